@@ -70,12 +70,12 @@ function defined<T extends object>(object: T): T {
 describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
   const entry = checkersByName[name];
 
-  test('is called so in its results', async () => {
+  test('reports its own name in its results', async () => {
     expect(entry.name).toBe(name);
     expect((await judge(entry.make(options), [])).checker).toBe(name);
   });
 
-  test('knows nothing of an empty history', async () => {
+  test('returns unknown for an empty history', async () => {
     expect((await judge(entry.make(options), [])).verdict).toBe('unknown');
   });
 
@@ -92,7 +92,7 @@ describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
        1 0 info   read
        2 0 invoke read`,
     ],
-  ])('refuses what is no history: %s', async (_, text) => {
+  ])('rejects a malformed history: %s', async (_, text) => {
     const { verdict, summary } = await judge(entry.make(options), ops(text.replaceAll('read', wordOf(name))));
     expect({ verdict, summary }).toEqual({
       verdict: 'unknown',
@@ -101,7 +101,7 @@ describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
   });
 
   // Skip checkers with a model: they may throw on an unknown function, and `CheckerSet` then reports `unknown`.
-  test.skipIf(entry.functions === undefined)('throws at nothing, and has details that are JSON', async () => {
+  test.skipIf(entry.functions === undefined)('never throws, and its details are JSON', async () => {
     await fc.assert(
       fc.asyncProperty(fc.oneof(garbage, pairs), async (history) => {
         const { summary, details } = await judge(entry.make(options), history);
@@ -118,7 +118,7 @@ function wordOf(name: CheckerName): string {
   return Array.isArray(functions) ? (functions[0] as string) : 'read';
 }
 
-test('what a checker has no word for', () => {
+test('functions that a checker does not support', () => {
   expect(unsupportedFunctions('set', ['add', 'read'])).toEqual([]);
   expect(unsupportedFunctions('set', ['add', 'remove'])).toEqual(['remove']);
   expect(unsupportedFunctions('sequential', ['anything'])).toEqual([]);

@@ -30,7 +30,7 @@ async function started(name: string): Promise<string> {
   return url.href.slice(pathToFileURL(folder).href.length + 1);
 }
 
-test('the bundle, where there is one that the compiler changed nothing after', async () => {
+test('uses the bundle if it is newer than the compiler output', async () => {
   expect(await started('start')).toBe('dist/harness/cli/start.js');
   at(2, 'dist/bundled/start.js');
   expect(await started('start')).toBe('dist/bundled/start.js');

@@ -25,14 +25,14 @@ test.each([
   expect(historyAt(folder)).toBe(join(folder, expected));
 });
 
-test("of Jepsen's binary file it is the one beside it", () => {
+test("for Jepsen's binary file, it is the file beside it", () => {
   put('test.jepsen', 'history.edn');
   expect(historyAt(join(folder, 'test.jepsen'))).toBe(join(folder, 'history.edn'));
   rmSync(join(folder, 'history.edn'));
   expect(() => historyAt(join(folder, 'test.jepsen'))).toThrow(/beside test\.jepsen, which is binary/);
 });
 
-test('a file is itself, whatever its name; where there is none, that is said', () => {
+test('a file of any name is used as is, and a missing one is reported', () => {
   put('mine');
   expect(historyAt(join(folder, 'mine'))).toBe(join(folder, 'mine'));
   mkdirSync(join(folder, 'empty'));

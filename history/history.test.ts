@@ -40,12 +40,12 @@ describe('what is written is read back', () => {
     expect([...readHistory(file)]).toEqual(ops);
   });
 
-  test('a clock that steps back does not turn the order around', () => {
+  test('a clock that steps back does not reorder ops', () => {
     written([10, 5, 20, 19]);
     expect([...readHistory(file)].map((op) => op.time)).toEqual([10, 10, 20, 20]);
   });
 
-  test('nothing waits longer than a moment: a reader sees ops while the run goes on', async () => {
+  test('ops are flushed promptly, so a reader sees them during the run', async () => {
     const writer = new HistoryWriter(file, () => 1, neverFails);
     writer.record({ process: 0, type: 'invoke', f: 'get', key: 'x' });
     await expect.poll(() => [...readHistory(file)].length).toBe(1);
@@ -89,7 +89,7 @@ describe('whatever killed the harness, what was recorded can be read', () => {
   });
 });
 
-describe('what is no history is refused, with its place', () => {
+describe('a malformed history is rejected with its location', () => {
   const good = '{"index":0,"time":1,"process":0,"type":"invoke","f":"get","key":"x"}';
   const table: [name: string, text: string, message: RegExp][] = [
     ['not JSON', `${good}\n{"index":1,,}\n`, /history\.jsonl:2:12: expected a name in quotes, but found ,/],

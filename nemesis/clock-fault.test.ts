@@ -20,7 +20,7 @@ const drift: NemesisEntry = {
 };
 const stopOf = (scene: Scene, index = 0) => scene.of('ok', 'clock.stop')[index]!.value;
 
-test('a bump is seen, and is over', async () => {
+test('a bump is observed and ends', async () => {
   const scene = new Scene(3000, 3);
   await scene.run([bump(-250)]);
   expect(scene.transcript().slice(0, 4)).toEqual([
@@ -32,7 +32,7 @@ test('a bump is seen, and is over', async () => {
   scene.expectHealed();
 });
 
-test('a drift is what it has come to at its end', async () => {
+test('a drift is measured at its end', async () => {
   const scene = new Scene(3000);
   await scene.run([drift]);
   expect(field(scene.of('ok', 'clock.start')[0]!.value, 'about')).toBe('drift n1 −10 %');
@@ -75,7 +75,7 @@ test('lanes add up, and the end of one leaves what another has gained', async ()
   scene.expectHealed();
 });
 
-test('spans are drawn for each node, and never come to nothing', async () => {
+test('offsets are sampled per node and are never zero', async () => {
   const scene = new Scene(1000 * 60);
   const happened = await scene.run([
     bump(0, { target: 'all', offset: { min: -1, max: 1 }, timing: clockTiming(100, 10) }),
@@ -86,7 +86,7 @@ test('spans are drawn for each node, and never come to nothing', async () => {
   expect(new Set(offsets)).toEqual(new Set([-1, 1]));
 });
 
-describe('a clock that is not as it should be is found out', () => {
+describe('a wrong clock reading is detected', () => {
   test('it stays right', async () => {
     const scene = new Scene(3000);
     scene.host.incorruptible = true;
@@ -113,7 +113,7 @@ describe('a clock that is not as it should be is found out', () => {
     scene.expectHealed();
   });
 
-  test('a node that is down all the while shows nothing', async () => {
+  test('a node that is down throughout shows no effect', async () => {
     const scene = new Scene(4000);
     await scene.run([bump(500), crashOf('n1', clockTiming(9999, 2000, 500))]);
     expect(stopOf(scene)).toMatchObject({ observed: false, idle: true, evidence: { skewed: { n1: null } } });

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { combineShapes, combineSkews, combineDiskFaults, errorAt } from './composition.ts';
 
-test('delays add up; chances are those of independent events', () => {
+test('delays add up, and probabilities combine as independent events', () => {
   const combined = combineShapes([
     { delay: 10, jitter: 1, loss: 0.5 },
     { delay: 5, jitter: 2, loss: 0.2, duplicate: 0.3 },
@@ -10,11 +10,11 @@ test('delays add up; chances are those of independent events', () => {
   expect(combined).toEqual({ delay: 15, jitter: 3, loss: 0.6, duplicate: 0.3 });
 });
 
-test('what no shape asks for is left out', () => {
+test('omits fields that no shape sets', () => {
   expect(combineShapes([{ delay: 1, jitter: 0, loss: 0 }])).toEqual({ delay: 1, jitter: 0 });
 });
 
-test('errors of clocks add up, with what each has gained meanwhile', () => {
+test('clock offsets add up, including accumulated drift', () => {
   const drifting = { offset: 0, rate: 1.5, since: 1000 };
   const ahead = { offset: 300, rate: 1, since: 2500 };
   expect(errorAt(drifting, 3000)).toBe(1000);
@@ -23,12 +23,12 @@ test('errors of clocks add up, with what each has gained meanwhile', () => {
   expect(combineSkews([drifting], 3000)).toEqual({ offset: 1000, rate: 1.5, since: 3000 });
 });
 
-test('however many slow a clock down, it goes on', () => {
+test('a clock keeps running, however many faults slow it down', () => {
   const slow = { offset: 0, rate: 0.5, since: 0 };
   expect(combineSkews([slow, slow, slow], 0).rate).toBeGreaterThan(0);
 });
 
-test('the worst trouble of a disk wins; slow ones add up', () => {
+test('the most severe disk fault wins, and slow ones add up', () => {
   const slow = { kind: 'slow', delay: 20 } as const;
   expect(combineDiskFaults([slow, { kind: 'slow', delay: 5 }])).toEqual({ kind: 'slow', delay: 25 });
   expect(combineDiskFaults([slow, { kind: 'full' }])).toEqual({ kind: 'full' });

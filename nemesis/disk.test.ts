@@ -16,7 +16,7 @@ test('a slow disk is seen by its counters', async () => {
   scene.expectHealed();
 });
 
-test('a node that halts on its failing disk is started again on the one that is well', async () => {
+test('a node that halts on a failing disk is restarted on the healthy disk', async () => {
   const scene = new Scene(3000, 3);
   const seen = scene.clock.sleep(1500).then(() => scene.host.state('n1'));
   await scene.run([diskOf('n1', 'fail', timing)]);
@@ -35,7 +35,7 @@ test('a node that halts on its failing disk is started again on the one that is 
   scene.expectHealed();
 });
 
-test('one that goes on all the same is left alone', async () => {
+test('a node that keeps running is not restarted', async () => {
   const scene = new Scene(3000, 3);
   scene.host.careless = true;
   await scene.run([diskOf('n1', 'full', timing)]);
@@ -55,7 +55,7 @@ test('where the node did not use its disk the fault shows nothing', async () => 
   scene.expectHealed();
 });
 
-test('a disk that stays well is found out', async () => {
+test('a disk fault without effect is detected', async () => {
   const scene = new Scene(3000);
   scene.host.incorruptible = true;
   await scene.run([diskOf('n1', 'fail', timing)]);
@@ -64,7 +64,7 @@ test('a disk that stays well is found out', async () => {
 });
 
 describe('together with other lanes', () => {
-  test('slow and failing at once: it fails, and that takes nothing from either', async () => {
+  test('slow and failing at once: the disk fails, and both faults count as observed', async () => {
     const scene = new Scene(5000);
     scene.host.careless = true;
     await scene.run([
@@ -78,7 +78,7 @@ describe('together with other lanes', () => {
     scene.expectHealed();
   });
 
-  test('a crash while the disk fails, ended before: halted again at its start, and up when all is well', async () => {
+  test('a crash that ends while the disk still fails: the node halts again, and restarts when the disk is healthy', async () => {
     const scene = new Scene(5000);
     scene.host.quiet = true; // keep the node from using its disk, so that it is still up when it is crashed
     void scene.clock.sleep(1200).then(() => (scene.host.quiet = false));
@@ -100,7 +100,7 @@ describe('together with other lanes', () => {
     scene.expectHealed();
   });
 
-  test('one that has halted is as paused or crashed as can be', async () => {
+  test('a halted node counts as paused or crashed', async () => {
     const scene = new Scene(5000);
     await scene.run([
       diskOf('n1', 'fail', clockTiming(9999, 1000, 1000)),
@@ -111,7 +111,7 @@ describe('together with other lanes', () => {
     scene.expectHealed();
   });
 
-  test('down for a crash when the disk is well again: up only when that is over', async () => {
+  test('a crashed node stays down after the disk recovers, until the crash ends', async () => {
     const scene = new Scene(5000);
     const seen = scene.clock.sleep(2500).then(() => scene.host.state('n1'));
     await scene.run([
@@ -123,7 +123,7 @@ describe('together with other lanes', () => {
   });
 });
 
-test('a node that had ended by itself before is none of ours', async () => {
+test('a node that had exited unexpectedly is not restarted', async () => {
   const scene = new Scene(3000);
   scene.host.halt('n1');
   await scene.run([{ fault: 'disk', target: 'all', trouble: 'fail', timing }, diskOf('n1', 'slow', timing)]);
@@ -131,7 +131,7 @@ test('a node that had ended by itself before is none of ours', async () => {
   expect(scene.host.broken()).toEqual(['n1 halted']);
 });
 
-test('what can’t be started again is tried again in the end', async () => {
+test('a failed restart is retried at the end', async () => {
   const scene = new Scene(3000);
   scene.host.failing.set('restart n1', 2);
   await scene.run([diskOf('n1', 'fail', timing)]);
@@ -139,7 +139,7 @@ test('what can’t be started again is tried again in the end', async () => {
   scene.expectHealed();
 });
 
-test('a disk that can’t be made well keeps its node down, and that is told', async () => {
+test('a disk that cannot be healed keeps its node down, and this is reported', async () => {
   const scene = new Scene(3000);
   void scene.clock.sleep(1500).then(() => scene.host.failing.set('trouble', 99));
   await scene.run([diskOf('n1', 'fail', timing)]);

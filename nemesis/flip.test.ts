@@ -27,7 +27,7 @@ async function happenedOf(like: Scene): Promise<{ where: number }> {
   return effect;
 }
 
-test('one that does not mind serves on', async () => {
+test('a node that does not notice keeps serving', async () => {
   const scene = new Scene(3000);
   scene.host.careless = true;
   await scene.run([flipOf({ node: 'n2' }, timing)]);
@@ -38,7 +38,7 @@ test('one that does not mind serves on', async () => {
   scene.expectHealed();
 });
 
-test('over a run, and over all lanes, no more nodes than a minority', async () => {
+test('at most a minority of nodes is affected, across a run and all lanes', async () => {
   const scene = new Scene(20_000, 5);
   await scene.run([
     flipOf('one', clockTiming(900, 100)),
@@ -64,7 +64,7 @@ test('of two nodes none can be lost', async () => {
   expect(scene.of('ok', 'flip.start')[0]!.value).toEqual({ skipped: 'no minority of 2 nodes' });
 });
 
-test('a disk with nothing on it shows nothing, and costs no node', async () => {
+test('an empty disk has no effect, and does not count against the minority', async () => {
   const scene = new Scene(3000);
   scene.host.empty.add('n2');
   await scene.run([flipOf({ node: 'n2' }, timing)]);
@@ -91,7 +91,7 @@ test('a lost node stays down whatever else is done to it', async () => {
   scene.expectHealed();
 });
 
-test('a flip that fails half-way is undone but for what was flipped', async () => {
+test('a flip that fails midway is undone, except for the flipped bits', async () => {
   const scene = new Scene(3000);
   scene.host.failing.set('flip n2', 1).set('flip n1', 1);
   await scene.run([flipOf('minority', timing)], 3);

@@ -26,7 +26,7 @@ async function withHand(
   return happened;
 }
 
-test('a fault by hand is recorded, observed and healed as any other, in a lane of its own', async () => {
+test('a manual fault is recorded, observed and healed like any other, in its own lane', async () => {
   const scene = new Scene(4000, 3);
   const happened = await withHand(scene, [
     [1000, (hand) => expect(hand.start(pauseOf('n2', always))).toBe(true)],
@@ -71,7 +71,7 @@ test('a fault by hand is recorded, observed and healed as any other, in a lane o
   again.expectHealed();
 });
 
-test('one that is healed while it still looks for a leader is never on', async () => {
+test('a fault that is healed while it looks for a leader never starts', async () => {
   const scene = new Scene(6000, 3);
   scene.host.leader = undefined;
   const leader = cut(always, { shape: 'isolate-leader' });
@@ -87,7 +87,7 @@ test('one that is healed while it still looks for a leader is never on', async (
   scene.expectHealed();
 });
 
-test('a hand that heals nothing changes nothing', async () => {
+test('healing without a manual fault changes nothing', async () => {
   const scene = new Scene(2000, 3);
   await withHand(scene, [[1000, (hand) => hand.heal()]]);
   expect(scene.transcript().some((line) => line.includes('nemesis-hand'))).toBe(false);

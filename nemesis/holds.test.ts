@@ -99,7 +99,7 @@ test.each<{ name: string; steps: string; states: string }>([
 );
 
 test(
-  'lanes that act at the same moment do not cross',
+  'simultaneous lanes do not interleave',
   within(async ({ host, holds }) => {
     const [pause, crash] = await Promise.all([
       holds.keep(['n1', 'n2'], 'paused'),
@@ -146,7 +146,7 @@ test(
 );
 
 test(
-  'releasing all tries again, then says what is left',
+  'releasing all retries, then reports what is left',
   within(async ({ host, holds }) => {
     await holds.keep(['n1'], 'paused');
     await holds.cut(links('n2→n3'), 'stall');
@@ -157,7 +157,7 @@ test(
 );
 
 test(
-  'a node that ended by itself is neither crashed nor restarted',
+  'a node that exited unexpectedly is neither crashed nor restarted',
   within(async ({ host, holds }) => {
     host.halt('n1');
     await expect(holds.keep(['n1', 'n2'], 'down')).rejects.toThrow('n1 has exited unexpectedly (halted)');

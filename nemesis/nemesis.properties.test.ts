@@ -88,7 +88,7 @@ const ailment: fc.Arbitrary<NemesisEntry> = fc.oneof(
 );
 const entries = fc.array(fc.oneof(entry, ailment), { maxLength: 5 });
 
-test('whatever lanes there are, they take effect, compose, and leave everything whole', async () => {
+test('any set of lanes takes effect, composes and ends healed', async () => {
   await fc.assert(
     fc.asyncProperty(entries, fc.integer(), async (entries, seed) => {
       const scene = new Scene(3000);
@@ -107,7 +107,7 @@ test('whatever lanes there are, they take effect, compose, and leave everything 
   );
 });
 
-test('aborted at any moment, everything is whole soon after', async () => {
+test('after an abort at any time, everything is healed promptly', async () => {
   await fc.assert(
     fc.asyncProperty(entries, fc.integer(), fc.integer({ min: 0, max: 3000 }), async (entries, seed, at) => {
       const scene = new Scene(3000);
@@ -122,7 +122,7 @@ test('aborted at any moment, everything is whole soon after', async () => {
   );
 });
 
-test('hosts that fail here and there: every failure is recorded, and everything is whole in the end', async () => {
+test('with intermittent host failures, each is recorded and everything ends healed', async () => {
   const change = fc.constantFrom(
     'cut',
     'shape',
@@ -165,7 +165,7 @@ test('hosts that fail here and there: every failure is recorded, and everything 
   );
 });
 
-test('a recorded schedule happens again: same nodes, same links, same times, also by way of its file', async () => {
+test('a recorded schedule replays with the same nodes, links and times, also from its file', async () => {
   await fc.assert(
     fc.asyncProperty(entries, fc.integer(), async (entries, seed) => {
       const happened = await new Scene(3000).run(entries, seed);

@@ -5,7 +5,7 @@ import type { NemesisRecord } from './lane.ts';
 import { parseSchedule } from './recorded.ts';
 import { clockTiming, crashOf, cut, field, fixed, halves, pauseOf, Scene } from './testing/scene.ts';
 
-test('a run as the history tells it', async () => {
+test('records a run in the history', async () => {
   const scene = new Scene(4000, 3);
   const happened = await scene.run([
     cut(clockTiming(1000, 500, 1000), { target: 'leader', direction: 'out' }),
@@ -85,7 +85,7 @@ test('a crash for no time at all restarts at once', async () => {
   scene.expectHealed();
 });
 
-test('many lanes are no leak of listeners', async () => {
+test('many lanes do not leak listeners', async () => {
   const warnings: string[] = [];
   const hear = (warning: Error): void => void warnings.push(warning.message);
   process.on('warning', hear);
@@ -111,7 +111,7 @@ describe('a fault that waits for a mark', () => {
     timing: { kind: 'mark', mark: 'voted', every: fixed(1000), for: fixed(200) },
   };
 
-  test('hits the node that reached it, then is deaf for a while', async () => {
+  test('hits the node that reached it, then ignores the mark for a while', async () => {
     const scene = new Scene(6000);
     for (const [at, node] of [
       [500, 'n4'],
@@ -138,7 +138,7 @@ describe('a fault that waits for a mark', () => {
   });
 });
 
-test('what can’t be aimed is skipped, and says why', async () => {
+test('a fault without a target is skipped, with the reason', async () => {
   const scene = new Scene(6000, 3);
   scene.host.leader = undefined;
   scene.host.halt('n3');
@@ -154,7 +154,7 @@ test('what can’t be aimed is skipped, and says why', async () => {
   expect(scene.records.filter(({ f }) => f.endsWith('.stop'))).toEqual([]);
 });
 
-describe('a fault that did not take effect is found out', () => {
+describe('a fault that did not take effect is detected', () => {
   test('bytes cross a cut link', async () => {
     const scene = new Scene(3000);
     scene.host.leaky = true;
@@ -198,7 +198,7 @@ describe('a host that fails', () => {
     scene.expectHealed();
   });
 
-  test('a stop that fails is recorded, and made up for in the end', async () => {
+  test('a failed stop is recorded and retried at the end', async () => {
     const scene = new Scene(3000);
     scene.host.failing.set('restart n1', 2);
     await scene.run([crashOf('n1', clockTiming(9999, 500, 1000))]);
@@ -294,7 +294,7 @@ test.each([
     '[{"lane":0,"at":1,"until":2,"effect":{"fault":"crash","about":"","nodes":[]}}]',
     /^at 0\.effect\.nodes/,
   ],
-])('a schedule that is none (%s) says where', (_, text, problem) => {
+])('an invalid schedule (%s) is reported with its location', (_, text, problem) => {
   expect(parseSchedule(text)).toEqual({ problem: expect.stringMatching(problem) as string });
 });
 

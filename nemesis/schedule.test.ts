@@ -37,7 +37,7 @@ test('a fault that lasts longer than its interval delays the next', () => {
   ).toEqual([10, 40, 70]);
 });
 
-test('no interval at all comes to an end too', () => {
+test('an interval of zero terminates', () => {
   expect(plan({ kind: 'clock', every: fixed(0), for: fixed(0), after: undefined }, 50).length).toBe(50);
 });
 

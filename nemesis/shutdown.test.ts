@@ -4,7 +4,7 @@ import { clockTiming, crashOf, pauseOf, Scene, shutdownOf } from './testing/scen
 const timing = clockTiming(9999, 1000, 1000);
 const stopOf = (scene: Scene) => scene.of('ok', 'shutdown.stop')[0]!.value;
 
-test('a node is asked to end, stays down, and is started again', async () => {
+test('a node is shut down, stays down and is restarted', async () => {
   const scene = new Scene(3000, 3);
   await scene.run([shutdownOf('n1', timing)]);
   expect(scene.host.log).toEqual(['1001 shutdown n1', '2002 restart n1']);
@@ -37,7 +37,7 @@ test('a paused one is asked too, and paused again when it is back', async () => 
   scene.expectHealed();
 });
 
-test('where a crash comes at the same moment nothing is left to ask', async () => {
+test('a simultaneous crash leaves nothing to shut down', async () => {
   const scene = new Scene(3000, 3);
   await scene.run([crashOf('n1', timing), shutdownOf('n1', timing)]);
   expect(scene.host.log).toEqual(['1001 crash n1', '2002 restart n1']);

@@ -50,7 +50,7 @@ test('the leader of the highest term, though a paused one says nothing', async (
   expect(await resolve('followers')).toEqual({ nodes: ['n1', 'n2', 'n4', 'n5'] });
 });
 
-test('a role: one of those that have it in the latest term, each as likely', async () => {
+test('a role: a uniformly chosen node that has it in the latest term', async () => {
   const { host, resolve } = scene(6);
   const roles: Record<string, readonly [role: string, term: number]> = {
     n1: ['arbiter', 9],
@@ -76,7 +76,7 @@ test('a role: one of those that have it in the latest term, each as likely', asy
   expect(Math.min(...spares.values())).toBeGreaterThan(60);
 });
 
-test('of two that lead, the one of the later term', async () => {
+test('of two leaders, picks the one with the later term', async () => {
   const { host, resolve } = scene(3);
   const old = { role: 'leader', leader: 'n1', logEnd: 0, commit: 0, applied: 0 };
   host.status = async (node) => ({

@@ -11,7 +11,7 @@ const all = loaded.flatMap(({ name, invariants }): [string, readonly (() => Inva
 test('some have invariants', () =>
   expect(all.map(([name]) => name).sort()).toEqual(['gfs', 'primary-backup', 'raft-kv', 'txn-kv']));
 
-test.each(all)('%s: each has a name of its own, and says what it is', (_, makers) => {
+test.each(all)('%s: each has a unique name and a description', (_, makers) => {
   const made = makers.map((make) => make());
   expect(made.length).toBeGreaterThan(0);
   expect(new Set(made.map(({ name }) => name)).size).toBe(made.length);
@@ -21,7 +21,7 @@ test.each(all)('%s: each has a name of its own, and says what it is', (_, makers
   }
 });
 
-test.each(all)('%s: facts that mean nothing break nothing', (_, makers) => {
+test.each(all)('%s: meaningless facts violate nothing', (_, makers) => {
   const made = makers.map((make) => make());
   const status = { role: 'x', term: 1, leader: null, logEnd: 0, commit: 0, applied: 0 };
   const meaningless: readonly Json[] = [null, 1, 'x', [], [[]], {}, { led: {}, committed: 7 }];

@@ -47,7 +47,7 @@ describe('tick', () => {
     expect(tick.fromClient({ f: 'tick' }, { type: 'ok', value: 17 })).toEqual({ type: 'ok', value: 17 });
   });
 
-  test('refuses functions it does not have, and having nothing to do', () => {
+  test('rejects unknown functions and all-zero weights', () => {
     const make = (ops: { [f: string]: number }) => () => tick.generator({ keys: 1, ops }, random());
     expect(make({ fly: 1 })).toThrow('no function fly');
     expect(make({ tick: 0 })).toThrow('no function has a weight');

@@ -17,8 +17,8 @@ function drawn(generator: Generator, count: number): Invocation[] {
   return Array.from({ length: count }, () => generator.next(0));
 }
 
-describe('the jobs that are drawn', () => {
-  test('the same seed draws the same, another one others', () => {
+describe('generated jobs', () => {
+  test('the same seed generates the same jobs, and another seed different ones', () => {
     expect(drawn(generatorOf(1, 20, DEFAULT), 100)).toEqual(drawn(generatorOf(1, 20, DEFAULT), 100));
     expect(drawn(generatorOf(2, 20, DEFAULT), 100)).not.toEqual(drawn(generatorOf(1, 20, DEFAULT), 100));
   });
@@ -33,7 +33,7 @@ describe('the jobs that are drawn', () => {
     expect([...kinds].sort()).toEqual(['grep', 'inverted-index', 'word-count']);
   });
 
-  test('a key is one job for ever, some are run again, and there are no more than keys', () => {
+  test('a key always names the same job, some jobs are resubmitted, and there are no more jobs than keys', () => {
     const runs = drawn(generatorOf(4, 30, { run: 1, 'run-module': 1 }), 200);
     const jobs = new Map<string, string>();
     for (const { f, key, value } of runs) {
@@ -44,7 +44,7 @@ describe('the jobs that are drawn', () => {
     expect([...jobs.keys()]).toEqual(Array.from({ length: 30 }, (_, at) => `k${at + 1}`));
   });
 
-  test('outputs are looked at of jobs that were asked for', () => {
+  test('reads only the outputs of submitted jobs', () => {
     const asked = new Set<string>();
     for (const { f, key } of drawn(generatorOf(5, 30, { run: 1, output: 1 }), 200)) {
       if (f === 'run') asked.add(key!);
@@ -52,7 +52,7 @@ describe('the jobs that are drawn', () => {
     }
   });
 
-  test('refuses functions it does not have, and having nothing to do', () => {
+  test('rejects unknown functions and all-zero weights', () => {
     expect(() => generatorOf(1, 1, { cas: 1 })).toThrow('no function cas');
     expect(() => generatorOf(1, 1, { run: 0 })).toThrow('no function has a weight');
   });
@@ -82,7 +82,7 @@ describe('the final reads', () => {
   });
 });
 
-test('the module of the user’s is a run to the client', () => {
+test('the user module is sent to the client as a run', () => {
   const invocation = { f: 'run-module', key: 'k1', value: { kind: 'module' } };
   expect(mapreduceJob.toClient(invocation)).toEqual({ ...invocation, f: 'run' });
 });

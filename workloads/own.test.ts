@@ -31,12 +31,12 @@ seed: 1
 const STACK = '{ model: stack, functions: { push: { word: put, weight: 2 }, pop: { word: take } } }';
 
 describe('a stack whose client says put and take', () => {
-  test('that is right is valid, and emptied in the end', async () => {
+  test('a correct stack is valid, and is drained at the end', async () => {
     const { verdict, checks } = await simulate(planOf(STACK));
     expect(verdict, JSON.stringify(checks)).toBe('valid');
   });
 
-  test('that gives the oldest is found', async () => {
+  test('a stack that returns the oldest element is caught', async () => {
     const { verdict, checks } = await simulate(planOf(STACK, 'oldest-first'));
     expect(verdict, JSON.stringify(checks)).toBe('invalid');
     expect(checks.find(({ checker }) => checker === 'linearizable')?.verdict).toBe('invalid');
@@ -66,7 +66,7 @@ describe.each(Object.keys(models).filter((name) => name !== 'multi-register'))('
   const own: OwnWorkload = { model, functions: usualFunctions(model) };
   const workload = ownWorkload(own);
 
-  test('what is drawn has an order in which it is legal, whatever is answered', () => {
+  test('generated operations have a legal order for any responses', () => {
     const generator = workload.generator({ keys: 2, ops: workload.functions }, randomOf(1));
     const { init, step } = workload.model!;
     const states = new Map<string | undefined, unknown>();

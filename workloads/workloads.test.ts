@@ -82,7 +82,7 @@ describe.each([kv, register])('$name', (workload) => {
     );
   });
 
-  test('weights are respected, fractions too; what has none is never invoked', () => {
+  test('weights are respected, including fractions, and operations without one are never invoked', () => {
     const functions = Object.keys(workload.functions);
     for (const [index, absent] of functions.entries()) {
       const ops = Object.fromEntries(functions.map((f, i) => [f, f === absent ? 0 : (i + 1) / 4]));
@@ -132,30 +132,30 @@ describe.each([kv, register])('$name', (workload) => {
     expect(done.some(({ completion }) => completion.error === MISMATCH)).toBe(true);
   });
 
-  test('without being told of completions it goes on all the same', () => {
+  test('keeps generating without being notified of completions', () => {
     const generator = workload.generator({ keys: 2, ops: { cas: 1 } }, randomOf(5));
     for (let i = 0; i < 100; i++) expect(generator.next(0).f).toBe('cas');
   });
 
-  test('the final reads are one a key', () => {
+  test('there is one final read per key', () => {
     const generator = workload.generator({ keys: 3, ops: workload.functions }, randomOf(6));
     const read = Object.keys(workload.functions)[0];
     expect(generator.final()).toEqual(['k1', 'k2', 'k3'].map((key) => ({ f: read, key })));
   });
 
-  test('a client hears the words that the workload names, and no others', () => {
+  test('a client receives only the operations that the workload declares', () => {
     const generator = workload.generator({ keys: 3, ops: workload.functions }, randomOf(7));
     const known = Object.keys(workload.functions).map((f) => workload.words?.[f] ?? f);
     for (let i = 0; i < 500; i++) expect(known).toContain(workload.toClient(generator.next(0)).f);
   });
 
-  test('refuses functions it does not have, and having nothing to do', () => {
+  test('rejects unknown functions and all-zero weights', () => {
     const make = (ops: { [f: string]: number }) => () => workload.generator({ keys: 1, ops }, randomOf(0));
     expect(make({ fly: 1 })).toThrow('no function fly');
     expect(make({ cas: 0 })).toThrow('no function has a weight');
   });
 
-  test('a correct store is correct to its model, step by step', () => {
+  test('a correct store agrees with its model at every step', () => {
     const { model } = workload;
     if (model === undefined) throw new Error('a key-value workload has a model');
     fc.assert(
@@ -174,7 +174,7 @@ describe.each([kv, register])('$name', (workload) => {
   });
 });
 
-describe('the register in a key-value client’s words', () => {
+describe('the register on a key-value client', () => {
   test.each<[Invocation, Invocation]>([
     [
       { f: 'read', key: 'k1' },
@@ -203,7 +203,7 @@ describe('the register in a key-value client’s words', () => {
     expect(completion).toEqual({ type: 'ok', value: expected, node: 'n2' });
   });
 
-  test('every integer comes back as it went', () => {
+  test('every integer round-trips', () => {
     fc.assert(
       fc.property(fc.maxSafeInteger(), (value) => {
         const put = register.toClient({ f: 'write', key: 'k1', value });
@@ -216,7 +216,7 @@ describe('the register in a key-value client’s words', () => {
 });
 
 test.each(Object.values(workloads))(
-  '$name: a mismatch, a refusal and a doubt stay what they are',
+  '$name: mismatches, failures and unknown outcomes are unchanged',
   (workload) => {
     for (const completion of [
       { type: 'fail', error: MISMATCH, node: 'n3' },

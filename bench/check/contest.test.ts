@@ -19,14 +19,14 @@ function program(lines: readonly object[], code = ''): readonly [string, ...stri
   return [process.execPath, '-e', said + code];
 }
 
-describe('a program that is measured', () => {
-  test('is believed what it says', async () => {
+describe('a benchmarked program', () => {
+  test('its reported result is accepted', async () => {
     const performed = await perform(program([LOADED, CHECKED]), LIMITS);
     expect(performed).toMatchObject({ loaded: LOADED, rounds: [CHECKED], end: { kind: 'finished' } });
   });
 
   test(
-    'is stopped when a check takes too long, and what it said before counts',
+    'is stopped when a check takes too long, and keeps its earlier results',
     { tags: ['deep'] },
     async () => {
       const performed = await perform(program([LOADED, CHECKED], 'setInterval(() => {}, 1000)'), LIMITS);
@@ -41,7 +41,7 @@ describe('a program that is measured', () => {
     expect(performed.peakBytes).toBeGreaterThan(3e8);
   });
 
-  test('that has no verdict came to no end, and gives its reason', async () => {
+  test('counts as unfinished if it has no verdict, and gives the reason', async () => {
     const unknown = { ...CHECKED, verdict: 'unknown' };
     const ends = [unknown, { ...unknown, reason: 'no memory' }].map(async (round) => {
       return (await perform(program([LOADED, round]), LIMITS)).end;
@@ -52,12 +52,12 @@ describe('a program that is measured', () => {
     ]);
   });
 
-  test('that fails, failed, with the line that says why', async () => {
+  test('counts as failed if it exits with an error, and gives the error line', async () => {
     const { end } = await perform(program([LOADED], 'throw new TypeError("no such thing")'), LIMITS);
     expect(end).toEqual({ kind: 'failed', message: 'ended with 1: TypeError: no such thing' });
   });
 
-  test('that is not there, failed', async () => {
+  test('counts as failed if it does not exist', async () => {
     expect((await perform(['/no/such/program'], LIMITS)).end.kind).toBe('failed');
   });
 });

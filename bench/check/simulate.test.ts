@@ -69,7 +69,7 @@ describe.each(Object.entries(TRAFFIC))('%s', (_, traffic) => {
     }
   });
 
-  test('short ones are linearizable by definition', () => {
+  test('short histories are linearizable by brute force', () => {
     for (const seed of seeds(200)) {
       const history = [...simulate({ ...traffic, seed, operations: 10, unknown: 0.2 })];
       for (const operations of partitionsOf(history).values()) {
@@ -84,7 +84,7 @@ describe.each(Object.entries(TRAFFIC))('%s', (_, traffic) => {
     expect(run(1)).not.toEqual(run(2));
   });
 
-  test('it has as many operations, keys, functions and unknown outcomes as was asked for', () => {
+  test('generates the requested numbers of operations, keys, functions and unknown outcomes', () => {
     const history = [...simulate({ ...traffic, seed: 1, operations: 20_000 })];
     const invocations = history.filter(({ type }) => type === 'invoke');
     expect(invocations).toHaveLength(20_000);
@@ -135,7 +135,7 @@ describe.each(Object.entries(TRAFFIC).filter(([, { values }]) => values === 'uni
 test.each([
   ['a queue', { enqueue: 1, dequeue: 1 }],
   ['a set', { add: 5, read: 1 }],
-])('%s gives out what was put into it, in order', (_, weights) => {
+])('%s returns its elements in order', (_, weights) => {
   for (const seed of seeds(20)) {
     const applied: number[] = [];
     const traffic = { ...BASE, weights, seed, operations: 200, unknown: 0 };

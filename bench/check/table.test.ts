@@ -30,7 +30,7 @@ const few: Measured = {
 
 const squeezed = (line: string): string => line.replaceAll(/ {2,}/g, ' | ');
 
-test('a line has the smaller of both times, and what is short of its goals', () => {
+test('a row shows the lower of two times and the missed goals', () => {
   expect(squeezed(lineOf(fast))).toBe(
     'fast | 40 ms | 120 ms | 50 MB | 200 ms | 50 MB | 5.00 × time 2.00 × off',
   );
@@ -41,11 +41,11 @@ test('a line has the smaller of both times, and what is short of its goals', () 
   expect(squeezed(lineOf(few))).toBe('few | 5 of 10 decided 2.00 × off');
 });
 
-test('a wrong verdict stands out', () => {
+test('a wrong verdict is highlighted', () => {
   expect(lineOf({ ...fast, wrong: 'the history is valid' })).toContain('WRONG: the history is valid');
 });
 
-test('what is not there yet has no distance to its goals; what came to no end has an infinite one', () => {
+test('a missing result has no distance to its goals, and an unfinished one an infinite distance', () => {
   expect(byDistance([fast, absent, slow, few])).toEqual([
     '',
     '0 of 3 cases with goals meet them; farthest from them:',

@@ -315,7 +315,7 @@ describe('gfs-regions', () => {
     expect(result.summary).toMatch(summary);
   });
 
-  test('a register that is linearizable keeps to it', () => {
+  test('a linearizable register is valid', () => {
     fc.assert(
       fc.property(histories, (history) => {
         const { verdict, summary } = judge(gfsRegions(), history);
@@ -324,7 +324,7 @@ describe('gfs-regions', () => {
     );
   });
 
-  test('invalid exactly where the definition is broken, whatever reads say', () => {
+  test('is invalid exactly when the definition is violated, for any read results', () => {
     const verdicts = { valid: 0, invalid: 0, unknown: 0 };
     fc.assert(
       fc.property(
@@ -348,7 +348,7 @@ describe('gfs-regions', () => {
     expect(verdicts.invalid).toBeGreaterThan(100);
   });
 
-  test('counts what it judged by', () => {
+  test('reports the counts that the verdict is based on', () => {
     const { details } = judge(
       gfsRegions(),
       ops(`0 0 invoke write x "1"

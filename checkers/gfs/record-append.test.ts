@@ -204,7 +204,7 @@ describe('record-append', () => {
     expect(result.summary).toMatch(summary);
   });
 
-  test('a file that appends at least once, and is never behind, keeps to it', () => {
+  test('an at-least-once file without stale reads is valid', () => {
     fc.assert(
       fc.property(histories, (history) => {
         const { verdict, summary } = judge(recordAppend(), history);
@@ -213,7 +213,7 @@ describe('record-append', () => {
     );
   });
 
-  test('invalid exactly where the definition is broken', () => {
+  test('is invalid exactly when the definition is violated', () => {
     const verdicts = { valid: 0, invalid: 0, unknown: 0 };
     fc.assert(
       fc.property(

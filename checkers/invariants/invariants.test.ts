@@ -18,7 +18,7 @@ function look(index: number, node: string, facts?: Json, state = 'up'): Op {
 const RAFT: SystemInvariants = { system: 'raft-kv', invariants };
 const SAME = { led: [], committed: [[16, 1, 7]] };
 
-test('enough to look at, and nothing broken', () => {
+test('is valid with enough samples and no violation', () => {
   const { verdict, summary, details } = judge(new Invariants(RAFT), [
     look(0, 'n1', SAME),
     look(1, 'n2', SAME),
@@ -62,7 +62,7 @@ test.each<[string, SystemInvariants | undefined, readonly Op[], RegExp]>([
   expect(result.summary).toMatch(summary);
 });
 
-test('the first moment at which one was broken, and what was broken later', () => {
+test('reports the first violation and later ones', () => {
   const { verdict, summary, details } = judge(new Invariants(RAFT), [
     look(0, 'n1', { led: [4], committed: [[16, 1, 7]] }),
     look(1, 'n2', { led: [], committed: [[16, 1, 8]] }),
@@ -82,7 +82,7 @@ test('the first moment at which one was broken, and what was broken later', () =
   ]);
 });
 
-test('what is broken is not looked at again, and the rest is', () => {
+test('a violated invariant is not checked again, but the others are', () => {
   const asked = { a: 0, b: 0 };
   const always = (name: 'a' | 'b', breaks: boolean) => (): Invariant => ({
     name,
@@ -98,7 +98,7 @@ test('what is broken is not looked at again, and the rest is', () => {
   expect(asked).toEqual({ a: 1, b: 3 });
 });
 
-test('what others record is no look at a node', () => {
+test('other ops do not count as status samples', () => {
   const { verdict } = judge(new Invariants(RAFT), [
     look(0, 'n1', { led: [4] }),
     { ...look(1, 'n2', { led: [4] }), process: 'runner' },
@@ -107,7 +107,7 @@ test('what others record is no look at a node', () => {
   expect(verdict).toBe('unknown');
 });
 
-describe('an invariant with a bug of its own', () => {
+describe('a buggy invariant', () => {
   const faulty = (observe: (...given: never[]) => unknown): SystemInvariants['invariants'][number] => {
     return () => ({ name: 'mine', about: 'it', observe }) as unknown as Invariant;
   };
@@ -130,13 +130,13 @@ describe('an invariant with a bug of its own', () => {
       ({ status }: { status: { facts: { led: number[] } } }) => void status.facts.led.push(1),
       /has a bug: TypeError: Cannot add property/,
     ],
-  ])('%s: unknown, and why', (_, observe, summary) => {
+  ])('%s: unknown, with the reason', (_, observe, summary) => {
     const result = judge(new Invariants({ system: 'mine', invariants: [faulty(observe)] }), statuses);
     expect(result.verdict).toBe('unknown');
     expect(result.summary).toMatch(summary);
   });
 
-  test('does not hide what another one shows', () => {
+  test('does not hide the violation of another invariant', () => {
     const broken = faulty(() => ({ what: 'n2 is wrong' }));
     const throwing = faulty(() => {
       throw new Error('oops');

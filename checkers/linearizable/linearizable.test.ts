@@ -24,7 +24,7 @@ async function check(
   return { verdict, summary, details: JSON.parse(JSON.stringify(details)) as LinearizableDetails };
 }
 
-test('invalid, without a counterexample where no explanation is asked for', async () => {
+test('invalid: no counterexample unless an explanation is requested', async () => {
   const { verdict, summary, details } = await judge(
     new Linearizable(kv() as Model, { explain: false }),
     ops(STALE),
@@ -52,7 +52,7 @@ test('valid: every key with its witness', async () => {
   ]);
 });
 
-test('invalid: the key, and the smallest piece that shows it, in terms of the history', async () => {
+test('invalid: reports the key and a minimal counterexample with op indices', async () => {
   const { verdict, summary, details } = await check(STALE);
   expect(verdict).toBe('invalid');
   expect(summary).toBe('not linearizable on key "x": nothing explains get x → "a" (op 5)');
@@ -144,7 +144,7 @@ describe('unknown', () => {
     );
   });
 
-  test('no time', async () => {
+  test('no time budget', async () => {
     const result = await judge(new Linearizable(kv() as Model, { timeout: -1 }), ops(STALE));
     expect(result).toMatchObject({
       verdict: 'unknown',

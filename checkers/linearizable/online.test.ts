@@ -40,7 +40,7 @@ test('a stale read shows while the history grows, with its key and its invocatio
   });
 });
 
-test('what is open may still take effect: a read of it is no violation', () => {
+test('reading a pending write is not a violation', () => {
   const write: Op = { index: 0, time: 0, process: 2, type: 'invoke', f: 'put', key: 'k0', value: 'x' };
   const others = turns(40, (round) => (round === 38 ? 'x' : String(round)));
   const ops = [write, ...others.map((op) => ({ ...op, index: op.index + 1 }))];

@@ -94,7 +94,7 @@ describe('pairing', () => {
     ],
   ])('%s', (_, history, expected) => expect(transcript(history)).toEqual(expected));
 
-  test('times and nodes are kept beside', () => {
+  test('stores times and nodes with the operations', () => {
     const history = ops(`1 0 invoke put x 1
                          3 0 ok     put x @n2
                          4 0 invoke put x 2`);
@@ -109,7 +109,7 @@ describe('pairing', () => {
   });
 });
 
-describe('a malformed history is refused, and the op named', () => {
+describe('a malformed history is rejected, naming the op', () => {
   test.each<readonly [string, string, number, string]>([
     [
       'a completion without an invocation',
@@ -167,7 +167,7 @@ describe('a malformed history is refused, and the op named', () => {
     thrown.toThrow(`op ${index} (line ${index + 1} of the history): ${problem}`);
   });
 
-  test('indices that go back', () => {
+  test('decreasing indices', () => {
     const [op] = ops('0 0 invoke put x 1');
     expect(() => pair([op!, { ...op!, process: 1 }])).toThrow('its index does not follow 0');
   });

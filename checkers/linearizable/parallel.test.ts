@@ -32,7 +32,7 @@ function historyOf(keys: { readonly [label: string]: readonly Operation[] }): Re
   return recording;
 }
 
-test('what is still open after the first try is decided in threads, and nothing is lost on the way', async () => {
+test('keys that the first attempt leaves undecided are decided in threads, with complete results', async () => {
   const keys = historyOf({ a: key(10, false), b: key(1000, true), c: key(500, false) });
   const decided: number[] = [];
   const { verdict, partitions } = await checkInParallel(keys, {
@@ -67,7 +67,7 @@ test('options of other checkers are not sent to a thread', async () => {
   expect(verdict).toBe('valid');
 });
 
-test('a thread that breaks leaves its key unknown, with the reason', async () => {
+test('a crashed thread leaves its key unknown, with the reason', async () => {
   const broken = historyOf({ x: [{ ...key(1, false)[0]!, input: { f: 'no' } }] });
   const { verdict, partitions } = await checkInParallel(broken, {
     firstTry: -1,

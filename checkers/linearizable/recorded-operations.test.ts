@@ -50,7 +50,7 @@ function draw({ process, f, key, value, node, output, isOpen }: Picked, i: numbe
 
 // `ownedMutex` covers models whose inputs include the process.
 test.each([kv(), ownedMutex()] as Model<unknown, Input, Output>[])(
-  'what was added is found again: $name',
+  'returns the operations that were added: $name',
   (model) => {
     const reader = new OperationReader(model as Model);
     // 5000 operations cover histories that span several storage chunks.

@@ -61,11 +61,11 @@ function good({
 const verdictOf = (ops: readonly Op[]) => judge(mapreduceOutput(), ops);
 const without = (part: TestPart, change: TestPart): TestPart => ({ ...part, ...change });
 
-test('a run whose every answer is the sequential run’s is valid', () => {
+test('is valid if every result equals that of the sequential run', () => {
   expect(verdictOf(good())).toMatchObject({ verdict: 'valid' });
 });
 
-describe('one thing changed in a good history is a violation, and named', () => {
+describe('one change to a valid history is reported as a violation', () => {
   test.each<[string, Parameters<typeof good>[0], string]>([
     [
       'a word more in the output',
@@ -140,7 +140,7 @@ describe('one thing changed in a good history is a violation, and named', () => 
     });
   });
 
-  test('a look between, which is right again later', () => {
+  test('a wrong intermediate read, although later reads are correct', () => {
     const wrong = result([PART_0, without(PART_1, { text: 'b\t2\n' })]);
     const [run, answered, ...rest] = good();
     const look = history([2, 'invoke', 'output'], [2, 'ok', 'output', wrong]);
@@ -149,7 +149,7 @@ describe('one thing changed in a good history is a violation, and named', () => 
   });
 });
 
-describe('what may be', () => {
+describe('allowed histories', () => {
   test.each<[string, Op[]]>([
     [
       'a job that fails fails everywhere, whatever it says',
@@ -197,7 +197,7 @@ describe('what may be', () => {
   });
 });
 
-describe('what can’t be', () => {
+describe('impossible histories', () => {
   test('an output before its run was invoked', () => {
     const ops = history(
       [1, 'invoke', 'output'],
@@ -225,7 +225,7 @@ describe('what can’t be', () => {
   });
 });
 
-describe('what proves nothing', () => {
+describe('inconclusive histories', () => {
   test.each<[string, Op[], string]>([
     [
       'no sequential run',

@@ -26,7 +26,7 @@ const reads = (...values: string[]) =>
         .join(''),
   );
 
-describe('a set that every node has', () => {
+describe('a replicated set', () => {
   test.each([
     [['[3]', '[3]'], 'valid', '1 element reached all 2 nodes'],
     [['[3,5]', '[5,3,3]'], 'valid', '2 elements reached all 2 nodes'],
@@ -42,7 +42,7 @@ describe('a set that every node has', () => {
   });
 });
 
-describe('a counter that every node has', () => {
+describe('a replicated counter', () => {
   test.each([
     [['3', '8'], 'valid', 'all 2 nodes reached the total 3, or from 3 to 8'],
     [['3', '5'], 'invalid', 'final reads returned 5 on n1'],
@@ -54,7 +54,7 @@ describe('a counter that every node has', () => {
     expect(result.verdict).toBe(verdict);
   });
 
-  test('may come to what was sure, with any of what was not', () => {
+  test('may total the acknowledged additions plus any of the unknown ones', () => {
     const additions = fc.array(fc.record({ delta: fc.integer({ min: -5, max: 5 }), isSure: fc.boolean() }), {
       maxLength: 8,
     });
@@ -73,7 +73,7 @@ describe('a counter that every node has', () => {
   });
 });
 
-test('an echo is what was said', () => {
+test('an echo equals its request', () => {
   const said = (answer: string) => ops(`0 0 invoke echo "a"\n1 0 ok echo ${answer} @n1`);
   expect(judge(echo(), said('"a"')).verdict).toBe('valid');
   expect(judge(echo(), said('"b"'))).toMatchObject({
@@ -88,13 +88,13 @@ describe('answers', () => {
       new Answers(),
       ops(`0 0 invoke read\n1 0 ${type} read`).map((op) => (op.type === 'invoke' ? op : { ...op, error })),
     );
-  test('of another form are shown beside what was asked', () => {
+  test('malformed responses are shown with their request', () => {
     expect(ended('fail', 'wrong answer: answered this with that')).toMatchObject({
       verdict: 'invalid',
       summary: 'a node answered this with that (op 1)',
     });
   });
-  test('that never came leave the run open', () => {
+  test('missing responses make the verdict unknown', () => {
     expect(ended('fail', 'timeout')).toMatchObject({
       verdict: 'unknown',
       summary: 'no `read` ever succeeded; last error: timeout',

@@ -143,7 +143,7 @@ describe('counter', () => {
     expect(result.summary).toMatch(summary);
   });
 
-  test('starts where it is said to', () => {
+  test('starts at the given initial value', () => {
     const history = ops(`0 0 invoke read
                          1 0 ok     read 7`);
     expect(judge(counterBounds({ initial: 7 }), history).verdict).toBe('valid');
@@ -201,7 +201,7 @@ describe('properties of counter', () => {
     );
   });
 
-  test('what is invalid has no order that explains it', () => {
+  test('an invalid history has no valid order', () => {
     const answers = fc.option(fc.constantFrom(-16, -2, 1, 3, 16), { nil: undefined, freq: 2 });
     let invalid = 0;
     fc.assert(

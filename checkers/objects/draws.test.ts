@@ -135,7 +135,7 @@ describe('draws', () => {
   );
   const schedules = fc.array(fc.nat(20), { maxLength: 40 });
 
-  test('what a correct system answers is valid', async () => {
+  test('the history of a correct system is valid', async () => {
     await fc.assert(
       fc.asyncProperty(calls, schedules, async (made, schedule) => {
         const history = drawn(made, schedule);
@@ -146,7 +146,7 @@ describe('draws', () => {
     );
   });
 
-  test('invalid exactly when nothing explains it, whatever is read instead', async () => {
+  test('is invalid exactly when no order explains it, for any read result', async () => {
     const verdicts = { valid: 0, invalid: 0 };
     await fc.assert(
       fc.asyncProperty(

@@ -268,7 +268,7 @@ describe('properties of set-full', () => {
     expect(invalid).toBeGreaterThan(runs.numRuns / 10);
   });
 
-  test('of elements added repeatedly: what is invalid has no order that explains it', () => {
+  test('with repeated elements, an invalid history has no valid order', () => {
     const answers = fc.option(contents, { nil: undefined, freq: 2 });
     fc.assert(
       fc.property(histories(false, answers), (history) => {

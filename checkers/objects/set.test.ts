@@ -204,7 +204,7 @@ describe('set', () => {
     expect(result.summary).toMatch(summary);
   });
 
-  test('refused elements are only counted where that is asked for', () => {
+  test('rejected elements are counted only on request', () => {
     const history = ops(`0 0 invoke add 1
                          1 0 ok     add
                          2 0 invoke add 2
@@ -216,14 +216,14 @@ describe('set', () => {
     expect(detailsOf(details).refused).toEqual({ count: 1, first: [2] });
   });
 
-  test('times may be before 0: only their order counts', () => {
+  test('times may be negative, because only their order matters', () => {
     const early = ops(`${ADDED}
                        2 0 invoke read
                        3 0 ok     read [1]`).map((op) => ({ ...op, time: op.time - 1e9 }));
     expect(judge(set(), early).verdict).toBe('valid');
   });
 
-  test('elements are what they hold, and a number is not its digits', () => {
+  test('elements are compared by content, and a number differs from its string', () => {
     const history = ops(`0 0 invoke add {"a":1,"b":2}
                          1 0 ok     add
                          2 0 invoke add "1"
@@ -272,7 +272,7 @@ function addedBy(history: readonly Op[]): { acknowledged: Json[]; maybe: Json[] 
 }
 
 describe('properties of set', () => {
-  test('a final read of all acknowledged elements, and some that may be there, is valid', () => {
+  test('a final read with all acknowledged elements and some unknown ones is valid', () => {
     fc.assert(
       fc.property(correct, fc.nat(31), (history, mask) => {
         const { acknowledged, maybe } = addedBy(history);
@@ -283,7 +283,7 @@ describe('properties of set', () => {
     );
   });
 
-  test('one acknowledged element less is invalid, and one from nowhere more', () => {
+  test('a missing acknowledged element is invalid, and so is an unexpected one', () => {
     fc.assert(
       fc.property(correct, fc.nat(), (history, pick) => {
         const { acknowledged } = addedBy(history);

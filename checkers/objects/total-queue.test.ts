@@ -206,7 +206,7 @@ describe('total-queue', () => {
     expect(result.summary).toMatch(summary);
   });
 
-  test('duplicates are violations where that is asked for', () => {
+  test('duplicates are violations on request', () => {
     const history = ops(`${PUT}
                          2 0 invoke drain
                          3 0 ok     drain [1,1,1]`);
@@ -215,7 +215,7 @@ describe('total-queue', () => {
     expect(detailsOf(details).duplicated).toEqual({ count: 1, first: [{ element: 1, times: 2 }] });
   });
 
-  test('refused elements are only counted where that is asked for', () => {
+  test('rejected elements are counted only on request', () => {
     const history = ops(`${PUT}
                          2 0 invoke enqueue 2
                          3 0 fail   enqueue
@@ -299,7 +299,7 @@ describe('properties of total-queue', () => {
     );
   });
 
-  test('a queue that forgets one acknowledged element, and knows of every removal, is invalid', () => {
+  test('a lost acknowledged element is invalid if every dequeue has a known outcome', () => {
     fc.assert(
       fc.property(drawn, fc.nat(), (calls, pick) => {
         const history = historyOf(calls);
@@ -316,7 +316,7 @@ describe('properties of total-queue', () => {
     );
   });
 
-  test('what is invalid has no order that explains it', () => {
+  test('an invalid history has no valid order', () => {
     const mutated = fc.record({ calls: drawnCalls(FEW, 5), value: fc.nat(4), at: fc.nat() });
     const explained = (history: readonly Op[]): boolean =>
       hasOrder({ content: [], mayTake: 0 }, bagStep, operationsOf(history, []), inRealTime);

@@ -64,7 +64,7 @@ describe('unique-ids', () => {
     expect(result.summary).toMatch(summary);
   });
 
-  test('who got the same, the most frequent first', () => {
+  test('lists the duplicates, most frequent first', () => {
     const { details } = judge(uniqueIds(), history([5, 'x', 5, 7, 7, 7]));
     expect(detailsOf(details)).toMatchObject({
       attempted: 6,
@@ -95,7 +95,7 @@ describe('unique-ids', () => {
     expect(detailsOf(judge(uniqueIds(), history(ids)).details).range).toEqual(range);
   });
 
-  test('invalid exactly when a set of them is smaller', () => {
+  test('is invalid exactly when an ID is repeated', () => {
     fc.assert(
       fc.property(fc.array(fc.oneof(fc.nat(20), fc.string({ maxLength: 1 })), { minLength: 1 }), (ids) => {
         const { verdict } = judge(uniqueIds(), history(ids));

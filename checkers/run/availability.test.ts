@@ -10,7 +10,7 @@ function measure(text: string): AvailabilityDetails & { summary: string } {
 }
 
 describe('windows', () => {
-  test('from the start of the start to the end of the stop; ops count where they complete', () => {
+  test('a window lasts from the invocation of the start to the completion of the stop; ops count at their completion', () => {
     const { windows, inside, outside, summary } = measure(`
          0 0         invoke put x 1
        100 0         ok     put x
@@ -70,7 +70,7 @@ describe('windows', () => {
     expect(windows).toMatchObject([{ firstOk: 45, ok: 2, until: null, observed: null }]);
   });
 
-  test('that overlap count each, and once in the total', () => {
+  test('overlapping windows count separately, but once in the total', () => {
     const { windows, inside, outside } = measure(`
         0 nemesis-0 invoke pause.start
         0 nemesis-0 ok     pause.start
@@ -94,7 +94,7 @@ describe('windows', () => {
   });
 
   test.each(['ok pause.start {"skipped":"no leader"}', 'info pause.start !refused'])(
-    'of a fault that was never on (%s) are none',
+    'a fault that never became active (%s) has no window',
     (completion) => {
       const { windows, inside, outside, summary } = measure(`
           0 nemesis-0 invoke pause.start
@@ -110,7 +110,7 @@ describe('windows', () => {
   );
 });
 
-test('while the workload is paused no time passes: neither for rates nor for the first ok', () => {
+test('paused time counts neither for rates nor for the first ok', () => {
   const { windows, inside, outside } = measure(`
        0 0            invoke put x 1
      100 0            ok     put x

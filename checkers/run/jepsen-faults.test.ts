@@ -14,7 +14,7 @@ const windowsOf = (text: string): readonly (readonly unknown[])[] => {
   ]);
 };
 
-test("the faults of Jepsen's nemesis are windows like ours", () => {
+test("the faults of Jepsen's nemesis become fault windows", () => {
   expect(
     windowsOf(`
       10 nemesis info start-partition
@@ -45,7 +45,7 @@ test('an old test starts and stops a fault without a name', () => {
   ).toEqual([['nemesis', null, 10, 40]]);
 });
 
-test('that they took effect is neither asked for nor claimed', () => {
+test('their effect is neither required nor claimed', () => {
   const { verdict, summary } = judge(
     new NonVacuity({ okOps: 1, faults: 0 }),
     ops(`

@@ -36,7 +36,7 @@ test('percentiles and maximum are those of HdrHistogram, also of several togethe
   );
 });
 
-test('nothing took any time', () => {
+test('handles no samples', () => {
   const latencies = new Latencies();
   expect([latencies.max, ...latencies.percentiles([50, 99])]).toEqual([0, 0, 0]);
 });

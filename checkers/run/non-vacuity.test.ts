@@ -58,7 +58,7 @@ describe('shows something', () => {
   ])('%s', (_, require, text) => expect(check(require, text)).toEqual({ verdict: 'valid', lacks: [] }));
 });
 
-describe('proves too little', () => {
+describe('an inconclusive run', () => {
   test.each<readonly [string, Requirements, string, readonly string[]]>([
     [
       'marks that no node reached',
@@ -162,7 +162,7 @@ describe('proves too little', () => {
   });
 });
 
-test('what a person did to the run is said', () => {
+test('manual interventions are reported', () => {
   const text = `
   0    0      invoke put x 1
   100  runner info   workload.paused
@@ -175,7 +175,7 @@ test('what a person did to the run is said', () => {
   expect(summary).toBe('1 ok ops; the workload was paused for 1.5 s; ended early, at 2.0 s');
 });
 
-test('final reads alone show nothing', () => {
+test('final reads alone are inconclusive', () => {
   const text = `
   0    0      invoke put x 1
   1000 0      info   put x
@@ -188,7 +188,7 @@ test('final reads alone show nothing', () => {
   });
 });
 
-test('too little traffic says the rate that was reached, what to set, and whether the machine was busy', () => {
+test('too little traffic reports the rate reached, what to set, and whether the machine was busy', () => {
   const text = (idle: number): string => `
   0    0      invoke put x 1
   1000 0      ok     put x

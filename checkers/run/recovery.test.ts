@@ -56,7 +56,7 @@ test.each(recovery)('recovery: %s', (_, lines, verdict, summary) => {
   expect(result.summary).toMatch(summary);
 });
 
-test('recovery: stuck in virtual time is a violation, told with what every node says', () => {
+test("recovery: a system that is stuck in virtual time is a violation, reported with every node's status", () => {
   const stuck: Line = { process: 'runner', type: 'info', f: 'stuck', value: { within: 15_000 } };
   const status = (node: string, role: string): Line => ({
     process: 'host',
@@ -87,7 +87,7 @@ test('recovery: a system that never answered is not the violation that a plan ex
   expect(verdictOf(once, true)).toBe('invalid');
 });
 
-test('nodes: none ended by itself', () => {
+test('nodes: none exited unexpectedly', () => {
   expect(judged(new Nodes(), [mark, invoke(0, 'a'), ok(0, 'a')]).verdict).toBe('valid');
 });
 
@@ -146,7 +146,7 @@ test.each<readonly [string, readonly Line[], 'valid' | 'unknown']>([
   expect(judged(new Nodes(), lines).verdict).toBe(verdict);
 });
 
-test('nodes: those that halted for a fault are told', () => {
+test('nodes: halts caused by a fault are reported', () => {
   expect(judged(new Nodes(), [...on('disk'), halted('n1'), ...over('disk')]).summary).toBe(
     'no node exited unexpectedly; 1 halted as expected after a fault: n1 (disk)',
   );

@@ -41,7 +41,7 @@ test('a history without clients', () => {
   expect({ verdict, summary }).toEqual({ verdict: 'valid', summary: '0 ok, 0 fail, 0 unknown' });
 });
 
-test('time in which the workload was paused is no time of the rate', () => {
+test('paused time is excluded from the rate', () => {
   const { summary } = judge(
     new Stats(),
     ops(`
@@ -55,7 +55,7 @@ test('time in which the workload was paused is no time of the rate', () => {
   expect(summary).toMatch(/^2 ok, 0 fail, 0 unknown in 0.5 s; 4 ok\/s/);
 });
 
-test('how fast clients were is known without the final reads', () => {
+test('client throughput excludes the final reads', () => {
   const { details } = judge(
     new Stats(),
     ops(`

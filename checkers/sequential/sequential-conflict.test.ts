@@ -9,7 +9,7 @@ const conflicts = fc.array(fc.uniqueArray(fc.nat(19), { minLength: 1, maxLength:
   maxLength: 4,
 });
 
-test('what is found contradicts, and less of it does not', () => {
+test('the conflict found is contradictory and minimal', () => {
   fc.assert(
     fc.property(conflicts, (sets) => {
       const contradict = (kept: ReadonlySet<number>): boolean =>
@@ -23,7 +23,7 @@ test('what is found contradicts, and less of it does not', () => {
   );
 });
 
-test('few questions for few of many', () => {
+test('a small conflict among many operations takes few queries', () => {
   let asked = 0;
   const many = Array.from({ length: 10_000 }, (_, n) => n);
   const found = smallestConflict(many, (kept) => {
@@ -34,10 +34,10 @@ test('few questions for few of many', () => {
   expect(asked).toBeLessThan(50);
 });
 
-test('nothing is needed where there is a contradiction without', () => {
+test('the conflict is empty if the rest is already contradictory', () => {
   expect(smallestConflict(numbers, () => true)).toEqual([]);
 });
 
-test('no answer, no conflict', () => {
+test('an undecided query gives no conflict', () => {
   expect(smallestConflict(numbers, () => undefined)).toBeUndefined();
 });

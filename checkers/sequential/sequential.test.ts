@@ -153,7 +153,7 @@ describe('sequential', () => {
     expect(details).toMatchObject({ by: 'search', order: [2, 0], operations: 2, keys: 1, processes: 2 });
   });
 
-  test('appends are ordered by what they make', () => {
+  test('appends are ordered by their results', () => {
     const { verdict, details } = judge(new Sequential(kv()), ops(APPENDS));
     expect({ verdict, details }).toMatchObject({
       verdict: 'valid',
@@ -279,7 +279,7 @@ describe('properties of sequential', () => {
     if (draws(5000) === 5000) expect(count.get('invalid by search')).toBeGreaterThan(5);
   });
 
-  test('an order that is given is one', () => {
+  test('the reported order is valid', () => {
     fc.assert(
       fc.property(oneAfterTheOther, (history) => {
         const { verdict, details } = judge(new Sequential(register()), history);
@@ -301,7 +301,7 @@ describe('properties of sequential', () => {
     );
   });
 
-  test('the answers that are named contradict each other, and none of them can be left out', () => {
+  test('the reported results contradict each other and are minimal', () => {
     fc.assert(
       fc.property(oneAfterTheOther, (history) => {
         const { verdict, details } = judge(new Sequential(register()), history);

@@ -3,11 +3,11 @@ import { OnlineTransactions } from './online.ts';
 import { misjudged } from './testing/known.ts';
 import { simulate } from './testing/store.ts';
 
-test('stores of known isolation: what they promise holds, what they lack is found', () => {
+test('stores of known isolation: promised levels hold, and stronger ones are violated', () => {
   for (let seed = 1; seed <= 3; seed++) expect(misjudged(seed)).toBeUndefined();
 });
 
-test.each(['lists', 'registers'] as const)('%s: what is broken is found while the history grows', (on) => {
+test.each(['lists', 'registers'] as const)('%s: violations are found online', (on) => {
   const ops = simulate({ transactions: 5000, on, isolation: 'read-committed', hot: 5 });
   const checker = new OnlineTransactions('read-atomic');
   const at = ops.findIndex((op) => checker.push(op) !== undefined);
@@ -15,7 +15,7 @@ test.each(['lists', 'registers'] as const)('%s: what is broken is found while th
   expect(at).toBeLessThan(ops.length / 2);
 });
 
-test.each(['lists', 'registers'] as const)('%s: nothing is found where nothing is broken', (on) => {
+test.each(['lists', 'registers'] as const)('%s: a valid history has no violation', (on) => {
   const checker = new OnlineTransactions('serializable');
   for (const op of simulate({ transactions: 5000, on, isolation: 'serializable', hot: 5 })) {
     expect(checker.push(op)).toBeUndefined();

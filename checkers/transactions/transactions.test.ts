@@ -99,7 +99,7 @@ const CASES: readonly (readonly [
   ['unknown, and seen', history('+0 a x 1', '-0 info', '+1 r x 1'), ['strict-serializable'], undefined],
 ];
 
-describe('what is wrong, and what still holds', () => {
+describe('anomalies and the levels that still hold', () => {
   const cases = CASES.map(([what, ops, holds, name]) => ({ what, ops, holds, name }));
   test.each(cases)('$what', ({ ops, holds, name }) => {
     const { details, verdict, summary } = judged(ops);
@@ -109,7 +109,7 @@ describe('what is wrong, and what still holds', () => {
   });
 });
 
-test('the words of a proof speak of the transactions that it lists', () => {
+test('the text of a proof refers to the transactions that it lists', () => {
   const { details } = judged(history('+0 r x, a y 1', '+1 r y, a x 1'));
   const [{ sentences, transactions }] = details!.broken as [TransactionsDetails['broken'][number]];
   expect(sentences).toEqual([
@@ -163,7 +163,7 @@ test('only committed transactions are counted', () => {
   expect(judged(history('+0 a x 1', '-0 fail')).verdict).toBe('unknown');
 });
 
-test('an element that is there twice: who saw it, and who appended it', () => {
+test('a duplicate element is reported with its reader and its writer', () => {
   const [{ sentences, transactions }] = judged(
     history('+0 a x 1', '-0 ok', '+1 a x 2', '-1 ok', '+2 r x 1 2 1'),
   ).details!.broken as [TransactionsDetails['broken'][number]];
@@ -171,7 +171,7 @@ test('an element that is there twice: who saw it, and who appended it', () => {
   expect(transactions.map(({ process }) => process)).toEqual([2, 0]);
 });
 
-test('a circle is told in as few steps as its keys and sessions allow', () => {
+test('a cycle is explained in as few steps as its keys and sessions allow', () => {
   const between = Array.from({ length: 20 }, (_, at) => `+${at + 2} a x ${at + 2}`);
   const all = Array.from({ length: 22 }, (_, at) => at + 1).join(' ');
   const ops = history('+1 a x 1, a y 1', ...between, '+30 a x 22, r y', `+31 r x ${all}`);
@@ -187,7 +187,7 @@ test('a circle is told in as few steps as its keys and sessions allow', () => {
   expect(stale.transactions).toHaveLength(2);
 });
 
-test('elements are the same when they hold the same', () => {
+test('elements are compared by content', () => {
   const ops: readonly Op[] = [
     { index: 0, time: 0, process: 0, type: 'invoke', f: 'txn', value: [['append', 'x', { a: 1, b: 2 }]] },
     { index: 1, time: 1, process: 0, type: 'ok', f: 'txn', value: [['append', 'x', { b: 2, a: 1 }]] },
@@ -197,7 +197,7 @@ test('elements are the same when they hold the same', () => {
   expect(judged(ops)).toMatchObject({ verdict: 'valid' });
 });
 
-test('a level that was asked for is enough', () => {
+test('meeting the requested level is enough', () => {
   const skew = history('+0 r x, a y 1', '+1 r y, a x 1');
   expect(judged(skew, 'snapshot-isolation').verdict).toBe('valid');
   expect(judged(skew, 'serializable').verdict).toBe('invalid');
@@ -210,7 +210,7 @@ test.each([
     [{ index: 0, time: 0, process: 0, type: 'invoke' as const, f: 'txn', value: [['inc', 'x', 1]] }],
     /expected steps r with append \(lists\) or w \(registers\), but found inc/,
   ],
-])('can not be judged: %s', (_, ops, summary) => {
+])('cannot be checked: %s', (_, ops, summary) => {
   expect(judged(ops)).toMatchObject({
     verdict: 'unknown',
     summary: expect.stringMatching(summary) as string,

@@ -40,12 +40,12 @@ function wroteThenRead(read: number | null): readonly GivenOp[] {
 const keepIn = false;
 
 describe('a history in a test', () => {
-  test('linearizable: passes', async () => {
+  test('a linearizable history passes', async () => {
     await assertLinearizable(wroteThenRead(1), 'register', { keepIn });
     await assertLinearizable(wroteThenRead(1), register(), { keepIn });
   });
 
-  test('not: the message is the explanation, the smallest piece, and a command that shows it again', async () => {
+  test('a violation throws with the explanation, the counterexample and a command that reproduces it', async () => {
     const options = { keepIn: join(folder, 'results') };
     const { verdict, message } = await judgeHistory(wroteThenRead(null), 'register', options);
     expect(verdict).toBe('invalid');
@@ -79,7 +79,7 @@ describe('a history in a test', () => {
     });
   });
 
-  test('that proves nothing, or that takes too long: unknown, which is no success', async () => {
+  test('an inconclusive or timed-out check is unknown and does not pass', async () => {
     await expect(assertLinearizable([], 'register')).rejects.toThrow(
       /unknown whether linearizable[^]*non-vacuity/,
     );
@@ -99,7 +99,7 @@ describe('a history in a test', () => {
     });
   });
 
-  test('a model of one’s own counts, also where it has the name of one of ours', async () => {
+  test('a custom model is used, even if it has the name of a built-in one', async () => {
     const anything: Model = { name: 'register', init: () => null, step: (state) => state };
     expect(await judgeHistory(wroteThenRead(null), anything, { keepIn })).toMatchObject({ verdict: 'valid' });
     const nothing: Model = { name: 'register', init: () => null, step: () => ILLEGAL };
@@ -117,7 +117,7 @@ describe('a history in a test', () => {
     [wroteThenRead(1), undefined, 'expected a model'],
     [wroteThenRead(1).map((op) => ({ ...op, index: 3 })), 'register', 'op 1: index: expected more than 3'],
     ['nowhere.jsonl', 'register', 'no history at nowhere.jsonl'],
-  ])('what is no history is a mistake and not a verdict: %#', async (history, model, message) => {
+  ])('a malformed history is an error, not a verdict: %#', async (history, model, message) => {
     const given = history as readonly GivenOp[];
     await expect(assertLinearizable(given, model, { keepIn })).rejects.toMatchObject({
       name: 'HistoryMistake',
@@ -137,7 +137,7 @@ describe('a plan in a test', () => {
     seed: 3,
   };
 
-  test('as its plan expects: its folder can be judged again', async () => {
+  test('an expected verdict passes, and the run folder can be checked again', async () => {
     const out = join(folder, 'results');
     const run = await runPlan(plan, { out });
     expect(run.verdict).toMatchObject({ plan: 'in-a-test', seed: 3, verdict: 'valid' });
@@ -145,7 +145,7 @@ describe('a plan in a test', () => {
     await assertLinearizable(join(run.folder, 'history.jsonl'), 'kv');
   });
 
-  test('not: rejects with the explanation and the command that shows it again', async () => {
+  test('an unexpected verdict rejects with the explanation and a command that reproduces it', async () => {
     const file = join(root, 'plans/bugs/raft-kv/stale-read.yaml');
     const options = { out: join(folder, 'results'), host: 'sim', seed: 1, set: ['expect=valid'] };
     await expect(runPlan(file, options)).rejects.toMatchObject({
@@ -157,7 +157,7 @@ describe('a plan in a test', () => {
     });
   });
 
-  test('with mistakes: all of them, and nothing is started', async () => {
+  test('an invalid plan reports all errors and starts nothing', async () => {
     const out = join(folder, 'results');
     await expect(runPlan({ ...plan, host: 'simm', tiem: '1s' }, { out })).rejects.toThrow(
       /simm[^]*tiem|tiem[^]*simm/,
@@ -166,7 +166,7 @@ describe('a plan in a test', () => {
   });
 });
 
-describe('in a project of the user’s', () => {
+describe('in a user project', () => {
   beforeEach(() => {
     mkdirSync(join(folder, 'node_modules'));
     symlinkSync(root, join(folder, 'node_modules', 'faultline'), 'dir');
@@ -246,7 +246,7 @@ test('plan', () => runPlan({ system: { name: 'raft-kv' }, host: 'sim', workload:
     expect(run.exitCode).toBe(1);
   });
 
-  test('typed: what is right compiles, what is wrong does not', { tags: ['deep'] }, async () => {
+  test('types: correct code compiles and incorrect code does not', { tags: ['deep'] }, async () => {
     const options = { strict: true, module: 'nodenext', target: 'es2023', noEmit: true, types: [] };
     writeFileSync(
       join(folder, 'tsconfig.json'),
@@ -280,7 +280,7 @@ console.log(word);
     expect(run.exitCode).toBe(0);
   });
 
-  test('typed: what `faultline init` makes is right, by the contract', { tags: ['deep'] }, async () => {
+  test('types: the project from `faultline init` satisfies the contract', { tags: ['deep'] }, async () => {
     cpSync(join(root, 'templates/primary-kv/system'), join(folder, 'system'), { recursive: true });
     const options = { strict: true, checkJs: true, module: 'nodenext', target: 'es2023', noEmit: true };
     const config = {

@@ -41,7 +41,7 @@ const skew: readonly GivenOp[] = [
   },
 ];
 
-test('write skew is no more than snapshot isolation, and a failed matcher says why', async () => {
+test('write skew meets only snapshot isolation, and a failed matcher gives the reason', async () => {
   await expect(skew).toSatisfyLevel('snapshot-isolation');
   await expect(skew).not.toBeSerializable();
   await expect(expect(skew).toBeSerializable()).rejects.toThrow(

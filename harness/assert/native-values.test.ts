@@ -29,7 +29,7 @@ test('a set may be read as a Set, and a counter as a bigint', async () => {
   expect((await judgeHistory(history(2n, 2n, 'add'), 'counter', OPTIONS)).verdict).toBe('valid');
 });
 
-test("a model of one's own receives the recorded types", async () => {
+test('a custom model receives the recorded types', async () => {
   const sum: Model<bigint, { f: string; value?: bigint }, { value?: Set<bigint> }> = {
     name: 'sum',
     init: () => 0n,

@@ -69,7 +69,7 @@ async function job(
 }
 
 test(
-  'every shard runs, and the last job says whether all are there and as expected',
+  'every shard runs, and the last job checks that all are present and as expected',
   { tags: ['deep'] },
   async () => {
     for (const shard of [1, 2, 3, 4]) {

@@ -49,7 +49,7 @@ function plan(text = PLAN, name = 'small.yaml'): string {
 }
 
 describe('run', () => {
-  test('a correct system: exit 0, a folder with everything, and the same verdict when checked again', async () => {
+  test('a correct system exits with 0, writes a complete run folder, and gets the same verdict when checked again', async () => {
     const run = await faultline('run', plan());
     expect(run.stdout, run.stderr).toContain('VALID, as expected');
     expect(run.exitCode).toBe(0);
@@ -89,7 +89,7 @@ describe('run', () => {
     expect(replay.exitCode).toBe(0);
   });
 
-  test('a seeded bug: invalid with its counterexample; as expected or not, by what the plan says', async () => {
+  test('a seeded bug is invalid with a counterexample, and passes only if the plan expects it', async () => {
     const text = PLAN.replace('nodes: 3', 'nodes: 3, bugs: [ack-before-commit]').replace(
       'time: 2s',
       'time: 4s',
@@ -110,7 +110,7 @@ describe('run', () => {
   });
 
   test(
-    'nodes are asked what they know while they run, and once more in the end',
+    'node statuses are sampled during the run and once more at the end',
     { tags: ['deep'] },
     async () => {
       const run = await faultline('run', plan(`${PLAN}checks: [linearizable, invariants]\n`));
@@ -129,14 +129,14 @@ describe('run', () => {
     },
   );
 
-  test('a run that proves too little is unknown, exit 2', async () => {
+  test('an inconclusive run is unknown and exits with 2', async () => {
     const run = await faultline('run', plan(), '--set', 'require.okOps=100000');
     expect(run.exitCode).toBe(2);
     expect(run.stdout).toMatch(/UNKNOWN, expected valid/);
     expect(run.stdout).toMatch(/\? non-vacuity .*ok ops, 100000 required/);
   });
 
-  test('a plan with mistakes: all of them, exit 254, and nothing is started', async () => {
+  test('an invalid plan reports all errors, exits with 254 and starts nothing', async () => {
     const run = await faultline(
       'run',
       plan(PLAN.replace('raft-kv', 'raft-kw').replace('partition', 'partiton').replace('200/s', '-3/s')),
@@ -156,7 +156,7 @@ describe('run', () => {
   });
 
   test(
-    'a gate for CI: each plan again with the next seed, reports for servers, a summary',
+    'CI mode repeats each plan with the next seed, and writes reports and a summary',
     { tags: ['deep'] },
     async () => {
       const summary = join(folder, 'summary.md');
@@ -200,7 +200,7 @@ describe('run', () => {
     },
   );
 
-  test('what there is no time for is not run, and a plan that was not run is no success', async () => {
+  test('runs beyond the budget are skipped, and a plan that never ran does not pass', async () => {
     const args = ['run', plan(), '--time', '30s', '--budget', '20s', '--reporter', 'junit=junit.xml'];
     const run = await faultline(...args);
     expect(run.exitCode, run.stderr).toBe(2);
@@ -219,7 +219,7 @@ describe('run', () => {
     expect(existsSync(join(folder, 'results'))).toBe(false);
   });
 
-  test('two harnesses at once on one machine do not meet', { tags: ['deep'] }, async () => {
+  test('two concurrent runs on one machine do not interfere', { tags: ['deep'] }, async () => {
     // Accept `unknown`: on a busy machine such a short run may be inconclusive, which is not what this test is about.
     const args = ['run', plan(), '--set', 'onUnknown=pass', '--verbose'];
     for (const run of await Promise.all([start(...args), start(...args)])) {
@@ -237,7 +237,7 @@ describe('run', () => {
     expect(run.stderr).toMatch(/^faultline: cannot use a file or folder: .*--out for run folders\)$/);
   });
 
-  test('Ctrl-C in the middle: cleaned up, judged as far as it got, exit 130', async () => {
+  test('Ctrl-C cleans up, checks the partial history and exits with 130', async () => {
     const child = start('run', plan(), '--time', '60s');
     for await (const line of child) if (line.includes('▼ partition')) child.kill('SIGINT');
     const run = await child;
@@ -254,7 +254,7 @@ describe('check', () => {
   const ok = (index: number, type: string, f: string, value: string): string =>
     `${JSON.stringify({ index, time: index, process: 0, type, f, key: 'x', value })}\n`;
 
-  test('a foreign history: the workload is found by looking', async () => {
+  test('the workload of a foreign history is detected', async () => {
     writeFileSync(
       join(folder, 'h.jsonl'),
       ok(0, 'invoke', 'put', '1') +
@@ -267,7 +267,7 @@ describe('check', () => {
     expect(check.stdout).toMatch(/✗ linearizable/);
   });
 
-  test('a run is held against what its plan asks for; invariants are none of a history alone', async () => {
+  test('a run gets the checks of its plan; a bare history has no invariants', async () => {
     const leads = (index: number, node: string): string => {
       const said = { role: 'leader', term: 3, leader: node, logEnd: 0, commit: 0, applied: 0 };
       const value = { state: 'up', ...said, facts: { led: [3], committed: [] } };
@@ -291,7 +291,7 @@ describe('check', () => {
     expect(one.stdout).not.toMatch(/invariants/);
   });
 
-  test('what is no history: its place, and exit 254', async () => {
+  test('a malformed history reports the location and exits with 254', async () => {
     writeFileSync(join(folder, 'h.jsonl'), ok(0, 'invoke', 'put', '1'));
     appendFileSync(join(folder, 'h.jsonl'), 'nonsense\n');
     const check = await faultline('check', 'h.jsonl');
@@ -309,7 +309,7 @@ describe('check', () => {
   const reads = (value: string): string[] => [op(1, 'invoke', 'read', 'nil'), op(1, 'ok', 'read', value)];
   const writes = [op(0, 'invoke', 'write', '1'), op(0, 'ok', 'write', '1')];
 
-  test('several, in gzip or not: a line each and a total; one that is invalid decides', async () => {
+  test('several histories, gzipped or not, print one line each and a total; one invalid history decides the result', async () => {
     const good = write('good.edn', ...writes, ...reads('1'));
     const bad = write('bad.edn.gz', ...writes, ...reads('2'));
     const check = await faultline('check', good, bad, '--witness', 'w', '--counterexample', 'c');
@@ -326,7 +326,7 @@ describe('check', () => {
     expect(lines('c')).toMatchObject([{ history: 'bad.edn.gz', counterexample: { blocked: 2 } }]);
   });
 
-  test('one that is no history among several: none is judged', async () => {
+  test('if one of several histories is malformed, none is checked', async () => {
     const good = write('good.edn', ...writes, ...reads('1'));
     const check = await faultline('check', good, write('bad.edn', ...writes, op(0, 'ok', 'read', '1')));
     expect(check.exitCode).toBe(254);
@@ -334,7 +334,7 @@ describe('check', () => {
     expect(check.stderr).toMatch(/bad\.edn:3:1: expected process 0 to invoke read before its ok/);
   });
 
-  test('an op that the model cannot have is refused, wherever it stands', async () => {
+  test('an op that the model does not support is rejected at any position', async () => {
     const history = write('h.edn', ...writes, op(0, 'invoke', 'cas', '3'));
     const check = await faultline('check', history);
     expect(check.exitCode).toBe(254);
@@ -349,7 +349,7 @@ describe('check', () => {
     );
   });
 
-  test('the verdict follows what is said of the start, of keys and of a failed cas', async () => {
+  test('the verdict follows the options for the initial value, keys and failed cas', async () => {
     const verdict = async (history: string, ...options: string[]): Promise<unknown> => {
       const { stdout, stderr } = await faultline('check', history, '--json', ...options);
       return (JSON.parse(stdout || JSON.stringify(stderr)) as { verdict: unknown }).verdict;
@@ -412,7 +412,7 @@ describe('the rest', () => {
 });
 
 test(
-  'a violation of what the plan does not ask for neither ends the run nor has a part in its verdict',
+  'a violation of a check that the plan omits neither ends the run nor affects its verdict',
   { tags: ['deep'] },
   async () => {
     const plan = fileURLToPath(new URL('../../plans/bugs/raft-kv/stale-read.yaml', import.meta.url));

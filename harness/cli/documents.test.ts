@@ -74,20 +74,20 @@ test.each(documents)('%s: links resolve in the installed package', (file) => {
   }
 });
 
-test('docs/verdict.md tells of every field of a verdict, and of no other', () => {
+test('docs/verdict.md documents exactly the fields of a verdict', () => {
   const text = readFileSync(join(root, 'docs/verdict.md'), 'utf8');
   const [first = ''] = text.split('\n## ');
   const told = [...first.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name);
   expect(told).toEqual(Object.keys(runVerdictSchema.shape));
 });
 
-test('docs/checks.md tells of every check', () => {
+test('docs/checks.md documents every check', () => {
   const text = readFileSync(join(root, 'docs/checks.md'), 'utf8');
   const told = [...text.matchAll(/^\| `([\w-]+)`/gm)].map(([, name]) => name);
   expect(told).toEqual(expect.arrayContaining(CHECKER_NAMES));
 });
 
-test('docs/history.md has a history that is one, and it is linearizable', async () => {
+test('the example history in docs/history.md is well-formed and linearizable', async () => {
   const text = readFileSync(join(root, 'docs/history.md'), 'utf8');
   const [, example = ''] = /```json\n(.*?)```/s.exec(text) ?? [];
   const folder = mkdtempSync(join(tmpdir(), 'faultline-documents-'));

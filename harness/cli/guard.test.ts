@@ -186,7 +186,7 @@ test('a folder that is gone', async () => {
   expect(run.stderr).toMatch(/^faultline: the working directory no longer exists; .*$/);
 });
 
-test('a command that waits for what never comes', async () => {
+test('a command that waits forever', async () => {
   const list = await faultline(
     replaced('program', 'export const main = () => new Promise(() => {})'),
     'list',

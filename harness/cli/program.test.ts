@@ -37,7 +37,7 @@ describe.skipIf(!works)('a server in Python', () => {
   });
 
   test.each(['netns', 'proxies'])(
-    'of a harness that is killed nothing is left on host %s',
+    'a killed harness leaves nothing behind on host %s',
     { tags: ['deep'], timeout: 120_000 },
     async (host) => {
       const temporary = join(folder, 'tmp');
@@ -74,7 +74,7 @@ describe.skipIf(!works)('a server in Python', () => {
   );
 
   test(
-    'where namespaces are refused it runs behind proxies, and what needs more is refused with the reason',
+    'without namespaces it runs behind proxies, and unsupported faults are rejected with the reason',
     { tags: ['deep'] },
     async () => {
       const refused =
@@ -99,7 +99,7 @@ describe.skipIf(!works)('a server in Python', () => {
     },
   );
 
-  test('one that can not start says why', { tags: ['deep'] }, async () => {
+  test('a server that cannot start reports why', { tags: ['deep'] }, async () => {
     const failed = await run('plan.yaml', '--set', 'system.command=python3 server.py --nonsense');
     expect(failed.exitCode).toBe(254);
     expect(failed.stderr).toMatch(/n\d ended at its start: it exited with code 2: server.py: error: /);

@@ -82,7 +82,7 @@ test('a correct history has nothing to explain', async () => {
   expect(await explained('0 put k1 a', '0 ok', '1 get k1', '1 ok a')).toBeUndefined();
 });
 
-test('of a history without times none is told', async () => {
+test('a history without times gets an explanation without times', async () => {
   const ops = history(['0 put k1 a', '0 ok', '0 put k1 b', '0 ok', '1 get k1', '1 ok a']);
   const { sentences = [] } = (await explanationOf(ops.map((op) => ({ ...op, time: 0 })))) ?? {};
   expect(sentences.join(' ')).toContain('acknowledged before the read began');
@@ -167,7 +167,7 @@ describe('what was broken at the time', () => {
     expect(found!.pattern).toBe('split brain: stale read');
   });
 
-  test('what was over before the first of its operations is not told', async () => {
+  test('omits faults that ended before the first operation of the counterexample', async () => {
     const found = await explained(
       'cut n3',
       'cut n3 on',

@@ -76,14 +76,14 @@ test('every seed once, each with its own variation', async () => {
   expect(new Set(plans.map(({ workload, nemesis }) => JSON.stringify([workload, nemesis]))).size).toBe(50);
 });
 
-test('seeds go round at the end of their range', async () => {
+test('seeds wrap around at the end of their range', async () => {
   const { plans, options } = setting(() => judged(), { first: 2 ** 32 - 2, seeds: 4, jobs: 1 });
   await explore(space, options);
   expect(plans.map(({ seed }) => seed)).toEqual([2 ** 32 - 2, 2 ** 32 - 1, 0, 1]);
 });
 
 describe('what failed', () => {
-  test('the first of them ends it, however fast the others were; later seeds are given up', async () => {
+  test('the first failing seed ends the campaign, whichever finished first, and later seeds are cancelled', async () => {
     const open: (() => void)[] = [];
     const stale = invalid('not linearizable on key "k1": nothing explains get k1 → "4" (op 7)');
     const { plans, options } = setting(({ seed }) =>
@@ -134,7 +134,7 @@ describe('what failed', () => {
     expect((await explore(space, crashed.options)).tally).toMatchObject({ seeds: 1, crashed: 1, valid: 0 });
   });
 
-  test('unknown is counted by why, and is neither valid nor a failure', async () => {
+  test('unknown seeds are counted by reason, and are neither valid nor failures', async () => {
     const problems = [{ checker: 'non-vacuity', verdict: 'unknown' as const, summary: '0 ok ops' }];
     const { options } = setting(({ seed }) =>
       seed % 2 ? judged({ verdict: 'unknown', problems }) : judged(),
@@ -147,8 +147,8 @@ describe('what failed', () => {
   });
 });
 
-describe('when it ends', () => {
-  test('from outside, at once, with what is known', async () => {
+describe('ending a campaign', () => {
+  test('an abort returns the partial result immediately', async () => {
     const end = new AbortController();
     const { plans, options } = setting(
       ({ seed }) => {
@@ -161,7 +161,7 @@ describe('when it ends', () => {
     expect(plans.length).toBe(11);
   });
 
-  test('no seed is begun after its time', async () => {
+  test('no seed starts after the time limit', async () => {
     let time = 0;
     const { options } = setting(
       () => {
@@ -196,13 +196,13 @@ describe('steering', () => {
     return plans.sort((a, b) => a.seed - b.seed);
   };
 
-  test('what a seed draws does not depend on how many run at once, nor on which is over first', async () => {
+  test('a variation depends neither on the number of jobs nor on completion order', async () => {
     const alone = await plansOf(1, true);
     expect(await plansOf(8, true)).toEqual(alone);
     expect(await plansOf(8, true, (n) => n * 31)).toEqual(alone);
   });
 
-  test('prefers what reached rare marks; without it every seed is drawn by its number alone', async () => {
+  test('steering prefers seeds that reached rare marks; without it, a variation depends only on its seed', async () => {
     const rare = (plans: readonly Plan[]): number =>
       plans.filter((plan) => marked(plan).marks['rare'] !== undefined).length;
     const [steered, unsteered] = [await plansOf(4, true), await plansOf(4, false)];
@@ -210,7 +210,7 @@ describe('steering', () => {
     expect(steered.slice(0, AHEAD)).toEqual(unsteered.slice(0, AHEAD));
   });
 
-  test('marks are counted by hits and by seeds, the declared ones that were never reached among them', async () => {
+  test('counts marks by hits and by seeds, including declared marks that were never reached', async () => {
     const { options } = setting(marked);
     const { coverage } = await explore(space, options);
     expect(coverage.marks[0]).toEqual({ mark: 'never', about: 'is never reached', hits: 0, seeds: 0 });

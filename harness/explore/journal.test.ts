@@ -28,7 +28,7 @@ const answering = (ran: number[]) => ({
   },
 });
 
-test('what is known is answered again, and only the rest is run', async () => {
+test('reuses recorded outcomes and runs only the remaining seeds', async () => {
   const ran: number[] = [];
   const first = Journal.begin(run, head).recording(answering(ran));
   for (const seed of [1, 2]) await first.run(plan(seed), signal);
@@ -60,7 +60,7 @@ test('a journal of several chunks, out of order and with a gap, answers each see
   expect(Journal.unfinished(parent)!.size).toBe(7);
 });
 
-test('one that came to its end is not gone on with; one that was interrupted is', () => {
+test('resumes an interrupted campaign, but not a finished one', () => {
   Journal.begin(run, head);
   writeFileSync(join(run, 'report.json'), '{"interrupted":true}');
   expect(Journal.unfinished(parent)).toBeDefined();
@@ -69,7 +69,7 @@ test('one that came to its end is not gone on with; one that was interrupted is'
   expect(Journal.unfinished(join(parent, 'none'))).toBeUndefined();
 });
 
-test('the time that seeds took adds up over all starts', async () => {
+test('elapsed time accumulates across resumes', async () => {
   let now = 0;
   const takingASecond = { run: (one: Plan) => ((now += 1000), answering([]).run(one)) };
   await Journal.begin(run, head)

@@ -24,7 +24,7 @@ const fault = (name: 'crash' | 'pause', at: number, until: number): RecordedFaul
   effect: { fault: name, about: name, nodes: ['n1'] },
 });
 
-test('faults that were on at one time are a pair; one after the other they are none', () => {
+test('overlapping faults count as a pair, and consecutive ones do not', () => {
   expect(faultsIn([fault('crash', 0, 10), fault('pause', 10, 20)])).toEqual(['crash', 'pause']);
   expect(faultsIn([fault('crash', 0, 10), fault('pause', 9, 20)])).toEqual(['crash', 'crash+pause', 'pause']);
 });
@@ -32,7 +32,7 @@ test('faults that were on at one time are a pair; one after the other they are n
 describe('values and faults', () => {
   const missing = (): Meetings => new Meetings(spaceOf(plan, catalogue));
 
-  test('each is counted by seeds, and a value that was drawn is met', () => {
+  test('each is counted by seeds, and a sampled value counts as covered', () => {
     const meetings = missing();
     const space = spaceOf(plan, catalogue);
     for (let seed = 0; seed < 200; seed++)
@@ -44,7 +44,7 @@ describe('values and faults', () => {
     expect([...seeds].filter(([name, count]) => !/crash|pause|disk/.test(name) && count === 0)).toEqual([]);
   });
 
-  test('the options that are told of give exactly that value', () => {
+  test('the suggested options give exactly that value', () => {
     for (const { name, kind, reach } of missing().all) {
       if (kind !== 'value') continue;
       const set = reach.replace(/^--set /, '').replace(/^'(.*)'$/, '$1');
@@ -61,7 +61,7 @@ describe('values and faults', () => {
   });
 });
 
-test('what reaches a mark is found by trying, an option and then a fault with it', async () => {
+test('searches for a way to reach a mark, first with an option and then with an added fault', async () => {
   const runner = {
     run: ({ system, nemesis }: Plan) =>
       Promise.resolve({

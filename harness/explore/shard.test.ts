@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { has, readShard, type Shard } from './shard.ts';
 
-test('shards have every place between them, and none twice', () => {
+test('the shards cover every position exactly once', () => {
   const shards = Array.from({ length: 3 }, (_, at): Shard => ({ index: at + 1, of: 3 }));
   for (let place = 0; place < 20; place++)
     expect(shards.filter((shard) => has(shard, place))).toHaveLength(1);

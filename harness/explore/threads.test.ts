@@ -23,12 +23,12 @@ const start = (options: { limit?: number; threads?: number } = {}): void => {
 const never = new AbortController().signal;
 const run = (seed: number, signal = never): Promise<SeedOutcome> => threads.run({ ...plan, seed }, signal);
 
-test('an outcome comes back as it is', async () => {
+test('returns an outcome unchanged', async () => {
   start();
   expect(await run(5)).toMatchObject({ kind: 'judged', verdict: 'invalid', marks: { seen: 1 } });
 });
 
-test('what a thread throws is its seed’s failure, with its stack', async () => {
+test('an exception in a thread fails its seed, with the stack', async () => {
   start();
   const outcome = await run(1);
   expect(outcome).toMatchObject({ kind: 'crashed' });
@@ -36,7 +36,7 @@ test('what a thread throws is its seed’s failure, with its stack', async () =>
 });
 
 test(
-  'threads that exit or run out of memory: their own seed’s failure; the seeds beside and after them are run',
+  'a thread that exits or runs out of memory fails only its own seed',
   { tags: ['deep'] },
   async () => {
     start();
@@ -49,7 +49,7 @@ test(
   },
 );
 
-test('a thread has the memory that it is given', async () => {
+test('a thread gets the given memory limit', async () => {
   const telling = new URL(
     `data:text/javascript,import { resourceLimits } from 'node:worker_threads';
      export default () => { throw new Error(resourceLimits.maxOldGenerationSizeMb + ' MiB') }`,
@@ -78,7 +78,7 @@ test('closing aborts the seed that runs and those that wait', async () => {
   expect(await Promise.all(others)).toEqual([{ kind: 'aborted' }, { kind: 'aborted' }]);
 });
 
-test('ended from outside, threads in an endless loop end', { tags: ['deep'] }, async () => {
+test('an abort terminates threads in an endless loop', { tags: ['deep'] }, async () => {
   start();
   const end = new AbortController();
   const channel = new BroadcastChannel(LOOPING);
@@ -96,4 +96,4 @@ test('ended from outside, threads in an endless loop end', { tags: ['deep'] }, a
   expect(getActiveResourcesInfo().filter((name) => name.includes('Worker'))).toEqual([]);
 });
 
-test('the built worker is there', () => expect(fileURLToPath(worker)).toMatch(/dist.*odd-worker\.js$/));
+test('the built worker exists', () => expect(fileURLToPath(worker)).toMatch(/dist.*odd-worker\.js$/));

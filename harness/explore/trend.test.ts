@@ -37,13 +37,13 @@ test('each campaign adds a line, and is compared with the one before', () => {
   ]);
 });
 
-test('a value that was taken out of the plan is not said to be met', () => {
+test('a value that was removed from the plan is not reported as covered', () => {
   add({ 'nodes 7': 0 });
   expect(add({}).gained).toEqual([]);
 });
 
 test.each([{ host: 'process' }, { shard: '1/2' }])(
-  'a campaign with %o is compared only with its like',
+  'a campaign with %o is compared only with matching campaigns',
   (other) => {
     add({ crash: 1 });
     expect(add({ crash: 0 }, other).before).toBeUndefined();
@@ -57,7 +57,7 @@ test.each<[string, (text: string) => string]>([
   ['CRLF', (text) => text.replaceAll('\n', '\r\n')],
   ['no last line end', (text) => text.trimEnd()],
   ['blank lines', (text) => `\n${text} \n`],
-])('a file saved with %s goes on', (_, saved) => {
+])('a file saved with %s can be appended to', (_, saved) => {
   add({ crash: 0 });
   writeFileSync(file, saved(readFileSync(file, 'utf8')));
   expect(add({ crash: 1 }).gained).toEqual(['crash']);

@@ -57,7 +57,7 @@ describe.each(Object.entries(BASES))('%s', (_, text) => {
     );
   });
 
-  test('so is every mutation, and a mutation of that', () => {
+  test('so is every mutation, and every mutation of a mutation', () => {
     fc.assert(
       fc.property(seeds, seeds, seeds, (parent, child, grandchild) => {
         const one = mutate(space, drawVariation(space, parent), child, 'figure-8');
@@ -68,7 +68,7 @@ describe.each(Object.entries(BASES))('%s', (_, text) => {
     );
   });
 
-  test('the same seed draws the same', () => {
+  test('the same seed gives the same variation', () => {
     fc.assert(
       fc.property(seeds, (seed) => {
         const again = spaceOf(planFrom(text), catalogue);
@@ -128,7 +128,7 @@ describe('what varies', () => {
     expect(all.some(({ ops }) => 'put' in ops)).toBe(false);
   });
 
-  test('by orders of magnitude: from 1 to 100 as often as from 100 to 10,000', () => {
+  test('samples log-uniformly: 1 to 100 is as likely as 100 to 10,000', () => {
     const rates = drawn(`${SMALL}explore: { rate: { min: 1/s, max: 10000/s } }\n`, 2000).map(
       ({ rate }) => rate,
     );
@@ -137,7 +137,7 @@ describe('what varies', () => {
     expect(Math.abs(below - 1000)).toBeLessThan(160);
   });
 
-  test('by default: sizes, clients, rate, keys, faults, functions; not what could make a correct system fail', () => {
+  test('by default varies sizes, clients, rate, keys, faults and functions, but nothing that could fail a correct system', () => {
     const all = drawn(SMALL);
     expect(new Set(all.map(({ nodes }) => nodes))).toEqual(new Set([3, 4, 5]));
     for (const part of ['clients', 'rate', 'keys', 'opTimeout', 'ops', 'nemesis'] as const)
@@ -163,7 +163,7 @@ describe('what varies', () => {
     for (const { nemesis } of drawn(BASES['its own faults'], 50)) expect(nemesis).toEqual(own);
   });
 
-  test('unless it says what to draw', () => {
+  test('explore.faults replaces the faults of the plan', () => {
     const text = `${BASES['its own faults']}explore: { faults: [crash] }\n`;
     const all = drawn(text, 50).flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault));
     expect(new Set(all)).toEqual(new Set(['crash']));
@@ -174,7 +174,7 @@ describe('what varies', () => {
     expect(() => spaceOf(planFrom(text), catalogue)).toThrow(UnexplorableError);
   });
 
-  test('one part of a seed does not depend on what another part is drawn from', () => {
+  test('changing the range of one dimension does not change the others', () => {
     const [a, b] = [drawn(SMALL, 50), drawn(`${SMALL}explore: { keys: 7, clients: [1, 2] }\n`, 50)];
     expect(b.map(({ rate, ops, nemesis }) => ({ rate, ops, nemesis }))).toEqual(
       a.map(({ rate, ops, nemesis }) => ({ rate, ops, nemesis })),
@@ -182,14 +182,14 @@ describe('what varies', () => {
   });
 });
 
-describe('what a run must have shown', () => {
+describe('the required number of operations', () => {
   const okOps = (text: string, rate: number, time: number): number => {
     const space = spaceOf(planFrom(text), catalogue);
     return planOf(space, { ...drawVariation(space, 1), rate, time }, 1).require.okOps;
   };
   const text = `${SMALL}require: { okOps: 400 }\n`; // the plan invokes 2000 operations
 
-  test('is in proportion to what is invoked, and never more than the plan says', () => {
+  test('is proportional to the invoked operations, and at most the value in the plan', () => {
     expect(okOps(text, 200, 10_000)).toBe(400);
     expect(okOps(text, 50, 10_000)).toBe(100);
     expect(okOps(text, 50, 5_000)).toBe(50);

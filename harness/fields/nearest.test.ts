@@ -13,6 +13,6 @@ test.each([
   ['on', 'one'],
 ])('%s is %s', (word, meant) => expect(nearest(word, SHAPES)).toBe(meant));
 
-test.each(['minorities', 'x', '', 'completely-different', 'l'.repeat(1000)])('%.20s is nothing', (word) =>
+test.each(['minorities', 'x', '', 'completely-different', 'l'.repeat(1000)])('%.20s has no match', (word) =>
   expect(nearest(word, SHAPES)).toBeUndefined(),
 );

@@ -70,7 +70,7 @@ describe('durations', () => {
     expect(told(parseDuration('10ms', { min: 10 }))).toBe(10);
   });
 
-  test('what was parsed formats to a text that parses to the same', () => {
+  test('parsing and formatting round-trip', () => {
     const text = fc
       .tuple(fc.double({ min: 0, max: 1e5, noNaN: true }), fc.constantFrom('h', 'm', 's', 'ms', 'us'))
       .map(([number, unit]) => `${number.toFixed(9)}${unit}`);
@@ -121,7 +121,7 @@ describe('rates', () => {
     [null, 'expected a rate such as 500/s, or max, found nothing'],
   ])('%j: %s', (text, problem) => expect(told(parseRate(text))).toBe(problem));
 
-  test('what was parsed formats to a text that parses to the same', () => {
+  test('parsing and formatting round-trip', () => {
     const text = fc
       .tuple(fc.double({ min: 0.001, max: 1e6, noNaN: true }), fc.constantFrom('s', 'm'))
       .map(([number, unit]) => `${number.toFixed(6)}/${unit}`);
@@ -147,7 +147,7 @@ describe('durations that may be negative', () => {
     ['6s', 'expected a duration from -5s to 5s, found `6s`'],
   ])('%j: %s', (text, expected) => expect(told(parseDuration(text, limits))).toBe(expected));
 
-  test('format to what they were', () => {
+  test('round-trip through formatting', () => {
     expect([-2000, -1500, -0.5].map(formatDuration)).toEqual(['-2s', '-1500ms', '-0.5ms']);
   });
 });
@@ -173,11 +173,11 @@ describe('shares', () => {
     [null, 'expected a probability such as 5% or 0.05, found nothing'],
   ])('%j: %s', (input, expected) => expect(told(parseShare(input, limits))).toBe(expected));
 
-  test('below 0 where that is allowed', () => {
+  test('may be negative where that is allowed', () => {
     expect(parseShare('-0.5%', { ...limits, min: -1 })).toEqual({ value: -0.005 });
   });
 
-  test('every one formats to what parses to it', () => {
+  test('every value round-trips', () => {
     fc.assert(
       fc.property(fc.double({ min: -1, max: 1, noNaN: true }), (share) => {
         const value = share === 0 ? 0 : share;

@@ -18,7 +18,7 @@ function prepared(name: string, source?: string): Promise<void> {
   return prepareSystem(system, { bugs: [], options: { module } });
 }
 
-test('a module of the user’s is there when the system is made', async () => {
+test('a user module is loaded before the system is created', async () => {
   await prepared('good.mjs', 'export function map() {}\nexport function reduce() {}\n');
   expect(moduleAt(join(folder, 'good.mjs'))).toBeDefined();
 });
@@ -28,7 +28,7 @@ test('without one nothing is loaded', async () => {
   expect(moduleAt('')).toBeUndefined();
 });
 
-describe('what is no module is told by its path, and why', () => {
+describe('an invalid module is reported with its path and the reason', () => {
   test.each<[string, string | undefined, RegExp]>([
     ['none.mjs', undefined, /can't load the module .*none\.mjs/],
     ['broken.mjs', 'export function map( {', /can't load the module .*broken\.mjs: /],

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { HeapMonitor } from './heap-monitor.ts';
 
-test('a history that memory does not hold is refused, garbage is not counted', () => {
+test('a history that does not fit in memory is rejected, not counting garbage', () => {
   let [live, garbage, collected] = [0, 0, 0];
   const room = new HeapMonitor({
     limit: 100 * 2 ** 20,

@@ -269,7 +269,7 @@ describe('keys', () => {
   });
 });
 
-describe('first values, nil and answers', () => {
+describe('initial values, nil and results', () => {
   const lost = [...done(0, 'write', '1'), ...done(1, 'read')];
   test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
     ['nil after a write', 'edn', lost, {}, /^invalid .*--nil-reads unknown$/],
@@ -404,7 +404,7 @@ test.each(['k', 'lock', 'accountId', 'file-name'])(
   },
 );
 
-test('what only the end of a long history shows is found all the same', async () => {
+test('detects properties that appear only at the end of a long history', async () => {
   const writes = Array.from({ length: 600 }, (_, n) => done(0, 'add', String(n))).flat();
   const all = `[${Array.from({ length: 599 }, (_, n) => n).join(',')}]`;
   const lines = [...writes, ...done(1, 'read', undefined, all)];

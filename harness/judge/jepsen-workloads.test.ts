@@ -226,7 +226,7 @@ describe('registers and transactions', () => {
   ]);
 });
 
-describe('a refusal names what fits', () => {
+describe('an error suggests an option that fits', () => {
   cases({}, [
     ['bank', ['0 transfer {:amount 1}', '0 read nil -> {0 1}'], /with --checker bank$/],
     ['kafka', ['0 send [[:send 1 1]]'], /with --checker logs$/],

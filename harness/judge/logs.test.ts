@@ -45,6 +45,6 @@ test('a pattern of the plan takes the place of panics', async () => {
   expect(await judged(`${'x'.repeat(200_000)}\nlast`, 'corrupt')).toMatch(/^valid: .* \(2 lines in 1 log\)$/);
 });
 
-test('without a log nothing is known', async () => {
+test('without a log the verdict is unknown', async () => {
   expect(await judged(undefined)).toBe('unknown: there are no logs');
 });

@@ -72,13 +72,13 @@ test('a violation shows while the history is still being written', async () => {
   });
 });
 
-test('a watch that breaks says so', async () => {
+test('a crash of the online checker is reported', async () => {
   expect(await watched('kv', [put('ok', 'never invoked')])).toEqual({
     failure: expect.stringContaining('completes an operation that it did not invoke') as string,
   });
 });
 
-test('a broken invariant shows as well, where the plan asks for it', async () => {
+test('a violated invariant is reported too, if the plan checks invariants', async () => {
   const leads = (node: string): Entry => ({
     process: 'host',
     type: 'info',
@@ -105,7 +105,7 @@ test('a broken invariant shows as well, where the plan asks for it', async () =>
   expect(await watched('kv', entries, ['linearizable', 'invariants'])).toEqual({ violation });
 });
 
-test('with `tells` it reports how far it has come, and why a violation is one', async () => {
+test('with `tells` it reports its progress and explains a violation', async () => {
   const file = join(folder, 'history.jsonl');
   const entries = ['a', 'b', 'c'].flatMap((value, round) => [
     put('invoke', value),
@@ -145,7 +145,7 @@ test('with `tells` it reports how far it has come, and why a violation is one', 
   expect(explanation.sentences.join(' ')).toContain('read "a"');
 });
 
-test('transactions that break their level, with the proof in words', async () => {
+test('reports transactions that violate their level, with the proof', async () => {
   const entries = simulate({
     transactions: 1000,
     on: 'lists',

@@ -33,7 +33,7 @@ function agenda(files: { readonly [path: string]: string }) {
   };
 }
 
-test('each bug by its own plan and by the swarm of its system', () => {
+test('searches for each bug with its own plan and with the swarm of its system', () => {
   expect(
     agenda({
       'bugs/raft-kv/stale-read.yaml': 'host: sim\n',
@@ -69,7 +69,7 @@ test('a bug without a plan of its own is not left out', () => {
   ]);
 });
 
-test('a swarm that expects a violation, or has a bug, says nothing of a correct system', () => {
+test('a swarm that expects a violation or enables a bug is not used for the correct system', () => {
   expect(
     agenda({
       'explore/a.yaml': 'expect: invalid\n',
@@ -83,7 +83,7 @@ test('a plan with mistakes is refused', () => {
   expect(() => agendaOf(folder, catalogue)).toThrow(BadPlan);
 });
 
-test('every seeded bug that ships has a plan of its own that switches it on, and a swarm', async () => {
+test('every built-in seeded bug has a plan that enables it, and a swarm', async () => {
   const all = await loadCatalogue();
   const { aims } = agendaOf(shippedPlans()!, all);
   expect(aims.length).toBeGreaterThanOrEqual(16);

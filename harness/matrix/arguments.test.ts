@@ -8,7 +8,7 @@ const given = (text: string) =>
     catalogue,
   );
 
-test('everything but correct seeds, where nothing is said', () => {
+test('defaults to everything except seeds of correct systems', () => {
   const { sections, seeds, tries, duration, isAsked, systems, json } = given('');
   expect({ sections, seeds, tries, duration, json }).toEqual({
     sections: ['plan', 'processes', 'swarm'],
@@ -21,7 +21,7 @@ test('everything but correct seeds, where nothing is said', () => {
   expect(isAsked({ system: 'raft-kv', bug: 'stale-read' })).toBe(true);
 });
 
-test('what is asked for, and nothing else', () => {
+test('selects only what is requested', () => {
   const { isAsked, systems, sections, seed, duration, correct } = given(
     '--system raft-kv --bug stale-read --only swarm --only plan --seed 0 --for 4m',
   );

@@ -65,7 +65,7 @@ test.each(['plan', 'swarm'] as const)(
   },
 );
 
-test('what does not show in so many seeds is not found', async () => {
+test('a bug that does not appear within the seed limit is not found', async () => {
   const { aim, options } = scene({ seeds: 3 });
   const heard: number[] = [];
   const row = await look({ ...aim, bug: 'snapshot-loses-tail' }, 'plan', 'sim', {

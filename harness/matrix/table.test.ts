@@ -43,7 +43,7 @@ const matrix = (bugs: readonly Row[], clean: readonly CorrectRow[] = []): Matrix
   correct: clean,
 });
 
-test('a table a system, a line a bug, a column a way that was gone', () => {
+test('prints one table per system, one row per bug and one column per search method', () => {
   const text = matrixTable(
     matrix(
       [

@@ -46,7 +46,7 @@ const op = (ms: number, type: Op['type'], rest: Partial<Op>): Op => ({
 const drawn = (way: MessageTrace | undefined, width = 100): string[] =>
   drawTrace(way!, width).map(({ text }) => text);
 
-test('follows a value to every node that lacked it, and leaves out what is only like it', async () => {
+test('traces a value to every node that lacked it, and ignores similar values', async () => {
   const file = recorded(`
     5  c1 n0 {"type":"broadcast","message":1,"msg_id":1}
     7  n0 n1 {"type":"gossip","round":7,"seen":[1]}
@@ -71,7 +71,7 @@ test('follows a value to every node that lacked it, and leaves out what is only 
   ]);
 });
 
-test('shows what a node asked of a service, and has no lanes where there is no room', async () => {
+test('shows the requests of a node to a service, and omits lanes in a narrow terminal', async () => {
   const file = recorded(`
     10 c1 n0 {"type":"add","delta":3,"msg_id":1}
     11 n0 seq-kv {"type":"read","key":"sum","msg_id":7}
@@ -121,7 +121,7 @@ const opsOf = (path: string): readonly Op[] =>
     .split('\n')
     .map((line) => JSON.parse(line) as Op);
 
-describe('a write that Raft acknowledged was with a majority before, by its messages alone', () => {
+describe('the messages show that a write reached a majority before Raft acknowledged it', () => {
   const wasWithMajority = async (host: string): Promise<void> => {
     const { folder: path } = await run(PLAN, `host=${host}`);
     const ops = opsOf(path);
@@ -143,7 +143,7 @@ describe('a write that Raft acknowledged was with a majority before, by its mess
   test.each(['process'])('%s', { tags: ['deep'] }, wasWithMajority);
 });
 
-test('a stale read shows a leader that asked nobody', async () => {
+test('a stale read shows a leader that contacted no other node', async () => {
   const { folder: path, telling } = await run(
     readFileSync('plans/bugs/raft-kv/stale-read.yaml', 'utf8'),
     'host=sim',

@@ -17,12 +17,12 @@ const files = readdirSync('plans', { recursive: true, encoding: 'utf8' }).filter
 );
 
 describe.each(files)('%s', (file) => {
-  test('is a plan', () => {
+  test('is a valid plan', () => {
     const loaded = loadPlan(join('plans', file), {}, catalogue);
     expect('problems' in loaded ? formatProblems(loaded.problems) : '').toBe('');
   });
 
-  test('is one by the JSON Schema too', () => {
+  test('also satisfies the JSON Schema', () => {
     expect(schema.safeParse(parse(readFileSync(join('plans', file), 'utf8'))).error?.issues ?? []).toEqual(
       [],
     );
@@ -39,7 +39,7 @@ test.each([
   { nemesis: [{ fault: 'clock', offset: '-2s' }] },
   { nemesis: [{ fault: 'disk', trouble: 'slow', delay: '200ms' }] },
   { nemesis: [{ fault: 'flip', for: 0 }] },
-])('%j is a plan by the JSON Schema', (more) => {
+])('%j satisfies the JSON Schema', (more) => {
   expect(schema.safeParse({ ...good, ...more }).error?.issues ?? []).toEqual([]);
 });
 
@@ -57,7 +57,7 @@ test.each([
   { nemesis: [{ fault: 'packet', loss: '-5%' }] },
   { nemesis: [{ fault: 'clock', offset: 5 }] },
   { nemesis: [{ fault: 'disk', trouble: 'sick' }] },
-])('%j is no plan by the JSON Schema', (wrong) => {
+])('%j violates the JSON Schema', (wrong) => {
   expect(schema.safeParse(good).success).toBe(true);
   expect(schema.safeParse({ ...good, ...wrong }).success).toBe(false);
 });

@@ -30,7 +30,7 @@ function files(...names: readonly string[]): void {
 const find = (...asked: readonly string[]) => findPlans(asked, ['faultline', 'plan']);
 
 describe('with no plan named', () => {
-  test('the usual file, and before it none in plans/', () => {
+  test('the default file takes precedence over plans/', () => {
     files('plans/a.yaml', 'plan.yml');
     expect(find()).toEqual(['plan.yml']);
     files('faultline.yaml');
@@ -53,7 +53,7 @@ test('a folder stands for the plans in it, and not for other YAML', () => {
   expect(find('all')).toEqual(['all/x/one.yaml', 'all/y/two.yaml']);
 });
 
-test('a name stands for a plan of the user, then for one that ships', () => {
+test('a name refers to a user plan first, then to a built-in one', () => {
   const shipped = shippedPlans()!;
   expect(find('raft-kv')).toEqual([join(shipped, 'raft-kv.yaml')]);
   expect(find('bugs/gfs/no-checksum')).toEqual([join(shipped, 'bugs', 'gfs', 'no-checksum.yaml')]);
@@ -62,7 +62,7 @@ test('a name stands for a plan of the user, then for one that ships', () => {
   expect(find('raft-kv')).toEqual(['plans/raft-kv.yaml']);
 });
 
-test('a path that is not there is no plan that ships: the user is told of it', () => {
+test('a missing path is reported instead of matching a built-in plan', () => {
   expect(find('plans/raft-kv.yaml', 'raft-kw')).toEqual(['plans/raft-kv.yaml', 'raft-kw']);
   const hintOf = (file: string) => {
     const loaded = loadPlan(file, {}, catalogue);
@@ -73,7 +73,7 @@ test('a path that is not there is no plan that ships: the user is told of it', (
   expect(hintOf('zzzzzzzz')).toContain('faultline list plans');
 });
 
-test('each name that is listed can be run, and says what it is for', () => {
+test('each listed name can be run and has a description', () => {
   const all = planNames();
   expect(all.map(({ name }) => name)).toEqual(
     expect.arrayContaining(['raft-kv', 'real/etcd', 'explore/gfs']),

@@ -9,7 +9,7 @@ function formatted(text: string, set: readonly string[] = []): string {
   return 'plan' in resolved ? 'a plan' : formatProblems(resolved.problems);
 }
 
-test('a problem with its place, and one of an option', () => {
+test('formats a problem in a file and a problem in an option', () => {
   const text = `system: { name: raft-kv }
 workload: { name: kv }
 nemesis:
@@ -44,7 +44,7 @@ test('the gutter is as wide as the line number', () => {
 `);
 });
 
-test('of a long line a window is shown', () => {
+test('shows only a window of a long line', () => {
   const faults = '{ fault: pause }, '.repeat(20);
   const text = `system: { name: raft-kv }\nworkload: { name: kv }\nnemesis: [${faults}{ fault: puase }, ${faults}]\n`;
   expect(formatted(text)).toBe(`error: nemesis.20.fault: unknown fault \`puase\`
@@ -68,7 +68,7 @@ test('escape sequences of a plan, a file name or an option never reach the termi
   expect(shown.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Cf}]/u);
 });
 
-test('the mark stands under its place after a tab and after what is shown longer than it is', () => {
+test('the caret is aligned after tabs and escaped characters', () => {
   const text = 'system: { name: raft-kv }\nworkload: { name: kv }\nchecks: [\t"\u0007", x]\n';
   expect(
     formatted(text)
@@ -93,7 +93,7 @@ test('problems of several files, and too many of them', () => {
   expect(formatProblems([])).toBe('');
 });
 
-test('colours are the caller’s', () => {
+test('the caller supplies the colours', () => {
   const paint = (name: string) => (text: string) => `<${name}>${text}</${name}>`;
   const problems = [
     { file: 'p', line: 1, column: 1, path: 'seed', message: 'no', excerpt: { text: 'x', length: 1 } },

@@ -33,7 +33,7 @@ test('a good file, with a byte order mark and Windows line ends', () => {
   expect(loadPlan(file, { seed: '7' }, catalogue)).toMatchObject({ plan: { name: 'mine', seed: 7 } });
 });
 
-test('no such file, but one of nearly that name', () => {
+test('suggests a similar name for a missing file', () => {
   writeFileSync(join(folder, 'raft-kv.yaml'), GOOD);
   expect(problemAt(join(folder, 'raftkv.yaml'))).toEqual({
     file: join(folder, 'raftkv.yaml'),
@@ -46,7 +46,7 @@ test('no such file, but one of nearly that name', () => {
   expect(problemAt(join(folder, 'nowhere', 'p.yaml')).message).toBe('file not found');
 });
 
-test('a folder, a device, a name that is no name', () => {
+test('a folder, a device and an invalid name', () => {
   mkdirSync(join(folder, 'plans'));
   expect(problemAt(join(folder, 'plans')).message).toBe('this is a directory');
   expect(problemAt('/dev/zero').message).toBe('this is a device');
@@ -102,7 +102,7 @@ test.each([
   expect(problem.message).toMatch(message);
 });
 
-test('such characters inside a text, or in a comment, are no mistake', () => {
+test('such characters are allowed inside strings and comments', () => {
   expect(problemOf(`${GOOD}name: "a\u00a0b" # \u201cquoted\u201d\n`).message).toMatch(
     /^expected a name made of/,
   );

@@ -53,7 +53,7 @@ describe('the text', () => {
     ['__proto__', `${GOOD}__proto__: { seed: 1 }\n`],
   ])('%s', (_, text) => expect(said(text)).toMatchSnapshot());
 
-  test('more mistakes than anyone reads', () => {
+  test('limits the number of reported errors', () => {
     const fields = Array.from({ length: 600 }, (_, i) => `x${i}: 1\n`).join('');
     expect(withGood(fields).split('\n').slice(-1)).toEqual(['503:1  100 more errors are not listed']);
   });
@@ -62,7 +62,7 @@ describe('the text', () => {
     expect(withGood('nemesis: [&p { fault: pause }, *p]\n')).toBe('a plan');
   });
 
-  test('a bomb of aliases is not', () => {
+  test('an alias bomb is rejected', () => {
     const bomb = Array.from(
       { length: 12 },
       (_, i) => `x${i}: &x${i} [${i ? `*x${i - 1}, `.repeat(9) : 'lol'}]`,
@@ -260,7 +260,7 @@ describe('nemesis', () => {
     );
   });
 
-  test('a crash may be over at once', () => {
+  test('a crash may have a duration of 0', () => {
     expect(withFault('{ fault: crash, every: 5s, for: 0 }')).toBe('a plan');
   });
 });
@@ -376,7 +376,7 @@ describe('options of the command line', () => {
     `);
   });
 
-  test('those of the file and of options together, the file first', () => {
+  test('reports errors of the file before errors of options', () => {
     expect(said(`${GOOD}hots: process\n`, { set: ['workload.rate=fast'], seed: '-1' }))
       .toMatchInlineSnapshot(`
         "3:1 hots unknown field \`hots\`

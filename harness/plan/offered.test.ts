@@ -25,7 +25,7 @@ test('a store without cas is not asked for any', () => {
   expect(said('name: kv, ops: { get: 1, put: 1, cas: 0 }')).toEqual({ get: 1, put: 1, cas: 0 });
 });
 
-test('a plan that weighs what the system lacks is told what it offers', () => {
+test('a plan that weights an unsupported operation gets the list of supported ones', () => {
   const text = said('name: kv, ops: { get: 1, cas: 1 }');
   expect(text).toContain('workload `kv` needs `cas`, which this system does not support');
   expect(text).toContain('leave it out: `ops: { get: 5, put: 3 }`');
@@ -34,7 +34,7 @@ test('a plan that weighs what the system lacks is told what it offers', () => {
   );
 });
 
-test('what reads in the end is needed even where it has no weight', () => {
+test('the operation for final reads is required even without a weight', () => {
   const store = { ...catalogue.systems['store']!, operations: ['put'] };
   const resolved = resolvePlan(
     'system: { name: store }\nworkload: { name: kv, ops: { put: 1 } }\n',

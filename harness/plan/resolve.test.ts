@@ -49,7 +49,7 @@ function planOf(text: string, overrides: Overrides = {}, file = 'plans/small.yam
   throw new Error(formatProblems(resolved.problems));
 }
 
-test('a plan that says everything', () => {
+test('a plan with every field', () => {
   const fixed = (ms: number) => ({ min: ms, max: ms });
   expect(planOf(FULL)).toEqual({
     name: 'raft-kv-partitions',
@@ -114,7 +114,7 @@ test('a plan that says everything', () => {
   });
 });
 
-test('given operations say how many clients and keys there are', () => {
+test('listed operations determine the numbers of clients and keys', () => {
   const { workload } = planOf(`system: { name: raft-kv }
 workload:
   name: kv
@@ -129,7 +129,7 @@ workload:
   ]);
 });
 
-test('given faults name every link, and are told of as if they had been drawn', () => {
+test('listed faults name every link, and are described like generated ones', () => {
   const { nemesis, schedule } = planOf(`${SMALL}schedule:
   - { at: 1.2s, for: 300ms, fault: partition, links: [n1-n2, n1-n3, n2>n1] }
   - { at: 2s, for: 0, fault: crash, nodes: [n3, n2] }
@@ -173,7 +173,7 @@ test('checks that judge what the workload does', () => {
   ]);
 });
 
-test('a plan that says only what it must', () => {
+test('a minimal plan', () => {
   const { seed, ...plan } = planOf(SMALL);
   expect(seed).toBeGreaterThanOrEqual(0);
   expect(seed).toBeLessThan(2 ** 31);
@@ -221,7 +221,7 @@ test.each([
   [`${'x'.repeat(200)}.yaml`, 'x'.repeat(100)],
 ])('the plan of %s is named %s', (file, name) => expect(planOf(SMALL, {}, file).name).toBe(name));
 
-test('fields with nothing below them are as good as absent', () => {
+test('empty fields are treated as absent', () => {
   const plan = planOf(
     'system:\n  name: raft-kv\n  bugs:\n  # - stale-read\n  options:\nworkload: { name: kv }\nnemesis:\n  # later\n',
   );
@@ -253,7 +253,7 @@ describe('overrides', () => {
     expect(plan).toMatchObject({ require: { okOps: 5 }, seed: 7, time: 90_000 });
   });
 
-  test('make what is not there', () => {
+  test('create missing fields', () => {
     const plan = planOf(SMALL, {
       set: ['require.okOps=9', 'nemesis.0.fault=pause', 'system.options.preVote=false'],
     });
@@ -261,7 +261,7 @@ describe('overrides', () => {
     expect(plan.system.options['preVote']).toBe(false);
   });
 
-  test('of a mistake in the file make it go away', () => {
+  test('can fix an error in the file', () => {
     expect(planOf(`${SMALL}time: 5 apples\n`, { time: '5s' }).time).toBe(5000);
   });
 });
@@ -288,7 +288,7 @@ function holds(text: string, overrides: Overrides): void {
   expect(formatProblems(resolved.problems).replaceAll('\n', '')).not.toMatch(/[\p{Cc}\p{Cf}]/u);
 }
 
-describe('whatever the text, there is a plan or a problem with its place', () => {
+describe('any text gives a plan or a problem with a location', () => {
   const scrap = fc.oneof(
     fc.constantFrom(...'{}[]:,-#&*!|>\'"%@`?~\n\t '),
     fc.constantFrom(
@@ -329,7 +329,7 @@ describe('whatever the text, there is a plan or a problem with its place', () =>
     );
   });
 
-  test('made of scraps', () => {
+  test('made of random fragments', () => {
     fc.assert(
       fc.property(fc.array(scrap, { maxLength: 30 }), (scraps) => holds(scraps.join(''), {})),
       { numRuns: draws(300) },
@@ -392,7 +392,7 @@ test.each<[string, object]>([
   ['disk', { fault: 'disk', target: 'one', trouble: 'slow', delay: 100 }],
   ['disk, trouble: full, target: n2', { fault: 'disk', target: { node: 'n2' }, trouble: 'full' }],
   ['flip', { fault: 'flip', target: 'one' }],
-])('what a fault does not say: %s', (fault, expected) => {
+])('defaults of a fault: %s', (fault, expected) => {
   const { timing: _, ...entry } = planOf(`${SMALL}nemesis: [{ fault: ${fault} }]\n`).nemesis[0]!;
   expect(entry).toEqual(expected);
 });
@@ -402,7 +402,7 @@ test.each<[string, number, number, number]>([
   [', loss: 1%', 0.01, 0, 0],
   [', duplicate: 0.5', 0, 0.5, 0],
   [', reorder: 10%, loss: 20%', 0.2, 0, 0.1],
-])('what is asked of packets: %s', (fields, loss, duplicate, reorder) => {
+])('packet probabilities: %s', (fields, loss, duplicate, reorder) => {
   const all = {
     ...catalogue,
     hosts: { ...catalogue.hosts, process: { ...catalogue.hosts.process, faults: ['packet'] } },
@@ -430,7 +430,7 @@ nemesis:
   const timings = (text: string, overrides: Overrides) =>
     planOf(text, overrides).nemesis.map(({ timing }) => ('after' in timing ? timing.after : undefined));
 
-  test('faults that would come too late begin earlier, in proportion, and it is said', () => {
+  test('faults that would start too late are scaled earlier, with a notice', () => {
     expect(timings(LATE, { time: '6s' })).toEqual([1000, 2200, 1200, undefined]);
     const resolved = resolvePlan(LATE, 'late.yaml', { time: '6s' }, catalogue);
     expect(resolved).toMatchObject({
@@ -442,7 +442,7 @@ nemesis:
     expect(timings(LATE, { time: '12s' })).toEqual([undefined, undefined, 6000, undefined]);
   });
 
-  test('a fault that the user has placed too late is a mistake', () => {
+  test('a fault that the user placed too late is an error', () => {
     const resolved = resolvePlan(LATE, 'late.yaml', { time: '6s', set: ['nemesis.0.after=7s'] }, catalogue);
     expect(resolved).toHaveProperty('problems');
   });

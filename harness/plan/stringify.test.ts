@@ -90,7 +90,7 @@ const plan: Plan = {
   onViolation: 'continue',
 };
 
-test('a plan reads as people write it', () => {
+test('a plan is printed in idiomatic YAML', () => {
   expect(stringifyPlan(plan)).toBe(`name: all-of-it
 system:
   name: raft-kv
@@ -135,7 +135,7 @@ onViolation: continue
 `);
 });
 
-test('what an exploration may vary, a field a line', () => {
+test('the explore section has one field per line', () => {
   const explore: Exploration = {
     nodes: [3, 5],
     options: { electionTimeout: { min: 100, max: 1500 }, preVote: [true, false], snapshotEvery: [10] },
@@ -165,7 +165,7 @@ test('what an exploration may vary, a field a line', () => {
   expect('plan' in resolved && resolved.plan).toEqual({ ...plan, explore, require });
 });
 
-test('a plan of given faults and operations is a line for each of them', () => {
+test('listed faults and operations take one line each', () => {
   const links = (...texts: string[]) =>
     texts.map((text) => ({ from: text.split('>')[0]!, to: text.split('>')[1]! }));
   const about = '';

@@ -27,11 +27,11 @@ test('the level stands beside the check, or in its own field', () => {
 test.each([
   ['a level that there is not', 'checks: [{ transactions: serialisable }]', /serialisable/],
   ['two levels', 'checks: [{ transactions: serializable }]\nisolation: causal', /already set to `causal`/],
-])('%s is a mistake', (_, more, said) => {
+])('%s is an error', (_, more, said) => {
   expect(resolved(more)).toEqual([expect.stringMatching(said)]);
 });
 
-test('a bank is kept in transactions where the client has no transfers', () => {
+test('the bank workload uses transactions if the client has no transfer', () => {
   expect(resolved('', 'bank')).toMatchObject({ checks: ['bank'] });
   expect(resolved('', 'queue')).toEqual([expect.stringMatching(/does not support/)]);
 });

@@ -34,7 +34,7 @@ async function planOf(workload: string, bugs = ''): Promise<Plan> {
   throw new Error(formatProblems(found.problems));
 }
 
-test('is drawn from, and its own model judges', async () => {
+test('generates the operations, and its model checks them', async () => {
   const right = await simulate(await planOf('./own-stack'));
   expect(right.verdict, JSON.stringify(right.checks)).toBe('valid');
   expect(right.ops).toBeGreaterThan(200);
@@ -46,13 +46,13 @@ test('is drawn from, and its own model judges', async () => {
   });
 });
 
-test('is written with its path from where the plan lies', async () => {
+test('is saved with a path relative to the plan', async () => {
   const plan = await planOf('./own-stack');
   const written = stringifyPlan(plan, join(testing, 'below'));
   expect(written).toContain('name: ../own-stack\n');
 });
 
-describe('a module that is no workload', () => {
+describe('a module that exports no valid workload', () => {
   test.each([
     ['missing', undefined, "there is no workload module at"],
     ['no export', 'export const other = 1;', 'does not export `workload`; it exports other'],
@@ -76,7 +76,7 @@ describe('a module that is no workload', () => {
       'export const workload = { functions: { a: 1 }, model: "set", generator() { throw new Error("oh no"); } };',
       'threw Error: oh no',
     ],
-  ])('%s: said at its place', async (name, code, message) => {
+  ])('%s: reported with its location', async (name, code, message) => {
     const file = join(folder, `${name.replaceAll(' ', '-')}.mjs`);
     if (code !== undefined) writeFileSync(file, code);
     const found = await resolved(file);

@@ -21,7 +21,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const plan: Plan = { ...planFrom(SMALL), host: 'sim' };
 
-test('plans are the same on the other side, a rate without limit too', () => {
+test('plans round-trip, including an unlimited rate', () => {
   const space = spaceOf(plan, catalogue);
   for (let seed = 0; seed < 50; seed++) {
     const drawn = planOf(space, drawVariation(space, seed), seed);
@@ -45,7 +45,7 @@ describe('a run’s folder', () => {
     expect(readFileSync(join(folder, 'back/nodes/log'), 'utf8')).toBe('é\n'.repeat(1000));
   });
 
-  test('what there is no room for is left out and named, the largest first', () => {
+  test('files beyond the size limit are omitted and named, largest first', () => {
     write('verdict.json', '{}');
     write('history.jsonl', Array.from({ length: 5000 }, (_, at) => (at * 7919) % 10007).join());
     const packed = packFolder(join(folder, 'run'), 1000);
@@ -69,7 +69,7 @@ describe('a run’s folder', () => {
   });
 });
 
-describe('who takes part', () => {
+describe('worker eligibility', () => {
   const able = { faultline: '1 (a)', modules: undefined };
   const campaign: CampaignNotice = {
     id: 'x',
@@ -86,12 +86,12 @@ describe('who takes part', () => {
     return { ...campaign, module: { path: 'system', digest: digestOf(join(folder, 'project/system')) } };
   };
 
-  test('the same build only, both named', () => {
+  test('requires the same build, and names both versions', () => {
     expect(whyUnfit(campaign, able)).toBeUndefined();
     expect(whyUnfit(campaign, { ...able, faultline: '2 (b)' })).toMatch(/1 \(a\).*2 \(b\)/);
   });
 
-  test('with a module of the user’s, only who allows it and has the same', () => {
+  test('a user module requires permission and an identical copy', () => {
     const modules = join(folder, 'project');
     const asked = own();
     expect(whyUnfit(asked, able)).toMatch(/--allow-modules DIR/);
@@ -129,7 +129,7 @@ describe('who takes part', () => {
     });
   });
 
-  test('nothing outside the folder that is allowed, by a link neither', () => {
+  test('rejects paths outside the allowed folder, including through links', () => {
     const asked = own();
     mkdirSync(join(folder, 'allowed'));
     symlinkSync(join(folder, 'project/system'), join(folder, 'allowed/system'));
@@ -162,4 +162,4 @@ test.each([
   [Object.assign(new Error('self-signed certificate'), { code: 'X' }), /NODE_EXTRA_CA_CERTS/],
   [new Error("OOM command not allowed when used memory > 'maxmemory'."), /out of memory/],
   [new Error('something new'), /^Redis at h:1: something new$/],
-])('%s is told with what to do', (error, said) => expect(reasonOf(error, 'h:1')).toMatch(said));
+])('%s is reported with advice', (error, said) => expect(reasonOf(error, 'h:1')).toMatch(said));

@@ -54,7 +54,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
   };
   const EXPLORE = ['explore', 'small.yaml', '--seeds', '9', '--keep-going', '--json'];
 
-  test('workers find what one machine finds; a failing run comes back whole, and is made smaller', async () => {
+  test('workers find what one machine finds; a failing run is returned whole and shrunk', async () => {
     const worker = start('worker', '--jobs', '1');
     const asked = await start(...EXPLORE);
     worker.kill('SIGTERM');
@@ -124,7 +124,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     expect(report.tally).toMatchObject({ seeds: 1, crashed: 0 });
   });
 
-  test('without a worker it says how to start one, and ends with --for: not as a pass', async () => {
+  test('without a worker it explains how to start one, and ends at --for without passing', async () => {
     const files = ['--out', 'unattended', '--trend', 'trend.jsonl'];
     const asked = await start('explore', 'small.yaml', '--for', '6s', '--json', ...files);
     expect(asked.stderr).toMatch(/0 seeds · no worker: .* worker --queue redis:/);
@@ -168,7 +168,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     expect(run.stderr).not.toContain('secret');
   });
 
-  test('a full server is said to be full', async () => {
+  test('an out-of-memory server is reported', async () => {
     const full = await startRedis(folder, '--maxmemory', '1mb');
     const run = await start('explore', 'small.yaml', '--seeds', '1', '--queue', full.url);
     await full.end();

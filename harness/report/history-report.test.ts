@@ -6,7 +6,7 @@ import { reportOfHistory } from './history-report.ts';
 
 const silent = { read: () => {}, checked: () => {}, clear: () => {} };
 
-test('a history of others, with what its user says of it, and nothing that it does not say', async () => {
+test('a foreign history is reported with the given options and without invented details', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-report-'));
   const file = join(folder, 'locks.edn');
   const lines = [0, 1].flatMap((process) =>

@@ -149,7 +149,7 @@ describe.runIf(executablePath !== '')('in a browser', () => {
     return page;
   }
 
-  test('what comes from a run stays text, and nothing is loaded or complained about', async () => {
+  test('run data is escaped, and the page loads nothing and logs no errors', async () => {
     const page = await open(WILD);
     expect(await page.evaluate('window.ran')).toBeUndefined();
     expect(await page.locator('#planted').count()).toBe(0);
@@ -200,7 +200,7 @@ describe.runIf(executablePath !== '')('in a browser', () => {
     await page.close();
   });
 
-  test('a chart says what was at a moment, by pointer and by keys', async () => {
+  test('a chart shows its values at a time, by pointer and by keys', async () => {
     const page = await open('plain');
     const values = page.locator('#rate-values');
     await page.focus('#rate');
@@ -262,7 +262,7 @@ describe.runIf(executablePath !== '')('in a browser', () => {
     await empty.close();
   });
 
-  test('a run of one moment has a chart all the same', async () => {
+  test('a run of zero duration still has a chart', async () => {
     const bucket = { ok: 3, fail: 0, info: 0, p50: 2, p99: 3 };
     const page = await open('plain', {}, { series: { width: 12.5, buckets: [bucket] } });
     const { width } = (await page.locator('#rate path.ok').boundingBox())!;
@@ -270,7 +270,7 @@ describe.runIf(executablePath !== '')('in a browser', () => {
     await page.close();
   });
 
-  test('fits a phone, in the dark', async () => {
+  test('fits a phone screen in dark mode', async () => {
     const page = await open('plain', { viewport: { width: 360, height: 640 }, colorScheme: 'dark' });
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBeLessThanOrEqual(360);
     expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(23, 23, 27)');

@@ -120,7 +120,7 @@ const notRun = run({
 const leftOut = { ...notRun, round: 1, seed: 2 };
 const all = [run(), violated, unknown, broken, notRun, leftOut, allowed];
 
-test('only what is as expected is green, and what was left out or may be unknown is not red', () => {
+test('only expected verdicts pass; skipped runs and allowed unknowns do not fail', () => {
   expect(all.map(standingOf)).toEqual([
     'met',
     'violated',
@@ -148,7 +148,7 @@ describe('JUnit', () => {
     );
   });
 
-  test('whatever is in names and texts stays text', { tags: ['deep'] }, async () => {
+  test('names and texts are escaped', { tags: ['deep'] }, async () => {
     await fc.assert(
       fc.asyncProperty(fc.string({ unit: 'binary' }), async (wild) => {
         const text = `${wild}</failure><script>\u001b[31m\u0000]]>&"'\ud800`;
@@ -189,7 +189,7 @@ describe('GitHub', () => {
     expect(lines.at(-1)).toBe('::error::3 more runs are not as expected; see the log and the summary');
   });
 
-  test('a summary that GitHub takes, however many there are', () => {
+  test('the summary fits the size limit of GitHub for any number of runs', () => {
     const summary = stepSummary(Array.from({ length: 3000 }, () => violated));
     expect(Buffer.byteLength(summary)).toBeLessThan(2 ** 20);
     expect(summary).toMatch(/\n\d+ more runs are not as expected; see the log\.\n$/);

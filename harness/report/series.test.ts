@@ -17,7 +17,7 @@ function operation(
   ];
 }
 
-test('counts and latencies in pieces of a short run', () => {
+test('counts and latencies per bucket of a short run', () => {
   const series = new Series();
   for (const op of operation(0, 1, 2, 'ok')) series.push(op);
   for (const op of operation(1, 2, 7, 'ok')) series.push(op);
@@ -34,7 +34,7 @@ test('counts and latencies in pieces of a short run', () => {
   });
 });
 
-test('however long a run is: a few hundred pieces, and nothing is lost', () => {
+test('a run of any length has a few hundred buckets, with complete totals', () => {
   fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.integer({ min: 0, max: 10_000_000 }), fc.integer({ min: 0, max: 50 })), {

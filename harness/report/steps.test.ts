@@ -56,7 +56,7 @@ test('an order from the beginning: each state, and for each remaining operation 
   });
 });
 
-test('beside each step what other orders of as many operations lead to', () => {
+test('each step lists the states that other orders of that length reach', () => {
   const operation = (
     invoke: number,
     complete: number | null,

@@ -19,7 +19,7 @@ function fileOf(name: string, lines: readonly string[]): string {
 
 const SAME = Array.from({ length: 20 }, (_, n) => `line ${n}`);
 
-test('two that are the same', async () => {
+test('identical traces', async () => {
   expect(await firstDivergence(fileOf('a', SAME), fileOf('b', SAME))).toBeUndefined();
 });
 
@@ -37,7 +37,7 @@ test('one that ends before the other', async () => {
   });
 });
 
-test('a simulation with one other draw parts there, and the draw is named', async () => {
+test('a simulation with one different random number diverges there, and the number is named', async () => {
   const catalogue = await loadCatalogue();
   const traced = async (...set: string[]): Promise<string[]> => {
     const text = 'system: { name: raft-kv }\nhost: sim\nworkload: { name: kv }\ntime: 1s\nseed: 1\n';

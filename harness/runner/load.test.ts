@@ -124,7 +124,7 @@ test.each([
   },
 );
 
-test('what could not be started while every client was busy is not made up for in a burst', async () => {
+test('operations missed while all clients were busy do not cause a burst', async () => {
   let stuckUntil = 3000;
   const load = loadOf(
     (_, done) =>
@@ -161,7 +161,7 @@ test('after an unknown outcome the worker goes on under a new process number', a
   expect(Math.max(...ops.map(({ process }) => process as number))).toBeGreaterThan(100);
 });
 
-test('a client that breaks its promise is cut off as unknown, and its late answer is not recorded', async () => {
+test('a client that ignores its timeout gets an unknown outcome, and its late answer is not recorded', async () => {
   const load = loadOf((_, done) => void setTimeout(() => done({ type: 'ok', value: 'late' }), 9000), {
     clients: 2,
   });
@@ -177,7 +177,7 @@ test('a client that breaks its promise is cut off as unknown, and its late answe
   expectWellFormed(ops);
 });
 
-test('a system that answers within the call is driven as fast as it goes, and the event loop still turns', async () => {
+test('a synchronous system is driven at full speed without blocking the event loop', async () => {
   const load = loadOf((_, done) => done({ type: 'ok', value: null }), { rate: Infinity });
   load.start();
   let turns = 0;
@@ -203,7 +203,7 @@ test('final reads are tried again until they are answered', async () => {
   expect(new Set(answered.map(({ key }) => key)).size).toBe(3);
 });
 
-test('clients are told which reads are the last, and the history is not', async () => {
+test('clients know which reads are final, but the history does not mark them', async () => {
   const asked: Invocation[] = [];
   const load = loadOf((invocation, done) => {
     asked.push(invocation);
@@ -225,7 +225,7 @@ test('clients are told which reads are the last, and the history is not', async 
   expect(recorded().filter((op) => 'final' in op)).toEqual([]);
 });
 
-test('final reads that are never answered are given back after the patience is over', async () => {
+test('unanswered final reads are returned after the time limit', async () => {
   const load = loadOf(after(5, { type: 'fail', error: 'no-leader' }));
   const unanswered = load.finalReads(500);
   await vi.advanceTimersByTimeAsync(2000);
@@ -316,7 +316,7 @@ test('listed operations that no client was free for are not invoked once the loa
   ]);
 });
 
-test('a paused load starts nothing, and goes on where it was: without a burst, and listed times later by the pause', async () => {
+test('a paused load starts nothing, and resumes without a burst, shifting listed times by the pause', async () => {
   const load = loadOf(after(7, { type: 'ok', value: null }), { rate: 100 });
   expect(load.pause(), 'not before it runs').toBe(false);
   load.start();
@@ -337,7 +337,7 @@ test('a paused load starts nothing, and goes on where it was: without a burst, a
   expect(later).toBeLessThanOrEqual(101);
 });
 
-test('what is listed comes later by as much as the load was paused', async () => {
+test('listed operations are delayed by the length of the pause', async () => {
   const operations = [100, 300].map((at) => ({ at, client: 0, f: 'get', key: 'k1' }));
   const load = loadOf(after(1, { type: 'ok', value: null }), { source: new ScriptedSource(operations, []) });
   const start = performance.now();

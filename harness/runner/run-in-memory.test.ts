@@ -50,7 +50,7 @@ test('runs that never reach a required mark do not stay in memory', { tags: ['de
   expect(queryObjects(SimHost, { format: 'count' }) - before).toBeLessThan(runs);
 });
 
-test('a correct system under all of it is valid', async () => {
+test('a correct system is valid under all faults', async () => {
   for (let seed = 1; seed <= 10; seed++) {
     const { verdict, checks, schedule } = await simulate(planOf(`seed=${seed}`));
     expect(verdict, JSON.stringify(checks)).toBe('valid');
@@ -95,7 +95,7 @@ test('members are added and removed, and a system without such actions is refuse
   );
 });
 
-test('replicas that differ show in reads that are done again once none may be behind', async () => {
+test('diverged replicas appear in reads that are repeated once no replica may lag', async () => {
   const regions = (bugs: string): string[] => [
     `system={ name: gfs, nodes: 4, options: { mode: relaxed, chunkSize: 1024 }, bugs: [${bugs}] }`,
     'workload={ name: gfs-file, clients: 20, rate: 300/s, keys: 24, ops: { write: 1, read: 1 } }',

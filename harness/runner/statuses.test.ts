@@ -30,7 +30,7 @@ function planOf(...set: string[]): Plan {
 const isLook = ({ f }: Op): boolean => f === 'node.status';
 const BOTH = 'checks=[linearizable, invariants]';
 
-test('a run is the same with it as without, but for what nodes say', async () => {
+test('sampling changes nothing in a run except the status ops', async () => {
   for (const seed of [1, 2, 3]) {
     const without = await simulate(planOf(`seed=${seed}`));
     const asked = await simulate(planOf(`seed=${seed}`, BOTH));
@@ -42,7 +42,7 @@ test('a run is the same with it as without, but for what nodes say', async () =>
   }
 });
 
-test('every node is asked all along, also once all is over; one that is paused or down says nothing', async () => {
+test('every node is sampled during and after the run, except while paused or down', async () => {
   const { history, virtual } = await simulate(planOf(BOTH));
   const looks = history.filter(isLook);
   const rounds = new Map<number, Op[]>();
@@ -77,7 +77,7 @@ test('a correct system breaks none', async () => {
   }
 });
 
-test('a broken invariant ends the run where clients have seen nothing yet', async () => {
+test('a violated invariant ends the run before clients notice', async () => {
   const file = fileURLToPath(new URL('../../plans/bugs/raft-kv/two-leaders-one-term.yaml', import.meta.url));
   const loaded = loadPlan(file, { host: 'sim', seed: 1, set: [BOTH] }, catalogue);
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));

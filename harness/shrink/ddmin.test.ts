@@ -4,7 +4,7 @@ import { ddmin } from './ddmin.ts';
 
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
 
-describe('what must be there stays, and nothing else', () => {
+describe('keeps exactly the required items', () => {
   test('for any set of them', async () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(60), fc.array(fc.nat(60)), async (count, needed) => {
@@ -27,7 +27,7 @@ describe('what must be there stays, and nothing else', () => {
   });
 });
 
-test('where more is not worse none of what is left can be left out alone', async () => {
+test('for a monotonic test, the result is 1-minimal', async () => {
   await fc.assert(
     fc.asyncProperty(fc.nat(30), fc.integer(), async (count, seed) => {
       // An arbitrary predicate that depends only on the remaining items.
@@ -68,6 +68,6 @@ test('coarse: no piece is smaller than asked', async () => {
   expect(Math.min(...removed)).toBe(4);
 });
 
-test('nothing to remove is asked about nothing', async () => {
+test('an empty list runs no test', async () => {
   expect(await ddmin([], () => Promise.reject(new Error('asked')))).toEqual([]);
 });

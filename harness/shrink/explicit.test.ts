@@ -54,7 +54,7 @@ test.each([
     'several at once',
     '{ fault: pause, every: 1200ms, for: 400ms }, { fault: crash, every: 900ms, for: 100ms }',
   ],
-])('faults %s: the same operations come to the same, at the same times', async (_, nemesis) => {
+])('faults %s: the same operations give the same results at the same times', async (_, nemesis) => {
   // Some clients must have continued under new process numbers, to test that they are still recognized.
   expect(await expectSame(nemesis)).toBeGreaterThan(0);
 });

@@ -69,7 +69,7 @@ test('the steps lead from the first to the last, and say what each took', async 
   expect(steps.reduce((sum, step) => sum + step.tried, 0)).toBeLessThanOrEqual(tried);
 });
 
-test('what one pass removes makes room for another: rounds go on until none gets any more', async () => {
+test('repeats the passes until none makes progress', async () => {
   // The partition is needed only while the write of v0 remains, and that write only while the pause of n2 remains.
   const judge = (plan: Plan): Simulated =>
     verdict(
@@ -125,7 +125,7 @@ describe('another draw', () => {
   });
 });
 
-test('a violation of another kind is none, and unknown is none', async () => {
+test('a different kind of violation does not count, and neither does unknown', async () => {
   const { smallest } = await shrunk(start, {
     judge: (plan) => {
       if (needsThree(plan)) return runOf(plan, 'invalid');
@@ -150,7 +150,7 @@ test('when the time is over the smallest so far is kept, and it is not called mi
   expect(smallest.plan.schedule!.length).toBeLessThan(3);
 });
 
-test('Ctrl-C in the middle of a run keeps the smallest so far, whatever that run came to', async () => {
+test('Ctrl-C during a run keeps the smallest plan so far, whatever the result of that run', async () => {
   const stop = new AbortController();
   let runs = 0;
   const { smallest } = await shrunk(start, {

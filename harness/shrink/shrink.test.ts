@@ -54,7 +54,7 @@ test('a seeded bug: a few operations and one fault, in a plan file that fails by
   expect(shows(await simulate(again.plan), shrunk!.violation)).toBe(true);
 });
 
-test('the same plan is shrunk to the same', async () => {
+test('shrinking is deterministic', async () => {
   const once = async () => {
     const shrunk = await shrinkRun(planOf('plans/bugs/raft-kv/ack-before-commit.yaml', 1), {
       catalogue,

@@ -71,14 +71,14 @@ test('unknown is no violation', () => {
   expect(shows(run(['linearizable', 'unknown']), order)).toBe(false);
 });
 
-test('another checker’s violation is another one', () => {
+test('a violation of another checker is a different violation', () => {
   const order = { checker: 'linearizable', kinds: ['order'] };
   expect(shows(run(['stuck', 'invalid']), order)).toBe(false);
   expect(shows(run(['stuck', 'invalid'], ['linearizable', 'invalid']), order)).toBe(true);
   expect(shows(run(['stuck', 'invalid']), { checker: 'stuck', kinds: [] })).toBe(true);
 });
 
-test('what a checker of collections lists is the kind', () => {
+test('the kind of a collection violation is the category that the checker lists', () => {
   const set = (lost: number, unexpected: number): Json => ({
     objects: [
       {
@@ -93,7 +93,7 @@ test('what a checker of collections lists is the kind', () => {
   expect(shows(run(['set', 'invalid', set(0, 1)]), lost)).toBe(false);
 });
 
-test('of invariants: which were broken', () => {
+test('the kind of an invariant violation is the set of violated invariants', () => {
   const run = (...broken: string[]): Parameters<typeof shows>[0] => {
     const invariants = ['one-leader-a-term', 'logs-match'].map((name) => ({
       name,
@@ -112,6 +112,6 @@ test('of invariants: which were broken', () => {
   expect(shows(run('logs-match'), leaders!)).toBe(false);
 });
 
-test('a history that none of the invariants could be held against is no violation', async () => {
+test('a history to which no invariant applied is not a violation', async () => {
   expect(await found(history('0 put k a', '0 ok'), ['invariants'])).toEqual([]);
 });

@@ -23,7 +23,7 @@ function run(name: string, module?: Parameters<typeof aboutText>[1]): RunFolder 
   return folder;
 }
 
-test('of a folder that was moved the commands say where it is now', () => {
+test('the commands of a moved folder use its new path', () => {
   const before = shown(run('before').path);
   const now = join(out, 'it is here');
   renameSync(join(out, 'before'), now);
@@ -34,7 +34,7 @@ test('of a folder that was moved the commands say where it is now', () => {
   ]);
 });
 
-test('what can’t be done from here is not offered', () => {
+test('commands that cannot work here are omitted', () => {
   const folder = run('run');
   const replay = `faultline replay ${shown(folder.path)}`;
   const written = [replay, 'faultline run plans/that-went-away.yaml --seed 7'];
@@ -43,14 +43,14 @@ test('what can’t be done from here is not offered', () => {
   expect(seeAgain(folder, written)).toEqual([]);
 });
 
-test('a run whose system is nowhere can’t be replayed', () => {
+test('a run whose system is missing cannot be replayed', () => {
   const replay = (folder: RunFolder): readonly string[] =>
     seeAgain(folder, [`faultline replay ${shown(folder.path)}`]);
   expect(replay(run('gone', { fromFolder: '../system', fromProject: './no-system-here' }))).toEqual([]);
   expect(replay(run('moved', { fromFolder: '../system', fromProject: './harness' }))).toHaveLength(1);
 });
 
-test('a folder of a newer format is refused in words, one without a version opens', () => {
+test('a folder of a newer format is rejected with a message, and one without a version opens', () => {
   const folder = run('run');
   writeFileSync(folder.about, '{"format":2}');
   expect(() => findRunFolder(folder.path)).toThrow(/newer Faultline: its format is 2, and this one reads 1/);

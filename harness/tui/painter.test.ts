@@ -14,7 +14,7 @@ function painted(): { readonly painter: Painter; readonly written: () => string[
   };
 }
 
-test('only lines that changed are written, all in one piece, and nothing where nothing changed', () => {
+test('writes only changed lines, in one write, and nothing if nothing changed', () => {
   const { painter, written } = painted();
   painter.enter();
   written();

@@ -4,7 +4,7 @@ import { beside, cell, fit, line, numberCell, span, widthOf, wrapped, type Line 
 
 const text = (one: Line): string => one.map(({ text }) => text).join('');
 
-test('what a terminal would obey is shown, not sent to it', () => {
+test('control characters are escaped', () => {
   expect(span('a\x1b[31mb\r\nc\u202ed\x9b').text).toBe('a\\x1b[31mb\\r\\nc\\u202ed\\x9b');
 });
 

@@ -6,11 +6,11 @@ const columns = (values: readonly (number | undefined)[]): Column[] =>
 const text = (lines: ReturnType<typeof sparkline>): string[] =>
   lines.map((line) => line.map((span) => span.text).join(''));
 
-test('from nothing to the most; what is not known is a dot, and little is more than nothing', () => {
+test('scales from zero to the maximum; unknown values are dots, and small values stay visible', () => {
   expect(text(sparkline(columns([0, 1, 25, 50, 100, undefined, 0.001]), 100))).toEqual([' ▁▂▄█·▁']);
 });
 
-test('in two lines twice as fine', () => {
+test('two lines double the resolution', () => {
   expect(text(sparkline(columns([0, 25, 50, 75, 100, undefined]), 100, 2))).toEqual(['   ▄█ ', ' ▄███·']);
 });
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ownName, typeable } from './own-name.ts';
 
-test('commands begin with what a shell finds here', () => {
+test('commands start with a name that the shell can find', () => {
   const here = mkdtempSync(join(tmpdir(), 'faultline-name-'));
   const bin = join(here, 'node_modules', '.bin');
   try {
@@ -27,7 +27,7 @@ test('commands begin with what a shell finds here', () => {
   }
 });
 
-test('a line made of others has each command named once', () => {
+test('a composed line rewrites each command once', () => {
   const line = typeable('to reproduce: faultline replay results/p');
   // The name depends on whether `faultline` is on PATH.
   expect(line).toMatch(/^to reproduce: (faultline|npx faultline|node \S+) replay results\/p$/);

@@ -25,7 +25,7 @@ const nasty = fc
   )
   .map((parts) => parts.join(''));
 
-test('any text is one line that neither a terminal nor CI obeys', () => {
+test('any text becomes one line without terminal or CI commands', () => {
   expect(printableLine('a\n::error file=x::b')).toBe('a\\n::error file=x::b');
   expect(printableLine('::error file=x::b')).toBe('\\x3a:error file=x::b');
   expect(printableLine('::1 is an address')).toBe('::1 is an address');

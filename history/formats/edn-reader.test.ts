@@ -6,7 +6,7 @@ import { FormError, Incomplete } from './form-reader.ts';
 
 const read = (text: string): Edn => new EdnReader(text, 0, true).form();
 
-describe('what EDN keeps apart stays apart', () => {
+describe('values that differ in EDN stay distinct', () => {
   test.each<readonly [string, unknown]>([
     ['nil', null],
     ['true', true],
@@ -52,7 +52,7 @@ describe('what EDN keeps apart stays apart', () => {
   });
 });
 
-describe('what is no EDN is refused', () => {
+describe('invalid EDN is rejected', () => {
   test.each([
     ['', 'a value'],
     ['[1 2', ']'],
@@ -79,7 +79,7 @@ describe('what is no EDN is refused', () => {
   });
 });
 
-test('cut anywhere, more text is asked for: nothing is read from half a form', () => {
+test('truncated input asks for more text and yields no partial form', () => {
   const text = '[{:a "x\\u00e9", :b #{1 2/3}} #inst "t" \\newline :key 12 ^{:m 1} sym ##Inf] ';
   for (let size = 0; size < text.length - 1; size++) {
     expect(() => new EdnReader(text.slice(0, size), 0, false).form()).toThrow(Incomplete);
@@ -87,7 +87,7 @@ test('cut anywhere, more text is asked for: nothing is read from half a form', (
   expect(exactJson(new EdnReader(text, 0, false).form())).toHaveLength(7);
 });
 
-test('thousands of keywords and texts are each what they are, also when they are read again', () => {
+test('thousands of keywords and strings keep their values, also when read again', () => {
   const names = Array.from({ length: 20_000 }, (_, i) => `k${(i * 7919) % 20_000}`);
   const text = `[${names.map((name) => `:${name} "${name}"`).join(' ')}]`;
   const expected = names.flatMap((name) => [{ '#keyword': name }, name]);

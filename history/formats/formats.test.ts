@@ -64,7 +64,7 @@ const JSONL = `{"index":0,"time":1,"process":0,"type":"invoke","f":"put","key":"
 {"index":1,"time":2,"process":0,"type":"fail","f":"put","key":"x","error":"no leader"}
 `;
 
-describe('each format, found by looking', () => {
+describe('each format is detected', () => {
   const table: readonly [string, string, FormatName, readonly string[]][] = [
     [
       'EDN',
@@ -126,7 +126,7 @@ describe('each format, found by looking', () => {
     ]);
   });
 
-  test('what is changed to make a history of it is said', async () => {
+  test('normalizations are reported', async () => {
     const changes: string[] = [];
     const lines = [
       '{"process":"reader","type":"ok","f":"read","time":30}',
@@ -157,7 +157,7 @@ describe('each format, found by looking', () => {
     expect(torn.map(({ line }) => line)).toEqual([2]);
   });
 
-  test('gzip data that were cut off are as good as a torn line, wherever the cut is', async () => {
+  test('truncated gzip data is treated like a truncated line, at any position', async () => {
     const lines = Array.from({ length: 400 }, (_, index) =>
       JSON.stringify({ index, time: index, process: index, type: 'invoke', f: 'put', value: index * 7919 }),
     );
@@ -192,12 +192,12 @@ test('a table with remarks above it, line ends of two kinds and numbers as a spr
 describe('keys', () => {
   const tuples = `[{:process 0 :type :invoke :f :write :value #jepsen.independent.Tuple{:key 1, :value 5}}
     {:process 1 :type :invoke :f :write :value #clojure.lang.MapEntry ["1" 6]}]`;
-  test('tagged tuples say so; a number and a text are two keys', async () => {
+  test('tagged tuples are keys; a number and a string are different keys', async () => {
     expect((await read(tuples)).ops.map(brief)).toEqual(['0 invoke write 1 5', '1 invoke write "1" 6']);
   });
 
   const pairs = `{:process 0 :type :invoke :f :read :value [a nil]}\n{:process 0 :type :ok :f :read :value [a [1 2]]}`;
-  test('pairs are keys where that is said', async () => {
+  test('pairs are keys on request', async () => {
     const { ops } = await read(pairs, { key: { from: 'value' } });
     expect(ops.map(({ key, value }) => [key, value])).toEqual([
       ['a', undefined],
@@ -217,7 +217,7 @@ describe('keys', () => {
   });
 });
 
-describe('what is no history is refused, with its place', () => {
+describe('a malformed history is rejected with its location', () => {
   const invoke = '{:process 1 :type :invoke :f :read}';
   const table: readonly [string, string | Buffer, RegExp][] = [
     ['prose', 'Dear all,\nnothing here.\n', /:1:1: expected a history/],
@@ -329,7 +329,7 @@ const inEdn = (value: Json): string =>
         ? `[${value.map(inEdn).join(' ')}]`
         : String(value);
 
-describe('what is printed is read back', () => {
+describe('printed histories round-trip', () => {
   test('as EDN, across the borders of chunks', async () => {
     await fc.assert(
       fc.asyncProperty(history, fc.boolean(), async (ops, asList) => {
@@ -352,7 +352,7 @@ describe('what is printed is read back', () => {
     expect(ops.map(({ value }) => value)).toEqual(long.map((_, n) => 'ä'.repeat(n % 97)));
   });
 
-  test('as JSON lines, the fast way and the other', async () => {
+  test('as JSON lines, with the fast and the full parser', async () => {
     await fc.assert(
       fc.asyncProperty(history, async (ops) => {
         const lines = ops.map((op) => JSON.stringify(op));
@@ -449,14 +449,14 @@ describe('what is printed is read back', () => {
     expect(ops.map(({ key }) => key)).toEqual(['1', 'a', '1', 'b']);
   });
 
-  test.each(['x', '}', ' {}', ',,'])('what stands behind an op on its line is refused: %j', async (rest) => {
+  test.each(['x', '}', ' {}', ',,'])('text after an op on its line is rejected: %j', async (rest) => {
     const lines = [0, 1].map((index) =>
       JSON.stringify({ index, time: index, process: index, type: 'invoke', f: 'read' }),
     );
     await expect(read(`${lines[0]!}${rest}\n${lines[1]!}\n`)).rejects.toThrow(':1:');
   });
 
-  test('the fast way takes no line that JSON would refuse', () => {
+  test('the fast parser accepts no line that JSON rejects', () => {
     const good = JSON.stringify({
       index: 10,
       time: 12345678901,

@@ -144,7 +144,7 @@ const cases: readonly [name: string, words: readonly Word[], broken: { readonly 
     ],
   ];
 
-describe('what never happens in GFS', () => {
+describe('violations of the GFS invariants', () => {
   test.each(cases)('%s', (_, words, broken) => {
     expect(brokenBy(words)).toEqual(broken);
   });
@@ -165,7 +165,7 @@ describe('what never happens in GFS', () => {
   });
 
   test.each<Json>([null, {}, { chunks: null }, { chunks: [] }, { chunks: { 7: null, 8: { version: 'x' } } }])(
-    'facts that say nothing break nothing: %j',
+    'meaningless facts violate nothing: %j',
     (facts) => {
       const status = { role: '', term: 0, leader: null, logEnd: 0, commit: 0, applied: 0, facts };
       for (const make of invariants) {

@@ -134,7 +134,7 @@ describe('a write that is longer than a mutation', () => {
   });
 });
 
-test('what is under way in a chunk is bounded: long writes of several clients side by side are all there', () => {
+test('mutations in flight per chunk are bounded, and concurrent long writes all succeed', () => {
   const cluster = startedCluster({ options: { chunkSize: 8_388_608, compactAfter: 16_777_216 } });
   done(cluster, 'create', '/a');
   const size = 2_000_000;

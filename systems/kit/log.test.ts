@@ -70,7 +70,7 @@ test.each([false, true])('a flipped bit never loses an entry that was synced; re
   expect(noticed).toBe(bits - 8 * 12);
 });
 
-test('whatever a crash leaves of what was not synced, what was is there, and nothing is taken for damage', () => {
+test('a crash keeps all synced entries, and unsynced leftovers are not mistaken for corruption', () => {
   const { log: whole } = synced(false);
   for (let operations = 0; operations <= 4; operations++) {
     for (let torn = 0; torn < 60; torn++) {
@@ -85,7 +85,7 @@ test('whatever a crash leaves of what was not synced, what was is there, and not
   }
 });
 
-test('a log that was cut goes on where it was cut', () => {
+test('a truncated log continues at the point of truncation', () => {
   const { disk, log } = synced(false);
   log.write(6, [put('six')]);
   disk.crash(() => ({ operations: 0, torn: 20 }));

@@ -13,7 +13,7 @@ function expectRight(cluster: Cluster, key = 'j', job: Json = JOB): void {
 
 const COUNT = { kind: 'word-count', reducers: 2, texts: ['a b a\n', 'b a\n'] };
 
-test('a job runs, and its output is told and can be read', () => {
+test('a job runs, and its output is returned and can be read', () => {
   const cluster = startJobs();
   const { type, value, node } = answered(cluster, invoke(cluster, 'run', 'j', COUNT));
   expect([type, node]).toEqual(['ok', 'n1']);
@@ -64,7 +64,7 @@ test('another job under the same id is refused', () => {
   });
 });
 
-test('what is no job is refused', () => {
+test('an invalid job is rejected', () => {
   const cluster = startJobs();
   const { type, error } = answered(cluster, invoke(cluster, 'run', 'j', { kind: 'sort' }));
   expect([type, error]).toEqual(['fail', 'bad-request']);
@@ -95,7 +95,7 @@ describe('a worker', () => {
     expectRight(cluster);
   });
 
-  test('that comes back with the beginnings of files is found out', () => {
+  test('that returns with truncated files is detected', () => {
     const cluster = startJobs();
     const job = invoke(cluster, 'run', 'j', JOB);
     until(cluster, 'map-done', 6);
@@ -108,7 +108,7 @@ describe('a worker', () => {
     expectRight(cluster);
   });
 
-  test('that others can’t reach costs the maps that it has, though the coordinator hears of it', () => {
+  test('that only the coordinator can reach has its maps rerun', () => {
     const cluster = startJobs();
     const job = invoke(cluster, 'run', 'j', JOB);
     until(cluster, 'map-done', 6);
@@ -226,7 +226,7 @@ describe('the coordinator', () => {
   });
 });
 
-describe('a module of the user’s', () => {
+describe('a user module', () => {
   const job: Json = { ...(JOB as object), kind: 'module' } as Json;
 
   test('runs as any other job', () => {

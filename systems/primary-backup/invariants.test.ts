@@ -16,7 +16,7 @@ function broken(looks: readonly Look[]): string[][] {
   });
 }
 
-describe('all is well', () => {
+describe('no violation', () => {
   test.each<[string, readonly Look[]]>([
     [
       'epochs of one node, and of others between them; asked often',
@@ -70,7 +70,7 @@ describe('all is well', () => {
   });
 });
 
-test('two nodes in one epoch: broken when the second one says so', () => {
+test('two nodes in one epoch: violated when the second one reports it', () => {
   expect(
     broken([
       ['n2', { served: [1, 2] }],
@@ -114,7 +114,7 @@ test('a node that replays its log to another state than before', () => {
   ).toEqual([[], ['states-agree']]);
 });
 
-test('who said it, and what', () => {
+test('the evidence names the nodes and their statuses', () => {
   const [onePrimary, statesAgree] = invariants.map((make) => make());
   const look = (node: string, facts: Json) => ({
     node,

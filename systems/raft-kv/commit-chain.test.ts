@@ -33,7 +33,7 @@ test('no entry can take the place of two, or of none', () => {
   expect(new Set(hashes).size).toBe(hashes.length);
 });
 
-test('a few narrow steps, a few wide ones, and where it is', () => {
+test('reports a few recent hashes, a few older ones and its position', () => {
   const indices = chainOf(2000).claims.map(([index]) => index);
   expect(indices).toEqual([
     1888, 1904, 1920, 1936, 1952, 1968, 1984, 2000, 256, 512, 768, 1024, 1280, 1536, 1792, 2000,
@@ -41,7 +41,7 @@ test('a few narrow steps, a few wide ones, and where it is', () => {
   expect(new CommitChain().claims).toEqual([]);
 });
 
-test('going on from a snapshot is as having had all of it', () => {
+test('continuing from a snapshot gives the same hashes as the full log', () => {
   const whole = chainOf(100);
   const resumed = new CommitChain();
   const half = chainOf(50);

@@ -10,7 +10,7 @@ const all = seeds(300);
 const WITH_LEASES: readonly string[] = ['lease-read', 'promise-kept'];
 
 test(
-  'under everything at once: Raft’s properties hold, histories are linearizable, and it recovers',
+  'under all faults at once: the Raft properties hold, histories are linearizable, and it recovers',
   { tags: ['drawn'], timeout: 1e9 },
   () => {
     const reached = new Set<string>();
@@ -29,7 +29,7 @@ test(
   },
 );
 
-test('members come and go: all of it holds', { timeout: 1e9 }, () => {
+test('the properties hold during membership changes', { timeout: 1e9 }, () => {
   let changes = 0;
   for (const seed of all) {
     const options = { members: 3 };

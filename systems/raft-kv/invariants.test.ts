@@ -22,7 +22,7 @@ function broken(looks: readonly Look[]): string[][] {
 
 const A = [16, 2, 111];
 
-describe('all is well', () => {
+describe('no violation', () => {
   test.each<[string, readonly Look[]]>([
     [
       'one node leads many terms, and is asked often',
@@ -125,7 +125,7 @@ describe('broken', () => {
     expect(found.at(-1)).toEqual(names);
   });
 
-  test('what is said of it, for people', () => {
+  test('describes the violation', () => {
     const [one, , stays] = invariants.map((make) => make());
     one!.observe(sample(['n1', { led: [5] }], 0));
     expect(one!.observe(sample(['n4', { led: [5] }], 1))).toEqual({

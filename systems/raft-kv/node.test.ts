@@ -108,7 +108,7 @@ test.each<[string, Json]>([
   expect(ask(clusterOf(1), body)).toMatchObject({ refused: 'bad-request' });
 });
 
-test('a message that is none is logged and ignored', () => {
+test('a malformed message is logged and ignored', () => {
   const lines: string[] = [];
   const cluster = clusterOf(3, {}, lines);
   cluster.at('n1').toNode((node) => node.onMessage('n2', { type: 'append', term: 99 }));
@@ -181,7 +181,7 @@ test('a disk that fails ends the node', () => {
   expect(ask(cluster, { f: 'register' })).toHaveProperty('ok');
 });
 
-test('the session unused for longest makes room, on every node alike', () => {
+test('the least recently used session is evicted, on every node alike', () => {
   const cluster = clusterOf(3, { maxSessions: 2 });
   const sessions = [1, 2].map(() => (ask(cluster, { f: 'register' }) as { ok: number }).ok);
   const put = (session: number, seq: number): Message | undefined =>

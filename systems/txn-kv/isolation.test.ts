@@ -40,7 +40,7 @@ test.each(['txn-kv', 'txn-kv-snapshot-isolation', 'txn-kv-read-committed', 'txn-
 test.each([
   ['snapshot-isolation', 'serializable'],
   ['read-committed', 'read-atomic'],
-])('%s is no more than that: %s is broken', async (isolation, stronger) => {
+])('%s is no stronger: %s is violated', async (isolation, stronger) => {
   const { checks } = await simulate(planOf(`txn-kv-${isolation}`, 'seed=1', ...SHORT));
   const { details } = checks.find(({ checker }) => checker === 'transactions')!;
   const broken = (details as unknown as TransactionsDetails).broken.map(({ level }) => level);

@@ -152,7 +152,7 @@ function suite<S>(name: string, { model, init, options, functions, reads, silent
       expect(counts.invalid).toBeGreaterThan(30);
     });
 
-    test('has no word for what it does not know', () => {
+    test('rejects unknown operations', () => {
       expect(() => model().step(model().init(), { f: 'fly' }, undefined)).toThrow('no');
     });
   });

@@ -150,12 +150,12 @@ describe.each(all)('$name', (workload) => {
     expect(run(1)).not.toEqual(run(2));
   });
 
-  test('a client that offers what it needs understands every word', () => {
+  test('a client with the required operations supports every generated one', () => {
     const generator = workload.generator({ keys: 3, ops: workload.functions }, randomOf(7));
     for (let i = 0; i < 500; i++) expect(workload.needs).toContain(workload.toClient(generator.next(0)).f);
   });
 
-  test('weights are respected; what has none is never invoked', () => {
+  test('weights are respected, and operations without one are never invoked', () => {
     const [first, second] = Object.keys(workload.functions) as [string, string];
     const generator = workload.generator({ keys: 2, ops: { [first]: 3, [second]: 1 } }, randomOf(5));
     const drawn = Array.from({ length: 4000 }, () => generator.next(0).f);
@@ -163,14 +163,14 @@ describe.each(all)('$name', (workload) => {
     expect(Math.abs(drawn.filter((f) => f === first).length / 4000 - 0.75)).toBeLessThan(0.04);
   });
 
-  test('refuses functions that it does not have, and having nothing to do', () => {
+  test('rejects unknown functions and all-zero weights', () => {
     const make = (ops: { [f: string]: number }) => () => workload.generator({ keys: 1, ops }, randomOf(0));
     expect(make({ fly: 1 })).toThrow('no function fly');
     expect(make({ read: 0 })).toThrow('no function has a weight');
     expect(() => workload.toClient({ f: 'fly', key: 'k1' })).toThrow('no function fly');
   });
 
-  test('refusals that say nothing, and doubts, stay what they are', () => {
+  test('failures without information and unknown outcomes are unchanged', () => {
     const [f] = Object.keys(workload.functions) as [string];
     for (const completion of [
       { type: 'fail', error: 'no-primary' },
@@ -180,7 +180,7 @@ describe.each(all)('$name', (workload) => {
     }
   });
 
-  test('a correct file system is correct to every check that it fits', async () => {
+  test('a correct file system passes every applicable check', async () => {
     await fc.assert(
       fc.asyncProperty(fc.integer(), fc.integer({ min: 1, max: 9 }), async (seed, keys) => {
         const generator = workload.generator({ keys, ops: workload.functions }, randomOf(seed));
@@ -194,7 +194,7 @@ describe.each(all)('$name', (workload) => {
   });
 });
 
-test('gfs-file is correct to gfs-regions too', async () => {
+test('gfs-file also passes gfs-regions', async () => {
   const generator = gfsFile.generator({ keys: 4, ops: gfsFile.functions }, randomOf(1));
   expect(await verdictOf(gfsFile, 'gfs-regions', historyOf(gfsFile, generator, 200))).toBe('valid');
 });
@@ -215,7 +215,7 @@ test.each<[Breakage, Workload, Check]>([
   expect(await verdictOf(workload, check, historyOf(workload, generator, 200, broken))).toBe('invalid');
 });
 
-test('a record that is there twice is at least once', async () => {
+test('a duplicated record satisfies at-least-once', async () => {
   const generator = gfsAppend.generator({ keys: 3, ops: gfsAppend.functions }, randomOf(11));
   const history = historyOf(gfsAppend, generator, 200, 'doubled-record');
   expect(await verdictOf(gfsAppend, 'record-append', history)).toBe('valid');

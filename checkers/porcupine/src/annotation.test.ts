@@ -7,7 +7,7 @@ const check = (annotations: readonly Annotation[]): readonly Annotation[] =>
   checkOperations(register(), [], { annotations }).annotations;
 
 describe('annotations', () => {
-  test('come back as they were given', () => {
+  test('are returned unchanged', () => {
     const annotations = [
       { process: 'nemesis', start: 3, end: 8, description: 'n1 is cut off' },
       { process: 2, start: 4, description: 'n2 leads' },

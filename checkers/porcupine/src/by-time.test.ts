@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { sortByTime } from './by-time.ts';
 
 describe('sorted by time', () => {
-  test('is in order, and of the same time in the order in which it was', () => {
+  test('the sort is stable', () => {
     const times = fc.oneof(
       fc.array(fc.integer({ min: 0, max: 20 })),
       // Long arrays in reverse order, which trigger the fallback to the built-in sort.

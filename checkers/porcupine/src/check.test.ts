@@ -209,7 +209,7 @@ test('keys are independent, and each has its verdict', () => {
   expect(partitions[1]!.blocked).toBe(8);
 });
 
-test('the same history as events', () => {
+test('accepts the same history as events', () => {
   const { verdict } = checkEvents(register(), [
     { kind: 'call', id: 0, process: 0, input: { f: 'write', value: 1 } },
     { kind: 'call', id: 1, process: 1, input: { f: 'read' } },
@@ -254,7 +254,7 @@ const hard = [...Array(17).keys()].map((id) => ({
   return: id === 16 ? 1 : 2 + id,
 }));
 
-describe('out of budget is unknown, with what was proven', () => {
+describe('an exhausted budget gives unknown, with the partial result', () => {
   test.each([
     ['timeout', { timeout: 20 }],
     ['memory', { memory: 500_000 }],
@@ -266,7 +266,7 @@ describe('out of budget is unknown, with what was proven', () => {
     expect(partitions[0]!.reason!.explained).toBeLessThan(partitions[0]!.reason!.completions);
   });
 
-  test('what takes no search is decided, however little it may hold', () => {
+  test('a history that needs no search is decided under any memory limit', () => {
     const history = Array.from({ length: 1000 }, (_, id) => ({
       id,
       process: 0,
@@ -296,7 +296,7 @@ describe('out of budget is unknown, with what was proven', () => {
     });
   });
 
-  test('a model whose hints are wrong is found out', () => {
+  test('wrong hints of a model are detected', () => {
     const lying: Model = {
       name: 'lying',
       init: () => 0,
@@ -326,7 +326,7 @@ describe('the counterexample', () => {
     };
   };
 
-  test('leaves out what is not needed and says what the register could be', () => {
+  test('omits unneeded operations and lists the possible register values', () => {
     expect(
       explain(`write 7   |--|
                read → 7       |--|
@@ -365,7 +365,7 @@ describe('the counterexample', () => {
     });
   });
 
-  test('keeps what is observed by what it keeps', () => {
+  test('keeps the writes that its reads observed', () => {
     // The read alone proves the violation. But the failed cas completes first and depends on the other cas, which would
     // be illegal without the write of 1, so that write must be kept too.
     const { operations } = explain(`write nil             ||
@@ -377,7 +377,7 @@ describe('the counterexample', () => {
     expect(ids.includes(1) && !ids.includes(3)).toBe(false);
   });
 
-  test('the first completion that nothing explains is found though the search looks ahead', () => {
+  test('finds the first unexplained completion, although the search looks ahead', () => {
     const { partitions } = checkOperations(
       register(),
       timeline(`write 1   |--|
@@ -391,7 +391,7 @@ describe('the counterexample', () => {
   });
 });
 
-describe('a model that takes an unknown answer otherwise', () => {
+describe('a model with its own handling of unknown outputs', () => {
   const drawing = `write 1  |--|
                    write 5       |----------|
                    read → 9        |--|`;
@@ -429,7 +429,7 @@ describe('a model that takes an unknown answer otherwise', () => {
   });
 });
 
-test('a cas that is said to be one though its outcome is unknown may never have happened', () => {
+test('a cas with an unknown outcome may never have happened, even if the model describes it as a cas', () => {
   const lock: Model<number, 'lock' | 'unlock', object> = {
     name: 'lock',
     init: () => 0,
@@ -457,7 +457,7 @@ test('a cas that is said to be one though its outcome is unknown may never have 
   }
 });
 
-describe('what is enough', () => {
+describe('stopping early', () => {
   const stale = (key: string, id: number): KvOperation[] => [
     { id, process: 0, input: { f: 'put', key, value: id }, output: {}, call: 2 * id, return: 2 * id + 1 },
     {
@@ -473,7 +473,7 @@ describe('what is enough', () => {
   // The smallest partition is checked first.
   const history = [put('a', 0), ...stale('b', 10), ...stale('c', 20), put('c', 30)];
 
-  test.each(['auto', 'jit', 'general'] as const)('the verdict alone, by %s', (algorithm) => {
+  test.each(['auto', 'jit', 'general'] as const)('returns only the verdict, with %s', (algorithm) => {
     const { verdict, partitions } = checkOperations(kv(), history, { algorithm, longest: false });
     expect(verdict).toBe('invalid');
     expect(partitions.map((one) => [one.label, one.verdict, one.longest, one.blocked])).toEqual([
@@ -483,7 +483,7 @@ describe('what is enough', () => {
     ]);
   });
 
-  test('to the first partition that is invalid', () => {
+  test('stops at the first invalid partition', () => {
     const { verdict, partitions } = checkOperations(kv(), history, { exhaustive: false });
     expect(verdict).toBe('invalid');
     expect(partitions.map((one) => [one.label, one.verdict, one.longest, one.blocked])).toEqual([
@@ -492,13 +492,13 @@ describe('what is enough', () => {
     ]);
   });
 
-  test('of a valid history, all of it', () => {
+  test('checks all of a valid history', () => {
     const options = { exhaustive: false, longest: false };
     const { verdict, partitions } = checkOperations(kv(), [put('a', 0), put('b', 1)], options);
     expect([verdict, partitions.length]).toEqual(['valid', 2]);
   });
 
-  test('a counterexample that is asked for is found all the same', () => {
+  test('still finds a requested counterexample', () => {
     const { partitions } = checkOperations(kv(), history, { longest: false, counterexample: true });
     expect(partitions.map(({ counterexample }) => counterexample?.operations.length)).toEqual([
       undefined,
@@ -508,7 +508,7 @@ describe('what is enough', () => {
   });
 });
 
-test('one hopeless partition does not keep the others from their verdict', () => {
+test('one intractable partition does not block the verdicts of the others', () => {
   const twoKeys: typeof bag = {
     ...bag,
     partition: (history) => [
@@ -537,7 +537,7 @@ test('one hopeless partition does not keep the others from their verdict', () =>
   expect(heard.map(({ label }) => label)).toContain('hopeless');
 });
 
-test('what is hopeless is not tried again where an invalid partition is enough', () => {
+test('an intractable partition is not retried if an invalid one suffices', () => {
   const twoKeys: typeof bag = {
     ...bag,
     partition: (history) => [
@@ -567,7 +567,7 @@ test('what is hopeless is not tried again where an invalid partition is enough',
   expect(heard.at(-1)).toBe('broken');
 });
 
-test('what zones can not decide is not read to its end for them', () => {
+test('zones stops reading a history that it cannot decide', () => {
   const plain = set();
   let asked = 0;
   const model: typeof plain = {
@@ -592,7 +592,7 @@ test('what zones can not decide is not read to its end for them', () => {
   expect(asked).toBe(1);
 });
 
-test('how far it is can be heard while it goes on, and when all had their turn', () => {
+test('reports progress during the check and after each round', () => {
   const easy = Array.from({ length: 3 }, (_, i) => ({
     label: `easy ${i}`,
     operations: [

@@ -13,30 +13,30 @@ const stale = timeline<RegisterInput, RegisterOutput>(`write 1   |--|
                                                        read → 1                 |--|`);
 
 describe('the algorithm', () => {
-  test('is chosen, and named with the reason', () => {
+  test('is chosen, and reported with the reason', () => {
     const { partitions } = checkOperations(register(), stale);
     expect(partitions[0]!.algorithm).toEqual({ name: 'zones', why: 'all written values are distinct' });
   });
 
-  test.each(['general', 'jit', 'zones'] as const)('is %s when that is asked for', (name) => {
+  test.each(['general', 'jit', 'zones'] as const)('is %s on request', (name) => {
     const { verdict, partitions } = checkOperations(register(), stale, { algorithm: name });
     expect(verdict).toBe('invalid');
     expect(partitions[0]).toMatchObject({ algorithm: { name, why: 'requested explicitly' }, blocked: 3 });
   });
 
-  test('that does not apply leaves the verdict unknown', () => {
+  test('an inapplicable algorithm gives unknown', () => {
     const { verdict, partitions } = checkOperations(register(), stale, { algorithm: 'distinct' });
     expect(verdict).toBe('unknown');
     expect(partitions[0]!.reason).toMatchObject({ kind: 'inapplicable', explained: 0, completions: 4 });
   });
 
-  test('that can not decide says why', () => {
+  test('an algorithm that cannot decide gives the reason', () => {
     const choices = [{ name: 'zones', make: never('values repeat'), why: 'requested explicitly' } as const];
     const decision = new FirstToDecide(choices, register(), { operations: stale }, new Budget({}));
     expect(decision.run()).toEqual({ kind: 'undecided', why: 'zones: values repeat' });
   });
 
-  test('that does not apply leaves it to the next one, which says so', () => {
+  test('an inapplicable algorithm falls back to the next one, and this is reported', () => {
     const choices = [
       { name: 'zones', make: never('values repeat'), why: 'values are distinct' } as const,
       ...choose('jit'),
@@ -49,7 +49,7 @@ describe('the algorithm', () => {
     });
   });
 
-  test('decides prefixes as well, with another one to fall back on', () => {
+  test('also decides prefixes, with a fallback', () => {
     expect(again(choose('general')[0]!).map(({ name }) => name)).toEqual(['general', 'jit']);
     expect(again(choose('zones')[0]!).map(({ name }) => name)).toEqual(['zones', 'jit']);
     expect(again(choose('jit')[0]!).map(({ name }) => name)).toEqual(['jit']);

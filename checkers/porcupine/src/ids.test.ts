@@ -16,7 +16,7 @@ const SPREADS: readonly (readonly [string, () => number])[] = [
 ];
 
 describe.each(SPREADS)('ids %s', (_, draw) => {
-  test('are found where they last are, and no others', () => {
+  test('finds the last position of each ID, and no other IDs', () => {
     for (let run = 0; run < 500; run++) {
       const ids = Array.from({ length: random.int(20) }, draw);
       const found = idsOf(operationsOf(ids));

@@ -16,12 +16,12 @@ describe('the key', () => {
     ['equal records', { f: 'cas', value: [1, 2] }, { f: 'cas', value: [1, 2] }],
     ['records without a prototype', Object.assign(Object.create(null), { a: 1 }), { a: 1 }],
     ['the same object', point, point],
-  ])('is the same of %s', (_, a, b) => {
+  ])('is equal for %s', (_, a, b) => {
     const keys = new Keys();
     expect(keys.of(a)).toBe(keys.of(b));
   });
 
-  test('is another one of everything else', () => {
+  test('differs for all other values', () => {
     const different: unknown[] = [
       undefined,
       null,
@@ -68,7 +68,7 @@ describe('the key', () => {
     expect(different.map((value) => keys.of(value))).toEqual(numbers);
   });
 
-  test('of what contains itself only equals itself', () => {
+  test('a circular value equals only itself', () => {
     const circular = (): unknown[] => {
       const list: unknown[] = [1];
       list.push(list);

@@ -55,7 +55,7 @@ describe.each(['jit', 'general'] as const)('%s', (algorithm) => {
     expect(Math.min(verdicts.get('valid') ?? 0, verdicts.get('invalid') ?? 0)).toBeGreaterThan(RUNS / 10);
   });
 
-  test('of a deterministic model it is the same model', () => {
+  test('a wrapped deterministic model behaves the same', () => {
     for (let seed = 0; seed < RUNS; seed++) {
       const history = randomHistory(new Random(seed), 6, registerStep);
       const { verdict } = checkOperations(toModel(startingIn([null], register())), history, { algorithm });
@@ -69,17 +69,17 @@ describe('a log that begins in the middle', () => {
   const verdictOf = (drawing: string): string => checkOperations(anywhere, timeline(drawing)).verdict;
 
   test('may begin with any value', () => expect(verdictOf('read → 2 |--|')).toBe('valid'));
-  test('but with one only', () =>
+  test('has only one initial value', () =>
     expect(
       verdictOf(`read → 2  |--|
                  read → 1       |--|`),
     ).toBe('invalid'));
-  test('of which a failed cas rules one out', () =>
+  test('a failed cas excludes one initial value', () =>
     expect(
       verdictOf(`cas 2 1 → mismatch  |--|
                  read → 2                 |--|`),
     ).toBe('invalid'));
-  test('what is left is described', () => {
+  test('describes the remaining states', () => {
     const { partitions } = checkOperations(
       anywhere,
       timeline<RegisterInput, RegisterOutput>(`cas 2 1 → mismatch  |--|
@@ -110,7 +110,7 @@ describe('sets of states', () => {
     expect(model.step([1, 2], 1, 0)).toEqual([1, 2, 3]);
     expect(model.step([1, 2], 0, 0)).toBe(ILLEGAL);
   });
-  test('are never empty to begin with', () => {
+  test('must not be empty initially', () => {
     const none = toModel<number, number, number>({ name: 'none', init: () => [], step: () => [] });
     const { verdict, partitions } = checkOperations(none, []);
     expect(verdict).toBe('unknown');

@@ -48,7 +48,7 @@ describe.each<readonly [string, Partial<Simulation>]>([
   ['few values', { values: 3 }],
   ['appends', { operations: 40, weights: { get: 4, put: 0, append: 4, cas: 0, delete: 0 } }],
 ])('a history of %s', (_, some) => {
-  test('is judged alike, whether it is split before, by its model, or while it is recorded', () => {
+  test('has the same verdict whether it is partitioned in advance, by its model or during recording', () => {
     const random = new Random(7);
     const verdicts = new Set<string>();
     for (let seed = 0; seed < 60; seed++) {
@@ -72,7 +72,7 @@ describe.each<readonly [string, Partial<Simulation>]>([
     expect([...verdicts].sort()).toEqual(['invalid', 'valid']);
   });
 
-  test('is judged alike in the order of its returns, and by any algorithm', () => {
+  test('has the same verdict in return order and with every algorithm', () => {
     for (let seed = 0; seed < 20; seed++) {
       const good = simulate({
         seed,
@@ -92,7 +92,7 @@ describe.each<readonly [string, Partial<Simulation>]>([
   });
 });
 
-test('operations may come in any order, and keep their order of the clock', () => {
+test('operations may arrive in any order and keep their real-time order', () => {
   const random = new Random(3);
   const verdicts = new Set<string>();
   for (let seed = 0; seed < 60; seed++) {
@@ -110,7 +110,7 @@ test('operations may come in any order, and keep their order of the clock', () =
   expect([...verdicts].sort()).toEqual(['invalid', 'valid']);
 });
 
-test('a recording goes on after a check, and is judged again', () => {
+test('a recording can continue after a check and be checked again', () => {
   const put = (id: number, end: number, key: string): KvOperation => ({
     id,
     process: 0,
@@ -138,7 +138,7 @@ test('nothing was recorded', () => {
 describe('the partition of an operation', () => {
   const operation = { id: 0, process: 0, input: { f: 'get' }, output: {}, call: 0, return: 1 } as const;
 
-  test('is one for all where the model does not split', () => {
+  test('is the same for all operations if the model has no partitions', () => {
     const { keyOf: _, partition: __, ...whole } = kv();
     const recording = new Recording(whole);
     recording.add({ ...operation, input: { f: 'get', key: 'x' } });
@@ -146,7 +146,7 @@ describe('the partition of an operation', () => {
     expect(checkRecording(recording).partitions).toMatchObject([{ label: '', operations: 2 }]);
   });
 
-  test('has to be said where the model splits in a way of its own', () => {
+  test('must be given if the model has a custom partition function', () => {
     const recording = new Recording({ ...kv(), keyOf: undefined } as unknown as Model);
     expect(() => recording.add(operation)).toThrow(
       'the model kv has no keyOf: pass the partition explicitly',
@@ -156,7 +156,7 @@ describe('the partition of an operation', () => {
   });
 });
 
-describe('a model that does not do what it says', () => {
+describe('a model whose hints contradict its step function', () => {
   const write = (id: number, value: number): Operation => ({
     id,
     process: 0,
@@ -204,7 +204,7 @@ describe('a model that does not do what it says', () => {
   });
 });
 
-describe('what is no history is refused, however it is given', () => {
+describe('a malformed history is rejected in every input form', () => {
   const put = (id: number, call: number, end: number): KvOperation => {
     return { id, process: 0, input: { f: 'put', value: id }, output: {}, call, return: end };
   };

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Scratch, withScratch } from './scratch.ts';
 
-test('arrays are as new ones, and apart from each other, also where there is more than was asked for', () => {
+test('arrays are zeroed and do not overlap, even beyond the reserved size', () => {
   const scratch = new Scratch(100);
   for (let round = 0; round < 3; round++) {
     scratch.begin();
@@ -12,7 +12,7 @@ test('arrays are as new ones, and apart from each other, also where there is mor
   }
 });
 
-test('what is taken within is free again, and what was taken before is left alone', () => {
+test('nested allocations are freed, and earlier ones are untouched', () => {
   const scratch = new Scratch(0);
   const before = scratch.int32(10, 7);
   for (let length = 1; length < 10_000; length *= 3) scratch.within(() => scratch.int32(length, 9));
@@ -22,7 +22,7 @@ test('what is taken within is free again, and what was taken before is left alon
   expect(scratch.lease).not.toBe(lease);
 });
 
-test('what is kept stays as it is, whatever begins and however much is taken', () => {
+test('retained arrays survive later checks and allocations', () => {
   const scratch = new Scratch(64);
   const kept = scratch.int32(8, 3);
   scratch.keep();
@@ -33,7 +33,7 @@ test('what is kept stays as it is, whatever begins and however much is taken', (
   }
 });
 
-test('one check within another has room of its own', () => {
+test('a nested check gets its own memory', () => {
   withScratch(1000, (outer) => {
     const numbers = outer.int32(10, 1);
     withScratch(1000, (inner) => inner.int32(200, 2));

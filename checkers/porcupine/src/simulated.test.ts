@@ -54,7 +54,7 @@ describe.each(CASES.filter(([, { weights, values }]) => weights === PLAIN && val
   },
 );
 
-test('a chain of appends costs no more than what it appends', () => {
+test('the cost of a chain of appends is linear in the appended data', () => {
   const APPEND_ONLY = { get: 0, put: 0, cas: 0, append: 1, delete: 0 };
   const history = simulate({
     seed: 1,

@@ -35,7 +35,7 @@ function visited({ partitions, ...history }: Split<KvInput, KvOutput>): KvOperat
 
 const keys = fc.array(fc.constantFrom('a', 'b', 'c', undefined), { maxLength: 30 });
 
-test('a model that splits by key is split like that, and visited in the order of the history', () => {
+test('a model with keys is split by key and visited in history order', () => {
   fc.assert(
     fc.property(keys, (drawn) => {
       const history = drawn.map((key, id) => get(id, key));
@@ -46,7 +46,7 @@ test('a model that splits by key is split like that, and visited in the order of
   );
 });
 
-test('a model that splits in its own way is asked; one that does not has one partition', () => {
+test('a custom partition function is used; without one there is a single partition', () => {
   const history = ['a', 'b', 'a'].map((key, id) => get(id, key));
   const label = 'all but the first';
   const own = { ...kv(), partition: () => [{ label, operations: history.slice(1) }] };
@@ -57,7 +57,7 @@ test('a model that splits in its own way is asked; one that does not has one par
   expect(visited(split(whole, history))).toEqual(history);
 });
 
-test('what is split already is visited side by side: each operation once, in the order of its partition', () => {
+test('a history that is already split is visited interleaved, each operation once and in partition order', () => {
   const lengths = fc.array(fc.oneof(fc.nat(5), fc.nat(30_000)), { maxLength: 6 });
   fc.assert(
     fc.property(lengths, (drawn) => {
@@ -72,7 +72,7 @@ test('what is split already is visited side by side: each operation once, in the
   );
 });
 
-test('what is split as it was recorded is visited as it was, also where operations are made when looked at', () => {
+test('a history that was split during recording is visited in recording order, also with lazily built operations', () => {
   const labels = ['a', 'b', 'nobody'];
   const partitionOf = Int32Array.of(0, 1, 0);
   const history = ['a', 'b', 'a'].map((key, id) => get(id, key));

@@ -56,7 +56,7 @@ describe('a linearization', () => {
   });
 });
 
-test('is judged as by the model, step by step', () => {
+test('agrees with stepping through the model', () => {
   const drawings = [WRITES_AND_A_READ, CAS];
   let right = 0;
   for (const drawing of drawings) {

@@ -24,7 +24,7 @@ describe('a linearization', () => {
     expect(found).toBe(wrong);
   });
 
-  test('of nothing is nothing', () => {
+  test('an empty history has an empty linearization', () => {
     expect(verifyWitness(register() as Model, [], [])).toBeUndefined();
     expect(verifyWitness(register() as Model, [], [0])).toBe(
       'operation 0 occurs twice or is not in the history',

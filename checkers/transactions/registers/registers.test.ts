@@ -38,7 +38,7 @@ function concurrent(...transactions: readonly string[]): readonly Op[] {
   ];
 }
 
-test('write skew is told as what each of the two read', () => {
+test('write skew is explained by the reads of both transactions', () => {
   const { verdict, details } = judged(concurrent('r x, w y 1', 'r y, w x 2'), 'serializable');
   expect(verdict).toBe('invalid');
   expect(details!.holds).toEqual(['strong-snapshot-isolation']);
@@ -52,12 +52,12 @@ test('write skew is told as what each of the two read', () => {
   });
 });
 
-test('a value that its transaction replaced is seen by nobody else', () => {
+test('a value that its own transaction overwrote is visible to no other', () => {
   expect(judged(concurrent('w x 1, w x 2', 'r x 1')).details!.broken[0]!.name).toBe('intermediate read');
   expect(judged(concurrent('w x 1, w x 2, r x 2', 'r x 2')).verdict).toBe('valid');
 });
 
-test('lists and registers are not judged together', () => {
+test('lists and registers cannot be checked together', () => {
   const { verdict, summary } = judged([
     { index: 0, time: 0, process: 0, type: 'invoke', f: 'txn', value: [['w', 'x', 1]] },
     { index: 1, time: 1, process: 1, type: 'invoke', f: 'txn', value: [['append', 'y', 1]] },

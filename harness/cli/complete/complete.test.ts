@@ -42,7 +42,7 @@ async function next(...words: string[]): Promise<readonly string[]> {
   return lines.slice(0, -1).map((line) => line.split('\t')[0]!);
 }
 
-describe('what may come next', () => {
+describe('completions', () => {
   test('commands and options', async () => {
     expect(await next('')).toEqual(expect.arrayContaining(['run', 'check', 'explore', 'init', 'list']));
     expect(await next('re')).toEqual(['replay', 'report', 'repeat']);
@@ -50,7 +50,7 @@ describe('what may come next', () => {
     expect(await next('run', '--jo')).toEqual(['--jobs']);
   });
 
-  test('plan files, those in folders too; nothing that is installed, nothing that is no plan', async () => {
+  test('plan files, also in folders, but no installed files or other files', async () => {
     expect(await next('run', '')).toEqual(['plan.yaml', 'plans/a.yaml', 'plans/deep/b.yml']);
     expect(await next('validate', 'plan.yaml', 'plans/d')).toEqual(['plans/deep/b.yml']);
   });
@@ -77,7 +77,7 @@ describe('what may come next', () => {
     expect(stdout).toBe(':0');
   });
 
-  test('options after a redirection; a name of ours where there is no such file', async () => {
+  test('options after a redirection; a built-in name if no file matches', async () => {
     expect(await next('list', 'bugs', '>', 'notes.md', '--js')).toEqual(['--json']);
     expect(await next('run', 'raft-kv-c')).toEqual(['raft-kv-clock', 'raft-kv-crash']);
   });
@@ -112,7 +112,7 @@ done`;
   return bash.stdout.split('\n');
 }
 
-test('bash completes with the script, and runs and writes nothing of what is typed', async () => {
+test('the bash script completes without executing typed text or writing files', async () => {
   writeFileSync(join(folder, 'notes.md'), 'mine');
   const answers = await tabs([
     'faultline run plans/',

@@ -24,7 +24,7 @@ function doctor(...args: string[]) {
   });
 }
 
-test('says what works, each with a figure or a reason, and leaves nothing', { tags: ['deep'] }, async () => {
+test('reports each finding with a figure or a reason, and leaves no files', { tags: ['deep'] }, async () => {
   const run = await doctor('--json');
   const { works, sections } = JSON.parse(run.stdout) as { works: boolean; sections: Section[] };
   expect(run.exitCode, run.stdout).toBe(0);
@@ -58,14 +58,14 @@ test('says what works, each with a figure or a reason, and leaves nothing', { ta
   expect(readdirSync(folder)).toEqual([]);
 });
 
-test('for people, with a last line that says whether it works', { tags: ['deep'] }, async () => {
+test('the text output ends with a summary line', { tags: ['deep'] }, async () => {
   const run = await doctor();
   expect(run.exitCode, run.stdout).toBe(0);
   expect(run.stdout).toMatch(/^ {2}✓ Node /m);
   expect(run.stdout.trimEnd().split('\n').at(-1)).toContain('process and sim work here');
 });
 
-test('results that can’t be written: said, with what to do, exit 255', { tags: ['deep'] }, async () => {
+test('an unwritable results folder is reported with advice, exit 255', { tags: ['deep'] }, async () => {
   writeFileSync(join(folder, 'file'), '');
   const run = await doctor('--out', join(folder, 'file', 'results'));
   expect(run.exitCode).toBe(255);
@@ -73,7 +73,7 @@ test('results that can’t be written: said, with what to do, exit 255', { tags:
   expect(run.stdout.trimEnd().split('\n').at(-1)).toBe('some features do not work on this machine: results');
 });
 
-test('a look that fails is a finding like another', async () => {
+test('a failed probe is reported as a finding', async () => {
   const failing = () => Promise.reject(new Error('no such thing\n    at somewhere'));
   const said = { name: 'disk', found: 'could not be checked: no such thing' };
   expect(await looked('disk', failing, true)).toMatchObject([{ ...said, state: 'missing', needed: true }]);

@@ -41,7 +41,7 @@ describe.runIf(available)('faultline exec', { timeout: 120_000 }, () => {
     expect([exitCode, existsSync(join(folder, 'made'))]).toEqual([0, true]);
   });
 
-  test('does not call a command failed that it cannot run', async () => {
+  test('does not report a command as failed if it cannot run it', async () => {
     const unsupported = await exec('--seeds', '50', '--', 'perl', '-e', 'msgget 0, 0600');
     expect(unsupported.stdout).toContain('UNKNOWN 1 of 1 seed');
     const missing = await exec('--', './missing');

@@ -26,7 +26,7 @@ test.each([
   expect(exploreExit({ tally, expect: expected, interrupted: true, recorded: [] })).toBe(130);
 });
 
-test('a violation that does not show again is no success', () => {
+test('a violation that does not reproduce does not pass', () => {
   const tally = { ...NOTHING, invalid: 1 };
   const of = (confirmed: boolean) =>
     exploreExit({ tally, expect: 'invalid', interrupted: false, recorded: recorded(confirmed) });

@@ -40,7 +40,7 @@ function shown(live: boolean, columns: number, earlier = 0): { at(ms: number): s
   };
 }
 
-test('on a terminal one line that is written over, never longer than it is wide', () => {
+test('on a terminal, overwrites one line that fits the width', () => {
   const { at, clear } = shown(true, 40);
   expect(clear()).toBe('');
   expect(at(50)).toBe('');

@@ -54,7 +54,7 @@ function plan(text = PLAN): string {
 }
 
 describe('a correct system', () => {
-  test('exit 0, every seed counted, marks told', async () => {
+  test('exits with 0, counts every seed and reports marks', async () => {
     const run = await faultline('explore', plan(), '--seeds', '4', '--json');
     const report = reportOf(run);
     expect(run.exitCode).toBe(0);
@@ -70,7 +70,7 @@ describe('a correct system', () => {
     expect(existsSync(join(folder, 'results', 'small'))).toBe(true);
   });
 
-  test('for people: what was reached how often and what never', async () => {
+  test('the text output lists reached and unreached marks', async () => {
     const run = await faultline('explore', plan(), '--seeds', '2', '--set', 'explore.lanes=0', '--verbose');
     expect(run.exitCode).toBe(0);
     expect(run.stdout).toMatch(/^2 seeds, 0 violations, 2 valid$/m);
@@ -80,7 +80,7 @@ describe('a correct system', () => {
 });
 
 describe('a seeded bug', () => {
-  test('is found; its run is recorded, and its saved plan shows it again, byte for byte', async () => {
+  test('is found and recorded, and its saved plan reproduces it byte for byte', async () => {
     const run = await faultline('explore', plan(BUGGY), '--set', 'expect=invalid', '--json');
     const report = reportOf(run);
     expect(run.exitCode, run.stderr).toBe(0);
@@ -95,7 +95,7 @@ describe('a seeded bug', () => {
   });
 
   test(
-    'where none is expected: exit 1; with --keep-going all, in groups, each with its plan',
+    'an unexpected violation exits with 1; --keep-going groups all failures, each with its plan',
     { tags: ['deep'] },
     async () => {
       const run = await faultline(
@@ -136,7 +136,7 @@ test('an expected violation that no seed shows: exit 1', { tags: ['deep'] }, asy
   expect(run.exitCode, run.stdout).toBe(1);
 });
 
-test('only unknown: exit 2, and why', async () => {
+test('only unknown seeds: exit 2, with the reason', async () => {
   const text = PLAN.replace('explore:', 'require: { marks: [torn-tail] }\nexplore:').replace('crash, ', '');
   const run = await faultline('explore', plan(text), '--seeds', '3');
   expect(run.exitCode, run.stdout).toBe(2);
@@ -152,7 +152,7 @@ test('the reason for unknown seeds has the numbers of its example', { tags: ['de
   );
 });
 
-test('Ctrl-C ends it at once, with what is known', async () => {
+test('Ctrl-C stops immediately and reports the partial result', async () => {
   const running = start('explore', plan(PLAN.replace('2s', '60s')), '--seeds', '100000', '--json');
   await new Promise((resolve) => running.stderr!.once('data', resolve));
   running.kill('SIGINT');

@@ -31,7 +31,7 @@ async function made(): Promise<void> {
 }
 
 describe('init', () => {
-  test('what it makes runs at once, on real processes and simulated', { tags: ['deep'] }, async () => {
+  test('the project runs without edits, on real processes and in simulation', { tags: ['deep'] }, async () => {
     await made();
     const valid = await faultline('demo', 'validate', 'plan.yaml', 'bug.yaml', 'explore.yaml');
     expect(valid.exitCode, valid.stderr).toBe(0);
@@ -45,7 +45,7 @@ describe('init', () => {
 
   const hasGo = execaSync('which', ['go'], { reject: false }).exitCode === 0;
 
-  test('lab code in Go gets plans that are right', async () => {
+  test('a Go lab project gets valid plans', async () => {
     await faultline('', 'init', 'lab', '--for', 'go-lab');
     const valid = await faultline('lab', 'validate', 'plan.yaml', 'bug.yaml');
     expect(valid.exitCode, valid.stderr).toBe(0);
@@ -58,7 +58,7 @@ describe('init', () => {
     expect(run.stdout, run.stderr).toContain('2 of 2 as expected');
   });
 
-  test('a place that can’t be made is refused, and nothing is left there', async () => {
+  test('a directory that cannot be created is rejected, and nothing is left behind', async () => {
     symlinkSync('nowhere', join(folder, 'link'));
     const init = await faultline('', 'init', 'link/demo');
     expect(init.exitCode, init.stdout).toBe(254);
@@ -67,7 +67,7 @@ describe('init', () => {
   });
 
   test(
-    'each of its seeded bugs is found by exploring, and made small; the system without them is not',
+    'explore finds and shrinks each seeded bug, and passes the correct system',
     { tags: ['deep'] },
     async () => {
       await made();
@@ -83,7 +83,7 @@ describe('init', () => {
   );
 
   test(
-    'a run of it replays exactly, also when the project was moved; then it is judged, shown and shrunk',
+    'a run replays exactly, even after the project has moved, and can be checked, inspected and shrunk',
     { tags: ['deep'] },
     async () => {
       await made();
@@ -128,7 +128,7 @@ describe('init', () => {
   });
 });
 
-test('what throws in a node is said, with where its stack is', async () => {
+test('an exception in a node is reported with the location of its stack trace', async () => {
   await made();
   const file = join(folder, 'demo', 'system', 'primary.js');
   const broken = readFileSync(file, 'utf8').replace(
@@ -142,7 +142,7 @@ test('what throws in a node is said, with where its stack is', async () => {
   expect(log).toMatch(/Primary\.onRequest .*primary\.js:\d+/);
 });
 
-test('list knows a system of the user’s own', async () => {
+test('list describes a custom system', async () => {
   await made();
   const list = await faultline('demo', 'list', 'bugs', '--system', './system', '--json');
   const bugs = JSON.parse(list.stdout) as { name: string }[];
@@ -152,7 +152,7 @@ test('list knows a system of the user’s own', async () => {
   expect(none.stderr).toContain('there is no system');
 });
 
-describe('invariants of a system of the user’s own', () => {
+describe('invariants of a custom system', () => {
   const ASKED = ['--set', 'checks=[linearizable, invariants]'];
 
   /**
@@ -187,7 +187,7 @@ describe('invariants of a system of the user’s own', () => {
     expect(check.exitCode).toBe(2);
   });
 
-  test('end a run that breaks one, are found by exploring, and made small', { tags: ['deep'] }, async () => {
+  test('a violation ends the run, is found by explore, and is shrunk', { tags: ['deep'] }, async () => {
     await made();
     change('follower.js', 'if (at <= this.#log.writes.length) ', '');
     const broken = /✗ invariants +same-log was broken at .*: n\d and n\d store different writes at place \d+/;
@@ -203,7 +203,7 @@ describe('invariants of a system of the user’s own', () => {
     expect(run.exitCode).toBe(1);
   });
 
-  test('with a bug of their own say so, and are no verdict', async () => {
+  test('a buggy invariant is reported and gives no verdict', async () => {
     await made();
     change('invariants.js', 'status?.facts?.log', 'status.fact.log');
     const run = await faultline('demo', 'run', 'plan.yaml', ...ASKED, '--host', 'sim');
@@ -221,7 +221,7 @@ describe('invariants of a system of the user’s own', () => {
   });
 });
 
-describe('a module that is no system', () => {
+describe('a module that exports no valid system', () => {
   test.each([
     ['missing', undefined, 'there is no system’s module at'.replace('’', "'")],
     ['no export', 'export const other = 1;', 'does not export `system`; it exports other'],
@@ -232,7 +232,7 @@ describe('a module that is no system', () => {
       'export const system = { name: "x", roles: "r" };',
       'system.roles: expected a list of strings',
     ],
-  ])('%s: said with its place, nothing started, exit 254', async (_, code, message) => {
+  ])('%s: reported with its location, nothing started, exit 254', async (_, code, message) => {
     if (code !== undefined) writeFileSync(join(folder, 'own.js'), code);
     writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
     writeFileSync(join(folder, 'p.yaml'), 'system: { name: ./own.js }\nworkload: { name: kv }\n');
@@ -245,7 +245,7 @@ describe('a module that is no system', () => {
     expect(readdirSync(folder).filter((name) => name === 'results')).toEqual([]);
   });
 
-  test('names of its own are held against it: bugs, options, roles, marks', async () => {
+  test('the plan is validated against the bugs, options, roles and marks of the system', async () => {
     await made();
     const set = ['system.bugs=[stale]', 'system.options={resend: 1s}', 'require.marks=[recoverd]'];
     const nemesis = 'nemesis=[{ fault: crash, target: primry }]';
@@ -260,7 +260,7 @@ describe('a module that is no system', () => {
       expect(run.stderr).toContain(word);
   });
 
-  test('to judge a run that others made does not run what its plan names', async () => {
+  test('checking a foreign run does not execute the modules that its plan names', async () => {
     await made();
     await faultline('demo', 'run', 'plan.yaml', '--host', 'sim');
     const code =

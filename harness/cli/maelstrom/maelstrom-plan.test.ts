@@ -29,7 +29,7 @@ test.each([
   ['lin-kv', '8n', 4],
   ['kafka', '1', 2],
   ['txn-list-append', '8n', 3],
-])('%s with %s clients: few keys, so that operations meet', (workload, concurrency, keys) => {
+])('%s with %s clients: few keys, so that operations contend', (workload, concurrency, keys) => {
   expect(planOf({ ...usual, workload, concurrency }, [])).toMatchObject({ workload: { keys } });
   expect(planOf({ ...usual, workload, concurrency, keyCount: 9 }, [])).toMatchObject({
     workload: { keys: 9 },
@@ -47,7 +47,7 @@ test.each([
   expect(planOf({ ...usual, consistencyModels }, [])).toMatchObject({ isolation });
 });
 
-test('every challenge is a plan without mistakes', async () => {
+test('every challenge is a valid plan', async () => {
   const catalogue = await loadCatalogue();
   for (const [number, challenge] of Object.entries(CHALLENGES)) {
     const text = JSON.stringify(planOf({ ...usual, ...challenge }, []));

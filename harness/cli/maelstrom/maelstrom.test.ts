@@ -120,7 +120,7 @@ describe('a node that speaks the protocol', () => {
   });
 
   test(
-    'that does not send again is found out, and what it prints for people does no harm',
+    'that does not retry is caught, and its log output is harmless',
     { tags: ['deep'] },
     async () => {
       const run = await start('run', 'plan.yaml', '--verbose');
@@ -132,7 +132,7 @@ describe('a node that speaks the protocol', () => {
     },
   );
 
-  describe('in lock step', () => {
+  describe('in lockstep', () => {
     const lockstep = (...set: string[]) =>
       start(
         'run',
@@ -142,7 +142,7 @@ describe('a node that speaks the protocol', () => {
         ...['network.lockstep=true', ...set].flatMap((one) => ['--set', one]),
       );
 
-    test('repeats exactly, even with randomness of its own', { tags: ['deep'] }, async () => {
+    test('repeats exactly, even if it uses random numbers', { tags: ['deep'] }, async () => {
       const run = await lockstep('system.command=[./node.mjs, luck]');
       expect(run.exitCode, run.stderr).toBe(1);
       const again = await start('replay');
@@ -179,7 +179,7 @@ describe('a node that speaks the protocol', () => {
     );
 
     test(
-      'is made small: what is left is a message and the partition that lost it',
+      'shrinks to one message and the partition that lost it',
       { tags: ['deep'], timeout: 240_000 },
       async () => {
         const run = await lockstep();
@@ -192,13 +192,13 @@ describe('a node that speaks the protocol', () => {
       },
     );
 
-    test('that sends again what was lost has the time to do it', { tags: ['deep'] }, async () => {
+    test('that retries lost messages has enough time to do so', { tags: ['deep'] }, async () => {
       const run = await lockstep('system.command=[./node.mjs, again]', 'settle=20s');
       expect(run.stdout, run.stderr).toContain('VALID, as expected');
     });
   });
 
-  test('that can not be started is named with what to do', async () => {
+  test('that cannot be started is reported with advice', async () => {
     const missing = await faultlineIn(folder, 'maelstrom', '-w', 'echo', '--bin', 'nodes.mjs');
     const plain = await faultlineIn(folder, 'maelstrom', '-w', 'echo', '--bin', 'plain.py');
     const ruby = await faultlineIn(folder, 'maelstrom', '-w', 'echo', '--bin', 'node.rb');
@@ -208,7 +208,7 @@ describe('a node that speaks the protocol', () => {
     expect([missing.exitCode, plain.exitCode]).toEqual([254, 254]);
   });
 
-  test('is gone with a harness that is killed', { tags: ['deep'] }, async () => {
+  test('exits when the harness is killed', { tags: ['deep'] }, async () => {
     const harness = start('run', 'plan.yaml', '--time', '10m');
     const nodes = (): readonly string[] =>
       readdirSync('/proc').filter((pid) => {

@@ -65,7 +65,7 @@ const answer = (run: Answer): Merged => {
 };
 
 describe('an exploration', () => {
-  test('its shards are together what one machine does, and their files are brought together', async () => {
+  test('the shards together equal a single-machine campaign, and their files are merged', async () => {
     const merged = await faultline(
       'merge',
       'e1',
@@ -137,14 +137,14 @@ describe('an exploration', () => {
 });
 
 describe('runs', () => {
-  test('each repetition once; green when all are there', async () => {
+  test('each repetition runs once, and the merge passes when all are present', async () => {
     const merged = await faultline('merge', 'r1', 'r2', '--json');
     const { runs, exit } = answer(merged);
     expect(runs!.map(({ seed }) => seed).sort()).toEqual([5, 6, 7]);
     expect([merged.exitCode, exit]).toEqual([0, 0]);
   });
 
-  test('a missing shard is never green, in JUnit neither', async () => {
+  test('a missing shard fails, also in JUnit', async () => {
     const merged = await faultline('merge', 'r2', '--reporter', 'junit=missing.xml');
     expect(merged.exitCode).toBe(2);
     expect(merged.stdout).toMatch(/missing: 1\/2/);
@@ -153,14 +153,14 @@ describe('runs', () => {
     );
   });
 
-  test('one of another campaign is told by what differs', async () => {
+  test('a shard of another campaign is reported with the difference', async () => {
     await faultline(...RUN, '--seed', '6', '--shard', '1/2', '--out', 'other');
     const merged = await faultline('merge', 'other', 'r2');
     expect(merged.exitCode).toBe(2);
     expect(merged.stdout).toMatch(/from a different campaign than the others: seed \d instead of \d/);
   });
 
-  test('one that is given twice, no shard, no folder: refused', async () => {
+  test('rejects a duplicate shard, no shards and a missing folder', async () => {
     cpSync(join(folder, 'r1'), join(folder, 'copy'), { recursive: true });
     const twice = await faultline('merge', 'r1', 'copy', 'r2');
     expect([twice.exitCode, twice.stderr]).toEqual([254, expect.stringMatching(/shard 1\/2 is given twice/)]);

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { interpretationNames } from './interpretation-names.ts';
 import { asArguments, withInterpretationOptions } from './interpretation-options.ts';
 
-test('all that can be said of a history is said again to the next command', () => {
+test('every interpretation option is passed on to the suggested command', () => {
   const typed = [
     '--model',
     'set',

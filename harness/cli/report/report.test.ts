@@ -30,7 +30,7 @@ test('--open gives the page to the browser', async () => {
   });
 });
 
-test('where there is no browser the report is written, and says what to do', async () => {
+test('without a browser, the report is written and advice is printed', async () => {
   vi.stubEnv('BROWSER', join(folder, 'none'));
   const { exitCode, stdout, stderr } = await faultlineIn(folder, 'report', 'h.edn', '--open');
   expect([exitCode, stdout]).toEqual([0, 'report.html']);

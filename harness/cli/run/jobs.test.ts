@@ -36,7 +36,7 @@ function start(...args: string[]) {
 }
 
 test(
-  'several plans at once: lines told apart, outcomes and reports in the order of the plans',
+  'parallel plans have labelled lines, and outcomes and reports in plan order',
   { tags: ['deep'] },
   async () => {
     const files = [
@@ -69,7 +69,7 @@ test(
   },
 );
 
-test('each gets the options of the command, and the budget counts for all', { tags: ['deep'] }, async () => {
+test('each job gets the options of the command, and all share the budget', { tags: ['deep'] }, async () => {
   const files = [plan('a', 'host: sim'), plan('b')];
   const run = await start(
     ...files,
@@ -128,14 +128,14 @@ async function endsAll(signal: 'SIGINT' | 'SIGKILL', code: number | undefined): 
 }
 
 describe.runIf(process.platform === 'linux')(
-  'all of them, and everything that they started, end with',
+  'all jobs and their child processes end on',
   () => {
     test('Ctrl-C', { tags: ['deep'] }, () => endsAll('SIGINT', 130));
     test('a SIGKILL', { tags: ['deep'] }, () => endsAll('SIGKILL', undefined));
   },
 );
 
-test('an unknown passes only where the plan lets it', async () => {
+test('unknown passes only if the plan allows it', async () => {
   const asks = 'host: sim\nrequire: { okOps: 1000000 }\n';
   const [strict, lenient] = [plan('strict', asks), plan('lenient', `${asks}onUnknown: pass`)];
   expect((await faultlineIn(folder, 'run', strict)).exitCode).toBe(2);

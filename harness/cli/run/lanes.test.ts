@@ -6,7 +6,7 @@ import { turnsOf } from './turns.ts';
 const turns = turnsOf([{ file: 'p.yaml', plan: planFrom(SMALL) }], 4);
 const nameOf = ({ round }: { round: number }): string => `run ${round}`;
 
-test('so many at once and no more; outcomes in the order of the turns, whichever was over first', async () => {
+test('limits concurrency, and returns outcomes in input order', async () => {
   const ends: (() => void)[] = [];
   let running = 0;
   const done = inLanes(turns, {
@@ -28,7 +28,7 @@ test('so many at once and no more; outcomes in the order of the turns, whichever
   expect(await done).toEqual(['run 0', 'run 1', 'run 2', 'run 3']);
 });
 
-test('whether a turn is begun is asked when its time has come', async () => {
+test('decides whether to start a run only when its turn comes', async () => {
   let over = 0;
   const outcomes = await inLanes(turns, {
     jobs: 1,

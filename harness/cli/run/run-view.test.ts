@@ -78,7 +78,7 @@ function cutLinks(screen: string): readonly string[] {
 }
 
 test(
-  'a run that a person steps into: what is shown is what is recorded, and the verdict is clean',
+  'manual interventions are recorded as shown, and the verdict is valid',
   { tags: ['deep'] },
   async () => {
     const terminal = faultline('small.yaml');
@@ -138,7 +138,7 @@ test(
   },
 );
 
-test('a violation is shown with its explanation, and the run goes on or is stopped as the person says', async () => {
+test('a violation is shown with its explanation, and the user continues or stops the run', async () => {
   const terminal = faultline(join(plans, 'bugs/raft-kv/stale-read.yaml'));
   const found = await terminal.until(/the run ends in \d+ s/);
   expect(found).toContain('✗ VIOLATION');
@@ -158,7 +158,7 @@ test('a violation is shown with its explanation, and the run goes on or is stopp
 });
 
 test(
-  'several plans: which of how many, no waiting for a decision, and every verdict stays',
+  'several plans show their position, never wait for input, and keep every verdict on screen',
   { tags: ['deep'] },
   async () => {
     const bug = join(plans, 'bugs/raft-kv/stale-read.yaml');
@@ -173,7 +173,7 @@ test(
 );
 
 test(
-  '`i` stops the run and opens the inspector, and the command to open it again is told after that',
+  '`i` stops the run, opens the inspector, and then prints the command that reopens it',
   { tags: ['deep'] },
   async () => {
     const terminal = faultline(join(plans, 'bugs/raft-kv/stale-read.yaml'));
@@ -188,7 +188,7 @@ test(
 );
 
 describe.runIf(process.platform === 'linux')('ctrl-c', () => {
-  test('ends it at once, with nodes paused at the time: nothing is left, and the terminal is as it was', async () => {
+  test('aborts immediately, even with paused nodes, cleans up and restores the terminal', async () => {
     const terminal = faultline(
       'small.yaml',
       '--set',
@@ -204,7 +204,7 @@ describe.runIf(process.platform === 'linux')('ctrl-c', () => {
   });
 });
 
-test('plain lines where they are asked for', { tags: ['deep'] }, async () => {
+test('prints plain lines on request', { tags: ['deep'] }, async () => {
   const terminal = faultline('small.yaml', '--plain', '--time', '2s');
   await terminal.until('first operation answered');
   terminal.type('\x03');
@@ -212,7 +212,7 @@ test('plain lines where they are asked for', { tags: ['deep'] }, async () => {
   expect(terminal.raw()).not.toContain('\x1b[?1049h');
 });
 
-describe('a dashboard needs a person at a terminal, and a run that takes its time', async () => {
+describe('the dashboard needs an interactive terminal and a real-time run', async () => {
   const catalogue = await loadCatalogue();
   const planOn = (host: string) => {
     const resolved = resolvePlan(PLAN, 'small.yaml', { host, set: [] }, catalogue);

@@ -18,7 +18,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 test(
-  'runs again when the system or the plan changes, also with a mistake in between',
+  'reruns when the system or the plan changes, even after an invalid edit',
   { tags: ['deep'] },
   async () => {
     await faultlineIn(folder, 'init', 'demo');
@@ -55,7 +55,7 @@ test(
 );
 
 test(
-  'a change during a run ends it; nothing is left of a watch that is killed',
+  'a change ends the current run, and a killed watcher leaves nothing behind',
   { tags: ['deep'] },
   async () => {
     const plan = join(folder, 'plan.yaml');
@@ -75,7 +75,7 @@ test(
   },
 );
 
-test('what counts are the plan and the sources that its system names', () => {
+test('watches the plan and the source files of its system', () => {
   const files = ['plan.yaml', 'server.py', 'lib/log.py', 'notes.md', 'results/x.py', 'node_modules/y.py'];
   for (const file of files) {
     mkdirSync(join(folder, file, '..'), { recursive: true });

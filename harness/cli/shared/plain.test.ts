@@ -17,7 +17,7 @@ const op = (rest: Partial<Op>): Op => ({
   ...rest,
 });
 
-test('a fault is told when it is on, when it is over, and when something is wrong with it', () => {
+test('prints the start, end and problems of a fault', () => {
   expect(describeFault(op({ type: 'invoke', value: { target: 'one' } }))).toBeUndefined();
   expect(describeFault(op({ value: { about: 'n1' } }))).toBe('▼ pause n1');
   expect(describeFault(op({ value: { skipped: 'no node leads' } }))).toBe('· pause skipped: no node leads');

@@ -49,7 +49,7 @@ expect: invalid
 `;
 
 describe('shrink', () => {
-  test('a failing run becomes a plan that fails by itself, and both are shown again exactly', async () => {
+  test('a failing run shrinks to a self-contained failing plan, and both replay exactly', async () => {
     expect((await faultline('run', plan(DRAWN))).exitCode).toBe(0);
     const first = readlinkSync(join(folder, 'results', 'latest'));
 
@@ -102,7 +102,7 @@ describe('shrink', () => {
 });
 
 describe('replay', () => {
-  test('a history that is not the recorded one: exit 255 and the first line that differs', async () => {
+  test('a diverging history exits with 255 and prints the first differing line', async () => {
     await faultline('run', plan(LISTED));
     const recorded = latest();
     const run = join(folder, 'results', readlinkSync(join(folder, 'results', 'latest')));
@@ -124,7 +124,7 @@ describe('replay', () => {
   });
 
   test(
-    'what was found in simulation, on real processes: how often it shows',
+    'replays a simulated failure on real processes and reports how often it occurs',
     { tags: ['deep'] },
     async () => {
       await faultline('run', plan(LISTED));
@@ -138,7 +138,7 @@ describe('replay', () => {
     },
   );
 
-  test('never shown: exit 1', { tags: ['deep'] }, async () => {
+  test('never reproduced: exit 1', { tags: ['deep'] }, async () => {
     await faultline('run', plan(LISTED));
     const run = join(folder, 'results', readlinkSync(join(folder, 'results', 'latest')));
     // Replay the same operations and faults on the system without the bug.

@@ -45,7 +45,7 @@ const MESSAGES = [
   '{"sent":1',
 ];
 
-test('says of each lost element what became of it on its way, by the messages alone', async () => {
+test('traces each lost element from the messages alone', async () => {
   const file = join(folder, 'history.jsonl');
   writeFileSync(file, HISTORY.map((op) => `${JSON.stringify(op)}\n`).join(''));
   writeFileSync(join(folder, 'messages.jsonl'), MESSAGES.join('\n'));
@@ -65,7 +65,7 @@ test.each([
   [90, 'arrived at 0.091 s, but the last read of n1 does not contain it'],
   [102.5, 'after the last read of n1 began at 0.103 s'],
   [110, 'arrived at 0.111 s, after the last read of n1 ended at 0.104 s'],
-])('tells a message sent at %d ms from one that came too late for the last read', async (ms, sentence) => {
+])('distinguishes a message sent at %d ms from one that arrived after the last read', async (ms, sentence) => {
   const file = join(folder, 'history.jsonl');
   writeFileSync(file, HISTORY.map((op) => `${JSON.stringify(op)}\n`).join(''));
   writeFileSync(join(folder, 'messages.jsonl'), message(ms, 'ok', 'n1', 2, 4));

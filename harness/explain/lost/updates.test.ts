@@ -31,7 +31,7 @@ async function explained(messages: readonly (readonly [number, string, string, o
   return (await explainFile(file, [judge(new FinalSum(), HISTORY)])) satisfies Explanation | undefined;
 }
 
-test('an update that another node replaced unseen is why a counter is too low', async () => {
+test('explains a low counter by an update that another node overwrote unseen', async () => {
   expect(
     await explained([
       [11, 'n0', 'seq-kv', { type: 'read', key: 'all', msg_id: 1 }],

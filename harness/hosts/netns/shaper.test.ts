@@ -102,7 +102,7 @@ describe.runIf(canShape)('packets of a link', () => {
     { from: 'clients', to: 'n1' },
     { from: 'n2', to: 'clients' },
   ];
-  test.each(links)('are late by what was asked for, in order: $from to $to', async (link) => {
+  test.each(links)('are delayed by the requested time, in order: $from to $to', async (link) => {
     const arrivals = await send(link, 100, { delay: 60, jitter: 20 });
     expect(numbers(arrivals)).toEqual(inOrder(100));
     expect(Math.min(...times(arrivals))).toBeGreaterThanOrEqual(60);
@@ -119,7 +119,7 @@ describe.runIf(canShape)('packets of a link', () => {
     expect(numbers(arrivals)).toEqual(numbers(arrivals).sort((a, b) => a - b));
   });
 
-  test('come twice, but for those of clients', async () => {
+  test('are duplicated, except those of clients', async () => {
     const twice = await send(links[0]!, 300, { ...now, duplicate: 0.5 }, (came, more) => came === 300 + more);
     expect(new Set(numbers(twice)).size).toBe(300);
     expect(twice.length).toBeGreaterThan(375);
@@ -132,7 +132,7 @@ describe.runIf(canShape)('packets of a link', () => {
     expect(arrivals.sort((a, b) => a - b)).toEqual(inOrder(300));
   });
 
-  test('that wait are delivered at once when it is over', async () => {
+  test('queued packets are delivered immediately when the fault ends', async () => {
     const { arrived } = programs.get('n2')!;
     arrived.length = 0;
     const taken = async (): Promise<number> => {
@@ -148,7 +148,7 @@ describe.runIf(canShape)('packets of a link', () => {
   });
 });
 
-test('what is missing for it is said', async () => {
+test('missing requirements are reported', async () => {
   vi.stubEnv('PATH', '');
   onTestFinished(() => void vi.unstubAllEnvs());
   await expect(Shaper.start(ADDRESSES)).rejects.toThrow(

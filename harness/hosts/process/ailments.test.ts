@@ -17,7 +17,7 @@ async function follower(): Promise<string> {
 const BLUR = 0.1;
 
 describe('clocks', () => {
-  test('a bump is what was asked for, holds over a restart, and is over at once', async () => {
+  test('a bump has the requested offset, survives a restart and ends immediately', async () => {
     expect(Math.abs((await trio.host.clockError!('n1'))!)).toBeLessThan(BLUR);
     await trio.host.skew!('n1', { offset: -750, rate: 1 });
     expect(Math.abs((await trio.host.clockError!('n1'))! + 750)).toBeLessThan(BLUR);
@@ -30,7 +30,7 @@ describe('clocks', () => {
     expect(Math.abs((await trio.host.clockError!('n1'))!)).toBeLessThan(BLUR);
   });
 
-  test('a drift gains by the time that passes, over a restart too', { tags: ['deep'] }, async () => {
+  test('a drift grows with elapsed time, also across a restart', { tags: ['deep'] }, async () => {
     const asked = performance.now();
     await trio.host.skew!('n1', { offset: 0, rate: 1.5 });
     const begin = performance.now();
@@ -43,7 +43,7 @@ describe('clocks', () => {
     expect(error).toBeLessThanOrEqual((after - asked) * 0.5 + BLUR);
   });
 
-  test('a paused node is skewed when it goes on', async () => {
+  test('a paused node is skewed when it resumes', async () => {
     await trio.host.pause('n1');
     await trio.host.skew!('n1', { offset: 100, rate: 1 });
     await trio.host.resume('n1');
@@ -52,7 +52,7 @@ describe('clocks', () => {
 });
 
 describe('disks', () => {
-  test('a slow one is felt and counted, and ends', async () => {
+  test('a slow disk delays syncs, is counted, and recovers', async () => {
     await trio.write(3);
     const before = await trio.host.diskCounters!('n1');
     expect(before.syncs).toBeGreaterThan(0);
@@ -73,7 +73,7 @@ describe('disks', () => {
   });
 
   test.each(['fail', 'full'] as const)(
-    '%s: the node halts, the others serve, and it comes back on one that is well',
+    '%s: the node halts, the others serve, and it restarts on a healthy disk',
     async (kind) => {
       await trio.write(3);
       const node = await follower();
@@ -94,7 +94,7 @@ describe('disks', () => {
     },
   );
 
-  test('trouble holds over a restart', { tags: ['deep'] }, async () => {
+  test('a disk fault survives a restart', { tags: ['deep'] }, async () => {
     await trio.write(3);
     const node = await follower();
     await trio.host.crash(node);
@@ -104,7 +104,7 @@ describe('disks', () => {
     await expect.poll(() => trio.host.state(node)).toBe('halted');
   });
 
-  test('when it is over, a node that is going to halt because of it has halted', async () => {
+  test('when the fault ends, a node that it made halt has already halted', async () => {
     await trio.write(3);
     const node = await follower();
     for (let round = 0; round < 5; round++) {
@@ -120,7 +120,7 @@ describe('disks', () => {
   });
 });
 
-test('a question to a node that is being started is answered when it has', async () => {
+test('a request to a starting node is answered once it has started', async () => {
   await trio.host.crash('n1');
   const restarted = trio.host.restart('n1');
   while (trio.host.state('n1') !== 'up') await new Promise(setImmediate);

@@ -55,7 +55,7 @@ function open() {
 }
 
 describe('append and sync', () => {
-  test('what is not synced is read back, but is not in the file', async () => {
+  test('unsynced data is readable, but not yet in the file', async () => {
     const { disk, done, text } = open();
     disk.append('log', bytes('one;'));
     disk.append('log', bytes('two;'));
@@ -85,7 +85,7 @@ describe('append and sync', () => {
     expect(onDisk('log')).toBe('abc');
   });
 
-  test('what is appended while a sync runs waits for a sync of its own', async () => {
+  test('data appended during a sync needs another sync', async () => {
     const { disk, done, text } = open();
     disk.append('log', bytes('a'));
     const first = disk.sync('log');
@@ -106,7 +106,7 @@ describe('append and sync', () => {
     expect(readdirSync(directory)).toEqual([]);
   });
 
-  test('long and short pieces are there in their order, whatever was written at once', async () => {
+  test('long and short writes keep their order, however they are batched', async () => {
     const { disk, done } = open();
     const pieces = [3, 70_000, 5, 7, 16_384, 16_383, 200_000, 300_000, 0, 1].map((length, at) =>
       Buffer.alloc(length, `${at}`),
@@ -197,7 +197,7 @@ describe('errors', () => {
   });
 
   test.each(['', '.', '..', '.hidden', 'a/b', '../x', 'a\0b', 'a b', 'x'.repeat(101)])(
-    'no name: %j',
+    'rejects the file name %j',
     (name) => {
       const { disk } = open();
       expect(() => disk.append(name, bytes('x'))).toThrow('not a name');
@@ -209,7 +209,7 @@ describe('in trouble', () => {
   const EIO = { error: 'EIO: i/o error, fsync' };
   const ENOSPC = { error: 'ENOSPC: no space left on device, write' };
 
-  test('failing: nothing becomes durable, all of it is read, and the next sync when it is well writes it', async () => {
+  test('failing: nothing becomes durable, everything stays readable, and the first healthy sync writes it', async () => {
     const { disk, health, done, text } = open();
     disk.append('log', bytes('one;'));
     await done(disk.sync('log'));
@@ -237,7 +237,7 @@ describe('in trouble', () => {
     expect(disk.list()).toEqual(['meta']);
   });
 
-  test('full: what adds nothing works, what is there can be read', async () => {
+  test('full: reads and operations that add no data still work', async () => {
     const { disk, health, done, text } = open();
     disk.append('log', bytes('one;two;'));
     await done(disk.sync('log'));
@@ -251,7 +251,7 @@ describe('in trouble', () => {
     expect([onDisk('log'), text('log')]).toEqual(['one;', 'one;x']);
   });
 
-  test('what waits behind a failure has failed too, each once, and in order', async () => {
+  test('operations queued behind a failure fail too, once each and in order', async () => {
     const { disk, health, completed, done } = open();
     health.set({ kind: 'fail' });
     disk.append('log', bytes('a'));
@@ -266,7 +266,7 @@ describe('in trouble', () => {
     expect(onDisk('log')).toBe('ac');
   });
 
-  test('a failure is told in the turn that it was asked for, before anything later is heard', async () => {
+  test('a failure is reported in the turn of its request, before any later event', async () => {
     const { disk, health, completed } = open();
     health.set({ kind: 'fail' });
     disk.append('log', bytes('a'));
@@ -275,7 +275,7 @@ describe('in trouble', () => {
     expect(completed).toMatchObject([EIO]);
   });
 
-  test('slow: a sync takes so much longer, and goes on at once when that is over', async () => {
+  test('slow: a sync is delayed, and continues immediately when the fault ends', async () => {
     const { disk, health, completed, done } = open();
     health.set({ kind: 'slow', delay: 30 });
     const begin = performance.now();
@@ -298,7 +298,7 @@ describe('in trouble', () => {
     }
   });
 
-  test('what a slow disk was still to do is lost with the process', async () => {
+  test('the pending writes of a slow disk are lost with the process', async () => {
     const { disk, health, done } = open();
     await done(disk.replace('meta', bytes('old')));
     health.set({ kind: 'slow', delay: 3_600_000 });
@@ -318,7 +318,7 @@ describe('a flipped bit', () => {
       return sum;
     }, 0);
 
-  test('is one, where it says: over all files by their names, none of ours', () => {
+  test('flips one bit at the given position across all files in name order, excluding harness files', () => {
     const all = { a: 'aaaa', b: '', c: 'c'.repeat(12), '.a.new': 'x'.repeat(100) };
     for (const where of [0, 0.2, 0.25, 0.6, 1 - 2 ** -30]) {
       for (const [name, content] of Object.entries(all)) writeFileSync(join(directory, name), content);
@@ -333,7 +333,7 @@ describe('a flipped bit', () => {
     }
   });
 
-  test('there is none where nothing is stored', () => {
+  test('flips nothing if nothing is stored', () => {
     expect(flipBit(directory, 0.5)).toBeUndefined();
     expect(flipBit(join(directory, 'missing'), 0.5)).toBeUndefined();
   });
@@ -394,7 +394,7 @@ describe('against a model', () => {
   );
 
   test(
-    'a disk that fails now and then: what was read stays what is read, and what failed is written later',
+    'with intermittent failures, reads stay stable and failed writes are written later',
     { tags: ['drawn'] },
     async () => {
       let runs = 0;

@@ -59,7 +59,7 @@ const pidOf = (node: string): number =>
   withArgument(`"directory":${JSON.stringify(join(directory, node))}`)[0] ?? NaN;
 
 describe('a healthy system', () => {
-  test('answers clients, passes messages, keeps time and draws', async () => {
+  test('answers clients, passes messages, runs timers and generates random numbers', async () => {
     await start();
     expect(clients.nodes).toEqual(['n1', 'n2', 'n3']);
     expect(await ask('n1', ['echo', { text: 'ü\u0000\u001b[31m', list: [1.5, null, true] }])).toEqual(
@@ -75,7 +75,7 @@ describe('a healthy system', () => {
     expect(host.nodes.map((node) => host.state(node))).toEqual(['up', 'up', 'up']);
   });
 
-  test('many requests at once are each answered with their own', { tags: ['deep'] }, async () => {
+  test('concurrent requests each get their own response', { tags: ['deep'] }, async () => {
     await start();
     const bodies = Array.from({ length: 3000 }, (_, i) => `${i}-${'x'.repeat(i % 50)}`);
     const answers = await Promise.all(bodies.map((body, i) => ask(`n${1 + (i % 3)}`, ['echo', body])));
@@ -89,7 +89,7 @@ describe('a healthy system', () => {
     expect(await ask('n1', ['echo', 'x'.repeat(MAX_FRAME)])).toEqual({ kind: 'not-sent' });
   });
 
-  test('draws follow the seed, the node and the incarnation', { tags: ['deep'] }, async () => {
+  test('random numbers depend on the seed, the node and the incarnation', { tags: ['deep'] }, async () => {
     await start();
     const draws = await Promise.all(['n1', 'n2'].map((node) => ask(node, ['random'])));
     await host.crash('n1');
@@ -102,7 +102,7 @@ describe('a healthy system', () => {
     expect(host.clientEnv(5).random('x')).toBe(host.clientEnv(5).random('y'));
   });
 
-  test('a done is never called before its request returns', async () => {
+  test('a callback never runs before its request returns', async () => {
     await start();
     let returned = false;
     const answer = new Promise<boolean>((resolve) => {
@@ -152,7 +152,7 @@ describe('crash and restart', () => {
     expect(log('n1').at(-1)).toMatchObject({ event: 'recovered', data: { bytes: 14 } });
   });
 
-  test('what was under way when a node died has no answer', async () => {
+  test('requests in flight when a node dies get no response', async () => {
     await start();
     expect(await ask('n1', ['echo', 1])).toEqual(reply(1));
     const pending = ask('n1', ['never answered']);
@@ -170,7 +170,7 @@ describe('crash and restart', () => {
     await expect.poll(() => ask('n2', ['relay', 'n1', 2], 200)).toEqual(reply(2));
   });
 
-  test('crashes of all at once, and what can’t be done', async () => {
+  test('crashes of all nodes at once, and invalid transitions', async () => {
     await start();
     await expect(host.restart('n1')).rejects.toThrow('n1 is up');
     await Promise.all(host.nodes.map((node) => host.crash(node)));
@@ -223,7 +223,7 @@ describe('pause and resume', () => {
     expect(await host.status('n1')).toMatchObject({ role: 'counter' });
   });
 
-  test('a request that could not be sent to a paused node was not sent', async () => {
+  test('a request that could not be sent to a paused node is reported as not sent', async () => {
     await start();
     await host.pause('n1');
     expect(await ask('n1', ['echo', 1], 50)).toEqual({ kind: 'not-sent' });
@@ -231,7 +231,7 @@ describe('pause and resume', () => {
     expect(await ask('n1', ['echo', 2])).toEqual(reply(2));
   });
 
-  test('twice is once; a paused node can be crashed and restarted', async () => {
+  test('pausing is idempotent, and a paused node can be crashed and restarted', async () => {
     await start();
     await host.pause('n1');
     await host.pause('n1');
@@ -272,7 +272,7 @@ describe('links', { tags: ['deep'] }, () => {
     expect(await late).toEqual(reply('late'));
   });
 
-  test('clients cut from a node: nothing is known of what they asked, until the heal', async () => {
+  test('clients that are cut off from a node get no outcome until the heal', async () => {
     await start();
     await ask('n1', ['echo', 1]);
     await host.cut([{ from: CLIENTS, to: 'n1' }], 'stall');
@@ -282,7 +282,7 @@ describe('links', { tags: ['deep'] }, () => {
     expect(await ask('n1', ['increment'])).toEqual(reply(2));
   });
 
-  test('answers cut off: the request took effect, and its client was not told', async () => {
+  test('with responses cut off, a request takes effect without its client knowing', async () => {
     await start();
     await ask('n1', ['echo', 1]);
     const back = { from: 'n1', to: CLIENTS };
@@ -292,7 +292,7 @@ describe('links', { tags: ['deep'] }, () => {
     expect(await ask('n1', ['increment'])).toEqual(reply(2));
   });
 
-  test('a link that resets: closed, then not sent, then well again', async () => {
+  test('a reset link closes, then rejects sends, then recovers', async () => {
     await start();
     await ask('n1', ['echo', 1]);
     const pending = ask('n1', ['never answered']);
@@ -304,7 +304,7 @@ describe('links', { tags: ['deep'] }, () => {
     expect(await ask('n1', ['echo', 4])).toEqual(reply(4));
   });
 
-  test('a delay is felt, and ends', async () => {
+  test('a delay slows messages down, and ends', async () => {
     await start();
     await ask('n1', ['relay', 'n2', 1]);
     await host.shape([link, { from: 'n2', to: 'n1' }], { delay: 40, jitter: 0 });
@@ -322,7 +322,7 @@ describe('links', { tags: ['deep'] }, () => {
   });
 
   test(
-    'what a stall holds is bounded: beyond it a node drops messages, and says so',
+    'a stalled link buffers a bounded amount; beyond it the node drops messages and logs that',
     { tags: ['deep'] },
     async () => {
       await start();
@@ -349,7 +349,7 @@ describe('links', { tags: ['deep'] }, () => {
     },
   );
 
-  test('messages discarded are gone; the node next door gets the later ones', async () => {
+  test('discarded messages are lost, and the peer gets later ones', async () => {
     await start();
     await ask('n1', ['relay', 'n2', 1]);
     await host.cut([link], 'discard');
@@ -362,8 +362,8 @@ describe('links', { tags: ['deep'] }, () => {
   });
 });
 
-describe('nodes that end themselves', () => {
-  test('a halt: the reason is told, nothing it said in that turn left', async () => {
+describe('nodes that exit unexpectedly', () => {
+  test('a halt reports its reason, and sends none of the messages of that turn', async () => {
     await start();
     expect(await ask('n1', ['halt'])).toEqual({ kind: 'no-answer', why: 'closed' });
     await expect.poll(() => events).toEqual([{ node: 'n1', state: 'halted', reason: 'asked to halt' }]);
@@ -383,7 +383,7 @@ describe('nodes that end themselves', () => {
     expect(await ask('n2', ['echo', 'unharmed'])).toEqual(reply('unharmed'));
   });
 
-  test('a disk that fails: what the node makes of it', async () => {
+  test('a node handles a failing disk', async () => {
     await start();
     await host.crash('n1');
     rmSync(join(directory, 'n1', 'data'), { recursive: true });
@@ -405,7 +405,7 @@ describe('nodes that end themselves', () => {
 });
 
 describe('marks', { tags: ['deep'] }, () => {
-  test('the node that next reaches a mark, and only after the question', async () => {
+  test('reports the next node that reaches a mark after the request', async () => {
     await start();
     const signal = new AbortController().signal;
     await ask('n1', ['mark', 'elected']);
@@ -422,7 +422,7 @@ describe('marks', { tags: ['deep'] }, () => {
     expect(await host.reached('elected', other.signal)).toBeUndefined();
   });
 
-  test('are watched for in a node that is started meanwhile', async () => {
+  test('are also watched on a node that starts later', async () => {
     await start();
     await host.crash('n1');
     const next = host.reached('elected', new AbortController().signal);
@@ -431,7 +431,7 @@ describe('marks', { tags: ['deep'] }, () => {
     expect(await next).toBe('n1');
   });
 
-  test('of a host that stops are never reached', async () => {
+  test('are never reached after the host stops', async () => {
     await start();
     const next = host.reached('elected', new AbortController().signal);
     await host.stop();
@@ -488,7 +488,7 @@ describe.runIf(process.platform === 'linux')('garbage at a node’s port', { tag
     expect(events).toEqual([]);
   });
 
-  test('what does not know the secret is closed and counted', async () => {
+  test('a connection without the secret is closed and counted', async () => {
     const strangers: string[] = [];
     await start({ nodes: ['n1', 'n2'], onForeignConnection: (node) => strangers.push(node) });
     const socket = connect(listeningAt(pidOf('n1'))[0]!);
@@ -530,7 +530,7 @@ describe('start and stop', () => {
     expect([1, 2, 3].map((n) => pidOf(`n${n}`))).toEqual([NaN, NaN, NaN]);
   });
 
-  test('a stop ends paused nodes, ends requests, and can be asked for twice', async () => {
+  test('stop ends paused nodes and requests, and is idempotent', async () => {
     await start();
     await ask('n1', ['echo', 1]);
     const pids = host.nodes.map(pidOf);

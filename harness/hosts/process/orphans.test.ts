@@ -90,18 +90,18 @@ describe('a registration', () => {
   test.each([
     { group: 4711, alive: true, started: '12345' },
     { group: 4711, alive: false, started: '' },
-  ])('is read as it was written: %j', (registration) => {
+  ])('round-trips: %j', (registration) => {
     expect(readRegistration(writeRegistration(registration))).toEqual(registration);
   });
 
   test.each(['', '+', '+ ', '+ 1 2', '+ 0 2', '+ -5 2', '+ 12', '* 12 3', '+ 12 3 4', '+ 12 x', '+ 1e3 1'])(
-    'that is none is ignored: %j',
+    'is ignored if malformed: %j',
     (line) => expect(readRegistration(line)).toBeUndefined(),
   );
 });
 
 describe('a folder to be removed', () => {
-  test('is read as it was written', () => {
+  test('round-trips', () => {
     const ours = join(tmpdir(), 'faultline-x y');
     expect(readFolder(writeFolder(ours))).toBe(ours);
   });
@@ -113,7 +113,7 @@ describe('a folder to be removed', () => {
     join(tmpdir(), 'other'),
     join(tmpdir(), 'faultline-1/..'),
     join(tmpdir(), 'a/faultline-1'),
-  ])('is ignored where it is none that a run makes: %s', (path) =>
+  ])('is ignored unless a run could have created it: %s', (path) =>
     expect(readFolder(writeFolder(path))).toBeUndefined(),
   );
 });

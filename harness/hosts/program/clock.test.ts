@@ -49,7 +49,7 @@ const about = ([least, most]: readonly [number, number], wanted: number): void =
 };
 
 describe.runIf(isSupported)('a program’s clock', () => {
-  test('is off by what was asked for, to the fraction of a second, and true again', async () => {
+  test('has the requested offset, to a fraction of a second, and can be reset', async () => {
     const programs = [bash(), node()];
     const clock = clockOf(() => programs.map(({ pid }) => pid));
     for (const { error } of programs) about(await error(), 0);
@@ -71,7 +71,7 @@ describe.runIf(isSupported)('a program’s clock', () => {
     about([least, most + 1000], -100_000);
   });
 
-  test('runs too fast or too slowly from the moment on when that was asked for', async () => {
+  test('drifts from the moment of the request', async () => {
     const { pid, error } = bash();
     const clock = clockOf(() => [pid]);
     for (const rate of [3, 0.25]) {

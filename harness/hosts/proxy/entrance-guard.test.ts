@@ -45,7 +45,7 @@ function dial(): Socket {
   return socket;
 }
 
-test('who knows the secret comes in, with all that it said, in whatever pieces', async () => {
+test('a connection with the secret is passed on with all its data, however it is chunked', async () => {
   const said = frames(hello('a', secret), message('one'), message('two'));
   const socket = dial();
   for (const byte of said.subarray(0, 12)) {
@@ -80,7 +80,7 @@ test('silent connections are closed once there are too many, and keep no node ou
   await expect.poll(() => arrived.length).toBeGreaterThan(0);
 });
 
-test('what is said to a node that is down is kept as that', async () => {
+test('messages to a node that is down are recorded with that fate', async () => {
   await proxy.ask({ kind: 'address', node: 'b', address: null });
   const socket = dial();
   const closed = new Promise((resolve) => socket.once('close', resolve));

@@ -17,7 +17,7 @@ const pieces = (bytes: Buffer, cuts: readonly number[]): Buffer[] => {
   return [...ends, bytes.length].map((end, i) => bytes.subarray(ends[i - 1] ?? 0, end));
 };
 
-test('frames come out as they went in, whatever pieces they travel in', () => {
+test('frames round-trip, however they are chunked', () => {
   fc.assert(
     fc.property(fc.array(fc.string({ unit: 'binary', maxLength: 40 })), fc.array(fc.nat()), (texts, cuts) => {
       const assembler = new FrameAssembler();
@@ -34,7 +34,7 @@ test('frames come out as they went in, whatever pieces they travel in', () => {
   );
 });
 
-test('bytes that were taken are not written to again', () => {
+test('returned buffers are not overwritten', () => {
   const writer = new FrameWriter();
   const taken: Uint8Array[] = [];
   const copies: Buffer[] = [];
@@ -81,7 +81,7 @@ test('every kind of frame is read as it was written', () => {
   ]);
 });
 
-test('bytes travel beside the JSON of a message, in whatever pieces', () => {
+test('binary data travels beside the JSON of a message, however it is chunked', () => {
   fc.assert(
     fc.property(
       fc.dictionary(fc.string(), fc.jsonValue()),

@@ -14,7 +14,7 @@ const inPieces = (run: Buffer, size: number): Buffer[] =>
 const said = (kept: KeptMessages): unknown[] =>
   [...messagesIn(kept.take())].map(({ message }) => JSON.parse(message) as unknown);
 
-test('what was said is told with its ends, its fate and its times; handshakes are not', () => {
+test('records messages with their endpoints, fate and times, but not handshakes', () => {
   const kept = new KeptMessages();
   const [there, back, between] = [
     { from: 'clients', to: 'n1' },
@@ -38,7 +38,7 @@ test('what was said is told with its ends, its fate and its times; handshakes ar
   ]);
 });
 
-test.each([1_000_000, 70_000, 6])('of bytes only the length is kept, in pieces of %d', (size) => {
+test.each([1_000_000, 70_000, 6])('records only the length of binary data, in chunks of %d', (size) => {
   const bodies: Message[] = [
     { f: 'store', bytes: new Uint8Array(300_000), to: 'x' },
     { f: 'short' },
@@ -59,7 +59,7 @@ test.each([1_000_000, 70_000, 6])('of bytes only the length is kept, in pieces o
   expect(said(kept)).toEqual(lengths);
 });
 
-test('the latest are kept, and no more than there is room for', () => {
+test('keeps the latest messages, up to the limit', () => {
   const kept = new KeptMessages();
   const link = kept.add({ from: 'n1', to: 'n2' });
   const text = 'x'.repeat(100_000);

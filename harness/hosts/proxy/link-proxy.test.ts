@@ -191,7 +191,7 @@ describe('a node that is down', () => {
   });
 });
 
-test('what was said is kept with what became of it', async () => {
+test('records messages with their fate', async () => {
   const { near, far } = await connected();
   const say = (text: string): string => JSON.stringify(['message', text]);
   near.send(say('one'));
@@ -237,7 +237,7 @@ describe('stall', () => {
     await expect.poll(() => far.frames).toEqual(['hello', ...numbers]);
   });
 
-  test('holds what flows against the dial', async () => {
+  test('holds data that flows towards the connecting side', async () => {
     const { near, far } = await connected();
     await cut([ba], 'stall');
     const before = await counters(ba);
@@ -258,7 +258,7 @@ describe('stall', () => {
     expect((await connected(CLIENTS, 'b')).far.frames).toEqual(['hello']);
   });
 
-  test('holds new dials, with what they say, until the heal', async () => {
+  test('holds new connections and their data until the heal', async () => {
     await cut([ab], 'stall');
     const near = await dial('a', 'b');
     near.send('hello', 'one');
@@ -268,7 +268,7 @@ describe('stall', () => {
     await expect.poll(() => accepted['b']![0]?.frames).toEqual(['hello', 'one']);
   });
 
-  test('a dialler that gave up is still heard after the heal', async () => {
+  test('data from a client that gave up is still delivered after the heal', async () => {
     await cut([ab], 'stall');
     const near = await dial('a', 'b');
     near.socket.end(frames('hello', 'last words'));
@@ -305,7 +305,7 @@ describe('stall', () => {
   });
 
   test(
-    'is bounded: it stops reading, the sender feels it, and nothing is lost',
+    'is bounded: it stops reading, the sender gets backpressure, and nothing is lost',
     { tags: ['deep'] },
     async () => {
       const { near, far } = await connected();
@@ -347,7 +347,7 @@ describe('reset', () => {
     expect((await connected()).far.frames).toEqual(['hello']);
   });
 
-  test('one way: a connection dialled the other way lives as long as nothing flows back on it', async () => {
+  test('one-way: a connection opened from the other side survives until data flows in the cut direction', async () => {
     const near = await dial('b', 'a');
     near.send('hello');
     await expect.poll(() => accepted['a']![0]?.frames).toEqual(['hello']);
@@ -360,7 +360,7 @@ describe('reset', () => {
   });
 
   test(
-    'that meets a connection in the middle of its FIN leaves a thread that can be stopped',
+    'a reset during the FIN of a connection does not prevent the thread from stopping',
     { tags: ['deep'] },
     async () => {
       for (let i = 0; i < 40; i++) {
@@ -375,7 +375,7 @@ describe('reset', () => {
     },
   );
 
-  test('turns a stall into an end', async () => {
+  test('closes stalled connections', async () => {
     const { near, far } = await connected();
     await cut([ab], 'stall');
     const held = await dial('a', 'b');
@@ -385,7 +385,7 @@ describe('reset', () => {
 });
 
 describe('discard', () => {
-  test('loses whole messages one way, for good', async () => {
+  test('permanently drops whole messages in one direction', async () => {
     const { near, far } = await connected();
     await cut([ab], 'discard');
     const before = await counters(ab);
@@ -399,7 +399,7 @@ describe('discard', () => {
     await expect.poll(() => far.frames).toEqual(['hello', 'kept']);
   });
 
-  test('keeps the handshake of a connection that is made meanwhile, so that it works after the heal', async () => {
+  test('keeps the handshake of a new connection, so that it works after the heal', async () => {
     await cut([ab, ba], 'discard');
     const near = await dial('a', 'b');
     near.send('hello', 'lost');
@@ -423,7 +423,7 @@ describe('discard', () => {
     expect(far.frames).toEqual(['hello']);
   });
 
-  test('loses what a stall or a delay held', async () => {
+  test('drops what a stall or a delay had buffered', async () => {
     const { near, far } = await connected();
     await cut([ab], 'stall');
     near.send('held');
@@ -459,7 +459,7 @@ describe('discard', () => {
     expect(sent.filter((frame) => arrived.includes(frame))).toEqual(arrived);
   });
 
-  test('a stream without framing is reset, for to drop of it would be to corrupt it', async () => {
+  test('resets an unframed stream, because dropping bytes would corrupt it', async () => {
     const near = await dial('a', 'b');
     near.socket.write('GET / HTTP/1.1\r\n');
     await expect.poll(() => accepted['b']![0]?.bytes).toBe(16);
@@ -506,7 +506,7 @@ describe('shape', () => {
     expect(performance.now() - start).toBeGreaterThanOrEqual(60);
   });
 
-  test('its end hurries on what is still under way', async () => {
+  test('ending the delay flushes the messages in transit', async () => {
     const { near, far } = await connected();
     await shape(ab, 3_600_000, 0);
     near.send('slow');
@@ -523,7 +523,7 @@ describe('shape', () => {
     expect([link.due(0), link.due(1), link.due(2), link.due(200)]).toEqual([100, 100, 100, 210]);
   });
 
-  test('a delayed link that is cut delivers nothing until the heal, also when the time is over', async () => {
+  test('a delayed link that is cut delivers nothing until the heal, even after the delay has passed', async () => {
     const { near, far } = await connected();
     const other = await connected('a', 'c');
     await shape(ab, 3_600_000, 0);
@@ -546,7 +546,7 @@ describe('single messages', { tags: ['deep'] }, () => {
     proxy.ask({ kind: 'shape', links: [link], shape: { delay: 0, jitter: 0, ...chances } });
   const sent = Array.from({ length: 200 }, (_, i) => `${i}`);
 
-  test('what chance makes of each message', () => {
+  test('the random fate of each message', () => {
     // The random numbers for each message decide loss, duplication and reordering, then the jitter, then how long it is
     // held back.
     const draws = [
@@ -578,7 +578,7 @@ describe('single messages', { tags: ['deep'] }, () => {
     expect(draws).toEqual([]);
   });
 
-  test('lost ones are gone, and the connection is well', async () => {
+  test('lost messages are dropped, and the connection stays open', async () => {
     const { near, far } = await connected();
     await mangle(ab, { loss: 1 });
     near.send(...sent);
@@ -596,7 +596,7 @@ describe('single messages', { tags: ['deep'] }, () => {
     await expect.poll(() => accepted['b']![0]?.frames).toEqual(['hello']);
   });
 
-  test('some of them: about as many as was asked for', async () => {
+  test('drops about the requested fraction', async () => {
     const { near, far } = await connected();
     await mangle(ab, { loss: 0.3 });
     near.send(...sent);
@@ -612,7 +612,7 @@ describe('single messages', { tags: ['deep'] }, () => {
     expect(far.aligned).toBe(true);
   });
 
-  test('duplicates arrive twice, but for requests of clients', async () => {
+  test('duplicates arrive twice, except client requests', async () => {
     const { near, far } = await connected();
     await mangle(ab, { duplicate: 1 });
     near.send('one', 'two');
@@ -629,7 +629,7 @@ describe('single messages', { tags: ['deep'] }, () => {
     expect(client.far.frames).toEqual(['hello', 'request']);
   });
 
-  test('some are overtaken, none is lost, and the end comes last', async () => {
+  test('reordering loses nothing, and the FIN comes last', async () => {
     const { near, far } = await connected();
     await mangle(ab, { reorder: 0.2 });
     near.send(...sent);
@@ -654,7 +654,7 @@ describe('single messages', { tags: ['deep'] }, () => {
 });
 
 describe('control', { tags: ['deep'] }, () => {
-  test('a command that names what there isn’t is refused and changes nothing', async () => {
+  test('a command for an unknown link or node is rejected and changes nothing', async () => {
     const { near, far } = await connected();
     await expect(cut([ab, { from: 'a', to: 'z' }], 'stall')).rejects.toThrow('no link from a to z');
     await expect(cut([{ from: 'a', to: 'a' }], 'stall')).rejects.toThrow('no link from a to a');
@@ -713,7 +713,7 @@ describe('proxy addresses', { tags: ['deep'] }, () => {
   });
   const clients: Link = { from: CLIENTS, to: 'b' };
 
-  test('bytes pass as they come, and are held where the dialler is cut off', async () => {
+  test('forwards bytes, and holds them while the connecting side is cut off', async () => {
     const near = connect({ host: front, port });
     // The first bytes of a PostgreSQL client. Its length field includes itself, so the data would never form a complete
     // frame.
@@ -732,7 +732,7 @@ describe('proxy addresses', { tags: ['deep'] }, () => {
     watch.destroy();
   });
 
-  test('a node is known by its processes, also by those of a session of their own', async () => {
+  test('identifies a node by its processes, even those in a separate session', async () => {
     const dial = `require('net').connect(${port}, '${front}').write('from a')`;
     const started = spawn(process.execPath, ['-e', dial], {
       env: { OF: 'a' },

@@ -9,6 +9,6 @@ test('a shipped system inherits neither proxies nor the addresses of other serve
   expect(withoutRedirections(env, { isShipped: true })).toEqual(kept);
 });
 
-test('a program of the user’s own inherits everything except proxies', () => {
+test('a user program inherits everything except proxies', () => {
   expect(withoutRedirections(env, { isShipped: false })).toEqual({ ...kept, ...vendor });
 });

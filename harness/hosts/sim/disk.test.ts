@@ -22,7 +22,7 @@ function rig(duration = 10) {
   return { queue, completions, disk, text };
 }
 
-test('what is written is read at once, and durable only with its sync', () => {
+test('written data is readable immediately, and durable only after a sync', () => {
   const { queue, completions, disk, text } = rig();
   disk.append('log', bytes('one'));
   expect(text('log')).toBe('one');
@@ -55,7 +55,7 @@ test('a crash may keep a prefix, and tear the append after it', () => {
   expect(text('log')).toBe('onetw');
 });
 
-test('replace is whole or not at all, also when it is torn', () => {
+test('replace is atomic, even with torn writes', () => {
   const { queue, disk, text } = rig();
   disk.replace('vote', bytes('old'));
   queue.run(10);
@@ -87,7 +87,7 @@ test('operations take effect in the order they were asked for', () => {
   expect(disk.list()).toEqual(['log']);
 });
 
-test('what a node handed over is never written to', () => {
+test('never modifies the buffers that a node passes in', () => {
   const { queue, disk, text } = rig();
   const given = bytes('given');
   disk.replace('file', given);
@@ -137,7 +137,7 @@ test('failing: the sync says so, and nothing is durable', () => {
   expect(disk.counters).toEqual({ syncs: 1, slowed: 0, failed: 1 });
 });
 
-test('full: what grows fails, what shortens does not', () => {
+test('full: growing a file fails, shortening it works', () => {
   const { queue, completions, disk } = rig();
   disk.append('log', bytes('one'));
   disk.sync('log');
@@ -157,7 +157,7 @@ test('full: what grows fails, what shortens does not', () => {
   expect(errorOf(replaced)).toMatch(/ENOSPC/);
 });
 
-test('one bit flips, at the place that the draw comes to', () => {
+test('flips one bit at the sampled position', () => {
   const { queue, disk } = rig();
   disk.append('a', new Uint8Array(10));
   disk.append('b', new Uint8Array(30));
@@ -171,7 +171,7 @@ test('one bit flips, at the place that the draw comes to', () => {
   expect(disk.read('b')![29]).toBe(128);
 });
 
-test('a bit of a byte that is named flips, if there durably is such a byte', () => {
+test('flips a bit of a given byte, if that byte is durable', () => {
   const { queue, disk } = rig();
   disk.append('log', new Uint8Array(10));
   disk.sync('log');

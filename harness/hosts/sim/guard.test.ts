@@ -29,7 +29,7 @@ test.each(escapes)('%s', (_, code) => {
   expect(() => asNode('n1', code, undefined)).toThrow(NondeterminismError);
 });
 
-test.each(escapes.slice(0, -1))('%s, when the node catches what is thrown', (_, code) => {
+test.each(escapes.slice(0, -1))('%s, even if the node catches the error', (_, code) => {
   const deaf = (): void => {
     try {
       void code();
@@ -52,7 +52,7 @@ test('a guarded function stays guarded when it is replaced, and when it is put b
   expect(() => asNode('n1', () => process.nextTick(() => undefined), undefined)).toThrow(NondeterminismError);
 });
 
-test('outside of nodes everything is as it was', () => {
+test('globals behave normally outside node code', () => {
   asNode('n1', () => undefined, undefined);
   expect(Date.now()).toBeGreaterThan(1e12);
   expect(new Date(5).getTime()).toBe(5);
@@ -100,7 +100,7 @@ test('an env that is used from outside of a handler ends the run', () => {
   expect(() => kept!.random('x')).toThrow(/outside of a handler/);
 });
 
-test('a node whose code throws ends as its process would, without places of this machine in its reason', () => {
+test('a node that throws exits like a process, without local paths in its reason', () => {
   const ends: string[] = [];
   const host = new SimHost({
     system: systemThat(() => {
@@ -117,7 +117,7 @@ test('a node whose code throws ends as its process would, without places of this
   expect(host.state('n1')).toBe('exited');
 });
 
-test('what the host does when a node ends itself is not the node’s: `onEvent` may use timers', () => {
+test('host code that handles the exit of a node is not guarded: `onEvent` may use timers', () => {
   const system: System = {
     name: 'ends-itself',
     about: '',
@@ -156,14 +156,14 @@ test('what the host does when a node ends itself is not the node’s: `onEvent` 
   expect(told).toEqual(['it may']);
 });
 
-test('a library that loads after a simulation finds the methods of promises where they belong', async () => {
+test('a library that loads after a simulation finds the original promise methods', async () => {
   asNode('n1', () => undefined, undefined);
   const then = Object.getOwnPropertyDescriptor(Promise.prototype, 'then')!
     .value as typeof Promise.prototype.then;
   expect(await then.call(Promise.resolve(3), (value: unknown) => value)).toBe(3);
 });
 
-test('Math stays as quick as it was', () => {
+test('the guard does not slow Math down', () => {
   asNode('n1', () => undefined, undefined);
   setFlagsFromString('--allow-natives-syntax');
   const isQuick = new Function('object', 'return %HasFastProperties(object)') as (object: object) => boolean;

@@ -106,7 +106,7 @@ test('requests are answered, messages arrive, timers fire', () => {
   expect(seen()).toEqual(expect.arrayContaining(['tick 10', 'tick 20']));
 });
 
-test('a paused node stands still, and takes everything up where it was', async () => {
+test('a paused node does nothing, and resumes where it stopped', async () => {
   const { host, ask, run, seen } = rig();
   ask('save');
   run(4);
@@ -123,7 +123,7 @@ test('a paused node stands still, and takes everything up where it was', async (
   expect(answers).toEqual([{ kind: 'reply', body: { echo: 'later' } }]);
 });
 
-test('what a paused node had asked of its disk becomes durable meanwhile', async () => {
+test('pending disk writes become durable while a node is paused', async () => {
   const { host, ask, run, seen } = rig();
   ask('save');
   run(3.5);
@@ -152,7 +152,7 @@ test('a crash loses state, timers and what was under way; the disk stays', async
   expect(seen()).toEqual(['start saved']);
 });
 
-test('a request on its way to a node that crashes never reaches its next life', async () => {
+test('a request in transit to a crashing node never reaches its next incarnation', async () => {
   const { host, ask, run, seen } = rig();
   const answers = ask('x', 50);
   await host.crash('n1');
@@ -174,7 +174,7 @@ test('a request to a node that is cut off times out, and may still arrive when i
   expect(answers).toHaveLength(1);
 });
 
-test('connections that are reset leave doubt, and those not made do not', async () => {
+test('a reset connection gives an unknown outcome, and a refused one does not', async () => {
   const { host, ask, run } = rig();
   const before = ask('x', 500);
   await host.cut(toAndFrom('n1'), 'reset');
@@ -184,7 +184,7 @@ test('connections that are reset leave doubt, and those not made do not', async 
   expect(after).toEqual([{ kind: 'not-sent' }]);
 });
 
-test('a node that halts or throws is told of, and answers no request', async () => {
+test('a node that halts or throws is reported, and answers no request', async () => {
   const { host, events, ask, run } = rig();
   const [halted, thrown] = [ask('halt', 50, 'n1'), ask('throw', 50, 'n2')];
   run(100);
@@ -201,7 +201,7 @@ test('a node that halts or throws is told of, and answers no request', async () 
   expect(await host.status('n1')).toBeUndefined();
 });
 
-test('a disk that fails says so before anything else happens to the node, a pause at that moment included', async () => {
+test('a disk failure reaches the node before any other event, including a simultaneous pause', async () => {
   const { host, ask, run, seen } = rig();
   await host.trouble('n1', { kind: 'fail' });
   ask('save');

@@ -37,7 +37,7 @@ test('messages of a link arrive in order, each after its latency', () => {
   expect(Math.max(...times)).toBeLessThan(50);
 });
 
-test('stall holds what would arrive, and the heal delivers it in order, before what is sent then', () => {
+test('stall holds messages, and the heal delivers them in order, before newer ones', () => {
   const { queue, network, arrived, send } = rig();
   send();
   network.cut([LINK], 'stall');
@@ -63,7 +63,7 @@ test.each(['discard', 'reset'] as const)('%s loses what would arrive, and only t
   expect(arrived).toEqual([2]);
 });
 
-test('what comes to a gate arrives when it is let in, if its link is not cut then', () => {
+test('a message at a gate arrives when it is released, unless its link is cut then', () => {
   const { queue, network, arrived, send } = rig();
   const waiting: (() => void)[] = [];
   network.gate = (link, parcel) => waiting.push(() => network.admit(link, parcel));
@@ -86,7 +86,7 @@ test('a cut is one-way', () => {
   expect(arrived).toEqual([1]);
 });
 
-test('a stalled link holds so many bytes and loses the rest', () => {
+test('a stalled link buffers up to a limit and drops the rest', () => {
   const { queue, network } = rig();
   network.cut([LINK], 'stall');
   const link = network.link('n1', 'n2');
@@ -98,7 +98,7 @@ test('a stalled link holds so many bytes and loses the rest', () => {
   expect(arrived).toEqual([0, 1, 2, 3]);
 });
 
-test('no more messages are under way on a link than its bound', () => {
+test('the number of messages in transit on a link is bounded', () => {
   const { queue, network } = rig();
   const link = network.link('n1', 'n2');
   let arrived = 0;
@@ -110,7 +110,7 @@ test('no more messages are under way on a link than its bound', () => {
   expect(arrived).toBe(100_001);
 });
 
-test('links are of different lengths, and each keeps its own', () => {
+test('each link has its own constant base latency', () => {
   const longest = Array.from({ length: 20 }, (_, seed) => {
     const { queue, times, send } = rig({ latency: { min: 0, max: 100 } }, seed);
     for (let i = 0; i < 300; i++) {
@@ -126,7 +126,7 @@ test('links are of different lengths, and each keeps its own', () => {
   expect(Math.min(...longest)).toBeGreaterThan(19);
 });
 
-test('loss, duplicates and overtaking come about as often as asked, and are counted', () => {
+test('loss, duplication and reordering occur at about the requested rates, and are counted', () => {
   const { queue, network, arrived, send } = rig();
   const count = 5000;
   const share = (n: number): number => n / count;
@@ -155,7 +155,7 @@ test('loss, duplicates and overtaking come about as often as asked, and are coun
   expect(arrived).not.toEqual([...arrived].sort((a, b) => a - b));
 });
 
-test('what arrives twice is two copies', () => {
+test('a duplicated message is a separate copy', () => {
   const { queue, network } = rig({ duplicate: 0.9 });
   const link = network.link('n1', 'n2');
   const arrived: unknown[] = [];
@@ -167,14 +167,14 @@ test('what arrives twice is two copies', () => {
   expect(new Set(arrived).size).toBe(arrived.length);
 });
 
-test('what must arrive once at most is never doubled', () => {
+test('at-most-once messages are never duplicated', () => {
   const { queue, arrived, send } = rig({ duplicate: 0.9 });
   for (let i = 0; i < 200; i++) send(true);
   queue.run(100);
   expect(arrived).toEqual(upTo(200));
 });
 
-test('a shape delays, and its end ends that', () => {
+test('a delay applies until it is removed', () => {
   const { queue, network, times, send } = rig();
   network.shape([LINK], { delay: 100, jitter: 50 });
   send();
@@ -187,7 +187,7 @@ test('a shape delays, and its end ends that', () => {
   expect(times).toHaveLength(2);
 });
 
-test('a message more on one link changes nothing on another', () => {
+test('an extra message on one link does not affect another', () => {
   const timesOn = (extra: number): number[] => {
     const queue = new EventQueue();
     const network = new Network(queue, QUIET, [LINK, BACK], 3, undefined);
@@ -202,7 +202,7 @@ test('a message more on one link changes nothing on another', () => {
   expect(timesOn(5)).toEqual(timesOn(0));
 });
 
-test('a network that is calmed is well', () => {
+test('a calmed network has no faults', () => {
   const { queue, network, arrived, times, send } = rig({ loss: 0.9, latency: { min: 500, max: 900 } });
   network.calm();
   for (let i = 0; i < 50; i++) send();

@@ -13,7 +13,7 @@ const anything = fc.anything({
   withSparseArray: true,
 });
 
-test('what arrives is what JSON would carry', () => {
+test('a message arrives as it would through JSON', () => {
   fc.assert(
     fc.property(anything, (value) => {
       const text = JSON.stringify(value) as string | undefined;
@@ -24,7 +24,7 @@ test('what arrives is what JSON would carry', () => {
   );
 });
 
-test('bytes beside JSON arrive as a copy, and weigh what they are', () => {
+test('binary data arrives as a copy, and counts with its byte length', () => {
   const bytes = Uint8Array.of(1, 2, 3);
   const { json, size } = serialise({ at: -0, bytes });
   expect(json).toEqual({ at: 0, bytes: Uint8Array.of(1, 2, 3) });
@@ -33,7 +33,7 @@ test('bytes beside JSON arrive as a copy, and weigh what they are', () => {
   expect(json).toEqual({ at: 0, bytes: Uint8Array.of(1, 2, 3) });
 });
 
-test('-0, NaN and undefined go the way of JSON', () => {
+test('-0, NaN and undefined behave as in JSON', () => {
   const { json } = serialise({ a: -0, b: NaN, c: undefined, d: [undefined, Infinity] } as unknown as Json);
   expect(json).toEqual({ a: 0, b: null, d: [null, null] });
   expect(Object.is((json as { a: number }).a, 0)).toBe(true);

@@ -22,7 +22,7 @@ const between = (settings: Partial<NetworkSettings> = {}) => {
 const links = [{ from: 'n0', to: 'n1' }];
 
 describe('the network between nodes', () => {
-  test('loses what meets a cut, keeps what meets a stall, and counts both', () => {
+  test('a cut drops messages and a stall holds them, and both are counted', () => {
     const { network, say, fates, heard } = between();
     say(1);
     network.cut(links, 'discard');
@@ -40,7 +40,7 @@ describe('the network between nodes', () => {
     expect(delivered / offered).toBeCloseTo(2 / 3);
   });
 
-  test('takes the latency that it is given, and a partition meets what is on its way', () => {
+  test('applies the given latency, and a partition affects messages in transit', () => {
     vi.useFakeTimers();
     try {
       const { network, say, heard } = between({ latency: 100 });
@@ -71,7 +71,7 @@ describe('the network between nodes', () => {
   });
 });
 
-test('says what keeps a line from being a message', () => {
+test('explains why a line is not a valid message', () => {
   expect(readMessage('{"src":"n0","dest":"n1","body":{"type":"x"}}')).toMatchObject({ dest: 'n1' });
   expect(readMessage('got 17')).toContain('not JSON');
   expect(readMessage('17')).toContain('not a message');

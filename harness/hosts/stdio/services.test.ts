@@ -50,7 +50,7 @@ describe('seq-kv', () => {
     );
   });
 
-  test('shows past values to some, and its own to who wrote', () => {
+  test('may return stale values, but a writer always sees its own write', () => {
     const seqKv = ask('seq-kv');
     const stale = Array.from({ length: 50 }, (_, value) => {
       seqKv({ type: 'write', key: 'k', value }, 'writer');

@@ -58,7 +58,7 @@ test.each([
   sooner,
   fewerLanes,
   lessLoad,
-])('$name: where nothing less fails all stays', async (pass) => {
+])('$name: keeps everything if no smaller plan fails', async (pass) => {
   expect(await after(pass, plan, () => false)).toBe(plan);
 });
 
@@ -85,7 +85,7 @@ describe('operations', () => {
     expect(clients(left)).toHaveLength(2);
     expect(operations(left).map(({ at }) => at)).toEqual(operations(plan).map(({ at }) => at));
   });
-  test('every second one, as often as it goes', async () => {
+  test('every second one, repeatedly', async () => {
     expect(operations(await after(thinned, plan, (p) => operations(p).length >= 4))).toHaveLength(5);
   });
   test('clients and keys that no operation uses', async () => {
@@ -136,7 +136,7 @@ describe('faults', () => {
 });
 
 describe('nodes', () => {
-  test('as few as it takes; those left are renamed, and faults that hit none of them are gone', async () => {
+  test('as few as needed; the rest are renamed, and faults on removed nodes are dropped', async () => {
     const left = await after(fewerNodes(1), plan, (p) => JSON.stringify(p.schedule).includes('partition'));
     expect(left.system.nodes).toBe(2);
     expect(faults(left).filter(({ effect }) => effect.fault === 'partition')).toHaveLength(1);
@@ -191,7 +191,7 @@ describe('times', () => {
     );
     expect(faults(left)[0]!.until).toBe(operations(left)[1]!.at);
   });
-  test('nothing comes before the start, whatever digits a time has', async () => {
+  test('no time becomes negative, whatever its precision', async () => {
     // Generated operations have times with repeating decimals, such as a third of a millisecond.
     for (const rate of [3, 7, 382.3, 91.7]) {
       const drawn = planOf({
@@ -212,7 +212,7 @@ describe('times', () => {
     expect((await after(shorterRun, plan, () => true)).time).toBe(4001);
     expect((await after(shorterRun, plan, (p) => p.time >= 5000)).time).toBe(5000);
   });
-  test('round where that fails', async () => {
+  test('rounds times if the plan still fails', async () => {
     const odd = planOf({
       operations: [operation(123.456, 0, 'k1'), operation(987.654321, 0, 'k1')],
       schedule: [],
@@ -250,7 +250,7 @@ describe('settings', () => {
     expect((await after(fewerBugs, two, () => true)).system.bugs).toHaveLength(1);
     expect(await after(fewerBugs, plan, () => true)).toBe(plan);
   });
-  test('a network without surprises, as far as it fails there', async () => {
+  test('a fault-free network, if the plan still fails', async () => {
     const steady = { min: 1, max: 1 };
     expect((await after(plainNetwork, plan, () => true)).sim).toEqual({
       latency: steady,
@@ -265,7 +265,7 @@ describe('settings', () => {
       latency: steady,
     });
   });
-  test('the check that objects, alone', async () => {
+  test('only the failing check', async () => {
     const both: Plan = { ...plan, checks: ['linearizable', 'sequential'] };
     expect((await after(onlyCheck('sequential'), both, () => true)).checks).toEqual(['sequential']);
     expect(await after(onlyCheck('stuck'), both, () => true)).toBe(both);
@@ -301,14 +301,14 @@ describe('drawn', () => {
     const left = await after(fewerLanes, drawn, (p) => p.nemesis.some(({ fault }) => fault === 'crash'));
     expect(left.nemesis.map(({ fault }) => fault)).toEqual(['crash']);
   });
-  test('fewer nodes: a lane that is aimed at one of them goes with it, or follows its name', async () => {
+  test('fewer nodes: a lane that targets a node is removed or renamed with it', async () => {
     const left = await after(fewerNodes(1), drawn, (p) => p.nemesis.length === 2);
     expect(left.system.nodes).toBe(1);
     expect(left.nemesis[0]).toMatchObject({ target: { node: 'n1' } });
   });
 });
 
-test('rounded to nothing, a run lasts as long as it did', async () => {
+test('a duration that would round to zero is kept', async () => {
   const short = { ...planOf({ operations: [], schedule: [] }), time: 1.5 };
   expect((await after(roundTimes, short, () => true)).time).toBe(1);
   expect((await after(roundTimes, { ...short, time: 1 }, () => true)).time).toBe(1);

@@ -68,7 +68,7 @@ describe('screens', () => {
     await over(terminal);
   });
 
-  test('a terminal that is made larger and smaller is used as it is', async () => {
+  test('follows the size of the terminal', async () => {
     const terminal = show('partition');
     const small = still(await terminal.frame('▼ pause by hand n2'));
     for (const [columns, rows, shows] of [
@@ -91,7 +91,7 @@ describe('screens', () => {
 const ALLOWED = /\x1b\[(\?(1049|25|7|2026)[hl]|2J|\d+;\d+H|[\d;]*m)/g;
 
 describe('what reaches the terminal', () => {
-  test('nothing is erased before it is written over, a frame is one piece, and in the end all is as before', async () => {
+  test('frames overwrite without erasing, are written at once, and the terminal is restored at the end', async () => {
     const terminal = show('calm');
     await terminal.frame('first operation answered');
     const screen = await press(terminal, '2', 'nothing logged yet');
@@ -109,7 +109,7 @@ describe('what reaches the terminal', () => {
     expect(terminal.text()).not.toContain('faultline · staged');
   });
 
-  test('without colours everything is said all the same', { tags: ['deep'] }, async () => {
+  test('no information is lost without colours', { tags: ['deep'] }, async () => {
     const coloured = show('violation');
     const colours = still(await coloured.frame('stale read'));
     const plain = show('violation', 80, 24, { NO_COLOR: '1' });
@@ -140,7 +140,7 @@ describe('what reaches the terminal', () => {
 });
 
 test(
-  'what fails in the dashboard gives the terminal back before it says so',
+  'a dashboard error restores the terminal before it is printed',
   { tags: ['deep'] },
   async () => {
     // Make the log a directory, so that reading its tail fails.
@@ -154,7 +154,7 @@ test(
   },
 );
 
-test('an exception anywhere gives the terminal back before it is told', async () => {
+test('any exception restores the terminal before it is printed', async () => {
   const terminal = show('doomed');
   await terminal.frame('first operation answered');
   terminal.type('x');

@@ -26,7 +26,7 @@ test('totals, figures and the clock follow the seconds; their number is bounded'
   );
 });
 
-test('a node that falls silent keeps what it said last, as old', () => {
+test('a silent node keeps its last status, marked as stale', () => {
   const calm = after(sceneOf('calm', plan, '/run'));
   const silent: RunEvent = {
     kind: 'look',
@@ -39,7 +39,7 @@ test('a node that falls silent keeps what it said last, as old', () => {
   expect(back).toMatchObject({ state: 'up', answers: true, status: { term: 4 } });
 });
 
-test('what the host knows of nodes after a fault is known at once, before any of them is asked', () => {
+test('node states after a fault are shown before the next status sample', () => {
   const calm = after(sceneOf('calm', plan, '/run'));
   const states = [{ node: 'n2', state: 'down' as const }];
   const down = after([{ kind: 'states', states, ms: 9000 }], calm);
@@ -72,7 +72,7 @@ test('a fault is on from its start to its stop; one that was skipped or failed n
   expect(faultsDuring(picture.faults, 2090, 3000), 'ten milliseconds of two thousand').toEqual([]);
 });
 
-test('a fault by hand is known from the moment it was asked for until it is healed', () => {
+test('a manual fault is tracked from its request until it is healed', () => {
   const asked = after([fault(1, 'nemesis-hand', 'invoke', 'pause.start', {})]);
   expect(faultByHand(asked)).toMatchObject({ lane: 'hand', about: undefined });
   const on = after([fault(1.1, 'nemesis-hand', 'ok', 'pause.start', { about: 'n1' })], asked);

@@ -54,7 +54,7 @@ test('p pauses and resumes; not before or after there is a workload', () => {
   expect(over.ui).toMatchObject({ hint: 'the run is already ending', overlay: { kind: 'none' } });
 });
 
-test('a fault by hand: its kind, its target, and h heals it; a second one only after that', () => {
+test('a manual fault has a kind and a target, h heals it, and only one can be active', () => {
   const calm = pictureOf('calm');
   const { ui, actions } = pressed(calm, ['f', 'down', 'return', '3', 'return']);
   expect(actions).toEqual([
@@ -69,13 +69,13 @@ test('a fault by hand: its kind, its target, and h heals it; a second one only a
   expect(pressed(calm, ['h'])).toMatchObject({ actions: [], ui: { hint: 'no manual fault is active' } });
 });
 
-test('the run is ended only by who means it', () => {
+test('ending the run needs confirmation', () => {
   const calm = pictureOf('calm');
   expect(pressed(calm, ['e', 'n']).actions).toEqual([]);
   expect(pressed(calm, ['e', 'y']).actions).toEqual([{ kind: 'end' }]);
 });
 
-test('ctrl-c ends it wherever one is', () => {
+test('ctrl-c aborts from any view', () => {
   for (const keys of [[], ['?'], ['f'], ['f', 'return'], ['e']]) {
     expect(pressed(pictureOf('calm'), [...keys, 'ctrl-c']).actions, keys.join()).toEqual([
       { kind: 'interrupt' },

@@ -21,7 +21,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('two of the same', async () => {
+test('identical runs', async () => {
   const found = await compareRuns(openRun(one), openRun(same));
   expect(found.histories).toEqual({ kind: 'identical' });
   expect([found.plan, found.environment]).toEqual([[], []]);
@@ -66,7 +66,7 @@ test('a compressed history that was cut off ends with what is left of its last l
   expect(run.history.problem).toBeUndefined();
 });
 
-test('what is no history is not compared', async () => {
+test('a malformed history is not compared', async () => {
   const wrong = join(folder, 'wrong.edn');
   writeFileSync(wrong, '{:process 0 :type :invoke :f :read :value nil}\n{:process :type}\n');
   const { histories } = await compareRuns(openRun(one), openRun(wrong));

@@ -72,7 +72,7 @@ test.each([
   ['time=13s..12s', 5, 8, 'expected the end after the beginning: 12s..13s'],
   ['f=', 0, 2, 'expected a function, such as f=read'],
   ['text="open', 5, 5, 'expected a closing quote'],
-])('%s is no filter, and it says where', (text, at, length, problem) => {
+])('%s is an invalid filter, reported with its position', (text, at, length, problem) => {
   expect(parseFilter(text)).toEqual({ problem: { at, length, problem } });
 });
 
@@ -85,7 +85,7 @@ test.each([
   expect('filter' in parsed && unknownFault(parsed.filter, text, windows)?.problem).toBe(problem);
 });
 
-test('a line that is no op is found by its text, and by nothing else', () => {
+test('a line that is not an op matches only text filters', () => {
   const broken: Row = { kind: 'broken', text: '{"type":"ok", torn', problem: 'not JSON' };
   const finds = (text: string): boolean => {
     const parsed = parseFilter(text);

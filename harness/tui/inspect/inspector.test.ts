@@ -93,7 +93,7 @@ test('from the list of runs to the counterexample, stepped back and forward', as
   expect(terminal.raw()).toMatch(/\x1b\[\?25h\x1b\[\?1049l\s*$/);
 });
 
-test('ops: the violation, filters with their mistakes in place, faults', async () => {
+test('ops: the violation, filters with inline errors, faults', async () => {
   const terminal = inspect([EARLIER]);
   await terminal.frame('[1 summary]');
   terminal.type('v');
@@ -123,7 +123,7 @@ test('ops: the violation, filters with their mistakes in place, faults', async (
   expect(await terminal.exited).toBe(0);
 });
 
-test('what two runs differ in: marked in the list, or asked for', { tags: ['deep'] }, async () => {
+test('compares two runs, marked in the list or given by option', { tags: ['deep'] }, async () => {
   const terminal = inspect();
   await terminal.frame('* is the latest');
   terminal.type('d');
@@ -136,7 +136,7 @@ test('what two runs differ in: marked in the list, or asked for', { tags: ['deep
   expect(await asked.frame('histories')).toContain('the first op that differs is 94');
 });
 
-test('a history of others, compressed, is judged here and stepped through', async () => {
+test('a compressed foreign history is checked and stepped through', async () => {
   const lines = [
     '{:process 0 :type :invoke :f :write :value 1 :time 1000000}',
     '{:process 0 :type :ok :f :write :value 1 :time 2000000}',
@@ -190,7 +190,7 @@ test('a signal gives the terminal back', async () => {
   expect(terminal.raw()).toMatch(/\x1b\[\?25h\x1b\[\?1049l\s*$/);
 });
 
-test('nothing is said by colour alone: NO_COLOR takes no word away', { tags: ['deep'] }, async () => {
+test('NO_COLOR loses no information', { tags: ['deep'] }, async () => {
   const coloured = inspect([EARLIER]);
   const plain = new Terminal(process.execPath, [program, 'inspect', EARLIER], {
     columns: 80,
@@ -207,7 +207,7 @@ test('a list without runs says what to do', async () => {
   expect(await inspect(['none']).frame('0 runs in none')).toContain('faultline run PLAN starts one');
 });
 
-test('what is not there is said before the terminal is touched', async () => {
+test('a missing path is reported before the terminal is changed', async () => {
   const terminal = inspect(['results/gone']);
   expect(await terminal.exited).toBe(254);
   expect(terminal.text()).toContain('no run at results/gone');

@@ -68,7 +68,7 @@ test('the first row at a time or after it', async () => {
   expect(history.rowAt(999_001)).toBe(1000);
 });
 
-test('something is there before all was gone through', () => {
+test('rows are available before the whole file is indexed', () => {
   const history = historyOf(`${lines(20_000, 100).join('\n')}\n`);
   expect(history.isComplete).toBe(false);
   expect(history.length).toBeGreaterThan(100);
@@ -92,7 +92,7 @@ test('lines longer than any buffer, blank ones, characters of several bytes', as
   expect(row?.kind === 'op' && row.op.value).toBe('é'.repeat(1_000_000));
 });
 
-test('a torn last line and lines that are no ops are shown as what they are', async () => {
+test('shows a truncated last line and lines that are not ops', async () => {
   const [first, , third] = lines(2);
   const history = await loaded(
     `${first}\nnot an op\n${third}\n{"index":3,"time":9,"process":1,"type":"ok","f":"pu`,

@@ -24,7 +24,7 @@ function shown(pane: ProofPane): readonly string[] {
   return pane.frame({ columns: 80, rows: 40 }).map((line) => line.map(({ text }) => text).join(''));
 }
 
-test('steps through a proof; Enter goes to what the step speaks of', () => {
+test('steps through a proof; Enter goes to the op of the step', () => {
   const jumps: number[] = [];
   const pane = new ProofPane([SKEW], (index) => jumps.push(index));
   expect(shown(pane)).toEqual([

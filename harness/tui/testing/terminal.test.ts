@@ -29,7 +29,7 @@ it('has the size that it was given, and may be resized', async () => {
   await terminal.until('7 60');
 });
 
-it('says what was on the screen when what was waited for never came', async () => {
+it('a timeout reports the content of the screen', async () => {
   const terminal = shell('echo something else');
   await expect(terminal.until('the thing')).rejects.toThrow(/never showed the thing[^]*something else/);
 });

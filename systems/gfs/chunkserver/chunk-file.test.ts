@@ -143,7 +143,7 @@ test('of a long file, what was known to be committed is in the content again, an
   for (let serial = 1; serial <= 20; serial++) expect(again.read((serial - 1) * length, 1)[0]).toBe(serial);
 });
 
-test('a primary’s first word keeps what agrees with it, and replaces what does not', () => {
+test('the first message of a primary keeps matching mutations and replaces the others', () => {
   const { chunk, disk, flush } = written();
   chunk.prepare([4, 'append', 7, 13, 1, bytesOf('gone')]);
   chunk.begin(4, 2, 4, [

@@ -29,7 +29,7 @@ test('data of no bytes', () => {
   expect(got(buffer, 'a')).toBe('');
 });
 
-test('what was used least recently goes first, whole or not; what comes never makes itself go', () => {
+test('evicts the least recently used data, complete or not, but never the incoming data', () => {
   const buffer = new PushBuffer(10);
   expect(put(buffer, 'whole', 0, 4, 'abcd')).toBe(0);
   expect(put(buffer, 'begun', 0, 4, 'ab')).toBe(0);

@@ -48,7 +48,7 @@ function distributed(spec: JobSpec, slice: number): SequentialRun {
   };
 }
 
-describe('what the jobs give', () => {
+describe('job outputs', () => {
   test.each<[string, Json, string, SequentialRun['counters']]>([
     [
       'word count',
@@ -74,7 +74,7 @@ describe('what the jobs give', () => {
     expect(distributed(specOf(json), 1000)).toEqual(expected);
   });
 
-  test('a module of the user’s', () => {
+  test('a user module', () => {
     addModule('letters', {
       map(line: string, split: number, number: number, emit: (key: string, value: Json) => void) {
         for (const letter of line) emit(letter, `${split}.${number}`);
@@ -153,7 +153,7 @@ describe('input from a seed', () => {
   });
 });
 
-describe('what is no job', () => {
+describe('invalid jobs', () => {
   test.each<[string, Json, string]>([
     ['a text', 'word-count', 'a job is an object'],
     ['another kind', { kind: 'sort', reducers: 1, texts: ['a'] }, 'the kind of a job is'],
@@ -176,7 +176,7 @@ describe('what is no job', () => {
     expect(parseSpec(json, '')).toContain(why);
   });
 
-  test('a module without map, reduce, or with a combine that is none', () => {
+  test('a module without map or reduce, or with an invalid combine', () => {
     const map = (): void => undefined;
     expect(() => addModule('x.js', { reduce: map })).toThrow('x.js exports no function `map');
     expect(() => addModule('x.js', { map })).toThrow('x.js exports no function `reduce');

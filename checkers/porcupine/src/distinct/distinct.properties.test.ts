@@ -58,7 +58,7 @@ describe.each<Kind>(['fifo', 'lifo', 'bag', 'set'])('%s', (kind) => {
 
   test('random histories', LONG, () => agree((random) => anyHistory(kind, random)));
 
-  test('histories of a correct one, most of them with answers changed', LONG, () =>
+  test('histories of a correct collection, most with changed outputs', LONG, () =>
     agree((random) => {
       const options = {
         seed: random.int(2 ** 31),

@@ -323,7 +323,7 @@ describe('undecided', () => {
     expect(decide(kind, drawing).kind).toBe('undecided');
   });
 
-  test('an object that is not said to be a collection', () => {
+  test('a model that does not declare a collection', () => {
     const { collection: _, ...model } = collection('fifo');
     expect(distinct(model, { operations: [] }, new Budget({})).run().kind).toBe('undecided');
   });

@@ -69,7 +69,7 @@ describe('agrees with the just-in-time search', () => {
     ...(seed % 4 < 2 && { values: 3 }),
   });
 
-  test('on histories of a correct store, and on what one changed answer makes of them', () => {
+  test('on histories of a correct store, with and without one changed output', () => {
     const verdicts = { valid: 0, invalid: 0, unknown: 0 };
     for (let seed = 0; seed < draws(2000); seed++) {
       const valid = simulate(settings(seed));
@@ -99,14 +99,14 @@ function changed(history: readonly KvOperation[], random: Random): KvOperation[]
   });
 }
 
-test('believes nothing that the model says of its operations', () => {
+test('ignores the hints of the model', () => {
   const lying = { ...register(), effect: () => ({ kind: 'noop' as const }), pure: () => true };
   const history = timeline<never, never>(`write 1  |--|
                                           read → 2     |--|`);
   expect(checkOperations(lying, history, { algorithm: 'general' }).verdict).toBe('invalid');
 });
 
-test('an entry of the memo takes no more for a longer history', () => {
+test('the size of a memo entry does not depend on the length of the history', () => {
   const one = { get: 1, put: 1, cas: 0, append: 0, delete: 0 };
   const history = simulate({ seed: 1, operations: 20_000, clients: 5, keys: 1, weights: one, unknown: 0 });
   const { verdict } = checkOperations(kv(), history, { algorithm: 'general', memory: 2e7 });
@@ -149,7 +149,7 @@ test('unknown outcomes whose operations took effect soon cost little', () => {
   expect(checkOperations(kv(), history, { algorithm: 'general', timeout: 30_000 }).verdict).toBe('valid');
 });
 
-test('operations of unknown outcome that do the same cost no more than one', () => {
+test('identical operations with unknown outcomes cost no more than one', () => {
   const lost = Array.from({ length: 30 }, (_, id) => {
     return { id, process: id, input: 1, output: undefined, call: 0, return: Infinity };
   });

@@ -9,7 +9,7 @@ function counted(steps: readonly number[]): string {
   return [...steps].sort((a, b) => a - b).join();
 }
 
-it('gives the same number to the same multiset, in whatever order it was spent, and only to that', () => {
+it('two multisets get the same number exactly when they are equal, in any order', () => {
   const random = new Random(1);
   const table = new SpentTable();
   const ids = new Map<string, number>([['', NOTHING_SPENT]]);
@@ -28,7 +28,7 @@ it('gives the same number to the same multiset, in whatever order it was spent, 
   expect(new Set(ids.values()).size).toBe(ids.size);
 });
 
-it('says which multiset is within which', () => {
+it('tests whether one multiset contains another', () => {
   const random = new Random(2);
   const table = new SpentTable();
   const walks = Array.from({ length: 120 }, () => {

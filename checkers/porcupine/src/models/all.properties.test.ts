@@ -35,7 +35,7 @@ describe.each(Object.keys(models))('%s', (name) => {
   );
   const states = reachable(model, domain.inputs, 4);
 
-  test('effects and purity say what step does, in every state that four steps lead to', () => {
+  test('effects and purity agree with step in every state within four steps', () => {
     for (const { input, output } of steps) {
       const effect = model.effect?.(input, output);
       const pure = model.pure?.(input, output) === true;
@@ -61,7 +61,7 @@ describe.each(Object.keys(models))('%s', (name) => {
     }
   });
 
-  test('an unknown answer is legal everywhere, and leads where every legal answer does', () => {
+  test('an unknown output is always legal, and reaches the states of all legal outputs', () => {
     for (const { input, output } of steps) {
       for (const from of states) {
         const unknown = model.step(from, input, undefined);
@@ -85,7 +85,7 @@ describe.each(Object.keys(models))('%s', (name) => {
     expect(invalid).toBeLessThan((HISTORIES * 9) / 10);
   });
 
-  test.skipIf(!model.collection)('what it says of itself as a collection is what step does', () => {
+  test.skipIf(!model.collection)('the collection hints agree with step', () => {
     const random = new Random(SEED);
     for (let i = 0; i < HISTORIES; i++) {
       const path = Array.from({ length: 8 }, () => steps[random.int(steps.length)]!);
@@ -94,7 +94,7 @@ describe.each(Object.keys(models))('%s', (name) => {
     }
   });
 
-  test.skipIf(!model.keyOf)('random histories, event by event, agree with the whole', () => {
+  test.skipIf(!model.keyOf)('the online check of random histories agrees with the offline check', () => {
     const random = new Random(SEED);
     for (let i = 0; i < HISTORIES / 10; i++) {
       const history = randomHistory(name, random);
@@ -105,7 +105,7 @@ describe.each(Object.keys(models))('%s', (name) => {
     }
   });
 
-  test('refuses a function that it has not, with verdict unknown', () => {
+  test('an unknown function gives the verdict unknown', () => {
     const strange = { id: 0, process: 0, input: { f: 'fly' }, output: {}, call: 0, return: 1 };
     expect(checkOperations(model, [strange]).verdict).toBe('unknown');
   });

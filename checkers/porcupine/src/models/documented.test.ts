@@ -12,7 +12,7 @@ test.each(Object.values(models))('$name: MODELS.md has its legal steps', ({ name
   for (const f of Object.keys(functions)) expect(section).toMatch(new RegExp(`\\b${f}\\b`));
 });
 
-test('a model of one’s own, as MODELS.md has it, is all that a check needs', () => {
+test('the custom model in MODELS.md works in a check', () => {
   const source = readFileSync(new URL('../testing/own-model.ts', import.meta.url), 'utf8');
   expect(text).toContain(source.trim().replace("'../index.ts'", "'porcupine-ts'"));
   const look = (output: number): string =>

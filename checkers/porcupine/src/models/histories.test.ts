@@ -561,12 +561,12 @@ describe('every model', () => {
   });
 });
 
-test('a lock that does not know who asks says nothing', () => {
+test('a lock operation without a client gives no verdict', () => {
   const { verdict } = checkOperations(models['owned-mutex']!.make(), timeline('acquire |--|'));
   expect(verdict).toBe('unknown');
 });
 
-test('without reads of the whole, the elements of a set are independent', () => {
+test('without full reads, the elements of a set are independent', () => {
   const drawing = `add 1               |--|
                    contains 2 → false  |--|`;
   const { partitions } = checkOperations(models['set']!.make(), timeline(drawing));

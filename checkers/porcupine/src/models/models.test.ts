@@ -82,7 +82,7 @@ describe.each([
     );
   });
 
-  test('effects say what step does', () => {
+  test('effects agree with step', () => {
     fc.assert(
       fc.property(state, input, output, (from, step, answer) => {
         const effect = model.effect!(step, answer)!;
@@ -122,7 +122,7 @@ describe('updates of a key', () => {
     return state;
   };
 
-  test('an appended text is the same state as a put one', () => {
+  test('appending a string gives the same state as putting it', () => {
     fc.assert(
       fc.property(text, text, (a, b) => {
         const appended = append(put(a), b);

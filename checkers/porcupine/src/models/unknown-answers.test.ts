@@ -49,8 +49,8 @@ function sameLanguage<S>(
   expect(illegal).toBeGreaterThan(draws(1000));
 }
 
-describe('of several states', () => {
-  test('an unordered queue after unknown dequeues is every bag that it can be', () => {
+describe('nondeterministic states', () => {
+  test('after unknown dequeues, an unordered queue covers every possible bag', () => {
     const next: Nondeterministic<readonly number[]> = (world, { input, answer }) => {
       if (input.f === 'enqueue') return [[...world, Number(input.value)].sort()];
       if (answer?.ok === false) return world.length === 0 ? [world] : [];
@@ -69,7 +69,7 @@ describe('of several states', () => {
     sameLanguage(modelOf('unordered-queue'), [], next, step, 14);
   });
 
-  test('a fenced mutex after unknown acquires has every last token that it can have', () => {
+  test('after unknown acquires, a fenced mutex covers every possible last token', () => {
     interface World {
       readonly holder: string | null;
       readonly last: number;
@@ -101,7 +101,7 @@ describe('of several states', () => {
     sameLanguage(modelOf('fenced-mutex'), { holder: null, last: -1 }, next, step, 10);
   });
 
-  test('a generator of ids gave, to who never learnt it, one that is still to be had', () => {
+  test('an ID with an unknown outcome is one that was still available', () => {
     const ids = Array.from({ length: 14 }, (_, id) => id);
     const next: Nondeterministic<readonly number[]> = (given, { answer }) =>
       ids

@@ -134,10 +134,10 @@ describe('after each event of a random history, the verdict is that of the defin
   test('kv', () => {
     expect(agrees(kv(), ofKv, HISTORIES)).toBeGreaterThan(HISTORIES / 4);
   });
-  test('register, by step alone', () => {
+  test('register, without hints', () => {
     expect(agrees(plain(register()), ofRegister, HISTORIES / 4)).toBeGreaterThan(HISTORIES / 16);
   });
-  test('kv, by step alone', () => {
+  test('kv, without hints', () => {
     expect(agrees(plain(kv()), ofKv, HISTORIES / 4)).toBeGreaterThan(HISTORIES / 16);
   });
 });
@@ -183,7 +183,7 @@ describe('histories of a correct store', () => {
     { get: 2, put: 2, cas: 4, append: 1, delete: 1 },
   ];
 
-  test('with one answer changed: the verdict is that of the whole history, and comes with the first prefix', () => {
+  test('with one changed output, the verdict matches the offline check and comes at the first invalid prefix', () => {
     let invalid = 0;
     for (let seed = 0; seed < draws(1000); seed++) {
       const random = new Random(seed);

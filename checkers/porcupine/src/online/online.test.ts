@@ -51,7 +51,7 @@ describe('a violation is named with the event that completes it', () => {
       returns(2, { value: 1 }),
     ]));
 
-  test('and only once', () =>
+  test('a write of unknown outcome takes effect only once', () =>
     violates(
       [write(0, 1), unknown(0), write(1, 2), read(2), returns(2, { value: 1 }), returns(1)].concat([
         read(3),
@@ -78,11 +78,11 @@ describe('a violation is named with the event that completes it', () => {
       returns(2, { value: null }),
     ]));
 
-  test('a cas that failed for no reason', () =>
+  test('a cas that failed although its condition held', () =>
     violates([call(0, { f: 'cas', key: 'x', value: [null, 1] }), returns(0, { ok: false })], 0));
 });
 
-test('a key that is invalid is done, and others go on', () => {
+test('an invalid key is finished, and other keys continue', () => {
   const checker = online(register());
   const events = [read(0), returns(0, { value: 1 }), read(1), returns(1, { value: 2 })];
   events.push(read(2, 'y'), returns(2, { value: null }), read(3, 'y'), returns(3, { value: 3 }));
@@ -100,7 +100,7 @@ test('a key that is invalid is done, and others go on', () => {
   });
 });
 
-test('what is no history is refused', () => {
+test('a malformed history is rejected', () => {
   const checker = online(register());
   checker.push(read(0));
   expect(() => checker.push(read(0))).toThrow(MalformedHistory);
@@ -117,7 +117,7 @@ describe('limits', () => {
       output === undefined || output === state ? state + String(input) : ILLEGAL,
   };
 
-  test('too many configurations: unknown, with what it is due to', () => {
+  test('too many configurations give unknown, with the cause', () => {
     const checker = online(bag, { maxConfigurations: 50, chunk: 4 });
     for (let id = 0; id < 30; id++) {
       checker.push({ kind: 'call', id, process: id, input: id });
@@ -134,7 +134,7 @@ describe('limits', () => {
     expect(reason?.costly.length).toBeGreaterThan(0);
   });
 
-  test('an operation that is open too long counts as unknown; its return makes the verdict so', () => {
+  test('an operation that is pending too long counts as unknown, and its return makes the verdict unknown', () => {
     const checker = online(register(), { memory: 100_000 });
     checker.push(read(0));
     for (let id = 1; id < 2000; id++) {
@@ -151,7 +151,7 @@ describe('limits', () => {
   });
 });
 
-test('what is held does not grow with the history', () => {
+test('memory does not grow with the history', () => {
   const weights = { get: 5, put: 3, cas: 2, append: 0, delete: 0 };
   const history = simulate({ seed: 1, operations: 20_000, clients: 20, keys: 4, weights, unknown: 0 });
   const checker = online(kv());

@@ -42,7 +42,7 @@ describe.runIf(canMount)('a mounted disk', () => {
   });
 
   test(
-    'works as any other: files, folders, links, renames, large files, many names',
+    'works like any file system: files, folders, links, renames, large files, many names',
     { tags: ['deep'] },
     async () => {
       expect(await run('cat before')).toBe('there before');
@@ -78,7 +78,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     }
   });
 
-  test('loses with the power what was not synced, and nothing else', async () => {
+  test('a power loss discards exactly the unsynced data', async () => {
     await run('printf synced > a; sync a; printf ", not this" >> a; printf new > b; printf set-up > c');
     expect(await run('cat a b c')).toBe('synced, not thisnewset-up');
     expect((await disk.powerOff()).files).toHaveLength(3);
@@ -142,7 +142,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     expect((await disk.counters()).syncs).toBe(2);
   });
 
-  test('makes syncs slow until it is well, and lets a killed program go', async () => {
+  test('delays syncs until the fault ends, and releases a killed program', async () => {
     await disk.trouble({ kind: 'slow', delay: 60_000 });
     const synced = run('echo x > a; sync a; echo done');
     await expect.poll(async () => (await disk.counters()).slowed).toBe(1);
@@ -169,7 +169,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     expect(readFileSync(`${folder}/a`, 'utf8')).toBe('');
   });
 
-  test('is full: nothing can be added, what is there can be read and removed', async () => {
+  test('a full disk rejects additions, but allows reads and removals', async () => {
     await disk.trouble({ kind: 'full' });
     expect(await fails('/bin/echo more >> before')).toContain('No space left on device');
     expect(await fails('mkdir d')).toContain('No space left on device');

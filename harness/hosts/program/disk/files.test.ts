@@ -140,7 +140,7 @@ describe('a file', () => {
     return handle;
   };
 
-  test('that its owner may only read is put back too, and stays so', () => {
+  test('a read-only file is restored too, and stays read-only', () => {
     const files = new Files(root);
     const handle = make(files, 'cookie', 'written and never synced', 0o400);
     files.close(handle);
@@ -164,7 +164,7 @@ describe('a file', () => {
     files.close(handle);
   });
 
-  test('keeps what was not synced when its folder gets another name', () => {
+  test('keeps its unsynced data when its folder is renamed', () => {
     const files = new Files(root);
     const folder = files.mkdir(ROOT, 'tmp', 0o700, owner).id;
     const { handle } = files.create(folder, 'log', 0o600, true, owner);
