@@ -45,7 +45,7 @@ export function cycleAccount(cast: Cast, proof: CycleProof): Account {
   };
 }
 
-/** The graph has no element for an edge to an append that no read returned. Looks the element up in the transactions. */
+/** Fills in the element that a read missed. The dependency graph does not store it if no read returned that append. */
 function withMissedElement(cast: Cast, { lines, outside }: Dependencies, step: Step): Step {
   const { from, to } = step;
   const key =
@@ -112,8 +112,8 @@ function appendOrder(cast: Cast, { places }: Dependencies, { from, to, key }: St
 }
 
 /**
- * A read that misses an acknowledged append is only stale if the append shows up later. Returns the loss if the key's last
- * read still lacks the append, and that read is a final read or follows a crash of the acknowledging node.
+ * Distinguishes a lost append from a stale read. Returns the loss if the key's last read also lacks the append, and that
+ * read is a final read or follows a crash of the acknowledging node.
  */
 function lossBehind(cast: Cast, steps: readonly Step[]): { loss: Loss; element: number } | undefined {
   const [miss, ...others] = steps.filter(isMiss);

@@ -30,7 +30,7 @@ export interface ShrinkCliOptions extends VerboseOptions {
   readonly budget?: string;
   readonly host?: string;
   readonly bin?: string;
-  /** Number of real-time runs of a program's shrunk plan. */
+  /** How many times to rerun the shrunk plan of an external program in real time, to see how often it fails. */
   readonly confirm: number;
   readonly seed?: string;
   readonly out: string;

@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { runCommand, type CommandOptions } from '../sandbox/run-command.ts';
 import { ProgramProcess, type ProgramProcessOptions } from './program-process.ts';
 
-/** The public members of a local process, which another machine implements in its own way. */
+/** The interface of a node's process, local or remote. */
 export type NodeProcess = Pick<ProgramProcess, keyof ProgramProcess>;
 
 /** Paths are those of the harness. Another machine translates them to its own. */

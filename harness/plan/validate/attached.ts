@@ -16,7 +16,7 @@ const mistake = (path: Path, message: string, hint?: string): Diagnostic[] => [
   { path, at: 'name', message, ...(hint !== undefined && { hint }) },
 ];
 
-/** `named` is the entry of the system that the plan names, without the plan's fields. */
+/** `named` is the catalogue entry for `system.name`, before the plan's own fields are applied. */
 export function checkAttached(data: unknown, named: SystemEntry | undefined): Diagnostic[] {
   const system = own(data, 'system');
   const given = (fields: readonly string[]): string[] =>
