@@ -42,8 +42,8 @@ test('a final read loses only messages of the keys that it read', () => {
 });
 
 test.each([
-  ['moved: offset 0 of k1 held 7, and 8', ['send 7 [0,7]', 'send 8 [0,8]']],
-  ['moved: 7 of k1 was at offset 0, and at 1', ['send 7 [0,7]', 'poll null {"k1":[[1,7]]}']],
+  ['moved: offset 0 of k1 held both 7 and 8', ['send 7 [0,7]', 'send 8 [0,8]']],
+  ['moved: 7 of k1 was at both offset 0 and offset 1', ['send 7 [0,7]', 'poll null {"k1":[[1,7]]}']],
   ['refused: 7 of k1', ['send 7 fail', 'poll null {"k1":[[0,7]]}']],
   ['phantom: 5 of k1', ['poll null {"k1":[[0,5]]}']],
   ['offset 0 after 0', [...SENDS, 'poll null {"k1":[[0,7]]}', 'poll null {"k1":[[0,7]]}']],

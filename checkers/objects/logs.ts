@@ -166,11 +166,11 @@ export class Logs implements Checker {
     const what = (): string => jsonText(message.value);
     if (held !== message)
       this.#found.moved.push(
-        `offset ${offset} of ${key} held ${jsonText(held.value)}, and ${what()} (op ${index})`,
+        `offset ${offset} of ${key} held both ${jsonText(held.value)} and ${what()} (op ${index})`,
       );
     if (message.offset !== offset)
       this.#found.moved.push(
-        `${what()} of ${key} was at offset ${message.offset}, and at ${offset} (op ${index})`,
+        `${what()} of ${key} was at both offset ${message.offset} and offset ${offset} (op ${index})`,
       );
   }
 

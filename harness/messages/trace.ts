@@ -46,7 +46,7 @@ export async function traceOf(
 ): Promise<MessageTrace | undefined> {
   const until = completion?.time ?? invocation.time + UNANSWERED;
   const meanwhile = await gathered(readMessages(file, invocation.time, until));
-  const client = namedBy(meanwhile, invocation) ?? clientOf(meanwhile, invocation, until);
+  const client = namedBy(meanwhile, invocation) ?? clientOf(meanwhile, invocation, until, completion?.type === 'ok');
   if (client === undefined) return undefined;
   const { value = null, key } = invocation;
   const words = new Set([...wordsIn(value), ...(key === undefined ? [] : [identity(key)])]);
@@ -89,9 +89,9 @@ function namedBy(messages: readonly RecordedMessage[], { process }: Op): string 
 
 /**
  * Infers the name of the operation's client from timing: the client whose first request is closest to the invocation
- * and whose last response is closest to the completion.
+ * and whose last response is closest to the completion. If the operation succeeded, its client must have got a response.
  */
-function clientOf(messages: readonly RecordedMessage[], { time }: Op, until: number): string | undefined {
+function clientOf(messages: readonly RecordedMessage[], { time }: Op, until: number, isOk: boolean): string | undefined {
   const spans = new Map<string, { readonly from: number; until: number | undefined }>();
   for (const { sent, at, message } of messages) {
     const known = spans.get(message.dest);
@@ -99,8 +99,10 @@ function clientOf(messages: readonly RecordedMessage[], { time }: Op, until: num
     else if (isClient(message.src) && !spans.has(message.src))
       spans.set(message.src, { from: sent, until: undefined });
   }
+  // A client without a response also loses a tie, which is common in virtual time.
+  const unanswered = isOk ? until - time : 1;
   const distance = (span: { readonly from: number; readonly until: number | undefined }): number =>
-    span.from - time + Math.abs(until - (span.until ?? until));
+    span.from - time + (span.until === undefined ? unanswered : Math.abs(until - span.until));
   return [...spans].sort(([, one], [, other]) => distance(one) - distance(other))[0]?.[0];
 }
 

@@ -8,6 +8,7 @@ import { builtModule } from '../built.ts';
 import { typeable } from '../words/own-name.ts';
 import { escapeHtml as text } from './escape-html.ts';
 import { excerptHtml, involvedHtml } from './excerpt-html.ts';
+import { isMeasurement } from './measurement.ts';
 import type { ReportData, TransactionProof } from './page/data.ts';
 import { STYLE } from './style.ts';
 
@@ -51,16 +52,10 @@ function scriptOf(name: string): string {
     .replace(/^\/\/# sourceMappingURL.*$/m, '');
 }
 
-/**
- * Checks that only measure. The report does not label them "valid", which would suggest a result that they do not
- * provide.
- */
-const MEASUREMENTS = ['stats', 'availability'];
-
-function verdictCell({ checker, verdict }: ReportData['checks'][number]): string {
-  return verdict === 'valid' && MEASUREMENTS.includes(checker)
+function verdictCell(check: ReportData['checks'][number]): string {
+  return isMeasurement(check)
     ? '<td class="soft">measured</td>'
-    : `<td class="verdict ${verdict}">${verdict}</td>`;
+    : `<td class="verdict ${check.verdict}">${check.verdict}</td>`;
 }
 
 function head({ plan, about, verdict, explanation, checks, reproduce }: ReportData): string {
@@ -82,7 +77,7 @@ ${why}
 <h2>Checks</h2><div class="scroll"><table>${checks
     .map(
       (check) =>
-        `<tr><td>${text(check.checker)}</td>${verdictCell(check)}<td>${text(check.summary)}</td></tr>`,
+        `<tr><td class="name">${text(check.checker)}</td>${verdictCell(check)}<td>${text(check.summary)}</td></tr>`,
     )
     .join('')}</table></div>`;
 }

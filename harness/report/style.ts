@@ -13,6 +13,7 @@ h1 { font-size: 1.4rem; margin: 0 0 .25rem; overflow-wrap: anywhere; } h2 { font
 .why p { margin: .25rem 0; } .why .pattern { font-weight: 700; }
 table { border-collapse: collapse; width: 100%; } .scroll { overflow-x: auto; }
 td, th { text-align: left; padding: .25rem .75rem .25rem 0; border-bottom: 1px solid var(--line); vertical-align: top; }
+td.name { white-space: nowrap; }
 th.number, td.number { text-align: right; font-variant-numeric: tabular-nums; white-space: nowrap; }
 @media (max-width: 36rem) { .scroll table { font-size: .8rem; } .scroll td, .scroll th { padding-right: .4rem; } .scroll th.number { white-space: normal; } }
 pre, code { font: 13px/1.45 ui-monospace, monospace; } pre { overflow: auto; max-height: 24rem; padding: .75rem; background: var(--card); }

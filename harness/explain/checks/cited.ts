@@ -36,7 +36,7 @@ export function citedTopic(check: CheckResult): Topic {
       return {
         pattern: PATTERNS[checker] ?? `${checker} violation`,
         sentences: [
-          ...(rule === undefined ? [] : [`The check ${checker} requires: ${rule}.`]),
+          ...(rule === undefined ? [] : [`The check \`${checker}\` requires: ${rule}.`]),
           `${capital(`result: ${summary}`)}.`,
           ...cited.map(outcomeSentence),
         ],

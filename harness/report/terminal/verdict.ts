@@ -16,6 +16,7 @@ import { ENDLESS, roomOf, wrapped, type Room } from './room.ts';
 import { printable } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { repeatsProof } from '../proofs.ts';
+import { isMeasurement } from '../measurement.ts';
 import { relevantOps } from '../relevant-ops.ts';
 import { stuckLines } from './stuck.ts';
 import { transactionLines } from './transactions.ts';
@@ -145,7 +146,7 @@ export function checkLines(
   const width = Math.max(0, ...checks.map(({ checker }) => checker.length));
   const lines = checks.flatMap((check) =>
     wrapped(
-      `  ${MARK[check.verdict]} ${check.checker.padEnd(width)}  ${printable(elided(check.summary))}`,
+      `  ${isMeasurement(check) ? chalk.dim('·') : MARK[check.verdict]} ${check.checker.padEnd(width)}  ${printable(elided(check.summary))}`,
       room.columns,
       ' '.repeat(width + 6),
     ),

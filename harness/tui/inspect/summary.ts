@@ -1,5 +1,6 @@
 /** Renders the summary of a run: verdict, explanation, statistics, reproduction commands and environment. */
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
+import { isMeasurement } from '../../report/measurement.ts';
 import { shorterThan } from '../../report/shorter.ts';
 import { typeable } from '../../words/own-name.ts';
 import { count, milliseconds } from '../../words/text.ts';
@@ -78,10 +79,11 @@ function checkLines(
   { checker, verdict, summary }: RunVerdict['checks'][number],
   width: number,
 ): readonly Line[] {
+  const mark = isMeasurement({ checker, verdict }) ? span('· ', 'dim') : verdictSpan(verdict, '');
   return wrapped(summary, Math.max(10, width - CHECKER_WIDTH - 4)).map((part, row): Line => {
     const head =
       row === 0
-        ? [verdictSpan(verdict, ''), cell(checker, CHECKER_WIDTH)]
+        ? [mark, cell(checker, CHECKER_WIDTH)]
         : [span(' '.repeat(CHECKER_WIDTH + 2))];
     return [...head, span('  '), ...part];
   });
