@@ -109,25 +109,21 @@ describe('run', () => {
     expect(unexpected.stdout).toMatch(/to reproduce: {2}(node \S+main\.js|faultline) replay b\/small\//);
   });
 
-  test(
-    'node statuses are sampled during the run and once more at the end',
-    { tags: ['deep'] },
-    async () => {
-      const run = await faultline('run', plan(`${PLAN}checks: [linearizable, invariants]\n`));
-      expect(run.stdout, run.stderr).toMatch(/✓ invariants +.*: held in \d+ status samples from 3 nodes/);
-      expect(run.exitCode).toBe(0);
-      const text = readFileSync(join(folder, 'results', 'latest', 'history.jsonl'), 'utf8');
-      const ops = text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as Op]));
-      const looks = ops.filter(({ f }) => f === 'node.status');
-      expect(new Set(looks.map(({ node }) => node))).toEqual(new Set(['n1', 'n2', 'n3']));
-      const [first, last] = [looks[0]!, looks.at(-1)!];
-      expect(first.time).toBeLessThan(ops.find(({ f }) => f === 'final-reads')!.time);
-      expect(last.index).toBeGreaterThan(ops.findLastIndex(({ process }) => typeof process === 'number'));
-      const { state, facts } = last.value as { state: string; facts: { committed: unknown[] } };
-      expect(state).toBe('up');
-      expect(facts.committed).not.toEqual([]);
-    },
-  );
+  test('node statuses are sampled during the run and once more at the end', { tags: ['deep'] }, async () => {
+    const run = await faultline('run', plan(`${PLAN}checks: [linearizable, invariants]\n`));
+    expect(run.stdout, run.stderr).toMatch(/✓ invariants +.*: held in \d+ status samples from 3 nodes/);
+    expect(run.exitCode).toBe(0);
+    const text = readFileSync(join(folder, 'results', 'latest', 'history.jsonl'), 'utf8');
+    const ops = text.split('\n').flatMap((line) => (line === '' ? [] : [JSON.parse(line) as Op]));
+    const looks = ops.filter(({ f }) => f === 'node.status');
+    expect(new Set(looks.map(({ node }) => node))).toEqual(new Set(['n1', 'n2', 'n3']));
+    const [first, last] = [looks[0]!, looks.at(-1)!];
+    expect(first.time).toBeLessThan(ops.find(({ f }) => f === 'final-reads')!.time);
+    expect(last.index).toBeGreaterThan(ops.findLastIndex(({ process }) => typeof process === 'number'));
+    const { state, facts } = last.value as { state: string; facts: { committed: unknown[] } };
+    expect(state).toBe('up');
+    expect(facts.committed).not.toEqual([]);
+  });
 
   test('an inconclusive run is unknown and exits with 2', async () => {
     const run = await faultline('run', plan(), '--set', 'require.okOps=100000');

@@ -35,19 +35,15 @@ test('an exception in a thread fails its seed, with the stack', async () => {
   expect(outcome.kind === 'crashed' && outcome.error).toMatch(/an invariant does not hold[^]*odd-worker/);
 });
 
-test(
-  'a thread that exits or runs out of memory fails only its own seed',
-  { tags: ['deep'] },
-  async () => {
-    start();
-    const outcomes = await Promise.all([2, 6, 4, 7, 8].map((seed) => run(seed)));
-    expect(outcomes.map(({ kind }) => kind)).toEqual(['crashed', 'judged', 'crashed', 'judged', 'judged']);
-    expect(outcomes[2]).toMatchObject({ error: expect.stringMatching(/memory/i) });
-    // Crash more threads than the pool has, to show that each is replaced.
-    for (const seed of [12, 22, 32]) expect(await run(seed)).toMatchObject({ kind: 'crashed' });
-    expect(await run(10)).toMatchObject({ kind: 'judged' });
-  },
-);
+test('a thread that exits or runs out of memory fails only its own seed', { tags: ['deep'] }, async () => {
+  start();
+  const outcomes = await Promise.all([2, 6, 4, 7, 8].map((seed) => run(seed)));
+  expect(outcomes.map(({ kind }) => kind)).toEqual(['crashed', 'judged', 'crashed', 'judged', 'judged']);
+  expect(outcomes[2]).toMatchObject({ error: expect.stringMatching(/memory/i) });
+  // Crash more threads than the pool has, to show that each is replaced.
+  for (const seed of [12, 22, 32]) expect(await run(seed)).toMatchObject({ kind: 'crashed' });
+  expect(await run(10)).toMatchObject({ kind: 'judged' });
+});
 
 test('a thread gets the given memory limit', async () => {
   const telling = new URL(

@@ -94,9 +94,7 @@ export async function importedAt(path: string, name: string): Promise<{ readonly
   try {
     return (await import(pathToFileURL(file).href)) as { readonly [name: string]: unknown };
   } catch (error) {
-    throw new SetupError(
-      `the ${name} module ${shownSystem(file)} can't be loaded: ${reasonOf(error, file)}`,
-    );
+    throw new SetupError(`the ${name} module ${shownSystem(file)} can't be loaded: ${reasonOf(error, file)}`);
   }
 }
 

@@ -50,16 +50,7 @@ function cell(row: Row | undefined): string {
 
 function correctTable(rows: readonly CorrectRow[]): string {
   return table(
-    [
-      'correct system',
-      'swarm',
-      'seeds',
-      'valid',
-      'inconclusive',
-      'violations',
-      'crashed or hung',
-      'wall',
-    ],
+    ['correct system', 'swarm', 'seeds', 'valid', 'inconclusive', 'violations', 'crashed or hung', 'wall'],
     rows.map((row) => [
       row.system,
       basename(row.plan, '.yaml'),

@@ -46,14 +46,17 @@ const op = (ms: number, type: Op['type'], rest: Partial<Op>): Op => ({
 const drawn = (way: MessageTrace | undefined, width = 100): string[] =>
   drawTrace(way!, width).map(({ text }) => text);
 
-test.each(['ok', 'fail'] as const)('of two clients that invoke at once, traces the one that was answered: %s', async (type) => {
-  const file = recorded(`
+test.each(['ok', 'fail'] as const)(
+  'of two clients that invoke at once, traces the one that was answered: %s',
+  async (type) => {
+    const file = recorded(`
     10 c1 n0 {"type":"write"}
     10 c2 n0 {"type":"read"}
     14 n0 c2 {"type":"answer"}`);
-  const trace = await traceOf(file, { invocation: op(10, 'invoke', {}), completion: op(15, type, {}) });
-  expect(trace!.hops.map(({ message }) => `${message.src}→${message.dest}`)).toEqual(['c2→n0', 'n0→c2']);
-});
+    const trace = await traceOf(file, { invocation: op(10, 'invoke', {}), completion: op(15, type, {}) });
+    expect(trace!.hops.map(({ message }) => `${message.src}→${message.dest}`)).toEqual(['c2→n0', 'n0→c2']);
+  },
+);
 
 test('traces a value to every node that lacked it, and ignores similar values', async () => {
   const file = recorded(`

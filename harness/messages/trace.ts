@@ -46,7 +46,8 @@ export async function traceOf(
 ): Promise<MessageTrace | undefined> {
   const until = completion?.time ?? invocation.time + UNANSWERED;
   const meanwhile = await gathered(readMessages(file, invocation.time, until));
-  const client = namedBy(meanwhile, invocation) ?? clientOf(meanwhile, invocation, until, completion?.type === 'ok');
+  const client =
+    namedBy(meanwhile, invocation) ?? clientOf(meanwhile, invocation, until, completion?.type === 'ok');
   if (client === undefined) return undefined;
   const { value = null, key } = invocation;
   const words = new Set([...wordsIn(value), ...(key === undefined ? [] : [identity(key)])]);
@@ -91,7 +92,12 @@ function namedBy(messages: readonly RecordedMessage[], { process }: Op): string 
  * Infers the name of the operation's client from timing: the client whose first request is closest to the invocation
  * and whose last response is closest to the completion. If the operation succeeded, its client must have got a response.
  */
-function clientOf(messages: readonly RecordedMessage[], { time }: Op, until: number, isOk: boolean): string | undefined {
+function clientOf(
+  messages: readonly RecordedMessage[],
+  { time }: Op,
+  until: number,
+  isOk: boolean,
+): string | undefined {
   const spans = new Map<string, { readonly from: number; until: number | undefined }>();
   for (const { sent, at, message } of messages) {
     const known = spans.get(message.dest);

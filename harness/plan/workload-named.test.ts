@@ -54,7 +54,7 @@ test('is saved with a path relative to the plan', async () => {
 
 describe('a module that exports no valid workload', () => {
   test.each([
-    ['missing', undefined, "there is no workload module at"],
+    ['missing', undefined, 'there is no workload module at'],
     ['no export', 'export const other = 1;', 'does not export `workload`; it exports other'],
     [
       'no generator',

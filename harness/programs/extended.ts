@@ -29,7 +29,10 @@ export interface Extension extends ProgramFields {
 
 export function extendedSystem(base: ProgramSystem, fields: NodeFields): ProgramSystem {
   const { client = {}, marks = {}, folder } = fields;
-  const described = Object.entries(marks).map(([mark, pattern]) => [mark, `a line of output matches ${pattern}`]);
+  const described = Object.entries(marks).map(([mark, pattern]) => [
+    mark,
+    `a line of output matches ${pattern}`,
+  ]);
   const system: ProgramSystem = {
     ...base,
     marks: { ...base.marks, ...Object.fromEntries(described) },

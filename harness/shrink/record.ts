@@ -83,5 +83,6 @@ async function repeatFromFile(folder: RunFolder, history: readonly Op[], signal:
   const isSame =
     again.history.length === history.length &&
     again.history.every((op, index) => JSON.stringify(op) === JSON.stringify(history[index]));
-  if (!isSame) throw new Error(`the shrunk plan gives a different history when it is loaded from ${folder.plan}`);
+  if (!isSame)
+    throw new Error(`the shrunk plan gives a different history when it is loaded from ${folder.plan}`);
 }

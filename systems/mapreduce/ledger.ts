@@ -61,8 +61,7 @@ export class Ledger {
   /** Applies a record and appends it to the log. */
   append(record: LogRecord): void {
     const trouble = this.#options.apply(record);
-    if (trouble !== undefined)
-      throw new Error(`the coordinator created an invalid record: ${trouble}`);
+    if (trouble !== undefined) throw new Error(`the coordinator created an invalid record: ${trouble}`);
     this.#options.disk.append(logFile(this.#log), encodeJson(record));
     this.written++;
     this.#inLog++;

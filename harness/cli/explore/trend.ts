@@ -29,7 +29,9 @@ export function recordTrend(
 ): readonly string[] {
   if (file === undefined) return [];
   if (!isWhole || report.tally.seeds === 0)
-    return [chalk.dim(`trend:         not recorded in ${printableLine(file)}, because the campaign is incomplete`)];
+    return [
+      chalk.dim(`trend:         not recorded in ${printableLine(file)}, because the campaign is incomplete`),
+    ];
   const scope = `trend:         covers only shard ${shard}; faultline merge --trend records all shards`;
   return [
     ...trendLines(addToTrend(file, report, started, shard), printableLine(file)),

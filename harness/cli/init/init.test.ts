@@ -31,17 +31,21 @@ async function made(): Promise<void> {
 }
 
 describe('init', () => {
-  test('the project runs without edits, on real processes and in simulation', { tags: ['deep'] }, async () => {
-    await made();
-    const valid = await faultline('demo', 'validate', 'plan.yaml', 'bug.yaml', 'explore.yaml');
-    expect(valid.exitCode, valid.stderr).toBe(0);
-    const real = await faultline('demo', 'run', 'plan.yaml', '--time', '4s', '--set', 'require.okOps=50');
-    expect(real.stdout, real.stderr).toContain('VALID, as expected');
-    const simulated = await faultline('demo', 'run', 'plan.yaml', 'bug.yaml', '--host', 'sim');
-    expect(simulated.stdout, simulated.stderr).toContain('2 of 2 as expected');
-    expect(simulated.stdout).toContain('stale read');
-    expect(simulated.stdout).toContain('./system, 3 nodes on host sim');
-  });
+  test(
+    'the project runs without edits, on real processes and in simulation',
+    { tags: ['deep'] },
+    async () => {
+      await made();
+      const valid = await faultline('demo', 'validate', 'plan.yaml', 'bug.yaml', 'explore.yaml');
+      expect(valid.exitCode, valid.stderr).toBe(0);
+      const real = await faultline('demo', 'run', 'plan.yaml', '--time', '4s', '--set', 'require.okOps=50');
+      expect(real.stdout, real.stderr).toContain('VALID, as expected');
+      const simulated = await faultline('demo', 'run', 'plan.yaml', 'bug.yaml', '--host', 'sim');
+      expect(simulated.stdout, simulated.stderr).toContain('2 of 2 as expected');
+      expect(simulated.stdout).toContain('stale read');
+      expect(simulated.stdout).toContain('./system, 3 nodes on host sim');
+    },
+  );
 
   const hasGo = execaSync('which', ['go'], { reject: false }).exitCode === 0;
 

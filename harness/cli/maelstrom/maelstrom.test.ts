@@ -119,18 +119,14 @@ describe('a node that speaks the protocol', () => {
     expect(run.exitCode).toBe(254);
   });
 
-  test(
-    'that does not retry is caught, and its log output is harmless',
-    { tags: ['deep'] },
-    async () => {
-      const run = await start('run', 'plan.yaml', '--verbose');
-      expect(run.stdout, run.stderr).toMatch(/✗ everywhere +\d+ of \d+ elements lost: \d+ never reached n/);
-      expect(run.exitCode).toBe(1);
-      expect(run.stdout).toMatch(/! n0: got \d+: it is not JSON/);
-      expect(run.stdout).toContain('✓ answers');
-      expect(readFileSync(join(folder, 'results/latest/nodes/n0/node.log'), 'utf8')).toContain('got ');
-    },
-  );
+  test('that does not retry is caught, and its log output is harmless', { tags: ['deep'] }, async () => {
+    const run = await start('run', 'plan.yaml', '--verbose');
+    expect(run.stdout, run.stderr).toMatch(/✗ everywhere +\d+ of \d+ elements lost: \d+ never reached n/);
+    expect(run.exitCode).toBe(1);
+    expect(run.stdout).toMatch(/! n0: got \d+: it is not JSON/);
+    expect(run.stdout).toContain('✓ answers');
+    expect(readFileSync(join(folder, 'results/latest/nodes/n0/node.log'), 'utf8')).toContain('got ');
+  });
 
   describe('in lockstep', () => {
     const lockstep = (...set: string[]) =>

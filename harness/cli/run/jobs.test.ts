@@ -127,13 +127,10 @@ async function endsAll(signal: 'SIGINT' | 'SIGKILL', code: number | undefined): 
   await expect.poll(left, { timeout: 20_000 }).toEqual([]);
 }
 
-describe.runIf(process.platform === 'linux')(
-  'all jobs and their child processes end on',
-  () => {
-    test('Ctrl-C', { tags: ['deep'] }, () => endsAll('SIGINT', 130));
-    test('a SIGKILL', { tags: ['deep'] }, () => endsAll('SIGKILL', undefined));
-  },
-);
+describe.runIf(process.platform === 'linux')('all jobs and their child processes end on', () => {
+  test('Ctrl-C', { tags: ['deep'] }, () => endsAll('SIGINT', 130));
+  test('a SIGKILL', { tags: ['deep'] }, () => endsAll('SIGKILL', undefined));
+});
 
 test('unknown passes only if the plan allows it', async () => {
   const asks = 'host: sim\nrequire: { okOps: 1000000 }\n';

@@ -110,7 +110,8 @@ export class LostExplainer {
     since: number | undefined,
   ): string {
     const tries = messages.filter(({ message }) => message.dest === node && !isService(message.src));
-    if (node === acknowledgedBy && since !== undefined) return `${node} acknowledged it, ${this.#forgot(node, since)}`;
+    if (node === acknowledgedBy && since !== undefined)
+      return `${node} acknowledged it, ${this.#forgot(node, since)}`;
     const arrivals = tries.filter(({ fate }) => fate === 'ok').sort((a, b) => a.at - b.at);
     const { began = Infinity, ended = Infinity } = this.#lastRead.get(node) ?? {};
     const arrived = arrivals.findLast(({ at }) => at < began) ?? arrivals[0];

@@ -54,7 +54,7 @@ test('traces each lost element from the messages alone', async () => {
   expect(await explainFile(file, [result])).toEqual({
     pattern: 'lost element',
     sentences: [
-      "1, acknowledged by n0 at 0.011 s, never reached n2: it arrived from n0 at 0.012 s, and n2 forgot it when it was killed at 0.060 s.",
+      '1, acknowledged by n0 at 0.011 s, never reached n2: it arrived from n0 at 0.012 s, and n2 forgot it when it was killed at 0.060 s.',
       '2, acknowledged by n0 at 0.021 s, never reached n1: n0 sent it at 0.021 s into the partition n1 | n0 n2, and never again.',
       '3, acknowledged by n0 at 0.031 s, never reached n1, n2: it was never sent there.',
     ],
@@ -62,16 +62,19 @@ test('traces each lost element from the messages alone', async () => {
 });
 
 test.each([
-  [90, 'arrived at 0.091 s, but the last read of n1 does not contain it'],
+  [90, 'arrived from n0 at 0.091 s, but the last read of n1 does not contain it'],
   [102.5, 'after the last read of n1 began at 0.103 s'],
-  [110, 'arrived at 0.111 s, after the last read of n1 ended at 0.104 s'],
-])('distinguishes a message sent at %d ms from one that arrived after the last read', async (ms, sentence) => {
-  const file = join(folder, 'history.jsonl');
-  writeFileSync(file, HISTORY.map((op) => `${JSON.stringify(op)}\n`).join(''));
-  writeFileSync(join(folder, 'messages.jsonl'), message(ms, 'ok', 'n1', 2, 4));
-  const explanation = await explainFile(file, [judge(new Everywhere(), HISTORY)]);
-  expect(explanation?.sentences.join('\n')).toContain(sentence);
-});
+  [110, 'arrived from n0 at 0.111 s, after the last read of n1 ended at 0.104 s'],
+])(
+  'distinguishes a message sent at %d ms from one that arrived after the last read',
+  async (ms, sentence) => {
+    const file = join(folder, 'history.jsonl');
+    writeFileSync(file, HISTORY.map((op) => `${JSON.stringify(op)}\n`).join(''));
+    writeFileSync(join(folder, 'messages.jsonl'), message(ms, 'ok', 'n1', 2, 4));
+    const explanation = await explainFile(file, [judge(new Everywhere(), HISTORY)]);
+    expect(explanation?.sentences.join('\n')).toContain(sentence);
+  },
+);
 
 test('names a power loss as the reason why a node forgot an element', async () => {
   const file = join(folder, 'history.jsonl');

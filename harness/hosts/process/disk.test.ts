@@ -200,7 +200,7 @@ describe('errors', () => {
     'rejects the file name %j',
     (name) => {
       const { disk } = open();
-      expect(() => disk.append(name, bytes('x'))).toThrow('not a name');
+      expect(() => disk.append(name, bytes('x'))).toThrow('invalid file name');
     },
   );
 });

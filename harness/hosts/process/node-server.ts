@@ -120,7 +120,8 @@ export class NodeServer {
       if (!isSame(frame.secret, this.#options.secret))
         throw new wire.WireError('a hello without the secret of this run');
       if (frame.from === CLIENTS) connection.send(wire.welcome);
-      else if (!this.#options.peers.includes(frame.from)) throw new wire.WireError('a hello from an unknown node');
+      else if (!this.#options.peers.includes(frame.from))
+        throw new wire.WireError('a hello from an unknown node');
       connection.from = frame.from;
     } else if (from === CLIENTS && frame.kind === 'request') {
       this.#request(connection, frame.id, frame.body);

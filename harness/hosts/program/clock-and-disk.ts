@@ -86,8 +86,7 @@ export class ClockAndDisk {
   }
 
   #needDisk(): NodeDisk {
-    if (this.#disk === undefined)
-      throw new Error('disk faults are available only if the plan lists one');
+    if (this.#disk === undefined) throw new Error('disk faults are available only if the plan lists one');
     return this.#disk;
   }
 }

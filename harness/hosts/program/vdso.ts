@@ -163,7 +163,8 @@ function image(): Image {
 function readImage(): Image {
   const bytes = ownVdso();
   const code = (bytes.length - CODE.length) & ~63;
-  if (code < endOfUse(bytes)) throw new Error('cannot set the clock: the vDSO of this kernel has no free space for the patch');
+  if (code < endOfUse(bytes))
+    throw new Error('cannot set the clock: the vDSO of this kernel has no free space for the patch');
   const symbols = vdsoSymbols();
   const functions = Object.entries(ENTRIES).flatMap(([name, entry]) => {
     const at = symbols.get(name);

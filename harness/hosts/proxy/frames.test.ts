@@ -118,7 +118,7 @@ test('a frame with bytes that is not longer than the limit is written, another i
 test.each([
   ['a text longer than its frame', [0, 0, 0, 0, 9, 0x22], 'truncated text'],
   ['no length', [0, 0, 0], 'truncated text'],
-  ['bytes with a list', [0, 0, 0, 0, 14, ...Buffer.from('["message",[]]'), 7], 'no object'],
+  ['bytes with a list', [0, 0, 0, 0, 14, ...Buffer.from('["message",[]]'), 7], 'not an object'],
 ])('refused: %s', (_name, content, why) => {
   const head = Buffer.from([0, 0, 0, content.length]);
   const read = () => new FrameReader().push(Buffer.concat([head, Buffer.from(content)]), () => true);

@@ -139,20 +139,16 @@ describe('what reaches the terminal', () => {
   });
 });
 
-test(
-  'a dashboard error restores the terminal before it is printed',
-  { tags: ['deep'] },
-  async () => {
-    // Make the log a directory, so that reading its tail fails.
-    mkdirSync(join(folder, 'nodes', 'n1', 'node.log'), { recursive: true });
-    const terminal = show('calm');
-    await terminal.frame('first operation answered');
-    terminal.type('2');
-    await terminal.until('EISDIR');
-    expect(await terminal.exited).toBe(1);
-    expect(terminal.raw()).toContain('\x1b[?1049l');
-  },
-);
+test('a dashboard error restores the terminal before it is printed', { tags: ['deep'] }, async () => {
+  // Make the log a directory, so that reading its tail fails.
+  mkdirSync(join(folder, 'nodes', 'n1', 'node.log'), { recursive: true });
+  const terminal = show('calm');
+  await terminal.frame('first operation answered');
+  terminal.type('2');
+  await terminal.until('EISDIR');
+  expect(await terminal.exited).toBe(1);
+  expect(terminal.raw()).toContain('\x1b[?1049l');
+});
 
 test('any exception restores the terminal before it is printed', async () => {
   const terminal = show('doomed');

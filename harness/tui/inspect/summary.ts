@@ -81,10 +81,7 @@ function checkLines(
 ): readonly Line[] {
   const mark = isMeasurement({ checker, verdict }) ? span('· ', 'dim') : verdictSpan(verdict, '');
   return wrapped(summary, Math.max(10, width - CHECKER_WIDTH - 4)).map((part, row): Line => {
-    const head =
-      row === 0
-        ? [mark, cell(checker, CHECKER_WIDTH)]
-        : [span(' '.repeat(CHECKER_WIDTH + 2))];
+    const head = row === 0 ? [mark, cell(checker, CHECKER_WIDTH)] : [span(' '.repeat(CHECKER_WIDTH + 2))];
     return [...head, span('  '), ...part];
   });
 }
