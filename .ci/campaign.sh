@@ -7,7 +7,9 @@ main=$PWD/dist/harness/cli/main.js
 plans=$PWD/plans
 out=$(mktemp -d)
 cd "$out" || exit 1
-port=$(node -e 'const s = require("net").createServer().listen(0, "127.0.0.1", () => { console.log(s.address().port); s.close(); })')
+# Below the range that the kernel assigns and the range of testing/ports.ts, so nothing takes it while Redis is down.
+port=20000
+while [ -n "$(ss -Htan "sport = :$port")" ]; do port=$((port + 1)); done
 export FAULTLINE_QUEUE=redis://127.0.0.1:$port NO_COLOR=1 CI=true
 started=()
 trap 'for pid in "${started[@]}"; do kill -9 "$pid" 2>/dev/null; done; wait 2>/dev/null; rm -rf "$out"' EXIT

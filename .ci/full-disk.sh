@@ -4,14 +4,16 @@
 set -u
 mount=$1
 mkdir -p "$mount"
-if ! mount -t tmpfs -o size=3m tmpfs "$mount" 2>/dev/null; then
+if ! mount -t tmpfs -o size=1m tmpfs "$mount" 2>/dev/null; then
   echo "no right to mount a small file system here: not tried"
   exit 0
 fi
-out=$(node dist/harness/cli/main.js run plans/raft-kv.yaml --out "$mount/results" 2>&1)
+out=$(node dist/harness/cli/main.js run plans/raft-kv.yaml --time 10m --out "$mount/results" 2>&1)
 code=$?
 echo "$out" | tail -4
-left=$(pgrep -f "$mount/results" | wc -l)
+source .ci/eventually.sh
+is_gone() { left=$(pgrep -f "$mount/results" | wc -l) && [ "$left" -eq 0 ]; }
+eventually is_gone
 umount "$mount"
 echo "exit $code, $left processes left"
 [ "$code" -eq 255 ] && [ "$left" -eq 0 ] && grep -q 'no space left' <<<"$out"

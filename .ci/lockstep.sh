@@ -13,8 +13,7 @@ node "$main" init "$scratch/python" --program >/dev/null || exit 1
 for name in "$@"; do
   plan=$name
   [ "$name" != python ] || plan=$scratch/python/plan.yaml
-  for _ in $(seq "${SEEDS:-1}"); do
-    seed=$RANDOM
+  for seed in $(seq "${SEED:-1}" $((${SEED:-1} + ${SEEDS:-1} - 1))); do
     printf '%s, seed %s: ' "$name" "$seed"
     node "$main" repeat "$plan" --host lockstep --seed "$seed" --times "${TIMES:-2}" --time 12s --set workload.rate=20/s \
       2>"$scratch/repeat.log" || { bad=1 && cat "$scratch/repeat.log"; }
@@ -26,23 +25,23 @@ descendants() {
   for child in $(pgrep -P "$1"); do echo "$child" && descendants "$child"; done
 }
 
+source .ci/eventually.sh
+has_recorded() { [ "$(cat "$out/latest/history.jsonl" 2>/dev/null | wc -l)" -ge "$1" ]; }
+is_gone() {
+  left=$(for pid in $processes; do grep -s '^State:.[^Z]' "/proc/$pid/status"; done | wc -l)
+  [ "$left" -eq 0 ]
+}
+
 for round in $(seq "${KILLS:-2}"); do
   out=$scratch/killed-$round
   node "$main" run etcd --host lockstep --time 1h --set workload.rate=20/s --out "$out" >/dev/null 2>&1 &
   harness=$!
   # Each round waits for a longer history, so that the kills meet different faults.
-  for _ in $(seq 1200); do
-    [ "$(cat "$out/latest/history.jsonl" 2>/dev/null | wc -l)" -ge $((round * 60 - 59)) ] && break
-    sleep 0.05
-  done
+  eventually has_recorded $((round * 60 - 59))
   processes=$(descendants "$harness")
   kill -KILL "$harness"
   wait "$harness" 2>/dev/null
-  for _ in $(seq 100); do
-    left=$(for pid in $processes; do grep -s '^State:.[^Z]' "/proc/$pid/status"; done | wc -l)
-    [ "$left" -eq 0 ] && break
-    sleep 0.1
-  done
+  eventually is_gone
   echo "SIGKILL $round: $left of $(wc -w <<<"$processes") processes left"
   [ "$left" -eq 0 ] && [ "$(wc -w <<<"$processes")" -ge 5 ] || bad=1
 done

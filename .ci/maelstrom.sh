@@ -1,9 +1,12 @@
 #!/usr/bin/env bash
 # Runs a correct and a buggy node for each of Maelstrom's workloads.
 #
-#   .ci/maelstrom.sh FOLDER    FOLDER holds WORKLOAD.mjs, which enables its bug if started with the argument `wrong`
+#   .ci/maelstrom.sh FOLDER [WORKLOAD...]
+#
+# FOLDER holds WORKLOAD.mjs, which enables its bug if started with the argument `wrong`. Defaults to all workloads.
 set -u
 nodes=$1
+selected=${*:2}
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT
 good=0
@@ -11,6 +14,7 @@ bad=0
 try() {
   local workload=$1 code said
   shift
+  [[ -z $selected || " $selected " = *" $workload "* ]] || return 0
   for want in 0 1; do
     # A race does not show in every run, so a buggy node is retried. A correct node never is.
     for _ in 1 2 3; do
@@ -39,4 +43,4 @@ try txn-rw-register --node-count 2 --rate 100 --concurrency 2n --latency 20 --la
   --consistency-models read-committed
 try kafka --node-count 2 --rate 100 --concurrency 2n
 echo "$good passed, $bad failed"
-[ $bad = 0 ]
+[ $bad = 0 ] && [ $good -gt 0 ]

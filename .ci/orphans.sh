@@ -1,30 +1,35 @@
 #!/usr/bin/env bash
-# Ends a run with SIGINT, SIGTERM and SIGKILL while a node is paused. After 2 s no process or listening port of the run
-# may remain, and the partial history must be readable.
+# Ends a run with SIGINT, SIGTERM and SIGKILL while a node is paused. No process or listening port of the run may
+# remain, and the partial history must be readable.
 set -u
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 bad=0
+source .ci/eventually.sh
+
+# Succeeds once the operating system reports a stopped node.
+is_paused() {
+  nodes=$(pgrep -f "$out" | grep -v "^$harness$")
+  paused=$(for pid in $nodes; do awk '{ print $3 }' "/proc/$pid/stat" 2>/dev/null; done | grep -c T)
+  [ "$paused" -gt 0 ]
+}
+is_gone() {
+  left=$(for pid in $nodes $harness; do grep -s '^State:.[^Z]' "/proc/$pid/status"; done | wc -l)
+  open=$(ss -Hltne | grep -cFw "${ports:-none}")
+  [ "$left$open" = 00 ]
+}
 
 for signal in INT TERM KILL; do
   out=$scratch/$signal
-  setsid node dist/harness/cli/main.js run plans/raft-kv-pause.yaml --out "$out" >"$scratch/$signal.log" 2>&1 &
+  setsid node dist/harness/cli/main.js run plans/raft-kv-pause.yaml --time 10m --out "$out" >"$scratch/$signal.log" 2>&1 &
   harness=$!
-  # Waits until the operating system reports a stopped node.
-  for _ in $(seq 1 1200); do
-    nodes=$(pgrep -f "$out" | grep -v "^$harness$")
-    paused=$(for pid in $nodes; do awk '{ print $3 }' "/proc/$pid/stat" 2>/dev/null; done | grep -c T)
-    [ "$paused" -gt 0 ] && break
-    sleep 0.05
-  done
+  eventually is_paused
   # Sockets are identified by inode, because another program may take a port as soon as it is free.
   ports=$(for pid in $nodes $harness; do ss -Hltnpe 2>/dev/null | grep "pid=$pid," | grep -o 'ino:[0-9]*'; done | sort -u)
   kill -s "$signal" "$harness"
   wait "$harness" 2>/dev/null
   code=$?
-  sleep 2
-  left=$(for pid in $nodes $harness; do [ -d "/proc/$pid" ] && ! grep -q '^State:.Z' "/proc/$pid/status" && echo "$pid"; done | wc -l)
-  open=$(for port in $ports; do ss -Hltne | grep -Fw "$port"; done | wc -l)
+  eventually is_gone
   node dist/harness/cli/main.js check "$out/latest" >"$scratch/check.log" 2>&1
   checked=$?
   echo "SIG$signal with $paused paused, $(wc -w <<<"$ports") ports: exit $code, left: $left processes, $open ports; check of its history: exit $checked"

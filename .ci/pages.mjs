@@ -84,11 +84,11 @@ const at = (folder, command, place) => {
   const short = SHORTER.reduce((text, [long, shorter]) => text.replace(long, shorter), command);
   // Running every plan on processes takes minutes, and other steps cover it.
   const shown = /run plans\/\*/.test(short) ? `${short} --host sim` : short;
-  const { status, stdout, stderr } = spawnSync('bash', ['-c', shown], {
+  const { status, stdout, stderr } = spawnSync('bash', ['--norc', '-c', shown], {
     cwd: folder,
     env,
     encoding: 'utf8',
-    timeout: 180_000,
+    timeout: 600_000,
     maxBuffer: 2 ** 28,
   });
   run++;

@@ -7,6 +7,25 @@ faultline() { node dist/harness/cli/main.js "$@"; }
 # For work in virtual time, which a lower priority only delays. Runs in real time need the CPU first.
 niced() { renice -n 15 -p "$BASHPID" >/dev/null && "$@"; }
 
+deep_tests() {
+  local shard=()
+  [ "$share" = all ] || shard=(--shard "$((share + 1))/$SHARES")
+  npm run --silent test:deep -- "${shard[@]}"
+}
+# Each share compares other histories.
+soak() {
+  local part status=0
+  for part in $(rotate $(seq "$SHARES")); do
+    SEED=$(((seed * SHARES + part) * 25000)) HISTORIES=25000 node dist/checkers/transactions/testing/soak.js &&
+      node checkers/porcupine/dist/testing/soak.js 20 $((seed * SHARES + part)) || status=1
+  done
+  return "$status"
+}
+maelstrom() {
+  local workloads
+  mapfile -t workloads < <(rotate echo unique-ids broadcast g-set g-counter pn-counter lin-kv txn-{list-append,rw-register} kafka)
+  bash .ci/maelstrom.sh "$shared/maelstrom/nodes" "${workloads[@]}"
+}
 correct_plans() {
   local raft others status=0
   mapfile -t raft < <(rotate plans/raft-kv-{partition,crash,packet,clock,disk}.yaml)
@@ -31,13 +50,12 @@ simulated_plans() {
   faultline run plans/*.yaml --host sim --out "$scratch/simulated" | grep -v ' s  *[0-9,]* ok'
   return "${PIPESTATUS[0]}"
 }
-# The first seed is random and is printed.
 explored() {
   local plan status=0
   for plan in $(rotate plans/explore/*.yaml); do
     # A seed of a real program takes seconds.
     if grep -qE '^host: (netns|proxies)$' <<<"$(faultline validate --resolved "$plan")"; then continue; fi
-    faultline explore "$plan" --seeds 60 --keep-going --out "$scratch/explored" || status=1
+    faultline explore "$plan" --seed "$seed" --seeds 60 --keep-going --out "$scratch/explored" || status=1
   done
   return "$status"
 }
@@ -47,7 +65,7 @@ matrix() {
   if [ "$share" != all ]; then
     for bug in $(rotate plans/bugs/*/*.yaml); do options+=(--bug "$(basename "$bug" .yaml)"); done
   fi
-  npm run --silent matrix -- --only plan --only swarm --for 6m --out "$scratch/matrix" "${options[@]}"
+  npm run --silent matrix -- --only plan --only swarm --seed "$seed" --for 20m --out "$scratch/matrix" "${options[@]}"
 }
 shrunk() {
   faultline run plans/bugs/raft-kv/stale-read.yaml --host sim --out "$scratch/shrink" >/dev/null &&
@@ -62,7 +80,7 @@ real_programs() {
 lockstep() {
   local plans
   mapfile -t plans < <(rotate etcd redis-sentinel postgres python)
-  bash .ci/lockstep.sh "${plans[@]}"
+  SEED=$seed bash .ci/lockstep.sh "${plans[@]}"
 }
 old_release() {
   micromamba create -q -y -p "$scratch/postgres" --override-channels -c conda-forge postgresql=9.5.4 &&
@@ -86,7 +104,7 @@ pages() {
 }
 
 step computes test "the README's test command" npm test
-step computes deep 'slow tests, and property tests with all their cases' npm run --silent test:deep
+step computes deep 'slow tests, and property tests with all their cases' deep_tests
 step computes packed 'the package, installed into an empty project' bash .ci/packed.sh
 step computes matrix 'seeded bugs are found in simulation' niced matrix
 step computes explored 'correct systems have no violation in simulation' niced explored
@@ -94,7 +112,7 @@ step computes lockstep 'real programs repeat exactly, and none outlives the harn
 step computes campaign 'a campaign on a queue survives the loss of a worker, the client and Redis' bash .ci/campaign.sh
 step computes simulated 'every shipped plan in simulation' niced simulated_plans
 step computes shrunk 'a failure is shrunk and replayed byte for byte' niced shrunk
-step computes soak 'every model agrees with its definition on random histories' niced npm run --silent soak -- 50
+step computes soak 'every model agrees with its definition on random histories' niced soak
 
 step waits start "the README's main job" npm start -- --out "$scratch/start"
 step waits real 'real programs' real_programs
@@ -112,7 +130,7 @@ step waits bugs 'seeded bugs are found on processes' seeded_bugs
 if [ -d ../shared/release ]; then
   shared=$PWD/../shared
   step waits release 'what worked in earlier releases still works' bash "$shared/release/try.sh"
-  step waits maelstrom "a correct and a wrong node for each of Maelstrom's workloads" bash .ci/maelstrom.sh "$shared/maelstrom/nodes"
+  step waits maelstrom "a correct and a wrong node for each of Maelstrom's workloads" maelstrom
   step computes inputs 'histories as people bring them' bash "$shared/inputs/try.sh"
   step waits learners 'correct Maelstrom nodes with unusual habits' bash "$shared/learners/try.sh"
   step waits guards 'mistakes and misbehaving programs get the right verdict' guards

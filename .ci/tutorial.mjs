@@ -50,7 +50,7 @@ for (const [, fence, body] of readFileSync(document, 'utf8').matchAll(/^```(\S[^
   const expected = Number(/exit=(\d+)/.exec(fence)?.[1] ?? 0);
   console.log(`$ ${body.trim()}`);
   // The next block starts in this block's final working directory.
-  const ran = spawnSync('bash', ['-c', `${body}\ncode=$?\npwd >"${scratch}/pwd"\nexit $code`], {
+  const ran = spawnSync('bash', ['--norc', '-c', `${body}\ncode=$?\npwd >"${scratch}/pwd"\nexit $code`], {
     cwd: folder,
     env,
     encoding: 'utf8',
