@@ -1,42 +1,51 @@
 import { defineConfig } from 'vitest/config';
+import { fromBuild } from './testing/from-build.ts';
+import { ByDuration } from './testing/sequencer.ts';
 
-/** What leaves its process as it was, so that one process can run file after file. */
-const PURE =
-  '{history,checkers,nemesis,workloads,systems,harness/{campaigns,explain,explore,fields,interpret,judge,matrix,plan,programs,queue,report,runner,shrink,store,tui,words,hosts/sim,hosts/stdio}}';
 const TESTS = '**/*.test.{ts,tsx}';
+const EXCLUDED = ['**/dist/**', '**/node_modules/**'];
+/** Tests of the hosts that start processes. They inspect their own process's children, so each file needs a new one. */
+const ISOLATED = `harness/hosts/!(sim|stdio)/${TESTS}`;
 
-/** `npm test`; or `npm run test:deep`: what that leaves out, and the random tests with all their cases. */
+/** `npm run test:deep` runs the tests that `npm test` omits, and the property tests with all their cases. */
 const isDeep = process.env['FAULTLINE_TESTS'] === 'deep';
 
 export default defineConfig({
   test: {
-    exclude: ['**/dist/**', '**/node_modules/**'],
-    // Ends what hangs; a busy machine may take minutes for what takes seconds on a quiet one.
-    testTimeout: 300_000,
-    hookTimeout: 300_000,
+    // Timeouts only end what hangs. A busy machine can take minutes for what takes seconds on an idle one.
+    testTimeout: 600_000,
+    hookTimeout: 600_000,
+    expect: { poll: { timeout: 120_000, interval: 10 } },
     maxWorkers: 2,
-    // What is built runs as Node has it.
     server: { deps: { external: [/\/dist\//] } },
     tags: [
-      { name: 'deep', description: 'Takes long and seldom fails alone: only in `npm run test:deep`.' },
+      { name: 'deep', description: 'Slow: runs only in `npm run test:deep`.' },
       {
         name: 'drawn',
-        description: 'Draws with `draws(n)`: few cases in `npm test`, all in the deep run.',
+        description: 'Uses `draws(n)`: fewer cases in `npm test`, all in the deep run.',
       },
     ],
     tagsFilter: [isDeep ? 'deep or drawn' : 'not deep'],
     env: { FAULTLINE_TESTS: isDeep ? 'deep' : 'quick' },
+    sequence: { sequencer: ByDuration },
+    globalSetup: './testing/from-build.ts',
     setupFiles: ['./testing/same-draws.ts', './testing/same-surroundings.ts'],
     reporters: ['default', './testing/closing-line.reporter.ts'],
     projects: [
-      { extends: true, test: { name: 'parts', include: [`${PURE}/${TESTS}`], isolate: false } },
       {
         extends: true,
+        plugins: [fromBuild],
         test: {
-          name: 'harness',
-          include: [`{bench,harness,plans}/${TESTS}`],
-          exclude: ['**/dist/**', '**/node_modules/**', `${PURE}/${TESTS}`],
+          name: 'shared',
+          include: [`{bench,checkers,harness,history,nemesis,plans,systems,workloads}/${TESTS}`],
+          exclude: [...EXCLUDED, ISOLATED],
+          isolate: false,
         },
+      },
+      {
+        extends: true,
+        plugins: [fromBuild],
+        test: { name: 'isolated', include: [ISOLATED], exclude: EXCLUDED },
       },
     ],
   },

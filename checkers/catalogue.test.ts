@@ -1,4 +1,8 @@
-/** Properties that every selectable checker must have on any history. */
+/**
+ * Properties that every selectable checker must have on any history.
+ *
+ * @module-tag drawn
+ */
 import fc from 'fast-check';
 import { register } from 'porcupine-ts';
 import { describe, expect, test } from 'vitest';
@@ -7,8 +11,9 @@ import { CHECKER_NAMES, checkersByName, unsupportedFunctions, type CheckerName }
 import { judge } from './testing/judge.ts';
 import { ops } from './testing/ops.ts';
 import { transcript } from './testing/simulate.ts';
+import { draws } from '../testing/same-draws.ts';
 
-const options = { model: register(), timeout: 10_000 };
+const options = { model: register(), timeout: 60_000 };
 const WORDS = [
   'add',
   'read',
@@ -108,7 +113,7 @@ describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
         expect(summary, transcript(history)).not.toBe('');
         expect(JSON.parse(JSON.stringify(details))).toEqual(details);
       }),
-      { numRuns: 500 },
+      { numRuns: draws(500) },
     );
   });
 });

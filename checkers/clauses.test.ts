@@ -256,7 +256,7 @@ const verdictOf = async (name: CheckerName, text: string, model: unknown): Promi
   const history = ops(text).map((op) =>
     op.error === undefined ? op : { ...op, error: decodeURIComponent(op.error) },
   );
-  const checker = checkersByName[name].make({ model: model as Model, timeout: 10_000 });
+  const checker = checkersByName[name].make({ model: model as Model, timeout: 60_000 });
   return (await judge(checker, history)).verdict;
 };
 

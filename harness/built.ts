@@ -10,8 +10,8 @@
 const { existsSync, readFileSync, statSync, writeFileSync } = process.getBuiltinModule('node:fs');
 const { fileURLToPath } = process.getBuiltinModule('node:url');
 
-const root = new URL('../', import.meta.url);
-const dist = import.meta.url.endsWith('.js') ? root : new URL('dist/', root);
+const root = new URL(import.meta.url.endsWith('.js') ? '../../' : '../', import.meta.url);
+const dist = new URL('dist/', root);
 
 /** `name` is a module's path relative to the folder of `beside`, which is the caller's `import.meta.url`. */
 export function builtModule(beside: string, name: string, extension = '.js'): URL {

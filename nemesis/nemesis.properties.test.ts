@@ -1,9 +1,14 @@
-/** Property tests that must hold for any combination of nemesis entries. */
+/**
+ * Property tests that must hold for any combination of nemesis entries.
+ *
+ * @module-tag drawn
+ */
 import type { NemesisEntry } from './faults.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseSchedule } from './recorded.ts';
 import { field, Scene } from './testing/scene.ts';
+import { draws } from '../testing/same-draws.ts';
 
 const timing = fc.oneof(
   fc.record({
@@ -103,7 +108,7 @@ test('any set of lanes takes effect, composes and ends healed', async () => {
       );
       expect(unobserved, scene.transcript().join('\n')).toEqual([]);
     }),
-    { numRuns: 60 },
+    { numRuns: draws(60) },
   );
 });
 
@@ -118,7 +123,7 @@ test('after an abort at any time, everything is healed promptly', async () => {
       scene.expectHealed();
       expect(scene.clock.now()).toBeLessThan(at + 1000);
     }),
-    { numRuns: 60 },
+    { numRuns: draws(60) },
   );
 });
 
@@ -161,7 +166,7 @@ test('with intermittent host failures, each is recorded and everything ends heal
         if (recorded || !mayHalt) expect(recorded).toBe(refused);
       },
     ),
-    { numRuns: 60 },
+    { numRuns: draws(60) },
   );
 });
 
@@ -186,6 +191,6 @@ test('a recorded schedule replays with the same nodes, links and times, also fro
         }
       }
     }),
-    { numRuns: 40 },
+    { numRuns: draws(40) },
   );
 });

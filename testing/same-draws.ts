@@ -6,10 +6,7 @@ import { configureGlobal, readConfigureGlobal } from 'fast-check';
 
 configureGlobal({ ...readConfigureGlobal(), seed: Number(process.env['SEED'] ?? 1) });
 
-/**
- * Returns the number of cases that a property test generates: a tenth of `all` in `npm test`, and `all` in `npm run
- * test:deep`.
- */
-export function draws(all: number): number {
-  return process.env['FAULTLINE_TESTS'] === 'quick' ? Math.ceil(all / 10) : all;
+/** Returns the number of random cases: `quick` in `npm test`, and `all` in `npm run test:deep`. */
+export function draws(all: number, quick = Math.ceil(all / 10)): number {
+  return process.env['FAULTLINE_TESTS'] === 'quick' ? quick : all;
 }

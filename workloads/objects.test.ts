@@ -7,7 +7,9 @@ import { describe, expect, test } from 'vitest';
 import { catalogueOf, planOf } from './testing/plans.ts';
 import { simulate } from '../harness/runner/run-in-memory.ts';
 
-const catalogue = await catalogueOf(fileURLToPath(new URL('testing/one-server.ts', import.meta.url)));
+const catalogue = await catalogueOf(
+  fileURLToPath(new URL('../dist/workloads/testing/one-server.js', import.meta.url)),
+);
 
 const OBJECTS = ['kv', 'set', 'counter', 'queue', 'lock', 'unique-ids', 'bank'] as const;
 const FAULTS = 'nemesis: [{ fault: partition, shape: clients, every: 2s, for: 600ms }]';

@@ -11,7 +11,7 @@ import { catalogueOf } from './testing/plans.ts';
 import { needsValues, ownWorkload, usualFunctions, type OwnWorkload } from './own.ts';
 
 const { catalogue, path } = await catalogueOf(
-  fileURLToPath(new URL('testing/one-stack.ts', import.meta.url)),
+  fileURLToPath(new URL('../dist/workloads/testing/one-stack.js', import.meta.url)),
 );
 
 function planOf(workload: string, bugs = ''): Plan {

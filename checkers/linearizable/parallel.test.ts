@@ -52,8 +52,9 @@ test('keys that the first attempt leaves undecided are decided in threads, with 
   expect(partitions[0]!.witness).toEqual(key(10, false).map(({ id }) => id));
   expect(partitions[1]!.blocked).toBe(1e4 + 1001);
   expect(partitions[1]!.counterexample!.operations.length).toBe(3);
-  // Progress is reported after the first attempt, when the threads start, and after each key.
-  expect(decided).toEqual([0, 0, 1, 2, 3]);
+  // Progress is reported after the first try, when the threads start, for each key, and periodically in between.
+  expect(decided.slice(0, 2)).toEqual([0, 0]);
+  expect([...new Set(decided)]).toEqual([0, 1, 2, 3]);
 });
 
 test('options of other checkers are not sent to a thread', async () => {

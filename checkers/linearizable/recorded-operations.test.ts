@@ -1,9 +1,11 @@
+/** @module-tag drawn */
 import fc from 'fast-check';
 import { kv, ownedMutex, type Model } from 'porcupine-ts';
 import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
 import { OperationReader } from './operations.ts';
 import { RecordedOperations, type Input, type Output } from './recorded-operations.ts';
+import { draws } from '../../testing/same-draws.ts';
 
 interface Drawn {
   readonly invocation: Op;
@@ -87,7 +89,7 @@ test.each([kv(), ownedMutex()] as Model<unknown, Input, Output>[])(
           node: completion?.node ?? null,
         });
       }),
-      { numRuns: 30 },
+      { numRuns: draws(30) },
     );
   },
 );

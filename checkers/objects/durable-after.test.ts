@@ -19,7 +19,7 @@ function historyOf(added: number, fault: string, value: object = { targets: ['n1
 
 describe.each(['set', 'set-full'] as const)('%s', (name) => {
   async function resultOf(history: readonly Op[], durableAfter: number | undefined) {
-    const checker = checkersByName[name].make({ model: undefined, timeout: 1000, durableAfter });
+    const checker = checkersByName[name].make({ model: undefined, timeout: 60_000, durableAfter });
     for (const op of history) checker.push(op);
     return checker.finish();
   }

@@ -3,9 +3,13 @@ import { OnlineTransactions } from './online.ts';
 import { misjudged } from './testing/known.ts';
 import { simulate } from './testing/store.ts';
 
-test('stores of known isolation: promised levels hold, and stronger ones are violated', () => {
-  for (let seed = 1; seed <= 3; seed++) expect(misjudged(seed)).toBeUndefined();
-});
+test(
+  'stores of known isolation: promised levels hold, and stronger ones are violated',
+  { tags: ['deep'] },
+  () => {
+    for (let seed = 1; seed <= 3; seed++) expect(misjudged(seed)).toBeUndefined();
+  },
+);
 
 test.each(['lists', 'registers'] as const)('%s: violations are found online', (on) => {
   const ops = simulate({ transactions: 5000, on, isolation: 'read-committed', hot: 5 });

@@ -43,6 +43,24 @@ seed: 5
 require: { okOps: 20 }
 `;
 
+/** Listed operations and a crash: the verdict on processes does not depend on the speed of the machine. */
+const LISTED = `
+name: small
+system: { name: raft-kv, nodes: 3 }
+workload:
+  name: kv
+  opTimeout: 60s
+  operations:
+    - { at: 0s, client: 0, f: put, key: k1, value: a }
+    - { at: 0s, client: 1, f: put, key: k2, value: b }
+    - { at: 0s, client: 2, f: get, key: k1 }
+schedule: [{ at: 0s, for: 200ms, fault: crash, nodes: [n3] }]
+time: 1s
+settle: 2m
+seed: 5
+require: { okOps: 1 }
+`;
+
 function plan(text = PLAN, name = 'small.yaml'): string {
   writeFileSync(join(folder, name), text);
   return name;
@@ -50,7 +68,7 @@ function plan(text = PLAN, name = 'small.yaml'): string {
 
 describe('run', () => {
   test('a correct system exits with 0, writes a complete run folder, and gets the same verdict when checked again', async () => {
-    const run = await faultline('run', plan());
+    const run = await faultline('run', plan(LISTED));
     expect(run.stdout, run.stderr).toContain('VALID, as expected');
     expect(run.exitCode).toBe(0);
     const results = join(folder, 'results', 'latest');
@@ -96,8 +114,8 @@ describe('run', () => {
     );
     const file = plan(text);
     const [expected, unexpected] = await Promise.all([
-      faultline('run', file, '--set', 'expect=invalid', '--out', 'a', '--json'),
-      faultline('run', file, '--out', 'b'),
+      faultline('run', file, '--host', 'sim', '--set', 'expect=invalid', '--out', 'a', '--json'),
+      faultline('run', file, '--host', 'sim', '--out', 'b'),
     ]);
     expect(expected.exitCode, expected.stderr).toBe(0);
     expect(JSON.parse(expected.stdout)).toMatchObject({
@@ -126,7 +144,7 @@ describe('run', () => {
   });
 
   test('an inconclusive run is unknown and exits with 2', async () => {
-    const run = await faultline('run', plan(), '--set', 'require.okOps=100000');
+    const run = await faultline('run', plan(), '--host', 'sim', '--set', 'require.okOps=100000');
     expect(run.exitCode).toBe(2);
     expect(run.stdout).toMatch(/UNKNOWN, expected valid/);
     expect(run.stdout).toMatch(/\? non-vacuity .*ok ops, 100000 required/);
@@ -234,7 +252,7 @@ describe('run', () => {
   });
 
   test('Ctrl-C cleans up, checks the partial history and exits with 130', async () => {
-    const child = start('run', plan(), '--time', '60s');
+    const child = start('run', plan(), '--time', '10m');
     for await (const line of child) if (line.includes('▼ partition')) child.kill('SIGINT');
     const run = await child;
     expect(run.exitCode).toBe(130);

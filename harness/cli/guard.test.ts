@@ -62,7 +62,9 @@ const failAt = (stage: string, how: 'in its listener' | 'in an event', failure =
 
 describe('an error in a stage of a run', () => {
   const ends = async (stage: string, how: 'in its listener' | 'in an event'): Promise<void> => {
-    const run = await faultline(failAt(stage, how), 'run', 'small.yaml', '--verbose');
+    // On a busy machine, a short run could end before its first fault.
+    const time = stage.startsWith('▼') ? ['--time', '10m'] : [];
+    const run = await faultline(failAt(stage, how), 'run', 'small.yaml', '--verbose', ...time);
     expect(run.exitCode, run.stdout).toBe(255);
     expect(run.stderr.split('\n')).toHaveLength(1);
     expect(run.stderr).toContain('please report this line: TypeError: thrown here');
@@ -109,7 +111,7 @@ describe('an error in a stage of a run', () => {
         }
       };
       syncBuiltinESMExports();`;
-    const run = await faultline(preload, 'run', 'small.yaml');
+    const run = await faultline(preload, 'run', 'small.yaml', '--time', '10m');
     expect(run.exitCode, run.stdout).toBe(255);
     expect(run.stderr.split('\n')).toHaveLength(1);
     expect(run.stderr).toContain('thrown there');
@@ -134,7 +136,7 @@ function changed(name: string, change: string): string {
     register(${JSON.stringify(moduleOf(hook))});`;
 }
 
-describe('an error in a check', () => {
+describe('an error in a check', { tags: ['deep'] }, () => {
   const ops = [
     { index: 0, time: 0, type: 'invoke', process: 0, f: 'put', key: 'a', value: '1' },
     { index: 1, time: 1, type: 'ok', process: 0, f: 'put', key: 'a', value: '1' },

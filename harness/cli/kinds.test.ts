@@ -42,7 +42,7 @@ require: { faults: some }
 
 test.runIf(works).for(['netns', 'proxies'])(
   'starts kinds in order, keeps one process down across a restart of its node, and upgrades a node on %s',
-  { tags: ['deep'], timeout: 180_000 },
+  { tags: ['deep'] },
   async (host) => {
     const folder = mkdtempSync(join(tmpdir(), 'faultline-kinds-'));
     onTestFinished(() => rmSync(folder, { recursive: true }));

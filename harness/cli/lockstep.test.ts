@@ -10,7 +10,7 @@ const { available } = await lockstepAvailability();
 const RUN = ['run', 'plan.yaml', '--host', 'lockstep', '--seed', '1'];
 const ONCE = { for: '100ms', every: '1h' };
 
-describe.runIf(available)('host lockstep', { tags: ['deep'], timeout: 240_000 }, () => {
+describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
   test('finds a window of one system call, and replays the run exactly', async () => {
     const nemesis = [
       { fault: 'pause', for: '200ms', every: '1h', after: '10ms' },

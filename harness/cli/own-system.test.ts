@@ -49,8 +49,11 @@ test.each([
   }
 });
 
-test('shrink keeps options that prepare needs, that are fixed, or without which nodes crash', async () => {
-  const members = `
+test(
+  'shrink keeps options that prepare needs, that are fixed, or without which nodes crash',
+  { tags: ['deep'] },
+  async () => {
+    const members = `
     options: { ...base.options, prepared: flag(), fixed: flag({ fixed: true }), alive: flag(), idle: flag() },
     async prepare({ options }) { if (!options.prepared) throw new Error('not prepared'); },
     createNode(env, config) {
@@ -62,16 +65,17 @@ test('shrink keeps options that prepare needs, that are fixed, or without which 
       };
       return node;
     }`;
-  const plan = project('options', members, '{ prepared: true, fixed: true, alive: true, idle: true }');
-  const shrunk = await faultlineIn(folder, 'shrink', plan);
-  expect(shrunk.exitCode, shrunk.stderr).toBe(0);
-  const result = readFileSync(join(folder, 'results/latest/plan.yaml'), 'utf8');
-  expect(result.match(/(prepared|fixed|alive|idle): true/g)).toEqual([
-    'prepared: true',
-    'fixed: true',
-    'alive: true',
-  ]);
-});
+    const plan = project('options', members, '{ prepared: true, fixed: true, alive: true, idle: true }');
+    const shrunk = await faultlineIn(folder, 'shrink', plan);
+    expect(shrunk.exitCode, shrunk.stderr).toBe(0);
+    const result = readFileSync(join(folder, 'results/latest/plan.yaml'), 'utf8');
+    expect(result.match(/(prepared|fixed|alive|idle): true/g)).toEqual([
+      'prepared: true',
+      'fixed: true',
+      'alive: true',
+    ]);
+  },
+);
 
 test('a stuck simulation is a violation however long it may settle', async () => {
   const members = `createNode: (env, config) => Object.assign(base.createNode(env, config), { onRequest() {} })`;
@@ -82,6 +86,7 @@ test('a stuck simulation is a violation however long it may settle', async () =>
 
 test.each(['explore', 'shrink', 'repeat'])(
   '%s of real programs does not blame an option',
+  { tags: ['deep'] },
   async (command) => {
     writeFileSync(
       join(folder, 'real.yaml'),

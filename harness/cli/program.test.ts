@@ -38,7 +38,7 @@ describe.skipIf(!works)('a server in Python', () => {
 
   test.each(['netns', 'proxies'])(
     'a killed harness leaves nothing behind on host %s',
-    { tags: ['deep'], timeout: 120_000 },
+    { tags: ['deep'] },
     async (host) => {
       const temporary = join(folder, 'tmp');
       mkdirSync(temporary);
@@ -69,7 +69,7 @@ describe.skipIf(!works)('a server in Python', () => {
       harness.kill('SIGKILL');
       await harness;
       const left = (): readonly string[] => [...theirs(), ...readdirSync(temporary)];
-      await vi.waitFor(() => expect(left()).toEqual([]), { timeout: 10_000, interval: 20 });
+      await expect.poll(left).toEqual([]);
     },
   );
 

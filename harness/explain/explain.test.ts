@@ -69,7 +69,7 @@ async function explanationOf(ops: readonly Op[]): Promise<Explanation | undefine
     workload: workloads['kv']!,
     checks: ['linearizable'],
     require: undefined,
-    timeout: 10_000,
+    timeout: 60_000,
   });
   for (const op of ops) judgement.push(op);
   const { checks } = await judgement.finish();

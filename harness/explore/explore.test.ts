@@ -196,11 +196,15 @@ describe('steering', () => {
     return plans.sort((a, b) => a.seed - b.seed);
   };
 
-  test('a variation depends neither on the number of jobs nor on completion order', async () => {
-    const alone = await plansOf(1, true);
-    expect(await plansOf(8, true)).toEqual(alone);
-    expect(await plansOf(8, true, (n) => n * 31)).toEqual(alone);
-  });
+  test(
+    'a variation depends neither on the number of jobs nor on completion order',
+    { tags: ['deep'] },
+    async () => {
+      const alone = await plansOf(1, true);
+      expect(await plansOf(8, true)).toEqual(alone);
+      expect(await plansOf(8, true, (n) => n * 31)).toEqual(alone);
+    },
+  );
 
   test('steering prefers seeds that reached rare marks; without it, a variation depends only on its seed', async () => {
     const rare = (plans: readonly Plan[]): number =>

@@ -1,4 +1,8 @@
-/** Tests that variations are the same for the same seed, are always valid plans, and stay within the plan's limits. */
+/**
+ * Tests that variations are the same for the same seed, are always valid plans, and stay within the plan's limits.
+ *
+ * @module-tag drawn
+ */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatProblems, stringifyPlan, type Plan } from '../plan/index.ts';
@@ -6,6 +10,7 @@ import { resolvePlan } from '../plan/resolve.ts';
 import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
 import { spaceOf, UnexplorableError } from './space.ts';
 import { drawVariation, mutate, planOf } from './variation.ts';
+import { draws } from '../../testing/same-draws.ts';
 
 const seeds = fc.nat(2 ** 32 - 1);
 const BASES = {
@@ -53,7 +58,7 @@ describe.each(Object.entries(BASES))('%s', (_, text) => {
         expect(plan.seed).toBe(seed);
         expect(resolved(plan)).toEqual(plan);
       }),
-      { numRuns: 40 },
+      { numRuns: draws(40) },
     );
   });
 
@@ -64,7 +69,7 @@ describe.each(Object.entries(BASES))('%s', (_, text) => {
         const two = planOf(space, mutate(space, one, grandchild), grandchild);
         expect(resolved(two)).toEqual(two);
       }),
-      { numRuns: 40 },
+      { numRuns: draws(40) },
     );
   });
 
@@ -74,7 +79,7 @@ describe.each(Object.entries(BASES))('%s', (_, text) => {
         const again = spaceOf(planFrom(text), catalogue);
         expect(drawVariation(again, seed)).toEqual(drawVariation(space, seed));
       }),
-      { numRuns: 20 },
+      { numRuns: draws(20) },
     );
   });
 });

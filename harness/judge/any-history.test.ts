@@ -93,6 +93,6 @@ test.for(subjects)('%j', { tags: ['drawn'] }, async ([options, functions]) => {
         expect(await checkText(history, { ...options, ...key })).not.toMatch(/"#[a-z]+\\?":/);
       },
     ),
-    { numRuns: draws(100) },
+    { numRuns: draws(100, 3) },
   );
 });

@@ -36,7 +36,7 @@ async function verdictOf(
 ): Promise<string> {
   const file = join(folder, 'history');
   writeFileSync(file, `${lines.map((line, index) => FORMATS[format]!(line, index)).join('\n')}\n`);
-  const checkRequest: CheckRequest = { timeout: 10_000, memory: 2 ** 28, ...said };
+  const checkRequest: CheckRequest = { timeout: 60_000, memory: 2 ** 28, ...said };
   try {
     const { judged, prepared, otherChoice } = await judgePrepared(
       await prepare(file, checkRequest, false, silent),
@@ -397,7 +397,7 @@ test.each(['k', 'lock', 'accountId', 'file-name'])(
   async (name) => {
     const file = join(folder, 'history.edn');
     writeFileSync(file, `{:process 0, :type :invoke, :f :put, :${name} "a", :value 1}\n`);
-    const checkRequest: CheckRequest = { timeout: 1000, memory: 2 ** 28 };
+    const checkRequest: CheckRequest = { timeout: 60_000, memory: 2 ** 28 };
     await expect(prepare(file, checkRequest, false, silent)).rejects.toThrow(
       new RegExp(`"${name}".*--key ${name}`),
     );
@@ -416,7 +416,7 @@ test('a plan that cannot be read does not lose its checks', async () => {
   writeFileSync(join(folder, 'plan.yaml'), 'name: x\nnonsense: 1\n');
   const line = FORMATS['json']!;
   writeFileSync(join(folder, 'history.jsonl'), `${done(0, 'write', '1').map(line).join('\n')}\n`);
-  const checkRequest: CheckRequest = { timeout: 1000, memory: 2 ** 28 };
+  const checkRequest: CheckRequest = { timeout: 60_000, memory: 2 ** 28 };
   await expect(prepare(folder, checkRequest, false, silent)).rejects.toThrow(/--checker and --model/);
   const said: CheckRequest = { ...checkRequest, checker: 'linearizable', model: 'register' };
   expect((await prepare(folder, said, false, silent)).model).toBe('register');

@@ -14,7 +14,7 @@ async function verdicts(
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'history.jsonl');
   writeFileSync(file, ops.map((op, index) => `${JSON.stringify({ index, time: index, ...op })}\n`).join(''));
-  const judged = await judge(file, { workload: register, checks, require: undefined, timeout: 10_000 });
+  const judged = await judge(file, { workload: register, checks, require: undefined, timeout: 60_000 });
   return judged.checks.slice(0, checks.length).map(({ checker, verdict }) => [checker, verdict]);
 }
 

@@ -23,7 +23,7 @@ async function judged(output: string | undefined, logPattern?: string): Promise<
     checks: ['log-pattern'],
     require: undefined,
     logPattern,
-    timeout: 1000,
+    timeout: 60_000,
   });
   const { verdict, summary } = checks.find(({ checker }) => checker === 'log-pattern')!;
   return `${verdict}: ${summary}`;

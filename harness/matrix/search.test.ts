@@ -1,4 +1,8 @@
-/** Tests the search for seeded bugs of raft-kv in simulation, with bugs that are found and bugs that are not. */
+/**
+ * Tests the search for seeded bugs of raft-kv in simulation, with bugs that are found and bugs that are not.
+ *
+ * @module-tag deep
+ */
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,3 +1,4 @@
+/** @module-tag drawn */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LINK_SETS, MODES, NAMED_TARGETS, type Timing } from '../../nemesis/entry.ts';
@@ -11,6 +12,7 @@ import { resolvePlan } from './resolve.ts';
 import { scheduledFault } from './schedule-fields.ts';
 import { stringifyPlan } from './stringify.ts';
 import { catalogue as small } from './test-catalogue.ts';
+import { draws } from '../../testing/same-draws.ts';
 
 /** A catalogue whose `process` host supports every fault. */
 const catalogue: Catalogue = {
@@ -488,6 +490,6 @@ test('every plan parses back to itself', () => {
       if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
       expect(resolved.plan).toEqual(plan);
     }),
-    { numRuns: 300 },
+    { numRuns: draws(300) },
   );
 });

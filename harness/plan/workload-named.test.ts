@@ -8,7 +8,7 @@ import { simulate } from '../runner/run-in-memory.ts';
 import { formatProblems, loadCatalogue, stringifyPlan, type Plan } from './index.ts';
 import { resolvePlan, type Resolved } from './resolve.ts';
 
-const testing = dirname(fileURLToPath(new URL('../../workloads/testing/own-stack.ts', import.meta.url)));
+const testing = dirname(fileURLToPath(new URL('../../dist/workloads/testing/own-stack.js', import.meta.url)));
 let folder: string;
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), 'faultline-workload-'));

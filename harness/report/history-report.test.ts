@@ -13,7 +13,7 @@ test('a foreign history is reported with the given options and without invented 
     ['invoke', 'ok'].map((type) => `{:process ${process}, :type :${type}, :f :lock, :value [:door nil]}`),
   );
   writeFileSync(file, lines.join('\n'));
-  const checkRequest = { timeout: 10_000, memory: 2 ** 28 };
+  const checkRequest = { timeout: 60_000, memory: 2 ** 28 };
   await expect(reportOfHistory(file, checkRequest, [], silent)).rejects.toThrow('--model mutex|');
   const { html } = await reportOfHistory(
     file,

@@ -1,4 +1,8 @@
-/** Tests the report page in a real browser, if one is installed. */
+/**
+ * Tests the report page in a real browser, if one is installed.
+ *
+ * @module-tag deep
+ */
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { execaSync } from 'execa';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -29,7 +29,7 @@ test('an order from the beginning: each state, and for each remaining operation 
     workload: { model: model! },
     checks: ['linearizable'],
     require: undefined,
-    timeout: 10_000,
+    timeout: 60_000,
   });
   for (const op of ops) judgement.push(op);
   const { checks } = await judgement.finish();

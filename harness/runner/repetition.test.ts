@@ -7,19 +7,18 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { draws } from '../../testing/same-draws.ts';
-import { builtModule } from '../built.ts';
 import { loadCatalogue, loadPlan } from '../plan/index.ts';
 import { runPlan } from './run.ts';
 
 const PLAN = fileURLToPath(new URL('./fixtures/everything.yaml', import.meta.url));
-const PROGRAM = fileURLToPath(builtModule(import.meta.url, 'testing/fingerprints'));
+const PROGRAM = fileURLToPath(new URL('../../dist/bundled/testing/fingerprints.js', import.meta.url));
 
 async function fingerprints(first: number, count: number, ...flags: string[]): Promise<string[]> {
   const { stdout } = await execa(process.execPath, [...flags, PROGRAM, PLAN, String(first), String(count)]);
   return stdout.split('\n');
 }
 
-test('many seeds, in two processes and in a folder', { tags: ['drawn'] }, async () => {
+test('many seeds, in two processes and in a folder', { tags: ['deep'] }, async () => {
   const seeds = draws(50);
   // The second process has other heap and JIT settings and starts at a later seed. None of that may affect a history.
   const [one, two] = await Promise.all([

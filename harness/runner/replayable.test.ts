@@ -1,9 +1,14 @@
-/** Tests that every valid plan can be run, saved to a run folder, and replayed from there. */
+/**
+ * Tests that every valid plan can be run, saved to a run folder, and replayed from there.
+ *
+ * @module-tag drawn
+ */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { loadCatalogue, stringifyPlan } from '../plan/index.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { simulate } from './run-in-memory.ts';
+import { draws } from '../../testing/same-draws.ts';
 
 const catalogue = await loadCatalogue();
 
@@ -80,7 +85,7 @@ test('what loads is written, run and replayed', async () => {
       const [run, replayed] = [await simulate(first.plan), await simulate(again.plan)];
       expect(replayed.history).toEqual(run.history);
     }),
-    { numRuns: 15 }, // counts only valid plans; invalid ones are generated again
+    { numRuns: draws(15) }, // counts only valid plans; invalid ones are generated again
   );
 });
 
@@ -93,7 +98,7 @@ const listing = (count: number): string =>
     },
   });
 
-test('thousands of listed operations are read again', () => {
+test('thousands of listed operations are read again', { tags: ['deep'] }, () => {
   const first = resolvePlan(listing(3000), 'plan.yaml', { seed: '1' }, catalogue);
   if ('problems' in first) throw new Error(JSON.stringify(first.problems));
   expect(resolvePlan(stringifyPlan(first.plan), 'plan.yaml', {}, catalogue)).toEqual(first);

@@ -95,15 +95,19 @@ test('members are added and removed, and a system without such actions is refuse
   );
 });
 
-test('diverged replicas appear in reads that are repeated once no replica may lag', async () => {
-  const regions = (bugs: string): string[] => [
-    `system={ name: gfs, nodes: 4, options: { mode: relaxed, chunkSize: 1024 }, bugs: [${bugs}] }`,
-    'workload={ name: gfs-file, clients: 20, rate: 300/s, keys: 24, ops: { write: 1, read: 1 } }',
-    'nemesis=[{ fault: packet, links: nodes, reorder: 20%, always: true }]',
-    'checks=[gfs-regions]',
-  ];
-  const broken = await simulate(planOf(...regions('secondaries-unordered')));
-  expect(broken.checks.find(({ checker }) => checker === 'gfs-regions')!.verdict).toBe('invalid');
-  const { verdict, checks } = await simulate(planOf(...regions('')));
-  expect(verdict, JSON.stringify(checks)).toBe('valid');
-});
+test(
+  'diverged replicas appear in reads that are repeated once no replica may lag',
+  { tags: ['deep'] },
+  async () => {
+    const regions = (bugs: string): string[] => [
+      `system={ name: gfs, nodes: 4, options: { mode: relaxed, chunkSize: 1024 }, bugs: [${bugs}] }`,
+      'workload={ name: gfs-file, clients: 20, rate: 300/s, keys: 24, ops: { write: 1, read: 1 } }',
+      'nemesis=[{ fault: packet, links: nodes, reorder: 20%, always: true }]',
+      'checks=[gfs-regions]',
+    ];
+    const broken = await simulate(planOf(...regions('secondaries-unordered')));
+    expect(broken.checks.find(({ checker }) => checker === 'gfs-regions')!.verdict).toBe('invalid');
+    const { verdict, checks } = await simulate(planOf(...regions('')));
+    expect(verdict, JSON.stringify(checks)).toBe('valid');
+  },
+);

@@ -30,7 +30,7 @@ function planOf(...set: string[]): Plan {
 const isLook = ({ f }: Op): boolean => f === 'node.status';
 const BOTH = 'checks=[linearizable, invariants]';
 
-test('sampling changes nothing in a run except the status ops', async () => {
+test('sampling changes nothing in a run except the status ops', { tags: ['deep'] }, async () => {
   for (const seed of [1, 2, 3]) {
     const without = await simulate(planOf(`seed=${seed}`));
     const asked = await simulate(planOf(`seed=${seed}`, BOTH));

@@ -26,33 +26,40 @@ function planOf(file: string, seed: number): Plan {
   return loaded.plan;
 }
 
-test('a seeded bug: a few operations and one fault, in a plan file that fails by itself', async () => {
-  const shrunk = await shrinkRun(planOf('plans/bugs/raft-kv/no-dedup.yaml', 1), { catalogue, budget: HOUR });
-  expect(shrunk?.minimal).toBe(true);
-  const size = sizeOf(shrunk!.smallest);
-  expect(size.ops).toBeLessThanOrEqual(5);
-  expect(size.faults).toBeLessThanOrEqual(2);
+test(
+  'a seeded bug: a few operations and one fault, in a plan file that fails by itself',
+  { tags: ['deep'] },
+  async () => {
+    const shrunk = await shrinkRun(planOf('plans/bugs/raft-kv/no-dedup.yaml', 1), {
+      catalogue,
+      budget: HOUR,
+    });
+    expect(shrunk?.minimal).toBe(true);
+    const size = sizeOf(shrunk!.smallest);
+    expect(size.ops).toBeLessThanOrEqual(5);
+    expect(size.faults).toBeLessThanOrEqual(2);
 
-  const { folder, verdict, report } = await recordShrunk(shrunk!, {
-    out,
-    reproduce: () => [],
-    catalogue,
-    confirmations: 0,
-  });
-  expect([verdict.verdict, verdict.expect, verdict.met]).toEqual(['invalid', 'invalid', true]);
-  expect(report.to).toEqual(size);
-  expect(JSON.parse(readFileSync(new RunFolder(folder).shrink, 'utf8'))).toEqual(
-    JSON.parse(JSON.stringify(report)),
-  );
+    const { folder, verdict, report } = await recordShrunk(shrunk!, {
+      out,
+      reproduce: () => [],
+      catalogue,
+      confirmations: 0,
+    });
+    expect([verdict.verdict, verdict.expect, verdict.met]).toEqual(['invalid', 'invalid', true]);
+    expect(report.to).toEqual(size);
+    expect(JSON.parse(readFileSync(new RunFolder(folder).shrink, 'utf8'))).toEqual(
+      JSON.parse(JSON.stringify(report)),
+    );
 
-  const again = loadPlan(new RunFolder(folder).plan, {}, catalogue);
-  if ('problems' in again) throw new Error(JSON.stringify(again.problems));
-  // `rate` and `ops` have no effect on listed operations, so they are not saved and come back as defaults.
-  const { rate, ops } = again.plan.workload;
-  const { plan } = shrunk!.smallest;
-  expect(again.plan).toEqual({ ...plan, workload: { ...plan.workload, rate, ops } });
-  expect(shows(await simulate(again.plan), shrunk!.violation)).toBe(true);
-});
+    const again = loadPlan(new RunFolder(folder).plan, {}, catalogue);
+    if ('problems' in again) throw new Error(JSON.stringify(again.problems));
+    // `rate` and `ops` have no effect on listed operations, so they are not saved and come back as defaults.
+    const { rate, ops } = again.plan.workload;
+    const { plan } = shrunk!.smallest;
+    expect(again.plan).toEqual({ ...plan, workload: { ...plan.workload, rate, ops } });
+    expect(shows(await simulate(again.plan), shrunk!.violation)).toBe(true);
+  },
+);
 
 test('shrinking is deterministic', async () => {
   const once = async () => {

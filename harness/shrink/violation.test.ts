@@ -33,7 +33,7 @@ async function found(
     workload: workloads['kv']!,
     checks,
     require: undefined,
-    timeout: 10_000,
+    timeout: 60_000,
   });
   for (const op of ops) judgement.push(op);
   return violationsOf({ ...(await judgement.finish()), history: ops });

@@ -44,12 +44,11 @@ function isOfPackage(file: string, here: string): boolean {
   }
 }
 
-let name: string | undefined;
-
 /** Rewrites the `faultline` commands in a line so that they can be pasted into the user's shell. */
 export function typeable(line: string): string {
-  if (!line.includes('faultline ')) return line;
   const { argv, env } = process;
-  name ??= ownName({ file: argv[1] ?? 'faultline', path: env['PATH'] ?? '', here: process.cwd() });
-  return line.replace(COMMAND, `${name} `);
+  return line.replace(
+    COMMAND,
+    () => `${ownName({ file: argv[1] ?? 'faultline', path: env['PATH'] ?? '', here: process.cwd() })} `,
+  );
 }

@@ -1,8 +1,10 @@
+/** @module-tag drawn */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { EdnReader } from './edn-reader.ts';
 import { exactJson, type Edn } from './edn-value.ts';
 import { FormError, Incomplete } from './form-reader.ts';
+import { draws } from '../../testing/same-draws.ts';
 
 const read = (text: string): Edn => new EdnReader(text, 0, true).form();
 
@@ -105,6 +107,6 @@ test('any text is read or refused, in time', () => {
         if (!(error instanceof FormError || error instanceof Incomplete)) throw error;
       }
     }),
-    { numRuns: 20_000 },
+    { numRuns: draws(20_000) },
   );
 });

@@ -1,4 +1,8 @@
-/** Tests that a history reads back the same from every format and encoding. */
+/**
+ * Tests that a history reads back the same from every format and encoding.
+ *
+ * @module-tag drawn
+ */
 import fc from 'fast-check';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,6 +13,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Op } from '../op.ts';
 import { readOps } from '../reader.ts';
+import { draws } from '../../testing/same-draws.ts';
 
 let folder: string;
 beforeAll(() => {
@@ -127,6 +132,6 @@ test.each(Object.keys(formats))('%s', async (name) => {
       );
       expect(await read(ways[way]!(formats[name]!(rows)))).toEqual(expected);
     }),
-    { numRuns: 40 },
+    { numRuns: draws(40) },
   );
 });

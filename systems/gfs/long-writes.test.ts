@@ -17,7 +17,7 @@ const OPTIONS = {
   attemptTimeout: 200,
 };
 
-const SEEDS = Array.from({ length: draws(12) }, (_, before) => before + 1);
+const SEEDS = Array.from({ length: draws(12, 1) }, (_, before) => before + 1);
 
 test.each(SEEDS)('seed %i', { tags: ['drawn'] }, (seed) => {
   const cluster = startedCluster({

@@ -1,6 +1,8 @@
 /**
  * Crashes the master, a primary or all nodes after each event of a scenario, losing some or all unsynced data.
  * Afterwards, all acknowledged data must be present exactly once.
+ *
+ * @module-tag deep
  */
 import { expect, test } from 'vitest';
 import type { Completion, Json } from '../contract.ts';

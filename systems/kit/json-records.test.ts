@@ -1,8 +1,10 @@
+/** @module-tag drawn */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Json } from '../contract.ts';
 import { encodeJson, parseAll } from './json-records.ts';
 import { encodeTextRecord, scanRecords } from './records.ts';
+import { draws } from '../../testing/same-draws.ts';
 
 const plain = fc.letrec<{ json: Json }>((tie) => ({
   json: fc.oneof(
@@ -25,7 +27,7 @@ test('the record of JSON is that of its text, plain or not, short or long', () =
         expect(records).toEqual(given.map((json) => encodeTextRecord(JSON.stringify(json))));
       },
     ),
-    { numRuns: 500 },
+    { numRuns: draws(500) },
   );
   for (const length of [1, 2020, 2032, 2033, 2034, 2035, 2036, 2037, 5000, 70_000]) {
     const json = 'x'.repeat(length);

@@ -22,7 +22,7 @@ const failed = async (plan: Plan): Promise<string[]> =>
     .filter(({ verdict }) => verdict === 'invalid')
     .map(({ checker, summary }) => `${checker}: ${summary}`);
 
-test.each(Object.keys(bugs))('%s', { tags: ['deep'], timeout: 60_000 }, async (bug) => {
+test.each(Object.keys(bugs))('%s', { tags: ['deep'] }, async (bug) => {
   expect(planOf(bug, 1).system.bugs).toEqual([bug]);
   const found: string[] = [];
   for (let seed = 1; seed <= SEEDS && found.length === 0; seed++)

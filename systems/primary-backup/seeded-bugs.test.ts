@@ -3,6 +3,8 @@
  * unlikely, from the replicas' invariants. Each bug gets the faults and options that it needs.
  *
  * `SEEDS=200` runs all seeds and prints how often each bug was found.
+ *
+ * @module-tag deep
  */
 import { expect, test } from 'vitest';
 import { bugs, type Bug } from './bugs.ts';

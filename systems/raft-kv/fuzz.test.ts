@@ -29,7 +29,7 @@ test(
   },
 );
 
-test('the properties hold during membership changes', { timeout: 1e9 }, () => {
+test('the properties hold during membership changes', { tags: ['deep'], timeout: 1e9 }, () => {
   let changes = 0;
   for (const seed of all) {
     const options = { members: 3 };
@@ -63,7 +63,7 @@ function withLeases(
 
 test(
   'leases: as long as clocks keep to the bound, reads are linearizable',
-  { tags: ['drawn'], timeout: 1e9 },
+  { tags: ['deep'], timeout: 1e9 },
   () => {
     const counts = new Map<string, number>();
     for (const seed of all) {

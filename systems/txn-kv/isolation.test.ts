@@ -53,7 +53,7 @@ test.each(Object.keys(bugs))('%s is found', { tags: ['deep'] }, async (bug) => {
   expect(verdict, JSON.stringify(checks)).toBe('invalid');
 });
 
-test('a bank whose readers see half of a transfer has another total', async () => {
+test('a bank whose readers see half of a transfer has another total', { tags: ['deep'] }, async () => {
   const plan = planOf('txn-kv-bank', 'seed=1', 'system.bugs=[snapshot-moves]', 'workload.rate=200/s');
   const { checks } = await simulate(plan);
   const { verdict, summary } = checks.find(({ checker }) => checker === 'bank')!;

@@ -135,7 +135,7 @@ function historyOf(workload: Workload, generator: Generator, count: number, brok
 type Check = 'linearizable' | 'record-append' | 'gfs-regions';
 
 async function verdictOf(workload: Workload, check: Check, history: readonly Op[]): Promise<string> {
-  const checker = checkersByName[check].make({ model: workload.model, timeout: 10_000 });
+  const checker = checkersByName[check].make({ model: workload.model, timeout: 60_000 });
   for (const op of history) checker.push(op);
   return (await checker.finish()).verdict;
 }

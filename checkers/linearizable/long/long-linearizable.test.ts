@@ -91,7 +91,7 @@ test('gives no verdict without a time budget', async () => {
   expect(summary).toContain('no verdict within 0 s');
 });
 
-test('every key gets the verdict that it gets in memory', { tags: ['drawn'] }, async () => {
+test('every key gets the verdict that it gets in memory', { tags: ['deep'] }, async () => {
   const drawn = fc.record({
     seed: fc.nat(),
     clients: fc.integer({ min: 1, max: 5 }),

@@ -21,7 +21,7 @@ import { verifyWitness } from './verify.ts';
 import { weaker } from './prefix.ts';
 import { draws } from './testing/draws.ts';
 
-const RUNS = draws(20_000);
+const RUNS = draws(20_000, 400);
 
 /** Generates histories with heavily overlapping intervals and equal times. A third of the outcomes are unknown. */
 function histories<I, O>(step: fc.Arbitrary<readonly [I, O | undefined]>): fc.Arbitrary<Operation<I, O>[]> {

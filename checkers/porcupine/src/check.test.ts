@@ -8,6 +8,7 @@ import { set } from './models/set.ts';
 import type { CheckProgress } from './result.ts';
 import type { KvOperation } from './testing/simulate.ts';
 import { timeline } from './testing/timeline.ts';
+import { useSteppingClock } from './testing/stepping-clock.ts';
 
 type Row = readonly [name: string, verdict: Verdict, drawing: string];
 
@@ -260,6 +261,7 @@ describe('an exhausted budget gives unknown, with the partial result', () => {
     ['memory', { memory: 500_000 }],
     ['aborted', { signal: { aborted: true } }],
   ])('%s', (kind, options) => {
+    useSteppingClock();
     const { verdict, partitions } = checkOperations(bag, hard, options);
     expect(verdict).toBe('unknown');
     expect(partitions[0]!.reason).toMatchObject({ kind, completions: expect.any(Number) });
@@ -509,6 +511,7 @@ describe('stopping early', () => {
 });
 
 test('one intractable partition does not block the verdicts of the others', () => {
+  useSteppingClock();
   const twoKeys: typeof bag = {
     ...bag,
     partition: (history) => [
@@ -538,6 +541,7 @@ test('one intractable partition does not block the verdicts of the others', () =
 });
 
 test('an intractable partition is not retried if an invalid one suffices', () => {
+  useSteppingClock();
   const twoKeys: typeof bag = {
     ...bag,
     partition: (history) => [

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from './check.ts';
 import { ILLEGAL, type Model, type Operation } from './model.ts';
+import { useSteppingClock } from './testing/stepping-clock.ts';
 
 /** A model of a sum, without performance hints. */
 const sum: Model<number, number, number> = {
@@ -22,6 +23,7 @@ const late = { id: 21, process: 21, input: 7, output: undefined, call: 3, return
 
 describe.each(['jit', 'general'] as const)('%s', (algorithm) => {
   test('an unknown verdict names the operations of unknown outcome that were tried most', () => {
+    useSteppingClock();
     const { partitions } = checkOperations(sum, [...lost, read, late], { algorithm, timeout: 300 });
     const { verdict, reason } = partitions[0]!;
     expect(verdict).toBe('unknown');

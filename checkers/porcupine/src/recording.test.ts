@@ -48,29 +48,34 @@ describe.each<readonly [string, Partial<Simulation>]>([
   ['few values', { values: 3 }],
   ['appends', { operations: 40, weights: { get: 4, put: 0, append: 4, cas: 0, delete: 0 } }],
 ])('a history of %s', (_, some) => {
-  test('has the same verdict whether it is partitioned in advance, by its model or during recording', () => {
-    const random = new Random(7);
-    const verdicts = new Set<string>();
-    for (let seed = 0; seed < 60; seed++) {
-      const good = simulate({
-        seed,
-        operations: 120,
-        clients: 5,
-        keys: 3,
-        weights: WEIGHTS,
-        unknown: 0.05,
-        ...some,
-      });
-      const history = seed % 3 === 0 ? good : mutate(good, mutations[random.int(mutations.length)]!, random);
-      const expected = checkOperations(kv(), history, OPTIONS);
-      verdicts.add(expected.verdict);
-      const recording = recorded(history);
-      for (const again of [recording, recording, recordedElsewhere(history), recordedLate(history)])
-        expect(judged(checkRecording(again, OPTIONS))).toEqual(judged(expected));
-      expect(judged(checkPartitions(kv(), byKey(history), OPTIONS))).toEqual(judged(expected));
-    }
-    expect([...verdicts].sort()).toEqual(['invalid', 'valid']);
-  });
+  test(
+    'has the same verdict whether it is partitioned in advance, by its model or during recording',
+    { tags: ['deep'] },
+    () => {
+      const random = new Random(7);
+      const verdicts = new Set<string>();
+      for (let seed = 0; seed < 60; seed++) {
+        const good = simulate({
+          seed,
+          operations: 120,
+          clients: 5,
+          keys: 3,
+          weights: WEIGHTS,
+          unknown: 0.05,
+          ...some,
+        });
+        const history =
+          seed % 3 === 0 ? good : mutate(good, mutations[random.int(mutations.length)]!, random);
+        const expected = checkOperations(kv(), history, OPTIONS);
+        verdicts.add(expected.verdict);
+        const recording = recorded(history);
+        for (const again of [recording, recording, recordedElsewhere(history), recordedLate(history)])
+          expect(judged(checkRecording(again, OPTIONS))).toEqual(judged(expected));
+        expect(judged(checkPartitions(kv(), byKey(history), OPTIONS))).toEqual(judged(expected));
+      }
+      expect([...verdicts].sort()).toEqual(['invalid', 'valid']);
+    },
+  );
 
   test('has the same verdict in return order and with every algorithm', () => {
     for (let seed = 0; seed < 20; seed++) {
@@ -229,7 +234,7 @@ describe('a malformed history is rejected in every input form', () => {
   });
 });
 
-test('linearizing operations as they arrive changes no verdict', () => {
+test('linearizing operations as they arrive changes no verdict', { tags: ['deep'] }, () => {
   const random = new Random(11);
   const seen = new Set<string>();
   for (let seed = 0; seed < 900; seed++) {

@@ -11,7 +11,7 @@ import { measure } from './testing/speed.ts';
 const PLAIN = { get: 5, put: 3, cas: 2, append: 0, delete: 0 };
 const DELETES = { get: 5, put: 3, cas: 2, append: 0, delete: 1 };
 const APPENDS = { get: 5, put: 2, cas: 1, append: 2, delete: 0 };
-const LIMIT = { timeout: 30_000 };
+const LIMIT = { timeout: 300_000 };
 
 const CASES: readonly (readonly [name: string, options: Omit<Simulation, 'seed'>])[] = [
   ['10 clients, 10 keys', { operations: 20_000, clients: 10, keys: 10, weights: PLAIN, unknown: 0 }],
@@ -64,7 +64,7 @@ test('the cost of a chain of appends is linear in the appended data', () => {
     weights: APPEND_ONLY,
     unknown: 0,
   });
-  expect(checkOperations(kv(), history, { timeout: 10_000, memory: 100_000_000 }).verdict).toBe('valid');
+  expect(checkOperations(kv(), history, { timeout: 300_000, memory: 100_000_000 }).verdict).toBe('valid');
 });
 
 test('the speed check shows the verdict and the figures', () => {

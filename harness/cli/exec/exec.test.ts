@@ -16,7 +16,7 @@ add() { read -r n <n; echo $((n + 1)) >n; }
 add & add & wait
 read -r n <n; echo "count $n"; [ "$n" = 2 ]`;
 
-describe.runIf(available)('faultline exec', { timeout: 120_000 }, () => {
+describe.runIf(available)('faultline exec', () => {
   test('lists the failing seeds, and one of them fails again the same way', { tags: ['deep'] }, async () => {
     const campaign = await exec('--seeds', '12', '--jobs', '2', '--json', '--', 'sh', '-c', RACE);
     expect(campaign.exitCode, campaign.stderr).toBe(1);

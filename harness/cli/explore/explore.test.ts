@@ -80,19 +80,23 @@ describe('a correct system', () => {
 });
 
 describe('a seeded bug', () => {
-  test('is found and recorded, and its saved plan reproduces it byte for byte', async () => {
-    const run = await faultline('explore', plan(BUGGY), '--set', 'expect=invalid', '--json');
-    const report = reportOf(run);
-    expect(run.exitCode, run.stderr).toBe(0);
-    expect(report.failures).toMatchObject([{ checker: 'linearizable', count: 1 }]);
-    expect(report.recorded).toMatchObject([{ verdict: 'invalid', confirmed: true }]);
-    expect(run.stderr).toContain('INVALID, as expected');
-    const saved = report.failures[0]!.failures[0]!.plan!;
-    const again = await faultline('run', saved, '--out', 'again');
-    expect(again.exitCode, again.stdout).toBe(0);
-    const history = (path: string): string => readFileSync(join(folder, path, 'history.jsonl'), 'utf8');
-    expect(history('again/latest')).toBe(history(report.recorded[0]!.folder));
-  });
+  test(
+    'is found and recorded, and its saved plan reproduces it byte for byte',
+    { tags: ['deep'] },
+    async () => {
+      const run = await faultline('explore', plan(BUGGY), '--set', 'expect=invalid', '--json');
+      const report = reportOf(run);
+      expect(run.exitCode, run.stderr).toBe(0);
+      expect(report.failures).toMatchObject([{ checker: 'linearizable', count: 1 }]);
+      expect(report.recorded).toMatchObject([{ verdict: 'invalid', confirmed: true }]);
+      expect(run.stderr).toContain('INVALID, as expected');
+      const saved = report.failures[0]!.failures[0]!.plan!;
+      const again = await faultline('run', saved, '--out', 'again');
+      expect(again.exitCode, again.stdout).toBe(0);
+      const history = (path: string): string => readFileSync(join(folder, path, 'history.jsonl'), 'utf8');
+      expect(history('again/latest')).toBe(history(report.recorded[0]!.folder));
+    },
+  );
 
   test(
     'an unexpected violation exits with 1; --keep-going groups all failures, each with its plan',
@@ -136,7 +140,7 @@ test('an expected violation that no seed shows: exit 1', { tags: ['deep'] }, asy
   expect(run.exitCode, run.stdout).toBe(1);
 });
 
-test('only unknown seeds: exit 2, with the reason', async () => {
+test('only unknown seeds: exit 2, with the reason', { tags: ['deep'] }, async () => {
   const text = PLAN.replace('explore:', 'require: { marks: [torn-tail] }\nexplore:').replace('crash, ', '');
   const run = await faultline('explore', plan(text), '--seeds', '3');
   expect(run.exitCode, run.stdout).toBe(2);

@@ -11,7 +11,7 @@ import type { ShrinkReport } from '../../shrink/report.ts';
 
 const MAIN = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 const PLAN = fileURLToPath(new URL('fixtures/store.yaml', import.meta.url));
-const DEEP = { tags: ['deep'], timeout: 300_000 };
+const DEEP = { tags: ['deep'] };
 const { works } = await trySandbox();
 
 let folder: string;

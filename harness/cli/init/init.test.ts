@@ -55,7 +55,7 @@ describe('init', () => {
     expect(valid.exitCode, valid.stderr).toBe(0);
   });
 
-  test.skipIf(!hasGo)('lab code in Go runs, and its seeded bug is found', async () => {
+  test.skipIf(!hasGo)('lab code in Go runs, and its seeded bug is found', { tags: ['deep'] }, async () => {
     await faultline('', 'init', 'lab', '--for', 'go-lab');
     execaSync('go', ['build', '-o', 'server', '.'], { cwd: join(folder, 'lab') });
     const run = await faultline('lab', 'run', 'plan.yaml', 'bug.yaml');
@@ -169,27 +169,31 @@ describe('invariants of a custom system', () => {
     writeFileSync(file, text.replace(was, now));
   }
 
-  test('are listed, hold on real processes and in simulation, and no module is loaded to check again', async () => {
-    await made();
-    const list = await faultline('demo', 'list', 'invariants', '--system', './system');
-    expect(list.stdout).toContain('same-log  primary-kv: no two nodes store different writes');
-    for (const host of ['process', 'sim']) {
-      const short = ['--time', '3s', '--set', 'require.okOps=50', '--host', host];
-      const run = await faultline('demo', 'run', 'plan.yaml', ...ASKED, ...short);
-      expect(run.stdout, run.stderr).toMatch(
-        /✓ invariants +same-log: held in \d+ status samples from 3 nodes/,
+  test(
+    'are listed, hold on real processes and in simulation, and no module is loaded to check again',
+    { tags: ['deep'] },
+    async () => {
+      await made();
+      const list = await faultline('demo', 'list', 'invariants', '--system', './system');
+      expect(list.stdout).toContain('same-log  primary-kv: no two nodes store different writes');
+      for (const host of ['process', 'sim']) {
+        const short = ['--time', '3s', '--set', 'require.okOps=50', '--host', host];
+        const run = await faultline('demo', 'run', 'plan.yaml', ...ASKED, ...short);
+        expect(run.stdout, run.stderr).toMatch(
+          /✓ invariants +same-log: held in \d+ status samples from 3 nodes/,
+        );
+        expect(run.exitCode).toBe(0);
+      }
+      renameSync(join(folder, 'demo'), join(folder, 'moved'));
+      change('index.js', 'export const', 'throw new Error("it was loaded");\nexport const', 'moved');
+      const check = await faultline('moved', 'check', 'results/latest');
+      expect(check.stdout, check.stderr).toMatch(
+        /\? invariants +not checked again, .* found them valid: same-log/,
       );
-      expect(run.exitCode).toBe(0);
-    }
-    renameSync(join(folder, 'demo'), join(folder, 'moved'));
-    change('index.js', 'export const', 'throw new Error("it was loaded");\nexport const', 'moved');
-    const check = await faultline('moved', 'check', 'results/latest');
-    expect(check.stdout, check.stderr).toMatch(
-      /\? invariants +not checked again, .* found them valid: same-log/,
-    );
-    expect(check.stdout).toMatch(/✓ linearizable/);
-    expect(check.exitCode).toBe(2);
-  });
+      expect(check.stdout).toMatch(/✓ linearizable/);
+      expect(check.exitCode).toBe(2);
+    },
+  );
 
   test('a violation ends the run, is found by explore, and is shrunk', { tags: ['deep'] }, async () => {
     await made();
@@ -207,7 +211,7 @@ describe('invariants of a custom system', () => {
     expect(run.exitCode).toBe(1);
   });
 
-  test('a buggy invariant is reported and gives no verdict', async () => {
+  test('a buggy invariant is reported and gives no verdict', { tags: ['deep'] }, async () => {
     await made();
     change('invariants.js', 'status?.facts?.log', 'status.fact.log');
     const run = await faultline('demo', 'run', 'plan.yaml', ...ASKED, '--host', 'sim');

@@ -174,19 +174,15 @@ describe('a node that speaks the protocol', () => {
       },
     );
 
-    test(
-      'shrinks to one message and the partition that lost it',
-      { tags: ['deep'], timeout: 240_000 },
-      async () => {
-        const run = await lockstep();
-        expect(run.exitCode, run.stderr).toBe(1);
-        const shrunk = await start('shrink', '--budget', '3m');
-        expect(shrunk.stdout, shrunk.stderr).toMatch(
-          /client 0 {2}add \d+\n.*▼ partition n\d \| n\d\n.*▲ partition/,
-        );
-        expect(shrunk.stdout).toContain('1 of 1 element lost');
-      },
-    );
+    test('shrinks to one message and the partition that lost it', { tags: ['deep'] }, async () => {
+      const run = await lockstep();
+      expect(run.exitCode, run.stderr).toBe(1);
+      const shrunk = await start('shrink', '--budget', '3m');
+      expect(shrunk.stdout, shrunk.stderr).toMatch(
+        /client 0 {2}add \d+\n.*▼ partition n\d \| n\d\n.*▲ partition/,
+      );
+      expect(shrunk.stdout).toContain('1 of 1 element lost');
+    });
 
     test('that retries lost messages has enough time to do so', { tags: ['deep'] }, async () => {
       const run = await lockstep('system.command=[./node.mjs, again]', 'settle=20s');

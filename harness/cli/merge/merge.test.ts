@@ -1,4 +1,8 @@
-/** End-to-end tests of sharded campaigns and `faultline merge`. */
+/**
+ * End-to-end tests of sharded campaigns and `faultline merge`.
+ *
+ * @module-tag deep
+ */
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -16,11 +16,11 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-function plan(name: string, changes = ''): string {
+function plan(name: string, changes = '', time = '2s'): string {
   const text = `
 system: { name: raft-kv, nodes: 3 }
 workload: { name: kv, clients: 3, rate: 100/s, keys: 3 }
-time: 2s
+time: ${time}
 seed: 5
 ${changes}`;
   writeFileSync(join(folder, `${name}.yaml`), text);
@@ -70,7 +70,7 @@ test(
 );
 
 test('each job gets the options of the command, and all share the budget', { tags: ['deep'] }, async () => {
-  const files = [plan('a', 'host: sim'), plan('b')];
+  const files = [plan('a', 'host: sim'), plan('b', '', '2h')];
   const run = await start(
     ...files,
     '--jobs',
@@ -80,7 +80,7 @@ test('each job gets the options of the command, and all share the budget', { tag
     '--set',
     'workload.clients=4',
     '--budget',
-    '1s',
+    '1h',
   );
   expect(run.exitCode, run.stderr).toBe(2);
   expect(run.stdout).toContain('not run: the budget was used up');
@@ -124,7 +124,7 @@ async function endsAll(signal: 'SIGINT' | 'SIGKILL', code: number | undefined): 
   run.kill(signal);
   const ended = await run;
   expect(ended.exitCode).toBe(code);
-  await expect.poll(left, { timeout: 20_000 }).toEqual([]);
+  await expect.poll(left).toEqual([]);
 }
 
 describe.runIf(process.platform === 'linux')('all jobs and their child processes end on', () => {

@@ -16,12 +16,16 @@ import { canDashboard } from './run-view.ts';
 const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 const plans = fileURLToPath(new URL('../../../plans/', import.meta.url));
 
+const BUG = join(plans, 'bugs/raft-kv/stale-read.yaml');
+/** The run ends at the violation, however long the machine takes to produce it. */
+const UNTIL_FOUND = [BUG, '--time', '10m'];
+
 const PLAN = `
 name: small
 system: { name: raft-kv, nodes: 3 }
 workload: { name: kv, clients: 5, rate: 200/s, keys: 3 }
 nemesis:
-  - { fault: partition, shape: one, target: n1, mode: reset, every: 600s, for: 1500ms, after: 1s }
+  - { fault: partition, shape: one, target: n1, mode: reset, every: 600s, for: 4s, after: 1s }
 time: 120s
 seed: 5
 require: { okOps: 20 }
@@ -121,7 +125,7 @@ test('manual interventions are recorded as shown, and the verdict is valid', { t
   const verdict = verdictOf();
   expect(verdict).toMatchObject({ verdict: 'valid', interrupted: false });
   const summaries = verdict.checks.map(({ summary }) => summary).join('\n');
-  expect(summaries).toMatch(/the workload was paused for \d\.\d s; ended early, at \d+\.\d s/);
+  expect(summaries).toMatch(/the workload was paused for \d+\.\d s; ended early, at \d+\.\d s/);
   expect(summaries).toContain('all 3 final reads answered');
   const schedule = JSON.parse(readFileSync(latest('schedule.json'), 'utf8')) as { lane: unknown }[];
   expect(schedule.map(({ lane }) => lane)).toEqual([0, 'hand']);
@@ -134,31 +138,34 @@ test('manual interventions are recorded as shown, and the verdict is valid', { t
   expect(replayed).toMatch(/"process":"nemesis-hand","type":"ok","f":"pause.start","value":\{"about":"n2"/);
 });
 
-test('a violation is shown with its explanation, and the user continues or stops the run', async () => {
-  const terminal = faultline(join(plans, 'bugs/raft-kv/stale-read.yaml'));
-  const found = await terminal.until(/the run ends in \d+ s/);
-  expect(found).toContain('✗ VIOLATION');
-  expect(found).toMatch(/violation on key "k\d": nothing explains get k\d → /);
-  terminal.type('c');
-  await terminal.until('the run continues; e ends it');
-  // Every form of the explanation begins by saying which process read which value.
-  await terminal.until(/key "k\d": process \d+ read /);
-  const before = history().length;
-  await terminal.until(() => history().length > before + 1000);
-  terminal.type('e');
-  await terminal.until('end the run now');
-  terminal.type('y');
-  await terminal.until('to reproduce');
-  expect(await terminal.exited, terminal.text()).toBe(0);
-  expect(verdictOf()).toMatchObject({ verdict: 'invalid', met: true, seen: { checker: 'linearizable' } });
-});
+test(
+  'a violation is shown with its explanation, and the user continues or stops the run',
+  { tags: ['deep'] },
+  async () => {
+    const terminal = faultline(...UNTIL_FOUND);
+    const found = await terminal.until(/the run ends in \d+ s/);
+    expect(found).toContain('✗ VIOLATION');
+    expect(found).toMatch(/violation on key "k\d": nothing explains get k\d → /);
+    terminal.type('c');
+    await terminal.until('the run continues; e ends it');
+    // Every form of the explanation begins by saying which process read which value.
+    await terminal.until(/key "k\d": process \d+ read /);
+    const before = history().length;
+    await terminal.until(() => history().length > before + 1000);
+    terminal.type('e');
+    await terminal.until('end the run now');
+    terminal.type('y');
+    await terminal.until('to reproduce');
+    expect(await terminal.exited, terminal.text()).toBe(0);
+    expect(verdictOf()).toMatchObject({ verdict: 'invalid', met: true, seen: { checker: 'linearizable' } });
+  },
+);
 
 test(
   'several plans show their position, never wait for input, and keep every verdict on screen',
   { tags: ['deep'] },
   async () => {
-    const bug = join(plans, 'bugs/raft-kv/stale-read.yaml');
-    const terminal = faultline(bug, bug);
+    const terminal = faultline(BUG, ...UNTIL_FOUND);
     await terminal.until('plan 1 of 2');
     await terminal.until('plan 2 of 2');
     await terminal.until('2 of 2 as expected');
@@ -172,7 +179,7 @@ test(
   '`i` stops the run, opens the inspector, and then prints the command that reopens it',
   { tags: ['deep'] },
   async () => {
-    const terminal = faultline(join(plans, 'bugs/raft-kv/stale-read.yaml'));
+    const terminal = faultline(...UNTIL_FOUND);
     await terminal.until(/the run ends in \d+ s/);
     terminal.type('i');
     await terminal.frame(/✗ invalid bug-stale-read[^]*q quit/);
@@ -184,20 +191,24 @@ test(
 );
 
 describe.runIf(process.platform === 'linux')('ctrl-c', () => {
-  test('aborts immediately, even with paused nodes, cleans up and restores the terminal', async () => {
-    const terminal = faultline(
-      'small.yaml',
-      '--set',
-      'nemesis=[{fault: pause, target: all, every: 60s, for: 50s, after: 1s}]',
-    );
-    await terminal.until(/‖ n3 +paused/);
-    terminal.type('\x03');
-    await terminal.until('to reproduce');
-    expect(await terminal.exited).toBe(130);
-    expect(withArgument(folder)).toEqual([]);
-    expect(terminal.raw()).toMatch(/\x1b\[\?25h[^]*UNKNOWN/);
-    expect(verdictOf()).toMatchObject({ verdict: 'unknown', interrupted: true });
-  });
+  test(
+    'aborts immediately, even with paused nodes, cleans up and restores the terminal',
+    { tags: ['deep'] },
+    async () => {
+      const terminal = faultline(
+        'small.yaml',
+        '--set',
+        'nemesis=[{fault: pause, target: all, every: 60s, for: 50s, after: 1s}]',
+      );
+      await terminal.until(/‖ n3 +paused/);
+      terminal.type('\x03');
+      await terminal.until('to reproduce');
+      expect(await terminal.exited).toBe(130);
+      expect(withArgument(folder)).toEqual([]);
+      expect(terminal.raw()).toMatch(/\x1b\[\?25h[^]*UNKNOWN/);
+      expect(verdictOf()).toMatchObject({ verdict: 'unknown', interrupted: true });
+    },
+  );
 });
 
 test('prints plain lines on request', { tags: ['deep'] }, async () => {

@@ -71,7 +71,7 @@ test(
     }
     await watching;
     expect(runs).toBe(2);
-    await expect.poll(() => withArgument(folder), { timeout: 60_000 }).toEqual([]);
+    await expect.poll(() => withArgument(folder)).toEqual([]);
   },
 );
 

@@ -4,7 +4,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { failureOf } from '../failure.ts';
-import type { main } from '../program.ts';
+import { main } from '../program.ts';
 
 export interface Answer {
   readonly exitCode: number;
@@ -13,14 +13,14 @@ export interface Answer {
   readonly stderr: string;
 }
 
-const built = (name: string): URL => new URL(`../../../dist/harness/cli/${name}.js`, import.meta.url);
+const MAIN = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
 /**
  * The previous command. Commands run one at a time, because they share the working directory, arguments and streams.
  */
 let last: Promise<unknown> = Promise.resolve();
 
-/** Runs `faultline ARGS` in `cwd`, with colors disabled. */
+/** Runs `faultline ARGS` in `cwd`. */
 export function faultlineIn(cwd: string, ...args: readonly string[]): Promise<Answer> {
   const answer = last.then(() => answerOf(cwd, args));
   last = answer.catch(() => undefined);
@@ -28,17 +28,15 @@ export function faultlineIn(cwd: string, ...args: readonly string[]): Promise<An
 }
 
 async function answerOf(cwd: string, args: readonly string[]): Promise<Answer> {
-  process.env['NO_COLOR'] = '1';
-  const program = (await import(/* @vite-ignore */ built('program').href)) as { readonly main: typeof main };
   const before = { cwd: process.cwd(), argv: process.argv, exitCode: process.exitCode };
   const stdout = held(process.stdout);
   const stderr = held(process.stderr);
   process.chdir(cwd);
-  process.argv = [process.execPath, fileURLToPath(built('main')), ...args];
+  process.argv = [process.execPath, MAIN, ...args];
   process.exitCode = undefined;
   let thrown = '';
   try {
-    await program.main();
+    await main();
   } catch (error) {
     const { line, exit } = failureOf(error);
     process.exitCode = exit;

@@ -18,7 +18,7 @@ async function judged(name: CheckerName, before: string, after: string): Promise
   const ops = [...first!, ...CRASH, mark, ...second!].map(
     (op, index) => ({ ...op, index, time: index * 1e7, ...(op.type === 'ok' && { node: 'n1' }) }) as Op,
   );
-  const checker = checkersByName[name].make({ model: undefined, timeout: 10_000 });
+  const checker = checkersByName[name].make({ model: undefined, timeout: 60_000 });
   for (const op of ops) checker.push(op);
   const result = await checker.finish();
   if (result.verdict !== 'invalid') return result.verdict;

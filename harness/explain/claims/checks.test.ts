@@ -261,7 +261,7 @@ test.for(Object.keys(SERVERS) as (keyof typeof SERVERS)[])(
     let explained = 0;
     for (let seed = 1; seed <= draws(1500); seed++) {
       const ops = withFaults(randomHistory(name, seed), seed);
-      const checker = checkersByName[name].make({ model: register(), timeout: 10_000 });
+      const checker = checkersByName[name].make({ model: register(), timeout: 60_000 });
       for (const op of ops) checker.push(op);
       const result = await checker.finish();
       if (result.verdict !== 'invalid') continue;

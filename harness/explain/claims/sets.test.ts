@@ -134,7 +134,7 @@ test.for(['set', 'set-full'] as const)(
     const patterns = new Set<string>();
     for (let seed = 1; seed <= draws(4000); seed++) {
       const ops = withFaults(randomSet(seed), seed);
-      const checker = checkersByName[name].make({ model: undefined, timeout: 10_000 });
+      const checker = checkersByName[name].make({ model: undefined, timeout: 60_000 });
       for (const op of ops) checker.push(op);
       const result = await checker.finish();
       if (result.verdict !== 'invalid') continue;

@@ -7,7 +7,8 @@ import { FaultLog } from '../../../checkers/run/faults.ts';
 import type { Op } from '../../../history/op.ts';
 import { stateOf } from '../os/process-table.ts';
 import { withArgument } from '../os/testing/proc.ts';
-import { freePort, SECRET, Site, untilListening, WAIT } from './testing/site.ts';
+import { SECRET, Site, untilListening, WAIT } from './testing/site.ts';
+import { freePort } from '../../../testing/ports.ts';
 
 const STORE = join(import.meta.dirname, 'fixtures', 'store.mjs');
 const sh = (script: string): string[] => ['sh', '-c', script];
@@ -43,27 +44,31 @@ async function store() {
   return { site, system, start };
 }
 
-test('a second run is not misled by old data, no secret is recorded, and a replay needs consent', async () => {
-  const { site, system } = await store();
-  const first = await site.run(system);
-  expect(first.exitCode, first.all).toBe(0);
-  const [, prefix = ''] = /"prefix":"(\w+)"/.exec(site.recorded()) ?? [];
-  expect(site.read('data')).toContain(`/${prefix}k1`);
-  expect(site.recorded()).toContain('exits of nodes are not visible');
-  expect(site.recorded()).not.toContain(SECRET);
+test(
+  'a second run is not misled by old data, no secret is recorded, and a replay needs consent',
+  { tags: ['deep'] },
+  async () => {
+    const { site, system } = await store();
+    const first = await site.run(system);
+    expect(first.exitCode, first.all).toBe(0);
+    const [, prefix = ''] = /"prefix":"(\w+)"/.exec(site.recorded()) ?? [];
+    expect(site.read('data')).toContain(`/${prefix}k1`);
+    expect(site.recorded()).toContain('exits of nodes are not visible');
+    expect(site.recorded()).not.toContain(SECRET);
 
-  const stored = site.read('data');
-  const refused = await site.faultline(['replay', 'out/latest', '--out', 'out']);
-  expect(refused).toMatchObject({
-    exitCode: 254,
-    all: expect.stringMatching(/connects to 127\.0\.0\.1[^]*\$\{SECRET\}[^]*--yes/),
-  });
-  expect(site.read('data')).toBe(stored);
+    const stored = site.read('data');
+    const refused = await site.faultline(['replay', 'out/latest', '--out', 'out']);
+    expect(refused).toMatchObject({
+      exitCode: 254,
+      all: expect.stringMatching(/connects to 127\.0\.0\.1[^]*\$\{SECRET\}[^]*--yes/),
+    });
+    expect(site.read('data')).toBe(stored);
 
-  const second = await site.faultline(['replay', 'out/latest', '--out', 'out', '--yes']);
-  expect(second.exitCode, second.all).toBe(0);
-  expect(site.read('data').slice(stored.length)).not.toContain(prefix);
-});
+    const second = await site.faultline(['replay', 'out/latest', '--out', 'out', '--yes']);
+    expect(second.exitCode, second.all).toBe(0);
+    expect(site.read('data').slice(stored.length)).not.toContain(prefix);
+  },
+);
 
 test(
   'a wrong token, a missing variable and an untrusted certificate are named, without the secret',

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { sendOnce } from '../../../systems/programs/kit/http.ts';
 import { findExecutable } from '../executables.ts';
-import { freePort, SECRET, Site, WAIT } from './testing/site.ts';
+import { SECRET, Site, WAIT } from './testing/site.ts';
+import { freePort } from '../../../testing/ports.ts';
 
 const isInstalled = (name: string): boolean => findExecutable(name, process.env['PATH'] ?? '') !== undefined;
 const POSTGRES = '/usr/lib/postgresql';

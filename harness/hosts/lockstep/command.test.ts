@@ -18,7 +18,7 @@ async function run(argv: readonly string[], options: Partial<CommandOptions> = {
   return { ...summary!, output, folder };
 }
 
-describe.runIf(available)('a command in lockstep', { timeout: 120_000 }, () => {
+describe.runIf(available)('a command in lockstep', () => {
   test('waits in virtual time for timers, signals, streams, locks and children', async () => {
     const { output, end } = await run(['perl', join(import.meta.dirname, 'fixtures', 'calls.pl')]);
     expect(output.trimEnd().split('\n')).toEqual([

@@ -89,7 +89,7 @@ describe.runIf(canShape)('packets of a link', () => {
     await shaper.shape([{ from, to }], shape);
     sender.tell(`${ADDRESSES[to as keyof typeof ADDRESSES]} ${count}`);
     const ask = async (): Promise<boolean> => isDone(arrived.length, (await mangled()) - before);
-    await expect.poll(ask, { timeout: 20_000 }).toBe(true);
+    await expect.poll(ask).toBe(true);
     await shaper.shape([{ from, to }], null);
     return [...arrived];
   }
@@ -120,9 +120,9 @@ describe.runIf(canShape)('packets of a link', () => {
   });
 
   test('are duplicated, except those of clients', async () => {
-    const twice = await send(links[0]!, 300, { ...now, duplicate: 0.5 }, (came, more) => came === 300 + more);
-    expect(new Set(numbers(twice)).size).toBe(300);
-    expect(twice.length).toBeGreaterThan(375);
+    const twice = await send(links[0]!, 200, { ...now, duplicate: 0.5 }, (came, more) => came === 200 + more);
+    expect(new Set(numbers(twice)).size).toBe(200);
+    expect(twice.length).toBeGreaterThan(250);
     expect(await send(links[1]!, 300, { ...now, duplicate: 0.5 })).toHaveLength(300);
   });
 

@@ -28,16 +28,16 @@ test('reads a burst completely, and yields to other work meanwhile', async () =>
     follow(NOISE.repeat(5000), () => lines++ === 0 && setImmediate(() => resolve(lines)));
   });
   expect(linesAtFirstYield).toBeLessThan(1000);
-  await expect.poll(() => lines, { timeout: 60_000 }).toBe(5000);
+  await expect.poll(() => lines).toBe(5000);
 });
 
 test('skips the middle of a flood, bounds the file, and follows what comes after', async () => {
   const lines = new Set<string>();
   const flood = NOISE.repeat(MAX_OUTPUT / NOISE.length + 1000);
   const { file, log, follower } = follow(`first\n${flood}last\n`, (line) => lines.add(line));
-  await expect.poll(() => statSync(file).size, { timeout: 60_000 }).toBe(KEPT_OUTPUT);
+  await expect.poll(() => statSync(file).size).toBe(KEPT_OUTPUT);
   appendFileSync(file, 'later\n');
-  await expect.poll(() => [...lines], { timeout: 60_000 }).toEqual(['first', NOISE.trim(), 'last', 'later']);
+  await expect.poll(() => [...lines]).toEqual(['first', NOISE.trim(), 'last', 'later']);
   follower.close();
   expect(readFileSync(file, 'utf8').slice(-100)).toMatch(/was removed]\nlater\n$/);
   expect(readFileSync(log, 'utf8')).toMatch(/skipped [\d,]+ bytes of output/);

@@ -42,7 +42,8 @@ async function exercise(probe: ProbeRun): Promise<void> {
 }
 
 describe.each(PROBED)('host %s', (host: HostName) => {
-  describe.runIf(available.includes(host))('in a run', () => {
+  const tags = host === 'sim' || host === 'netns' ? [] : ['deep'];
+  describe.runIf(available.includes(host))('in a run', { tags }, () => {
     let probe: ProbeRun;
     const entries = (f: string): Op[] => probe.history().filter((op) => op.f === f && op.type !== 'invoke');
     const starts = (node: string) =>

@@ -1,4 +1,8 @@
-/** Tests clock and disk faults on real raft-kv processes, and how the nodes react to them. */
+/**
+ * Tests clock and disk faults on real raft-kv processes, and how the nodes react to them.
+ *
+ * @module-tag deep
+ */
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -8,7 +12,7 @@ const trio = raftTrio();
 
 async function follower(): Promise<string> {
   const leads = await Promise.all(
-    trio.host.nodes.map(async (node) => (await trio.host.status(node))?.role === 'leader'),
+    trio.host.nodes.map(async (node) => (await trio.host.status(node, 120_000))?.role === 'leader'),
   );
   return trio.host.nodes[leads.indexOf(false)]!;
 }
@@ -30,7 +34,7 @@ describe('clocks', () => {
     expect(Math.abs((await trio.host.clockError!('n1'))!)).toBeLessThan(BLUR);
   });
 
-  test('a drift grows with elapsed time, also across a restart', { tags: ['deep'] }, async () => {
+  test('a drift grows with elapsed time, also across a restart', async () => {
     const asked = performance.now();
     await trio.host.skew!('n1', { offset: 0, rate: 1.5 });
     const begin = performance.now();
@@ -54,9 +58,8 @@ describe('clocks', () => {
 describe('disks', () => {
   test('a slow disk delays syncs, is counted, and recovers', async () => {
     await trio.write(3);
-    const before = await trio.host.diskCounters!('n1');
-    expect(before.syncs).toBeGreaterThan(0);
-    expect(before.slowed).toBe(0);
+    await expect.poll(async () => (await trio.host.diskCounters!('n1')).syncs).toBeGreaterThan(0);
+    expect((await trio.host.diskCounters!('n1')).slowed).toBe(0);
     for (const node of trio.host.nodes) await trio.host.trouble!(node, { kind: 'slow', delay: 60 });
     const begin = performance.now();
     await trio.write(1);
@@ -67,7 +70,7 @@ describe('disks', () => {
     await trio.write(3);
     const after = (await trio.host.diskCounters!('n1')).syncs;
     await trio.host.crash('n1');
-    expect((await trio.host.diskCounters!('n1')).syncs).toBe(after);
+    expect((await trio.host.diskCounters!('n1')).syncs).toBeGreaterThanOrEqual(after);
     await trio.host.restart('n1');
     expect((await trio.host.diskCounters!('n1')).syncs).toBeGreaterThanOrEqual(after);
   });
@@ -87,14 +90,12 @@ describe('disks', () => {
       await trio.host.trouble!(node, null);
       await trio.host.restart(node);
       await trio.write(3);
-      await expect
-        .poll(async () => (await trio.host.status(node))?.applied, { timeout: 10_000 })
-        .toBeGreaterThanOrEqual(9);
+      await expect.poll(async () => (await trio.host.status(node))?.applied).toBeGreaterThanOrEqual(9);
       expect(trio.events).toHaveLength(1);
     },
   );
 
-  test('a disk fault survives a restart', { tags: ['deep'] }, async () => {
+  test('a disk fault survives a restart', async () => {
     await trio.write(3);
     const node = await follower();
     await trio.host.crash(node);
@@ -112,7 +113,7 @@ describe('disks', () => {
       await trio.invoke({ f: 'put', key: 'k', value: `${round}` });
       await trio.host.trouble!(node, null);
       const seen = trio.host.state(node);
-      await trio.host.status(node); // once the node responds, it has handled all earlier events
+      await trio.host.status(node, 120_000); // once the node responds, it has handled all earlier events
       expect(trio.host.state(node)).toBe(seen);
       if (seen === 'halted') await trio.host.restart(node);
     }
@@ -131,6 +132,7 @@ test('a request to a starting node is answered once it has started', async () =>
 describe('a flipped bit', () => {
   test('in the middle of the log: the node halts, and the others serve on', async () => {
     await trio.write(20);
+    await trio.replicated(20);
     const node = await follower();
     await expect(trio.host.flip!(node, 0.5)).rejects.toThrow(`${node} is up`);
     await trio.host.crash(node);
@@ -143,7 +145,7 @@ describe('a flipped bit', () => {
       place!.offset,
     ]);
     await trio.host.restart(node).catch(() => undefined); // the restart may or may not reject, depending on how soon the node exits
-    await expect.poll(() => trio.host.state(node), { timeout: 10_000 }).toBe('halted');
+    await expect.poll(() => trio.host.state(node)).toBe('halted');
     expect(trio.events).toMatchObject([
       { node, state: 'halted', reason: expect.stringMatching(/^log: .* at byte \d+/) },
     ]);

@@ -1,6 +1,8 @@
 /**
  * Tests a real raft-kv node on a damaged data directory. A torn last record, as a crash leaves it, is truncated. Any
  * other damage is corruption, and the node refuses to serve.
+ *
+ * @module-tag deep
  */
 import { appendFileSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,6 +22,7 @@ function logOf(node: string): string {
 
 test('a torn tail is cut off, and the node serves on', async () => {
   await trio.write(ENOUGH);
+  await trio.replicated(ENOUGH);
   await trio.host.crash('n1');
   const log = logOf('n1');
   const whole = statSync(log).size;
@@ -29,15 +32,14 @@ test('a torn tail is cut off, and the node serves on', async () => {
   expect(trio.host.state('n1')).toBe('up');
   await expect.poll(() => readFileSync(join(trio.directory, 'n1', 'node.log'), 'utf8')).toMatch(/torn/);
   await trio.write(ENOUGH);
-  await expect
-    .poll(async () => (await trio.host.status('n1'))?.commit, { timeout: 10_000 })
-    .toBeGreaterThanOrEqual(40);
+  await expect.poll(async () => (await trio.host.status('n1'))?.commit).toBeGreaterThanOrEqual(40);
   expect(statSync(log).size).toBeGreaterThan(whole - 1);
   expect(trio.events).toEqual([]);
 });
 
 test('a flipped bit in the middle: the node halts with file and offset, and the others serve on', async () => {
   await trio.write(ENOUGH);
+  await trio.replicated(ENOUGH);
   await trio.host.crash('n1');
   const log = logOf('n1');
   const bytes = readFileSync(log);
@@ -45,7 +47,7 @@ test('a flipped bit in the middle: the node halts with file and offset, and the 
   bytes[middle] = bytes[middle]! ^ 0x10;
   writeFileSync(log, bytes);
   await trio.host.restart('n1').catch(() => undefined); // the restart may or may not reject, depending on how soon the node exits
-  await expect.poll(() => trio.host.state('n1'), { timeout: 10_000 }).toBe('halted');
+  await expect.poll(() => trio.host.state('n1')).toBe('halted');
   expect(trio.events).toHaveLength(1);
   expect(trio.events[0]).toMatchObject({ node: 'n1', state: 'halted' });
   const offset = Number(/\b(?:byte|offset) (\d+)/.exec(trio.events[0]!.reason)?.[1]);

@@ -18,6 +18,9 @@ const COUNTER = fileURLToPath(
   new URL('../../../dist/harness/hosts/process/fixtures/counter-system.js', import.meta.url),
 );
 
+/** The timeout in ms of requests that must be answered. */
+const PATIENCE = 120_000;
+
 let directory: string;
 let host: Host;
 let clients: ClientEnv;
@@ -46,7 +49,7 @@ afterEach(async () => {
   rmSync(directory, { recursive: true });
 });
 
-const ask = (node: string, body: Message, timeout = 10_000) =>
+const ask = (node: string, body: Message, timeout = PATIENCE) =>
   new Promise<Answer>((resolve) => clients.request(node, body, timeout, resolve));
 const reply = (body: Message): Answer => ({ kind: 'reply', body });
 const log = (node: string) =>
@@ -71,7 +74,7 @@ describe('a healthy system', () => {
     expect(waited.kind === 'reply' && Number(waited.body)).toBeGreaterThanOrEqual(20.5);
     const bytes = Uint8Array.from({ length: 300_000 }, (_, at) => (at * at) >> 3);
     expect(await ask('n1', { to: 'n2', bytes })).toEqual(reply({ by: 'n2', bytes: bytes.slice().reverse() }));
-    expect(await host.status('n3')).toMatchObject({ role: 'counter', logEnd: 1 });
+    expect(await host.status('n3', PATIENCE)).toMatchObject({ role: 'counter', logEnd: 1 });
     expect(host.nodes.map((node) => host.state(node))).toEqual(['up', 'up', 'up']);
   });
 
@@ -112,7 +115,7 @@ describe('a healthy system', () => {
     expect(await answer).toBe(true);
   });
 
-  test('what goes to the log stays data', async () => {
+  test('what goes to the log stays data', { tags: ['deep'] }, async () => {
     await start();
     await ask('n1', ['log', 'a\u001b[2J\u009b31m\n\u007f\u2028b']);
     const text = readFileSync(join(directory, 'n1', 'node.log'), 'utf8');
@@ -141,7 +144,7 @@ describe('crash and restart', () => {
     expect(events).toEqual([]); // no node exited on its own
   });
 
-  test('a torn tail is what the node finds', async () => {
+  test('a torn tail is what the node finds', { tags: ['deep'] }, async () => {
     await start();
     await ask('n1', ['increment']);
     await ask('n1', ['increment']);
@@ -152,7 +155,7 @@ describe('crash and restart', () => {
     expect(log('n1').at(-1)).toMatchObject({ event: 'recovered', data: { bytes: 14 } });
   });
 
-  test('requests in flight when a node dies get no response', async () => {
+  test('requests in flight when a node dies get no response', { tags: ['deep'] }, async () => {
     await start();
     expect(await ask('n1', ['echo', 1])).toEqual(reply(1));
     const pending = ask('n1', ['never answered']);
@@ -161,7 +164,7 @@ describe('crash and restart', () => {
     expect(await pending).toEqual({ kind: 'no-answer', why: 'closed' });
   });
 
-  test('the others reach a restarted node again', async () => {
+  test('the others reach a restarted node again', { tags: ['deep'] }, async () => {
     await start();
     expect(await ask('n2', ['relay', 'n1', 1])).toEqual(reply(1));
     await host.crash('n1');
@@ -170,7 +173,7 @@ describe('crash and restart', () => {
     await expect.poll(() => ask('n2', ['relay', 'n1', 2], 200)).toEqual(reply(2));
   });
 
-  test('crashes of all nodes at once, and invalid transitions', async () => {
+  test('crashes of all nodes at once, and invalid transitions', { tags: ['deep'] }, async () => {
     await start();
     await expect(host.restart('n1')).rejects.toThrow('n1 is up');
     await Promise.all(host.nodes.map((node) => host.crash(node)));
@@ -182,32 +185,36 @@ describe('crash and restart', () => {
     await expect(host.crash('n9')).rejects.toThrow('no node is named "n9"');
   });
 
-  test('a crash in the middle of increments never loses an acknowledged one', async () => {
-    await start({ nodes: ['n1'] });
-    let acknowledged = 0;
-    for (let round = 0; round < 5; round++) {
-      const running = Array.from({ length: 20 }, async () => {
-        for (;;) {
-          const answer = await ask('n1', ['increment']);
-          if (answer.kind !== 'reply') return;
-          acknowledged = Math.max(acknowledged, Number(answer.body));
-        }
-      });
-      const goal = acknowledged + 100;
-      await expect.poll(() => acknowledged, { interval: 1 }).toBeGreaterThan(goal);
-      await host.crash('n1');
-      await Promise.all(running);
-      await host.restart('n1');
-      const counts = await ask('n1', ['counts']);
-      expect(counts).toMatchObject({ kind: 'reply' });
-      const { recovered } = (counts.kind === 'reply' ? counts.body : {}) as { recovered: number };
-      expect(recovered).toBeGreaterThanOrEqual(acknowledged);
-      acknowledged = recovered;
-    }
-  });
+  test(
+    'a crash in the middle of increments never loses an acknowledged one',
+    { tags: ['deep'] },
+    async () => {
+      await start({ nodes: ['n1'] });
+      let acknowledged = 0;
+      for (let round = 0; round < 5; round++) {
+        const running = Array.from({ length: 20 }, async () => {
+          for (;;) {
+            const answer = await ask('n1', ['increment']);
+            if (answer.kind !== 'reply') return;
+            acknowledged = Math.max(acknowledged, Number(answer.body));
+          }
+        });
+        const goal = acknowledged + 100;
+        await expect.poll(() => acknowledged, { interval: 1 }).toBeGreaterThan(goal);
+        await host.crash('n1');
+        await Promise.all(running);
+        await host.restart('n1');
+        const counts = await ask('n1', ['counts']);
+        expect(counts).toMatchObject({ kind: 'reply' });
+        const { recovered } = (counts.kind === 'reply' ? counts.body : {}) as { recovered: number };
+        expect(recovered).toBeGreaterThanOrEqual(acknowledged);
+        acknowledged = recovered;
+      }
+    },
+  );
 });
 
-describe('pause and resume', () => {
+describe('pause and resume', { tags: ['deep'] }, () => {
   test('a paused node answers nothing, then everything', async () => {
     await start();
     await ask('n1', ['echo', 1]);
@@ -220,7 +227,7 @@ describe('pause and resume', () => {
     await host.resume('n1');
     expect(host.state('n1')).toBe('up');
     expect(await late).toEqual(reply('late'));
-    expect(await host.status('n1')).toMatchObject({ role: 'counter' });
+    expect(await host.status('n1', PATIENCE)).toMatchObject({ role: 'counter' });
   });
 
   test('a request that could not be sent to a paused node is reported as not sent', async () => {
@@ -248,7 +255,7 @@ describe('pause and resume', () => {
     await expect.poll(() => host.state('n1')).toBe('paused');
     expect(await host.status('n1', 50)).toBeUndefined();
     await host.resume('n1');
-    expect(await host.status('n1')).toMatchObject({ role: 'counter' });
+    expect(await host.status('n1', PATIENCE)).toMatchObject({ role: 'counter' });
   });
 });
 
@@ -318,7 +325,7 @@ describe('links', { tags: ['deep'] }, () => {
       return performance.now() - from;
     };
     // Poll for a fast round trip: on a busy machine some are slow even without a delay.
-    await expect.poll(relayed, { timeout: 60_000 }).toBeLessThan(80);
+    await expect.poll(relayed).toBeLessThan(80);
   });
 
   test(
@@ -333,7 +340,7 @@ describe('links', { tags: ['deep'] }, () => {
       expect(log('n1').at(-1)?.event).toBe('peer-queue-full');
       await host.heal([link]);
       // Messages stay in order, so once this request is answered, all held messages have arrived.
-      await expect.poll(() => ask('n1', ['relay', 'n2', 2], 500), { timeout: 20_000 }).toEqual(reply(2));
+      await expect.poll(() => ask('n1', ['relay', 'n2', 2], 500)).toEqual(reply(2));
       expect(await ask('n1', ['relay', 'n2', 3])).toEqual(reply(3)); // the queue is empty again
       const dropped = Number(
         log('n1').find(({ event }) => event === 'peer-messages-dropped')?.data?.['count'],
@@ -362,7 +369,7 @@ describe('links', { tags: ['deep'] }, () => {
   });
 });
 
-describe('nodes that exit unexpectedly', () => {
+describe('nodes that exit unexpectedly', { tags: ['deep'] }, () => {
   test('a halt reports its reason, and sends none of the messages of that turn', async () => {
     await start();
     expect(await ask('n1', ['halt'])).toEqual({ kind: 'no-answer', why: 'closed' });
@@ -413,7 +420,7 @@ describe('marks', { tags: ['deep'] }, () => {
     const also = host.reached('elected', signal);
     const other = new AbortController();
     const never = host.reached('something else', other.signal);
-    await host.status('n2'); // the node now watches the mark, so the next request cannot race with the watch
+    await host.status('n2', PATIENCE); // the node now watches the mark, so the next request cannot race with the watch
     await ask('n2', ['mark', 'elected']);
     expect(await next).toBe('n2');
     expect(await also).toBe('n2');
@@ -513,7 +520,7 @@ describe.runIf(process.platform === 'linux')('garbage at a node’s port', { tag
 });
 
 describe('start and stop', () => {
-  test('a start that fails says why and leaves nothing', async () => {
+  test('a start that fails says why and leaves nothing', { tags: ['deep'] }, async () => {
     await start({ nodes: ['n1'] }); // start a host, so that the cleanup after the test has one to stop
     await host.stop();
     await expect(start({ system: 'no-such-system' })).rejects.toThrow('no system named "no-such-system"');

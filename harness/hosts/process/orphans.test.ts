@@ -31,7 +31,7 @@ async function doomed(end: string) {
 
 const alive = (pids: readonly number[]) => pids.filter(isAlive);
 
-describe.runIf(process.platform === 'linux')('nothing is left within two seconds of', () => {
+describe.runIf(process.platform === 'linux')('nothing is left after', () => {
   const ends: readonly [string, string, (harness: { pid: number; tell: () => void }) => void][] = [
     ['SIGKILL', 'wait', ({ pid }) => process.kill(pid, 'SIGKILL')],
     ['an exception', 'exception', ({ tell }) => tell()],
@@ -51,7 +51,7 @@ describe.runIf(process.platform === 'linux')('nothing is left within two seconds
     expect(stillListening(ports)).toHaveLength(5 + 5 * 5); // one port per node, and one proxy port per link
     finish({ pid, tell: () => harness.stdin.write('now\n') });
     await ended;
-    await expect.poll(() => [alive(children), stillListening(ports)], { timeout: 2000 }).toEqual([[], []]);
+    await expect.poll(() => [alive(children), stillListening(ports)]).toEqual([[], []]);
     expect(withArgument(directory)).toEqual([]);
   };
   test.each(ends.slice(0, 2))('%s', leavesNothing);
@@ -65,7 +65,7 @@ describe.runIf(process.platform === 'linux')('nothing is left within two seconds
     await expect.poll(() => alive(childrenOf(pid)).filter((child) => child !== supervisor).length).toBe(6);
     process.kill(pid, 'SIGKILL');
     await ended;
-    await expect.poll(() => [alive(nodes), stillListening(ports)], { timeout: 2000 }).toEqual([[], []]);
+    await expect.poll(() => [alive(nodes), stillListening(ports)]).toEqual([[], []]);
   });
 
   test('a SIGKILL in the middle of the start', async () => {
@@ -79,9 +79,7 @@ describe.runIf(process.platform === 'linux')('nothing is left within two seconds
       const children = childrenOf(harness.pid!);
       harness.kill('SIGKILL');
       await ended;
-      await expect
-        .poll(() => [...alive(children), ...withArgument(directory)], { timeout: 2000 })
-        .toEqual([]);
+      await expect.poll(() => [...alive(children), ...withArgument(directory)]).toEqual([]);
     }
   });
 });

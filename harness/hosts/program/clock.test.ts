@@ -32,8 +32,12 @@ function program(command: string, ...args: string[]) {
   return { pid: child.pid!, error };
 }
 
-/** Starts bash, which reads `gettimeofday` for `$EPOCHREALTIME` and `time` for printf's `%(%s)T`. */
-const bash = (print = 'echo $EPOCHREALTIME') => program('bash', '-c', `while read; do ${print}; done`);
+/**
+ * `$EPOCHREALTIME` calls `gettimeofday`, and `%(%s)T` calls `time`. Without `--norc`, bash runs the user's `.bashrc`,
+ * because its standard input is a socket.
+ */
+const bash = (print = 'echo $EPOCHREALTIME') =>
+  program('bash', '--norc', '-c', `while read; do ${print}; done`);
 const node = () =>
   program(process.execPath, '-e', 'process.stdin.on("data", () => console.log(Date.now() / 1000))');
 
@@ -94,17 +98,19 @@ describe.runIf(isSupported)('a program’s clock', () => {
       'process.stdin.on("data", () => console.log(Number(process.hrtime.bigint()) / 1e9))',
     );
     await clockOf(() => [pid]).set({ offset: 1e7, rate: 2 });
-    const difference = Number(process.hrtime.bigint()) / 1e6 - Date.now();
+    const now = (): number => Number(process.hrtime.bigint()) / 1e6;
+    const [before, wall, after] = [now(), Date.now(), now()];
     const [least, most] = await error();
-    about([least - difference - 5, most - difference + 5], 0);
+    about([least - (after - wall) - 5, most - (before - wall) + 5], 0);
   });
 
   test('is the same in processes that it forks, and in programs that it starts later', async () => {
     const forks = bash('(echo $EPOCHREALTIME)');
     const executes = program(
       'bash',
+      '--norc',
       '-c',
-      'read; echo 0; exec bash -c "while read; do echo \\$EPOCHREALTIME; done"',
+      'read; echo 0; exec bash --norc -c "while read; do echo \\$EPOCHREALTIME; done"',
     );
     const clock = clockOf(() => [forks.pid, executes.pid]);
     await clock.set({ offset: -3_600_000, rate: 1 });
@@ -117,7 +123,7 @@ describe.runIf(isSupported)('a program’s clock', () => {
   test('can be set in programs that read it all the time', async () => {
     const busy = Array.from(
       { length: 12 },
-      () => program('bash', '-c', 'while :; do : $EPOCHREALTIME; done').pid,
+      () => program('bash', '--norc', '-c', 'while :; do : $EPOCHREALTIME; done').pid,
     );
     const clock = clockOf(() => busy);
     await clock.set({ offset: 1, rate: 1 });

@@ -9,6 +9,7 @@ import type { Address } from '../../../systems/program.ts';
 import { DirectedLink } from './directed-link.ts';
 import { LinkProxy } from './link-proxy.ts';
 import { FrameAssembler, FrameWriter, HEADER, frameEnd } from './frames.ts';
+import { closedPort } from '../../../testing/ports.ts';
 
 const ab: Link = { from: 'a', to: 'b' };
 const ba: Link = { from: 'b', to: 'a' };
@@ -167,7 +168,7 @@ describe('a node that is down', () => {
   });
 
   test('no process listens at its address: refuses by reset', async () => {
-    await new Promise((resolve) => servers[1]!.close(resolve));
+    await proxy.ask({ kind: 'address', node: 'b', address: { host: '127.0.0.1', port: await closedPort() } });
     const near = await dial('a', 'b');
     await expect.poll(() => near.ended).toBe('reset');
   });
@@ -317,7 +318,7 @@ describe('stall', () => {
       await expect.poll(() => near.socket.writableLength).toBeGreaterThan(count * 50_000);
       expect((await counters(ab)).offered).toBeLessThan(1024 * 1024);
       await heal([ab]);
-      await expect.poll(() => far.frames.length, { timeout: 20_000 }).toBe(count + 1);
+      await expect.poll(() => far.frames.length).toBe(count + 1);
       expect(far.frames.slice(1).map((frame) => parseInt(frame))).toEqual([...Array(count).keys()]);
     },
   );
@@ -492,7 +493,7 @@ describe('shape', () => {
       return performance.now() - from;
     };
     // Poll for a fast round trip: on a busy machine some are slow even without a delay.
-    await expect.poll(back, { timeout: 60_000 }).toBeLessThan(60);
+    await expect.poll(back).toBeLessThan(60);
   });
 
   test('delivers a stream that is not framed while the delay is still on', async () => {
@@ -672,15 +673,16 @@ describe('control', { tags: ['deep'] }, () => {
     };
     flood();
     await expect.poll(() => far.frames.length).toBeGreaterThan(100);
-    const times: number[] = [];
-    for (let i = 0; i < 50; i++) {
+    const timeToCut = async (): Promise<number> => {
       const start = performance.now();
       await cut([ab], 'stall');
-      times.push(performance.now() - start);
+      const time = performance.now() - start;
       await heal([ab]);
-    }
+      return time;
+    };
+    // A busy machine delays some commands, but not all.
+    await expect.poll(timeToCut).toBeLessThan(20);
     flowing = false;
-    expect(Math.min(...times)).toBeLessThan(20);
   });
 
   test('after the stop every command is refused, and its ports are closed', async () => {

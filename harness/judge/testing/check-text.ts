@@ -24,7 +24,7 @@ export async function checkText(text: string, { map, ...options }: TextOptions =
   writeFileSync(file, `${text.trim().replace(/^ +/gm, '')}\n`);
   const names = map?.split(',').map((pair) => pair.split('=').reverse() as [string, string]);
   const checkRequest: CheckRequest = {
-    timeout: 10_000,
+    timeout: 60_000,
     memory: 2 ** 28,
     ...options,
     ...(names && { map: new Map(names) }),

@@ -7,7 +7,6 @@ import { isProgram, type ProgramEnv } from '../../../systems/program.ts';
 import { broker, confirmed, refused, returned } from '../../../systems/programs/testing/amqp.ts';
 import {
   clientFor,
-  closedPort,
   envOf,
   httpResponse,
   invoked,
@@ -18,6 +17,7 @@ import { DONE, pgError, postgresServer } from '../../../systems/programs/testing
 import type { ClientFields } from '../fields.ts';
 import { prepareClients } from './index.ts';
 import { mongoAnswer, mongoServer } from '../../../systems/programs/testing/mongodb.ts';
+import { closedPort } from '../../../testing/ports.ts';
 
 type Reply = string | Buffer;
 type OnRequest = (socket: Socket) => void;

@@ -1,9 +1,8 @@
 /** Starts a private Redis server for a test, on a free loopback port. */
 import { execa } from 'execa';
 import { spawnSync } from 'node:child_process';
-import { once } from 'node:events';
-import { createServer, type AddressInfo } from 'node:net';
 import { createInterface } from 'node:readline';
+import { freePort } from '../../../testing/ports.ts';
 
 export const hasRedis = spawnSync('redis-server', ['--version']).status === 0;
 /** Suffix for the names of tests that need Redis. */
@@ -20,10 +19,7 @@ export interface TestServer {
 
 /** `folder` holds the server's files. The test must remove it. */
 export async function startRedis(folder: string, ...settings: readonly string[]): Promise<TestServer> {
-  const probe = createServer().listen(0, '127.0.0.1');
-  await once(probe, 'listening');
-  const { port } = probe.address() as AddressInfo;
-  await new Promise((resolve) => probe.close(resolve));
+  const port = await freePort();
   const args = ['--port', String(port), '--bind', '127.0.0.1', '--dir', folder, '--save', '', ...settings];
   const server = execa('redis-server', args, { reject: false, stdin: 'ignore' });
   for await (const line of createInterface({ input: server.stdout }))

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { readVerdict } from '../../store/read-verdict.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { staleRead, writeRun } from '../../tui/inspect/fixtures/runs.ts';
@@ -67,6 +67,9 @@ test.each([
   ['violation', '1', 120, 40],
   ['valid', '2', 80, 24],
 ])('%s, last read %s, at %i×%i', async (name, last, columns, rows) => {
+  // The printed command depends on whether `faultline` is on the PATH.
+  vi.stubEnv('PATH', '');
+  onTestFinished(() => void vi.unstubAllEnvs());
   const run = await verdictOf(`${name}-${columns}`, last);
   const screen = screenOf(verdictLines(run, RUN, { room: { columns, rows } }), columns, rows);
   expect(

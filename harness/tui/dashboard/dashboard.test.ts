@@ -4,11 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { builtModule } from '../../built.ts';
 import { Terminal } from '../testing/terminal.ts';
 import { HOSTILE, type SceneName } from './fixtures/scenes.ts';
 
-const stage = fileURLToPath(builtModule(import.meta.url, 'fixtures/stage'));
+const stage = fileURLToPath(new URL('../../../dist/bundled/fixtures/stage.js', import.meta.url));
 
 let folder: string;
 const open: Terminal[] = [];

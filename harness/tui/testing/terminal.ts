@@ -148,7 +148,7 @@ export class Terminal {
    * Resolves to the screen text once it matches `what`. Rejects, with the screen in the message, if the timeout passes
    * or the command exits first.
    */
-  async until(what: string | RegExp | ((screen: string) => boolean), timeout = 30_000): Promise<string> {
+  async until(what: string | RegExp | ((screen: string) => boolean), timeout = 120_000): Promise<string> {
     const shows = (screen: string): boolean =>
       typeof what === 'function'
         ? what(screen)

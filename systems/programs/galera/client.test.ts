@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import type { Client } from '../../contract.ts';
-import { clientFor, closedPort, envOf, invoked } from '../testing/mock.ts';
+import { clientFor, envOf, invoked } from '../testing/mock.ts';
 import { changed, mysqlError, mysqlServer } from '../testing/mysql.ts';
 import { system } from './index.ts';
+import { closedPort } from '../../../testing/ports.ts';
 
 const ADD = { f: 'add', key: 'k1', value: 7 };
 const CAS = { f: 'cas', key: 'k1', value: ['1', '2'] };

@@ -1,8 +1,9 @@
 import type { Socket } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { clientFor, closedPort, envOf, invoked } from '../testing/mock.ts';
+import { clientFor, envOf, invoked } from '../testing/mock.ts';
 import { GREETING, postgresServer, recoveryRow } from '../testing/postgres.ts';
 import { system } from './index.ts';
+import { closedPort } from '../../../testing/ports.ts';
 
 const PUT = { f: 'put', key: 'k1', value: '1' };
 const READ_ONLY = { f: 'txn', value: [['r', 'k1', null]] };

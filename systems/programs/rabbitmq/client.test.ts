@@ -2,8 +2,9 @@
 import { expect, test } from 'vitest';
 import type { Client } from '../../contract.ts';
 import { ACK, broker, confirmed, empty, GET, message, PUBLISH, refused, returned } from '../testing/amqp.ts';
-import { clientFor, closedPort, envOf, invoked } from '../testing/mock.ts';
+import { clientFor, envOf, invoked } from '../testing/mock.ts';
 import { system } from './index.ts';
+import { closedPort } from '../../../testing/ports.ts';
 
 const ENQUEUE = { f: 'enqueue', key: 'k1', value: 7 };
 const DEQUEUE = { f: 'dequeue', key: 'k1' };

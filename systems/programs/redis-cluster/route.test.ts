@@ -2,8 +2,9 @@
 import { expect, test } from 'vitest';
 import type { Client } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
-import { clientFor, closedPort, envOf, invoked, mockServer } from '../testing/mock.ts';
+import { clientFor, envOf, invoked, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
+import { closedPort } from '../../../testing/ports.ts';
 
 const PUT = { f: 'put', key: 'k1', value: '7' };
 

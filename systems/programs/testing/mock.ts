@@ -41,15 +41,6 @@ export async function mockServer(
   return { port: (server.address() as AddressInfo).port, received, connections: () => connections };
 }
 
-/** Returns a port without a listener. */
-export async function closedPort(): Promise<number> {
-  const server = createServer();
-  await listening(server);
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
-
 function listening(server: Server): Promise<void> {
   return new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
 }
@@ -72,7 +63,7 @@ export function envOf(...ports: readonly number[]): ProgramEnv {
   };
 }
 
-export function invoked(client: Client, invocation: Invocation, timeout = 5000): Promise<Completion> {
+export function invoked(client: Client, invocation: Invocation, timeout = 60_000): Promise<Completion> {
   return new Promise((resolve) => client.invoke(invocation, timeout, resolve));
 }
 

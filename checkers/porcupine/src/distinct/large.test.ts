@@ -1,6 +1,8 @@
 /**
  * Tests histories as large as those of real runs. A correct collection's history is valid, with a verifiable
  * linearization, and swapping two results makes it invalid. The time limits are generous.
+ *
+ * @module-tag deep
  */
 import { describe, expect, test } from 'vitest';
 import { Budget } from '../budget.ts';
@@ -15,7 +17,7 @@ import { distinct } from './distinct.ts';
 
 const OFTEN_EMPTY = { insert: 4, remove: 5, whole: 0 };
 const RARELY_EMPTY = { insert: 20, remove: 19, whole: 0 };
-const LIMIT = { timeout: 30_000 };
+const LIMIT = { timeout: 300_000 };
 
 const CASES: readonly (readonly [
   kind: Kind,

@@ -1,4 +1,8 @@
-/** Compares the performance hints of the models with the behavior of their `step`. */
+/**
+ * Compares the performance hints of the models with the behavior of their `step`.
+ *
+ * @module-tag drawn
+ */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { ILLEGAL, type Effect, type Illegal, type Model } from '../model.ts';
@@ -6,6 +10,7 @@ import { resultOf, same } from '../testing/effects.ts';
 import { kv, type KvInput } from './kv.ts';
 import { register, type RegisterInput } from './register.ts';
 import type { Value } from './value.ts';
+import { draws } from '../testing/draws.ts';
 
 const value: fc.Arbitrary<Value> = fc.oneof(
   fc.constantFrom<Value[]>(
@@ -68,7 +73,7 @@ describe.each([
         expect(model.equal!(a, b)).toBe(model.describeState!(a) === model.describeState!(b));
         if (model.equal!(a, b)) expect(model.hash!(a)).toBe(model.hash!(b));
       }),
-      { numRuns: 5000 },
+      { numRuns: draws(5000) },
     );
   });
 
@@ -78,7 +83,7 @@ describe.each([
         const text = model.text?.(a);
         if (text && text === model.text?.(b)) expect(model.equal!(a, b)).toBe(true);
       }),
-      { numRuns: 5000 },
+      { numRuns: draws(5000) },
     );
   });
 
@@ -90,7 +95,7 @@ describe.each([
         if (effect.kind === 'update') updates(model, effect, from, result);
         else expect(same(model, result, resultOf(model, effect, from))).toBe(true);
       }),
-      { numRuns: 20_000 },
+      { numRuns: draws(20_000) },
     );
   });
 });
@@ -144,7 +149,7 @@ describe('updates of a key', () => {
           [...model.lineage!(from)].map(model.describeState!),
         );
       }),
-      { numRuns: 2000 },
+      { numRuns: draws(2000) },
     );
   });
 
@@ -164,7 +169,7 @@ describe('updates of a key', () => {
           expect(effect.kind === 'update' && effect.shows!(to)).toBe(true);
         },
       ),
-      { numRuns: 2000 },
+      { numRuns: draws(2000) },
     );
   });
 });

@@ -2,7 +2,7 @@
 import { execa, execaSync } from 'execa';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { connect, createServer, type AddressInfo } from 'node:net';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,14 +11,6 @@ import { onTestFinished, vi } from 'vitest';
 const CLI = fileURLToPath(new URL('../../../../dist/harness/cli/main.js', import.meta.url));
 export const SECRET = 's3cr3t-of-the-test';
 export const WAIT = { timeout: 60_000 };
-
-export async function freePort(): Promise<number> {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
-}
 
 export async function untilListening(port: number): Promise<void> {
   await vi.waitFor(async () => {

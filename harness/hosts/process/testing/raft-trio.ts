@@ -18,6 +18,8 @@ export interface RaftTrio {
   invoke(invocation: Invocation): Promise<Completion>;
   /** Writes `count` values, each under its own key. */
   write(count: number): Promise<void>;
+  /** Resolves when every node has applied `count` entries. A write needs only a majority. */
+  replicated(count: number): Promise<void>;
 }
 
 /** Call once per test file. The members of the result refer to the currently running test. */
@@ -48,7 +50,7 @@ export function raftTrio(): RaftTrio {
   });
 
   const invoke = (invocation: Invocation): Promise<Completion> =>
-    new Promise((resolve) => client.invoke(invocation, 10_000, resolve));
+    new Promise((resolve) => client.invoke(invocation, 120_000, resolve));
   return {
     get host() {
       return host;
@@ -60,6 +62,10 @@ export function raftTrio(): RaftTrio {
       return events;
     },
     invoke,
+    async replicated(count) {
+      for (const node of host.nodes)
+        await expect.poll(async () => (await host.status(node))?.applied).toBeGreaterThanOrEqual(count);
+    },
     async write(count) {
       for (let n = 0; n < count; n++) {
         const put = { f: 'put', key: `k${n}`, value: 'x'.repeat(50) };

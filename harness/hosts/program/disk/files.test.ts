@@ -1,6 +1,8 @@
 /**
  * Compares the disk's files with a simple model that tracks each file's current content and its content at the last
  * sync.
+ *
+ * @module-tag drawn
  */
 import fc from 'fast-check';
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
@@ -9,6 +11,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { Files } from './files.ts';
 import { ROOT } from './inodes.ts';
+import { draws } from '../../../../testing/same-draws.ts';
 
 let root: string;
 beforeEach(() => (root = mkdtempSync(join(tmpdir(), 'faultline-files-'))));
@@ -128,7 +131,7 @@ describe('after a power loss', () => {
         follow(steps, folder);
         rmSync(folder, { recursive: true });
       }),
-      { numRuns: 400 },
+      { numRuns: draws(400) },
     );
   });
 });

@@ -9,6 +9,6 @@ test('a connection uses the given local address', async () => {
     socket.destroy();
   });
   const address = { host: '127.0.0.1', port, localAddress: '127.0.0.2' };
-  await expect(postgres.connect(address, postgres.login, 5000)).rejects.toThrow();
+  await expect(postgres.connect(address, postgres.login, 60_000)).rejects.toThrow();
   expect(from).toBe('127.0.0.2');
 });

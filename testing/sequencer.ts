@@ -1,0 +1,41 @@
+/** Divides the test files into shards of about equal duration, and starts the slowest files first. */
+import { readFileSync } from 'node:fs';
+import { relative } from 'node:path';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import DEEP_SECONDS from './deep-seconds.json' with { type: 'json' };
+
+/** Estimates for files that `deep-seconds.json` does not list, with and without a tag. */
+const TAGGED_SECONDS = 8;
+const UNTAGGED_SECONDS = 0.2;
+
+export class ByDuration extends BaseSequencer {
+  override async shard(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const { index, count } = this.ctx.config.shard!;
+    const shards = Array.from({ length: count }, () => ({ seconds: 0, files: [] as TestSpecification[] }));
+    for (const { file, seconds } of this.#slowestFirst(files)) {
+      const shortest = shards.reduce((one, other) => (other.seconds < one.seconds ? other : one));
+      shortest.files.push(file);
+      shortest.seconds += seconds;
+    }
+    return shards[index - 1]!.files;
+  }
+
+  /** Keeps each project's files together, because a worker is reused only for consecutive files of one project. */
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    return this.#slowestFirst(files)
+      .map(({ file }) => file)
+      .sort((a, b) => Number(b.project.config.isolate) - Number(a.project.config.isolate));
+  }
+
+  #slowestFirst(files: readonly TestSpecification[]): { file: TestSpecification; seconds: number }[] {
+    const measured: Record<string, number> = DEEP_SECONDS;
+    return files
+      .toSorted((a, b) => (a.moduleId < b.moduleId ? -1 : 1))
+      .map((file) => {
+        const isTagged = /'(deep|drawn)'|@module-tag/.test(readFileSync(file.moduleId, 'utf8'));
+        const estimate = isTagged ? TAGGED_SECONDS : UNTAGGED_SECONDS;
+        return { file, seconds: measured[relative(this.ctx.config.root, file.moduleId)] ?? estimate };
+      })
+      .sort((a, b) => b.seconds - a.seconds);
+  }
+}
