@@ -18,11 +18,15 @@ export interface Aim {
   runs: number;
   tries: number;
   isOpen: boolean;
+  /** Whether the sequence was taken for being common, so that one run can interrupt it several times. */
+  isCommon?: boolean;
 }
 
 /** A sequence is abandoned after this many runs that tried to interrupt the sequence but never reached it. */
 const MAX_TRIES = 2;
 const MAX_AIMS = 20_000;
+
+const isSingle = ({ plan }: Candidate): boolean => plan.system.nodes === 1;
 
 export class Aims {
   readonly #aims = new Map<string, Aim>();
@@ -33,7 +37,7 @@ export class Aims {
     for (const [text, count] of Object.entries(operations))
       this.#counts[text] = (this.#counts[text] ?? 0) + count;
     // Other nodes can repair what one node loses, so sequences are tracked separately for single-node clusters.
-    const cluster = parent.plan.system.nodes === 1 ? 'single' : 'replicated';
+    const cluster = isSingle(parent) ? 'single' : 'replicated';
     for (const sequence of sequences) {
       const key = [cluster, ...sequence].join('\n');
       const known = this.#aims.get(key);
@@ -44,17 +48,18 @@ export class Aims {
   }
 
   /**
-   * Returns the rarest sequence that has not been interrupted yet. Every fourth call, starting with the first, returns
-   * the most common one instead.
+   * Takes the rarest open sequence. Every fourth call, starting with the first, takes the most common one instead, if
+   * possible from a single-node cluster, where no peer can hide a lost write.
    */
   take(): Aim | undefined {
     const open = [...this.#aims.values()].filter(({ isOpen }) => isOpen);
     const rarity = new Map(open.map((aim) => [aim, rarityOf(aim.sequence, this.#counts)]));
     open.sort((a, b) => rarity.get(a)! - rarity.get(b)! || a.runs - b.runs);
-    const aim = open.at(this.#taken % 4 === 0 ? -1 : 0);
+    const isCommon = this.#taken % 4 === 0;
+    const aim = isCommon ? (open.findLast(({ parent }) => isSingle(parent)) ?? open.at(-1)) : open[0];
     if (aim === undefined) return undefined;
     this.#taken++;
-    return Object.assign(aim, { isOpen: false, tries: aim.tries + 1 });
+    return Object.assign(aim, { isOpen: false, isCommon, tries: aim.tries + 1 });
   }
 
   /** Makes a sequence available again after the run that was meant to interrupt the sequence never reached it. */
@@ -64,7 +69,7 @@ export class Aims {
 }
 
 /** Returns the plan of the run that showed the sequence, with a power loss before the sequence's last operation. */
-export function aimedPlan({ parent: { plan }, sequence }: Aim, seed: number, random: Random): Plan {
+export function aimedPlan({ parent: { plan }, sequence, isCommon }: Aim, seed: number, random: Random): Plan {
   const { operation, ...names } = parseOperation(sequence.at(-1)!)!;
   const following = sequence.slice(0, -1);
   const cut = nemesisEntry({
@@ -72,7 +77,7 @@ export function aimedPlan({ parent: { plan }, sequence }: Aim, seed: number, ran
     on: { before: operation, ...names, ...(following.length > 0 && { following }) },
     loses: pick(['unsynced', 'unsynced', 'torn', 'names'], random),
     for: duration(plan.time / 20),
-    every: duration(2 * plan.time),
+    every: duration(isCommon === true ? plan.time / 8 : 2 * plan.time),
   });
   const same = plan.seed;
   return {

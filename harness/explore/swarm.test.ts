@@ -183,6 +183,9 @@ test('two seeds in three repeat an earlier seed and cut the power, once at each 
     const parent = plans[seeds.network!]!;
     expect([nemesis.slice(0, -1), workload]).toEqual([parent.nemesis, parent.workload]);
   }
+  // Only the most common sequence is interrupted more than once in a run.
+  const pauses = aimed.map(({ nemesis }) => (nemesis.at(-1)!.timing as { every: { min: number } }).every.min);
+  expect(pauses).toEqual([1250, 20_000, 20_000]);
   expect(aimed.map(({ nemesis }) => nemesis.at(-1)!.timing)).toContainEqual(
     expect.objectContaining({
       moment: {
