@@ -95,6 +95,7 @@ const ENTRIES = {
   'supervisor-main': 'dist/harness/hosts/os/supervisor-main.js',
   'proxy-worker': 'dist/harness/hosts/proxy/proxy-worker.js',
   'sandbox-main': 'dist/harness/runner/sandbox-main.js',
+  'container-main': 'dist/harness/runner/container-main.js',
   'tracer-main': 'dist/harness/hosts/lockstep/tracer/tracer-main.js',
   'online-worker': 'dist/harness/judge/online-worker.js',
   'seed-worker': 'dist/harness/explore/seed-worker.js',

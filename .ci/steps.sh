@@ -1,5 +1,6 @@
 # The steps of .ci/run, which sources this file. Steps of each kind start in the order given here.
-PACKAGES=(iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15 openssl)
+PACKAGES=(iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15 openssl
+  docker.io busybox-static socat)
 # From conda-forge, for the tests of `go-test` and the lab template.
 TOOLCHAIN=go-nocgo
 
@@ -82,6 +83,11 @@ lockstep() {
   mapfile -t plans < <(rotate etcd redis-sentinel postgres python)
   SEED=$seed bash .ci/lockstep.sh "${plans[@]}"
 }
+compose() {
+  command -v docker-compose >/dev/null ||
+    micromamba create -q -y -p "$scratch/compose" --override-channels -c conda-forge docker-compose || return
+  PATH=$PATH:$scratch/compose/bin bash .ci/compose.sh faults contained_stale $(rotate shop lost_writes contained_faults killed)
+}
 old_release() {
   micromamba create -q -y -p "$scratch/postgres" --override-channels -c conda-forge postgresql=9.5.4 &&
     faultline run postgres --bin "$scratch/postgres" --time 10s --out "$scratch/old-release"
@@ -116,6 +122,7 @@ step computes soak 'every model agrees with its definition on random histories' 
 
 step waits start "the README's main job" npm start -- --out "$scratch/start"
 step waits real 'real programs' real_programs
+step waits compose 'compose files, directly and with the sandbox in a container' compose
 step waits old-release 'the oldest supported PostgreSQL' old_release
 step waits track-record 'published bugs are found, and not in the releases that fix them' track_record
 step waits tutorial 'the tutorial prints what it shows' node .ci/tutorial.mjs docs/tutorial.md

@@ -75,7 +75,7 @@ async function start(): Promise<void> {
 async function puts(directory: string): Promise<void> {
   const nodes = ['n1', 'n2', 'n3'];
   const needed = [directory, process.cwd(), process.execPath];
-  const host = await startProgramHost(new Namespaces({ nodes, needed, isShaped: false }), {
+  const host = await startProgramHost(new Namespaces({ nodes, identities: {}, needed, isShaped: false }), {
     system,
     nodes,
     directory,

@@ -5,6 +5,7 @@
  * Unlike the nodes of `contract.ts`, programs are not deterministic. A description and its clients run in the harness
  * in real time and may use `node:*` modules.
  */
+import type { Container } from './container.ts';
 import type {
   Client,
   ClientEnv,
@@ -22,7 +23,11 @@ export interface Command {
   readonly argv: readonly string[];
   /** Environment variables added to those of the harness. */
   readonly env?: { readonly [name: string]: string };
+  /** For a command that runs to completion: its timeout in ms. */
+  readonly timeout?: number;
 }
+
+export type StopSignal = `SIG${string}`;
 
 /** An executable that a program needs. */
 export interface Executable {
@@ -163,22 +168,33 @@ export interface NodeProgram {
    */
   status?(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<ProgramStatus | undefined>;
   /** The signal for a graceful shutdown. Defaults to SIGTERM. */
-  readonly stop?: 'SIGTERM' | 'SIGINT' | 'SIGQUIT';
+  readonly stop?: StopSignal;
   /** The user to run as if the harness runs as root, for programs that refuse to run as root. */
   readonly user?: string;
+  /** The container in which all commands of the node run. */
+  readonly container?: Container;
 }
 
 /** A kind of node, such as a master or a storage server. Its nodes are named `KIND1`, `KIND2`, …. */
 export interface Kind extends NodeProgram {
   readonly nodes: SystemTraits['nodes'];
-  /** The kinds that must be ready before this kind starts. */
+  /** The kinds that must be ready, and the jobs that must be complete, before this kind starts. */
   readonly after?: readonly string[];
+  /** The kinds and jobs that must have been started before this kind starts. */
+  readonly afterStart?: readonly string[];
+}
+
+/** A command that runs once, in a container of its own, and must succeed before the first operation. */
+export interface Job extends Pick<Kind, 'after' | 'afterStart'> {
+  readonly container: Container;
+  readonly command: Command;
 }
 
 export interface Program extends NodeProgram {
   readonly needs: readonly Executable[];
   /** If the program also has a `command` or `processes` of its own, the kinds apply only to plans with `system.kinds`. */
   readonly kinds?: { readonly [name: string]: Kind };
+  readonly jobs?: { readonly [name: string]: Job };
   /** The kinds that clients talk to. Defaults to all. */
   readonly clientsTo?: readonly string[];
   /** Forms the cluster. Called once, when all nodes are running but not necessarily ready. */

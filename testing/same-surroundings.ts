@@ -4,3 +4,7 @@ delete process.env['FAULTLINE_QUEUE'];
 delete process.env['FORCE_COLOR'];
 delete process.env['GITHUB_ACTIONS'];
 delete process.env['GITHUB_STEP_SUMMARY'];
+
+// No test may reach the machine's container engine.
+process.env['DOCKER_HOST'] = process.env['CONTAINER_HOST'] = `unix://${import.meta.dirname}/no-engine.sock`;
+delete process.env['FAULTLINE_SANDBOX'];

@@ -64,7 +64,12 @@ export class UnexplorableError extends Error {
 }
 
 export function systemEntryOf({ system }: Plan, { systems }: Catalogue): SystemEntry {
-  return entryOfSystem(system.described ?? system.extension, systems[system.name])!;
+  // As in a plan, `name` is absent from a program's own description and present in an extension.
+  const { name, described, extension } = system;
+  return entryOfSystem(
+    described ? { ...described, name: undefined } : { ...extension, name },
+    systems[name],
+  )!;
 }
 
 /** Builds the parameter space of a plan. Throws `UnexplorableError` if the plan's own faults do not fit it. */

@@ -41,6 +41,8 @@ export type SystemEntry = Pick<
   readonly isRunning?: boolean;
   /** True if the plan lists the machines on which the nodes run. */
   readonly hasMachines?: boolean;
+  /** True if nodes run from container images. */
+  readonly hasImages?: boolean;
   readonly attach?: ProgramSystem['attach'];
   /** The actions available to the `do` fault. */
   readonly actions?: readonly string[];

@@ -7,6 +7,7 @@ import type { CutMode } from '../../nemesis/host.ts';
 import type { NodeId } from '../../systems/contract.ts';
 import type { AttachOptions } from './attached/host.ts';
 import type { Host, HostOptions } from './host.ts';
+import type { NodeIdentities } from './netns/addresses.ts';
 import type { Backend } from './program/backend.ts';
 import type { SshSettings } from './ssh/settings.ts';
 
@@ -20,6 +21,8 @@ export interface HostDefinition {
   readonly needsPorts?: true;
   /** Set if the host runs the plans with `system.machines`, and only those. */
   readonly needsMachines?: true;
+  /** Whether nodes can run from container images, and the sandbox inside a container (`sandbox/place.ts`). */
+  readonly runsImages?: true;
   /** Set if the host runs fewer nodes than a system may have. */
   readonly maxNodes?: number;
   readonly faults: readonly FaultName[];
@@ -29,13 +32,18 @@ export interface HostDefinition {
   /** Whether the same plan and seed always give the same history. */
   readonly isDeterministic: boolean;
   /** Checks whether the host works on this machine. Called for each plan of its kind of system, so it must be quick. */
-  available?(): Promise<Availability>;
+  available?(needs?: Needs): Promise<Availability>;
   /** Describes the host's state for `faultline doctor`. By default, `doctor` runs a small plan instead. */
   diagnose?(): Promise<Diagnosis>;
   readonly start: HostStart;
 }
 
 export type SystemKind = 'modules' | 'programs' | 'maelstrom' | 'running';
+
+/** What the plans that will run need from the machine. */
+export interface Needs {
+  readonly hasImages: boolean;
+}
 
 export type Availability = { readonly available: true } | { readonly available: false; readonly why: string };
 
@@ -82,6 +90,8 @@ export interface SandboxLaunch {
 /** The parts of a plan that a host needs to set up a sandbox. */
 export interface SandboxRun {
   readonly nodes: readonly NodeId[];
+  /** Further host names and fixed addresses of nodes. */
+  readonly identities: NodeIdentities;
   /** The run folder. */
   readonly folder: string;
   readonly seeds: { readonly nodes: number; readonly network: number };

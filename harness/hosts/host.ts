@@ -20,6 +20,8 @@ export interface HostOptions {
   readonly onEvent: (event: HostEvent) => void;
   /** Called with the versions of the external programs that the nodes run, and again if a fault changes them. */
   readonly onPrograms?: (programs: readonly ProgramVersion[]) => void;
+  /** Called with something that the user should know about the run. */
+  readonly onNotice?: (text: string) => void;
   /** Marks to watch from startup. `onMark` is called once for each, with the first node to reach it. */
   readonly marks?: readonly string[];
   readonly onMark?: (mark: string, node: NodeId) => void;

@@ -5,7 +5,7 @@ import type { SystemKind } from '../hosts/definition.ts';
 import { hostNamed, HOSTS, hosts as definitions, type HostName } from '../hosts/registry.ts';
 
 type Traits =
-  | Pick<SystemEntry, 'isProgram' | 'hasPorts' | 'protocol' | 'isRunning' | 'hasMachines'>
+  | Pick<SystemEntry, 'isProgram' | 'hasPorts' | 'protocol' | 'isRunning' | 'hasMachines' | 'hasImages'>
   | undefined;
 
 export function kindOf(system: Traits): SystemKind {
@@ -28,5 +28,6 @@ export function hostOf(data: unknown, system: Traits, hosts: Catalogue['hosts'])
 export function runsOn(system: Traits, name: string): boolean {
   const host = hostNamed(name);
   if ((host?.needsMachines === true) !== (system?.hasMachines === true)) return false;
+  if (system?.hasImages === true && host?.runsImages !== true) return false;
   return host?.runs === kindOf(system) && (host.needsPorts !== true || system?.hasPorts === true);
 }

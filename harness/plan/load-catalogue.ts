@@ -4,9 +4,10 @@ import { shapes } from '../../nemesis/grudge.ts';
 import { isProgram, type AnySystem, type Program } from '../../systems/program.ts';
 import { systems } from '../../systems/index.ts';
 import { isSqlSystem } from '../../systems/programs/sql/system.ts';
+import { hasImages } from '../programs/container-fields.ts';
 import { describesProgram } from '../programs/fields.ts';
 import { workloads } from '../../workloads/index.ts';
-import type { HostDefinition, SystemKind } from '../hosts/definition.ts';
+import type { HostDefinition, Needs, SystemKind } from '../hosts/definition.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { HOSTS, hosts as definitions } from '../hosts/registry.ts';
 import { wrongSystem } from '../hosts/system-shape.ts';
@@ -45,13 +46,14 @@ export async function loadCatalogue(
   const ours = await shipped(plans, overrides);
   const modules = await modulesOf(plans, overrides);
   const known = { ...ours.systems, ...modules.systems };
-  const kinds = plans.map((plan) => kindIn(partIn(plan, 'system', overrides), known));
+  const parts = plans.map((plan) => partIn(plan, 'system', overrides));
+  const kinds = parts.map((system) => kindIn(system, known));
   return {
     ...ours,
     systems: known,
     unusable: modules.unusable,
     workloads: { ...ours.workloads, ...modules.workloads },
-    hosts: { ...hosts, ...(await unavailableHosts(kinds)) },
+    hosts: { ...hosts, ...(await unavailableHosts(kinds, { hasImages: parts.some(hasImages) })) },
   };
 }
 
@@ -83,9 +85,9 @@ function shippedIn(plans: readonly PlanSource[], overrides: Overrides): readonly
 }
 
 /** Returns the entries of the hosts that run these kinds of systems but do not work on this machine. */
-async function unavailableHosts(kinds: readonly SystemKind[]): Promise<Catalogue['hosts']> {
+async function unavailableHosts(kinds: readonly SystemKind[], needs: Needs): Promise<Catalogue['hosts']> {
   const probed = HOSTS.filter((name) => kinds.includes(definitions[name].runs)).map(async (name) => {
-    const availability = await definitions[name].available?.();
+    const availability = await definitions[name].available?.(needs);
     return availability?.available === false ? [[name, availability] as const] : [];
   });
   return Object.fromEntries((await Promise.all(probed)).flat());

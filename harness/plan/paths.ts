@@ -69,6 +69,7 @@ function resolvingPaths(data: unknown, folder: string): unknown {
   // Treat a bare folder name as a relative path. Unlike a module, a folder cannot refer to a built-in name.
   const directory = (path: unknown): unknown =>
     module(typeof path === 'string' && path !== '' && !isSystemPath(path) ? `./${path}` : path);
+  const files = (paths: unknown): unknown => (Array.isArray(paths) ? paths.map(directory) : directory(paths));
   const faults = (entries: unknown): unknown =>
     Array.isArray(entries)
       ? entries.map((entry: unknown) =>
@@ -82,7 +83,14 @@ function resolvingPaths(data: unknown, folder: string): unknown {
   };
   return changing(data, {
     system: (system) =>
-      changing(system, { name: module, program: module, bin: directory, folder: directory, machines }),
+      changing(system, {
+        name: module,
+        program: module,
+        bin: directory,
+        folder: directory,
+        machines,
+        compose: files,
+      }),
     workload: (workload) => changing(workload, { name: module }),
     nemesis: faults,
     schedule: faults,

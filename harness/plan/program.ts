@@ -1,5 +1,6 @@
 /** Builds the catalogue entry and the program fields of a `system` section that describes or extends a program. */
 import { operationsOf } from '../programs/clients/index.ts';
+import { hasImages } from '../programs/container-fields.ts';
 import { DESCRIBED_NODES, type ProgramSpec } from '../programs/described.ts';
 import type { Extension } from '../programs/extended.ts';
 import { portsOf } from '../programs/ports.ts';
@@ -32,7 +33,9 @@ export function entryOfSystem(system: unknown, named: SystemEntry | undefined): 
   });
 }
 
-function extendedEntry(system: unknown, base: SystemEntry): SystemEntry {
+function extendedEntry(system: unknown, named: SystemEntry): SystemEntry {
+  // The services of a compose file replace the nodes of a named system.
+  const base = own(system, 'compose') === undefined ? named : { ...named, shape: shapeOf(system) };
   const client = own(system, 'client');
   const listed = own(client, 'operations');
   const marks = entriesOf(own(system, 'marks'));
@@ -48,6 +51,7 @@ function extendedEntry(system: unknown, base: SystemEntry): SystemEntry {
     ...(!isRunning && onMachines(system, base)),
     ...(count !== undefined && { nodes: { default: count, min: count, max: count } }),
     ...(own(system, 'ports') !== undefined && { hasPorts: true }),
+    ...(hasImages(system) && { hasImages: true }),
     ...(isRunning && {
       isRunning,
       marks: {},

@@ -11,6 +11,7 @@ import { withAbsolutePaths } from './paths.ts';
 import type { Plan } from './plan.ts';
 import type { PlanProblem } from './problem.ts';
 import { DEFAULTS } from './schema.ts';
+import { withServices } from './services.ts';
 import { checkShape } from './shape.ts';
 import { earlierFaults, fewerOperations } from './shorter-time.ts';
 import { locate, MAX_CHARS, parseYaml, position, toData, type Source } from './source.ts';
@@ -59,15 +60,17 @@ export function resolvePlan(
   const content = toData(doc);
   if ('mistakes' in content) return { problems: bounded([...syntax, ...content.mistakes], inText) };
 
-  const given = withAbsolutePaths(emptyAsNone(content.data), dirname(file));
-  const written = discarding(isolatingTargets(targetingTriggers(given)));
+  const given = withServices(withAbsolutePaths(emptyAsNone(content.data), dirname(file)), catalogue);
+  const written = discarding(isolatingTargets(targetingTriggers(given.data)));
   const sets = (...fields: readonly string[]): boolean =>
     settings.some(({ path }) => fields.includes(String(path[0])));
   const isShortened = overrides.time !== undefined;
-  const { data, remark } =
+  const { data, remark: moved } =
     isShortened && !sets('nemesis', 'schedule') ? earlierFaults(written, planned) : { data: written };
   const shape = checkShape(data);
-  const mistakes = firstOfEach([...shape.mistakes, ...checkSemantics(data, catalogue)]);
+  const meaning = given.mistakes.length > 0 ? given.mistakes : checkSemantics(data, catalogue);
+  const mistakes = firstOfEach([...shape.mistakes, ...meaning]);
+  const remark = [...given.notes, ...(moved === undefined ? [] : [moved])].join('; ');
   const problems = [
     ...bounded(syntax, inText),
     ...misfits.map(({ path, ...words }) => ({ ...noPlace(file, path), ...words })),
@@ -84,7 +87,7 @@ export function resolvePlan(
   return {
     plan: fitting,
     ...(shape.plan.seed === undefined && { isSeedDrawn: true }),
-    ...(remark !== undefined && { remark }),
+    ...(remark !== '' && { remark }),
   };
 }
 

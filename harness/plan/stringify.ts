@@ -6,6 +6,7 @@ import type { Goals } from '../../checkers/run/goals.ts';
 import { isSimulator } from '../hosts/registry.ts';
 import { QUIET } from '../hosts/sim/settings.ts';
 import { writtenSystem } from '../hosts/system.ts';
+import { hasImages } from '../programs/container-fields.ts';
 import { exploredAsWritten } from './exploration.ts';
 import { entryToFields } from './fault-fields.ts';
 import type { Plan } from './plan.ts';
@@ -18,8 +19,9 @@ const ON_ONE_LINE = ['bugs', 'ops', 'checks', 'require', 'seeds', 'latency', 'fs
 
 /** `folder` is the destination directory; module paths are made relative to it. */
 export function stringifyPlan(plan: Plan, folder?: string): string {
-  const { durations, described, extension, layout, ...given } = plan.system;
+  const { durations, described, extension, layout, launches: _, ...given } = plan.system;
   const placed = (path: string): string => (folder === undefined ? path : writtenSystem(path, folder));
+  const { compose } = described ?? extension ?? {};
   const system = {
     ...given,
     name: placed(given.name),
@@ -27,6 +29,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(given.bin !== undefined && { bin: placed(given.bin) }),
     ...(extension && { ...extension, folder: placed(extension.folder) }),
     ...(described && { ...described, name: given.name, folder: placed(described.folder) }),
+    ...(compose !== undefined && { compose: [compose].flat().map(placed) }),
   };
   const withPlacedRelease = <Entry extends { readonly fault: string }>(entry: Entry): Entry =>
     entry.fault === 'upgrade' && 'to' in entry ? { ...entry, to: placed(String(entry.to)) } : entry;
@@ -76,9 +79,9 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.explore && { explore: exploredAsWritten(plan.explore, durations) }),
   };
   const doc = new Document(z.encode(planSchema, written), { aliasDuplicateObjects: false });
-  // Omit fields that have no effect. Also omit the generated `system.name` of a program that has `system.at`: the name
-  // would be read back as a reference to a built-in system.
-  if (described?.at !== undefined) doc.deleteIn(['system', 'name']);
+  // Omit fields that have no effect. Also omit the generated `system.name` of a program that has `system.at` or
+  // images: the name would be read back as a reference to a built-in system.
+  if (described?.at !== undefined || hasImages(described)) doc.deleteIn(['system', 'name']);
   if (layout?.kinds !== undefined) doc.deleteIn(['system', 'nodes']);
   if (Object.keys(plan.seeds).length === 0) doc.delete('seeds');
   if (!isSimulator(plan.host) && isDeepStrictEqual(plan.sim, QUIET)) doc.delete('sim');

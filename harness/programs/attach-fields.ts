@@ -49,7 +49,7 @@ export const attachFields = {
     header: text('a header name').optional().describe('Sends `token` as the value of this header instead.'),
   })
     .optional()
-    .describe('Credentials for the nodes in `at`.'),
+    .describe('Credentials for the nodes in `at`, or for nodes that run from images.'),
   tls: z
     .union(
       [
@@ -66,7 +66,9 @@ export const attachFields = {
       { error: 'true, or a mapping such as { ca: ca.pem }' },
     )
     .optional()
-    .describe('Connects to the nodes in `at` with TLS, and verifies their certificates.'),
+    .describe(
+      'Connects to the nodes in `at`, or to nodes that run from images, with TLS, and verifies their certificates.',
+    ),
   faults: fields({
     crash: ofNode.describe('How to kill a node and start it again.'),
     pause: ofNode.describe('How to suspend a node and resume it.'),

@@ -1,6 +1,9 @@
 /** Builds a system from a plan's own description of a program. `extended.ts` applies all fields except the commands. */
 import type { Executable, Kind, NodeProgram, ProgramNode, ProgramSystem } from '../../systems/program.ts';
+import type { Launches } from '../compose/launches.ts';
 import { placed } from '../hosts/executables.ts';
+import { inContainers } from './contained.ts';
+import { imagesOf } from './container-fields.ts';
 import { fieldsOfKind, type NodeFields } from './extended-node.ts';
 import { extendedSystem, type Extension } from './extended.ts';
 import { fillIn } from './template-vars.ts';
@@ -17,7 +20,11 @@ export interface ProgramSpec extends Extension {
 }
 
 /** `args` are added to the command of every node. */
-export function describedSystem(described: ProgramSpec, args: readonly string[] = []): ProgramSystem {
+export function describedSystem(
+  described: ProgramSpec,
+  args: readonly string[] = [],
+  launches?: Launches,
+): ProgramSystem {
   const { name, leader = 'leader', kinds } = described;
   const parts = Object.entries(kinds ?? {}).map(([kind, { after = [] }]): [string, Kind] => [
     kind,
@@ -27,12 +34,14 @@ export function describedSystem(described: ProgramSpec, args: readonly string[] 
       after: [after].flat(),
     },
   ]);
-  const commands = described.at === undefined ? commandLinesOf(described) : [];
+  const commands = (described.at ?? described.compose) === undefined ? commandLinesOf(described) : [];
   const bare: ProgramSystem = {
     name,
     about: described.at
       ? `a running system at ${Object.values(described.at).join(', ')}`
-      : `a program of your own: ${commands.map((words) => words.join(' ')).join('; ')}`,
+      : described.compose
+        ? `the services ${Object.keys(kinds ?? {}).join(', ')}`
+        : `a program of your own: ${[...imagesOf(described), ...commands.map((words) => words.join(' '))].join('; ')}`,
     roles: [leader],
     leaderRole: leader,
     nodes: DESCRIBED_NODES,
@@ -48,7 +57,8 @@ export function describedSystem(described: ProgramSpec, args: readonly string[] 
       ...(kinds ? { kinds: Object.fromEntries(parts) } : commandsOf(described)),
     },
   };
-  return extendedSystem(bare, { ...described, args });
+  const fields = { ...described, args };
+  return extendedSystem(inContainers(bare, fields, launches, true), fields);
 }
 
 function commandsOf(fields: NodeFields): NodeProgram {
@@ -60,11 +70,12 @@ function commandsOf(fields: NodeFields): NodeProgram {
   };
 }
 
-/** Returns the command of every process of every kind. */
+/** Returns the command of every process that does not run from an image. */
 function commandLinesOf(described: ProgramSpec): readonly (readonly string[])[] {
   const kinds = described.kinds === undefined ? [undefined] : Object.keys(described.kinds);
   return kinds
     .map((kind) => fieldsOfKind(described, kind))
+    .filter(({ image }) => image === undefined)
     .flatMap(({ command = [], processes }) =>
       processes === undefined ? [command] : Object.values(processes),
     );

@@ -10,6 +10,7 @@ import { needsOf, placed } from '../hosts/executables.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { operationsOf, prepareClients } from './clients/index.ts';
 import type { CreateClient } from './clients/module-client.ts';
+import { hasImages } from './container-fields.ts';
 import { extendedNode, fieldsOfKind, type NodeFields } from './extended-node.ts';
 import { definesClient, type ProgramFields } from './fields.ts';
 import { portsOf } from './ports.ts';
@@ -38,7 +39,7 @@ export function extendedSystem(base: ProgramSystem, fields: NodeFields): Program
     marks: { ...base.marks, ...Object.fromEntries(described) },
     program: extendedProgram(base, fields),
     async prepare(config, load) {
-      for (const kind of kindsOf(fields)) checkProbeFiles(kind);
+      for (const kind of kindsOnMachine(fields)) checkProbeFiles(kind);
       await base.prepare?.(config, load);
     },
   };
@@ -86,8 +87,10 @@ function extendedProgram({ program, leaderRole }: ProgramSystem, fields: NodeFie
   };
 }
 
-function kindsOf(system: NodeFields): readonly NodeFields[] {
-  return [undefined, ...Object.keys(system.kinds ?? {})].map((kind) => fieldsOfKind(system, kind));
+/** Returns the fields of the kinds whose commands use the machine's files, not those of an image. */
+function kindsOnMachine(system: NodeFields): readonly NodeFields[] {
+  const kinds = [undefined, ...Object.keys(system.kinds ?? {})].map((kind) => fieldsOfKind(system, kind));
+  return kinds.filter((kind) => !hasImages(kind));
 }
 
 /** Throws if a probe's command is a path that does not exist, because nodes would then seem not to answer. */
@@ -104,7 +107,7 @@ function checkProbeFiles({ ready, status, setup, files = {}, folder }: NodeField
 
 /** Returns the executables that probes and `prepare` need. A missing one would otherwise look like a node failure. */
 function toolsOf(system: NodeFields): readonly Executable[] {
-  const probes = kindsOf(system)
+  const probes = kindsOnMachine(system)
     .filter(({ env }) => env?.['PATH'] === undefined)
     .flatMap(({ ready, status, prepare = [] }) => [ready, status, ...[prepare].flat()]);
   const needs = probes.flatMap((probe) =>

@@ -9,6 +9,7 @@ import { TOPOLOGIES } from '../hosts/stdio/topologies.ts';
 import { attachFields } from './attach-fields.ts';
 import { commandLine } from './command-line.ts';
 import { machineFields } from './machine-fields.ts';
+import { composeFields, hasImages, imageFields } from './container-fields.ts';
 import { METHODS, action, port, prepare, ready, status } from './probe-fields.ts';
 import { forms, sqlFields } from './sql-fields.ts';
 
@@ -33,7 +34,7 @@ export const FUNCTIONS = [
 const REQUEST = new RegExp(`^(${METHODS.join('|')}) (/\\S*)$`);
 
 /** Node names are also folder names. `c` followed only by digits is reserved for clients. */
-const NODE_NAME = /^(?!c\d*$)[A-Za-z0-9][A-Za-z0-9_-]{0,31}$/;
+const NODE_NAME = /^(?!c\d*$)[A-Za-z0-9][A-Za-z0-9_-]{0,69}$/;
 
 const request = z
   .string({ error: 'a request such as GET /kv/{key}' })
@@ -137,6 +138,9 @@ const list = fields({
 const PART_NAME = 'a name made of lowercase letters, digits and "-"';
 const partName = z.string().regex(/^[a-z][a-z\d-]{0,23}$/, { error: PART_NAME });
 
+const KIND_NAME = 'a name made of letters, digits, "-" and "_"';
+const kindName = z.string().regex(/^[A-Za-z0-9][\w-]{0,62}$/, { error: KIND_NAME });
+
 /** The fields that describe a node. A value set on a node kind overrides the value set on `system`. */
 const nodeFields = {
   command: commandLine
@@ -189,6 +193,7 @@ const nodeFields = {
   status: status
     .optional()
     .describe("How to query a node's role. Required for faults that target the leader or a role."),
+  ...imageFields,
 };
 
 const kind = fields({
@@ -206,9 +211,10 @@ export const programFields = {
   ...nodeFields,
   ...attachFields,
   ...machineFields,
+  ...composeFields,
   kinds: z
-    .record(partName, kind, {
-      error: ({ code }) => (code === 'invalid_key' ? PART_NAME : 'a mapping of kinds'),
+    .record(kindName, kind, {
+      error: ({ code }) => (code === 'invalid_key' ? KIND_NAME : 'a mapping of kinds'),
     })
     .optional()
     .describe(
@@ -267,7 +273,8 @@ export const programFields = {
 export function describesProgram(system: unknown): boolean {
   const parts = [system, ...Object.values(own(system, 'kinds') ?? {})];
   const hasCommand = parts.some((part) => (own(part, 'command') ?? own(part, 'processes')) !== undefined);
-  if (own(system, 'at') !== undefined) return hasCommand || own(system, 'name') === undefined;
+  if (own(system, 'at') !== undefined || hasImages(system))
+    return hasCommand || own(system, 'name') === undefined;
   return hasCommand || (own(system, 'kinds') !== undefined && own(system, 'name') === undefined);
 }
 

@@ -1,9 +1,11 @@
 /** Resolves the system that a plan names, extends or describes. */
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
+import type { Launches } from '../compose/launches.ts';
 import type { Layout } from '../fields/topology.ts';
 import { systemNamed } from '../hosts/system.ts';
 import { withoutServers, withOwnData } from './attached.ts';
+import { inContainers } from './contained.ts';
 import { describedSystem, type ProgramSpec } from './described.ts';
 import { extendedSystem, type Extension } from './extended.ts';
 import { maelstromSystem } from './maelstrom/system.ts';
@@ -15,6 +17,7 @@ interface NamedSystem {
   readonly extension?: Extension;
   readonly args?: readonly string[];
   readonly layout?: Layout;
+  readonly launches?: Launches;
 }
 
 /** Returns the plan's system. Rejects with `SetupError` if it cannot be loaded. */
@@ -27,17 +30,21 @@ export async function systemOf(named: NamedSystem): Promise<SystemTraits> {
   return count === undefined ? system : { ...system, nodes: { default: count, min: count, max: count } };
 }
 
-async function withFields({ name, described, extension, args }: NamedSystem): Promise<SystemTraits> {
+async function withFields({
+  name,
+  described,
+  extension,
+  args,
+  launches,
+}: NamedSystem): Promise<SystemTraits> {
   if (described !== undefined)
     return described.protocol !== undefined
       ? maelstromSystem(described)
-      : withPlanSql(describedSystem(described, args), described);
+      : withPlanSql(describedSystem(described, args, launches), described);
   const named = await systemNamed(name);
   if (!isProgram(named) || (extension ?? args) === undefined) return named;
-  const system = extension?.at === undefined ? named : withoutServers(named);
-  return extendedSystem(extension ? withPlanSql(system, extension) : system, {
-    folder: process.cwd(),
-    ...extension,
-    args,
-  });
+  const fields = { folder: process.cwd(), ...extension, args };
+  const system =
+    extension?.at === undefined ? inContainers(named, fields, launches, false) : withoutServers(named);
+  return extendedSystem(extension ? withPlanSql(system, extension) : system, fields);
 }

@@ -122,6 +122,7 @@ export async function realRun(
       onMark: (mark, node) => recordReached(history, mark, node),
       onPrograms: (programs) => onEvent({ kind: 'programs', programs }),
       position: () => ({ index: file.length, time: Math.round(ms() * 1e6) }),
+      onNotice: (text) => onEvent({ kind: 'notice', text }),
       onAttached: (prefix) =>
         history.record({ process: 'host', type: 'info', f: 'attached', value: { prefix } }),
       onLost: (reason) => {

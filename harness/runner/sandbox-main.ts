@@ -2,6 +2,7 @@
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
+import { securing } from '../hosts/attached/access.ts';
 import { diskPlanOf } from '../hosts/program/disk/disk-plan.ts';
 import { startProgramHost } from '../hosts/program/host.ts';
 import type { SandboxRun } from '../hosts/definition.ts';
@@ -60,6 +61,8 @@ async function startHost(
     executable: program,
     bin: plan.system.bin,
     user,
+    planFolder: (described ?? extension)?.folder,
+    secure: securing({ folder: '/', ...(described ?? extension) }),
     disks: diskPlanOf([...plan.nemesis, ...(plan.schedule ?? []), ...schedule], plan.traceFiles),
   });
 }

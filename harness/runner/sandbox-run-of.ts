@@ -1,6 +1,7 @@
 /** Translates a plan into what its host needs to set up a sandbox. Both the harness and the sandbox process use it. */
 import { fileURLToPath } from 'node:url';
 import type { RecordedFault } from '../../nemesis/index.ts';
+import { pathsOf } from '../compose/launches.ts';
 import type { SandboxRun, SandboxStart } from '../hosts/definition.ts';
 import { hosts } from '../hosts/registry.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
@@ -31,10 +32,16 @@ export function sandboxRunOf(
   const own = [folder, process.cwd(), process.execPath, fileURLToPath(import.meta.url)];
   return {
     nodes: nodeNames(plan),
+    identities: system.launches?.identities ?? {},
     folder,
     seeds: { nodes: seedOf(plan, 'nodes', 'nodes'), network: seedOf(plan, 'network', 'network') },
     faults,
-    visiblePaths: [...own, ...named.flatMap((path) => path ?? []), ...upgradesIn(faults)],
+    visiblePaths: [
+      ...own,
+      ...named.flatMap((path) => path ?? []),
+      ...upgradesIn(faults),
+      ...pathsOf(system.launches),
+    ],
   };
 }
 

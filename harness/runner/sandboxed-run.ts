@@ -2,25 +2,25 @@
  * Executes a run whose nodes are external programs in a child process, which is sandboxed if the machine allows
  * (`hosts/sandbox/enter.ts`). This module relays the child's events and forwards commands to the child.
  */
-import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
-import { builtModule } from '../built.ts';
 import { redactorOf, streamRedactorOf } from '../hosts/attached/secrets.ts';
-import { LIFELINE, SANDBOX_STDIO, sandboxEnvironment } from '../hosts/sandbox/enter.ts';
+import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { withoutRedirections } from '../hosts/sandbox/environment.ts';
 import { MAX_OUTPUT } from '../hosts/os/output-limit.ts';
 import { hosts } from '../hosts/registry.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { isSystemPath } from '../hosts/system.ts';
+import type { Plan } from '../plan/index.ts';
 import { connect, errorFrom, type Peer, type SerializedError } from '../rpc.ts';
 import { describeFailure } from '../words/failure-cause.ts';
 import type { RunHandle } from './live.ts';
-import type { Ending, Running } from './running.ts';
+import { startContainedSandbox } from './contained-sandbox.ts';
+import type { Ending, Running, RunOptions } from './running.ts';
 import type { SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
-import { sandboxRunOf, sandboxStartOf } from './sandbox-run-of.ts';
+import { startSandbox, type SandboxProcess } from './sandbox-process.ts';
+import { sandboxRunOf } from './sandbox-run-of.ts';
+import { setUpSandbox } from './sandbox-setup.ts';
 
-const MAIN = fileURLToPath(builtModule(import.meta.url, 'sandbox-main'));
 /** How many characters of the sandbox's output are kept to explain a crash. */
 const OUTPUT_TAIL = 20_000;
 /** Time in ms for the sandbox to exit after an interrupt. Needed if a client module is stuck in an endless loop. */
@@ -30,23 +30,17 @@ export const inSandbox: Running = async (plan, folder, options) => {
   const { signal, schedule, onEvent } = options;
   // Ignore the dashboard in a deterministic run: its commands arrive in real time, so the run could not be repeated.
   const live = hosts[plan.host].isDeterministic || plan.network?.lockstep === true ? undefined : options.live;
-  const run = sandboxRunOf(plan, folder.path, schedule);
-  const launch = await sandboxStartOf(plan).launch([process.execPath, MAIN], run);
-  const [program = '', ...args] = launch.argv;
-  const isShipped = plan.system.described === undefined && !isSystemPath(plan.system.name);
-  const sandbox = spawn(program, args, {
-    // Use a separate session, so that Ctrl-C reaches only the harness, which ends the run gracefully.
-    detached: true,
-    stdio: [...SANDBOX_STDIO, 'ipc'],
-    serialization: 'advanced',
-    env: { ...withoutRedirections(sandboxEnvironment(), { isShipped }), ...launch.env },
-  });
+  const sandbox = await start(plan, folder.path, options);
+  if (sandbox === undefined) {
+    appendFileSync(folder.history, '');
+    return { interrupted: true, seen: undefined };
+  }
   const fields = plan.system.described ?? plan.system.extension ?? {};
   const redact = redactorOf(fields);
   const output = captureOutput(sandbox, folder.clientLog, () => streamRedactorOf(fields));
   let ending: Ending | undefined;
   let failure: SerializedError | undefined;
-  const peer: Peer<SandboxApi> = connect<SandboxApi, SandboxOwner>(sandbox, {
+  const peer: Peer<SandboxApi> = connect<SandboxApi, SandboxOwner>(sandbox.channel, {
     calls: { mayEnd: (violation) => live?.mayEnd?.(violation) ?? true },
     events: {
       event: onEvent,
@@ -65,12 +59,12 @@ export const inSandbox: Running = async (plan, folder, options) => {
     void peer.emit('interrupt');
     endTimer = setTimeout(() => {
       ending ??= { interrupted: true, seen: undefined };
-      sandbox.stdio[LIFELINE]?.destroy();
+      sandbox.kill();
     }, END_TIMEOUT);
   };
   signal.addEventListener('abort', end, { once: true });
   void peer.emit('run', {
-    plan,
+    plan: sandbox.plan,
     schedule,
     task: options.task,
     folder: folder.path,
@@ -79,15 +73,10 @@ export const inSandbox: Running = async (plan, folder, options) => {
     asks: live?.mayEnd !== undefined,
   });
   if (signal.aborted) end();
-  // All processes in the sandbox end when its first process exits.
-  const how = await new Promise<string>((resolve) => {
-    sandbox.once('error', (error) => resolve(error.message));
-    sandbox.once('close', (code, killed) => resolve(killed ?? `exit code ${code}`));
-  });
+  const { how, abandoned: reason } = await sandbox.ended;
   signal.removeEventListener('abort', end);
   clearTimeout(endTimer);
   peer.close(new Error('the sandbox has ended'));
-  const reason = launch.finish?.();
   if (reason !== undefined) {
     const advice = hosts[plan.host].runs === 'maelstrom' ? 'run it without lockstep' : 'use --host netns';
     return {
@@ -99,11 +88,30 @@ export const inSandbox: Running = async (plan, folder, options) => {
   if (failure !== undefined)
     throw failure.name === 'SetupError' ? new SetupError(failure.message) : errorFrom(failure);
   if (ending !== undefined) return { ...ending, interrupted: signal.aborted };
-  const availability = await hosts[plan.host].available?.();
+  const availability = await hosts[plan.host].available?.({
+    hasImages: sandbox.plan.system.launches !== undefined,
+  });
   if (availability?.available === false)
     throw new SetupError(`host ${plan.host} is not available: ${availability.why}`);
   throw new Error(describeFailure(`the sandbox ended unexpectedly (${how})`, output()));
 };
+
+/** Returns the sandbox with the plan to send to it, or undefined if the run was interrupted first. */
+async function start(
+  given: Plan,
+  folder: string,
+  options: RunOptions,
+): Promise<(SandboxProcess & { readonly plan: Plan }) | undefined> {
+  const setup = await setUpSandbox(given, options).catch((error: unknown) => {
+    if (!options.signal.aborted) throw error;
+  });
+  if (setup === undefined) return undefined;
+  const { plan, container } = setup;
+  const isShipped = plan.system.described === undefined && !isSystemPath(plan.system.name);
+  const env = withoutRedirections(sandboxEnvironment(), { isShipped });
+  const request = { plan, run: sandboxRunOf(plan, folder, options.schedule), env };
+  return { ...(container ? startContainedSandbox(container, request) : await startSandbox(request)), plan };
+}
 
 /** Returns a handle that forwards dashboard commands to the sandbox. */
 function handleOf(sandbox: Peer<SandboxApi>): RunHandle {
@@ -119,15 +127,15 @@ function handleOf(sandbox: Peer<SandboxApi>): RunHandle {
 
 /** Appends the sandbox's output, mostly that of client programs, to `file`. Returns a function that gives its last lines. */
 function captureOutput(
-  { stdout, stderr }: ChildProcess,
+  { output }: SandboxProcess,
   file: string,
   newRedactor: () => (chunk: string) => string,
 ): () => readonly string[] {
   let tail = '';
   let size = 0;
-  for (const stream of [stdout, stderr]) {
+  for (const stream of output) {
     const redact = newRedactor();
-    stream?.setEncoding('utf8').on('data', (text: string) => {
+    stream.setEncoding('utf8').on('data', (text: string) => {
       const chunk = redact(text);
       tail = (tail + chunk).slice(-OUTPUT_TAIL);
       if (size > MAX_OUTPUT) return;

@@ -44,6 +44,7 @@ test('reports each finding with a figure or a reason, and leaves no files', { ta
     'fsync',
     'terminal',
     'characters',
+    'engine',
     ...HOSTS.map((host) => `host ${host}`),
   ];
   expect(findings.map(({ name }) => name)).toEqual(names);

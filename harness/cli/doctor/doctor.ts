@@ -1,5 +1,6 @@
 /** Implements `faultline doctor`: reports which features work on this machine. */
 import chalk from 'chalk';
+import { containers } from '../../doctor/containers.ts';
 import { looked, type Finding, type Section } from '../../doctor/finding.ts';
 import { hosts } from '../../doctor/hosts.ts';
 import { machine } from '../../doctor/machine.ts';
@@ -29,6 +30,7 @@ export async function doctor({
     ['network', network, true],
     ['disk', () => results(out), true],
     ['terminal', terminal, false],
+    ['containers', containers, false],
     ['hosts', hosts, true],
   ] as const;
   const sections: Section[] = [];

@@ -14,7 +14,7 @@ export function initCommand(): Command {
     .description('create a starter project: a replicated key-value store, its client and test plans')
     .argument(
       '[name]',
-      `directory to create; must not exist. Required, except with --for go-lab, where it defaults to ${LAB_NAME}`,
+      `directory to create; must not exist. Defaults to ${LAB_NAME} for a Go lab; for a compose file, the plan's file or directory, by default faultline.yaml`,
     )
     .option('--program', 'create a Python server instead, as a template for testing an existing program')
     .addOption(
@@ -26,10 +26,8 @@ export function initCommand(): Command {
     .addOption(
       new Option(
         '--from <path>',
-        'with --for go-lab, copy the solution in this repository or package into the project',
-      )
-        .implies({ for: 'go-lab' })
-        .conflicts('program'),
+        'write a plan for this compose file; or, for a directory, copy the Go lab solution in it into the project',
+      ).conflicts('program'),
     )
     .addHelpText(
       'after',
@@ -37,23 +35,33 @@ export function initCommand(): Command {
 Creates NAME/ with a system in plain JavaScript (NAME/system), a passing plan, a plan with a seeded bug, a
 plan for "faultline explore" and a README. The project has no dependencies to install.
 
-With --from, the repository is only read. Repeat the command to update the project's copy of the code.
+With --from and a compose file, only a plan is written. With --from and a Go lab, the repository is only
+read. Repeat the command to update the project's copy of the code.
 
-Exit codes: 0 created, 254 the name is invalid or already exists (nothing is written), or the solution is
-not found or does not build.
+Exit codes: 0 created, 254 the name is invalid or already exists (nothing is written), the compose file
+is not supported, or the solution is not found or does not build.
 
 Examples:
   faultline init demo
   cd demo && faultline run plan.yaml && faultline run bug.yaml
   faultline init systems/ledger
   faultline init mine --program && cd mine && faultline run plan.yaml
+  faultline init --from compose.yaml && faultline run
   faultline init mylab --for go-lab && cd mylab && go build -o server . && faultline run plan.yaml
   faultline init --for go-lab --from ~/6.5840`,
     )
     .action(
       async (given: string | undefined, { program, for: what, from }: InitOptions, command: Command) => {
+        if (from !== undefined && what === undefined && /\.(ya?ml|json)$/i.test(from)) {
+          const { initFromCompose } = await import('./compose/from-compose.ts');
+          process.exitCode = initFromCompose(given, from);
+          return;
+        }
         const name =
-          given ?? (what === 'go-lab' ? LAB_NAME : command.error("error: missing required argument 'name'"));
+          given ??
+          (what === 'go-lab' || from !== undefined
+            ? LAB_NAME
+            : command.error("error: missing required argument 'name'"));
         if (from !== undefined) {
           const { initFromLab } = await import('./go-lab/from-lab.ts');
           process.exitCode = await initFromLab(name, from);

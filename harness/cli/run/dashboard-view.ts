@@ -47,4 +47,4 @@ export function dashboardView(
 }
 
 /** The events that are printed after the dashboard closes. */
-const STAYS: readonly RunEvent['kind'][] = ['started', 'host', 'violation', 'watch-lost', 'judged'];
+const STAYS: readonly RunEvent['kind'][] = ['started', 'notice', 'host', 'violation', 'watch-lost', 'judged'];

@@ -53,6 +53,7 @@ export async function withLockstepMessages(
 ): Promise<Hosted | undefined> {
   const { file, plan } = hosted;
   if (trialOf(plan).isDeterministic || hosts[plan.host].runs !== 'maelstrom') return hosted;
+  if (process.platform !== 'linux') return hosted;
   const set = [...(overrides.set ?? []), 'network.lockstep=true'];
   return load(file, { ...overrides, set, seed: plan.seed });
 }

@@ -49,6 +49,9 @@ export function plainPrinter(
         for (const { name, version, path } of event.programs)
           write(printableLine(`${name} ${version} (${shownSystem(path)})`));
         return;
+      case 'notice':
+        write(printableLine(event.text));
+        return;
       case 'up':
         write(at(event.ms, `all nodes up`));
         return;

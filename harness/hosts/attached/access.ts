@@ -8,6 +8,17 @@ import type { Address, Credentials } from '../../../systems/program.ts';
 import { SetupError } from '../prepare.ts';
 import { ENDPOINT, VARIABLE, type AttachSettings } from './settings.ts';
 
+/** Returns a function that adds the credentials and certificates to the address of a node that Faultline has started. */
+export function securing(settings: AttachSettings): (address: Address, node: NodeId) => Address {
+  const login = settings.login && credentialsOf(settings.login);
+  const tls = settings.tls && certificatesOf(settings.tls, settings.folder);
+  return (address, servername) => ({
+    ...address,
+    ...(login && { login }),
+    ...(tls && { tls: { servername, ...tls } }),
+  });
+}
+
 /** Returns a function that gives the address of a node's port. Throws `SetupError` if a variable or file is missing. */
 export function accessOf(settings: AttachSettings): (node: NodeId, port: number) => Address {
   const login = settings.login && credentialsOf(settings.login);

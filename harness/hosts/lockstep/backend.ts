@@ -1,11 +1,12 @@
 /** The backend of host `lockstep`. Nodes live in the same namespaces as on `netns`; the tracer injects the faults. */
 import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
+import type { ContainerSupport } from '../containers/containers.ts';
 import { addressOf, BLACKHOLE_ADDRESS, WATCH_ADDRESS } from '../netns/addresses.ts';
 import { NodeNamespaces, type NodeNamespacesOptions } from '../netns/node-namespaces.ts';
 import type { Backend, NodeDisk, NodeSandbox } from '../program/backend.ts';
 import type { DiskOptions } from '../program/disk/disk.ts';
-import { NODE_VARIABLE } from './protocol.ts';
+import { NODE_VARIABLE, TRACER_FOLDER } from './protocol.ts';
 import { MomentWatches, request } from './requests.ts';
 import { TUNING } from './tuning.ts';
 
@@ -18,7 +19,7 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
 
   override async up(): Promise<void> {
     await super.up();
-    const endpoints = [...this.nodes, CLIENTS].map((end) => [addressOf(end, this.nodes), end] as const);
+    const endpoints = [...this.nodes, CLIENTS].map((end) => [addressOf(end, this), end] as const);
     request('setNetwork', {
       endpoints: Object.fromEntries(endpoints),
       harness: WATCH_ADDRESS,
@@ -29,6 +30,14 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
   override shown(folder: string, node: NodeId): Promise<string> {
     request('keepInMemory', folder);
     return super.shown(folder, node);
+  }
+
+  override containerSupport(): ContainerSupport {
+    return {
+      ...super.containerSupport(),
+      needed: [TRACER_FOLDER],
+      onMounted: (root, mounts) => request('setMounts', root, mounts),
+    };
   }
 
   override place(node: NodeId): NodeSandbox {

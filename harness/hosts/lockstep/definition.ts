@@ -4,18 +4,19 @@ import { netns } from '../netns/definition.ts';
 
 export const lockstep: HostDefinition = {
   runs: 'programs',
+  runsImages: true,
   faults: netns.faults,
   cutModes: netns.cutModes,
   isVirtual: true,
   isDeterministic: true,
-  available: async () => (await import('./support.ts')).lockstepAvailability(),
+  available: async (needs) => (await import('./support.ts')).lockstepAvailability(needs),
   diagnose: async () => (await import('./support.ts')).diagnose(),
   start: {
     driver: 'sandbox',
     launch: async (argv, run) => (await import('./launch.ts')).launchDriver(argv, run),
-    async backend({ nodes, visiblePaths }) {
+    async backend({ nodes, identities, visiblePaths }) {
       const { LockstepBackend } = await import('./backend.ts');
-      return new LockstepBackend({ nodes, needed: visiblePaths });
+      return new LockstepBackend({ nodes, identities, needed: visiblePaths });
     },
   },
 };

@@ -12,6 +12,7 @@ import type {
 } from '../../../nemesis/host.ts';
 import type { FileTrace } from '../../../nemesis/moments/file-trace.ts';
 import type { FileOperation, Moment } from '../../../nemesis/moments/moment.ts';
+import type { MountPoint } from '../containers/container-files.ts';
 import type { Flipped } from '../program/disk/flip.ts';
 
 /** The wall clock at the start of every run, in seconds since 1970: 2030-01-01T00:00:00Z. */
@@ -22,6 +23,9 @@ export const NODE_VARIABLE = 'FAULTLINE_NODE';
 export const CONTROL_FD = 1_000_000;
 /** The signal that tells the driver to call `takeMoments`. */
 export const MOMENT_SIGNAL = 'SIGUSR2';
+
+/** Holds the clock and other files that the tracer makes every process open. */
+export const TRACER_FOLDER = '/tmp/.faultline';
 
 export const SUMMARY_FILE = 'lockstep.json';
 export const STEPS_FILE = 'lockstep.steps';
@@ -95,6 +99,8 @@ export interface TracerControl {
   clockError(node: string): number | null;
   /** Mounts an in-memory copy over a folder. The copy is written back at the end of the run. */
   keepInMemory(folder: string): void;
+  /** Declares the mounts below the root of a container, in the order of mounting. */
+  setMounts(root: string, mounts: readonly MountPoint[]): void;
   addDisk(node: string, folder: string, settings: DiskSettings): void;
   trouble(node: string, trouble: DiskFault | null): void;
   diskCounters(node: string): DiskCounters;

@@ -3,7 +3,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Availability, Diagnosis } from '../definition.ts';
+import type { Availability, Diagnosis, Needs } from '../definition.ts';
+import { placeAvailability } from '../sandbox/place.ts';
 import { sandboxAvailability } from '../sandbox/support.ts';
 import { OUTPUT_FILE, runInLockstep } from './command.ts';
 
@@ -16,12 +17,14 @@ interface Problem {
 const TRIAL = ['sh', '-c', 'sleep 3600'];
 const TRIAL_LIMIT = 60_000;
 
-/** A quick check that does not start the tracer, because it is called for every plan with a program. */
-export async function lockstepAvailability(): Promise<Availability> {
+/**
+ * A quick check that does not start the tracer, because it is called for every plan with a program. Without `needs`, the
+ * tracer must run directly on this machine, not in a container.
+ */
+export async function lockstepAvailability(needs?: Needs): Promise<Availability> {
   const problem = missingRequirement();
-  return problem === undefined
-    ? sandboxAvailability()
-    : { available: false, why: `${problem.why} (${problem.hint})` };
+  if (problem !== undefined) return { available: false, why: `${problem.why} (${problem.hint})` };
+  return needs === undefined ? sandboxAvailability() : placeAvailability(needs);
 }
 
 export async function diagnose(): Promise<Diagnosis> {

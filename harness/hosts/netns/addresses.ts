@@ -12,10 +12,35 @@ export const GATEWAY = '169.254.1.1';
 /** Keeps node addresses below `WATCH_ADDRESS` and `CLIENTS_ADDRESS`. */
 export const MAX_NODES = 250;
 
-/** Returns an endpoint's address. `nodes` lists all nodes of the run, in order. */
-export function addressOf(end: Endpoint, nodes: readonly NodeId[]): string {
+export interface NodeIdentity {
+  /** Replaces the address that the node's position would give it. */
+  readonly address?: string | undefined;
+  /** Host names in addition to the node's name. */
+  readonly aliases: readonly string[];
+}
+
+export type NodeIdentities = { readonly [node: NodeId]: NodeIdentity };
+
+/** All nodes of a run, in order. */
+export interface Addressed {
+  readonly nodes: readonly NodeId[];
+  readonly identities: NodeIdentities;
+}
+
+export function addressOf(end: Endpoint, { nodes, identities }: Addressed): string {
   if (end === CLIENTS) return CLIENTS_ADDRESS;
   const index = nodes.indexOf(end);
   if (index < 0) throw new Error(`no node is named ${JSON.stringify(end)}`);
-  return `10.9.0.${index + 1}`;
+  return identities[end]?.address ?? `10.9.0.${index + 1}`;
+}
+
+/** Throws if a fixed address is already in use. */
+export function checkAddresses(run: Addressed): void {
+  const own = [CLIENTS_ADDRESS, WATCH_ADDRESS, BLACKHOLE_ADDRESS, GATEWAY];
+  const all = [...own, ...run.nodes.map((node) => addressOf(node, run))];
+  const twice = all.find((address, index) => all.indexOf(address) < index);
+  if (twice !== undefined)
+    throw new Error(
+      `the address ${twice} is used twice; fixed addresses must differ and lie outside 10.9.0.0/24`,
+    );
 }

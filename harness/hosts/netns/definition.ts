@@ -3,6 +3,7 @@ import type { HostDefinition } from '../definition.ts';
 
 export const netns: HostDefinition = {
   runs: 'programs',
+  runsImages: true,
   faults: [
     'partition',
     'pause',
@@ -22,15 +23,16 @@ export const netns: HostDefinition = {
   cutModes: ['stall', 'reset'],
   isVirtual: false,
   isDeterministic: false,
-  available: async () => (await import('../sandbox/support.ts')).sandboxAvailability(),
+  available: async (needs = { hasImages: false }) =>
+    (await import('../sandbox/place.ts')).placeAvailability(needs),
   diagnose: async () => (await import('./diagnose.ts')).diagnose(),
   start: {
     driver: 'sandbox',
     launch: async (argv) => ({ argv: (await import('../sandbox/enter.ts')).intoSandbox(argv) }),
-    async backend({ nodes, visiblePaths, faults }) {
+    async backend({ nodes, identities, visiblePaths, faults }) {
       const { Namespaces } = await import('./namespaces.ts');
       const isShaped = faults.some(({ fault }) => fault === 'delay' || fault === 'packet');
-      return new Namespaces({ nodes, needed: visiblePaths, isShaped });
+      return new Namespaces({ nodes, identities, needed: visiblePaths, isShaped });
     },
   },
 };

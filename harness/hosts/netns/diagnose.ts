@@ -1,4 +1,5 @@
 /** Tests the `netns` host: whether this machine can run an external program, and with which faults. */
+import { sandboxPlace } from '../sandbox/place.ts';
 import { trySandbox, type SandboxSupport } from '../sandbox/support.ts';
 import type { Diagnosis } from '../definition.ts';
 
@@ -10,6 +11,13 @@ const MORE: { readonly [more in SandboxSupport['can'][number]]: string } = {
 export async function diagnose(): Promise<Diagnosis> {
   const { works, can, why, hint } = await trySandbox();
   if (!works) {
+    if (process.platform !== 'linux')
+      return { state: 'poor', found: 'runs only compose files and images here, in a container', hint };
+    if ((await sandboxPlace({ hasImages: false })).kind === 'container')
+      return {
+        state: 'ok',
+        found: `programs such as etcd run in a container, because namespaces fail: ${why}`,
+      };
     const found = `not available: ${why}; programs such as etcd use host proxies instead, which supports fewer faults`;
     return { state: 'poor', found, hint };
   }

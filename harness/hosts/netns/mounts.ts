@@ -1,8 +1,7 @@
 /** Sandbox setup shared by all hosts: a private folder and host name resolution. */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import type { NodeId } from '../../../systems/contract.ts';
-import { addressOf, CLIENTS_ADDRESS } from './addresses.ts';
+import { addressOf, CLIENTS_ADDRESS, type Addressed } from './addresses.ts';
 import { runCommand } from '../sandbox/run-command.ts';
 
 /**
@@ -33,8 +32,10 @@ function mayHide(folder: string, needed: readonly string[]): boolean {
 }
 
 /** Makes the node names and `clients` resolve for every program in the sandbox. */
-export async function nameNodes(nodes: readonly NodeId[], folder: string): Promise<void> {
-  const names = nodes.map((node) => `${addressOf(node, nodes)} ${node}`);
+export async function nameNodes(run: Addressed, folder: string): Promise<void> {
+  const names = run.nodes.map((node) =>
+    [addressOf(node, run), ...new Set([node, ...(run.identities[node]?.aliases ?? [])])].join(' '),
+  );
   const file = join(folder, 'hosts');
   const lines = ['127.0.0.1 localhost', '::1 localhost', `${CLIENTS_ADDRESS} clients`, ...names];
   writeFileSync(file, `${lines.join('\n')}\n`);

@@ -29,7 +29,7 @@ export class Namespaces extends NodeNamespaces implements Backend {
   constructor(options: NamespacesOptions) {
     super(options, TUNING);
     this.#isShaped = options.isShaped;
-    this.#network = new Network(options.nodes);
+    this.#network = new Network(options);
   }
 
   override async up(): Promise<void> {
@@ -63,8 +63,7 @@ export class Namespaces extends NodeNamespaces implements Backend {
   }
 
   #startShaper(): Promise<Shaper> {
-    const { nodes } = this;
-    const ends = [...nodes, CLIENTS].map((end) => [end, addressOf(end, nodes)]);
+    const ends = [...this.nodes, CLIENTS].map((end) => [end, addressOf(end, this)]);
     this.#shaper = Shaper.start(Object.fromEntries(ends));
     return this.#shaper;
   }

@@ -1,7 +1,6 @@
 /** Cuts and counts the links between nodes with one nftables table, through which all packets are routed (`wiring.ts`). */
 import type { CutMode, Link, LinkCounters } from '../../../nemesis/host.ts';
-import type { NodeId } from '../../../systems/contract.ts';
-import { addressOf } from './addresses.ts';
+import { addressOf, type Addressed } from './addresses.ts';
 import { runCommand } from '../sandbox/run-command.ts';
 import { MARK, SHAPER_DEVICE } from './shaper.ts';
 
@@ -60,10 +59,10 @@ interface Listed {
 }
 
 export class Network {
-  readonly #nodes: readonly NodeId[];
+  readonly #nodes: Addressed;
   readonly #cuts = new Map<string, SetOf>();
 
-  constructor(nodes: readonly NodeId[]) {
+  constructor(nodes: Addressed) {
     this.#nodes = nodes;
   }
 

@@ -6,28 +6,37 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address } from '../../../systems/program.ts';
+import type { ContainerSupport } from '../containers/containers.ts';
 import { locate } from '../executables.ts';
 import { Processes, processesIn } from '../os/processes.ts';
 import type { Backend, NodeSandbox } from '../program/backend.ts';
 import { isInSandbox, sandboxEnvironment } from '../sandbox/enter.ts';
-import { addressOf, MAX_NODES, WATCH_ADDRESS } from './addresses.ts';
+import {
+  addressOf,
+  checkAddresses,
+  MAX_NODES,
+  WATCH_ADDRESS,
+  type Addressed,
+  type NodeIdentities,
+} from './addresses.ts';
 import { bind, nameNodes, ownFolder, ownSharedMemory } from './mounts.ts';
 import { namespaceFile, wire, type Tuning } from './wiring.ts';
 
-export interface NodeNamespacesOptions {
-  readonly nodes: readonly NodeId[];
+export interface NodeNamespacesOptions extends Addressed {
   /** Paths that a program or client may use, which the sandbox must not hide. */
   readonly needed: readonly string[];
 }
 
 export class NodeNamespaces {
   readonly nodes: readonly NodeId[];
+  readonly identities: NodeIdentities;
   readonly #needed: readonly string[];
   readonly #tuning: Tuning;
   #folder = '';
 
-  constructor({ nodes, needed }: NodeNamespacesOptions, tuning: Tuning) {
+  constructor({ nodes, identities, needed }: NodeNamespacesOptions, tuning: Tuning) {
     this.nodes = nodes;
+    this.identities = identities;
     this.#needed = needed;
     this.#tuning = tuning;
   }
@@ -36,12 +45,13 @@ export class NodeNamespaces {
     const { nodes } = this;
     if (!isInSandbox()) throw new Error('refusing to create node networks outside a sandbox');
     if (nodes.length > MAX_NODES) throw new Error(`host netns supports at most ${MAX_NODES} nodes`);
+    checkAddresses(this);
     locate([{ name: 'ip', package: 'iproute2' }], sandboxEnvironment()['PATH'] ?? '');
     this.#folder = await ownFolder(this.#needed);
     await Promise.all([
-      nameNodes(nodes, this.#folder),
+      nameNodes(this, this.#folder),
       ownSharedMemory(this.#needed),
-      wire(nodes, this.#folder, this.#tuning),
+      wire(this, this.#folder, this.#tuning),
     ]);
   }
 
@@ -64,17 +74,21 @@ export class NodeNamespaces {
     };
   }
 
+  containerSupport(): ContainerSupport {
+    // No node's name starts with a dot.
+    return { folder: join(this.#folder, '.containers'), needed: [], onMounted: () => undefined };
+  }
+
   addresses(node: NodeId): ReturnType<Backend['addresses']> {
-    const { nodes } = this;
     return {
       at: (other, port) => `${other}:${port}`,
-      address: addressOf(node, nodes),
-      addressOf: (other) => addressOf(other, nodes),
+      address: addressOf(node, this),
+      addressOf: (other) => addressOf(other, this),
     };
   }
 
   reach(node: NodeId, port: number, by: 'clients' | 'harness'): Address {
-    const host = addressOf(node, this.nodes);
+    const host = addressOf(node, this);
     return by === 'clients' ? { host, port } : { host, port, localAddress: WATCH_ADDRESS };
   }
 

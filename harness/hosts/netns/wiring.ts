@@ -7,7 +7,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
 import { runCommand } from '../sandbox/run-command.ts';
-import { addressOf, BLACKHOLE_ADDRESS, CLIENTS_ADDRESS, GATEWAY, WATCH_ADDRESS } from './addresses.ts';
+import {
+  addressOf,
+  BLACKHOLE_ADDRESS,
+  CLIENTS_ADDRESS,
+  GATEWAY,
+  WATCH_ADDRESS,
+  type Addressed,
+} from './addresses.ts';
 
 /** If both ends of a veth pair have the same interface index, the kernel reports the link as up only after up to 1 s. */
 const FIRST_DEVICE_INDEX = 1000;
@@ -37,12 +44,12 @@ export function setupScript({ settings, routeOptions }: Tuning, ipCommands: read
   return [...writes, `ip -batch - <<END || exit 1\n${batch.join('\n')}\nEND\n`].join('\n');
 }
 
-/** Creates the nodes' network namespaces and connects them. The namespace files are created in `folder`. */
-export async function wire(nodes: readonly NodeId[], folder: string, tuning: Tuning): Promise<void> {
+/** `folder` receives the namespace files. */
+export async function wire(run: Addressed, folder: string, tuning: Tuning): Promise<void> {
   const { routeOptions } = tuning;
-  const cables = nodes.map((node, index) => ({
+  const cables = run.nodes.map((node, index) => ({
     file: namespaceFile(folder, node),
-    address: addressOf(node, nodes),
+    address: addressOf(node, run),
     device: `to-${index + 1}`,
     deviceIndex: FIRST_DEVICE_INDEX + index,
     near: hardwareAddress(0, index + 1),

@@ -2,6 +2,7 @@
 import type { NemesisHost, Skew } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, Executable, ProgramNode } from '../../../systems/program.ts';
+import type { ContainerSupport } from '../containers/containers.ts';
 import type { Disk, DiskOptions } from './disk/disk.ts';
 import type { NodeMachine } from './machine.ts';
 import type { Release, ReleaseChoice } from './release.ts';
@@ -60,6 +61,8 @@ export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'c
   /** Mounts a disk that supports fault injection over `folder`. */
   disk(folder: string, options: DiskOptions, node: NodeId): Promise<NodeDisk>;
   place(node: NodeId): NodeSandbox;
+  /** Defined if nodes can run from images. Call after `up`. */
+  containerSupport?(): ContainerSupport;
   /** Returns the addresses that a node is given for itself and for its peers. */
   addresses(node: NodeId): Pick<ProgramNode, 'at' | 'address' | 'addressOf'>;
   /** Returns the address of a node's port. The harness's own requests bypass the cuts that affect clients. */

@@ -22,7 +22,7 @@ import {
 import type { FileTraces } from '../../../nemesis/moments/file-trace.ts';
 import type { HeldNode, Moment } from '../../../nemesis/moments/moment.ts';
 import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
-import type { ProgramEnv, ProgramSystem, RunOn } from '../../../systems/program.ts';
+import type { Address, ProgramEnv, ProgramSystem, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
 import { topologyOf, type Topology } from '../../fields/topology.ts';
 import type { Host, HostOptions } from '../host.ts';
@@ -34,6 +34,7 @@ import type { Flipped } from './disk/flip.ts';
 import type { Backend, NodeDisk } from './backend.ts';
 import { Marks } from './marks.ts';
 import { holdFirstAt } from './moments.ts';
+import { NodeContainers } from './node-containers.ts';
 import { ProgramNode } from './program-node.ts';
 import { Readiness } from './readiness.ts';
 import { releasesOf, type Release } from './release.ts';
@@ -53,6 +54,10 @@ export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'>
   /** Replaces the user that the system names. */
   readonly user?: string | undefined;
   readonly disks: DiskPlan;
+  /** The folder whose files the plan's commands may name. */
+  readonly planFolder?: string | undefined;
+  /** Adds credentials and certificates to the address of a node. */
+  readonly secure?: (address: Address, node: NodeId) => Address;
 }
 
 /** Starts every node and resolves when the system is ready. Stops everything before rejecting. */
@@ -74,6 +79,7 @@ class ProgramHost implements Host {
   readonly #options: ProgramHostOptions;
   readonly #nodes = new Map<NodeId, ProgramNode>();
   readonly #disks = new Map<NodeId, NodeDisk>();
+  readonly #containers: NodeContainers;
   readonly #marks: Marks;
   readonly #ended = new AbortController();
   readonly #signal: AbortSignal;
@@ -91,6 +97,7 @@ class ProgramHost implements Host {
     this.#backend = backend;
     this.nodes = options.nodes;
     this.#options = options;
+    this.#containers = new NodeContainers(options);
     this.#topology = options.topology ?? topologyOf(options.nodes);
     this.groups = this.#topology.groups;
     this.#signal = AbortSignal.any([this.#ended.signal, ...(options.signal ? [options.signal] : [])]);
@@ -127,7 +134,7 @@ class ProgramHost implements Host {
       // The same user can have another ID on each machine.
       if (!users.has(kind) || place.machine !== undefined)
         users.set(kind, await userFor(this.#options.user ?? own.user, place.machine));
-      const user = users.get(kind);
+      const user = own.container === undefined ? users.get(kind) : undefined;
       const logs = join(directory, id);
       mkdirSync(join(logs, 'data'), { recursive: true });
       const data = await this.#backend.shown(join(logs, 'data'), id);
@@ -154,6 +161,7 @@ class ProgramHost implements Host {
         node.release = { ...first, executables: new Map([[name, executable!]]) };
       this.#nodes.set(id, node);
     }
+    await prepared(this.#containers.create(this.#backend, [...this.#nodes.values()]));
     await untilAborted(this.#startNodes(), this.#signal);
     await Promise.all([...this.#nodes.values()].map(({ clockAndDisk }) => clockAndDisk.settle()));
     this.#isUp = true;
@@ -185,7 +193,7 @@ class ProgramHost implements Host {
     const { program } = system;
     const nodes = [...this.#nodes.values()];
     const env = this.#env(0, 'harness');
-    await startInOrder(program, nodes, this.#readiness);
+    await startInOrder(program, nodes, this.#readiness, this.#containers.runJob);
     await prepared(Promise.resolve(program.settle?.(env, this.#runOn, options)));
     await this.#readiness.atStart(nodes);
     const served = { ...env, nodes: this.#topology.clientNodes };
@@ -234,8 +242,11 @@ class ProgramHost implements Host {
     return { loses: 'nothing', bytes: 0, files: [], names: [] };
   }
 
-  powerLoss(node: NodeId, loses: Losses, seed: number): Promise<DataLoss> {
-    return this.#node(node).powerLoss(loses, seed);
+  async powerLoss(id: NodeId, loses: Losses, seed: number): Promise<DataLoss> {
+    const node = this.#node(id);
+    const loss = await node.powerLoss(loses, seed);
+    this.#containers.afterPowerLoss(node);
+    return loss;
   }
 
   shutdown(id: NodeId): Promise<Ending> {
@@ -351,6 +362,7 @@ class ProgramHost implements Host {
   #env(seed: number, by: 'clients' | 'harness'): ProgramEnv {
     const draw = uniform(seed);
     const { nodes } = this;
+    const { secure = (address: Address): Address => address } = this.#options;
     return {
       nodes,
       now: () => performance.now(),
@@ -362,7 +374,7 @@ class ProgramHost implements Host {
       kinds: this.#topology.kinds,
       describe: (node) => this.#node(node).about,
       versionOf: (node) => this.#node(node).release.version,
-      reach: (node, port) => this.#backend.reach(node, port, by),
+      reach: (node, port) => secure(this.#backend.reach(node, port, by), node),
     };
   }
 

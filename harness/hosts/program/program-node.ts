@@ -5,6 +5,7 @@ import { errorText } from '../../../nemesis/holds.ts';
 import type { DataLoss, DiskFault, Ending, Losses, NodeState } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command, NodeProgram, ProgramNode as Described } from '../../../systems/program.ts';
+import type { NodeContainer } from '../containers/node-container.ts';
 import type { HostEvent } from '../host.ts';
 import { NodeLifecycle, type NodeEnd } from '../node-lifecycle.ts';
 import { SetupError } from '../prepare.ts';
@@ -50,6 +51,8 @@ export class ProgramNode {
   readonly program: NodeProgram;
   /** The release that the next start and all commands use. */
   release: Release;
+  /** Set before the first command if the node runs from an image. */
+  container: NodeContainer | undefined;
   readonly clockAndDisk: ClockAndDisk;
   readonly #holds: ProcessHolds = new Map();
   readonly #options: ProgramNodeOptions;
@@ -125,11 +128,14 @@ export class ProgramNode {
       const { program, about } = this;
       await this.#writeFiles(program.files?.(about) ?? {});
       await this.clockAndDisk.beforeStart();
+      await this.container?.files.mount();
       this.#hasSaid = false;
       this.#startedAt = performance.now();
       this.#life.start((incarnation, ended) => {
         const onEnd = (reason: string | undefined): void =>
-          ended(reason === undefined ? undefined : { state: this.#endedBy(), reason });
+          ended(
+            reason === undefined ? undefined : { state: this.#endedBy(), reason: this.#withHint(reason) },
+          );
         const { place } = this.#options;
         const { processes } = program;
         if (processes === undefined)
@@ -168,7 +174,7 @@ export class ProgramNode {
       this.#holds.set(name, 'down');
       const process = this.#set?.member(name);
       if (process === undefined) return { how: 'the node was down', isKilled: false };
-      if (how === 'shutdown') return process.end(this.program.stop ?? 'SIGTERM', SHUTDOWN_LIMIT);
+      if (how === 'shutdown') return process.end(this.#stopSignal, SHUTDOWN_LIMIT);
       await process.kill();
       return { how: 'it was killed', isKilled: true };
     });
@@ -225,8 +231,7 @@ export class ProgramNode {
   /** Shuts the program down gracefully. Unsynced data is kept, because the machine stays up. */
   shutdown(): Promise<Ending> {
     return this.#life.change(async () => {
-      const { stop = 'SIGTERM' } = this.#options.program;
-      const ending = await this.#life.running('shut down').end(stop, SHUTDOWN_LIMIT);
+      const ending = await this.#life.running('shut down').end(this.#stopSignal, SHUTDOWN_LIMIT);
       this.#life.markDown();
       return ending;
     });
@@ -256,13 +261,17 @@ export class ProgramNode {
     return this.#machine.run(argv, {
       cwd: this.#options.about.data,
       env,
-      timeout: SETUP_LIMIT,
+      timeout: command.timeout ?? SETUP_LIMIT,
       shownAs: command.argv,
     });
   }
 
   get #machine(): NodeMachine {
     return this.#options.place.machine ?? thisMachine;
+  }
+
+  get #stopSignal(): NodeJS.Signals {
+    return (this.program.stop ?? 'SIGTERM') as NodeJS.Signals;
   }
 
   get #set(): ProcessSet | undefined {
@@ -278,6 +287,7 @@ export class ProgramNode {
     const { argv, env } = this.#inNode(given, options.place);
     return (options.place.machine ?? thisMachine).spawn({
       ...options,
+      fifo: this.container?.pipeOf(options.output ?? 'output.log'),
       node: this.id,
       command: { argv: [...(disk?.wrapper ?? []), ...argv], env: { ...this.#sdkOutput.nextEnv(), ...env } },
       cwd: about.data,
@@ -289,7 +299,8 @@ export class ProgramNode {
     });
   }
 
-  #inNode({ argv, env = {} }: Command, place = this.#options.place): Required<Command> {
+  #inNode(command: Command, place = this.#options.place): Required<Omit<Command, 'timeout'>> {
+    const { argv, env = {} } = this.container?.wrap(command) ?? command;
     const { user } = this.#options;
     const [program = '', ...args] = argv;
     return {
@@ -314,6 +325,15 @@ export class ProgramNode {
     }
     const made = [...new Set(Object.keys(files).map((path) => join(backingFolder, path.split(sep)[0]!)))];
     if (user !== undefined && made.length > 0) await user.own(made);
+  }
+
+  /** A compose file does not say which of its services are meant to exit. */
+  #withHint(reason: string): string {
+    const mayBeJob =
+      this.container !== undefined && this.kind !== undefined && reason.includes('with code 0');
+    return mayBeJob
+      ? `${reason} (if this service of a compose file is meant to exit, list it in \`system.jobs\`)`
+      : reason;
   }
 
   #ended({ state, reason }: NodeEnd): void {

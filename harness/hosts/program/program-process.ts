@@ -6,6 +6,7 @@ import type { Ending } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
+import { OutputPipe } from '../containers/output-pipe.ts';
 import { stateOf } from '../os/process-table.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
 import type { NodeSandbox } from './backend.ts';
@@ -22,6 +23,8 @@ export interface ProgramProcessOptions {
   readonly logs: string;
   /** The file in `logs` that receives the output. Defaults to `output.log`. */
   readonly output?: string | undefined;
+  /** A FIFO through which the output reaches that file. */
+  readonly fifo?: string | undefined;
   readonly place: NodeSandbox;
   readonly onLine: (line: string) => void;
   /** Called once when all processes are gone. `reason` is undefined if the host killed or stopped the program. */
@@ -46,15 +49,17 @@ export class ProgramProcess {
     const file = `${logs}/${options.output ?? 'output.log'}`;
     const fd = openSync(file, 'a');
     const log = { from: fstatSync(fd).size, log: `${logs}/node.log`, incarnation };
+    const pipe = options.fifo === undefined ? undefined : new OutputPipe(options.fifo, file);
+    const out = pipe?.writer ?? fd;
     const [program = '', ...args] = command.argv;
     this.#child = spawn(program, args, {
       cwd,
       env: { ...sandboxEnvironment(), ...command.env },
-      stdio: ['ignore', fd, fd],
+      stdio: ['ignore', out, out],
       detached: true,
     });
     if (this.#child.pid !== undefined) place.began(this.#child.pid);
-    closeSync(fd);
+    for (const open of new Set([fd, out])) closeSync(open);
     this.#output = new OutputLog(file, log, onLine);
     this.gone = new Promise((resolve) => {
       const ended = async (how: string): Promise<void> => {
@@ -63,6 +68,7 @@ export class ProgramProcess {
         this.#how = how;
         const left = this.#isOver ? 0 : processes.list().length;
         await processes.kill();
+        pipe?.close();
         this.#output.close();
         onEnd(this.#isOver ? undefined : this.#reason(how, left));
         resolve();

@@ -39,7 +39,7 @@ export class Readiness {
 
   /** Waits for `nodes`. Rejects with `SetupError` if any of the `watched` nodes ends or the timeout expires. */
   async atStart(nodes: readonly ProgramNode[], watched = nodes): Promise<void> {
-    const { system, env, runOn, signal } = this.#options;
+    const { system, env, runOn } = this.#options;
     const programs = [...new Set(nodes.map(({ program }) => program))];
     const timeout = Math.max(...programs.map(({ within = START_TIMEOUT }) => within));
     let late = nodes;
@@ -52,14 +52,26 @@ export class Readiness {
       }
       return undefined;
     });
-    signal.throwIfAborted();
-    const ended = watched.find(({ reason }) => reason !== undefined);
-    if (ended !== undefined) throw new SetupError(`${ended.id} ended at its start: ${ended.reason}`);
+    this.#checkRunning(watched);
     if (problem === undefined) return;
     const output = late.map((node) => `${node.id}: ${outputTail(node.recentOutput) || 'no output'}`);
     throw new SetupError(
       [`${system.name} did not serve after ${timeout / 1000} s: ${problem}`, ...output].join('\n'),
     );
+  }
+
+  /** Waits for `work`. Rejects with `SetupError` if any of the `watched` nodes ends first. */
+  async during(work: Promise<unknown>, watched: readonly ProgramNode[]): Promise<void> {
+    const settled = Promise.allSettled([work]);
+    await this.#poll(watched, Infinity, () => settled.then(() => undefined));
+    this.#checkRunning(watched);
+    await work;
+  }
+
+  #checkRunning(nodes: readonly ProgramNode[]): void {
+    this.#options.signal.throwIfAborted();
+    const ended = nodes.find(({ reason }) => reason !== undefined);
+    if (ended !== undefined) throw new SetupError(`${ended.id} ended at its start: ${ended.reason}`);
   }
 
   /** Resolves when the node is ready, has ended, or has used up the timeout. */

@@ -1,35 +1,54 @@
-/** Starts the nodes of a program for the first time, in the order that the dependencies between node kinds require. */
+/** Starts the nodes of a program for the first time and runs its jobs, in the order that their dependencies require. */
 import type { Program } from '../../../systems/program.ts';
+import { deferred } from '../os/deferred.ts';
 import type { ProgramNode } from './program-node.ts';
 import type { Readiness } from './readiness.ts';
 
-/** Resolves when all nodes run. Waits for a node to be ready only if another node depends on that. */
+/** Resolves when all nodes run and all jobs are complete. Waits for a node to be ready only if something depends on that. */
 export async function startInOrder(
-  program: Program,
+  { kinds = {}, jobs = {} }: Program,
   nodes: readonly ProgramNode[],
   readiness: Readiness,
+  runJob: (name: string) => Promise<void>,
 ): Promise<void> {
   const started = new Map<string | undefined, Promise<void>>();
+  const running = new Map<string, Promise<void>>();
+  const jobFailure = deferred<never>();
   const nodesOf = (kind: string | undefined): readonly ProgramNode[] =>
     nodes.filter((node) => node.kind === kind);
   const start = async (node: ProgramNode): Promise<void> => {
     await node.setUp();
     await node.start();
   };
-  const startKind = async (kind: string | undefined): Promise<void> => {
-    const earlier = kind === undefined ? [] : (program.kinds?.[kind]?.after ?? []);
-    await Promise.all(earlier.map(once));
-    if (earlier.length > 0) await readiness.atStart(earlier.flatMap(nodesOf), nodes);
-    const own = nodesOf(kind);
+  const completion = async (names: readonly string[]): Promise<void> => {
+    const pending = names.flatMap((name) => running.get(name) ?? []);
+    if (pending.length > 0) await readiness.during(Promise.all(pending), nodes);
+  };
+  /** `name` is a kind or a job. */
+  const startNamed = async (name: string | undefined): Promise<void> => {
+    const isJob = name !== undefined && Object.hasOwn(jobs, name);
+    const { after = [], afterStart = [] } =
+      (name === undefined ? undefined : (isJob ? jobs : kinds)[name]) ?? {};
+    await Promise.all([...after, ...afterStart].map(once));
+    await completion(after);
+    const earlier = after.flatMap(nodesOf);
+    if (earlier.length > 0) await readiness.atStart(earlier, nodes);
+    if (isJob) {
+      running.set(name, runJob(name));
+      running.get(name)!.catch(jobFailure.reject);
+      return;
+    }
+    const own = nodesOf(name);
     if (own[0]?.program.inTurn !== true) return void (await Promise.all(own.map(start)));
     for (const [index, node] of own.entries()) {
       await start(node);
       await readiness.atStart(own.slice(0, index + 1), nodes);
     }
   };
-  const once = (kind: string | undefined): Promise<void> => {
-    if (!started.has(kind)) started.set(kind, startKind(kind));
-    return started.get(kind)!;
+  const once = (name: string | undefined): Promise<void> => {
+    if (!started.has(name)) started.set(name, startNamed(name));
+    return started.get(name)!;
   };
-  await Promise.all(nodes.map(({ kind }) => once(kind)));
+  const all = Promise.all([...nodes.map(({ kind }) => kind), ...Object.keys(jobs)].map(once));
+  await Promise.race([all.then(() => completion(Object.keys(jobs))), jobFailure.promise]);
 }

@@ -5,7 +5,7 @@ import type { Availability } from '../definition.ts';
 import { intoSandbox, SANDBOX_STDIO, sandboxEnvironment } from './enter.ts';
 
 /** Prints one word for each feature that works. Has no effect outside the sandbox. */
-const SCRIPT = `
+export const TRIAL = `
 command -v ip >/dev/null || { echo no-ip; exit; }
 command -v nft >/dev/null || { echo no-nft; exit; }
 ip link set lo up && ip link add one type veth peer name two && echo network
@@ -24,7 +24,8 @@ export interface SandboxSupport {
   readonly hint: string;
 }
 
-const NEEDS_LINUX = 'programs run on Linux; on other systems use a virtual machine';
+const NEEDS_LINUX =
+  'programs of this machine can be tested only on Linux; use `system.compose` or `system.image` with Docker, `system.at`, or a virtual machine';
 
 export function linuxAvailability(): Availability {
   return process.platform === 'linux' ? { available: true } : { available: false, why: NEEDS_LINUX };
@@ -45,7 +46,13 @@ export function trySandbox(): Promise<SandboxSupport> {
 }
 
 async function attempt(): Promise<SandboxSupport> {
-  const { output, complaint } = await runInSandbox(['sh', '-c', SCRIPT]);
+  if (process.platform !== 'linux') return supportOf('', 'this machine does not run Linux');
+  const { output, complaint } = await runInSandbox(['sh', '-c', TRIAL]);
+  return supportOf(output, complaint);
+}
+
+/** `output` and `complaint` are the stdout and stderr of `TRIAL`. */
+export function supportOf(output: string, complaint: string): SandboxSupport {
   const said = output.split('\n');
   const works = said.includes('network') && said.includes('rules');
   const can = (['links', 'disks'] as const).filter((word) => said.includes(word));

@@ -2,6 +2,7 @@
 import type { SystemEntry } from '../../fields/catalogue.ts';
 import { own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import { COMMAND_FAULTS } from '../../hosts/attached/settings.ts';
+import { hasImages } from '../../programs/container-fields.ts';
 import { definesClient, describesProgram, FUNCTIONS } from '../../programs/fields.ts';
 import { optionValue } from '../option-value.ts';
 import { checkPlaceholders, entriesOf } from '../placeholders.ts';
@@ -22,7 +23,7 @@ export function checkAttached(data: unknown, named: SystemEntry | undefined): Di
   const given = (fields: readonly string[]): string[] =>
     fields.filter((field) => own(system, field) !== undefined);
   if (own(system, 'at') === undefined)
-    return given(ONLY_WITH_AT).flatMap((field) =>
+    return given(hasImages(system) ? ['faults'] : ONLY_WITH_AT).flatMap((field) =>
       mistake(
         ['system', field],
         `${quoted(field)} applies only to a running system`,

@@ -9,6 +9,7 @@ import { isSystemPath } from '../../hosts/system.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
 import { checkAttached } from './attached.ts';
 import { checkChecks, checkLevels, checkOptionsOfChecks } from './checks.ts';
+import { checkContainers } from './containers.ts';
 import { checkEffect } from './effect.ts';
 import { checkExplore } from './explore.ts';
 import { checkSeesFiles } from './moments.ts';
@@ -16,7 +17,7 @@ import { checkNemesis, settingOf } from './nemesis.ts';
 import { checkOperations } from './operations.ts';
 import { checkSchedule } from './schedule.ts';
 import { checkMachines } from './machines.ts';
-import { checkMaelstrom } from './maelstrom.ts';
+import { checkLockstepPlatform, checkMaelstrom } from './maelstrom.ts';
 import { checkProgram } from './program.ts';
 import {
   lookup,
@@ -48,6 +49,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
     : meant(catalogue.workloads, workloadName);
   return [
     ...(describesProgram(system) ? [] : checkSystemName(system, catalogue)),
+    ...checkContainers(data, meant(catalogue.systems, systemName), catalogue.isToRead === true),
     ...checkProgram(system, knownSystem),
     ...checkAttached(data, meant(catalogue.systems, systemName)),
     ...checkMachines(system, knownSystem, catalogue.isToRead === true),
@@ -75,6 +77,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
       : []),
     ...checkOperations(data, knownWorkload),
     ...checkMaelstrom(data),
+    ...(catalogue.isToRead ? [] : checkLockstepPlatform(data)),
   ];
 }
 
@@ -242,6 +245,7 @@ function checkHost(name: unknown, system: SystemEntry | undefined, { hosts }: Ca
   const there = Object.entries(hosts).flatMap(([other, { available }]) =>
     available && runs(other) ? [other] : [],
   );
+  const choices = there.length === 0 ? {} : { expected: oneOf(there) };
   if (!runs(String(name))) {
     const why = system?.hasMachines
       ? 'the plan has `system.machines`'
@@ -255,15 +259,18 @@ function checkHost(name: unknown, system: SystemEntry | undefined, { hosts }: Ca
               ? 'its nodes communicate over stdin and stdout'
               : !system?.isProgram
                 ? 'the host runs only external programs'
-                : runsPrograms(String(name))
-                  ? 'the ports of its nodes are unknown; set `ports`'
-                  : 'an external program needs real time and its own network';
+                : system.hasImages
+                  ? 'its nodes run from images'
+                  : runsPrograms(String(name))
+                    ? 'the ports of its nodes are unknown; set `ports`'
+                    : 'an external program needs real time and its own network';
     const message = `host ${quoted(String(name))} cannot run this system: ${why}`;
-    return [{ path: ['host'], at: 'value', message, expected: oneOf(there) }];
+    return [{ path: ['host'], at: 'value', message, ...choices }];
   }
   if (host.available) return [];
-  const message = `host ${quoted(String(name))} is not available: ${host.why}; available hosts: ${there.join(', ')}`;
-  return [{ path: ['host'], at: 'value', message, expected: oneOf(there) }];
+  const others = there.length === 0 ? '' : `; available hosts: ${there.join(', ')}`;
+  const message = `host ${quoted(String(name))} is not available: ${host.why}${others}`;
+  return [{ path: ['host'], at: 'value', message, ...choices }];
 }
 
 function checkNodeLimit(nodes: unknown, name: unknown, { hosts }: Catalogue): Diagnostic[] {

@@ -27,7 +27,7 @@ export function checkKinds(system: unknown, known: SystemEntry): Diagnostic[] {
   if (topology === undefined) return [];
   const given = own(system, 'kinds');
   const kinds = entriesOf(given);
-  const isDescribed = describesProgram(system);
+  const isDescribed = describesProgram(system) || own(system, 'compose') !== undefined;
   if (given !== undefined && known.shape?.kinds === undefined) {
     const message = isDescribed ? 'expected at least one kind' : 'this system has only one kind of node';
     return [{ path: KINDS, at: 'name', message, hint: 'remove this field, or give each kind a `command`' }];
@@ -69,8 +69,8 @@ function checkOwnKind(name: string, kind: unknown, system: unknown): Diagnostic[
     [own(own(kinds, other), 'after') ?? []].flat().map(String);
   const earlier = new Set(afterOf(name));
   for (const other of earlier) for (const next of afterOf(other)) earlier.add(next);
-  const hasCommand = [kind, system].some(
-    (part) => (own(part, 'command') ?? own(part, 'processes')) !== undefined,
+  const hasCommand = [kind, system].some((part) =>
+    ['command', 'processes', 'image', 'compose'].some((field) => own(part, field) !== undefined),
   );
   const cycle: Diagnostic = {
     path: [...path, 'after'],
@@ -125,7 +125,9 @@ function checkTotals(system: unknown, { nodes, kinds }: Topology): Diagnostic[] 
 
 /** Node names must be unique, also as host names, which ignore case. */
 function checkNames(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
-  const taken = [...nodes, ...Object.keys(kinds)].map((name) => name.toLowerCase());
+  // A kind may have the name of its only node.
+  const others = Object.keys(kinds).filter((kind) => String(kinds[kind]) !== kind);
+  const taken = [...nodes, ...others].map((name) => name.toLowerCase());
   const parts = Object.keys(kinds).length === 0 ? [[undefined, nodes] as const] : Object.entries(kinds);
   return parts.flatMap(([kind, members]) => {
     const path = kind === undefined ? ['system'] : [...KINDS, kind];
@@ -152,7 +154,7 @@ function checkFree(path: Path, name: string, at: Diagnostic['at']): Diagnostic[]
 }
 
 function checkReferences(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
-  const places = [...Object.keys(kinds), ...nodes];
+  const places = [...new Set([...Object.keys(kinds), ...nodes])];
   const check = (path: Path, value: unknown, what: string, known: readonly string[]): Diagnostic[] =>
     [value]
       .flat()

@@ -46,3 +46,10 @@ export function checkMaelstrom(data: unknown): Diagnostic[] {
       : []),
   ];
 }
+
+/** Without `/proc`, nothing shows whether a node is still computing, so virtual time would run ahead of the nodes. */
+export function checkLockstepPlatform(data: unknown): Diagnostic[] {
+  if (process.platform === 'linux' || own(own(data, 'network'), 'lockstep') !== true) return [];
+  const hint = 'run it without lockstep, or in a Linux virtual machine';
+  return [{ path: ['network', 'lockstep'], at: 'name', message: 'lockstep needs Linux', hint }];
+}

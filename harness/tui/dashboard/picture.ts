@@ -107,6 +107,8 @@ function changed(before: Picture, event: RunEvent): Picture {
       const text = event.programs.map(({ name, version }) => `${name} ${version}`).join(', ');
       return text === '' ? before : noted(before, before.ms, text);
     }
+    case 'notice':
+      return noted(before, before.ms, event.text);
     case 'up': {
       const nodes = before.nodes.map((one) => ({ ...one, state: 'up' as const }));
       return noted({ ...before, phase: 'running', upAt: event.ms, nodes }, event.ms, 'all nodes up');

@@ -52,6 +52,7 @@ function methodsOf(world: World, memoryFolders: MemoryFolders): TracerControl {
       return isRunning ? clock.skewOf(group) / MILLISECOND : null;
     },
     keepInMemory: (folder) => memoryFolders.add(folder),
+    setMounts: (root, mounts) => disks.containers.set(root, mounts),
     addDisk: (node, folder, settings) => disks.add(node, folder, settings),
     trouble: (node, trouble) => disks.of(node).health.set(trouble),
     diskCounters: (node) => disks.of(node).health.counters,

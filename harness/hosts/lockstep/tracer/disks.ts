@@ -3,6 +3,7 @@ import { realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { DiskSettings } from '../protocol.ts';
 import { MILLISECOND, type Clock } from './clock.ts';
+import { ContainerPaths } from './container-paths.ts';
 import type { Descriptor } from './descriptors.ts';
 import { TracedDisk, type OpenFile } from './disk.ts';
 import type { Threads } from './threads.ts';
@@ -15,6 +16,7 @@ export interface Place {
 }
 
 export class Disks {
+  readonly containers = new ContainerPaths();
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #threads: Threads;
@@ -46,12 +48,12 @@ export class Disks {
     return disk;
   }
 
-  /** Resolves the symbolic links in all but the last part of `path`. */
-  at(path: string): Place | undefined {
+  /** Resolves the symbolic links in all but the last part of `path`, as thread `tid` does, or else the tracer. */
+  at(path: string, tid?: number): Place | undefined {
     if (this.#disks.size === 0) return undefined;
     let real: string;
     try {
-      real = join(realpathSync.native(dirname(path)), basename(path));
+      real = this.containers.sourceOf(join(this.containers.realFolder(dirname(path), tid), basename(path)));
     } catch {
       return undefined; // the program's own call will fail too
     }

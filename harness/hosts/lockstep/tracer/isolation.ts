@@ -9,6 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { TRACER_FOLDER } from '../protocol.ts';
 import { checked, sys } from './libc.ts';
 import { longs, readLong } from './memory.ts';
 
@@ -45,7 +46,7 @@ export function isolate(cpu: number, visiblePaths: readonly string[]): string {
   setLimit(LIMITS.files, 65_536);
   if (!visiblePaths.some((path) => path.startsWith(`${SHARED_MEMORY}/`))) mountEmpty(SHARED_MEMORY);
   privateTmp(visiblePaths);
-  const folder = join(TMP, '.faultline');
+  const folder = TRACER_FOLDER;
   mkdirSync(folder, { mode: 0o755, recursive: true });
   mountEmpty(folder);
   const lastPid = '/proc/sys/kernel/ns_last_pid';

@@ -24,7 +24,7 @@ socket socketpair getsockname getpeername setsockopt epoll_create epoll_create1 
 
 shmget shmat shmdt shmctl semget semctl
 
-mount umount2 unshare setns sethostname open_tree move_mount fsopen fsconfig fsmount fspick mount_setattr`;
+chroot mount umount2 unshare setns sethostname open_tree move_mount fsopen fsconfig fsmount fspick mount_setattr`;
 
 /** Calls that are made to fail as on an older or more restrictive kernel. Programs have a fallback for that. */
 export const REFUSED: readonly (readonly [error: number, names: string])[] = [

@@ -29,7 +29,8 @@ function opening(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handler {
         flagsAt !== undefined && (flags & O_DIRECT) !== 0 ? { [flagsAt]: flags & ~O_DIRECT } : undefined;
       const execute = (): number => thread.execute(changes);
       return (
-        (thread.isDriver ? undefined : change(world, path, flags, execute)) ?? (changes ? execute() : PASS)
+        (thread.isDriver ? undefined : change(world, thread, path, flags, execute)) ??
+        (changes ? execute() : PASS)
       );
     },
   };
@@ -51,8 +52,14 @@ export const openCalls: Family = {
 };
 
 /** Returns undefined unless the call creates or truncates a file on a node's disk. */
-function change({ disks }: World, path: string, flags: number, execute: () => number): Task | undefined {
-  const place = (flags & (O_CREAT | O_TRUNC)) === 0 ? undefined : disks.at(path);
+function change(
+  { disks }: World,
+  { tid }: Thread,
+  path: string,
+  flags: number,
+  execute: () => number,
+): Task | undefined {
+  const place = (flags & (O_CREAT | O_TRUNC)) === 0 ? undefined : disks.at(path, tid);
   if (place === undefined) return undefined;
   const { disk, file } = place;
   if (disk.stat(file) !== undefined)

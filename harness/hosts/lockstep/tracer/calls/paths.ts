@@ -25,5 +25,5 @@ export function pathOf(thread: Thread, { path, folder }: PathArgument): string {
  * of the driver, whose file operations are not subject to disk faults.
  */
 export function placeOf(thread: Thread, { disks }: World, argument: PathArgument): Place | undefined {
-  return thread.isDriver ? undefined : disks.at(pathOf(thread, argument));
+  return thread.isDriver ? undefined : disks.at(pathOf(thread, argument), thread.tid);
 }

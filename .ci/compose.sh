@@ -1,0 +1,90 @@
+#!/usr/bin/env bash
+# Runs compose files beside a private Docker engine, directly and with the sandbox in a container. Needs root, Debian's
+# docker.io, busybox-static and socat, and docker-compose on the PATH.
+#
+#   .ci/compose.sh [CASE...]    the cases are the functions named case_*
+set -u
+cd "$(dirname "$0")/.." || exit 1
+if [ -z "${COMPOSE_SCRATCH:-}" ]; then
+  COMPOSE_SCRATCH=$(mktemp -d)
+  export COMPOSE_SCRATCH
+  trap 'rm -rf "$COMPOSE_SCRATCH"' EXIT
+  .ci/with-engine.sh "$COMPOSE_SCRATCH/engine" bash .ci/compose.sh "$@"
+  exit
+fi
+scratch=$COMPOSE_SCRATCH
+main=$PWD/dist/harness/cli/main.js
+export XDG_CACHE_HOME=$scratch/cache
+.ci/make-image.sh local/etcd etcd &
+.ci/make-image.sh local/redis redis-server redis-cli &
+.ci/make-image.sh local/tools socat &
+cp -r .ci/compose "$scratch/projects"
+cd "$scratch/projects" || exit 1
+files() { find . -type f -exec sha256sum {} + | sort; find . | sort; }
+before=$(files)
+wait
+
+run() { timeout 300 node "$main" run "$@" --out "$scratch/out/$name"; }
+contained() { FAULTLINE_SANDBOX=container "$@"; }
+printed() { grep -q -- "$1" "$scratch/$name.log" || { echo "not printed: $1" && return 1; }; }
+
+case_faults() { run etcd/faults.yaml && printed '8 faults observed'; }
+case_stale() { run etcd/stale.yaml && printed 'stale read'; }
+case_contained_faults() { contained case_faults && printed 'runs in a docker container'; }
+case_contained_stale() { contained case_stale; }
+case_lockstep() { run etcd/stale.yaml --host lockstep --seed 1 && printed 'stale read'; }
+case_shop() { run shop/plan.yaml && grep -qx done "$scratch/out/$name/latest/jobs/prepare.log"; }
+case_lost_writes() { FSYNC=no run shop/plan.yaml --set expect=invalid --set require.faults=some && printed 'lost'; }
+
+# Prints the processes, containers, mounts and rules of all runs. The engine's namespaces contain nothing else of ours.
+traces() {
+  pgrep -a 'etcd|perl' || true
+  pgrep -af 'sandbox-main|container-main|disk-main' || true
+  docker ps --all --quiet
+  docker volume ls --quiet | grep -vx faultline-images
+  grep faultline /proc/mounts | grep -v "$scratch"
+  nft list tables | grep faultline
+}
+
+# Kills a direct and a contained run while their nodes are paused and cut off.
+killed() {
+  local place pid pids=() nemesis
+  nemesis='[{fault: pause, target: etcd1, after: 1ms, every: 1h, for: 5m}, {fault: partition, target: etcd2, after: 1ms, every: 1h, for: 5m}, {fault: disk, target: etcd3, trouble: slow, delay: 5ms, after: 1ms, every: 1h, for: 5m}]'
+  for place in namespaces container; do
+    FAULTLINE_SANDBOX=$place node "$main" run etcd/faults.yaml --set "nemesis=$nemesis" --time 6m \
+      --out "$scratch/out/killed-$place" >"$scratch/killed-$place.log" 2>&1 &
+    pids+=($!)
+  done
+  faulty() { [ "$(cat "$scratch"/killed-*.log | grep -c '▼')" -ge 6 ]; }
+  until faulty; do
+    for pid in "${pids[@]}"; do kill -0 "$pid" || { cat "$scratch"/killed-*.log && return 1; }; done
+    sleep 0.1
+  done
+  echo "running: $(pgrep -c etcd) members, $(docker ps --quiet | wc -l) container"
+  kill -9 "${pids[@]}"
+  local start=$SECONDS
+  while [ -n "$(traces)" ] && [ $((SECONDS - start)) -lt 120 ]; do sleep 0.1; done
+  echo "after $((SECONDS - start)) s, left: [$(traces)]"
+  [ -z "$(traces)" ]
+}
+
+cases=("$@")
+[ $# -gt 0 ] || cases=(faults contained_stale shop killed)
+status=0
+pids=()
+# The cases run side by side, which also shows that runs do not disturb each other.
+for name in "${cases[@]}"; do
+  [ "$name" != killed ] || continue
+  "case_$name" >"$scratch/$name.log" 2>&1 &
+  pids+=("$name:$!")
+done
+for entry in "${pids[@]}"; do
+  name=${entry%:*}
+  if wait "${entry#*:}"; then echo "ok: $name: $(grep -E '^(IN)?VALID' "$scratch/$name.log")"; else
+    status=1
+    echo "FAILED: $name" && tail -40 "$scratch/$name.log"
+  fi
+done
+if [[ " ${cases[*]} " == *' killed '* ]]; then killed 2>&1 || status=1; fi
+[ "$(files)" = "$before" ] || { echo "FAILED: a run changed the project's files" && status=1; }
+exit $status

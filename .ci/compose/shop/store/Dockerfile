@@ -1,0 +1,3 @@
+FROM local/redis
+WORKDIR /data
+STOPSIGNAL SIGINT

@@ -1,0 +1,69 @@
+/** Translates the volumes, tmpfs mounts, configs and secrets of a service. */
+import { statSync } from 'node:fs';
+import { posix, resolve } from 'node:path';
+import type { Mount } from '../../systems/container.ts';
+import type { Model, ServiceModel } from './model.ts';
+
+/** Paths through which a service would control the machine or the container engine. */
+const MACHINE = /^\/$|^\/(proc|sys|dev)(\/|$)|\/(docker|podman|containerd)\.sock$/;
+
+/** A string names something that is refused. */
+type Translated = Mount | string;
+
+export function mountsOf(service: ServiceModel, model: Model): readonly Translated[] {
+  return [
+    ...service.volumes.map((volume) => volumeOf(volume, model)),
+    ...service.tmpfs.map((entry): Mount => {
+      const [target = '', options = ''] = entry.split(':');
+      return { type: 'tmpfs', target, options: options.split(',').filter((option) => option !== '') };
+    }),
+    ...service.configs.map(({ source, target = source }) => fileOf('configs', source, target, model)),
+    ...service.secrets.map(({ source, target = source }) =>
+      fileOf('secrets', source, posix.resolve('/run/secrets', target), model),
+    ),
+  ].map((mount) =>
+    typeof mount === 'string' ? mount : { ...mount, target: posix.resolve('/', mount.target) },
+  );
+}
+
+function volumeOf(given: ServiceModel['volumes'][number], { volumes }: Model): Translated {
+  const { type, source, target, read_only: isReadOnly = false, tmpfs = {} } = given;
+  if (type === 'bind') return bindOf(source ?? '', target, isReadOnly);
+  if (type === 'tmpfs') {
+    const size = tmpfs.size === undefined ? [] : [`size=${tmpfs.size}`];
+    return { type, target, options: [...size, ...(tmpfs.mode ? [`mode=${tmpfs.mode.toString(8)}`] : [])] };
+  }
+  if (type !== 'volume') return `a volume of \`type: ${type}\``;
+  if (given.volume?.subpath !== undefined) return `\`subpath\` of volume ${source}`;
+  const declared = source === undefined ? undefined : volumes[source];
+  if (declared?.external) return `the \`external\` volume ${source} (each run starts with new volumes)`;
+  const { device, o = '', type: fileSystem } = declared?.driver_opts ?? {};
+  if (device !== undefined && o.split(',').includes('bind')) return bindOf(device, target, isReadOnly);
+  if (fileSystem === 'tmpfs') return { type: 'tmpfs', target, options: o === '' ? [] : o.split(',') };
+  if (device !== undefined || (declared?.driver ?? 'local') !== 'local')
+    return `the \`driver\` of volume ${source}`;
+  return { type, target, name: source, isReadOnly, startsEmpty: given.volume?.nocopy === true };
+}
+
+function bindOf(path: string, target: string, isReadOnly: boolean): Translated {
+  const source = resolve(path);
+  const refusal = `the bind mount of ${source} (a service must not control the machine)`;
+  if (MACHINE.test(source)) return refusal;
+  const stat = statSync(source, { throwIfNoEntry: false });
+  if (stat !== undefined && !stat.isFile() && !stat.isDirectory()) return refusal;
+  return { type: 'bind', source, target, isReadOnly };
+}
+
+function fileOf(section: 'configs' | 'secrets', name: string, target: string, model: Model): Translated {
+  const { file, content, environment } = model[section][name] ?? {};
+  const what = `\`${section}: ${name}\``;
+  if (file !== undefined)
+    return statSync(file, { throwIfNoEntry: false }) === undefined
+      ? `${what} (${file} does not exist)`
+      : bindOf(file, target, true);
+  const text = content ?? (environment === undefined ? undefined : process.env[environment]);
+  if (text !== undefined) return { type: 'text', target, text };
+  return environment === undefined
+    ? `the \`external\` entry ${what}`
+    : `${what} (export the variable ${environment})`;
+}

@@ -1,0 +1,51 @@
+/** Obtains the images of a plan before a run, and describes how each node and job is started from them. */
+import type { NodesByKind } from '../../systems/program.ts';
+import type { ImageSource } from '../hosts/containers/images.ts';
+import { SetupError } from '../hosts/prepare.ts';
+import { composeCommand } from './config.ts';
+import { identitiesOf, launchOfImage, launchOfService, type Launch, type Launches } from './launches.ts';
+import { kindOf, readProject, type ProjectChoice, type Service } from './project.ts';
+
+export async function launchesOfImages(names: readonly string[], source: ImageSource): Promise<Launches> {
+  const nodes: Record<string, Launch> = {};
+  for (const name of new Set(names)) nodes[name] = launchOfImage(await source.image(name));
+  return { nodes, jobs: {}, identities: {} };
+}
+
+export async function launchesOfProject(
+  choice: ProjectChoice & { readonly jobs?: string | readonly string[] | undefined },
+  kinds: NodesByKind,
+  source: ImageSource,
+): Promise<Launches> {
+  const project = readProject(choice);
+  const jobs = jobsOf(project.services, choice.jobs);
+  const others = project.services.filter((service) => !jobs.includes(service));
+  if (String(others.map(({ kind }) => kind).sort()) !== String(Object.keys(kinds).sort()))
+    throw new SetupError('the services of the compose file have changed since the plan was loaded');
+  const compose = composeCommand([choice.compose].flat());
+  const built = project.services.filter(({ model }) => model['build'] !== undefined).map(({ name }) => name);
+  if (built.length > 0) await source.run(`building ${built.join(', ')}`, [...compose, 'build', ...built]);
+  const active = project.services.map(({ kind }) => kind);
+  const launches = new Map<Service, Launch>();
+  for (const service of project.services) {
+    const pull = service.model['pull_policy'] === 'never' ? null : [...compose, 'pull', service.name];
+    const launch = launchOfService(service, await source.image(service.image, pull), kinds);
+    const [after = [], afterStart = []] = [launch.after, launch.afterStart].map((names) =>
+      names.filter((name) => active.includes(name)),
+    );
+    launches.set(service, { ...launch, after, afterStart });
+  }
+  const byKind = (services: readonly Service[]) =>
+    Object.fromEntries(services.map((service) => [service.kind, launches.get(service)!]));
+  const identities = others.flatMap((service) => identitiesOf(service, kinds[service.kind]!, project));
+  return { nodes: byKind(others), jobs: byKind(jobs), identities: Object.fromEntries(identities) };
+}
+
+/** Returns the services that run once: those that the plan lists, and those whose completion another service awaits. */
+export function jobsOf(
+  services: readonly Service[],
+  listed: string | readonly string[] = [],
+): readonly Service[] {
+  const names = [listed].flat().map(kindOf);
+  return services.filter(({ kind, isAwaited }) => isAwaited || names.includes(kind));
+}

@@ -1,0 +1,117 @@
+import { expect, test } from 'vitest';
+import type { Image } from '../hosts/containers/images.ts';
+import { identitiesOf, launchOfService } from './launches.ts';
+import { projectOf } from './project.ts';
+
+const project = (services: object, rest: object = {}) => projectOf({ name: 'shop', services, ...rest });
+
+const IMAGE: Image = {
+  name: 'db',
+  id: 'sha256:1',
+  root: '/images/1',
+  config: {
+    Env: ['PATH=/bin', 'OPTIONS=-Da=b', 'DEBUG=1'],
+    Entrypoint: ['/entry'],
+    Cmd: ['serve'],
+    User: 'db',
+    Volumes: { '/data/': {}, '/logs': {} },
+    Healthcheck: { Test: ['CMD-SHELL', 'ping'], Timeout: 2e9 },
+    StopSignal: '2',
+  },
+};
+const launch = (service: object, rest?: object) =>
+  launchOfService(project({ db: service }, rest).services[0]!, IMAGE, { cache: ['cache-1', 'cache-2'] });
+
+test('lists each ignored key once, and omits services without replicas', () => {
+  const { notes, services } = project({
+    a: { ports: [{ target: 80 }], restart: 'always', networks: { front: null }, labels: { a: 'b' } },
+    b: { ports: [{ target: 81 }], restart: 'no', networks: { back: null }, privileged: false },
+    c: { deploy: { replicas: 2, resources: { limits: { memory: '1' } }, placement: {} } },
+    off: { scale: 0, privileged: true },
+  });
+  expect(notes).toEqual([
+    'ignored in the compose file: deploy.resources, ports, restart, the separation of networks',
+  ]);
+  expect(services.map(({ kind, replicas }) => [kind, replicas])).toEqual([
+    ['a', 1],
+    ['b', 1],
+    ['c-service', 2],
+  ]);
+});
+
+test.each([
+  [{ network_mode: 'host' }, '`network_mode`'],
+  [{ privileged: true }, '`privileged`'],
+  [{ pid: 'host' }, '`pid`'],
+  [{ some_future_key: 1 }, '`some_future_key`'],
+  [{ sysctls: { 'vm.max_map_count': '1' } }, '`sysctls: vm.max_map_count`'],
+  [
+    { volumes: [{ type: 'bind', source: '/missing/docker.sock', target: '/s' }] },
+    'the bind mount of /missing/docker.sock',
+  ],
+  [{ volumes: [{ type: 'volume', source: 'old', target: '/s' }] }, 'the `external` volume old'],
+  [{ secrets: [{ source: 'key' }] }, '`secrets: key` (/missing/key does not exist)'],
+])('refuses %j by name', (service, words) => {
+  const rest = { volumes: { old: { external: true } }, secrets: { key: { file: '/missing/key' } } };
+  expect(() => project({ db: service }, rest)).toThrow(`service db: ${words}`);
+});
+
+test('a service is awaited only if another waits for its completion', () => {
+  const depends_on = {
+    init: { condition: 'service_completed_successfully' },
+    db: { condition: 'service_healthy' },
+  };
+  const { services } = project({ init: {}, db: {}, api: { depends_on } });
+  expect(services.filter(({ isAwaited }) => isAwaited).map(({ name }) => name)).toEqual(['init']);
+});
+
+test.each([
+  [{ command: null, entrypoint: null }, ['/entry', 'serve']],
+  [{ command: ['check'] }, ['/entry', 'check']],
+  [{ command: [] }, ['/entry']],
+  [{ entrypoint: ['/other'] }, ['/other']],
+  [{ entrypoint: [], command: ['check'] }, ['check']],
+])('%j runs %j', (service, argv) => {
+  const { entrypoint, command } = launch(service);
+  expect([...entrypoint, ...command]).toEqual(argv);
+});
+
+test("a service's settings override the image's", () => {
+  expect(launch({})).toMatchObject({
+    container: { user: 'db', workingDir: '/' },
+    health: { argv: ['/bin/sh', '-c', 'ping'], timeout: 2000 },
+    stop: 'SIGINT',
+  });
+  const { container, health, stop } = launch({
+    environment: { 'cluster.name': 'a', DEBUG: null },
+    volumes: [{ type: 'volume', source: 'store', target: '/data' }],
+    healthcheck: { test: ['CMD', 'check'], timeout: '1m30s' },
+    extra_hosts: ['old:10.0.0.1', 'new=[::1]'],
+    links: ['cache:memo'],
+    stop_signal: 'usr1',
+  });
+  expect(container.env).toEqual({ PATH: '/bin', OPTIONS: '-Da=b', 'cluster.name': 'a' });
+  expect(container.mounts).toMatchObject([
+    { name: 'store', target: '/data' },
+    { name: undefined, target: '/logs' },
+  ]);
+  expect(container.hosts.map(({ name, target }) => `${name} ${target}`)).toEqual([
+    'old 10.0.0.1',
+    'new ::1',
+    'memo cache-1',
+    'memo cache-2',
+  ]);
+  expect([health, stop]).toEqual([{ argv: ['check'], timeout: 90_000 }, 'SIGUSR1']);
+  expect(launch({ healthcheck: { disable: true } }).health).toBeUndefined();
+  expect(launch({ healthcheck: { test: ['NONE'] } }).health).toBeUndefined();
+});
+
+test('a node has the names that Docker resolves, and a fixed address cannot be shared', () => {
+  const networks = { back: { aliases: ['store'], ipv4_address: '172.20.0.5' } };
+  const shop = project({ 'db.main': { networks } }, { networks: { back: { name: 'shop_back' } } });
+  const service = shop.services[0]!;
+  expect(service.kind).toBe('db-main');
+  const aliases = ['db.main', 'shop-db.main-1', 'store', 'db.main.shop_back', 'shop-db.main-1.shop_back'];
+  expect(identitiesOf(service, ['db-main'], shop)).toEqual([['db-main', { address: '172.20.0.5', aliases }]]);
+  expect(() => identitiesOf(service, ['a', 'b'], shop)).toThrow('cannot have 2 nodes');
+});

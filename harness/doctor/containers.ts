@@ -1,0 +1,47 @@
+/** Checks what compose files and images need, and tries the sandbox inside a container where runs would use one. */
+import { composeCommand } from '../compose/config.ts';
+import { findEngine } from '../hosts/containers/engine.ts';
+import { tryContainer } from '../hosts/sandbox/outer-container.ts';
+import { sandboxPlace } from '../hosts/sandbox/place.ts';
+import type { Finding } from './finding.ts';
+
+export async function containers(): Promise<readonly Finding[]> {
+  const engine = await findEngine();
+  const name = 'engine';
+  if ('why' in engine)
+    return [{ name, state: 'note', found: `${engine.why}; compose files and images need an engine` }];
+  const found = `${engine.client} responds, on Linux ${engine.kernel}`;
+  return [{ name, state: 'ok', found }, compose(), await sandbox()];
+}
+
+function compose(): Finding {
+  const name = 'compose';
+  try {
+    return { name, state: 'ok', found: `\`${composeCommand([]).join(' ')}\` reads compose files` };
+  } catch (error) {
+    const hint = 'install the Compose plugin of Docker, or the program docker-compose';
+    return { name, state: 'poor', found: (error as Error).message, hint };
+  }
+}
+
+async function sandbox(): Promise<Finding> {
+  const name = 'sandbox';
+  const place = await sandboxPlace({ hasImages: true });
+  if (place.kind === 'namespaces')
+    return {
+      name,
+      state: 'ok',
+      found: 'images run directly on this machine, so the sandbox needs no container',
+    };
+  if (place.kind === 'none')
+    return { name, state: 'poor', found: place.why, hint: 'unset FAULTLINE_SANDBOX' };
+  const { works, why } = await tryContainer(place.container);
+  const what = place.container.files === 'machine' ? "images and this machine's programs" : 'images';
+  if (works) return { name, state: 'ok', found: `${what} run in a container (${place.reason})` };
+  return {
+    name,
+    state: 'poor',
+    found: `does not work in a container: ${why}`,
+    hint: "the engine must allow SYS_ADMIN, NET_ADMIN, /dev/fuse and /dev/net/tun, and share Faultline's folder",
+  };
+}

@@ -1,0 +1,155 @@
+/** Creates the containers of a run inside the sandbox, and runs the one-time jobs. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { errorText } from '../../../nemesis/holds.ts';
+import type { Container } from '../../../systems/container.ts';
+import type { Job } from '../../../systems/program.ts';
+import { describeFailure } from '../../words/failure-cause.ts';
+import { locate } from '../executables.ts';
+import { CLIENTS_ADDRESS } from '../netns/addresses.ts';
+import { SetupError } from '../prepare.ts';
+import { sandboxEnvironment } from '../sandbox/enter.ts';
+import type { Bind, ContainerFilesOptions } from './container-files.ts';
+import { NodeContainer, type NodeContainerOptions } from './node-container.ts';
+import { OutputPipe } from './output-pipe.ts';
+import { isBelow, resolveBelow } from './paths.ts';
+import { createStorage, type StorageUser } from './storage.ts';
+import { createSystemMounts } from './system-mounts.ts';
+
+/** In ms. */
+const JOB_TIMEOUT = 300_000;
+const JOB_OUTPUT = 'output.log';
+
+/** What a backend provides for containers. */
+export interface ContainerSupport extends Pick<ContainerFilesOptions, 'onMounted'> {
+  /** A private folder in memory. */
+  readonly folder: string;
+  /** Folders that every process must see at the same path. */
+  readonly needed: readonly string[];
+}
+
+export type ContainerNode = StorageUser &
+  Pick<NodeContainerOptions, 'within' | 'address' | 'user' | 'sdkOutput' | 'outputs'>;
+
+export interface ContainersOptions {
+  readonly support: ContainerSupport;
+  readonly nodes: readonly ContainerNode[];
+  readonly jobs: { readonly [name: string]: Job };
+  readonly addressOf: (node: string) => string;
+  readonly runFolder: string;
+  /** The plan's folder, whose files the plan's commands may name. */
+  readonly planFolder: string | undefined;
+}
+
+export class Containers {
+  /** The writable folders that several nodes share. Disk faults do not reach them. */
+  shared: readonly string[] = [];
+  readonly #options: ContainersOptions;
+  readonly #containers = new Map<string, NodeContainer>();
+
+  constructor(options: ContainersOptions) {
+    this.#options = options;
+  }
+
+  /** Rejects with `SetupError`. */
+  async create(): Promise<void> {
+    const { support, nodes, jobs, addressOf, runFolder } = this.#options;
+    locate([{ name: 'perl', package: 'perl-base' }], sandboxEnvironment()['PATH'] ?? '');
+    // The folders that are created for a container must be accessible to all its users.
+    process.umask(0o022);
+    const system = join(support.folder, 'system');
+    await createSystemMounts(system);
+    // Jobs use the sandbox's own network, as the clients do.
+    const jobUsers = Object.entries(jobs).map(([name, { container }]): ContainerNode => ({
+      name,
+      container,
+      data: undefined,
+      within: [],
+      address: CLIENTS_ADDRESS,
+      user: undefined,
+      sdkOutput: undefined,
+      outputs: [JOB_OUTPUT],
+    }));
+    const users = [...nodes, ...jobUsers];
+    const results = [dirname(runFolder), dirname(dirname(runFolder))];
+    const storage = await createStorage(users, { shared: support.folder, results });
+    this.shared = storage.shared;
+    for (const user of users) {
+      const container = new NodeContainer({
+        ...user,
+        folder: join(support.folder, 'roots', user.name),
+        system,
+        addressOf,
+        sourceOf: (mount) => storage.sourceOf(user, mount),
+        exposed: this.#exposed(user),
+        onMounted: support.onMounted,
+      });
+      this.#containers.set(user.name, container);
+      await container.create().catch((error: unknown) => {
+        throw new SetupError(`cannot set up ${user.name} from ${user.container.image}: ${errorText(error)}`);
+      });
+    }
+  }
+
+  of(name: string): NodeContainer | undefined {
+    return this.#containers.get(name);
+  }
+
+  /** Runs a job to completion. Its output goes to `jobs/NAME.log`. Rejects with `SetupError` if the job fails. */
+  async runJob(name: string): Promise<void> {
+    const container = this.of(name)!;
+    await container.files.mount();
+    const log = join(this.#options.runFolder, 'jobs', `${name}.log`);
+    mkdirSync(dirname(log), { recursive: true });
+    const pipe = new OutputPipe(container.pipeOf(JOB_OUTPUT), log);
+    const { argv, env } = container.wrap(this.#options.jobs[name]!.command);
+    const child = spawn(argv[0]!, argv.slice(1), {
+      env: { ...sandboxEnvironment(), ...env },
+      stdio: ['ignore', pipe.writer, pipe.writer],
+      detached: true,
+      timeout: JOB_TIMEOUT,
+      killSignal: 'SIGKILL',
+    });
+    closeSync(pipe.writer);
+    const [code, signal] = (await once(child, 'exit')) as [number | null, string | null];
+    killGroup(child.pid!);
+    pipe.close();
+    if (code === 0) return;
+    const how = child.killed
+      ? `did not complete within ${JOB_TIMEOUT / 1000} s`
+      : code === null
+        ? `was killed by ${signal}`
+        : `exited with code ${code}`;
+    throw new SetupError(describeFailure(`the job ${name} ${how}`, readFileSync(log, 'utf8').split('\n')));
+  }
+
+  #exposed({ container, data }: ContainerNode): readonly Bind[] {
+    const { support, planFolder } = this.#options;
+    const writable = [...support.needed, ...(data === undefined ? [] : [data])];
+    const readOnly = planFolder !== undefined && isFree(planFolder, container) ? [planFolder] : [];
+    return [...writable, ...readOnly].map((path) => ({
+      source: path,
+      target: path,
+      isReadOnly: readOnly.includes(path),
+    }));
+  }
+}
+
+/** Returns whether a mount at `path` would leave the image's files and the container's volumes as they are. */
+function isFree(path: string, { root, mounts }: Container): boolean {
+  const overlaps = mounts.some(
+    ({ type, target }) => isBelow(target, path) || (type !== 'tmpfs' && isBelow(path, target)),
+  );
+  return !overlaps && !existsSync(resolveBelow(root, path));
+}
+
+/** Ends the processes that a job has left in the background, as the end of its container would. */
+function killGroup(pid: number): void {
+  try {
+    process.kill(-pid, 'SIGKILL');
+  } catch {
+    // None is left.
+  }
+}

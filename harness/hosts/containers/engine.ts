@@ -1,0 +1,57 @@
+/** Finds the container engine. Faultline uses its command-line client, so `DOCKER_HOST` and contexts apply. */
+import { execa } from 'execa';
+import { memberOf } from '../../../history/json.ts';
+import { outputTail } from '../../words/failure-cause.ts';
+import { findExecutable } from '../executables.ts';
+import { SetupError } from '../prepare.ts';
+
+const CLIENTS = ['docker', 'podman'] as const;
+const INFO_TIMEOUT = 20_000;
+
+export interface Engine {
+  readonly client: (typeof CLIENTS)[number];
+  /** The release of the kernel on which containers run. */
+  readonly kernel: string;
+}
+
+let found: Engine | undefined;
+
+/** Returns the first engine that responds, or the reason why there is none. */
+export async function findEngine(): Promise<Engine | { readonly why: string }> {
+  if (found !== undefined) return found;
+  const problems: string[] = [];
+  for (const client of CLIENTS.filter((name) => findExecutable(name, process.env['PATH'] ?? ''))) {
+    const { stdout, stderr } = await execa(client, ['info', '--format', '{{json .}}'], {
+      reject: false,
+      stdin: 'ignore',
+      timeout: INFO_TIMEOUT,
+    });
+    const info: unknown = stdout.startsWith('{') ? JSON.parse(stdout) : undefined;
+    const kernel = memberOf(info, 'KernelVersion') || memberOf(memberOf(info, 'host'), 'kernel');
+    if (typeof kernel === 'string') return (found = { client, kernel });
+    const errors = [memberOf(info, 'ServerErrors') ?? []].flat().map(String);
+    problems.push(`${client} does not respond: ${errors[0] ?? (stderr.split('\n')[0] || 'no answer')}`);
+  }
+  return { why: problems.join('; ') || 'neither docker nor podman is installed' };
+}
+
+export interface EngineCommandOptions {
+  readonly input?: string | Uint8Array;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Runs a command and returns its output. Rejects with `SetupError`, whose message starts with `what`. */
+export async function runEngine(
+  what: string,
+  [program = '', ...args]: readonly string[],
+  { input = '', signal }: EngineCommandOptions = {},
+): Promise<string> {
+  const { failed, stdout, stderr, shortMessage } = await execa(program, args, {
+    reject: false,
+    input,
+    ...(signal && { cancelSignal: signal }),
+  });
+  if (!failed) return stdout;
+  const output = outputTail((stderr.trim() === '' ? stdout : stderr).split('\n'));
+  throw new SetupError(`${what} failed: ${output || shortMessage}`);
+}

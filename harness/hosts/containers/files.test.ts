@@ -1,0 +1,133 @@
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { Mount } from '../../../systems/container.ts';
+import { accountOf } from './account.ts';
+import { resolveBelow } from './paths.ts';
+import { createStorage, type StorageUser } from './storage.ts';
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'faultline-containers-'));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+function write(path: string, text = ''): void {
+  mkdirSync(dirname(join(folder, path)), { recursive: true });
+  writeFileSync(join(folder, path), text);
+}
+
+test('symbolic links in an image never lead out of it', () => {
+  write('var/file');
+  symlinkSync('/run', join(folder, 'var/run'));
+  symlinkSync('../../../../etc', join(folder, 'var/up'));
+  symlinkSync('loop', join(folder, 'loop'));
+  expect(resolveBelow(folder, '/var/run/db')).toBe(join(folder, 'run/db'));
+  expect(resolveBelow(folder, '/var/up/hosts')).toBe(join(folder, 'etc/hosts'));
+  expect(resolveBelow(folder, '/../..')).toBe(folder);
+  expect(() => resolveBelow(folder, '/loop')).toThrow('too many symbolic links');
+});
+
+test("users and groups are those of the image, by Docker's rules", () => {
+  expect(accountOf(folder, '', [])).toEqual({ uid: 0, gid: 0, groups: [], home: '/' });
+  write('etc/passwd', 'root:x:0:0::/root:/bin/sh\ndb:x:70:71::/var/db:/bin/sh\n');
+  write('etc/group', 'db:x:71:\nssl:x:101:other,db\nstaff:x:50:\n');
+  expect(accountOf(folder, 'db', ['staff'])).toEqual({
+    uid: 70,
+    gid: 71,
+    groups: [101, 50],
+    home: '/var/db',
+  });
+  expect(accountOf(folder, '70:staff', [])).toEqual({ uid: 70, gid: 50, groups: [], home: '/var/db' });
+  expect(accountOf(folder, '1000', [])).toEqual({ uid: 1000, gid: 0, groups: [], home: '/' });
+  expect(() => accountOf(folder, 'web', [])).toThrow('the image has no user web');
+  expect(() => accountOf(folder, 'db:web', [])).toThrow('the image has no group web');
+});
+
+function userOf(name: string, mounts: readonly Mount[], isJob = false): StorageUser {
+  const settings = { image: 'image', imageId: '', env: {}, user: '', groups: [], hosts: [], sysctls: {} };
+  const container = { ...settings, root: join(folder, 'image'), workingDir: '/', mounts };
+  return { name, container, data: isJob ? undefined : join(folder, name) };
+}
+const volume = (name?: string): Mount => ({
+  type: 'volume',
+  name,
+  target: '/data',
+  isReadOnly: false,
+  startsEmpty: false,
+});
+const bind = (path: string, isReadOnly = false): Mount => ({
+  type: 'bind',
+  source: join(folder, path),
+  target: '/b',
+  isReadOnly,
+});
+
+async function sourcesOf(users: readonly StorageUser[], results: readonly string[] = []) {
+  const storage = await createStorage(users, { shared: join(folder, 'shared'), results });
+  const sources = users.map((user) =>
+    storage.sourceOf(user, user.container.mounts[0]!).slice(folder.length + 1),
+  );
+  return { sources, shared: storage.shared };
+}
+
+test("a volume is on a node's disk unless several nodes share it, and starts with the image's files", async () => {
+  write('image/data/seed', 'from the image');
+  const users = [
+    userOf('job', [volume('own')], true),
+    userOf('a', [volume('own')]),
+    userOf('b', [volume('common')]),
+    userOf('c', [volume('common')]),
+    userOf('d', [volume()]),
+    userOf('e', [volume()]),
+  ];
+  expect(await sourcesOf(users)).toEqual({
+    sources: [
+      'a/volumes/own',
+      'a/volumes/own',
+      'shared/volumes/common',
+      'shared/volumes/common',
+      'd/volumes/data',
+      'e/volumes/data',
+    ],
+    shared: ['common'],
+  });
+  expect(readFileSync(join(folder, 'e/volumes/data/seed'), 'utf8')).toBe('from the image');
+});
+
+test('a writable bind mount is copied without the results, and a missing one is not created', async () => {
+  write('project/app.py', 'code');
+  write('project/results/plan/run/history.jsonl');
+  write('conf/a.conf');
+  const users = [
+    userOf('a', [bind('project')]),
+    userOf('b', [bind('conf', true)]),
+    userOf('c', [bind('absent')]),
+  ];
+  const { sources } = await sourcesOf(users, [join(folder, 'project/results')]);
+  expect(sources).toEqual(['a/volumes/project', 'conf', 'c/volumes/absent']);
+  expect(readFileSync(join(folder, 'a/volumes/project/app.py'), 'utf8')).toBe('code');
+  expect([existsSync(join(folder, 'a/volumes/project/results')), existsSync(join(folder, 'absent'))]).toEqual(
+    [false, false],
+  );
+});
+
+test('nodes see what a job writes into an enclosing bind mount', async () => {
+  const users = [
+    userOf('job', [bind('certs')], true),
+    userOf('a', [bind('certs/a', true)]),
+    userOf('b', [bind('certs/b')]),
+  ];
+  expect((await sourcesOf(users)).sources).toEqual(
+    ['', '/a', '/b'].map((part) => `shared/volumes/certs${part}`),
+  );
+});

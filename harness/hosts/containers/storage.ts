@@ -1,0 +1,135 @@
+/**
+ * Decides where the volumes and bind mounts of containers are stored. Storage that only one node uses is in that node's
+ * data folder, where disk faults reach it. Writable bind mounts get a copy, so that the user's files never change.
+ */
+import { existsSync, mkdirSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, relative } from 'node:path';
+import type { BindMount, Container, Mount, VolumeMount } from '../../../systems/container.ts';
+import { runCommand } from '../sandbox/run-command.ts';
+import { isBelow, resolveBelow } from './paths.ts';
+
+/** The largest bind mount that is copied, in KiB. */
+const MAX_COPY = 2 ** 20;
+
+/** A node or a job. */
+export interface StorageUser {
+  readonly name: string;
+  readonly container: Container;
+  /** The node's data folder. Undefined for a job. */
+  readonly data: string | undefined;
+}
+
+export interface StorageOptions {
+  /** The folder for storage that belongs to no single node. */
+  readonly shared: string;
+  /** Folders that are omitted from copies, because they hold the results of runs. */
+  readonly results: readonly string[];
+}
+
+type Stored = Mount & (VolumeMount | BindMount);
+
+interface Use {
+  readonly user: StorageUser;
+  readonly mount: Stored;
+}
+
+export interface Storage {
+  /** Returns the file or folder to mount. */
+  sourceOf(user: StorageUser, mount: Mount): string;
+  /** The writable folders that several nodes share, as volume names or paths. */
+  readonly shared: readonly string[];
+}
+
+export async function createStorage(
+  users: readonly StorageUser[],
+  options: StorageOptions,
+): Promise<Storage> {
+  const uses = users.flatMap((user) =>
+    user.container.mounts.flatMap((mount) =>
+      mount.type === 'volume' || mount.type === 'bind' ? [{ user, mount }] : [],
+    ),
+  );
+  const groups = new Map<string, Use[]>();
+  for (const use of uses) {
+    const key = keyOf(use, uses);
+    groups.set(key, [...(groups.get(key) ?? []), use]);
+  }
+  const sources = new Map<Use, string>();
+  const shared: string[] = [];
+  for (const [key, group] of groups) {
+    const { user, mount } = group[0]!;
+    const isWritten = group.some((use) => !use.mount.isReadOnly);
+    const nodes = [...new Set(group.flatMap((use) => use.user.data ?? []))];
+    let path = key;
+    if (mount.type === 'volume' || isWritten || !existsSync(key)) {
+      const name = mount.type === 'bind' ? basename(key) : (mount.name ?? basename(mount.target));
+      path = freePath(join(nodes.length === 1 ? nodes[0]! : options.shared, 'volumes'), name);
+      if (mount.type === 'bind') await copyBind(key, path, options.results);
+      else await fillVolume(path, group.find((use) => hasImageFiles(use)) ?? { user, mount });
+      if (nodes.length > 1 && isWritten && statSync(path).isDirectory())
+        shared.push(mount.type === 'bind' ? key : name);
+    }
+    for (const use of group)
+      sources.set(use, use.mount.type === 'bind' ? join(path, relative(key, use.mount.source)) : path);
+  }
+  return {
+    sourceOf: (user, mount) => sources.get(uses.find((use) => use.user === user && use.mount === mount)!)!,
+    shared,
+  };
+}
+
+/**
+ * Returns a key that is equal for mounts that share their files. For a bind mount it is the path to copy: the outermost
+ * enclosing path that a job can write, or else the innermost that a node can write.
+ */
+function keyOf({ user, mount }: Use, all: readonly Use[]): string {
+  if (mount.type === 'volume') return mount.name ?? `${user.name}:${mount.target}`;
+  const writers = all
+    .flatMap(({ user: { data }, mount: other }) =>
+      other.type === 'bind' && !other.isReadOnly && isBelow(mount.source, other.source)
+        ? [{ data, source: other.source }]
+        : [],
+    )
+    .sort((a, b) => a.source.length - b.source.length);
+  const outermostJob = writers.find(({ data }) => data === undefined);
+  return (outermostJob ?? writers.at(-1))?.source ?? mount.source;
+}
+
+function freePath(folder: string, name: string): string {
+  mkdirSync(folder, { recursive: true });
+  let path = join(folder, name);
+  for (let n = 2; existsSync(path); n++) path = join(folder, `${name}-${n}`);
+  return path;
+}
+
+function hasImageFiles({ user, mount }: Use): boolean {
+  const folder = resolveBelow(user.container.root, mount.target);
+  const isWanted = mount.type === 'volume' && !mount.startsEmpty;
+  return isWanted && statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true;
+}
+
+/** A new volume receives the image's files at its target, with their owner and mode. */
+async function fillVolume(path: string, use: Use): Promise<void> {
+  if (!hasImageFiles(use)) return mkdirSync(path, { mode: 0o755 });
+  await runCommand(['cp', '-a', '-T', resolveBelow(use.user.container.root, use.mount.target), path]);
+}
+
+/** A missing source becomes an empty folder, as in Docker. */
+async function copyBind(given: string, path: string, results: readonly string[]): Promise<void> {
+  if (!existsSync(given)) return mkdirSync(path, { mode: 0o755 });
+  const source = realpathSync(given);
+  if (statSync(source).isFile()) return void (await runCommand(['cp', '-p', source, path]));
+  const omitted = results
+    .map((folder) => realpathSync(folder))
+    .filter((folder) => isBelow(dirname(folder), source));
+  const size = await runCommand(['du', '-sk', ...omitted.map((folder) => `--exclude=${folder}`), source]);
+  if (Number.parseInt(size) > MAX_COPY)
+    throw new Error(
+      `${given} is mounted writable, so it must be copied, but it has more than 1 GiB; mount it with \`:ro\`, or use a named volume`,
+    );
+  mkdirSync(path);
+  const excludes = omitted.map((folder) => `--exclude=./${relative(source, folder)}`);
+  const script =
+    'to=$1; shift; { tar -c -C "$0" --anchored "$@" . || kill $$; } | tar -x -p --numeric-owner -C "$to"';
+  await runCommand(['sh', '-c', script, source, path, ...excludes], { shownAs: ['cp', '-a', given, path] });
+}

@@ -1,0 +1,76 @@
+/** Gives the nodes of a program that run from images their containers, and reports what a power loss cannot reach. */
+import { dirname, join, resolve } from 'node:path';
+import { Containers, type ContainerNode } from '../containers/containers.ts';
+import type { Backend } from './backend.ts';
+import type { ProgramHostOptions } from './host.ts';
+import type { ProgramNode } from './program-node.ts';
+import { SDK_OUTPUT } from './sdk-output.ts';
+
+/** The number of folders that a notice lists. */
+const MAX_LISTED = 5;
+
+export class NodeContainers {
+  readonly #options: ProgramHostOptions;
+  /** The kinds of node that a power loss has hit. */
+  readonly #examined = new Set<string | undefined>();
+  #containers: Containers | undefined;
+
+  constructor(options: ProgramHostOptions) {
+    this.#options = options;
+  }
+
+  /** Call after the data folders and disks exist, and before any node starts. */
+  async create(backend: Backend, nodes: readonly ProgramNode[]): Promise<void> {
+    const { system, directory, disks, planFolder, onNotice } = this.#options;
+    const users = nodes.flatMap(
+      ({ id, program: { container, user, processes = {} }, about }): ContainerNode[] => {
+        if (container === undefined) return [];
+        const others = Object.keys(processes).slice(1);
+        return [
+          {
+            name: id,
+            container,
+            user,
+            data: about.data,
+            address: about.address,
+            within: backend.place(id).within,
+            sdkOutput: join(directory, id, SDK_OUTPUT),
+            outputs: ['output.log', ...others.map((name) => `output.${name}.log`)],
+          },
+        ];
+      },
+    );
+    if (users.length === 0) return;
+    const support = backend.containerSupport?.();
+    if (support === undefined) throw new Error('this host cannot run nodes from images');
+    const containers = new Containers({
+      support,
+      nodes: users,
+      jobs: system.program.jobs ?? {},
+      addressOf: (node) => backend.addresses(node).address,
+      runFolder: dirname(resolve(directory)),
+      planFolder,
+    });
+    await containers.create();
+    this.#containers = containers;
+    for (const node of nodes) node.container = containers.of(node.id);
+    if (disks.areMounted && containers.shared.length > 0)
+      onNotice?.(`disk faults do not reach ${containers.shared.join(', ')}, which several nodes share`);
+  }
+
+  readonly runJob = (name: string): Promise<void> => this.#containers!.runJob(name);
+
+  /** Call after a power loss. Names the files that the node keeps outside its volumes, once for each kind. */
+  afterPowerLoss({ id, kind, container }: ProgramNode): void {
+    if (container === undefined || this.#examined.has(kind)) return;
+    this.#examined.add(kind);
+    const folders = container.files.unprotectedFolders();
+    if (folders.length === 0) return;
+    const listed = [...folders.slice(0, MAX_LISTED), ...(folders.length > MAX_LISTED ? ['…'] : [])].join(
+      ', ',
+    );
+    this.#options.onNotice?.(
+      `the power loss did not reach the files of ${id} in ${listed}, which are in no volume; list the folders in \`data\` to test them`,
+    );
+  }
+}

@@ -1,0 +1,61 @@
+/** Selects the files of this machine that the sandbox's container sees. All keep their paths. */
+import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { isAbsolute, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { isBelow } from '../containers/paths.ts';
+
+export interface ContainerPaths {
+  /** Relative and missing paths are skipped. */
+  readonly readOnly: readonly string[];
+  /** The run folder. */
+  readonly writable?: string;
+}
+
+/** Top-level folders that the container has itself. Of these, only the paths that a run needs are mounted. */
+const OWN = ['/proc', '/sys', '/dev', '/run', '/tmp', '/var', '/boot', '/lost+found', '/faultline'];
+/** Folders that a mount must not hide in the image. */
+const IMAGE_FOLDERS = /^\/((usr|usr\/local)(\/|$))?(bin|sbin|lib|lib64|etc)?$/;
+
+/** Returns the options of `docker run`. */
+export function mountOptions(
+  files: 'machine' | 'image',
+  { readOnly, writable }: ContainerPaths,
+): readonly string[] {
+  const machine = files === 'machine' ? topFolders() : [];
+  const programs = files === 'machine' ? [process.execPath, ...(process.env['PATH'] ?? '').split(':')] : [];
+  const wanted = [...readOnly.filter((path) => path !== process.execPath), ...programs, installation()]
+    .filter((path) => isAbsolute(path) && existsSync(path))
+    .flatMap((path) => [path, realpathSync(path)])
+    .filter((path) => !IMAGE_FOLDERS.test(path) && (path === '/tmp' || !OWN.includes(path)));
+  const all = [...new Set([...machine, ...wanted])];
+  const outermost = all.filter((path) => !all.some((other) => other !== path && isBelow(path, other)));
+  const results = writable === undefined ? [] : [...new Set([writable, realpathSync(writable)])];
+  // A path through a symbolic link of a mounted folder already leads to the real folder.
+  const isLinked = (path: string): boolean =>
+    path !== realpathSync(path) && outermost.some((folder) => isBelow(path, folder));
+  return [
+    ...(outermost.includes('/tmp') ? [] : ['--tmpfs=/tmp:exec,mode=1777']),
+    ...outermost.filter((path) => !results.includes(path)).map((path) => bind(path, path !== '/tmp')),
+    ...results.filter((path) => !isLinked(path)).map((path) => bind(path, false)),
+  ];
+}
+
+function topFolders(): readonly string[] {
+  return readdirSync('/')
+    .map((name) => `/${name}`)
+    .filter((path) => !OWN.includes(path) && statSync(path, { throwIfNoEntry: false })?.isDirectory());
+}
+
+/** Returns the folder that holds Faultline and its dependencies. */
+function installation(): string {
+  const file = fileURLToPath(import.meta.url);
+  const modules = file.indexOf(`${sep}node_modules${sep}`);
+  if (modules >= 0) return `${file.slice(0, modules)}${sep}node_modules`;
+  return file.replace(/[\\/](dist[\\/])?harness[\\/]hosts[\\/]sandbox[\\/][^\\/]+$/, '');
+}
+
+/** The option's value is a line of CSV. */
+function bind(path: string, isReadOnly: boolean): string {
+  const fields = ['type=bind', `source=${path}`, `target=${path}`, ...(isReadOnly ? ['readonly'] : [])];
+  return `--mount=${fields.map((field) => (/[",]/.test(field) ? `"${field.replaceAll('"', '""')}"` : field)).join(',')}`;
+}

@@ -1,0 +1,70 @@
+import { expect, test } from 'vitest';
+import { projectOf } from '../compose/project.ts';
+import { firstPlan } from '../cli/init/compose/first-plan.ts';
+import { loadCatalogue, nodeNames, resolvePlan, stringifyPlan } from './index.ts';
+
+// A recorded plan lists its kinds, so it is read without Compose.
+const catalogue = { ...(await loadCatalogue()), isToRead: true };
+const CLIENT = "client: { http: 80, get: { do: 'GET /{key}', ok: 200 }, put: { do: 'PUT /{key}', ok: 204 } }";
+const KINDS = 'compose: compose.yaml, kinds: { db: { names: [db] }, Web_1: { names: [Web_1-1, Web_1-2] } }';
+const read = (text: string) => resolvePlan(text, '/project/plan.yaml', {}, catalogue);
+const planOf = (system: string, rest = ''): string =>
+  `system: { ${system} }\nworkload: { name: kv }\n${rest}`;
+const errorsOf = (text: string): string => {
+  const result = read(text);
+  return 'problems' in result ? result.problems.map(({ message }) => message).join('\n') : '';
+};
+
+test.each([
+  [`${KINDS}, ${CLIENT}`, ['db', 'Web_1-1', 'Web_1-2']],
+  [`name: etcd, ${KINDS}, client: { to: db }`, ['db', 'Web_1-1', 'Web_1-2']],
+  [`image: store, nodes: 2, data: /var/db, ${CLIENT}`, ['n1', 'n2']],
+  [`kinds: { a: { image: one }, b: { command: sleep 9 } }, ${CLIENT}`, ['a1', 'b1']],
+  ['name: etcd, image: etcd', ['n1', 'n2', 'n3']],
+])('%s is written and read again', (system, nodes) => {
+  const result = read(planOf(system));
+  if (!('plan' in result)) throw new Error(errorsOf(planOf(system)));
+  expect([result.plan.host, nodeNames(result.plan)]).toEqual(['netns', nodes]);
+  const again = read(stringifyPlan(result.plan));
+  expect('plan' in again && stringifyPlan(again.plan)).toBe(stringifyPlan(result.plan));
+});
+
+test.each([
+  [`${KINDS}, command: x, ${CLIENT}`, '', '`command` cannot be combined with `compose`'],
+  [`command: x, data: /d, ${CLIENT}`, '', '`data` applies only to an image'],
+  [`command: x, jobs: a, ${CLIENT}`, '', '`jobs` applies only to a compose file'],
+  ['name: etcd, image: etcd, bin: ./etcd', '', '`bin` does not apply to images'],
+  ['name: etcd, image: etcd', 'host: proxies', 'its nodes run from images'],
+  ['name: etcd, image: etcd', 'nemesis: [{ fault: upgrade, to: ./new, every: 5s }]', 'cannot be upgraded'],
+  [`name: redis, ${KINDS}`, '', 'clients would talk to 3 nodes'],
+  [`name: etcd, ${KINDS}, options: { auth: true }`, '', 'option `auth` configures the servers'],
+  [`name: redis-cluster, ${KINDS}`, '', 'works only with servers that this system starts'],
+])('%s %s is refused', (system, rest, message) => {
+  expect(errorsOf(planOf(system, rest))).toContain(message);
+});
+
+test.each([
+  [{ e1: { image: 'quay.io/coreos/etcd:v3' }, e2: { image: 'bitnami/etcd' } }, 'client of etcd, to e1, e2'],
+  [
+    { copy: { image: 'redis:7', command: ['--replicaof', 'main'] }, main: { image: 'redis:7' } },
+    'client of redis, to main',
+  ],
+  [
+    { db: { image: 'postgres:16', environment: { POSTGRES_PASSWORD: 'secret' } } },
+    'client of postgres, to db',
+  ],
+  [
+    {
+      db: { image: 'redis' },
+      api: { ports: [{ target: 3000 }], depends_on: { db: { condition: 'service_started' } } },
+    },
+    'HTTP, to port 3000 of api',
+  ],
+])('the first plan for %j is valid', (given, client) => {
+  const { services } = projectOf({ name: 'shop', services: given });
+  const { text, summary } = firstPlan({ name: 'shop', files: ['compose.yaml'], services, isSubset: false });
+  expect(summary.at(-1)).toContain(client);
+  expect(text).not.toContain('secret');
+  const kinds = JSON.stringify(Object.fromEntries(services.map(({ kind }) => [kind, { names: [kind] }])));
+  expect(errorsOf(text.replace('system:\n', `system:\n  kinds: ${kinds}\n`))).toBe('');
+});

@@ -1,0 +1,76 @@
+/** Turns the services of `system.compose` into `system.kinds`, so that a recorded plan can be read without the file. */
+import { jobsOf } from '../compose/prepare.ts';
+import { cachedProject, kindOf, type Project, type Service } from '../compose/project.ts';
+import type { Catalogue } from '../fields/catalogue.ts';
+import { MAX_NODES } from '../fields/fields.ts';
+import { own, quoted, unknownWord, type Diagnostic } from '../fields/diagnostic.ts';
+import { SetupError } from '../hosts/prepare.ts';
+import { composeFields } from '../programs/container-fields.ts';
+import { isMapping } from './paths.ts';
+import { entriesOf } from './placeholders.ts';
+
+export interface WithServices {
+  readonly data: unknown;
+  /** If there are any, the plan's other fields cannot be checked against the services. */
+  readonly mistakes: readonly Diagnostic[];
+  readonly notes: readonly string[];
+}
+
+/** `data` is a raw plan whose paths are absolute. */
+export function withServices(data: unknown, { isToRead }: Catalogue): WithServices {
+  const system = own(data, 'system');
+  const unchanged = { data, mistakes: [], notes: [] };
+  if (!isMapping(system) || isToRead === true) return unchanged;
+  // The schema reports values of the wrong type.
+  const compose = composeFields.compose.safeParse(system['compose']).data;
+  if (compose === undefined) return unchanged;
+  let project: Project;
+  try {
+    project = cachedProject({ compose, services: composeFields.services.safeParse(system['services']).data });
+  } catch (error) {
+    if (!(error instanceof SetupError)) throw error;
+    return { ...unchanged, mistakes: [{ path: ['system', 'compose'], at: 'value', message: error.message }] };
+  }
+  const listed = [composeFields.jobs.safeParse(system['jobs']).data ?? []].flat();
+  const jobs = jobsOf(project.services, listed);
+  const services = project.services.filter((service) => !jobs.includes(service));
+  const given = system['kinds'];
+  const mistakes = checkNames(listed, given, project.services, jobs);
+  if (services.length === 0)
+    mistakes.push({ path: ['system', 'compose'], at: 'value', message: 'every service is a one-time job' });
+  if (given !== undefined && !isMapping(given)) return { ...unchanged, mistakes };
+  const kinds = services.map((service) => [service.kind, withNames(service, own(given, service.kind) ?? {})]);
+  return {
+    data: { ...(data as object), system: { ...system, kinds: Object.fromEntries(kinds) } },
+    mistakes,
+    notes: project.notes,
+  };
+}
+
+/** A single node has the name of its service. Replicas are numbered as Compose numbers them. */
+function withNames({ kind, replicas }: Service, fields: unknown): unknown {
+  if (!isMapping(fields) || fields['names'] !== undefined) return fields;
+  const { nodes } = fields;
+  const length = typeof nodes === 'number' && nodes >= 1 ? Math.min(nodes, MAX_NODES) : replicas;
+  return { ...fields, names: length === 1 ? [kind] : Array.from({ length }, (_, n) => `${kind}-${n + 1}`) };
+}
+
+function checkNames(
+  listed: readonly string[],
+  kinds: unknown,
+  services: readonly Service[],
+  jobs: readonly Service[],
+): Diagnostic[] {
+  const known = services.map(({ kind }) => kind);
+  return [
+    ...listed
+      .filter((name) => !known.includes(kindOf(name)))
+      .map((name) => unknownWord(['system', 'jobs'], 'service', name, known)),
+    ...entriesOf(kinds).flatMap(([name]): Diagnostic[] => {
+      const path = ['system', 'kinds', name];
+      if (!known.includes(name)) return [{ ...unknownWord(path, 'service', name, known), at: 'name' }];
+      if (!jobs.some(({ kind }) => kind === name)) return [];
+      return [{ path, at: 'name', message: `${quoted(name)} is a one-time job, so it has no nodes` }];
+    }),
+  ];
+}

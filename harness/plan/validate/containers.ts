@@ -1,0 +1,123 @@
+/** Validates a plan whose nodes run from container images (`system.compose` or `system.image`). */
+import type { SystemEntry } from '../../fields/catalogue.ts';
+import { own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { hasImages } from '../../programs/container-fields.ts';
+import { describesProgram } from '../../programs/fields.ts';
+import { rawTopology } from '../node-names.ts';
+import { optionValue } from '../option-value.ts';
+import { entriesOf } from '../placeholders.ts';
+import { entryOfSystem } from '../program.ts';
+
+/** Fields that select executables of the machine, or another place for the nodes. */
+const FOR_EXECUTABLES = ['program', 'bin', 'version', 'ports'];
+const FROM_COMPOSE = ['command', 'processes', 'image'];
+
+const diagnostic = (path: Path, message: string, hint: string): Diagnostic => ({
+  path,
+  at: 'name',
+  message,
+  hint,
+});
+
+/** `named` is the entry of the system that the plan names, without the plan's fields. */
+export function checkContainers(
+  data: unknown,
+  named: SystemEntry | undefined,
+  isToRead: boolean,
+): Diagnostic[] {
+  const system = own(data, 'system');
+  const kinds = entriesOf(own(system, 'kinds')).map(
+    ([name, kind]) => [['system', 'kinds', name], kind] as const,
+  );
+  const parts = [[['system'], system] as const, ...kinds];
+  const refuse = (
+    where: typeof parts,
+    fields: readonly string[],
+    problem: string,
+    hint: string,
+  ): Diagnostic[] =>
+    where.flatMap(([path, part]) =>
+      fields
+        .filter((field) => own(part, field) !== undefined)
+        .map((field) => diagnostic([...path, field], `${quoted(field)} ${problem}`, hint)),
+    );
+  const top = parts.slice(0, 1);
+  const isComposed = own(system, 'compose') !== undefined;
+  const withoutImage = parts.filter(([, part]) => (own(part, 'image') ?? own(system, 'image')) === undefined);
+  const diagnostics = isComposed
+    ? refuse(
+        parts,
+        FROM_COMPOSE,
+        'cannot be combined with `compose`',
+        'change the service in an override file',
+      )
+    : [
+        ...refuse(
+          top,
+          ['services', 'jobs'],
+          'applies only to a compose file',
+          'add `compose`, or remove this field',
+        ),
+        ...refuse(withoutImage, ['data'], 'applies only to an image', 'add `image`, or remove this field'),
+      ];
+  if (!hasImages(system)) return diagnostics;
+  return [
+    ...diagnostics,
+    ...refuse(top, FOR_EXECUTABLES, 'does not apply to images', 'remove this field'),
+    ...refuse(
+      top,
+      ['at', 'machines'],
+      'cannot be combined with images, which Faultline starts here',
+      'remove one of them',
+    ),
+    ...refuseFault(data, 'upgrade', 'nodes that run from images cannot be upgraded', 'use `shutdown`'),
+    ...(isToRead || process.arch === 'x64'
+      ? []
+      : refuseFault(data, 'clock', 'clock faults need an x86-64 processor', 'remove this fault')),
+    ...(isComposed && named?.isProgram === true && !describesProgram(system)
+      ? checkNamed(system, named)
+      : []),
+  ];
+}
+
+function refuseFault(data: unknown, fault: string, message: string, hint: string): Diagnostic[] {
+  return ['nemesis', 'schedule'].flatMap((field) => {
+    const entries = own(data, field);
+    return (Array.isArray(entries) ? entries : []).flatMap((entry: unknown, index) =>
+      own(entry, 'fault') === fault ? [diagnostic([field, index, 'fault'], message, hint)] : [],
+    );
+  });
+}
+
+/** With a compose file, a built-in system supplies only the client and the probes. */
+function checkNamed(system: unknown, named: SystemEntry): Diagnostic[] {
+  const { attach, nodes, options } = named;
+  const name = quoted(String(own(system, 'name')));
+  if (attach === undefined)
+    return [
+      diagnostic(
+        ['system', 'name'],
+        `the client of system ${name} works only with servers that this system starts`,
+        'remove `name`, and describe the client with `client`',
+      ),
+    ];
+  const count = rawTopology(system, entryOfSystem(system, named))?.clientNodes.length ?? 0;
+  const ineffective = entriesOf(own(system, 'options')).filter(([option, value]) => {
+    const spec = Object.hasOwn(options, option) ? options[option] : undefined;
+    // The plan in a run folder lists every option, with its default.
+    return spec && !attach.options.includes(option) && optionValue(value as string, spec) !== spec.default;
+  });
+  const tooMany = `clients would talk to ${count} nodes, but system ${name} has at most ${nodes.max}`;
+  return [
+    ...(count > nodes.max
+      ? [diagnostic(['system', 'compose'], tooMany, 'name its services in `client.to`')]
+      : []),
+    ...ineffective.map(([option]) =>
+      diagnostic(
+        ['system', 'options', option],
+        `option ${quoted(option)} configures the servers, which the compose file starts`,
+        'configure the service instead',
+      ),
+    ),
+  ];
+}

@@ -1,0 +1,161 @@
+/** Makes the nodes of a system run from container images. `extended.ts` then applies the plan's other fields. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Container } from '../../systems/container.ts';
+import type { NodeId } from '../../systems/contract.ts';
+import type {
+  Job,
+  Kind,
+  NodeProgram,
+  Program,
+  ProgramEnv,
+  ProgramSystem,
+  RunOn,
+} from '../../systems/program.ts';
+import { isSqlSystem, withSqlClient } from '../../systems/programs/sql/system.ts';
+import { anonymousVolume, withMounts, type Launch, type Launches } from '../compose/launches.ts';
+import { SetupError } from '../hosts/prepare.ts';
+import { hasImages } from './container-fields.ts';
+import { fieldsOfKind, type NodeFields } from './extended-node.ts';
+
+/** The pause after a failed health check, in ms. A check may start a JVM. */
+const HEALTH_INTERVAL = 200;
+
+/**
+ * `launches` is defined only in the sandbox; without it, the system can be checked but not started. `isOwn` is true if
+ * the plan describes the program.
+ */
+export function inContainers(
+  system: ProgramSystem,
+  fields: NodeFields,
+  launches: Launches | undefined,
+  isOwn: boolean,
+): ProgramSystem {
+  if (!hasImages(fields)) return system;
+  const change = (program: Program): Program =>
+    fields.compose === undefined
+      ? programInImages(program, fields, launches, isOwn)
+      : composedProgram(program, fields, launches);
+  if (!isSqlSystem(system)) return { ...system, program: change(system.program) };
+  const { server, client } = system.sql;
+  return withSqlClient({ ...server, program: change(server.program) }, client);
+}
+
+/** Returns `program` with the services of a compose file as its kinds. Of a built-in program, only probes remain. */
+function composedProgram(program: Program, fields: NodeFields, launches?: Launches): Program {
+  const { status, shows, actions } = program;
+  const clientsTo = fields.client?.to === undefined ? undefined : [fields.client.to].flat();
+  // A server may answer only when its peers run, so a service that is awaited needs to pass only its health check.
+  let areAllStarted = false;
+  const kinds = Object.entries(fields.kinds ?? {}).map(([name, { names = [], after = [] }]) => {
+    const launch = launches?.nodes[name];
+    const isServer = clientsTo?.some((to) => to === name || names.includes(to)) ?? true;
+    const kind: Kind = {
+      ...(launch && nodeOf(launch, fieldsOfKind(fields, name), [...launch.entrypoint, ...launch.command])),
+      ...(isServer && status && { status }),
+      nodes: { default: names.length, min: names.length, max: names.length },
+      after: [...(launch?.after ?? []), ...[after].flat()],
+      afterStart: launch?.afterStart ?? [],
+      async ready(env, nodes, runOn) {
+        await checkHealth(launch, nodes, runOn);
+        return !(areAllStarted && isServer) || answers(program, env, nodes, runOn);
+      },
+    };
+    return [name, kind] as const;
+  });
+  const jobs = Object.entries(launches?.jobs ?? {}).map(([name, launch]): [string, Job] => {
+    const { container, entrypoint, command, after, afterStart } = launch;
+    return [name, { container, command: { argv: [...entrypoint, ...command] }, after, afterStart }];
+  });
+  checkOrder(new Map<string, Kind | Job>([...kinds, ...jobs]));
+  return {
+    needs: [],
+    kinds: Object.fromEntries(kinds),
+    jobs: Object.fromEntries(jobs),
+    ...(shows && { shows }),
+    ...(actions && { actions }),
+    settle: async () => void (areAllStarted = true),
+  };
+}
+
+/** Throws if the plan's `after` and the file's `depends_on` form a cycle. */
+function checkOrder(services: ReadonlyMap<string, Kind | Job>): void {
+  const awaitedBy = (name: string): readonly string[] => {
+    const { after = [], afterStart = [] } = services.get(name) ?? {};
+    return [...after, ...afterStart];
+  };
+  for (const name of services.keys()) {
+    const earlier = new Set(awaitedBy(name));
+    for (const other of earlier) for (const next of awaitedBy(other)) earlier.add(next);
+    if (earlier.has(name))
+      throw new SetupError(`with \`after\` and \`depends_on\`, ${name} would wait for itself`);
+  }
+}
+
+/** Returns `program` with each node that has an `image` in a container. */
+function programInImages(
+  program: Program,
+  fields: NodeFields,
+  launches: Launches | undefined,
+  isOwn: boolean,
+): Program {
+  const inImage = <Node extends NodeProgram>(node: Node, kind: string | undefined): Node => {
+    const own = fieldsOfKind(fields, kind);
+    const launch = launches?.nodes[own.image ?? ''];
+    if (launch === undefined) return node;
+    if (!isOwn || (own.command ?? own.processes) !== undefined)
+      return { ...node, container: containerOf(launch, own) };
+    // As with `docker run`, arguments replace the image's default command but not its entrypoint.
+    const argv = [...launch.entrypoint, ...(own.args?.length ? [] : launch.command)];
+    const ready: NodeProgram['ready'] = (_, nodes, runOn) =>
+      checkHealth(launch, nodes, runOn).then(() => true);
+    return { ...node, ...nodeOf(launch, own, argv), ready };
+  };
+  const kinds = Object.entries(program.kinds ?? {}).map(([name, kind]) => [name, inImage(kind, name)]);
+  const isAllInImages = fields.image !== undefined;
+  return {
+    ...inImage(program, undefined),
+    ...(program.kinds && { kinds: Object.fromEntries(kinds) }),
+    ...(isAllInImages && { needs: [] }),
+  };
+}
+
+function nodeOf(launch: Launch, fields: NodeFields, argv: readonly string[]): NodeProgram {
+  if (argv.length === 0 && !fields.args?.length)
+    throw new SetupError(`the image ${launch.container.image} has no default command; set \`command\``);
+  return {
+    container: containerOf(launch, fields),
+    command: () => ({ argv }),
+    ...(launch.stop && { stop: launch.stop }),
+  };
+}
+
+function containerOf({ container }: Launch, { data = [] }: NodeFields): Container {
+  return { ...container, mounts: withMounts(container.mounts, [data].flat().map(anonymousVolume)) };
+}
+
+/** Rejects with the output of a health check that fails. */
+async function checkHealth(
+  launch: Launch | undefined,
+  nodes: readonly NodeId[],
+  runOn: RunOn,
+): Promise<void> {
+  const health = launch?.health;
+  if (health === undefined) return;
+  try {
+    await Promise.all(nodes.map((node) => runOn(node, health)));
+  } catch (error) {
+    await sleep(HEALTH_INTERVAL);
+    throw error;
+  }
+}
+
+async function answers(
+  { status }: Program,
+  env: ProgramEnv,
+  nodes: readonly NodeId[],
+  runOn: RunOn,
+): Promise<boolean> {
+  if (status === undefined) return true;
+  const statuses = await Promise.all(nodes.map((node) => status(env, node, runOn)));
+  return statuses.every((one) => one !== undefined);
+}

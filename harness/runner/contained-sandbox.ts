@@ -1,0 +1,48 @@
+/**
+ * Starts the sandbox process inside a container. `container-main.ts` relays its messages over the container's standard
+ * streams. The end of the standard input ends the container, so the container cannot outlive the harness.
+ */
+import { spawn } from 'node:child_process';
+import { EventEmitter } from 'node:events';
+import { fileURLToPath } from 'node:url';
+import { builtModule } from '../built.ts';
+import { inOuterContainer, nodeIn, type OuterContainer } from '../hosts/sandbox/outer-container.ts';
+import { StreamChannel } from '../stream-channel.ts';
+import type { SandboxEnd, SandboxProcess, SandboxStartRequest } from './sandbox-process.ts';
+
+export type ToContainer =
+  | { readonly start: SandboxStartRequest; readonly cwd: string }
+  | { readonly message: unknown };
+export type FromContainer = { readonly message: unknown } | { readonly end: SandboxEnd };
+
+/** Variables that name files of this machine, which the container's image does not have. */
+const OF_MACHINE = /^(PATH|HOME|SHELL|LANG|LC_\w+|LD_\w+|DYLD_\w+|NODE_PATH)$/;
+
+export function startContainedSandbox(container: OuterContainer, start: SandboxStartRequest): SandboxProcess {
+  const main = fileURLToPath(builtModule(import.meta.url, 'container-main'));
+  const paths = { readOnly: start.run.visiblePaths, writable: start.run.folder };
+  const [program = '', ...args] = inOuterContainer(container, paths, [nodeIn(container), main]);
+  const client = spawn(program, args, { detached: true });
+  const relay = new StreamChannel(client.stdout, client.stdin);
+  const post = (message: ToContainer): void => relay.postMessage(message);
+  const channel = Object.assign(new EventEmitter(), { postMessage: (message: unknown) => post({ message }) });
+  let end: SandboxEnd | undefined;
+  relay.on('message', (given: FromContainer) => {
+    if ('end' in given) end = given.end;
+    else channel.emit('message', given.message);
+  });
+  const variables = Object.entries(start.env).filter(
+    ([name]) => name !== 'TMPDIR' && (container.files === 'machine' || !OF_MACHINE.test(name)),
+  );
+  post({ start: { ...start, env: Object.fromEntries(variables) }, cwd: process.cwd() });
+  const exit = new Promise<string>((resolve) => {
+    client.once('error', (error) => resolve(error.message));
+    client.once('close', (code, signal) => resolve(`${program} ended with ${signal ?? `exit code ${code}`}`));
+  });
+  return {
+    channel,
+    output: [client.stderr],
+    ended: exit.then((how) => end ?? { how, abandoned: undefined }),
+    kill: () => void client.stdin.destroy(),
+  };
+}

@@ -1,0 +1,55 @@
+/** Entry point of the container that holds a sandbox. See `contained-sandbox.ts`. */
+import { execFileSync, spawnSync, type ChildProcess } from 'node:child_process';
+import { existsSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
+import { DATA_MOUNT } from '../hosts/sandbox/outer-container.ts';
+import { RunFolder } from '../store/run-folder.ts';
+import { StreamChannel } from '../stream-channel.ts';
+import type { FromContainer, ToContainer } from './contained-sandbox.ts';
+import { startSandbox, type SandboxProcess, type SandboxStartRequest } from './sandbox-process.ts';
+
+const harness = new StreamChannel(process.stdin, process.stdout);
+const post = (message: FromContainer): void => harness.postMessage(message);
+let sandbox: Promise<SandboxProcess> | undefined;
+let isAbandoned = false;
+
+harness.on('message', (given: ToContainer) => {
+  if ('start' in given) sandbox = start(given.start, given.cwd);
+  else
+    void sandbox?.then(({ channel }) =>
+      (channel as ChildProcess).send(given.message as object, () => undefined),
+    );
+});
+process.stdin.once('close', () => {
+  isAbandoned = true;
+  void sandbox?.then((started) => started.kill());
+});
+process.stderr.on('error', () => undefined);
+
+async function start(request: SandboxStartRequest, cwd: string): Promise<SandboxProcess> {
+  const { folder, nodes } = request.run;
+  if (existsSync(cwd)) process.chdir(cwd);
+  const data = nodes.map(
+    (node) => [join(DATA_MOUNT, node), join(new RunFolder(folder).nodes, node, 'data')] as const,
+  );
+  for (const [inVolume, inRun] of data) {
+    for (const path of [inVolume, inRun]) mkdirSync(path, { recursive: true });
+    execFileSync('mount', ['--no-mtab', '--bind', inVolume, inRun]);
+  }
+  const started = await startSandbox({ ...request, env: { ...sandboxEnvironment(), ...request.env } });
+  started.channel.on('message', (message) => post({ message }));
+  for (const stream of started.output) stream.on('data', (chunk: Buffer) => process.stderr.write(chunk));
+  void started.ended.then((end) => {
+    for (const [inVolume, inRun] of data) {
+      spawnSync('umount', ['--no-mtab', '--lazy', inRun]);
+      // Sockets and owners cannot be copied to every file system, so errors are ignored.
+      if (!isAbandoned) spawnSync('cp', ['-R', '--sparse=always', '-T', inVolume, inRun]);
+    }
+    // Give the files to the owner of the run folder, whatever ID that user has in the container.
+    spawnSync('chown', ['-R', '-h', `--reference=${folder}`, folder]);
+    post({ end });
+    process.stdout.end(() => process.exit());
+  });
+  return started;
+}

@@ -1,0 +1,65 @@
+/** Prepares what a sandbox needs from a container engine: the images of the nodes, and its own container if it has one. */
+import type { Launches } from '../compose/launches.ts';
+import { launchesOfImages, launchesOfProject } from '../compose/prepare.ts';
+import { findEngine } from '../hosts/containers/engine.ts';
+import { localImageCache } from '../hosts/containers/image-cache.ts';
+import { ImageSource } from '../hosts/containers/images.ts';
+import { SetupError } from '../hosts/prepare.ts';
+import { hosts } from '../hosts/registry.ts';
+import { ensureImage, imageCacheIn, type OuterContainer } from '../hosts/sandbox/outer-container.ts';
+import { sandboxPlace } from '../hosts/sandbox/place.ts';
+import { planTopology, type Plan } from '../plan/index.ts';
+import { hasImages, imagesOf } from '../programs/container-fields.ts';
+import type { RunOptions } from './running.ts';
+
+export interface SandboxSetup {
+  /** The plan for the sandbox, with `system.launches` if nodes run from images. */
+  readonly plan: Plan;
+  /** Undefined if the sandbox runs directly on this machine. */
+  readonly container: OuterContainer | undefined;
+}
+
+type Options = Pick<RunOptions, 'signal' | 'onEvent'>;
+
+/** Rejects with `SetupError`. */
+export async function setUpSandbox(plan: Plan, options: Options): Promise<SandboxSetup> {
+  if (hosts[plan.host].runsImages !== true) return { plan, container: undefined };
+  const notice = (text: string): void => options.onEvent({ kind: 'notice', text });
+  const needs = { hasImages: hasImages(plan.system.described ?? plan.system.extension) };
+  const place = await sandboxPlace(needs);
+  if (place.kind === 'none') throw new SetupError(`host ${plan.host} is not available: ${place.why}`);
+  const container = place.kind === 'container' ? place.container : undefined;
+  if (place.kind === 'container') {
+    notice(`the sandbox runs in a ${place.container.engine.client} container: ${place.reason}`);
+    await ensureImage(place.container, () => notice("building the sandbox's image"), options.signal);
+  }
+  if (!needs.hasImages) return { plan, container };
+  const launches = await launchesOf(plan, container, options);
+  const containers = [...Object.values(launches.nodes), ...Object.values(launches.jobs)].map(
+    (one) => one.container,
+  );
+  const images = new Map(containers.map(({ image, imageId }) => [image, imageId]));
+  const programs = [...images].map(([name, version]) => ({ name, version, path: 'image' }));
+  options.onEvent({ kind: 'programs', programs });
+  return { plan: { ...plan, system: { ...plan.system, launches } }, container };
+}
+
+async function launchesOf(
+  plan: Plan,
+  container: OuterContainer | undefined,
+  { signal, onEvent }: Options,
+): Promise<Launches> {
+  const fields = (plan.system.described ?? plan.system.extension)!;
+  const engine = await findEngine();
+  if ('why' in engine) throw new SetupError(`images need a container engine, but ${engine.why}`);
+  const source = new ImageSource({
+    engine,
+    cache: container === undefined ? localImageCache() : imageCacheIn(container),
+    onStep: (text) => onEvent({ kind: 'notice', text }),
+    signal,
+  });
+  const { compose, services, jobs } = fields;
+  return compose === undefined
+    ? launchesOfImages(imagesOf(fields), source)
+    : launchesOfProject({ compose, services, jobs }, planTopology(plan).kinds, source);
+}

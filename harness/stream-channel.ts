@@ -1,0 +1,46 @@
+/** Carries structured messages over a pair of byte streams, where Node's IPC channel is not available. */
+import { EventEmitter } from 'node:events';
+import type { Readable, Writable } from 'node:stream';
+import { deserialize, serialize } from 'node:v8';
+
+/** Each message is preceded by its length, in this many bytes. */
+const HEADER = 4;
+
+/** Emits `message`. It can be passed to `connect` of `rpc.ts`. */
+export class StreamChannel extends EventEmitter {
+  readonly #output: Writable;
+  #chunks: Buffer[] = [];
+  #length = 0;
+  #needed = HEADER;
+
+  constructor(input: Readable, output: Writable) {
+    super();
+    this.#output = output;
+    // The owner of the streams handles the end of the other side.
+    output.on('error', () => undefined);
+    input.on('data', (chunk: Buffer) => this.#receive(chunk));
+  }
+
+  postMessage(message: unknown): void {
+    const body = serialize(message);
+    const header = Buffer.alloc(HEADER);
+    header.writeUInt32BE(body.length);
+    this.#output.write(Buffer.concat([header, body]));
+  }
+
+  #receive(chunk: Buffer): void {
+    this.#chunks.push(chunk);
+    this.#length += chunk.length;
+    if (this.#length < this.#needed) return;
+    let bytes = Buffer.concat(this.#chunks);
+    const messages: unknown[] = [];
+    for (;;) {
+      this.#needed = HEADER + (bytes.length < HEADER ? 0 : bytes.readUInt32BE());
+      if (bytes.length < this.#needed) break;
+      messages.push(deserialize(bytes.subarray(HEADER, this.#needed)));
+      bytes = bytes.subarray(this.#needed);
+    }
+    [this.#chunks, this.#length] = [[bytes], bytes.length];
+    for (const message of messages) this.emit('message', message);
+  }
+}
