@@ -33,12 +33,12 @@ cat >base.yaml <<END
 system:
   name: etcd
   at: { m1: 10.44.0.1, m2: 10.44.0.2, m3: 10.44.0.3 }
-  ready: { http: 'GET :2379/health', within: 1m }
+  ready: { http: 'GET :2379/version', within: 1m }
   faults:
     crash: { start: './member KILL {node}', stop: './member start {node}' }
     pause: { start: './member STOP {node}', stop: './member CONT {node}' }
     partition: { start: './link cut {from} {to}', stop: './link heal {from} {to}', seen: './link seen {from} {to}' }
-workload: { name: kv, clients: 6, rate: 60/s, keys: 2, opTimeout: 2s }
+workload: { name: kv, clients: 6, rate: 60/s, keys: 2, ops: { get: 1, put: 1 }, opTimeout: 3s }
 require: { okOps: 1 }
 settle: 1m
 END
@@ -65,19 +65,24 @@ END
 
 leftovers() {
   for machine in m1 m2 m3; do ip netns exec $machine nft list tables; done
-  ps -eo stat=,args= | grep -E '^T|[s]andbox-main|[.]/(link|member)'
+  ps -eo stat=,args= | grep -E '^T|[s]andbox-main|[p]roject/(link|member)'
 }
 
+is_healthy() {
+  for n in 1 2 3; do curl -sf --noproxy '*' -m 10 -o /dev/null "http://10.44.0.$n:2379/health" || return 1; done
+}
+recover() { eventually is_healthy || fail 'the cluster is not healthy' m1.log; }
+
 for machine in m1 m2 m3; do ./member start $machine; done
+recover
 # Both runs use the keys k1 and k2, so each would see the other's values without its prefix.
 meets neighbour &
 meets partition
 wait $! || exit 1
-meets pause
-meets crash
-meets stale
+for plan in pause crash stale; do recover && meets $plan; done
 
 hold held 2
 [ -n "$(ip netns exec m1 nft list tables)" ] || fail 'the partition is not in effect' held.log
 kill -9 "$harness"
+wait "$harness" 2>/dev/null
 vanishes 'SIGKILL of the harness' leftovers

@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Tests host ssh with three members of etcd, and with a second run on the same machines.
 #
-#   .ci/machines.sh bash .ci/ssh.sh
+#   .ci/machines.sh bash .ci/ssh.sh verdicts|orphans
 set -u
 source .ci/machine-runs.sh
 cp "$root/templates/program/server.py" .
 printf '%s\n' '# the nodes' m1 m2 m3 >machines
 cat >base.yaml <<END
 system: { name: etcd, machines: ./machines, ssh: ssh -F ssh-config }
-workload: { name: kv, clients: 6, rate: 60/s, keys: 2, opTimeout: 2s }
+workload: { name: kv, clients: 6, rate: 60/s, keys: 2, ops: { get: 1, put: 1 }, opTimeout: 3s }
 require: { okOps: 1 }
 settle: 1m
 END
@@ -19,9 +19,15 @@ nemesis:
   - { fault: partition, shape: one, target: n2, mode: reset, after: 3s, for: 500ms, every: 1m }
   - { fault: pause, target: n3, after: 4s, for: 500ms, every: 1m }
   - { fault: crash, target: n1, after: 5s, for: 200ms, every: 1m }
-  - { fault: shutdown, target: n2, after: 6s, for: 200ms, every: 1m }
-  - { fault: do, run: compact, target: n3, after: 500ms, every: 1m }
-time: 9s
+time: 7s
+END
+# A member shuts down in time only while the others are reachable, so these faults have a run of their own.
+cat >maintenance.yaml <<END
+extends: base.yaml
+nemesis:
+  - { fault: shutdown, target: n2, after: 1s, for: 200ms, every: 1m }
+  - { fault: do, run: defrag, target: n3, after: 500ms, every: 1m }
+time: 3s
 END
 # The run ends at the first stale read.
 cat >stale.yaml <<END
@@ -72,22 +78,30 @@ is_held() {
   processes m2 | grep -q '^T.*etcd' && ip netns exec m1 nft list ruleset | grep -q 'tcp timeout'
 }
 
-meets etcd
-grep -q '6 faults observed' etcd.log || fail 'not every fault was observed' etcd.log
-grep -q 'became' etcd/latest/nodes/n1/output.log || fail 'the log of n1 did not come back'
-meets stale
-vanishes 'two complete runs' leftovers
+verdicts() {
+  meets etcd
+  grep -q '4 faults observed' etcd.log || fail 'not every fault was observed' etcd.log
+  grep -q 'became' etcd/latest/nodes/n1/output.log || fail 'the log of n1 did not come back'
+  meets maintenance
+  meets stale
+  vanishes 'the last run' leftovers
+}
 
-hold held 2
-meets neighbour
-[ -s neighbour/latest/nodes/n1/files/store.json ] || fail 'store.json was not downloaded'
-is_held || fail 'the second run disturbed the first' held.log
-kill -9 "$harness"
-vanishes 'SIGKILL of the harness' leftovers
+orphans() {
+  hold held 2
+  meets neighbour
+  [ -s neighbour/latest/nodes/n1/files/store.json ] || fail 'store.json was not downloaded'
+  is_held || fail 'the second run disturbed the first' held.log
+  kill -9 "$harness"
+  wait "$harness" 2>/dev/null
+  vanishes 'SIGKILL of the harness' leftovers
 
-hold held 2
-is_held || fail 'the faults are not in effect' held.log
-ip link set uplink-port nomaster
-vanishes 'a silent loss of the network' leftovers
-wait "$harness"
-[ $? = 2 ] && grep -q 'lost the connection' held.log || fail 'the verdict of a lost run must be unknown' held.log
+  hold held 2
+  is_held || fail 'the faults are not in effect' held.log
+  ip link set uplink-port nomaster
+  vanishes 'a silent loss of the network' leftovers
+  wait "$harness"
+  [ $? = 2 ] && grep -q 'lost the connection' held.log || fail 'the verdict of a lost run must be unknown' held.log
+}
+
+"$1"

@@ -1,6 +1,6 @@
 # The steps of .ci/run, which sources this file. Steps of each kind start in the order given here.
 PACKAGES=(iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15 openssl
-  docker.io busybox-static socat)
+  docker.io busybox-static socat openssh-server curl)
 # From conda-forge, for the tests of `go-test` and the lab template.
 TOOLCHAIN=go-nocgo
 
@@ -125,6 +125,9 @@ step waits real 'real programs' real_programs
 step waits compose 'compose files, directly and with the sandbox in a container' compose
 step waits old-release 'the oldest supported PostgreSQL' old_release
 step waits track-record 'published bugs are found, and not in the releases that fix them' track_record
+step waits attached 'a running etcd cluster: verdicts, faults and SIGKILL' .ci/machines.sh bash .ci/attached.sh
+step waits ssh 'etcd on machines over SSH' .ci/machines.sh bash .ci/ssh.sh verdicts
+step waits ssh-orphans 'machines clean up after a lost harness, and runs share them' .ci/machines.sh bash .ci/ssh.sh orphans
 step waits tutorial 'the tutorial prints what it shows' node .ci/tutorial.mjs docs/tutorial.md
 step waits javascript 'the JavaScript guide prints what it shows' node .ci/tutorial.mjs docs/javascript.md
 step waits pages 'every command in the documentation runs' pages

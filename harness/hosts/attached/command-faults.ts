@@ -60,7 +60,7 @@ export class CommandFaults {
   async begin(injection: Injection): Promise<void> {
     const { name, isSeen, sign, start } = injection;
     if (this.isActive(name)) return;
-    if (await isSeen())
+    if (!(await becomes(false, isSeen, BEGIN_TIMEOUT)))
       throw new Error(`${name} was not started, because its sign was already there: ${sign}`);
     const guard = new GuardedFault(injection);
     const active: ActiveFault = { injection, guard };

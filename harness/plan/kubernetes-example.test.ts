@@ -1,0 +1,15 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { parse, parseAllDocuments } from 'yaml';
+import { loadCatalogue, resolvePlan } from './index.ts';
+
+const read = (path: string): string => readFileSync(new URL(`../../docs/${path}`, import.meta.url), 'utf8');
+
+test('the plan in the Kubernetes example is valid, and is the one that the page shows', async () => {
+  const plan = String(parseAllDocuments(read('kubernetes/run.yaml'))[0]!.getIn(['data', 'plan.yaml']));
+  expect(resolvePlan(plan, '/plan/plan.yaml', {}, await loadCatalogue())).toMatchObject({
+    plan: { host: 'attached' },
+  });
+  const [, shown = ''] = /```yaml\n([^`]+)```/.exec(read('kubernetes.md')) ?? [];
+  expect(parse(shown)).toEqual({ system: (parse(plan) as { system: unknown }).system });
+});
