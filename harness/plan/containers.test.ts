@@ -38,7 +38,6 @@ test.each([
   ['name: etcd, image: etcd', 'nemesis: [{ fault: upgrade, to: ./new, every: 5s }]', 'cannot be upgraded'],
   [`name: redis, ${KINDS}`, '', 'clients would talk to 3 nodes'],
   [`name: etcd, ${KINDS}, options: { auth: true }`, '', 'option `auth` configures the servers'],
-  [`name: redis-cluster, ${KINDS}`, '', 'works only with servers that this system starts'],
 ])('%s %s is refused', (system, rest, message) => {
   expect(errorsOf(planOf(system, rest))).toContain(message);
 });

@@ -20,6 +20,9 @@ import { fieldsOfKind, type NodeFields } from './extended-node.ts';
 /** The pause after a failed health check, in ms. A check may start a JVM. */
 const HEALTH_INTERVAL = 200;
 
+/** The hooks of a built-in program that work with servers which it has not configured. */
+type Hooks = Pick<Program, 'ready' | 'status' | 'prepare'>;
+
 /**
  * `launches` is defined only in the sandbox; without it, the system can be checked but not started. `isOwn` is true if
  * the plan describes the program.
@@ -34,15 +37,25 @@ export function inContainers(
   const change = (program: Program): Program =>
     fields.compose === undefined
       ? programInImages(program, fields, launches, isOwn)
-      : composedProgram(program, fields, launches);
+      : composedProgram(
+          program,
+          system.attach?.hooks ?? { ...(program.status && { status: program.status }) },
+          fields,
+          launches,
+        );
   if (!isSqlSystem(system)) return { ...system, program: change(system.program) };
   const { server, client } = system.sql;
   return withSqlClient({ ...server, program: change(server.program) }, client);
 }
 
 /** Returns `program` with the services of a compose file as its kinds. Of a built-in program, only probes remain. */
-function composedProgram(program: Program, fields: NodeFields, launches?: Launches): Program {
-  const { status, shows, actions } = program;
+function composedProgram(
+  { shows, actions }: Program,
+  hooks: Hooks,
+  fields: NodeFields,
+  launches?: Launches,
+): Program {
+  const { status, prepare } = hooks;
   const clientsTo = fields.client?.to === undefined ? undefined : [fields.client.to].flat();
   // A server may answer only when its peers run, so a service that is awaited needs to pass only its health check.
   let areAllStarted = false;
@@ -57,7 +70,7 @@ function composedProgram(program: Program, fields: NodeFields, launches?: Launch
       afterStart: launch?.afterStart ?? [],
       async ready(env, nodes, runOn) {
         await checkHealth(launch, nodes, runOn);
-        return !(areAllStarted && isServer) || answers(program, env, nodes, runOn);
+        return !(areAllStarted && isServer) || answers(hooks, env, nodes, runOn);
       },
     };
     return [name, kind] as const;
@@ -71,6 +84,7 @@ function composedProgram(program: Program, fields: NodeFields, launches?: Launch
     needs: [],
     kinds: Object.fromEntries(kinds),
     jobs: Object.fromEntries(jobs),
+    ...(prepare && { prepare }),
     ...(shows && { shows }),
     ...(actions && { actions }),
     settle: async () => void (areAllStarted = true),
@@ -150,11 +164,12 @@ async function checkHealth(
 }
 
 async function answers(
-  { status }: Program,
+  { ready, status }: Hooks,
   env: ProgramEnv,
   nodes: readonly NodeId[],
   runOn: RunOn,
 ): Promise<boolean> {
+  if (ready !== undefined) return ready(env, nodes, runOn);
   if (status === undefined) return true;
   const statuses = await Promise.all(nodes.map((node) => status(env, node, runOn)));
   return statuses.every((one) => one !== undefined);
