@@ -145,10 +145,16 @@ function faultSpaceOf(plan: Plan, system: SystemEntry, host: HostEntry): FaultSp
         : asked;
   return {
     families,
-    modes: host.modes,
+    modes: system.protocol === undefined ? host.modes : messageCutModes(plan),
     triggers: plan.explore?.triggers ?? [],
     ...(system.isProgram === true && { program: { hasRoles: system.roles?.length !== 0 } }),
   };
+}
+
+/** Partitions in Maelstrom and in the labs drop messages, so another mode is generated only if the plan uses it. */
+function messageCutModes({ nemesis }: Plan): FaultSpace['modes'] {
+  const own = nemesis.flatMap((entry) => (entry.fault === 'partition' ? [entry.mode] : []));
+  return [...new Set(['discard' as const, ...own])];
 }
 
 /** Throws if the smallest node count or time in the space is too small for the plan's own faults. */

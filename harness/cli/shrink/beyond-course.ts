@@ -12,8 +12,13 @@ export function beyondCourseLines(
   const has = (name: string): boolean => faults.some(({ fault }) => fault === name);
   const duplicates =
     (network?.duplicate ?? 0) > 0 || faults.some((one) => one.fault === 'packet' && one.duplicate > 0);
+  const reorders =
+    (network?.reorder ?? 0) > 0 || faults.some((one) => one.fault === 'packet' && one.reorder > 0);
+  const stalls = faults.some((one) => one.fault === 'partition' && one.mode === 'stall');
   const beyond = [
     ...(duplicates ? ['duplicate a message'] : []),
+    ...(stalls ? ['deliver a message that a partition has blocked'] : []),
+    ...(protocol === 'labrpc' && reorders ? ['delay a request by more than 27 ms'] : []),
     ...(has('pause') ? ['pause a server'] : []),
     ...(protocol === 'maelstrom' && has('crash') ? ['crash a server'] : []),
   ];

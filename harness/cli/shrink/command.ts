@@ -8,7 +8,7 @@ export function shrinkCommand(): Command {
   return new Command('shrink')
     .description('reduce a failing run to a minimal case')
     .argument('[run]', 'run folder, plan file or built-in plan name', 'results/latest')
-    .option('--budget <duration>', 'time limit; defaults to 60s, or 5m for a program')
+    .option('--budget <duration>', 'time limit; defaults to 60s, or 5m for a program or Maelstrom nodes')
     .option('--host <name>', 'where to shrink; defaults to a deterministic host if the failure occurs there')
     .addOption(binOption())
     .option(

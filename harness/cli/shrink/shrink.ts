@@ -76,7 +76,9 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
     const result = await shrinkFirstFailing(plans, {
       catalogue,
       out: options.out,
-      budget: budget?.value ?? (runsPrograms(plan.host) ? BUDGET.program : BUDGET.usual),
+      budget:
+        budget?.value ??
+        (runsPrograms(plan.host) || plan.network?.lockstep === true ? BUDGET.program : BUDGET.usual),
       confirmations: options.confirm,
       signal: interrupt.signal,
       onProgress: progress.show,

@@ -16,7 +16,7 @@ import { EndOfTurn } from '../os/end-of-turn.ts';
 import { uniform } from '../os/random.ts';
 import { Supervisor } from '../os/supervisor.ts';
 import { Clients } from './clients.ts';
-import { CLERKS, LabRpc, STATUS } from './labrpc.ts';
+import { CLERKS, LabRpc, STATUS, longestDelay } from './labrpc.ts';
 import type { Lockstep } from './lockstep.ts';
 import { verbatimMessage, withId, type Body, type Message } from './message.ts';
 import { GREETER, Network, type NetworkOptions } from './network.ts';
@@ -120,6 +120,7 @@ class StdioHost implements Host {
       now,
       schedule,
       isAtOnce,
+      longestDelay: lab && longestDelay,
       onFate: lab
         ? (fate, sent, at, message, line) => {
             lab.onFate(fate, message);

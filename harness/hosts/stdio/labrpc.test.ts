@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
-import { LabRpc } from './labrpc.ts';
+import { LabRpc, longestDelay } from './labrpc.ts';
+import { Network } from './network.ts';
+import { PERFECT } from './settings.ts';
 
 /** Creates the RPC layer with a random source that always returns 1, so every delay is the longest. */
 function setUp(): { readonly lab: LabRpc; readonly failures: string[] } {
@@ -32,6 +34,22 @@ test('a crash or a partition fails the calls that are being handled, once, and n
   lab.onExit('n0');
   lab.onCut([{ from: 'n2', to: 'n1' }]);
   expect(failures).toEqual(['n1 1 after 100', 'n1 2 after 100']);
+});
+
+test('a delay holds a reply for its whole length, and a request only as long as the course does', () => {
+  const arrivals: number[] = [];
+  const network = new Network({
+    nodes: ['n0', 'n1'],
+    settings: PERFECT,
+    seed: 1,
+    now: () => 0,
+    schedule: (time) => void arrivals.push(time),
+    longestDelay,
+  });
+  network.shape([{ from: 'n0', to: 'n1' }], { delay: 500, jitter: 0, loss: 0, duplicate: 0, reorder: 0 });
+  network.send(request('n0', 'n1', 1));
+  network.send(reply('n0', 'n1', 2));
+  expect(arrivals).toEqual([27, 500]);
 });
 
 test('a status does not outlive its process', () => {

@@ -16,6 +16,10 @@ export const STATUS = 'faultline';
 /** The longest delays in ms before the course's RPC library reports a failed call. */
 const LONGEST_DELAY = { lost: 27, unreachable: 100 };
 
+/** The course's network holds a request for at most 27 ms, and only replies for longer. */
+export const longestDelay = ({ body }: Message): number =>
+  body['in_reply_to'] === undefined ? 27 : Infinity;
+
 interface Call {
   readonly caller: string;
   readonly server: string;

@@ -21,8 +21,14 @@ export class Link {
     this.#random = random;
   }
 
-  /** Returns the delay of each copy of a message, in ms; empty if the message is lost. */
-  delays({ latency, spread, loss, duplicate, reorder }: NetworkSettings): readonly number[] {
+  /**
+   * Returns the delay of each copy of a message, in ms; empty if the message is lost. The link's shape does not delay
+   * the message beyond `longest` ms.
+   */
+  delays(
+    { latency, spread, loss, duplicate, reorder }: NetworkSettings,
+    longest = Infinity,
+  ): readonly number[] {
     const { shape } = this;
     if (shape === null && loss === 0 && duplicate === 0 && reorder === 0)
       return [this.#latency(latency, spread)];
@@ -34,7 +40,10 @@ export class Link {
     const added = shape === null ? 0 : shape.delay + this.#random() * shape.jitter;
     const held = isLate ? HELD_BACK.min + this.#random() * (HELD_BACK.max - HELD_BACK.min) : 0;
     const copies = isTwice ? 2 : 1;
-    return Array.from({ length: copies }, () => this.#latency(latency, spread) + added + held);
+    return Array.from({ length: copies }, () => {
+      const usual = this.#latency(latency, spread);
+      return Math.max(usual, Math.min(usual + added, longest)) + held;
+    });
   }
 
   #latency(average: number, spread: NetworkSettings['spread']): number {

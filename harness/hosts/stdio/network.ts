@@ -37,6 +37,8 @@ export interface NetworkOptions {
   readonly schedule?: ((time: number, arrive: () => void) => void) | undefined;
   /** Returns whether messages from or to `name` bypass `schedule`. */
   readonly isAtOnce?: ((name: string) => boolean) | undefined;
+  /** Returns the time in ms beyond which the fault `delay` does not delay a message. Defaults to no limit. */
+  readonly longestDelay?: ((message: Message) => number) | undefined;
   /** Called for each message that is sent. */
   readonly onSend?: ((line: string) => void) | undefined;
   /** Called when a message is delivered or finally lost. Times are in ms. */
@@ -96,7 +98,7 @@ export class Network {
     const { schedule, isAtOnce } = this.#options;
     if (schedule !== undefined && (isAtOnce?.(src) === true || isAtOnce?.(dest) === true))
       return this.#arrive(link, sent, message, line);
-    const delays = link.delays(isNear ? PERFECT : this.#settings);
+    const delays = link.delays(isNear ? PERFECT : this.#settings, this.#options.longestDelay?.(message));
     if (delays.length === 0) this.#options.onFate?.('lost', sent, sent, message, line);
     for (const delay of delays) {
       const arrive = (): void => this.#arrive(link, sent, message, line);

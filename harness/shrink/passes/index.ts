@@ -13,6 +13,7 @@ import {
   mergedClients,
   noGaps,
   thinned,
+  thinnedAround,
   untilViolation,
 } from './operations.ts';
 import { fewerQueued } from './queued.ts';
@@ -103,18 +104,26 @@ function programPasses(leastNodes: number): readonly Pass[] {
   ];
 }
 
-/** Returns only the most effective passes, because a run of Maelstrom nodes takes about a second. */
+/**
+ * Returns the passes for Maelstrom nodes and lab code. A run takes seconds, in proportion to its length and its
+ * operations, so the passes that remove the most with the fewest runs come first.
+ */
 function maelstromPasses(checker: string): readonly Pass[] {
   return [
     onlyCheck(checker),
-    listedOneByOne,
+    { ...listedOneByOne, retries: 2 },
     untilViolation,
+    endsWithViolation,
     counterexample,
+    thinnedAround,
+    // These two only apply if the listed form did not fail.
+    fewerLanes,
+    lessLoad,
     fewerFaults,
+    closedGaps(LARGE),
     plainMessages,
-    fewerNodes(1),
-    fewerClients,
     fewerOperations,
+    fewerNodes(1),
     noGaps,
     shorterRun,
     closedGaps(),

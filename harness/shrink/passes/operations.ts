@@ -68,6 +68,33 @@ export const thinned: Pass = {
   },
 };
 
+/**
+ * Keeps the counterexample's operations, and repeatedly keeps only every eighth or every second of the others. Unlike
+ * `thinned`, this pass never removes the operations that show the violation.
+ */
+export const thinnedAround: Pass = {
+  name: 'most other operations',
+  async shrink(from, attempt) {
+    for (let best = from; ;) {
+      const { plan } = best;
+      const proving = new Set(provingOf(best));
+      const others = listed(plan).filter((operation) => !proving.has(operation));
+      const candidates = [8, 2]
+        .filter((step) => others.length >= 2 * step)
+        .map((step) => new Set(others.filter((_, index) => index % step !== 0)))
+        .map((removed) =>
+          withOperations(
+            plan,
+            listed(plan).filter((operation) => !removed.has(operation)),
+          ),
+        );
+      const next = await firstOf(best, candidates, attempt);
+      if (next === undefined) return best;
+      best = next;
+    }
+  },
+};
+
 export const fewerClients: Pass = {
   name: 'fewer clients',
   shrink: (from, attempt) =>

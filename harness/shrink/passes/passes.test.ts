@@ -9,8 +9,16 @@ import { attempts, cut, failing, operation, pause, planOf, type Fault } from '..
 import { fewerLanes, lessLoad, sooner } from './drawn.ts';
 import { fewerFaults, shorterFaults, simplerFaults } from './faults.ts';
 import { fewerNodes } from './nodes.ts';
-import { fewerClients, fewerKeys, fewerOperations, mergedClients, noGaps, thinned } from './operations.ts';
-import { defaultOptions, fewerBugs, lowCounts, onlyCheck, plainNetwork } from './settings.ts';
+import {
+  fewerClients,
+  fewerKeys,
+  fewerOperations,
+  mergedClients,
+  noGaps,
+  thinned,
+  thinnedAround,
+} from './operations.ts';
+import { defaultOptions, fewerBugs, lowCounts, onlyCheck, plainMessages, plainNetwork } from './settings.ts';
 import { closedGaps, roundTimes, shorterRun } from './times.ts';
 
 const plan = planOf({
@@ -50,6 +58,7 @@ test.each([
   mergedClients,
   noGaps,
   thinned,
+  thinnedAround,
   plainNetwork,
   fewerBugs,
   closedGaps(),
@@ -62,7 +71,25 @@ test.each([
   expect(await after(pass, plan, () => false)).toBe(plan);
 });
 
+test('a stalled partition stays only if the failure needs the stall', async () => {
+  const stalls = (of: Plan): boolean =>
+    faults(of).some(({ effect }) => effect.fault === 'partition' && effect.mode === 'stall');
+  const needed = await plainMessages.shrink(failing(plan), attempts(stalls).attempt);
+  const unneeded = await plainMessages.shrink(failing(plan), attempts(() => true).attempt);
+  expect([stalls(needed.plan), stalls(unneeded.plan)]).toEqual([true, false]);
+});
+
 describe('operations', () => {
+  test("most operations are removed in one attempt, but not the counterexample's", async () => {
+    const proving = operations(plan)[5]!;
+    const counterexample = { operations: [{ f: 'put', value: `v${proving.at}` }] };
+    const details = { keys: [{ key: proving.key!, verdict: 'invalid', counterexample }] };
+    const { run } = failing(plan);
+    const from = { plan, run: { ...run, checks: [{ ...run.checks[0]!, details }] } };
+    const { attempt, tried } = attempts(() => true);
+    await thinnedAround.shrink(from, attempt);
+    expect(operations(tried[0]!)).toEqual([0, 5, 9, 17].map((index) => operations(plan)[index]));
+  });
   test('of some clients', async () => {
     const left = await after(fewerClients, plan, (p) =>
       [1, 3].every((client) => clients(p).includes(client)),

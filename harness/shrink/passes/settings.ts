@@ -95,26 +95,43 @@ export const plainNetwork: Pass = {
 };
 
 /**
- * Tries to disable duplication, reordering and loss of messages between Maelstrom nodes, in that order. Duplication is
- * tried first, so that it stays in the shrunk plan only if the violation depends on duplicated messages.
+ * Tries to disable duplication, stalled partitions, reordering and loss between Maelstrom nodes, in that order. The
+ * courses' networks lack the first three, so the shrunk plan must keep them only if the violation depends on them.
  */
 export const plainMessages: Pass = {
   name: 'a plain network',
   retries: 1,
   async shrink(from, attempt) {
     let best: Failing = from;
-    for (const chance of ['duplicate', 'reorder', 'loss'] as const) {
-      const { network, schedule } = best.plan;
-      const candidate: Plan = {
-        ...best.plan,
-        ...(network && { network: { ...network, [chance]: 0 } }),
-        ...(schedule && { schedule: schedule.flatMap((fault) => without(chance, fault)) }),
-      };
+    for (const simplify of [
+      withoutChance('duplicate'),
+      withoutStalls,
+      withoutChance('reorder'),
+      withoutChance('loss'),
+    ]) {
+      const candidate = simplify(best.plan);
       if (JSON.stringify(candidate) !== JSON.stringify(best.plan)) best = (await attempt(candidate)) ?? best;
     }
     return best;
   },
 };
+
+const withoutChance =
+  (chance: 'duplicate' | 'reorder' | 'loss') =>
+  (plan: Plan): Plan => ({
+    ...plan,
+    ...(plan.network && { network: { ...plan.network, [chance]: 0 } }),
+    ...(plan.schedule && { schedule: plan.schedule.flatMap((fault) => without(chance, fault)) }),
+  });
+
+function withoutStalls(plan: Plan): Plan {
+  const schedule = plan.schedule?.map((fault) =>
+    fault.effect.fault === 'partition' && fault.effect.mode === 'stall'
+      ? withEffect(fault, { ...fault.effect, mode: 'discard' })
+      : fault,
+  );
+  return { ...plan, ...(schedule && { schedule }) };
+}
 
 function without(chance: 'duplicate' | 'reorder' | 'loss', fault: Fault): readonly Fault[] {
   if (fault.effect.fault !== 'packet' || fault.effect[chance] === 0) return [fault];

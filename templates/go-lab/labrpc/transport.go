@@ -41,7 +41,7 @@ var (
 	sendMu     sync.Mutex
 	self       string
 	beforeSend = func() {}
-	output     = json.NewEncoder(os.Stdout)
+	output     = os.Stdout
 )
 
 // Stdout carries messages, so the lab's fmt.Printf goes to stderr, which is the node's log.
@@ -58,14 +58,18 @@ func Send(dest string, body Body) {
 	sendMu.Lock()
 	defer sendMu.Unlock()
 	beforeSend()
-	if err := output.Encode(message{self, dest, body}); err != nil {
+	line, err := json.Marshal(message{self, dest, body})
+	if err == nil {
+		err = WriteAll(output, append(line, '\n'))
+	}
+	if err != nil {
 		log.Fatal(err)
 	}
 }
 
 // Listen calls handle in a new goroutine for each request, until stdin is closed.
 func Listen(handle func(src string, request Body) Body) {
-	input := json.NewDecoder(os.Stdin)
+	input := json.NewDecoder(standardInput())
 	for first := true; ; first = false {
 		var m message
 		if err := input.Decode(&m); err == io.EOF {
