@@ -43,7 +43,7 @@ explore:
       kv: { workload.ops: { get: 4, put: 3, cas: 2, delete: 1 } }
       set: { workload.name: set, workload.keys: 1 }
       lists: { workload.name: list-append }
-      lease: { workload.name: lease }
+      lease: { workload.name: lease, workload.ops: { acquire: 1, renew: 8, release: 3 } }
       lock-service:
         workload.name: lease
         system.options.locks: service

@@ -27,7 +27,7 @@ explore:
         { workload: { name: kv, clients: 6, keys: 3, ops: { get: 4, put: 3, cas: 2, append: 1, delete: 1 } } }
       counter: { workload: { name: counter, clients: 6, keys: 1 } }
       queue: { workload: { name: queue, clients: 6, keys: 1 } }
-      lease: { workload: { name: lease, clients: 6, keys: 2 } }
+      lease: { workload: { name: lease, clients: 6, keys: 2, ops: { acquire: 1, renew: 8, release: 3 } } }
       transactions: { workload: { name: list-append, clients: 6, keys: 3 } }
     durability:
       always: {}
