@@ -52,12 +52,19 @@ const etcdIssue = (number: number) => ({
 });
 
 export const ROWS: readonly Row[] = [
-  { ...POSTGRES_G2, name: 'postgres-g2', command: 'explore postgres --for 5m --no-shrink' },
+  {
+    ...POSTGRES_G2,
+    name: 'postgres-g2',
+    command: 'explore postgres --for 5m --no-shrink',
+    control: { release: '18.6' },
+  },
   { ...POSTGRES_G2, name: 'postgres-g2-aimed', command: 'run published/postgres-12.3-g2-item' },
   {
     ...MYSQL_REPEATABLE_READ,
     name: 'mysql-repeatable-read',
     command: 'explore mysql --for 5m --no-shrink',
+    // The manual describes these anomalies, so the swarm reports them as known.
+    symptom: /known \(\d+ seeds?\): transactions: /,
     control: { release: '8.0.33', arguments: ['--variant', 'isolation=serializable'] },
   },
   {

@@ -3,7 +3,7 @@
 name: mysql-swarm
 system: { name: mysql, nodes: 1, options: { statements: all } }
 workload: { name: list-append, opTimeout: 3s }
-time: 15s
+time: 10s
 settle: 60s
 explore:
   # Rare anomalies need many transactions, which are far cheaper in real time.
@@ -26,6 +26,12 @@ explore:
       # Reports the documented departures from the level's definition as known findings.
       standard-repeatable-read:
         { system.options.isolation: repeatable read, isolation: repeatable-read, expect: invalid }
+      # Repeatable read is the default level, so half of the seeds use it.
+      standard-repeatable-read-long:
+        system.options.isolation: repeatable read
+        isolation: repeatable-read
+        expect: invalid
+        workload.txnLength: 8
       read-committed: { system.options.isolation: read committed, isolation: monotonic-atomic-view }
       # With the default level on the primary, only reads of committed data are certain.
       standby:
