@@ -1,21 +1,29 @@
 /** Gives the nodes of a program that run from images their containers, and reports what a power loss cannot reach. */
 import { dirname, join, resolve } from 'node:path';
+import type { ProgramSystem } from '../../../systems/program.ts';
+import type { HostOptions } from '../host.ts';
 import { Containers, type ContainerNode } from '../containers/containers.ts';
 import type { Backend } from './backend.ts';
-import type { ProgramHostOptions } from './host.ts';
+import type { DiskPlan } from './disk/disk-plan.ts';
 import type { ProgramNode } from './program-node.ts';
 import { SDK_OUTPUT } from './sdk-output.ts';
 
 /** The number of folders that a notice lists. */
 const MAX_LISTED = 5;
 
+interface NodeContainersOptions extends Pick<HostOptions, 'directory' | 'onNotice'> {
+  readonly system: ProgramSystem;
+  readonly disks: DiskPlan;
+  readonly planFolder?: string | undefined;
+}
+
 export class NodeContainers {
-  readonly #options: ProgramHostOptions;
+  readonly #options: NodeContainersOptions;
   /** The kinds of node that a power loss has hit. */
   readonly #examined = new Set<string | undefined>();
   #containers: Containers | undefined;
 
-  constructor(options: ProgramHostOptions) {
+  constructor(options: NodeContainersOptions) {
     this.#options = options;
   }
 
