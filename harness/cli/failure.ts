@@ -93,7 +93,7 @@ function moreMemory(): number {
 /** Points to the logs if a node failed to start. Reports any other error as a bug, with its stack frames. */
 function describeUnexpected(error: Error): string {
   const said = inOneLine(error.message);
-  if (/^\S+ ended at its start: /.test(said)) {
+  if (/^\S+ failed to start: /.test(said)) {
     return `${said}; see node.log and output.log in the run's folder nodes/${said.split(' ')[0]}`;
   }
   const frames = placesOf(error.stack ?? '');

@@ -102,7 +102,7 @@ describe.skipIf(!works)('a server in Python', () => {
   test('a server that cannot start reports why', { tags: ['deep'] }, async () => {
     const failed = await run('plan.yaml', '--set', 'system.command=python3 server.py --nonsense');
     expect(failed.exitCode).toBe(254);
-    expect(failed.stderr).toMatch(/n\d ended at its start: it exited with code 2: server.py: error: /);
+    expect(failed.stderr).toMatch(/n\d failed to start: it exited with code 2: server.py: error: /);
     expect(failed.stderr).toContain('the following arguments are required');
   });
 });

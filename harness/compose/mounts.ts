@@ -7,7 +7,7 @@ import type { Model, ServiceModel } from './model.ts';
 /** Paths through which a service would control the machine or the container engine. */
 const MACHINE = /^\/$|^\/(proc|sys|dev)(\/|$)|\/(docker|podman|containerd)\.sock$/;
 
-/** A string names something that is refused. */
+/** A mount, or the description of a volume or option that is not supported. */
 type Translated = Mount | string;
 
 export function mountsOf(service: ServiceModel, model: Model): readonly Translated[] {

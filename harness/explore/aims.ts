@@ -18,7 +18,7 @@ export interface Aim {
   runs: number;
   tries: number;
   isOpen: boolean;
-  /** Whether the sequence was taken for being common, so that one run can interrupt it several times. */
+  /** Whether this sequence of file operations was chosen as the most common one. A run then interrupts it several times. */
   isCommon?: boolean;
 }
 

@@ -179,7 +179,7 @@ export class MemoryHost implements NemesisHost {
       if (state !== 'down' && state !== 'halted') throw new Error(`can't restart ${node}: it is ${state}`);
       this.#count(node);
       this.#states.set(node, this.#disks.get(node)!.damaged && !this.careless ? 'halted' : 'up');
-      if (this.state(node) === 'halted') throw new Error(`${node} ended at its start`);
+      if (this.state(node) === 'halted') throw new Error(`${node} failed to start`);
       this.#sync(node);
     });
   }

@@ -99,7 +99,7 @@ describe('a node that speaks the protocol', () => {
       '1',
       'panic',
     );
-    expect(run.stderr).toContain('n0 ended at its start: it exited with code 2: panic: nil map');
+    expect(run.stderr).toContain('n0 failed to start: it exited with code 2: panic: nil map');
     expect(run.exitCode).toBe(254);
   });
 

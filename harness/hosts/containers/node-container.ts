@@ -40,7 +40,7 @@ export class NodeContainer {
     const etc = {
       hosts: `${address} ${this.#hostname}\n${own.join('')}${readFileSync('/etc/hosts', 'utf8')}`,
       hostname: `${this.#hostname}\n`,
-      // Nothing listens there, so a lookup of an unknown name fails at once.
+      // No name server listens at this address, so a lookup of an unknown name fails at once.
       'resolv.conf': 'nameserver 127.0.0.1\n',
     };
     this.files = new ContainerFiles({ ...options, etc });

@@ -75,7 +75,7 @@ export class NodeNamespaces {
   }
 
   containerSupport(): ContainerSupport {
-    // No node's name starts with a dot.
+    // The leading dot avoids a clash with the name of a node.
     return { folder: join(this.#folder, '.containers'), needed: [], onMounted: () => undefined };
   }
 

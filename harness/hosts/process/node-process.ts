@@ -78,7 +78,7 @@ export class NodeProcess implements Incarnation {
         ? undefined
         : (this.#lastWord ?? { state: 'exited', reason: describeFailure(ended, readOutputTail(output)) });
       // Reject the pending calls. The message is about startup, because only the startup calls report this error.
-      this.peer.close(new Error(`${config.id} ended at its start: ${end?.reason ?? 'it was killed'}`));
+      this.peer.close(new Error(`${config.id} failed to start: ${end?.reason ?? 'it was killed'}`));
       onEnd(end);
       gone.resolve(true);
     });

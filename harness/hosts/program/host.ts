@@ -199,7 +199,7 @@ class ProgramHost implements Host {
     const served = { ...env, nodes: this.#topology.clientNodes };
     await prepared(Promise.resolve(program.prepare?.(served, this.#runOn, options)));
     const ended = nodes.find(({ reason }) => reason !== undefined);
-    if (ended !== undefined) throw new SetupError(`${ended.id} ended at its start: ${ended.reason}`);
+    if (ended !== undefined) throw new SetupError(`${ended.id} failed to start: ${ended.reason}`);
   }
 
   /** Spreads clients evenly over the nodes that serve them, because a node without a client would go unchecked. */

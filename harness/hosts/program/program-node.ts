@@ -327,7 +327,7 @@ export class ProgramNode {
     if (user !== undefined && made.length > 0) await user.own(made);
   }
 
-  /** A compose file does not say which of its services are meant to exit. */
+  /** Adds a hint about `jobs` to the reason for an exit, because a compose file does not mark one-time services. */
   #withHint(reason: string): string {
     const mayBeJob =
       this.container !== undefined && this.kind !== undefined && reason.includes('with code 0');

@@ -71,7 +71,7 @@ export class Readiness {
   #checkRunning(nodes: readonly ProgramNode[]): void {
     this.#options.signal.throwIfAborted();
     const ended = nodes.find(({ reason }) => reason !== undefined);
-    if (ended !== undefined) throw new SetupError(`${ended.id} ended at its start: ${ended.reason}`);
+    if (ended !== undefined) throw new SetupError(`${ended.id} failed to start: ${ended.reason}`);
   }
 
   /** Resolves when the node is ready, has ended, or has used up the timeout. */

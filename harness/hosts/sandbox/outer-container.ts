@@ -77,14 +77,26 @@ export function inOuterContainer(
 ): readonly string[] {
   const { engine, files } = container;
   return [
-    ...[engine.client, 'run', '--rm', '--interactive', '--network=none', '--user=0:0', '--log-driver=none'],
+    engine.client,
+    'run',
+    '--rm',
+    '--interactive',
+    '--network=none',
+    '--user=0:0',
+    '--log-driver=none',
     ...PRIVILEGES,
     engine.client === 'docker' ? '--security-opt=systempaths=unconfined' : '--security-opt=unmask=ALL',
-    ...['--device=/dev/fuse', '--device=/dev/net/tun', '--tmpfs=/run', '--label=faultline.sandbox'],
+    '--device=/dev/fuse',
+    '--device=/dev/net/tun',
+    '--tmpfs=/run',
+    '--label=faultline.sandbox',
     ...(files === 'machine' ? [`--env=PATH=${sandboxEnvironment()['PATH']}`] : []),
-    ...[`--volume=${CACHE_VOLUME}:${CACHE_MOUNT}`, `--volume=${DATA_MOUNT}`],
+    `--volume=${CACHE_VOLUME}:${CACHE_MOUNT}`,
+    `--volume=${DATA_MOUNT}`,
     ...mountOptions(files, paths),
-    ...[`--entrypoint=${program}`, imageOf(container), ...args],
+    `--entrypoint=${program}`,
+    imageOf(container),
+    ...args,
   ];
 }
 

@@ -287,7 +287,7 @@ class StdioHost implements Host {
 
   #checkAlive(id: NodeId): void {
     const failure = this.#failures.get(id);
-    if (failure !== undefined) throw new SetupError(`${id} ended at its start: ${failure}`);
+    if (failure !== undefined) throw new SetupError(`${id} failed to start: ${failure}`);
   }
 
   /** Sends the topology. */

@@ -19,7 +19,7 @@ const diagnostic = (path: Path, message: string, hint: string): Diagnostic => ({
   hint,
 });
 
-/** `named` is the entry of the system that the plan names, without the plan's fields. */
+/** `named` is the catalogue entry for `system.name`, before the plan's own fields are applied. */
 export function checkContainers(
   data: unknown,
   named: SystemEntry | undefined,

@@ -31,7 +31,7 @@ export class TestSandbox {
     });
     await new Promise((resolve) => init.stdout.once('data', resolve));
     const [pid] = childrenOf(init.pid!);
-    if (pid === undefined) throw new Error('the sandbox ended at its start');
+    if (pid === undefined) throw new Error('the sandbox failed to start');
     return new TestSandbox(init, pid);
   }
 
