@@ -1,4 +1,5 @@
 # Shared by ssh.sh and attached.sh, which run below machines.sh.
+source .ci/eventually.sh
 root=$PWD
 cli=${FAULTLINE:-$root/dist/harness/cli/main.js}
 cd "$MACHINES/project" || exit 1
@@ -8,15 +9,6 @@ fail() {
   echo "FAILED: $1"
   [ -z "${2:-}" ] || tail -40 "$2"
   exit 1
-}
-
-# eventually COMMAND...   The limit is generous, because the machine may be busy.
-eventually() {
-  local deadline=$((SECONDS + 90))
-  until "$@"; do
-    [ $SECONDS -lt $deadline ] || return 1
-    sleep 0.1
-  done
 }
 
 # meets NAME [OPTION...]   Runs NAME.yaml, which must give the verdict that it expects.
