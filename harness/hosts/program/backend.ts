@@ -5,20 +5,8 @@ import type { Address, Executable, ProgramNode } from '../../../systems/program.
 import type { ContainerSupport } from '../containers/containers.ts';
 import type { Disk, DiskOptions } from './disk/disk.ts';
 import type { NodeMachine } from './machine.ts';
+import type { NodeProcesses } from './node-processes.ts';
 import type { Release, ReleaseChoice } from './release.ts';
-
-/** All processes of one node. `os/processes.ts` implements this with signals. */
-export interface NodeProcesses {
-  /** Returns the running and paused processes. */
-  list(): readonly number[];
-  /** Resolves when every thread has stopped. */
-  stop(): Promise<void>;
-  resume(): Promise<void>;
-  /** Resolves when no process is left. */
-  kill(): Promise<void>;
-  /** Returns whether the node is paused. Defaults to the main process's state in `/proc`. */
-  isPaused?(): boolean;
-}
 
 export interface NodeClock {
   /** Sets the skew; null restores the true time. */

@@ -3,7 +3,8 @@ import { randomUUID } from 'node:crypto';
 import type { Ending } from '../../../nemesis/host.ts';
 import { ProcessTree } from '../os/process-tree.ts';
 import { Processes } from '../os/processes.ts';
-import type { NodeProcesses, NodeSandbox } from './backend.ts';
+import type { NodeSandbox } from './backend.ts';
+import type { NodeProcesses } from './node-processes.ts';
 import type { NodeProcess } from './machine.ts';
 
 const PROCESS_MARK = 'FAULTLINE_PROCESS';

@@ -281,7 +281,9 @@ export class ProgramNode {
 
   #spawn(
     given: Command,
-    options: Pick<ProgramProcessOptions, 'incarnation' | 'output' | 'place' | 'onEnd'>,
+    options: Pick<ProgramProcessOptions, 'incarnation' | 'output' | 'onEnd'> & {
+      readonly place: NodeSandbox;
+    },
   ): NodeProcess {
     const { about, logs, disk, onLine } = this.#options;
     const { argv, env } = this.#inNode(given, options.place);

@@ -20,8 +20,6 @@ async function started(script: string): Promise<{ process: ProgramProcess; ends:
       command: { argv: ['sh', '-c', script] },
       place: {
         processes: new Processes(() => pids),
-        within: [],
-        env: {},
         began: (pid) => void pids.push(pid),
       },
       onLine: () => resolve(made),

@@ -9,7 +9,7 @@ import { describeFailure } from '../../words/failure-cause.ts';
 import { OutputPipe } from '../containers/output-pipe.ts';
 import { stateOf } from '../os/process-table.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
-import type { NodeSandbox } from './backend.ts';
+import type { NodeProcesses } from './node-processes.ts';
 import { OutputLog } from '../os/output-log.ts';
 
 export interface ProgramProcessOptions {
@@ -25,7 +25,7 @@ export interface ProgramProcessOptions {
   readonly output?: string | undefined;
   /** A FIFO through which the output reaches that file. */
   readonly fifo?: string | undefined;
-  readonly place: NodeSandbox;
+  readonly place: { readonly processes: NodeProcesses; began(pid: number): void };
   readonly onLine: (line: string) => void;
   /** Called once when all processes are gone. `reason` is undefined if the host killed or stopped the program. */
   readonly onEnd: (reason: string | undefined) => void;
@@ -36,7 +36,7 @@ export class ProgramProcess {
   readonly gone: Promise<void>;
   readonly #child: ChildProcess;
   readonly #output: OutputLog;
-  readonly #processes: NodeSandbox['processes'];
+  readonly #processes: NodeProcesses;
   /** True if the host killed the program or asked it to stop. */
   #isOver = false;
   #ended = false;

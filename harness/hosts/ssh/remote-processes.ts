@@ -1,6 +1,6 @@
 /** Starts and signals the processes of a node on its machine. */
 import { HELPER_TAG } from './agent-script.ts';
-import type { NodeProcesses } from '../program/backend.ts';
+import type { NodeProcesses } from '../program/node-processes.ts';
 import type { Agent } from './agent.ts';
 
 /** Matches every tag below `HELPER_TAG` that a node's process can have. */

@@ -68,7 +68,8 @@ function checkConnections(
     if (isCut) expect(results(since(from, 'stream', to))).toContain('reset');
   }
   // Datagrams need no acknowledgements, so they show the open direction. Hosts without packets carry only TCP.
-  if (host.faults.includes('packet') || host.needsMachines) expect(during(to, 'message', from).length === 0).toBe(isCut);
+  if (host.faults.includes('packet') || host.needsMachines)
+    expect(during(to, 'message', from).length === 0).toBe(isCut);
   else if (mode === 'stall') expect(during(to, 'line', from).length === 0).toBe(isCut);
 }
 
