@@ -1,6 +1,7 @@
 /**
- * The changes of a store that are known to have happened, by position. A change is known if its write was acknowledged
- * or a watcher received it. Only known changes can show a violation, so positions may have gaps and writes may time out.
+ * The changes of a store that are known to have happened, indexed by their position in the store's change log. A change
+ * is known if its write was acknowledged or a watcher received it. Only known changes can show a violation, so the check
+ * tolerates gaps between positions and writes that timed out.
  */
 import { isList } from '../../history/json.ts';
 import { formatValue } from '../../history/notation.ts';

@@ -54,7 +54,10 @@ export function faultField<Name extends FaultName>(fault: Name) {
   return z.literal(fault).describe(faults[fault].about);
 }
 
-/** Timing fields: periodic (`every`, `for`, `after`), triggered by a mark or moment (`on`, `for`, `every`), or `always`. */
+/**
+ * Timing fields: periodic (`every`, `for`, `after`), triggered by a named event or a file operation of a node (`on`, `for`,
+ * `every`), or `always`.
+ */
 export function timing(fault: FaultName, lasts: DurationLimits = { positive: true }) {
   const { every, for: length } = faults[fault].defaults;
   return {

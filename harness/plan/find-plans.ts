@@ -48,7 +48,10 @@ function filesOf(asked: string): readonly string[] {
   return [withEnding(asked) ?? withEnding(join(FOLDER, asked)) ?? shippedPlan(asked) ?? asked];
 }
 
-/** Finds a built-in plan by its full name, or by its last path segment if that is unique. Swarms and violations come last. */
+/**
+ * Finds a built-in plan by its full name, or by its last path segment if that is unique. Plans in the folders `explore`
+ * and `violations` match only if no other plan does.
+ */
 function shippedPlan(name: string): string | undefined {
   const all = planNames();
   const exact = all.find((plan) => plan.name === name);

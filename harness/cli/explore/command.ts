@@ -41,7 +41,7 @@ export function exploreCommand(): Command {
     )
     .option(
       '--known <file>',
-      'YAML file of known findings, which do not fail the exploration; each is identified by its signature, the check and the kind of violation, such as "set: lost write"',
+      'YAML file of known findings, which do not fail the exploration; each is identified by its signature (check and kind of violation), such as "set: lost write"',
     )
     .option('--update-known', 'append the signatures of new findings to the --known file')
     .addOption(
@@ -74,7 +74,7 @@ export function exploreCommand(): Command {
     .option('--resume', "resume this plan's unfinished campaign on --queue")
     .option(
       '--host <name>',
-      'where the seeds run; defaults to a deterministic host if one can run the plan; netns runs a program in real time',
+      'how nodes run; defaults to a deterministic mode (sim or lockstep) if one can run the plan; use netns to run a program in real time',
     )
     .option('--out <dir>', 'directory for failing plans and run folders', 'results')
     .addOption(verboseOption('throughput, coverage tables, the original failing run and the shrinking steps'))

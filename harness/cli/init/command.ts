@@ -14,7 +14,7 @@ export function initCommand(): Command {
     .description('create a starter project: a replicated key-value store, its client and test plans')
     .argument(
       '[name]',
-      `directory to create; must not exist. Defaults to ${LAB_NAME} for a Go lab; for a compose file, the plan's file or directory, by default faultline.yaml`,
+      `directory to create, which must not exist; a Go lab defaults to ${LAB_NAME}. With a compose file, only a plan is written, and this is its path (default: faultline.yaml)`,
     )
     .option('--program', 'create a Python server instead, as a template for testing an existing program')
     .addOption(

@@ -26,7 +26,7 @@ export function replayCommand(): Command {
     .addOption(binOption())
     .option(
       '--yes',
-      "do not ask before connecting to system.at or system.machines and running the plan's commands",
+      'do not ask before connecting to the servers or machines that the plan names, and running its commands',
     )
     .option('--out <dir>', 'directory for run folders', 'results')
     .addOption(verboseOption(RUN_DETAILS))

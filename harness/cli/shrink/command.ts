@@ -20,7 +20,7 @@ export function shrinkCommand(): Command {
     .option('--seed <number>', "override the plan's seed")
     .option(
       '--yes',
-      "do not ask before connecting to system.at or system.machines and running the plan's commands",
+      'do not ask before connecting to the servers or machines that the plan names, and running its commands',
     )
     .option('--out <dir>', 'directory for run folders', 'results')
     .addOption(verboseOption('each shrinking step, latency tables and all checks'))

@@ -1,5 +1,5 @@
 /**
- * Environment variable set by a harness whose nodes may start their own sessions. When the supervisor ends, it kills
- * every process with the same value and every descendant of a registered group.
+ * Environment variable set by a harness whose nodes may start their own sessions. When the run ends, the cleanup
+ * process (`supervisor.ts`) kills every process that has the same value or descends from a node's process group.
  */
 export const RUN_MARK = 'FAULTLINE_RUN';

@@ -115,7 +115,7 @@ export class SqlAdapter implements Adapter {
       const outcome: Outcome | undefined =
         dialect.noEffect(error, attempt.wasSent && !isRead(invocation)) ??
         (isAnswer && !attempt.wasSent ? { kind: 'declined', error: errorText(error) } : undefined);
-      // The kit closes the connection after an error or a refusal, which also rolls back.
+      // `clientOf` closes the connection after an error or a refusal, which also rolls back.
       if (outcome === undefined) throw error;
       if (outcome.kind === 'refused') return outcome;
       // MySQL undoes only the failed statement after some errors, and the next `begin` would commit the rest.
