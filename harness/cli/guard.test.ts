@@ -98,7 +98,7 @@ describe('an error in a stage of a run', () => {
 
   test.each([
     ['links', 'proxy-worker'],
-    ['online check', 'watch'],
+    ['online check', 'online-worker'],
   ])('in the thread of the %s', { tags: ['deep'] }, async (_, module) => {
     const preload = `
       import threads from 'node:worker_threads';
