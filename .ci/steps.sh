@@ -53,6 +53,7 @@ simulated_plans() {
 }
 explored() {
   local plan status=0
+  faultline validate plans/explore/*.yaml || status=1
   for plan in $(rotate plans/explore/*.yaml); do
     # A seed of a real program takes seconds.
     if grep -qE '^host: (netns|proxies)$' <<<"$(faultline validate --resolved "$plan")"; then continue; fi
