@@ -1,7 +1,16 @@
 /** Locates a Go package and determines how to build its tests without changing any of its files. */
-import { copyFileSync, existsSync, readFileSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  readFileSync,
+  readdirSync,
+  realpathSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, join, relative, sep } from 'node:path';
 import { shellWord } from '../words/shell-words.ts';
+import { withoutRequirements } from './go-mod.ts';
 import { GoTestError, go, toolchainOf, type GoContext, type Toolchain } from './toolchain.ts';
 
 export interface GoPackage {
@@ -26,7 +35,7 @@ export async function openPackage(path: string, scratch: string, signal?: AbortS
   const toolchain = await toolchainOf(context);
   const isPlainModule =
     moduleRoot !== undefined && toolchain.workspace === '' && !existsSync(join(moduleRoot, 'vendor'));
-  const buildFlags = isPlainModule ? privateModFlags(moduleRoot, scratch) : [];
+  const buildFlags = isPlainModule ? await privateModFlags(moduleRoot, scratch, context) : [];
   return { folder, root: moduleRoot ?? dirname(folder), toolchain, context, buildFlags };
 }
 
@@ -101,8 +110,22 @@ function gopathEnv(folder: string): { readonly [name: string]: string } {
 }
 
 /** Builds against a copy of `go.mod`, which `go` may then complete: many solutions lack a `go.sum`. */
-function privateModFlags(root: string, scratch: string): readonly string[] {
+async function privateModFlags(
+  root: string,
+  scratch: string,
+  context: GoContext,
+): Promise<readonly string[]> {
   for (const name of ['go.mod', 'go.sum'])
     if (existsSync(join(root, name))) copyFileSync(join(root, name), join(scratch, name));
-  return ['-mod=mod', `-modfile=${join(scratch, 'go.mod')}`];
+  const file = join(scratch, 'go.mod');
+  const flags = ['-mod=mod', `-modfile=${file}`];
+  const whole = readFileSync(file, 'utf8');
+  if (withoutRequirements(whole) === whole) return flags;
+  // Keep the requirements only if the tests need another module.
+  writeFileSync(file, withoutRequirements(whole));
+  const offline = { ...context, env: { ...context.env, GOPROXY: 'off' } };
+  await go(['list', '-mod=readonly', `-modfile=${file}`, '-deps', '-test', '.'], offline).catch(() =>
+    writeFileSync(file, whole),
+  );
+  return flags;
 }

@@ -131,6 +131,23 @@ describe('with Go', { tags: ['deep'] }, () => {
     expect(await goTest(folder, 'src/raft', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
   });
 
+  test('a required module is needed only if the tests import it', async () => {
+    const folder = folderWith();
+    const files = {
+      'go.mod': 'module lab\ngo 1.21\nrequire (\n\tunused.invalid/x v1.0.0\n)\n',
+      'a_test.go': 'package lab\nimport "testing"\nfunc TestA(*testing.T) {}\n',
+      'helper/go.mod': 'module helper.invalid/h\n',
+      'helper/h.go': 'package h\n',
+    };
+    mkdirSync(join(folder, 'helper'));
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+    expect(await goTest(folder, '.', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
+    const local = 'require helper.invalid/h v1.0.0\nreplace helper.invalid/h => ./helper\n';
+    writeFileSync(join(folder, 'go.mod'), `module lab\ngo 1.21\n${local}`);
+    writeFileSync(join(folder, 'b_test.go'), 'package lab\nimport _ "helper.invalid/h"\n');
+    expect(await goTest(folder, '.', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
+  });
+
   test('the correct Raft passes', async () => {
     expect(await goTest(folderWith('lab'), 'lab/raft', '--seeds', '10')).toMatchObject({
       runs: 30,

@@ -1,6 +1,7 @@
 /** Collects the Go files of a project: `main.go`, and every package that it imports, from the labs or the template. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join, posix, relative, resolve, sep } from 'node:path';
+import { withoutRequirements } from '../../../go-test/go-mod.ts';
 import { templateFolder } from '../../../templates.ts';
 import { extractDeclarations, importsOf, mapImports } from './go-source.ts';
 import { goFiles, isTestHelper, type GoFile, type Layout } from './layout.ts';
@@ -28,11 +29,14 @@ export function projectFiles(layout: Layout, needed: ReadonlySet<string>): Map<s
   const moduleName = rootPath === '' ? prefix : prefix.slice(0, -rootPath.length - 1);
   const files = new Map(moduleFiles(layout));
   const visited = new Set<string>();
+  let needsOtherModules = false;
 
   function add(path: string, source: string): void {
     files.set(path, source);
-    for (const { path: imported } of importsOf(source))
+    for (const { path: imported } of importsOf(source)) {
       if (imported.startsWith(`${moduleName}/`)) addPackage(imported.slice(moduleName.length + 1));
+      else needsOtherModules ||= !isStandard(imported, files.get('go.mod')!);
+    }
   }
 
   function addPackage(path: string): void {
@@ -58,7 +62,15 @@ export function projectFiles(layout: Layout, needed: ReadonlySet<string>): Map<s
   }
 
   add('main.go', mainFile(layout));
+  if (!needsOtherModules) files.set('go.mod', withoutRequirements(files.get('go.mod')!));
   return files;
+}
+
+/** Paths of the standard library have no dot in their first element. A local module may have none either. */
+function isStandard(path: string, goMod: string): boolean {
+  const [first = ''] = path.split('/');
+  const required = [...goMod.matchAll(/([^\s/]+)\S*[ \t]+v\d/g)].map(([, name]) => name);
+  return !first.includes('.') && !required.includes(first);
 }
 
 function suppliedFiles(name: string, prefix: string): readonly GoFile[] {
