@@ -40,6 +40,17 @@ test('a drift is measured at its end', async () => {
   scene.expectHealed();
 });
 
+test('a drift is observed on a node that is slow to apply it', async () => {
+  const scene = new Scene(3000);
+  const skew = scene.host.skew.bind(scene.host);
+  scene.host.skew = async (...given) => {
+    await scene.clock.sleepUntil(scene.clock.now() + 100, new AbortController().signal);
+    return skew(...given);
+  };
+  await scene.run([drift]);
+  expect(stopOf(scene)).toMatchObject({ observed: true });
+});
+
 test('a strobe jumps to and fro, and is seen ahead in the end', async () => {
   const scene = new Scene(3000);
   await scene.run([

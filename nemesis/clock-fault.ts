@@ -115,7 +115,11 @@ export const clock: Fault<ClockEntry, z.infer<typeof effect>> = {
       return { node, skew };
     });
     const strobe = new Strobe(() => holds.skew(skewed), period, options.clock);
+    const requested = options.clock.now();
     await strobe.start();
+    // A busy node starts to drift up to this many ms later than requested, and then stays behind the expected error.
+    const delay = options.clock.now() - requested;
+    const slackOf = (node: NodeId): number => delay * Math.abs(skews[node]!.rate - 1);
     const first = await readings(nodes, options);
     let last: readonly Reading[] = [];
     let after: readonly Reading[] = [];
@@ -132,7 +136,7 @@ export const clock: Fault<ClockEntry, z.infer<typeof effect>> = {
       },
       observe() {
         const all = [...first, ...last, ...after];
-        const wrong = all.filter((reading) => !isRight(reading));
+        const wrong = all.filter((reading) => !isRight(reading, slackOf(reading.node)));
         const problem = all.find((reading) => reading.problem !== undefined)?.problem;
         const evidence = {
           skewed: shown(last),
@@ -243,9 +247,10 @@ function nearest(error: number | undefined, [before, after]: readonly [number, n
     : Math.min(Math.max(before, after), Math.max(Math.min(before, after), error));
 }
 
-/** Returns whether the reading is missing or within the tolerance of the expected error. */
-function isRight({ error, wanted }: Reading): boolean {
-  return error === undefined || Math.abs(error - wanted) <= TOLERANCE.ms + Math.abs(wanted) * TOLERANCE.share;
+/** Returns whether the reading is missing or within the tolerance, plus `slack` ms, of the expected error. */
+function isRight({ error, wanted }: Reading, slack: number): boolean {
+  const tolerance = TOLERANCE.ms + Math.abs(wanted) * TOLERANCE.share + slack;
+  return error === undefined || Math.abs(error - wanted) <= tolerance;
 }
 
 /**
