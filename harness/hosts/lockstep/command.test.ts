@@ -53,6 +53,12 @@ describe.runIf(available)('a command in lockstep', () => {
     expect(otherLines!.at(-1), 'order').not.toBe(lines!.at(-1));
   });
 
+  test('opens relative paths from its working directory', async () => {
+    const script = 'mkdir -p /dev/shm/paths/a/b && cd /dev/shm/paths/a/b && echo up >../../stat && cat ../../stat';
+    const { output } = await run(['sh', '-c', `${script}; cd /proc && cat loadavg`]);
+    expect(output).toBe('up\n0.00 0.00 0.00 1/100 100\n');
+  });
+
   test('that writes other bytes differs from that step on', async () => {
     const [one, other] = await Promise.all(
       ['x', 'y'].map((word) => run(['sh', '-c', `echo same; echo ${word}; echo same`])),

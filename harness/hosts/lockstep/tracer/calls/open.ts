@@ -1,6 +1,6 @@
 /** Opening files and reading their status. */
 import { constants, unlinkSync, writeFileSync } from 'node:fs';
-import { join, normalize } from 'node:path';
+import { join } from 'node:path';
 import { STAT_SIZE, STATFS_SIZE } from '../file-status.ts';
 import { errno } from '../libc.ts';
 import { MISSING, REAL, systemFile } from '../system-files.ts';
@@ -8,7 +8,7 @@ import { PASS, type Outcome, type Task, type Thread } from '../thread.ts';
 import type { World } from '../world.ts';
 import { resize } from './durability.ts';
 import { quiet, type Family, type Handler } from './handler.ts';
-import { pathOf, type PathArgument } from './paths.ts';
+import { normalized, pathOf, type PathArgument } from './paths.ts';
 
 const { O_CREAT, O_TRUNC, O_EXCL, O_WRONLY, O_RDWR, O_DIRECT } = constants;
 
@@ -21,7 +21,7 @@ function opening(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handler {
       const flags = flagsOf(thread);
       const path = pathOf(thread, argument);
       const contents =
-        (flags & (O_WRONLY | O_RDWR)) === 0 ? systemFile(normalize(path), thread, world) : REAL;
+        (flags & (O_WRONLY | O_RDWR)) === 0 ? systemFile(normalized(path, thread), thread, world) : REAL;
       if (contents !== REAL)
         return contents === MISSING ? -errno.ENOENT : substitute(thread, world, argument, contents);
       // File systems in memory refuse O_DIRECT on older kernels.

@@ -1,4 +1,6 @@
 /** Resolves the path arguments of system calls. */
+import { readlinkSync } from 'node:fs';
+import { normalize } from 'node:path';
 import type { Place } from '../disks.ts';
 import type { Thread } from '../thread.ts';
 import type { World } from '../world.ts';
@@ -18,6 +20,12 @@ export function pathOf(thread: Thread, { path, folder }: PathArgument): string {
   const fd = folder === undefined ? AT_FDCWD : thread.int(folder);
   const start = fd === AT_FDCWD ? undefined : thread.process.descriptors.get(fd)?.path;
   return `${start ?? `/proc/${thread.tid}/cwd`}/${given}`;
+}
+
+/** Removes `.` and `..` from a result of `pathOf`. Symbolic links are kept, except that to the working directory. */
+export function normalized(path: string, { tid }: Thread): string {
+  const cwd = `/proc/${tid}/cwd`;
+  return normalize(path.startsWith(`${cwd}/`) ? readlinkSync(cwd) + path.slice(cwd.length) : path);
 }
 
 /**
