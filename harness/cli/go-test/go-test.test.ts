@@ -148,6 +148,23 @@ describe('with Go', { tags: ['deep'] }, () => {
     expect(await goTest(folder, '.', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
   });
 
+  test.runIf(process.platform === 'linux' && process.arch === 'x64')(
+    'a test that starts processes finds its data as regular files',
+    async () => {
+      const folder = folderWith();
+      const source = `package lab
+        import ("os/exec"; "testing")
+        func TestFind(t *testing.T) {
+          out, _ := exec.Command("sh", "-c", "cat $(find ../data -type f)").Output()
+          if string(out) != "text" { t.Fatalf("read %q", out) }
+        }`;
+      for (const name of ['lab', 'data']) mkdirSync(join(folder, name));
+      const files = { 'go.mod': 'module lab\n', 'data/input.txt': 'text', 'lab/a_test.go': source };
+      for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+      expect(await goTest(folder, 'lab', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
+    },
+  );
+
   test('the correct Raft passes', async () => {
     expect(await goTest(folderWith('lab'), 'lab/raft', '--seeds', '10')).toMatchObject({
       runs: 30,

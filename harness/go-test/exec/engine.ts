@@ -11,12 +11,20 @@ import { GoTestError } from '../toolchain.ts';
 import { stageTests } from './stage.ts';
 
 /**
- * A shell script that gives each run its own tree of symbolic links to the built tests, in the sandbox's private
- * `/tmp`. The tree is named `src`, because the test framework of the MIT 6.5840 labs locates the programs that it
- * starts through a folder of that name.
+ * A shell script that gives each run its own tree of the built tests, in the sandbox's private `/tmp`. Sources and large
+ * programs are symbolic links. Data files are copies, because tests may change them or look for regular files. The tree
+ * is named `src`, because the test framework of the MIT 6.5840 labs locates its programs through a folder of that name.
  */
-const SCRIPT =
-  'mkdir /tmp/faultline-go-test && cp -rs "$1" /tmp/faultline-go-test/src && cd "/tmp/faultline-go-test/src/$2" && shift 2 && exec "$@"';
+const SCRIPT = [
+  'tree=/tmp/faultline-go-test/src',
+  'mkdir /tmp/faultline-go-test',
+  'cp -rs "$1" $tree',
+  'cd "$1"',
+  'find . -type f ! -name "*.go" ! -name "*.so" -size -2048k -exec cp -p --parents --remove-destination -t $tree {} +',
+  'cd "$tree/$2"',
+  'shift 2',
+  'exec "$@"',
+].join(' && ');
 /** Added to the tracer's timeout, so that Go's own timeout, which prints all goroutines, fires first. */
 const TIMEOUT_MARGIN_MS = 10_000;
 

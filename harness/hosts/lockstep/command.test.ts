@@ -54,7 +54,8 @@ describe.runIf(available)('a command in lockstep', () => {
   });
 
   test('opens relative paths from its working directory', async () => {
-    const script = 'mkdir -p /dev/shm/paths/a/b && cd /dev/shm/paths/a/b && echo up >../../stat && cat ../../stat';
+    const script =
+      'mkdir -p /dev/shm/paths/a/b && cd /dev/shm/paths/a/b && echo up >../../stat && cat ../../stat';
     const { output } = await run(['sh', '-c', `${script}; cd /proc && cat loadavg`]);
     expect(output).toBe('up\n0.00 0.00 0.00 1/100 100\n');
   });
