@@ -201,6 +201,11 @@ export interface Program extends NodeProgram {
   settle?(env: ProgramEnv, runOn: RunOn, options: OptionValues): Promise<void>;
   /** Called once when all nodes are ready, before the first client connects: creates a schema, for example. */
   prepare?(env: ProgramEnv, runOn: RunOn, options: OptionValues): Promise<void>;
+  /**
+   * When a plan with `fromCopy` copies the data folders. Defaults to after `prepare`. Use `before-prepare` if `prepare`
+   * also sets state in the harness, and `never` if the cluster cannot start again once all nodes have shut down.
+   */
+  readonly copied?: 'before-prepare' | 'never';
   /** Mark name → regular expression. The mark is reached when a line of the program's output matches. */
   readonly shows?: { readonly [mark: string]: string };
   /**

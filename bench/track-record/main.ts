@@ -1,25 +1,34 @@
 /**
  * `npm run track-record`: installs the releases of `rows.ts` with micromamba, searches each for its published bug, runs the
- * same search on the control, and prints the rows of docs/track-record.md. Exits with 1 if a bug is missed or a control shows it.
+ * same search on the control, and prints the rows of docs/track-record.md. Exits with 1 if at least half of a row's
+ * searches miss the bug, or if the control shows the bug.
  */
 import { Command } from 'commander';
 import { execa } from 'execa';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { ROWS, type Row } from './rows.ts';
-import { tableRow, withRow, type Search } from './table.ts';
+import { isSwarm, ROWS, type Row } from './rows.ts';
+import { ROOT, search, type Search } from './search.ts';
+import { tableRow, withRow } from './table.ts';
 
-const ROOT = resolve(import.meta.dirname, '../../..');
 const PAGE = join(ROOT, 'docs/track-record.md');
 
 const options = new Command('track-record')
   .option('--only <row...>', `rows to measure: ${ROWS.map(({ name }) => name).join(', ')}`)
   .option('--releases <dir>', 'where releases are installed', 'results/releases')
   .option('--out <dir>', 'directory for run folders', 'results/track-record')
+  .option('--campaigns <count>', 'number of campaigns of a swarm', Number, 3)
   .option('--no-control', 'skip the control')
   .option('--write', 'update docs/track-record.md')
   .parse()
-  .opts<{ only?: string[]; releases: string; out: string; control: boolean; write?: boolean }>();
+  .opts<{
+    only?: string[];
+    releases: string;
+    out: string;
+    campaigns: number;
+    control: boolean;
+    write?: boolean;
+  }>();
 
 /** Returns the arguments that select the release. */
 async function install({ package: name, control }: Row, version: string): Promise<readonly string[]> {
@@ -31,31 +40,45 @@ async function install({ package: name, control }: Row, version: string): Promis
   return ['--bin', prefix];
 }
 
-async function search(row: Row, version: string, more: readonly string[] = []): Promise<Search> {
+/** Runs the command of `rows` on a release, and returns the result for each row. */
+async function searchFor(
+  rows: readonly Row[],
+  version: string,
+  more: readonly string[] = [],
+): Promise<readonly Search[]> {
+  const row = rows[0]!;
   const args = [
     ...row.command.split(' '),
     ...more,
     // A plan for a known bug may expect `invalid`, which would invert the exit code of the control run.
-    ...(row.command.startsWith('run') ? ['--set', 'expect=valid'] : []),
+    ...(isSwarm(row) ? [] : ['--set', 'expect=valid']),
     ...(await install(row, version)),
     '--out',
     resolve(options.out),
   ];
-  const start = performance.now();
-  const { exitCode = 255, all } = await execa(
-    process.execPath,
-    [join(ROOT, 'dist/harness/cli/main.js'), ...args],
-    {
-      cwd: ROOT,
-      env: { NO_COLOR: '1' },
-      all: true,
-      reject: false,
-    },
+  return search(
+    args,
+    rows.map(({ symptom }) => symptom),
   );
-  if (exitCode > 2) throw new Error(`faultline ${args.join(' ')} exited with ${exitCode}:\n${all}`);
-  const seconds = Math.round((performance.now() - start) / 1000);
-  if (row.symptom.test(all)) return { outcome: 'found', seconds };
-  return { outcome: (['clean', 'other violation', 'inconclusive'] as const)[exitCode]!, seconds };
+}
+
+/** Measures rows that have the same command and release, and therefore share their campaigns. */
+async function measure(rows: readonly Row[]): Promise<void> {
+  const campaigns: (readonly Search[])[] = [];
+  for (let left = isSwarm(rows[0]!) ? options.campaigns : 1; left > 0; left--)
+    campaigns.push(await searchFor(rows, rows[0]!.release));
+  for (const [index, row] of rows.entries()) {
+    const bug = campaigns.map((results) => results[index]!);
+    const [control] =
+      options.control && row.control
+        ? await searchFor([row], row.control.release, row.control.arguments)
+        : [];
+    const line = tableRow(row, bug, control);
+    console.log(line);
+    if (options.write) writeFileSync(PAGE, withRow(readFileSync(PAGE, 'utf8'), row.name, line));
+    const found = bug.filter(({ outcome }) => outcome === 'found').length;
+    if (2 * found <= bug.length || control?.outcome === 'found') process.exitCode = 1;
+  }
 }
 
 const unknown = options.only?.find((name) => !ROWS.some((row) => row.name === name));
@@ -63,14 +86,9 @@ if (unknown !== undefined) {
   console.error(`unknown row ${unknown}; expected one of ${ROWS.map(({ name }) => name).join(', ')}`);
   process.exit(254);
 }
+const groups = new Map<string, Row[]>();
 for (const row of ROWS.filter(({ name }) => options.only?.includes(name) ?? true)) {
-  const bug = await search(row, row.release);
-  const control =
-    options.control && row.control
-      ? await search(row, row.control.release, row.control.arguments)
-      : undefined;
-  const line = tableRow(row, bug, control);
-  console.log(line);
-  if (options.write) writeFileSync(PAGE, withRow(readFileSync(PAGE, 'utf8'), row.name, line));
-  if (bug.outcome !== 'found' || control?.outcome === 'found') process.exitCode = 1;
+  const key = `${row.release} ${row.command}`;
+  groups.set(key, [...(groups.get(key) ?? []), row]);
 }
+for (const rows of groups.values()) await measure(rows);

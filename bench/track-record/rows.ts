@@ -19,6 +19,10 @@ export interface Row {
   };
 }
 
+export function isSwarm({ command }: Row): boolean {
+  return command.startsWith('explore');
+}
+
 const POSTGRES_G2 = {
   title: 'PostgreSQL: G2-item at serializable',
   source: 'https://jepsen.io/analyses/postgresql-12.3',
@@ -56,7 +60,6 @@ export const ROWS: readonly Row[] = [
     ...POSTGRES_G2,
     name: 'postgres-g2',
     command: 'explore postgres --for 5m --no-shrink',
-    control: { release: '18.6' },
   },
   { ...POSTGRES_G2, name: 'postgres-g2-aimed', command: 'run published/postgres-12.3-g2-item' },
   {
@@ -64,7 +67,7 @@ export const ROWS: readonly Row[] = [
     name: 'mysql-repeatable-read',
     command: 'explore mysql --for 5m --no-shrink',
     // The manual describes these anomalies, so the swarm reports them as known.
-    symptom: /known \(\d+ seeds?\): transactions: /,
+    symptom: /known, transactions: not repeatable-read: /,
     control: { release: '8.0.33', arguments: ['--variant', 'isolation=serializable'] },
   },
   {

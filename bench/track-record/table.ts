@@ -1,12 +1,8 @@
 /** Formats the rows of docs/track-record.md. */
-import type { Row } from './rows.ts';
+import { isSwarm, type Row } from './rows.ts';
+import type { Search } from './search.ts';
 
-export interface Search {
-  readonly outcome: 'found' | 'clean' | 'other violation' | 'inconclusive';
-  readonly seconds: number;
-}
-
-export function tableRow(row: Row, bug: Search, control: Search | undefined): string {
+export function tableRow(row: Row, bug: readonly Search[], control: Search | undefined): string {
   const { name, title, source, release, command } = row;
   const controlName = row.control && [row.control.release, ...(row.control.arguments ?? [])].join(' ');
   const result = control === undefined ? 'not run' : `${control.outcome} after ${control.seconds} s`;
@@ -14,9 +10,9 @@ export function tableRow(row: Row, bug: Search, control: Search | undefined): st
     `\`${name}\``,
     `[${title}](${source})`,
     row.package === undefined ? `${release} (Debian)` : release,
-    command.startsWith('explore') ? 'swarm' : 'aimed plan',
+    isSwarm(row) ? 'swarm' : 'aimed plan',
     `\`${command}\``,
-    bug.outcome === 'found' ? `${bug.seconds} s` : `not found in ${bug.seconds} s`,
+    bug.map(({ outcome, seconds }) => (outcome === 'found' ? `${seconds} s` : 'missed')).join(', '),
     controlName === undefined ? 'none' : `${controlName}: ${result}`,
   ];
   return `| ${cells.join(' | ')} |`;

@@ -4,6 +4,7 @@
  */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { errorText } from '../../nemesis/holds.ts';
 import type { SystemConfig, SystemTraits } from '../../systems/contract.ts';
 import { thrownText } from '../user-error.ts';
 
@@ -34,5 +35,14 @@ async function load(path: string): Promise<unknown> {
       );
     }
     throw new SetupError(`can't load the module ${path}: ${why}`);
+  }
+}
+
+/** Reports a failure as a problem of the plan or the machine, not as an internal error. */
+export async function prepared<T>(part: Promise<T>): Promise<T> {
+  try {
+    return await part;
+  } catch (error) {
+    throw new SetupError(errorText(error));
   }
 }

@@ -59,6 +59,8 @@ export interface Plan {
   readonly isolation?: RequestedLevel | undefined;
   /** Records file operations even if no fault needs the disk. */
   readonly traceFiles?: boolean | undefined;
+  /** Starts the nodes from a copy of the data folders of a prepared cluster. */
+  readonly fromCopy?: boolean | undefined;
   /** Whether to record each node's status every second. */
   readonly traceStatus?: boolean | undefined;
   /** The set checks allow losing an element that is younger than this at a crash or power loss, in ms. */

@@ -200,6 +200,12 @@ export const planSchema = fields({
     .describe(
       "Records the file operations of a program's nodes in the run folder, even if no fault needs the disk.",
     ),
+  fromCopy: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe(
+      "Sets up a program's cluster once, shuts it down, and starts each run from a copy of its data folders.",
+    ),
   durableAfter: duration({ positive: true })
     .optional()
     .describe(

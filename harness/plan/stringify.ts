@@ -62,6 +62,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.checkTimeout !== undefined && { checkTimeout: plan.checkTimeout }),
     ...(plan.isolation !== undefined && { isolation: plan.isolation }),
     ...(plan.traceStatus !== undefined && { traceStatus: plan.traceStatus }),
+    ...(plan.fromCopy !== undefined && { fromCopy: plan.fromCopy }),
     ...(plan.traceFiles !== undefined && { traceFiles: plan.traceFiles }),
     ...(plan.durableAfter !== undefined && { durableAfter: plan.durableAfter }),
     ...(plan.delivery !== undefined && { delivery: plan.delivery }),

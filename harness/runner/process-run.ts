@@ -142,7 +142,7 @@ export async function realRun(
     if (options.task !== undefined) {
       const { performTask } = await import('../sql/task.ts');
       result = await performTask(options.task, system, host.clientEnv(0, 0, 0) as ProgramEnv, signal);
-    } else if (!signal.aborted) {
+    } else if (!signal.aborted && options.copy?.kind !== 'save') {
       const happened = await experiment(
         plan,
         { system, workload, host, timeline, history, statements },

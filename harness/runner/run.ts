@@ -57,7 +57,8 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   folder.write(folder.plan, stringifyPlan(plan, folder.path));
   const nodes = nodeNames(plan);
   options.onEvent({ kind: 'started', plan, nodes, folder: folder.path });
-  const running = await driverOf(hosts[plan.host].start);
+  const driver = await driverOf(hosts[plan.host].start);
+  const running = plan.fromCopy === true ? (await import('./from-copy.ts')).fromCopy(driver) : driver;
   const programs: ProgramVersion[] = [];
   const onEvent: RunOptions['onEvent'] = (event) => {
     if (event.kind === 'programs') programs.push(...event.programs);

@@ -1,5 +1,6 @@
 /** Options and result of a run's execution phase, common to all hosts. */
 import type { RecordedFault } from '../../nemesis/index.ts';
+import type { ClusterCopy } from '../hosts/program/cluster-copy.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import type { LogSource, RunEvent } from './events.ts';
@@ -30,6 +31,8 @@ export interface RunOptions {
   readonly avoidsTracer?: boolean;
   /** An SQL task to perform on the running system instead of the experiment. */
   readonly task?: SqlTask | undefined;
+  /** Set by the run itself for a plan with `fromCopy`. */
+  readonly copy?: ClusterCopy | undefined;
   /** Returns the commands that reproduce the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];
 }

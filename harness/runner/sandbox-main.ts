@@ -1,5 +1,4 @@
 /** Entry point of the child process, usually sandboxed, that starts the program and runs and records the experiment. */
-import type { RecordedFault } from '../../nemesis/index.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
 import { securing } from '../hosts/attached/access.ts';
@@ -12,7 +11,7 @@ import { connect, serializeError } from '../rpc.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import type { Live, RunHandle } from './live.ts';
 import { hosts } from '../hosts/registry.ts';
-import type { Running } from './running.ts';
+import type { Running, RunOptions } from './running.ts';
 import { realRun } from './process-run.ts';
 import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { sandboxRunOf, sandboxStartOf, upgradesIn } from './sandbox-run-of.ts';
@@ -34,7 +33,7 @@ async function startHost(
   options: HostOptions,
   plan: Plan,
   run: SandboxRun,
-  schedule: readonly RecordedFault[] = [],
+  { schedule = [], copy }: RunOptions,
 ) {
   if (!isProgram(system)) throw new Error(`${system.name} is not a program`);
   const { program, user, described, extension } = plan.system;
@@ -61,6 +60,7 @@ async function startHost(
     executable: program,
     bin: plan.system.bin,
     user,
+    copy,
     planFolder: (described ?? extension)?.folder,
     secure: securing({ folder: '/', ...(described ?? extension) }),
     disks: diskPlanOf([...plan.nemesis, ...(plan.schedule ?? []), ...schedule], plan.traceFiles),
@@ -68,11 +68,11 @@ async function startHost(
 }
 
 const onPrograms: Running = (plan, folder, options) => {
-  const run = sandboxRunOf(plan, folder.path, options.schedule);
-  return realRun((...given) => startHost(...given, run, options.schedule), plan, folder, options);
+  const run = sandboxRunOf(plan, folder.path, options);
+  return realRun((...given) => startHost(...given, run, options), plan, folder, options);
 };
 
-async function execute({ plan, folder, schedule, log, task, isLive, asks }: RunRequest): Promise<void> {
+async function execute({ plan, folder, schedule, log, task, copy, isLive, asks }: RunRequest): Promise<void> {
   const live: Live = {
     onHandle: (given) => {
       handle = given;
@@ -90,6 +90,7 @@ async function execute({ plan, folder, schedule, log, task, isLive, asks }: RunR
       reproduce: () => [],
       log,
       task,
+      copy,
       ...(schedule && { schedule }),
       ...(isLive && { live }),
     });

@@ -4,6 +4,7 @@
  */
 import type { NemesisEntry } from '../../nemesis/faults.ts';
 import type { RecordedFault } from '../../nemesis/index.ts';
+import type { ClusterCopy } from '../hosts/program/cluster-copy.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
 import type { Plan } from '../plan/index.ts';
 import type { SerializedError } from '../rpc.ts';
@@ -19,6 +20,7 @@ export interface RunRequest {
   readonly schedule: readonly RecordedFault[] | undefined;
   readonly log: readonly LogSource[];
   readonly task: SqlTask | undefined;
+  readonly copy: ClusterCopy | undefined;
   /** Whether there is a live observer. If `asks` is true, the observer is asked before a violation ends the run. */
   readonly isLive: boolean;
   readonly asks: boolean;

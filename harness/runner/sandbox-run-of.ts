@@ -1,10 +1,10 @@
 /** Translates a plan into what its host needs to set up a sandbox. Both the harness and the sandbox process use it. */
 import { fileURLToPath } from 'node:url';
-import type { RecordedFault } from '../../nemesis/index.ts';
 import { pathsOf } from '../compose/launches.ts';
 import type { SandboxRun, SandboxStart } from '../hosts/definition.ts';
 import { hosts } from '../hosts/registry.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
+import type { RunOptions } from './running.ts';
 import { seedOf } from './seeds.ts';
 
 /** Returns how the plan's sandbox starts. Maelstrom nodes in lockstep mode use the sandbox of host `lockstep`. */
@@ -17,7 +17,7 @@ export function sandboxStartOf({ host, network }: Plan): SandboxStart {
 export function sandboxRunOf(
   plan: Plan,
   folder: string,
-  schedule: readonly RecordedFault[] = [],
+  { schedule = [], copy }: Pick<RunOptions, 'schedule' | 'copy'> = {},
 ): SandboxRun {
   const { system, workload } = plan;
   // In a replay, include the plan's faults too: they determine what a crash loses even if they never started.
@@ -28,6 +28,7 @@ export function sandboxRunOf(
     system.bin,
     (system.described ?? system.extension)?.folder,
     workload.name,
+    copy?.kind === 'restore' ? copy.nodes : undefined,
   ];
   const own = [folder, process.cwd(), process.execPath, fileURLToPath(import.meta.url)];
   return {

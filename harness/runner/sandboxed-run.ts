@@ -67,6 +67,7 @@ export const inSandbox: Running = async (plan, folder, options) => {
     plan: sandbox.plan,
     schedule,
     task: options.task,
+    copy: options.copy,
     folder: folder.path,
     log: options.log ?? [],
     isLive: live !== undefined,
@@ -109,7 +110,7 @@ async function start(
   const { plan, container } = setup;
   const isShipped = plan.system.described === undefined && !isSystemPath(plan.system.name);
   const env = withoutRedirections(sandboxEnvironment(), { isShipped });
-  const request = { plan, run: sandboxRunOf(plan, folder, options.schedule), env };
+  const request = { plan, run: sandboxRunOf(plan, folder, options), env };
   return { ...(container ? startContainedSandbox(container, request) : await startSandbox(request)), plan };
 }
 

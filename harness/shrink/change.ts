@@ -67,6 +67,15 @@ export function withoutNodes(plan: Plan, gone: readonly string[]): Plan {
   };
 }
 
+/** Moves a fault from each node to the node that is `by` places later in `nodes`, wrapping around. */
+export function rotated(fault: Fault, nodes: readonly string[], by: number): Fault {
+  return renamed(fault, (end) => {
+    const node = nodeOf(end);
+    const index = nodes.indexOf(node);
+    return index < 0 ? end : nodes[(index + by) % nodes.length]! + end.slice(node.length);
+  })[0]!;
+}
+
 function renamed(given: Fault, nameOf: (end: string) => string | undefined): Fault[] {
   const node = given.on?.node && nameOf(given.on.node);
   if (given.on?.node !== undefined && node === undefined) return [];

@@ -58,7 +58,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     const found = await search(start, violation, {
       run: async (candidate) =>
         trial.cost === 'thread' || isRunnable(candidate, catalogue) ? run(candidate) : undefined,
-      passes: passesFor(system, violation.checker, trial.cost),
+      passes: passesFor(system, violation.checker, trial),
       // In real time, a candidate that passed once gets a second run.
       ...(trial.cost === 'processes' && { stages: trial.isDeterministic ? [0] : [0, 1] }),
       goOn: () => elapsed() < budget,

@@ -5,7 +5,7 @@ import { dirname, relative, resolve } from 'node:path';
 import { shardName } from '../../explore/shard.ts';
 import { ExplorationFolder } from '../../explore/exploration-folder.ts';
 import { explore, type Explored, type ExploreOptions } from '../../explore/explore.ts';
-import { hasVerdict, type FailureGroup } from '../../explore/failures.ts';
+import { hasVerdict } from '../../explore/failures.ts';
 import { addKnown } from '../../explore/known.ts';
 import { placed } from '../../explore/placed.ts';
 import { recordFailures } from '../../explore/record.ts';
@@ -22,6 +22,7 @@ import { exploreExit } from './explore-exit.ts';
 import { explorationLines } from './explore-lines.ts';
 import { exploreProgress } from './explore-progress.ts';
 import { interruption } from '../interruption.ts';
+import { newKinds } from './new-kinds.ts';
 import type { ExploreCliOptions } from './options.ts';
 import { besideJson, complain, stderr, stdout } from '../output.ts';
 import { recordExploration } from '../shared/shard-records.ts';
@@ -79,18 +80,15 @@ export async function exploreFile(
           });
     const { workerStatus, broken, shrink, explain } = executor;
     const signal = AbortSignal.any([interrupt.signal, broken]);
-    let failures = 0;
-    const kinds = new Set<string>();
-    // Prints each new kind of failure immediately, because with --keep-going the report may be hours away.
-    const tellKinds = (groups: readonly FailureGroup[]): void => {
-      for (const { checker, kind, summary, failures } of groups) {
-        if (kinds.has(`${checker} ${kind}`)) continue;
-        kinds.add(`${checker} ${kind}`);
-        const { seed, plan: saved } = failures[0]!;
-        write(`${chalk.red('✗')} seed ${seed}, ${printableLine(checker)}: ${printableLine(elided(summary))}`);
-        if (saved !== undefined && hasVerdict(checker)) explain?.(reload(saved, catalogue));
-      }
-    };
+    // Print each new kind of failure immediately, because the report may be hours away.
+    const tellFailures = newKinds(({ checker, summary, failures }) => {
+      const { seed, plan: saved } = failures[0]!;
+      write(`${chalk.red('✗')} seed ${seed}, ${printableLine(checker)}: ${printableLine(elided(summary))}`);
+      if (saved !== undefined && hasVerdict(checker)) explain?.(reload(saved, catalogue));
+    });
+    const tellKnown = newKinds(({ checker, summary, failures }) =>
+      write(chalk.dim(printableLine(`· seed ${failures[0]!.seed}, known, ${checker}: ${elided(summary)}`))),
+    );
     let hasFallenBack = false;
     const surveyed = options.moments
       ? await survey(campaign, executor.trial, options, { signal, write })
@@ -106,8 +104,8 @@ export async function exploreFile(
       tell: (known) => {
         progress.tell(known, workerStatus());
         if (known === undefined) return;
-        if (options.keepGoing && known.failures.count > failures) tellKinds(known.failures.groups);
-        failures = known.failures.count;
+        if (options.keepGoing) tellFailures(known.failures);
+        tellKnown(known.known);
       },
       save: (found) => relative(process.cwd(), folder.savePlan(found)),
     });

@@ -2,11 +2,15 @@
  * The first run of `faultline explore --moments`. It records the program's file operations, to find the points
  * (moments) at which the later runs inject a power loss.
  */
+import { rmSync } from 'node:fs';
 import { momentText } from '../../../nemesis/moments/moment.ts';
 import type { ExploreOptions, SeedRunner } from '../../explore/explore.ts';
 import { interrupted, momentsIn, momentStrategy } from '../../explore/moments.ts';
+import { folderOf, type SeedOutcome } from '../../explore/outcome.ts';
 import { UnexplorableError } from '../../explore/space.ts';
 import { freshCandidate } from '../../explore/strategy.ts';
+import type { Plan } from '../../plan/index.ts';
+import { whyNotCopied } from '../../runner/from-copy.ts';
 import { printableLine } from '../../words/printable.ts';
 import { plural } from '../../words/text.ts';
 import type { Campaign } from './campaign.ts';
@@ -27,13 +31,13 @@ export async function survey(
   if (!space.isProgram)
     throw new UnexplorableError('--moments needs a program; this system has marks instead');
   const fresh = freshCandidate(space, written.seed);
-  const plan = { ...(written.explore === undefined ? written : fresh.plan), traceFiles: true };
-  if (plan.schedule !== undefined)
+  const traced = { ...(written.explore === undefined ? written : fresh.plan), traceFiles: true };
+  if (traced.schedule !== undefined)
     throw new UnexplorableError('--moments needs `nemesis` instead of `schedule`');
-  const problem = space.whyInvalid?.(interrupted(plan, { when: 'before', operation: 'sync' }, loses));
+  const problem = space.whyInvalid?.(interrupted(traced, { when: 'before', operation: 'sync' }, loses));
   if (problem !== undefined) throw new UnexplorableError(`--moments: ${problem}`);
 
-  const outcome = await runner.run(plan, signal);
+  const { plan, outcome } = await firstRun(traced, (next) => runner.run(next, signal), write);
   const observed = outcome.kind === 'judged' && outcome.verdict !== 'invalid' ? outcome.observed : undefined;
   const moments = observed === undefined ? [] : momentsIn(observed);
   if (observed !== undefined) write(`the first run showed ${plural(moments.length, 'kind')} of moment:`);
@@ -46,4 +50,26 @@ export async function survey(
     runner: { run: async (next, own) => (next === plan ? outcome : runner.run(next, own)) },
     seeds: Math.min(seeds, 1 + moments.length),
   };
+}
+
+/** Runs the plan from a copy of its prepared cluster if that works, and returns the plan that later runs repeat. */
+async function firstRun(
+  plan: Plan,
+  run: (plan: Plan) => Promise<SeedOutcome>,
+  write: (line: string) => void,
+): Promise<{ readonly plan: Plan; readonly outcome: SeedOutcome }> {
+  if (plan.fromCopy !== undefined) return { plan, outcome: await run(plan) };
+  let problem = await whyNotCopied(plan);
+  if (problem === undefined) {
+    const copied = { ...plan, fromCopy: true };
+    const outcome = await run(copied);
+    if (outcome.kind === 'aborted' || (outcome.kind === 'judged' && outcome.verdict === 'valid'))
+      return { plan: copied, outcome };
+    // What `prepare` created may exist only in memory, so a failure here proves nothing.
+    problem = 'a run from a copy of its data folders was not valid';
+    const folder = folderOf(outcome);
+    if (folder !== undefined) rmSync(folder, { recursive: true, force: true });
+  }
+  write(`each run sets up its own cluster: ${problem}`);
+  return { plan, outcome: await run(plan) };
 }

@@ -2,9 +2,6 @@
  * Host for external programs, on any backend (`backend.ts`). Faults are injected from outside, by signalling all
  * processes of a node and by having the backend manipulate the links between nodes.
  */
-import { mkdirSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { errorText } from '../../../nemesis/holds.ts';
 import {
   NothingToDo,
   type CutMode,
@@ -22,43 +19,25 @@ import {
 import type { FileTraces } from '../../../nemesis/moments/file-trace.ts';
 import type { HeldNode, Moment } from '../../../nemesis/moments/moment.ts';
 import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
-import type { Address, ProgramEnv, ProgramSystem, RunOn } from '../../../systems/program.ts';
+import type { Address, ProgramEnv, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
 import { topologyOf, type Topology } from '../../fields/topology.ts';
-import type { Host, HostOptions } from '../host.ts';
-import { SetupError } from '../prepare.ts';
+import type { Host } from '../host.ts';
+import { prepared, SetupError } from '../prepare.ts';
 import { uniform } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
-import type { DiskPlan } from './disk/disk-plan.ts';
 import type { Flipped } from './disk/flip.ts';
 import type { Backend, NodeDisk } from './backend.ts';
+import { backdate, startupSteps } from './cluster-copy.ts';
+import { createNodes } from './create-nodes.ts';
+import type { ProgramHostOptions } from './host-options.ts';
 import { Marks } from './marks.ts';
 import { holdFirstAt } from './moments.ts';
 import { NodeContainers } from './node-containers.ts';
-import { ProgramNode } from './program-node.ts';
+import type { ProgramNode } from './program-node.ts';
 import { Readiness } from './readiness.ts';
-import { releasesOf, type Release } from './release.ts';
+import type { Release } from './release.ts';
 import { startInOrder } from './start-order.ts';
-import { userFor, type User } from './user.ts';
-
-export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'> {
-  readonly system: ProgramSystem;
-  /** The nodes with their kinds and processes. Defaults to nodes of one kind that all serve clients. */
-  readonly topology?: Topology;
-  /** The folders of the releases that `upgrade` faults switch to. */
-  readonly upgrades?: readonly string[];
-  /** Replaces the first executable that the system needs, or else the first word of its command. */
-  readonly executable: string | undefined;
-  /** The folder in which the system's executables are looked up, instead of PATH. */
-  readonly bin?: string | undefined;
-  /** Replaces the user that the system names. */
-  readonly user?: string | undefined;
-  readonly disks: DiskPlan;
-  /** The folder whose files the plan's commands may name. */
-  readonly planFolder?: string | undefined;
-  /** Adds credentials and certificates to the address of a node. */
-  readonly secure?: (address: Address, node: NodeId) => Address;
-}
 
 /** Starts every node and resolves when the system is ready. Stops everything before rejecting. */
 export async function startProgramHost(backend: Backend, options: ProgramHostOptions): Promise<Host> {
@@ -117,89 +96,42 @@ class ProgramHost implements Host {
   }
 
   async start(): Promise<void> {
-    const { system, nodes, directory, executable, options, onEvent, disks } = this.#options;
-    const { program } = system;
-    const { kinds } = this.#topology;
     void this.#backend.lost?.then((reason) => {
       this.#ended.abort(new SetupError(reason));
       if (this.#isUp) this.#options.onLost?.(reason);
     });
-    const releases = await this.#setUpBackend();
-    const users = new Map<string | undefined, User | undefined>();
-    for (const [index, id] of nodes.entries()) {
-      const first = releases[index]!;
-      const place = this.#backend.place(id);
-      const kind = Object.keys(kinds).find((name) => kinds[name]!.includes(id));
-      const own = kind === undefined ? program : program.kinds![kind]!;
-      // The same user can have another ID on each machine.
-      if (!users.has(kind) || place.machine !== undefined)
-        users.set(kind, await userFor(this.#options.user ?? own.user, place.machine));
-      const user = own.container === undefined ? users.get(kind) : undefined;
-      const logs = join(directory, id);
-      mkdirSync(join(logs, 'data'), { recursive: true });
-      const data = await this.#backend.shown(join(logs, 'data'), id);
-      await user?.own([data]);
-      const disk = disks.areMounted ? await prepared(this.#backend.disk(data, disks, id)) : undefined;
-      if (disk !== undefined) this.#disks.set(id, disk);
-      const node = new ProgramNode({
-        program: own,
-        about: { id, nodes, kind, kinds, ...this.#backend.addresses(id), data, options },
-        release: first,
-        place,
-        user,
-        disk,
-        backingFolder: resolve(logs, 'data'),
-        logs,
-        onLine: (line) => this.#marks.look(line, id),
-        // An exit during startup is reported as a startup failure instead.
-        onEnd: (event) =>
-          this.#isUp && onEvent(this.#restarting.has(id) ? { ...event, isRestarting: true } : event),
-      });
-      // The executable's name may contain a placeholder, so the name is known only once the node exists.
-      const name = executable === undefined ? undefined : own.command?.(node.about).argv[0];
-      if (name !== undefined && program.needs.length === 0)
-        node.release = { ...first, executables: new Map([[name, executable!]]) };
-      this.#nodes.set(id, node);
-    }
-    await prepared(this.#containers.create(this.#backend, [...this.#nodes.values()]));
-    await untilAborted(this.#startNodes(), this.#signal);
-    await Promise.all([...this.#nodes.values()].map(({ clockAndDisk }) => clockAndDisk.settle()));
+    this.#upgrades = await createNodes(this.#backend, this.#options, this.#topology, {
+      onCreated: (node, disk) => {
+        this.#nodes.set(node.id, node);
+        if (disk !== undefined) this.#disks.set(node.id, disk);
+      },
+      onLine: (id, line) => this.#marks.look(line, id),
+      // An exit during startup is reported as a startup failure instead.
+      onEnd: (event) =>
+        this.#isUp &&
+        this.#options.onEvent(this.#restarting.has(event.node) ? { ...event, isRestarting: true } : event),
+    });
+    const nodes = [...this.#nodes.values()];
+    await prepared(this.#containers.create(this.#backend, nodes));
+    await untilAborted(this.#startNodes(nodes), this.#signal);
+    await Promise.all(nodes.map(({ clockAndDisk }) => clockAndDisk.settle()));
     this.#isUp = true;
   }
 
-  /** Returns the release on which each node starts. */
-  async #setUpBackend(): Promise<readonly Release[]> {
-    const { system, nodes, bin, executable, onPrograms } = this.#options;
-    const backend = this.#backend;
-    if (backend.releaseOf === undefined) {
-      const { first, upgrades } = await releasesOf(system.program, this.#options);
-      this.#upgrades = upgrades;
-      onPrograms?.([first, ...upgrades.values()].flatMap(({ programs }) => programs));
-      await prepared(backend.up());
-      return nodes.map(() => first);
-    }
-    await prepared(backend.up());
-    const found = nodes.map((node) =>
-      backend.releaseOf!(node, system.program.needs, { bin, program: executable }),
-    );
-    const releases = await prepared(Promise.all(found));
-    const programs = releases.flatMap((release) => release.programs);
-    onPrograms?.([...new Map(programs.map((one) => [JSON.stringify(one), one])).values()]);
-    return releases;
-  }
-
-  async #startNodes(): Promise<void> {
-    const { system, options } = this.#options;
+  async #startNodes(nodes: readonly ProgramNode[]): Promise<void> {
+    const { system, options, copy } = this.#options;
     const { program } = system;
-    const nodes = [...this.#nodes.values()];
+    const steps = startupSteps(program, copy);
     const env = this.#env(0, 'harness');
+    if (copy?.kind === 'save') await backdate(nodes, this.#backend);
     await startInOrder(program, nodes, this.#readiness, this.#containers.runJob);
-    await prepared(Promise.resolve(program.settle?.(env, this.#runOn, options)));
+    if (steps.settle) await prepared(Promise.resolve(program.settle?.(env, this.#runOn, options)));
     await this.#readiness.atStart(nodes);
     const served = { ...env, nodes: this.#topology.clientNodes };
-    await prepared(Promise.resolve(program.prepare?.(served, this.#runOn, options)));
+    if (steps.prepare) await prepared(Promise.resolve(program.prepare?.(served, this.#runOn, options)));
     const ended = nodes.find(({ reason }) => reason !== undefined);
     if (ended !== undefined) throw new SetupError(`${ended.id} failed to start: ${ended.reason}`);
+    if (copy?.kind === 'save') await Promise.all(nodes.map((node) => node.shutdown()));
   }
 
   /** Spreads clients evenly over the nodes that serve them, because a node without a client would go unchecked. */
@@ -398,13 +330,4 @@ function untilAborted(work: Promise<void>, signal: AbortSignal): Promise<void> {
     if (signal.aborted) reject(signal.reason);
     signal.addEventListener('abort', () => reject(signal.reason), { once: true });
   });
-}
-
-/** Reports a failure as a problem of the plan or the machine, not as an internal error. */
-async function prepared<T>(part: Promise<T>): Promise<T> {
-  try {
-    return await part;
-  } catch (error) {
-    throw new SetupError(errorText(error));
-  }
 }

@@ -38,6 +38,8 @@ export interface ProgramNodeOptions {
   readonly disk: NodeDisk | undefined;
   /** The absolute path of the data folder, bypassing `disk`. */
   readonly backingFolder: string;
+  /** Whether the data folder is a copy from an earlier run. The first start then counts as a restart. */
+  readonly isRestored?: boolean;
   /** Folder for the node's logs. */
   readonly logs: string;
   readonly onLine: (line: string) => void;
@@ -105,7 +107,12 @@ export class ProgramNode {
   get about(): Described {
     const { executables, version } = this.release;
     const pathOf = (name: string): string => executables.get(name) ?? name;
-    return { ...this.#options.about, pathOf, version, restarted: this.#life.starts > 0 };
+    const { about, isRestored = false } = this.#options;
+    return { ...about, pathOf, version, restarted: isRestored || this.hasStarted };
+  }
+
+  get hasStarted(): boolean {
+    return this.#life.starts > 0;
   }
 
   get hasHeldProcess(): boolean {
@@ -114,6 +121,7 @@ export class ProgramNode {
 
   async setUp(): Promise<void> {
     await this.#sdkOutput.create(this.#options.user);
+    if (this.#options.isRestored === true) return;
     try {
       await this.program.setup?.(this.about, (command) => this.run(command));
     } catch (error) {

@@ -97,7 +97,7 @@ export class Readiness {
     const isOver = (): boolean =>
       this.#options.signal.aborted ||
       performance.now() > deadline ||
-      nodes.some(({ reason, state, about }) => reason !== undefined || (state === 'down' && about.restarted));
+      nodes.some(({ reason, state, hasStarted }) => reason !== undefined || (state === 'down' && hasStarted));
     let problem: string | undefined = 'the readiness check never returned';
     let pending: Promise<unknown> | undefined;
     while (problem !== undefined && !isOver()) {

@@ -72,9 +72,9 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
     ...checkNemesis(data, knownSystem, catalogue),
     ...checkExplore(data, knownSystem, knownWorkload, catalogue, checkOption),
     ...checkSchedule(data, knownSystem, catalogue),
-    ...(own(data, 'traceFiles') === true
-      ? checkSeesFiles(['traceFiles'], settingOf(data, knownSystem, catalogue))
-      : []),
+    ...['traceFiles', 'fromCopy'].flatMap((field) =>
+      own(data, field) === true ? checkSeesFiles([field], settingOf(data, knownSystem, catalogue)) : [],
+    ),
     ...checkOperations(data, knownWorkload),
     ...checkMaelstrom(data),
     ...(catalogue.isToRead ? [] : checkLockstepPlatform(data)),

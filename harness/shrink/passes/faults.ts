@@ -1,7 +1,7 @@
 /** Passes that remove faults, shorten them, and reduce the nodes and links that they affect. */
 import type { Link } from '../../../nemesis/host.ts';
-import { pairedLinks, type Plan } from '../../plan/index.ts';
-import { withEffect, withSchedule, type Fault } from '../change.ts';
+import { nodeNames, pairedLinks, type Plan } from '../../plan/index.ts';
+import { rotated, withEffect, withSchedule, type Fault } from '../change.ts';
 import type { Failing, Pass } from '../failing.ts';
 import { fewer, firstOf } from './fewer.ts';
 
@@ -13,6 +13,41 @@ const listed = ({ schedule }: Plan): readonly Fault[] => schedule ?? [];
 export const fewerFaults: Pass = {
   name: 'fewer faults',
   shrink: (from, attempt) => fewer(from, listed(from.plan), attempt, withSchedule),
+};
+
+/** Number of faults to try alone. */
+const MAX_ALONE = 6;
+
+/** Tries the longest faults alone, which for a failure with one cause takes fewer runs than halving the list. */
+export const singleFault: Pass = {
+  name: 'a single fault',
+  async shrink(from, attempt) {
+    const { plan } = from;
+    if (listed(plan).length < 2) return from;
+    const longest = listed(plan).toSorted((a, b) => b.until - b.at - (a.until - a.at));
+    const candidates = longest.slice(0, MAX_ALONE).map((fault) => withSchedule(plan, [fault]));
+    return (await firstOf(from, candidates, attempt)) ?? from;
+  },
+};
+
+/** Above this number of faults, `movedFault` would need too many runs. */
+const MAX_MOVED = 3;
+
+/**
+ * Tries each fault alone on other nodes. An earlier fault is often needed only because it moved a role, such as the
+ * leader's, to the node that a later fault hits.
+ */
+export const movedFault: Pass = {
+  name: 'a single fault on another node',
+  async shrink(from, attempt) {
+    const { plan } = from;
+    if (listed(plan).length < 2 || listed(plan).length > MAX_MOVED) return from;
+    const nodes = nodeNames(plan);
+    const candidates = listed(plan)
+      .toReversed()
+      .flatMap((fault) => nodes.map((_, by) => withSchedule(plan, [rotated(fault, nodes, by)])));
+    return (await firstOf(from, candidates, attempt)) ?? from;
+  },
 };
 
 export const shorterFaults: Pass = {

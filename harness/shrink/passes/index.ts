@@ -3,7 +3,7 @@ import type { SystemEntry } from '../../fields/catalogue.ts';
 import type { Trial } from '../../trial/trial.ts';
 import type { Pass } from '../failing.ts';
 import { fewerLanes, lessLoad, listedOneByOne, sooner } from './drawn.ts';
-import { fewerFaults, shorterFaults, simplerFaults } from './faults.ts';
+import { fewerFaults, movedFault, shorterFaults, simplerFaults, singleFault } from './faults.ts';
 import { fewerNodes } from './nodes.ts';
 import {
   counterexample,
@@ -25,10 +25,10 @@ import { closedGaps, endsWithViolation, roundTimes, shorterRun } from './times.t
 const LARGE = 0.1;
 
 /** Returns the passes, coarse ones first so that the many fine-grained attempts are cheap. */
-export function passesFor(system: SystemEntry, checker: string, cost: Trial['cost']): readonly Pass[] {
+export function passesFor(system: SystemEntry, checker: string, trial: Trial): readonly Pass[] {
   const { nodes, options: all, protocol } = system;
   if (protocol !== undefined) return maelstromPasses(checker);
-  if (cost === 'processes') return programPasses(nodes.min);
+  if (trial.cost === 'processes') return programPasses(nodes.min, trial.isDeterministic);
   // Do not shrink string options: they usually name the code or data under test, so changing one would change the
   // system.
   const options = Object.fromEntries(
@@ -77,17 +77,22 @@ export function passesFor(system: SystemEntry, checker: string, cost: Trial['cos
 
 /**
  * Returns the passes for an external program. Its runs take seconds and the time limit may end the search early, so the
- * passes that remove faults come first. Failures are not repeatable, so a fault is considered necessary only after
+ * passes that remove faults come first. Any removal changes the timing, so a fault is considered necessary only after
  * three runs without the fault have passed.
  */
-function programPasses(leastNodes: number): readonly Pass[] {
+function programPasses(leastNodes: number, isDeterministic: boolean): readonly Pass[] {
   const patiently = (pass: Pass): Pass => ({ ...pass, retries: 2 });
   return [
+    // Listed faults name their nodes, which in real time may have other roles in the next run.
+    ...(isDeterministic ? [listedOneByOne] : []),
     // First remove faults with one run per candidate. Then spend retries only on the faults that remain.
     fewerLanes,
     patiently(fewerLanes),
     patiently(listedOneByOne),
     untilViolation,
+    singleFault,
+    fewerFaults,
+    movedFault,
     patiently(fewerFaults),
     shorterRun,
     counterexample,

@@ -7,7 +7,7 @@ import { momentsOf, withSchedule } from '../change.ts';
 import type { Pass } from '../failing.ts';
 import { attempts, cut, failing, operation, pause, planOf, type Fault } from '../testing/oracle.ts';
 import { fewerLanes, lessLoad, sooner } from './drawn.ts';
-import { fewerFaults, shorterFaults, simplerFaults } from './faults.ts';
+import { fewerFaults, movedFault, shorterFaults, simplerFaults, singleFault } from './faults.ts';
 import { fewerNodes } from './nodes.ts';
 import {
   fewerClients,
@@ -49,6 +49,8 @@ const faults = ({ schedule }: Plan): readonly Fault[] => schedule ?? [];
 
 test.each([
   fewerFaults,
+  singleFault,
+  movedFault,
   shorterFaults,
   simplerFaults,
   fewerNodes(1),
@@ -77,6 +79,24 @@ test('a stalled partition stays only if the failure needs the stall', async () =
   const needed = await plainMessages.shrink(failing(plan), attempts(stalls).attempt);
   const unneeded = await plainMessages.shrink(failing(plan), attempts(() => true).attempt);
   expect([stalls(needed.plan), stalls(unneeded.plan)]).toEqual([true, false]);
+});
+
+test('the longest fault is tried alone first', async () => {
+  const { attempt, tried } = attempts(() => true);
+  await singleFault.shrink(failing(plan), attempt);
+  expect(tried.map(faults)).toEqual([[faults(plan)[1]]]);
+});
+
+test('a fault that only moved the leader is removed by moving the other fault', async () => {
+  const from = withSchedule(plan, [pause(600, 900, 'n1'), cut(1000, 2000, 'n2-n3', 'n2-n4')]);
+  const cutsLeader = (of: Plan): boolean => {
+    const leader = faults(of).some(({ effect }) => effect.fault === 'pause') ? 'n2' : 'n1';
+    return faults(of).some(
+      ({ effect }) => 'links' in effect && effect.links.filter((link) => link.from === leader).length === 2,
+    );
+  };
+  expect(faults(await after(fewerFaults, from, cutsLeader))).toHaveLength(2);
+  expect(faults(await after(movedFault, from, cutsLeader))).toEqual([cut(1000, 2000, 'n1-n2', 'n1-n3')]);
 });
 
 describe('operations', () => {

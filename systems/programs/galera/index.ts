@@ -71,6 +71,7 @@ const server: Server = {
       { name: 'rsync', package: 'rsync', isTool: true },
     ],
     inTurn: true,
+    copied: 'never',
     user: 'mysql',
     async setup({ id, nodes, data }, run) {
       const folder = `${data}/mysql`;

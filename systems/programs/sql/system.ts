@@ -62,6 +62,7 @@ export function withSqlClient(
     },
     program: {
       ...server.program,
+      copied: server.program.copied ?? 'before-prepare',
       async prepare(env, runOn, options) {
         await server.program.prepare?.(env, runOn, options);
         current = new Database(dialect, settingsOf(options));

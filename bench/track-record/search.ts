@@ -1,0 +1,40 @@
+/** Runs one `faultline` command and watches its output for the symptoms of published bugs. */
+import { execa } from 'execa';
+import { join, resolve } from 'node:path';
+
+export const ROOT = resolve(import.meta.dirname, '../../..');
+
+export interface Search {
+  readonly outcome: 'found' | 'clean' | 'other violation' | 'inconclusive';
+  /** The time until the symptom appeared, or else until the command ended. */
+  readonly seconds: number;
+}
+
+/** Returns a result for each symptom. Interrupts an exploration once all symptoms have appeared. */
+export async function search(args: readonly string[], symptoms: readonly RegExp[]): Promise<Search[]> {
+  const start = performance.now();
+  const seconds = (): number => Math.round((performance.now() - start) / 1000);
+  const command = execa(process.execPath, [join(ROOT, 'dist/harness/cli/main.js'), ...args], {
+    cwd: ROOT,
+    env: { NO_COLOR: '1' },
+    all: true,
+    reject: false,
+  });
+  const times = new Map<RegExp, number>();
+  let output = '';
+  let isInterrupted = false;
+  for await (const line of command.iterable({ from: 'all' })) {
+    output += `${line}\n`;
+    for (const symptom of symptoms)
+      if (!times.has(symptom) && symptom.test(output)) times.set(symptom, seconds());
+    if (args[0] === 'explore' && !isInterrupted && symptoms.every((symptom) => times.has(symptom)))
+      isInterrupted = command.kill('SIGINT');
+  }
+  const { exitCode = 255 } = await command;
+  if (exitCode > 2 && !isInterrupted)
+    throw new Error(`faultline ${args.join(' ')} exited with ${exitCode}:\n${output}`);
+  const outcome = (['clean', 'other violation', 'inconclusive'] as const)[exitCode]!;
+  return symptoms.map((symptom) =>
+    times.has(symptom) ? { outcome: 'found', seconds: times.get(symptom)! } : { outcome, seconds: seconds() },
+  );
+}

@@ -1,0 +1,49 @@
+/** Runs that start from a copy of a prepared cluster, through the built command. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { lockstepAvailability } from '../hosts/lockstep/support.ts';
+import { smallStore } from './testing/small-store.ts';
+
+const { available } = await lockstepAvailability();
+const MOMENTS = ['explore', 'plan.yaml', '--moments', '--loses', 'nothing', '--no-shrink', '--seed', '1'];
+const PLAN = { time: '1500ms', checks: ['set'] };
+
+function scratch() {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-copy-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+describe.runIf(available)('explore --moments', { tags: ['deep'] }, () => {
+  test('sets the cluster up once, in the past, and a finding replays exactly', async () => {
+    const out = scratch();
+    const log = join(out, 'steps');
+    const system = {
+      setup: ['sh', '-c', `echo setup $(date -u +%Y) >>${log}; echo [] >set`],
+      prepare: { command: ['sh', '-c', `echo prepare >>${log}`] },
+    };
+    const faultline = smallStore({ isCareless: true, plan: PLAN, system });
+    const { stdout, all } = await faultline(...MOMENTS, '--host', 'lockstep', '--out', out);
+
+    expect(stdout, all).toContain('lost element');
+    expect(readFileSync(log, 'utf8')).toBe('setup 2029\nprepare\n');
+    expect(readdirSync(out).filter((name) => name.startsWith('.'))).toEqual([]);
+    const again = await faultline('replay', / replay (\S+)/.exec(stdout)![1]!, '--out', 'again');
+    expect(again.stdout, again.all).toMatch(/identical, byte for byte$/);
+  });
+
+  test('sets up each cluster if the program cannot start from a copy', async () => {
+    const once = 'mkdir started && exec "$0" -e "$1" "$2"';
+    const server = `require('http').createServer((_, r) => r.end('[]')).listen(8080, process.argv[1])`;
+    const faultline = smallStore({
+      plan: { ...PLAN, workload: { name: 'set', keys: 1, rate: '20/s', ops: { read: 1 } } },
+      system: { command: ['sh', '-c', once, process.execPath, server, '{ip}'] },
+    });
+    const { stdout, all } = await faultline(...MOMENTS, '--seeds', '1');
+
+    expect(stdout, all).toContain('each run sets up its own cluster');
+    expect(stdout).toContain('the first run showed');
+  });
+});

@@ -1,0 +1,53 @@
+/** Copies the contents of a data folder. */
+import {
+  chmodSync,
+  closeSync,
+  ftruncateSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  readSync,
+  symlinkSync,
+  utimesSync,
+  writeSync,
+} from 'node:fs';
+import { join } from 'node:path';
+
+const CHUNK = 1 << 20;
+
+/**
+ * Copies files, folders and symbolic links with their modes and times, and skips sockets and pipes. Entries are created
+ * in sorted order, because a memory file system lists them by age. Preallocated space stays sparse.
+ */
+export function copyTree(from: string, to: string): void {
+  const [chunk, zeros] = [Buffer.alloc(CHUNK), Buffer.alloc(CHUNK)];
+  copyEntry(from, to);
+
+  function copyEntry(source: string, target: string): void {
+    const stats = lstatSync(source);
+    if (stats.isSymbolicLink()) return symlinkSync(readlinkSync(source), target);
+    if (stats.isDirectory()) {
+      mkdirSync(target, { recursive: true });
+      for (const name of readdirSync(source).sort()) copyEntry(join(source, name), join(target, name));
+    } else if (stats.isFile()) copyFile(source, target, stats.size);
+    else return;
+    chmodSync(target, stats.mode);
+    utimesSync(target, stats.atime, stats.mtime);
+  }
+
+  function copyFile(source: string, target: string, size: number): void {
+    const [input, output] = [openSync(source, 'r'), openSync(target, 'w')];
+    try {
+      for (let at = 0, length; (length = readSync(input, chunk, 0, CHUNK, at)) > 0; at += length) {
+        if (chunk.compare(zeros, 0, length, 0, length) === 0) continue;
+        for (let done = 0; done < length;) done += writeSync(output, chunk, done, length - done, at + done);
+      }
+      ftruncateSync(output, size);
+    } finally {
+      closeSync(input);
+      closeSync(output);
+    }
+  }
+}

@@ -1,0 +1,93 @@
+/** Sets up the backend and creates the nodes of a program, each with its release, user, data folder and disk. */
+import { mkdirSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import type { NodeId } from '../../../systems/contract.ts';
+import type { Topology } from '../../fields/topology.ts';
+import type { HostEvent } from '../host.ts';
+import { copyTree } from '../os/copy-tree.ts';
+import { prepared } from '../prepare.ts';
+import type { Backend, NodeDisk } from './backend.ts';
+import type { ProgramHostOptions } from './host-options.ts';
+import { ProgramNode } from './program-node.ts';
+import { releasesOf, type Release } from './release.ts';
+import { userFor, type User } from './user.ts';
+
+export interface NodeListeners {
+  /** Called for each node at once, so that the host can stop it even if a later node cannot be created. */
+  readonly onCreated: (node: ProgramNode, disk: NodeDisk | undefined) => void;
+  readonly onLine: (node: NodeId, line: string) => void;
+  readonly onEnd: (event: HostEvent) => void;
+}
+
+/** The releases that `upgrade` faults switch to, by folder. */
+type Upgrades = ReadonlyMap<string, Release>;
+
+/** Creates the nodes without starting them. */
+export async function createNodes(
+  backend: Backend,
+  hostOptions: ProgramHostOptions,
+  { kinds }: Topology,
+  { onCreated, onLine, onEnd }: NodeListeners,
+): Promise<Upgrades> {
+  const { system, nodes, directory, executable, options, disks, copy } = hostOptions;
+  const { program } = system;
+  const { releases, upgrades } = await setUpBackend(backend, hostOptions);
+  const users = new Map<string | undefined, User | undefined>();
+  for (const [index, id] of nodes.entries()) {
+    const first = releases[index]!;
+    const place = backend.place(id);
+    const kind = Object.keys(kinds).find((name) => kinds[name]!.includes(id));
+    const own = kind === undefined ? program : program.kinds![kind]!;
+    // The same user can have another ID on each machine.
+    if (!users.has(kind) || place.machine !== undefined)
+      users.set(kind, await userFor(hostOptions.user ?? own.user, place.machine));
+    const user = own.container === undefined ? users.get(kind) : undefined;
+    const logs = join(directory, id);
+    mkdirSync(join(logs, 'data'), { recursive: true });
+    const data = await backend.shown(join(logs, 'data'), id);
+    if (copy?.kind === 'restore') copyTree(join(copy.nodes, id, 'data'), data);
+    await user?.own([data]);
+    const disk = disks.areMounted ? await prepared(backend.disk(data, disks, id)) : undefined;
+    const node = new ProgramNode({
+      program: own,
+      about: { id, nodes, kind, kinds, ...backend.addresses(id), data, options },
+      release: first,
+      place,
+      user,
+      disk,
+      backingFolder: resolve(logs, 'data'),
+      isRestored: copy?.kind === 'restore',
+      logs,
+      onLine: (line) => onLine(id, line),
+      onEnd,
+    });
+    // The executable's name may contain a placeholder, so the name is known only once the node exists.
+    const name = executable === undefined ? undefined : own.command?.(node.about).argv[0];
+    if (name !== undefined && program.needs.length === 0)
+      node.release = { ...first, executables: new Map([[name, executable!]]) };
+    onCreated(node, disk);
+  }
+  return upgrades;
+}
+
+/** `releases` has the release on which each node starts. */
+async function setUpBackend(
+  backend: Backend,
+  options: ProgramHostOptions,
+): Promise<{ readonly releases: readonly Release[]; readonly upgrades: Upgrades }> {
+  const { system, nodes, bin, executable, onPrograms } = options;
+  if (backend.releaseOf === undefined) {
+    const { first, upgrades } = await releasesOf(system.program, options);
+    onPrograms?.([first, ...upgrades.values()].flatMap(({ programs }) => programs));
+    await prepared(backend.up());
+    return { releases: nodes.map(() => first), upgrades };
+  }
+  await prepared(backend.up());
+  const found = nodes.map((node) =>
+    backend.releaseOf!(node, system.program.needs, { bin, program: executable }),
+  );
+  const releases = await prepared(Promise.all(found));
+  const programs = releases.flatMap((release) => release.programs);
+  onPrograms?.([...new Map(programs.map((one) => [JSON.stringify(one), one])).values()]);
+  return { releases, upgrades: new Map() };
+}
