@@ -168,3 +168,27 @@ test(
     expect(host.broken()).toEqual(['n1 halted', 'n2 halted']);
   }),
 );
+
+test(
+  'a paused node may be killed at a moment while it restarts',
+  within(async ({ host, holds }) => {
+    await holds.keep(['n1'], 'paused');
+    const first = await holds.keep(['n1'], 'down');
+    const restart = host.restart.bind(host);
+    let second: Promise<Release> | undefined;
+    host.restart = async (node) => {
+      await restart(node);
+      if (second !== undefined) return;
+      holds.atMoment.add(node);
+      await new Promise((killed) => {
+        second = holds.keep([node], 'down', () => host.crash(node).then(killed));
+      });
+    };
+
+    await first();
+    const release = await second!;
+    expect(host.state('n1')).toBe('down');
+    await release();
+    expect(host.state('n1')).toBe('paused');
+  }),
+);

@@ -6,9 +6,9 @@
  *     lane 1   crash n1          ├───────────────┤
  *     n1       up         paused │ down          │ up       never resumed or restarted in between
  *
- *  - a link is cut while any lane cuts it, in the mode of the lane that has cut it longest; - shapes, skews and disk
- * faults of several lanes are combined by `composition.ts`; - a node is down while any lane holds it down, else paused
- * while any lane holds it paused, else up.
+ *  - a link is cut while any lane cuts it, in the mode of the lane that has cut it longest;
+ *  - shapes, skews and disk faults of several lanes are combined by `composition.ts`;
+ *  - a node is down while any lane holds it down, else paused while any lane holds it paused, else up.
  *
  * A node that exited on its own is a finding about the system and is not restarted. Halting is legitimate in two cases:
  * a node that halts while its disk fails is restarted when the disk recovers, and a node that halts on corrupt data has
@@ -297,6 +297,8 @@ export class Holds {
       }
     }
     if (isOurs) this.#excused.delete(node);
+    // Another lane stopped the node at a moment during the restart.
+    if (this.wanted(node) === 'down' && host.state(node) === 'down') return;
     if (wanted === 'paused') {
       this.#touched.add(node);
       if (state !== 'paused') await host.pause(node);

@@ -7,10 +7,10 @@ import type { NodeId, OptionValues } from '../../contract.ts';
 import type { Command, ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
-import { RedisAdapter, REDIS_PORT, type Route } from '../redis/client.ts';
+import { RedisAdapter, REDIS_PORT } from '../redis/client.ts';
 import { OPERATIONS } from '../redis/commands.ts';
 import { REDIS_SERVER } from '../redis/executables.ts';
-import { answersPing, ask, nodeAt, statusOf } from '../redis/probes.ts';
+import { answersPing, ask, statusOf } from '../redis/probes.ts';
 import {
   ACTIONS,
   COMMON_OPTIONS,
@@ -22,9 +22,7 @@ import {
   settingsOf,
   WAIT_OPTION,
 } from '../redis/shared.ts';
-import type { RespValue } from '../wire/resp.ts';
-
-const SENTINEL_PORT = 26379;
+import { knownTo, masterNamedBy, running, SENTINEL_PORT, SentinelRoute } from './route.ts';
 
 export const system: ProgramSystem = {
   name: 'redis-sentinel',
@@ -123,14 +121,6 @@ function configuration(
     : Object.fromEntries(Object.entries(files).map(([path, text]) => [path, text(node)]));
 }
 
-/** Returns the nodes that run a server or a Sentinel. */
-function running(
-  kind: 'redis' | 'sentinel',
-  { kinds, nodes }: Pick<ProgramEnv, 'kinds' | 'nodes'>,
-): readonly NodeId[] {
-  return kinds?.[kind] ?? nodes;
-}
-
 function groupOf(env: ProgramEnv, node: NodeId): string {
   return String(env.describe!(node).options['group']);
 }
@@ -142,7 +132,7 @@ async function isSentinelUp(env: ProgramEnv, node: NodeId): Promise<boolean> {
 /** Returns whether every Sentinel has discovered all replicas and all other Sentinels. */
 async function knowEachOther(env: ProgramEnv): Promise<boolean> {
   const [servers, sentinels] = [running('redis', env), running('sentinel', env)];
-  const all = await Promise.all(sentinels.map((node) => knownTo(env, node)));
+  const all = await Promise.all(sentinels.map((node) => knownTo(env, node, groupOf(env, node))));
   return all.every(
     (known) =>
       known.get('num-other-sentinels') === String(sentinels.length - 1) &&
@@ -183,24 +173,6 @@ function sentinelConf(node: ProgramNode): string {
   ].join('\n');
 }
 
-/** Returns a Sentinel's information about the master, converted from a flat list of names and values. */
-async function knownTo(env: ProgramEnv, node: NodeId): Promise<ReadonlyMap<RespValue, RespValue>> {
-  const answer = await ask(env, node, ['sentinel', 'master', groupOf(env, node)], SENTINEL_PORT);
-  const list: readonly RespValue[] = Array.isArray(answer) ? answer : [];
-  return new Map(list.flatMap((name, index) => (index % 2 === 0 ? [[name, list[index + 1]!] as const] : [])));
-}
-
-async function masterNamedBy(env: ProgramEnv, node: NodeId, group: string): Promise<NodeId | undefined> {
-  const words = ['sentinel', 'get-master-addr-by-name', group];
-  let answer = await ask(env, node, words, SENTINEL_PORT);
-  const { login, ...anonymous } = env.reach(node, SENTINEL_PORT);
-  // Sentinels often have no password although their servers do, and then they refuse a login.
-  if (answer === undefined && login !== undefined)
-    answer = await ask({ ...env, reach: () => anonymous }, node, words);
-  if (!Array.isArray(answer)) return undefined;
-  return nodeAt(env, String(answer[0]), Number(answer[1]));
-}
-
 /** Without a Sentinel, clients would read from replicas and seem to find stale reads. */
 async function checkSentinels(env: ProgramEnv, _: unknown, options: OptionValues): Promise<void> {
   const group = String(options['group']);
@@ -209,37 +181,4 @@ async function checkSentinels(env: ProgramEnv, _: unknown, options: OptionValues
     throw new Error(
       `no Sentinel names a node in \`at\` as the master of "${group}"; set the option \`group\`, and list hosts without ports (Sentinels must use port ${SENTINEL_PORT})`,
     );
-}
-
-/** Asks a Sentinel for the master and, like real clients, uses that node until it disconnects or refuses. */
-class SentinelRoute implements Route {
-  readonly #env: ProgramEnv;
-  readonly #group: string;
-  /** The search continues after an operation times out, and the next operation gets the result. */
-  #master: Promise<NodeId> | undefined;
-
-  constructor(env: ProgramEnv, group: string) {
-    this.#env = env;
-    this.#group = group;
-  }
-
-  nodeFor(): Promise<NodeId> {
-    return (this.#master ??= this.#find());
-  }
-
-  forget(): void {
-    this.#master = undefined;
-  }
-
-  /** Returns the master named by the first Sentinel that responds. */
-  async #find(): Promise<NodeId> {
-    const [servers, nodes] = [running('redis', this.#env), running('sentinel', this.#env)];
-    const first = Math.floor(this.#env.random('sentinel') * nodes.length);
-    for (const [index] of nodes.entries()) {
-      const node = nodes[(first + index) % nodes.length]!;
-      const master = await masterNamedBy(this.#env, node, this.#group);
-      if (master !== undefined) return master;
-    }
-    return servers[first % servers.length]!;
-  }
 }

@@ -24,6 +24,7 @@ export interface Route {
   nodeFor(key: string): NodeId | Promise<NodeId>;
   /** Called if the node refused a command or lost its connection. `error` may name the right node. */
   forget(key: string, error: string): void;
+  beforeFinalRead?(): void;
 }
 
 export interface RedisClientOptions {
@@ -66,6 +67,7 @@ export class RedisAdapter implements Adapter {
 
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
     const { key, batch, outcome } = this.#requestFor(invocation);
+    if (invocation.final) this.#route.beforeFinalRead?.();
     for (let redirects = 0; ; redirects++) {
       attempt.node = await this.#nodeFor(key);
       const connection = await this.#connections.use(attempt.node, attempt);

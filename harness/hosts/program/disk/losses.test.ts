@@ -1,7 +1,10 @@
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import type { Losses } from '../../../../nemesis/host.ts';
 import { Files } from './files.ts';
 import { ROOT } from './inodes.ts';
@@ -62,4 +65,22 @@ test.each<[Losses, boolean, string[]]>([
     if (isSynced) files.syncFolder(ROOT)();
   };
   expect(states(loses, replace)).toEqual(expected);
+});
+
+test('a socket and a FIFO can be removed', async () => {
+  const root = mkdtempSync(join(tmpdir(), 'faultline-losses-'));
+  const server = createServer().listen(join(root, 'socket'));
+  onTestFinished(() => {
+    server.close();
+    rmSync(root, { recursive: true });
+  });
+  await once(server, 'listening');
+  execFileSync('mkfifo', [join(root, 'fifo')]);
+  const files = new Files(root, { logsNames: true });
+  files.created(ROOT, 'fifo');
+
+  for (const name of ['socket', 'fifo']) files.unlink(ROOT, name);
+
+  expect(files.lose('folders').names).toEqual([]);
+  expect(readdirSync(root)).toEqual([]);
 });

@@ -69,8 +69,10 @@ export class NameLog {
   }
 
   /** Call before `place` is removed or replaced, and pass the result to `removed` or `renamed`. */
-  beforeRemoval(place: Name): Removal {
+  beforeRemoval(place: Name): Removal | undefined {
     const { inode, stat } = this.#inodes.named(place.folder, place.name);
+    // A socket or FIFO cannot be restored, so its removal is durable, and so are the changes before it.
+    if (stat.isSocket() || stat.isFIFO()) return void this.clear();
     const target = stat.isSymbolicLink() ? readlinkSync(this.#path(place)) : undefined;
     const isFolder = stat.isDirectory();
     const file = isFolder || target !== undefined ? undefined : openSync(this.#path(place), 'r');
