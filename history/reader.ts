@@ -46,7 +46,7 @@ export function* readHistory(file: string, onTorn: (torn: TornLine) => void = ()
 export interface ReadOptions {
   /** Defaults to the field `key`. */
   readonly key?: KeySource;
-  /** The entries of `--map`. Whole operations need them to tell arguments from results, and for outcomes. */
+  /** The entries of `--map`. Needed to split a record that holds both a call and its result into two ops. */
   readonly aliases?: ReadonlyMap<string, string> | undefined;
   /** Validates an op. Returns an error message if the op is invalid. */
   problemOf?(op: Op): string | undefined;

@@ -1,9 +1,9 @@
 /**
- * Kills nodes with SIGKILL and restarts them on their data. Whether unsynced writes are lost depends on the host, and
- * hosts of programs record it in the evidence.
+ * Kills nodes with SIGKILL and restarts them on their data. Whether unsynced writes are lost depends on the host. For
+ * an external program, the lost data is recorded in the history.
  *
- * Observed if each node is down after the kill and runs again after the restart, unless another fault still holds it
- * down or allows it to halt.
+ * The fault counts as observed if each node is down after the kill and runs again after the restart, unless another
+ * fault still holds it down or allows it to halt.
  */
 import { z } from 'zod';
 import type { NodeId } from '../systems/contract.ts';
@@ -34,7 +34,7 @@ export const crash: Fault<CrashEntry, z.infer<typeof effect>> = {
   recorded: ({ target }) => ({ target: targetText(target) }),
 
   async aim({ target }, options) {
-    // A node that another lane has crashed stays down until both lanes release it. A node that ended by itself is
+    // A node that another fault has crashed stays down until both faults have ended. A node that ended by itself is
     // skipped.
     const hit = await hittable(target, ['up', 'paused', 'down'], options);
     if ('skipped' in hit) return hit;

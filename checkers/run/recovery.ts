@@ -99,7 +99,7 @@ export class Recovery implements Checker {
     }
     return result(
       'valid',
-      `${this.#reads.size === 1 ? 'the final read' : `all ${this.#reads.size} final reads`} answered within ${seconds!.toFixed(2)} s of the last heal`,
+      `${this.#reads.size === 1 ? 'the final read' : `all ${this.#reads.size} final reads`} answered within ${Math.max(0.01, seconds!).toFixed(2)} s of the last heal`,
     );
   }
 }

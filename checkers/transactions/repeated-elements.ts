@@ -1,11 +1,12 @@
 /**
  * Checks lists to which a value was appended more than once. The check for lists needs unique elements, so it runs on
- * rewritten copies of the recording:
+ * rewritten copies of the history:
  *
- *  - If only one append of the value can have taken effect, as with a retry after an abort, reads show that append.
- *  - Other repeated values are removed from all appends and reads. A level that is broken without them is broken with them.
- *  - A level holds if it holds for some assignment of appends to the occurrences in the list. If there are few assignments,
- *    all are tried, and a level that fails for each is broken. Otherwise only the order of completion is tried.
+ *  - If only one append of a value can have taken effect, as with a retry after an abort, reads of the value are
+ *    attributed to that append.
+ *  - Other repeated values are removed from all appends and reads. A violation that remains is also in the original.
+ *  - An isolation level holds if it holds for some way to match the appends with the value's occurrences in the list. If
+ *    there are few ways, all are tried. Otherwise the appends are matched only in the order in which they completed.
  */
 import type { Json } from '../../history/op.ts';
 import { type Budget, withinBudget } from '../budget.ts';

@@ -57,8 +57,8 @@ describe('a history in a test', () => {
 
       stale read
         process 2 read nothing at 0.000 s (op 2).
-        It already had a value: process 1's write of 1 (op 0), acknowledged at 0.000 s, 0.00 ms before the
-          read began.
+        It already had a value: process 1's write of 1 (op 0), acknowledged at 0.000 s, just before the read
+          began.
 
       2 of the 2 operations are enough to show it, none of which can be left out:
            op 0  process 1  write 1 → ok  0.0000 s – 0.0000 s

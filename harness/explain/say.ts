@@ -38,8 +38,8 @@ export function since(act: Act, last: Act): string {
   const acknowledged = `acknowledged${completedAt(act)}`;
   if (act.end > last.op) return `${acknowledged}, while the ${nounOf(last)} was in progress`;
   if (!isTimed(act)) return `${acknowledged} before the ${nounOf(last)} began`;
-  const ago = milliseconds(Math.max(0, last.invoked - act.completed!) / 1e6);
-  return `${acknowledged}, ${ago} before the ${nounOf(last)} began`;
+  const ago = (last.invoked - act.completed!) / 1e6;
+  return `${acknowledged}, ${ago < 0.01 ? 'just' : milliseconds(ago)} before the ${nounOf(last)} began`;
 }
 
 /** Names an operation's process and time, such as `process 1 at 0.040 s (op 3)`. */

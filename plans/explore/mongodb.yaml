@@ -22,7 +22,8 @@ explore:
   variants:
     concerns:
       default-transactions: { isolation: snapshot-isolation }
-      default-writes: { workload.name: set, explore.keys: 1 }
+      # The default read concern may return writes that are later rolled back.
+      default-writes: { workload.name: set, explore.keys: 1, system.options.readConcern: majority }
       snapshot:
         {
           system.options.readConcern: snapshot,

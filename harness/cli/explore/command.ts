@@ -47,7 +47,7 @@ export function exploreCommand(): Command {
     .addOption(
       new Option(
         '--moments',
-        'run an external program once to list its kinds of file operation, then rerun it with a power loss before or after each kind',
+        'run an external program once to list its kinds of file operation, then make one run per kind, with power losses just before or after such operations',
       ).conflicts(['steer', 'shard', 'resume', 'reach']),
     )
     .addOption(
@@ -98,9 +98,9 @@ seed has interrupted yet.
 
 Values of --loses:
   nothing    no data is lost; the process is only killed
-  unsynced   everything written to a file since its last sync
+  unsynced   everything written to a file since its last sync is lost
   torn       like unsynced, but a random number of the first unsynced pages survive
-  pages      a random subset of the unsynced pages
+  pages      a random subset of the unsynced pages is lost
   names      like torn, and a random number of the latest file creations, removals and renames are undone;
              a sync of any file or folder makes all earlier such changes durable
   folders    like names, but only a sync of the file's folder makes such a change durable

@@ -14,7 +14,7 @@ export function initCommand(): Command {
     .description('create a starter project: a replicated key-value store, its client and test plans')
     .argument(
       '[name]',
-      `directory to create, which must not exist; a Go lab defaults to ${LAB_NAME}. With a compose file, only a plan is written, and this is its path (default: faultline.yaml)`,
+      `directory to create, which must not exist (default for a Go lab: ${LAB_NAME}); with a compose file, the path of the plan to write (default: faultline.yaml)`,
     )
     .option('--program', 'create a Python server instead, as a template for testing an existing program')
     .addOption(
@@ -26,7 +26,7 @@ export function initCommand(): Command {
     .addOption(
       new Option(
         '--from <path>',
-        'write a plan for this compose file; or, for a directory, copy the Go lab solution in it into the project',
+        'a compose file to write a plan for, or a directory with a Go lab solution to copy into the project',
       ).conflicts('program'),
     )
     .addHelpText(
@@ -35,8 +35,8 @@ export function initCommand(): Command {
 Creates NAME/ with a system in plain JavaScript (NAME/system), a passing plan, a plan with a seeded bug, a
 plan for "faultline explore" and a README. The project has no dependencies to install.
 
-With --from and a compose file, only a plan is written. With --from and a Go lab, the repository is only
-read. Repeat the command to update the project's copy of the code.
+With --from and a compose file, only a plan is written. With --from and a Go lab, your directory is not
+changed. Repeat the command to update the project's copy of the code.
 
 Exit codes: 0 created, 254 the name is invalid or already exists (nothing is written), the compose file
 is not supported, or the solution is not found or does not build.

@@ -12,6 +12,14 @@ export function listCommand(): Command {
     .addHelpText(
       'after',
       `
+Some categories:
+  bugs        deliberate bugs that can be enabled in the built-in systems
+  marks       named code paths, which can trigger faults
+  shapes      ways in which a partition divides the nodes
+  targets     ways in which a fault selects its nodes
+  hosts       ways to run the nodes, such as in a simulation or in network namespaces
+  statements  SQL statements that the built-in SQL clients send
+
 Examples:
   faultline list
   faultline list plans                        # run one by name: faultline run raft-kv

@@ -68,12 +68,7 @@ export function maelstromCommand(): Command {
       'fraction of requests that must succeed: total, or a number from 0 to 1',
       availability,
     )
-    .option(
-      '--settle <seconds>',
-      'time allowed for the nodes to converge before the final reads fail',
-      amount,
-      15,
-    )
+    .option('--settle <seconds>', 'maximum time for the nodes to converge at the end of the test', amount, 15)
     .option('--lockstep', 'run in virtual time, one thread at a time, so that a seed repeats exactly')
     .option('--test-count <n>', 'number of runs, with consecutive seeds', whole(1), 1)
     .option('--log-stderr', 'print the stderr of the nodes')

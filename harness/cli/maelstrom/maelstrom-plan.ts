@@ -29,7 +29,7 @@ export interface MaelstromOptions {
   /** Additional fields for the plan's `require` section. */
   readonly goals?: object;
   readonly lockstep?: boolean;
-  /** The time that the nodes get to converge before the final reads fail, in seconds. */
+  /** The maximum time for the nodes to converge at the end of the test, in seconds. */
   readonly settle: number;
 }
 

@@ -13,7 +13,7 @@ export interface OverrideOptions {
 export function addOverrideOptions(command: Command): Command {
   return addOptionsOfAnyHost(command, "override the plan's seed").option(
     '--host <name>',
-    "override the plan's host",
+    'how nodes run, such as sim, netns or lockstep (see "faultline list hosts"); overrides the plan',
   );
 }
 

@@ -42,10 +42,11 @@ in a simulation lasts 5s of real time on real processes.
 A lockstep run of programs or Maelstrom nodes also repeats exactly, and its schedule and all bytes written
 are compared too. A replay that diverges reports the first step that differs.
 
-Exit codes:
+Exit codes (the first row that applies):
+  --host                0 the violation occurred at least once, 1 it never occurred
   simulation            0 identical, 255 different, 2 different and recorded by another Faultline version
+  --times               the same as for --host
   lockstep              0 identical, 2 diverged
-  --host or --times     0 the violation occurred at least once, 1 it never occurred
   otherwise             the same as for "run"
   any replay            254 run not found, or the host does not support the plan
 

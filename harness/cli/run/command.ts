@@ -39,7 +39,7 @@ export function runCommand(): Command {
       reporterOption('additional reporter: junit=FILE, or github for annotations and a step summary'),
     )
     .option('--quiet', 'print one line per passing run, and details only for failures')
-    .option('--no-quiet', 'turn off --quiet, which is the default for several plans in CI')
+    .option('--no-quiet', 'turn off --quiet, which is the default in CI if more than one plan runs')
     .option('--plain', 'print plain text instead of showing the live dashboard')
     .addOption(verboseOption(RUN_DETAILS))
     .option('--json', 'print the verdicts as JSON; progress goes to stderr');

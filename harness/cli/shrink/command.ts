@@ -9,7 +9,10 @@ export function shrinkCommand(): Command {
     .description('reduce a failing run to a minimal case')
     .argument('[run]', 'run folder, plan file or built-in plan name', 'results/latest')
     .option('--budget <duration>', 'time limit; defaults to 60s, or 5m for a program or Maelstrom nodes')
-    .option('--host <name>', 'where to shrink; defaults to a deterministic host if the failure occurs there')
+    .option(
+      '--host <name>',
+      'how nodes run; defaults to sim or lockstep if the failure occurs there, and otherwise to real time',
+    )
     .addOption(binOption())
     .option(
       '--confirm <count>',

@@ -37,7 +37,7 @@ test.each(['set', 'set-full'] as const)('%s: lost elements', async (name) => {
   ).toEqual([
     'lost element',
     '2 acknowledged elements are lost: 2 and 3.',
-    "2 of them were acknowledged by n1 from 0.030 s to 0.050 s, starting with process 0's add of 2 (op 2).",
+    "They were acknowledged by n1 from 0.030 s to 0.050 s, starting with process 0's add of 2 (op 2).",
     "The last read lacks all of them: process 1's read (op 11), answered by n1 at 0.120 s.",
     'n1 had been killed by 0.070 s and was started again at 0.080 s.',
   ]);

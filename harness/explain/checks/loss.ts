@@ -26,7 +26,8 @@ export function lossSentences(noun: string, lost: readonly Lost[], total = lost.
     const [first, last, by] = [writes[0]!, writes.at(-1)!, node === undefined ? '' : ` by ${node}`];
     if (writes.length === 1) return `${capital(whose(first))} was acknowledged${by}${completedAt(first)}.`;
     const period = last.completed ? ` from ${seconds(first.completed!)} to ${seconds(last.completed)}` : '';
-    return `${writes.length} of ${among} were acknowledged${by}${period}, starting with ${whose(first)}.`;
+    const subject = writes.length === total ? 'They' : `${writes.length} of ${among}`;
+    return `${subject} were acknowledged${by}${period}, starting with ${whose(first)}.`;
   });
   const values = joined(
     lost.slice(0, 3).map(({ text }) => text),

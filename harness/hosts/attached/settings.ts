@@ -11,7 +11,7 @@ export const VARIABLE = /^\$\{([A-Za-z_]\w*)\}$/;
 export interface FaultCommands {
   readonly start: readonly string[];
   readonly stop: readonly string[];
-  /** Exits with 0 while the fault is in effect. By default, the node must stop answering. */
+  /** A command that exits with 0 while the fault is in effect. Without one, the fault counts if the node stops answering. */
   readonly seen?: readonly string[] | undefined;
 }
 

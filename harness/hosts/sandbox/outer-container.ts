@@ -29,7 +29,7 @@ export interface OuterContainer {
 
 const PRIVILEGES = [
   ...['SYS_ADMIN', 'NET_ADMIN', 'SYS_PTRACE'].map((name) => `--cap-add=${name}`),
-  // The default profiles forbid mounts and the tracer.
+  // The default AppArmor, seccomp and SELinux profiles forbid mounts and ptrace.
   ...['apparmor=unconfined', 'seccomp=unconfined', 'label=disable'].map((name) => `--security-opt=${name}`),
 ];
 

@@ -1,7 +1,7 @@
 /**
- * Cuts and counts the links of one machine with an nftables table of the run's own. A link between nodes is cut at its
- * receiver, and both links of the clients are cut at the node. A cut is a set element with a timeout that the harness
- * renews, so the kernel heals it if the harness is lost. Traffic of sshd is never touched.
+ * Blocks and counts packets on one machine, in a separate nftables table. Packets between nodes are blocked at the
+ * receiver, and packets to and from clients at the node. A cut is a set element with a timeout that the harness renews,
+ * so the cut expires if the harness is lost. SSH traffic is never blocked.
  */
 import { CLIENTS, type CutMode, type Endpoint, type Link, type LinkCounters } from '../../../nemesis/host.ts';
 import { shellWord } from '../../words/shell-words.ts';
@@ -147,7 +147,7 @@ export class Firewall {
   }
 }
 
-/** Resets pass uncounted in both directions of a link that is reset, because the kernel's own answers are resets too. */
+/** A cut in mode `reset` rejects packets with TCP RST packets, so those must pass in both directions and are not counted. */
 function linkRules(link: string): string {
   const [stall, reset, reverseReset] = STATES.map((state) => `meta l4proto @${link}_${state}`);
   return `${STATES.map((state) => `set ${link}_${state} { type inet_proto; flags timeout; }`).join('\n')}

@@ -107,6 +107,7 @@ export const system = withSqlClient(server, {
     reads: undefined,
     cancelAfter: 0,
     session: [`set session wsrep_sync_wait = ${options['syncWait'] === true ? ALL_STATEMENTS : 0}`],
+    catchUp: `set session wsrep_sync_wait = ${ALL_STATEMENTS}`,
     // MariaDB's "Galera Cluster Known Limitations" excludes XA transactions and explicit table locks.
     without: ['two-phase', 'one-phase', 'read-lock'],
   }),

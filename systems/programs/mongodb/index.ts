@@ -163,13 +163,26 @@ function mongod(node: ProgramNode, ...role: readonly string[]): Command {
       // Limit how long the transaction of a disconnected client can lock documents.
       '--setParameter=transactionLifetimeLimitSeconds=10',
       ...(isAtLeast(version, '7') ? [] : ['--enableFreeMonitoring=off']),
+      ...shortShutdown(node, 'shutdownTimeoutMillisForSignaledShutdown'),
     ],
   };
 }
 
 function mongos(node: ProgramNode): Command {
   const members = node.kinds!['config']!.map((member) => node.at(member, PORT));
-  return { argv: ['mongos', ...commonArguments(node), `--configdb=${CONFIG_SET}/${members.join(',')}`] };
+  return {
+    argv: [
+      'mongos',
+      ...commonArguments(node),
+      `--configdb=${CONFIG_SET}/${members.join(',')}`,
+      ...shortShutdown(node, 'mongosShutdownTimeoutMillisForSignaledShutdown'),
+    ],
+  };
+}
+
+/** Since 5.0, a server by default keeps running for 15 s after SIGTERM, which is longer than a shutdown may take. */
+function shortShutdown({ version }: ProgramNode, parameter: string): readonly string[] {
+  return isAtLeast(version, '5') ? [`--setParameter=${parameter}=1000`] : [];
 }
 
 async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus> {

@@ -59,7 +59,8 @@ export class SqlAdapter implements Adapter {
       isUnreplicated ||= attempt.wasSent && result.isUnreplicated === true;
       return result;
     };
-    const { cancelAfter } = settings;
+    const { cancelAfter, catchUp } = settings;
+    if (catchUp !== undefined && showsLosses(invocation)) await session.connection.query(catchUp);
     const timer = cancelAfter > 0 ? setTimeout(() => void this.#cancel(session), cancelAfter) : undefined;
     try {
       const outcome = await (invocation.f === 'txn'
@@ -130,11 +131,7 @@ export class SqlAdapter implements Adapter {
   #targetOf(invocation: Invocation, attempt: Attempt): Target {
     const { reads } = this.#database.settings;
     if (reads === undefined) return `node ${attempt.node!}`;
-    // The final reads of lists, sets and counters show which writes were kept, so they must not use a standby that lags.
-    const showsLosses =
-      invocation.final === true &&
-      (invocation.f === 'txn' || ['set', 'counter'].includes(invocation.object ?? ''));
-    if (reads === 'primary' || !isRead(invocation) || showsLosses) return 'primary';
+    if (reads === 'primary' || !isRead(invocation) || showsLosses(invocation)) return 'primary';
     return reads === 'any' && this.#env.random('reads') < 0.5 ? 'primary' : 'standby';
   }
 
@@ -178,4 +175,9 @@ export class SqlAdapter implements Adapter {
     // If cancelling fails, the statement continues until the operation times out.
     await this.#database.once(this.#env, node, [connection.cancel], 1000).catch(() => undefined);
   }
+}
+
+/** The final reads of lists, sets and counters show which writes were kept, so they must not use a node that lags. */
+function showsLosses({ final, f, object = '' }: Invocation): boolean {
+  return final === true && (f === 'txn' || ['set', 'counter'].includes(object));
 }

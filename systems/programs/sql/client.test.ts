@@ -137,3 +137,35 @@ test.each([postgres, mysql])(
     expect(weak.forms.append.filter(({ from }) => from === 'repeatable read')).toEqual([]);
   },
 );
+
+test('a final read goes to the primary, because a standby may lag', async () => {
+  const dialect: Dialect = {
+    ...postgres,
+    connect: async ({ port }) => ({
+      query: async () => ({ rows: [], count: 0 }),
+      close: () => undefined,
+      onClose: () => undefined,
+      cancel: String(port),
+      isWaiting: '',
+    }),
+    isStandby: async ({ cancel: port }) => port === '2',
+  };
+  const env = envOf(1, 2);
+  const database = new Database(dialect, { ...SETTINGS, reads: 'standby' });
+  const client = clientOf(env, new SqlAdapter(env, database));
+  onTestFinished(() => client.close());
+  const read = txn(['r', 'k3', null]);
+
+  expect(await invoked(client, read)).toMatchObject({ type: 'ok', node: 'n2' });
+  expect(await invoked(client, { ...read, final: true })).toMatchObject({ type: 'ok', node: 'n1' });
+});
+
+test('only a final read waits until its node has caught up', async () => {
+  const { sent, client } = start({ catchUp: 'catch up' });
+  const read = txn(['r', 'k3', null]);
+  await invoked(client, read);
+  expect(sent).not.toContain('catch up');
+  const before = sent.length;
+  await invoked(client, { ...read, final: true });
+  expect(sent[before]).toBe('catch up');
+});

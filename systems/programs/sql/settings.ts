@@ -52,6 +52,8 @@ export interface Settings {
   readonly cancelAfter: number;
   /** Statements for each new connection, in addition to the catalogue's. */
   readonly session: readonly string[];
+  /** A statement that makes the session's reads wait for all earlier commits, if any node may lag. */
+  readonly catchUp?: string;
   /** Names of forms that the system does not support. */
   readonly without?: readonly string[];
   readonly changes: Changes;

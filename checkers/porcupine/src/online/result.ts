@@ -46,6 +46,6 @@ export interface OnlineUnknownReason {
    */
   readonly kind: 'configurations' | 'memory' | 'late';
   readonly message: string;
-  /** Ids of the operations of unknown outcome in which the most configurations differ. */
+  /** Ids of the operations with an unknown outcome that contribute most to the size of the search. */
   readonly costly: readonly number[];
 }
