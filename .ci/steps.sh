@@ -94,7 +94,7 @@ old_release() {
     faultline run postgres --bin "$scratch/postgres" --time 10s --out "$scratch/old-release"
 }
 track_record() {
-  npm run --silent track-record -- --only etcd-14370 etcd-11651 --releases "$scratch/releases" --out "$scratch/track-record"
+  npm run --silent track-record -- --only etcd-14370-aimed etcd-11651 --releases "$scratch/releases" --out "$scratch/track-record"
 }
 # Cases that end at once run at every commit.
 guards() {

@@ -48,12 +48,25 @@ const MONGODB_LOST_WRITES = {
   symptom: /✗.*\blost\b/,
 };
 
-const DEBIAN_ETCD = { release: '3.4.23' };
-const LAGGING_WATCH = 'explore etcd --variant cluster=lagging --variant workload=watch --host netns';
+const ETCD_SWARM = {
+  package: 'etcd',
+  release: '3.4.16',
+  command: 'explore etcd --for 5m --keep-going --no-shrink',
+};
 const etcdIssue = (number: number) => ({
   name: `etcd-${number}`,
   source: `https://github.com/etcd-io/etcd/issues/${number}`,
 });
+const ETCD_14370 = {
+  ...etcdIssue(14_370),
+  title: 'etcd: a write is acknowledged before it is synced',
+  control: { release: '3.4.23', isInstalled: true },
+};
+const ETCD_17780 = {
+  ...etcdIssue(17_780),
+  title: 'etcd: the revision decreases',
+  symptom: /position went back/,
+};
 
 export const ROWS: readonly Row[] = [
   {
@@ -97,36 +110,35 @@ export const ROWS: readonly Row[] = [
     symptom: /✗.*duplicate element/,
     control: { release: '4.2.8' },
   },
+  { ...ETCD_14370, ...ETCD_SWARM, symptom: /✗.*\blost\b/ },
   {
-    ...DEBIAN_ETCD,
-    ...etcdIssue(17_780),
-    title: 'etcd: the revision decreases',
-    command: 'run published/etcd-17780',
-    symptom: /position went back/,
-  },
-  {
-    ...DEBIAN_ETCD,
-    ...etcdIssue(15_271),
-    title: 'etcd: a watch goes back in time',
-    command: LAGGING_WATCH,
-    symptom: /event out of order/,
-  },
-  {
-    ...DEBIAN_ETCD,
-    ...etcdIssue(19_179),
-    title: 'etcd: a watch misses a deletion',
-    command: LAGGING_WATCH,
-    symptom: /missed event[^]*skipping the deletion/,
-  },
-  {
-    name: 'etcd-14370',
-    title: 'etcd: a write is acknowledged before it is synced',
-    source: 'https://github.com/etcd-io/etcd/issues/14370',
+    ...ETCD_14370,
+    name: 'etcd-14370-aimed',
     package: 'etcd',
     release: '3.4.3',
     command: 'run published/etcd-14370',
     symptom: /lost element/,
-    control: { release: '3.4.23', isInstalled: true },
+  },
+  { ...ETCD_17780, ...ETCD_SWARM },
+  { ...ETCD_17780, name: 'etcd-17780-aimed', release: '3.4.23', command: 'run published/etcd-17780' },
+  {
+    ...ETCD_SWARM,
+    ...etcdIssue(15_271),
+    title: 'etcd: a watch goes back in time',
+    symptom: /event out of order/,
+  },
+  {
+    ...ETCD_SWARM,
+    ...etcdIssue(19_179),
+    title: 'etcd: a watch misses a deletion',
+    symptom: /missed event.*skipping the deletion/,
+  },
+  {
+    ...etcdIssue(11_456),
+    title: 'etcd: a lock is granted without a lease',
+    release: '3.4.23',
+    command: 'explore etcd --variant workload=lock-service --for 5m --no-shrink',
+    symptom: /lock without a lease/,
   },
   {
     name: 'etcd-11651',

@@ -86,7 +86,9 @@ export class ProgramSteering implements Strategy {
 }
 
 function settingsOf({ space: { variants = [] }, plan }: Candidate): readonly string[] {
-  return [`nodes ${plan.system.nodes}`, ...variants, ...new Set(plan.nemesis.map(({ fault }) => fault))];
+  const pairs = variants.flatMap((one, index) => variants.slice(index + 1).map((other) => `${one} ${other}`));
+  const faults = new Set(plan.nemesis.map(({ fault }) => fault));
+  return [`nodes ${plan.system.nodes}`, ...variants, ...pairs, ...faults];
 }
 
 /** Returns whether the program is meant to survive a power loss. */

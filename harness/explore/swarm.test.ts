@@ -265,3 +265,15 @@ test('a seed that its host cannot run is run on the fallback, and after three in
     });
   expect(hosts.join(' ')).toBe(`${'netns proxies '.repeat(3)}proxies`);
 });
+
+test('steering tries every pair of variants early', async () => {
+  const space = swarm(`explore:
+  faults: []
+  variants:
+    a: { a1: { time: 1s }, a2: { time: 2s }, a3: { time: 3s }, a4: { time: 4s } }
+    b: { b1: { settle: 1s }, b2: { settle: 2s }, b3: { settle: 3s }, b4: { settle: 4s } }`);
+  const pairs: string[] = [];
+  const answer = ({ time, settle }: Plan) => (pairs.push(`${time} ${settle}`), judged());
+  await run(space, answer, { seeds: 22 });
+  expect(distinct(pairs)).toHaveLength(16);
+});

@@ -39,38 +39,34 @@ explore:
           - { fault: power-loss, target: n1, after: 4s, for: 0s, every: 1h }
           - { fault: do, run: defrag, target: n1, after: 3s, every: 1h }
           - { fault: crash, target: n2, after: 4s, for: 0s, every: 1h }
-        # A snapshot replaces a member's keys, its leases and the history that its watchers read.
+        # A snapshot replaces a member's keys, its leases and the history that its open streams read.
         explore.variants.workload:
-          kv: &kv { workload.ops: { get: 4, put: 3, cas: 2, delete: 1 } }
-          lease: &lease { workload.name: lease, workload.ops: { acquire: 1, renew: 8, release: 3 } }
-          # The check `watch` must know of every compaction, so its workload compacts by itself.
-          watch: &watch
+          kv: { workload.ops: { get: 4, put: 3, cas: 2, delete: 1 } }
+          lease: { workload.name: lease, workload.ops: { acquire: 1, renew: 8, release: 3 } }
+          watch:
             workload.name: watch
             workload.clients: 6
             explore.ops:
-              {
-                put: [2, 20],
-                delete: [2, 20],
-                batch: [0, 4],
-                trim: [0, 0, 2],
-                poll: [20],
-                open: [1],
-                close: [0],
-              }
-            explore.nemesis:
-              - { fault: do, run: defrag, every: 3s }
-              - { fault: crash, on: defragmenting, target: trigger, every: 2s, for: 0s }
-              - { fault: crash, on: compacted, target: trigger, every: 500ms, for: 0s }
+              { put: [2, 20], delete: [2, 20], batch: [0, 4], poll: [20], trim: [0], open: [1], close: [0] }
     workload:
-      kv: *kv
+      kv: { workload.ops: { get: 4, put: 3, cas: 2, delete: 1 } }
       set: { workload.name: set, workload.keys: 1 }
       lists: { workload.name: list-append }
-      lease: *lease
+      lease: { workload.name: lease, workload.ops: { acquire: 1, renew: 8, release: 3 } }
       lock-service:
         workload.name: lease
         system.options.locks: service
         explore.ops: { acquire: [1], renew: [4, 12], release: [3], revoke: [0, 1] }
-      watch: *watch
+      # The check `watch` must know of every compaction, so its workload compacts by itself.
+      watch:
+        workload.name: watch
+        workload.clients: 6
+        explore.ops:
+          { put: [2, 20], delete: [2, 20], batch: [0, 4], trim: [0, 0, 2], poll: [20], open: [1], close: [0] }
+        explore.nemesis:
+          - { fault: do, run: defrag, every: 3s }
+          - { fault: crash, on: defragmenting, target: trigger, every: 2s, for: 0s }
+          - { fault: crash, on: compacted, target: trigger, every: 500ms, for: 0s }
       compacting:
         workload.name: watch
         explore.rate: { min: 10/s, max: 20/s }

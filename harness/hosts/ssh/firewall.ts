@@ -49,7 +49,10 @@ export class Firewall {
     await agent.ask(': >rules');
     await this.#nft([this.#rules(), ...this.#filling('ports', [...this.#options.ports])]).catch(
       (error: Error) => {
-        throw new Error(`network faults need root, or sudo without a password for nft: ${error.message}`);
+        const need = /not supported|No such file/.test(error.message)
+          ? 'the kernel modules nf_tables, nft_objref and nft_reject_ipv4'
+          : 'root, or sudo without a password for nft';
+        throw new Error(`network faults need ${need}: ${error.message}`);
       },
     );
   }
