@@ -93,7 +93,7 @@ export const ROWS: readonly Row[] = [
     ...MONGODB_LOST_WRITES,
     name: 'mongodb-lost-writes',
     command: 'explore mongodb --for 5m --no-shrink',
-    control: { release: '8.0.23' },
+    control: { release: '8.3.7' },
   },
   {
     ...MONGODB_LOST_WRITES,
@@ -138,7 +138,8 @@ export const ROWS: readonly Row[] = [
     title: 'etcd: a lock is granted without a lease',
     release: '3.4.23',
     command: 'explore etcd --variant workload=lock-service --for 5m --no-shrink',
-    symptom: /lock without a lease/,
+    // A waiter whose lease was revoked may get the lock together with the next waiter, and then has the same token.
+    symptom: /lock without a lease|duplicate token/,
   },
   {
     name: 'etcd-11651',

@@ -131,6 +131,10 @@ test.each<[string, Call[]]>([
     'lock without a lease: h2 got k1 by 9.000 s (op 2), but the lease of h2 had been revoked by 3.000 s (op 3), and the earlier lease of h1 lasted at least until 4.960 s (op 0)',
     [{ ...call(2, 'acquire', 2, 8), until: 9 }, call(2, 'revoke', 3)],
   ],
+  [
+    'two holders: h3 got k1 by 7.000 s (op 3), but the lease of h2, which has a lower token, lasted at least until 9.960 s (op 2)',
+    [{ ...call(2, 'acquire', 6, 8), until: 8 }, call(3, 'acquire', 7, 9)],
+  ],
   ['duplicate token: op 0 and op 2 both got token 7', [call(2, 'acquire', 6, 7)]],
   ['token went back: op 2 got token 3, although op 0 had already got 7', [call(2, 'acquire', 6, 3)]],
 ])('%s', (summary, calls) => {

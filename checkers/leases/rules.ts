@@ -55,7 +55,12 @@ function earlyGrant(old: Lease, lease: Lease, hasTokens: boolean): Breach | unde
   if (hasTokens && old.token === lease.token) return undefined;
   // With tokens, `tokenBreaches` reports a lease that was acquired or renewed after its successor.
   if (old.renewed.index > granted.index) return hasTokens ? undefined : staleRenewal(old, lease);
-  const lasted = `the earlier lease of ${old.holder} lasted at least until ${seconds(sureUntil(old))} (op ${old.renewed.index})`;
+  // If only the tokens order the leases, the tokens may be what is wrong.
+  const other =
+    old.granted.index < granted.index
+      ? `the earlier lease of ${old.holder}`
+      : `the lease of ${old.holder}, which has a lower token,`;
+  const lasted = `${other} lasted at least until ${seconds(sureUntil(old))} (op ${old.renewed.index})`;
   const ops = [...new Set([old.acquire.index, old.renewed.index, acquire.index])];
   if (granted.time < sureUntil(old))
     return { kind: 'two holders', what: `${got(lease)}, but ${lasted}`, ops };

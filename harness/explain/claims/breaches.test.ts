@@ -257,7 +257,7 @@ const LEASE_CLAIMS: readonly Claim<Context>[] = [
     },
   ],
   [
-    /by (\S+) s \(op \d+\), (?:but|and) the earlier lease of (h\d+) lasted at least until (\S+) s \(op (\d+)\)\.$/,
+    /by (\S+) s \(op \d+\), (?:but|and) the (?:earlier )?lease of (h\d+)(?:, which has a lower token,)? lasted at least until (\S+) s \(op (\d+)\)\.$/,
     ([before, holder, until, op], context) => {
       const renewal = at(op, context);
       const ends = context.records.filter(
