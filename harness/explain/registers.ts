@@ -112,7 +112,7 @@ function replaced(last: ValueObservation, versions: Versions, about: About): Fin
       `${how} ${whose(over)}, ${since(over, act)}.`,
       ...(writer === undefined || saw === null
         ? []
-        : [`That began after ${shown(saw)} had been written (op ${writer.op}).`]),
+        : [`That operation began after ${shown(saw)} had been written (op ${writer.op}).`]),
       ...(loss === undefined ? [] : [loss]),
     ],
   };
