@@ -13,13 +13,21 @@ export type Breach = {
   readonly ops: readonly number[];
 };
 
-export type BreachDetails = { readonly breaches: Listed<Breach> };
+export type BreachDetails = {
+  readonly breaches: Listed<Breach>;
+  /** The earliest breach of each kind other than the first. */
+  readonly otherKinds: readonly Breach[];
+};
 
 /** Returns the invalid result for a non-empty list, with the earliest breach first. */
 export function breached(checker: string, breaches: readonly Breach[]): CheckResult {
   const sorted = breaches.toSorted((a, b) => Math.max(...a.ops) - Math.max(...b.ops));
   const { kind, what } = sorted[0]!;
-  const details: BreachDetails = { breaches: listed(sorted, (breach) => breach) };
+  const earliest = new Map<string, Breach>();
+  for (const breach of sorted) if (!earliest.has(breach.kind)) earliest.set(breach.kind, breach);
+  const otherKinds = [...earliest.values()].slice(1);
+  const details: BreachDetails = { breaches: listed(sorted, (breach) => breach), otherKinds };
   const more = sorted.length > 1 ? `, and ${sorted.length - 1} more` : '';
-  return { checker, verdict: 'invalid', summary: `${kind}: ${what}${more}`, details };
+  const also = otherKinds.length > 0 ? ` (also ${otherKinds.map((other) => other.kind).join(', ')})` : '';
+  return { checker, verdict: 'invalid', summary: `${kind}: ${what}${more}${also}`, details };
 }

@@ -19,6 +19,8 @@ export interface WorkloadOptions {
   readonly txnLength?: number;
   /** The number of writes after which a key is replaced by a new one. */
   readonly writesPerKey?: number;
+  /** The maximum number of positions by which a stream starts after the newest change. */
+  readonly openAhead?: number;
 }
 
 /** Generates client operations. Must be deterministic given its options and random stream. */

@@ -48,6 +48,7 @@ class WatchGenerator implements Generator {
   readonly #weights: Weights;
   readonly #random: Random;
   readonly #keys: number;
+  readonly #openAhead: number | undefined;
   readonly #watchers: readonly Watcher[];
   #values = 0;
   #streams = 0;
@@ -55,10 +56,11 @@ class WatchGenerator implements Generator {
   #newest = 0;
   #trimmed = 0;
 
-  constructor({ keys, ops }: WorkloadOptions, random: Random) {
+  constructor({ keys, ops, openAhead }: WorkloadOptions, random: Random) {
     this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
     this.#random = random;
     this.#keys = keys;
+    this.#openAhead = openAhead;
     this.#watchers = Array.from({ length: WATCHERS }, () => ({
       stream: '',
       state: 'closed',
@@ -133,6 +135,7 @@ class WatchGenerator implements Generator {
     if (this.#random.int(3) === 0) watcher.next = Math.max(0, watcher.next - this.#random.int(DEPTH));
     // Mostly skip trimmed positions. Otherwise frequent trims would end every new stream before it delivers anything.
     if (watcher.next < this.#trimmed && this.#random.int(4) > 0) watcher.next = this.#trimmed;
+    if (this.#openAhead !== undefined) watcher.next = this.#newest + 1 + this.#random.int(this.#openAhead);
     watcher.stream = `s${++this.#streams}`;
     return { f: 'open', key: watcher.stream, value: { from: watcher.next } };
   }

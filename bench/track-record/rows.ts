@@ -183,6 +183,12 @@ export const ROWS: readonly Row[] = [
   },
   {
     ...ETCD_SWARM,
+    ...etcdIssue(20_221),
+    title: 'etcd: a watch from a future revision receives older events',
+    symptom: /event before the start/,
+  },
+  {
+    ...ETCD_SWARM,
     ...etcdIssue(15_247),
     title: 'etcd: a stalled leader revokes live leases',
     symptom: /two holders/,

@@ -25,6 +25,7 @@ export class Stream {
   repeats = 0;
   readonly #name: string;
   readonly #store: Store;
+  readonly #from: number;
   /** The op that last set `next`, with a description for error messages. */
   #since: { readonly op: number; readonly what: string };
   /** True after a failed poll, which may have consumed items without returning them. */
@@ -34,6 +35,7 @@ export class Stream {
     this.#name = name;
     this.next = from;
     this.#store = store;
+    this.#from = from;
     this.#since = { op: open, what: `was opened from position ${from}` };
   }
 
@@ -61,7 +63,10 @@ export class Stream {
     const got = `position ${position}`;
     const mayRepeat = this.#store.delivery === 'at-least-once';
     if (position < this.next && mayRepeat) return void (this.repeats += events.length);
-    if (position < this.next) return this.#breach('event out of order', `received ${got}`, poll);
+    if (position < this.next) {
+      const kind = this.next === this.#from ? 'event before the start' : 'event out of order';
+      return this.#breach(kind, `received ${got}`, poll);
+    }
     this.#advance(events, position, got, poll);
     const keys = new Set(events.map(({ key }) => key));
     const known = this.#firstKnownFrom(position);

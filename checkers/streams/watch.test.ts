@@ -40,6 +40,11 @@ test.each([
     `${poll(A, B, { progress: 9 })}; 0 put @x "c"; 0 ok 9; ${poll(event(9, 'x', 'c'))}`,
     'progress past a gap',
   ],
+  [
+    `2 open @t {"from":9}; 2 ok; 2 poll @t; 2 ok ${JSON.stringify([B])}`,
+    'event before the start: stream t was opened from position 9 in op 6, and then received position 5 in op 8',
+  ],
+  [`${poll(A, B)}; 2 open @t {"from":9}; 2 ok; 2 poll @t; 2 ok [{"progress":5}]`, 'valid'],
   [poll([A, A]), 'duplicate event'],
   [poll(event(2, 'y', 'b')), 'conflicting event'],
   [poll(A, event(3, 'y', 'b')), 'conflicting event'],
@@ -104,15 +109,26 @@ test.each([
   );
 });
 
+test('the summary names every further kind of anomaly once', () => {
+  const history = `${START}; ${poll(B, A, A, { ended: true, oldest: 9 })}`;
+  expect(judged(historyOf(history.split('; ')))).toMatch(
+    /^missed event: .*, and 3 more \(also event out of order, wrong end of stream\)$/,
+  );
+});
+
 test('a conflicting event is not also a partial batch', () => {
   const history = `${START}; ${poll(event(2, 'y', 'b'))}`;
   expect(judged(historyOf(history.split('; ')))).toMatch(/^conflicting event: .* has x="a"$/);
 });
 
 /** Runs the workload against a store whose operations overlap, fail and time out. `damage` changes what polls return. */
-function simulate(seed: number, damage: (batches: Json[]) => Json[], trim = 2): readonly Op[] {
+function simulate(
+  seed: number,
+  damage: (batches: Json[]) => Json[],
+  { trim = 2, ...options }: { trim?: number; openAhead?: number } = {},
+): readonly Op[] {
   const random = randomOf(seed);
-  const generator = watch.generator({ keys: 3, ops: { ...watch.functions, trim } }, random);
+  const generator = watch.generator({ keys: 3, ops: { ...watch.functions, trim }, ...options }, random);
   const log: ChangeEvent[][] = [];
   const cursors = new Map<string, number>();
   let oldest = 0;
@@ -171,8 +187,23 @@ test.for<[string, (batches: Json[]) => Json[], RegExp]>([
   expect(checked).toBeGreaterThan(0.8 * draws(300));
 });
 
+test('with openAhead, streams start after the newest change, and a correct store is still valid', () => {
+  for (const seed of [1, 2, 3, 4, 5]) {
+    const ops = simulate(seed, (batches) => batches, { openAhead: 20 });
+    const opens = ops.filter(({ type, f }) => type === 'invoke' && f === 'open');
+    for (const { index, value } of opens) {
+      const puts = ops.slice(0, index).filter(({ type, f }) => type === 'ok' && f === 'put');
+      expect((value as { from: number }).from).toBeGreaterThan(
+        Math.max(0, ...puts.map((put) => Number(put.value))),
+      );
+    }
+    expect(opens.length).toBeGreaterThan(8);
+    expect(judged(ops)).toBe('valid');
+  }
+});
+
 test('streams keep delivering although trims often end them', () => {
   let polls = 0;
-  for (let seed = 1; seed <= 30; seed++) simulate(seed, (batches) => (polls++, batches), 10);
+  for (let seed = 1; seed <= 30; seed++) simulate(seed, (batches) => (polls++, batches), { trim: 10 });
   expect(polls).toBeGreaterThan(300);
 });

@@ -1,4 +1,5 @@
 /** Outcome of one seed. Kept small, so that it is cheap to send between threads and to store by the thousand. */
+import type { BreachDetails } from '../../checkers/breaches.ts';
 import { failureText, type AssertionsDetails } from '../../checkers/run/assertions.ts';
 import type { Verdict } from '../../checkers/types.ts';
 import { failureIn } from '../judge/failed-check.ts';
@@ -54,12 +55,15 @@ export function outcomeOf(run: TrialRun): SeedOutcome {
   const problems = checks
     .filter((check) => check.verdict !== 'valid')
     .flatMap(eachAssertion)
-    .map((check) => ({
-      checker: check.checker,
-      verdict: check.verdict,
-      summary: check.summary,
-      ...(recording && { kind: kindOfCheck(check, check === explained ? pattern : undefined) }),
-    }));
+    .flatMap((check) => [
+      {
+        checker: check.checker,
+        verdict: check.verdict,
+        summary: check.summary,
+        ...(recording && { kind: kindOfCheck(check, check === explained ? pattern : undefined) }),
+      },
+      ...otherAnomalies(check),
+    ]);
   return {
     kind: 'judged',
     verdict,
@@ -78,6 +82,13 @@ function eachAssertion(check: TrialRun['checks'][number]): TrialRun['checks'] {
   if (check.checker !== 'assertions' || check.verdict !== 'invalid') return [check];
   const { failed } = check.details as unknown as AssertionsDetails;
   return failed.map((failure) => ({ ...check, summary: failureText(failure) }));
+}
+
+/** Lists further kinds of anomaly separately, so that a known kind does not hide a new one in the same run. */
+function otherAnomalies({ checker, verdict, details }: TrialRun['checks'][number]): readonly Problem[] {
+  if (!['watch', 'lease'].includes(checker) || verdict !== 'invalid') return [];
+  const { otherKinds } = details as unknown as BreachDetails;
+  return otherKinds.map(({ kind, what }) => ({ checker, verdict, summary: `${kind}: ${what}`, kind }));
 }
 
 /** Returns the run folder that was kept for a seed, if any. */

@@ -50,3 +50,15 @@ test('host proxies runs at most 120 nodes', () => {
   expect(problems(plan('proxies', 121))).toContain('at most 120 nodes');
   expect(problems(plan('netns', 121))).toBe('');
 });
+
+test('openAhead is refused for a workload without streams', () => {
+  const plan = (name: string) =>
+    resolvePlan(
+      `{ system: { name: etcd }, workload: { name: ${name}, openAhead: 9 } }`,
+      'p.yaml',
+      {},
+      catalogue,
+    );
+  expect(plan('kv')).toMatchObject({ problems: [{ message: expect.stringContaining('no effect') }] });
+  expect(plan('watch')).toMatchObject({ plan: { workload: { openAhead: 9 } } });
+});

@@ -132,6 +132,8 @@ export interface PlanWorkload {
   readonly txnLength?: number;
   /** Number of writes after which transactions move to a new key. */
   readonly writesPerKey?: number;
+  /** Maximum number of positions by which a stream starts after the newest change. */
+  readonly openAhead?: number;
   /** An explicit list that replaces generated operations. `rate` and `ops` are then ignored. */
   readonly operations?: readonly PlanOperation[];
 }

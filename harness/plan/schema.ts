@@ -138,6 +138,11 @@ export const planSchema = fields({
       .describe(
         'Number of writes after which transactions or `kafka` move to a new key. Defaults to 32, or 16 for Maelstrom workloads.',
       ),
+    openAhead: count(1, 1_000_000)
+      .optional()
+      .describe(
+        'For `watch`: streams start in the future, up to this many positions after the newest change.',
+      ),
     operations: z
       .array(operationSchema, { error: 'a list of operations' })
       .optional()

@@ -32,6 +32,8 @@ explore:
         explore.nemesis.6: { fault: do, run: move-leader, target: leader, every: 3s }
       # A leader that has restarted keeps no entries before its last snapshot, so n3 can catch up only by a snapshot.
       lagging:
+        # Leaves time for requests to n3 after it has caught up.
+        time: 12s
         explore.options.snapshotCount: [20]
         explore.rate: { min: 60/s, max: 120/s }
         explore.nemesis: []
@@ -49,6 +51,10 @@ explore:
             workload.clients: 6
             explore.ops:
               { put: [2, 20], delete: [2, 20], batch: [0, 4], poll: [20], trim: [0], open: [1], close: [0] }
+          future-watch:
+            workload.name: watch
+            workload.openAhead: 1000
+            explore.ops: { put: [20], delete: [2], batch: [0], poll: [10], trim: [0], open: [0], close: [0] }
     workload:
       kv:
         workload.ops: { get: 4, put: 3, cas: 2, delete: 1 }

@@ -10,7 +10,8 @@ const RULES: { readonly [kind: string]: string } = {
   'position reused': 'Each write must get a position of its own.',
   'conflicting event': 'Writers and all watchers must agree on the change at each position.',
   'phantom event': 'Every event must come from a write that was invoked earlier and did not fail.',
-  'event out of order': 'Positions in a stream must rise, starting at the position from which it was opened.',
+  'event before the start': 'A stream must deliver no change below the position from which it was opened.',
+  'event out of order': 'Positions in a stream must rise.',
   'duplicate event': 'A stream must deliver each change once.',
   'missed event': 'A stream must deliver every change up to the position that it has reached.',
   'progress past a gap':

@@ -63,7 +63,8 @@ function randomHistory(name: 'watch' | 'lease', seed: number): readonly Op[] {
   const random = randomOf(seed);
   const server = (name === 'watch' ? brokenStore : brokenLocks)(random.int);
   const ops = name === 'watch' ? workloads[name]!.functions : { acquire: 1, renew: 3, release: 3, revoke: 2 };
-  const generator = workloads[name]!.generator({ keys: name === 'watch' ? 2 : 1, ops }, random);
+  const options = { keys: name === 'watch' ? 2 : 1, ops, ...(seed % 4 === 0 && { openAhead: 100 }) };
+  const generator = workloads[name]!.generator(options, random);
   const history: Omit<Op, 'index' | 'time'>[] = [];
   const clients = [0, 1, 2].map((process) => ({ process, pending: undefined as Invocation | undefined }));
   while (history.length < 120) {
@@ -316,7 +317,7 @@ const CLAIMS: readonly Claim<Context>[] = [
 ];
 
 test.for([
-  ['watch', 10],
+  ['watch', 11],
   ['lease', 6],
 ] as const)(
   'explanations of %s say only what the history shows',

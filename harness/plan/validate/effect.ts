@@ -12,7 +12,14 @@ export function checkEffect(data: unknown, system: SystemEntry, workload: Worklo
   return [
     ...checkObject(own(data, 'workload'), system, workload, operations),
     ...checkOptions(data, system, operations),
+    ...checkOpenAhead(own(data, 'workload'), workload),
   ];
+}
+
+function checkOpenAhead(given: unknown, { object }: WorkloadEntry): Diagnostic[] {
+  if (own(given, 'openAhead') === undefined || object === 'stream') return [];
+  const message = '`openAhead` would have no effect: this workload has no streams';
+  return [{ path: ['workload', 'openAhead'], at: 'value', message, hint: 'remove this field' }];
 }
 
 /** Checks that the client supports the workload's object type, which determines the meaning of `add` and `read`. */
