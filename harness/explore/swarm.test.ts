@@ -140,6 +140,14 @@ explore:
     );
   });
 
+  test('--variant can name a dimension that only one choice adds', () => {
+    const nested = '{ explore.variants.length: { short: { time: 2s }, long: { time: 9s } } }';
+    const text = `explore: { variants: { a: { plain: {}, timed: ${nested} } } }`;
+    const plans = plansOf(swarm(text, [], { pinned: { length: 'long' } }));
+    expect(distinct(plans.map(({ time }) => time))).toEqual([9000]);
+    expect(() => swarm(text, [], { pinned: { a: 'plain', length: 'long' } })).toThrow(/no dimension length/);
+  });
+
   test('the violations of a variant that expects them are known', async () => {
     const { tally } = await run(swarm(VARIANTS), (plan) =>
       plan.expect === 'invalid' ? invalid('lost') : judged(),

@@ -24,7 +24,9 @@ type Pinned = { readonly [dimension: string]: string };
 type Configured = Space | { readonly problem: string };
 
 /** Number of configurations to try for a seed. Choices of different dimensions may exclude each other. */
-const ATTEMPTS = 30;
+const ATTEMPTS = 100;
+/** The prefix of the path by which a choice adds or replaces a dimension. */
+const NESTED = 'explore.variants.';
 const MAX_CACHED = 1000;
 
 export function hasChoices({ explore = {} }: Plan): boolean {
@@ -106,6 +108,8 @@ class Swarm {
       if ('problems' in resolved) return invalid(firstProblem(resolved));
       ({ plan } = resolved);
     }
+    const absent = Object.keys(pinned).find((dimension) => !chosen.has(dimension));
+    if (absent !== undefined) return invalid(`there is no dimension ${absent}`);
     // `explore.faults` replaces the plan's own faults, but not those that a choice asks for.
     const isChosen = settings.some((one) => one.startsWith('nemesis='));
     const own = isChosen && plan.explore?.faults !== undefined ? 0 : plan.nemesis.length;
@@ -154,10 +158,18 @@ class Swarm {
   }
 }
 
+/** Returns each choice of a dimension as `dimension=choice`, including those of the dimensions that it adds. */
+function choicesOf(dimension: string, choices: unknown): readonly string[] {
+  return Object.entries(choices ?? {}).flatMap(([choice, changes]: [string, unknown]) => [
+    `${dimension}=${choice}`,
+    ...Object.entries(changes ?? {}).flatMap(([path, value]) =>
+      path.startsWith(NESTED) ? choicesOf(path.slice(NESTED.length), value) : [],
+    ),
+  ]);
+}
+
 function checkPinned(pinned: Pinned, variants: { readonly [dimension: string]: object }): void {
-  const all = Object.entries(variants).flatMap(([name, choices]) =>
-    Object.keys(choices).map((one) => `${name}=${one}`),
-  );
+  const all = [...new Set(Object.entries(variants).flatMap(([name, choices]) => choicesOf(name, choices)))];
   const wrong = Object.entries(pinned)
     .map((pair) => pair.join('='))
     .find((one) => !all.includes(one));
