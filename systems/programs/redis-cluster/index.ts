@@ -22,6 +22,7 @@ import {
   settingsOf,
   WAIT_OPTION,
 } from '../redis/shared.ts';
+import { RESHARDING_ACTIONS } from './resharding.ts';
 import { ClusterRoute } from './route.ts';
 
 /** The cluster bus port, at a fixed offset from the client port. */
@@ -100,6 +101,7 @@ export const system: ProgramSystem = {
     actions: {
       ...ACTIONS,
       ...REPLICATION_ACTIONS,
+      ...RESHARDING_ACTIONS,
       failover: sending('make a replica take over from its master without losing writes', [
         'cluster',
         'failover',

@@ -11,28 +11,51 @@ const PUT = { f: 'put', key: 'k1', value: '7' };
 /** Two names of one machine, so that nodes are told apart as in a run: by where they are. */
 const HOSTS = ['127.0.0.1', 'localhost'];
 
-function clientOf(...ports: readonly number[]): Client {
+function clientOf(ports: readonly number[], options = {}): Client {
   const plain = envOf(...ports);
   const env: ProgramEnv = {
     ...plain,
     reach: (node, port) => ({ ...plain.reach(node, port), host: HOSTS[plain.nodes.indexOf(node)]! }),
   };
-  return clientFor(system, env);
+  return clientFor(system, env, options);
 }
 
 test('the node that is named is asked at once, and first the next time', async () => {
   const other = await mockServer((_, socket) => socket.write('-MOVED 12706 localhost:6379\r\n'));
   const master = await mockServer((_, socket) => socket.write('+OK\r\n'));
-  const client = clientOf(other.port, master.port);
+  const client = clientOf([other.port, master.port]);
   expect(await invoked(client, PUT)).toEqual({ type: 'ok', node: 'n2' });
   expect(await invoked(client, PUT)).toEqual({ type: 'ok', node: 'n2' });
   expect([other.received.length, master.received.length]).toEqual([1, 2]);
 });
 
+test.each([
+  ['plain', 'asking set'],
+  ['pipeline', 'asking ping asking set asking ping'],
+  ['transaction', 'asking multi set exec'],
+])('after ASK, the form %s sends `%s` to the importing node, but only once', async (commands, expected) => {
+  const namesIn = (text: string) => [...text.matchAll(/\*\d+\r\n\$\d+\r\n(\w+)/g)].map(([, name]) => name);
+  const answering = (replies: Record<string, string>) =>
+    mockServer((text, socket) =>
+      socket.write(
+        namesIn(text)
+          .map((name) => `${replies[name!] ?? '+OK'}\r\n`)
+          .join(''),
+      ),
+    );
+  const source = await answering({ set: '-ASK 12706 localhost:6379', exec: '-EXECABORT discarded' });
+  const importer = await answering({ exec: '*1\r\n+OK' });
+  const client = clientOf([source.port, importer.port], { commands });
+  expect(await invoked(client, PUT)).toEqual({ type: 'ok', node: 'n2' });
+  expect(namesIn(importer.received.join('')).join(' ')).toBe(expected);
+  await invoked(client, PUT);
+  expect(namesIn(source.received.join('')).filter((name) => name === 'set')).toHaveLength(2);
+});
+
 test('servers that name each other for ever are given up', async () => {
   const first = await mockServer((_, socket) => socket.write('-MOVED 12706 localhost:6379\r\n'));
   const second = await mockServer((_, socket) => socket.write('-MOVED 12706 127.0.0.1:6379\r\n'));
-  const client = clientOf(first.port, second.port);
+  const client = clientOf([first.port, second.port]);
   expect(await invoked(client, PUT)).toMatchObject({ type: 'fail', error: 'MOVED' });
   expect(first.received.length + second.received.length).toBeLessThan(10);
 });
@@ -41,7 +64,7 @@ test('a master that is gone, or has no majority, is forgotten', async () => {
   const first = await mockServer((_, socket, n) =>
     socket.write(n === 0 ? '-MOVED 12706 localhost:6379\r\n' : '+OK\r\n'),
   );
-  const client = clientOf(first.port, await closedPort());
+  const client = clientOf([first.port, await closedPort()]);
   expect(await invoked(client, PUT)).toMatchObject({ type: 'fail', error: 'ECONNREFUSED', node: 'n2' });
   expect(await invoked(client, PUT)).toEqual({ type: 'ok', node: 'n1' });
 });

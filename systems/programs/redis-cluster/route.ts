@@ -4,8 +4,8 @@ import type { ProgramEnv } from '../../program.ts';
 import type { Route } from '../redis/client.ts';
 import { nodeAt } from '../redis/probes.ts';
 
-/** Matches `MOVED 3999 10.9.0.2:6379`: the slot and its owner's address. */
-const MOVED = /^MOVED \d+ (\S+):(\d+)$/;
+/** Matches a redirection such as `MOVED 3999 10.9.0.2:6379`: its kind, the slot and a node's address. */
+const REDIRECTION = /^(MOVED|ASK) \d+ (\S+):(\d+)$/;
 
 export class ClusterRoute implements Route {
   readonly #env: ProgramEnv;
@@ -26,9 +26,17 @@ export class ClusterRoute implements Route {
   }
 
   forget(key: string, error: string): void {
-    const [, host, port] = MOVED.exec(error) ?? [];
-    const master = host === undefined ? undefined : nodeAt(this.#env, host, Number(port));
+    const master = this.#named('MOVED', error);
     if (master === undefined) this.#masters.delete(key);
     else this.#masters.set(key, master);
+  }
+
+  importerIn(error: string): NodeId | undefined {
+    return this.#named('ASK', error);
+  }
+
+  #named(kind: string, error: string): NodeId | undefined {
+    const [, found, host, port] = REDIRECTION.exec(error) ?? [];
+    return found === kind ? nodeAt(this.#env, host!, Number(port)) : undefined;
   }
 }

@@ -104,3 +104,18 @@ test.each([
   const client = clientFor(system, envOf(port), { save: true });
   expect((await invoked(client, { f: 'put', key: 'k1', value: 'a' })).type).toBe(type);
 });
+
+test.each([
+  ['+OK', ['set k1 8 ifeq 7'], 'ok'],
+  ['$-1', ['set k1 8 ifeq 7'], 'fail'],
+  ['-ERR syntax error', ['set k1 8 ifeq 7', 'eval'], 'ok'],
+  ['-ERR out of luck', ['set k1 8 ifeq 7'], 'info'],
+])('a newer synonym that is answered with %s leads to %j and is %s', async (reply, sent, type) => {
+  const { port, received } = await mockServer((_, socket, n) =>
+    socket.write(n === 0 ? `${reply}\r\n` : ':1\r\n'),
+  );
+  const client = clientFor(system, envOf(port), { commands: 'synonyms' });
+  expect((await invoked(client, { f: 'cas', key: 'k1', value: ['7', '8'] })).type).toBe(type);
+  const words = received.map((text) => text.split('\r\n').filter((line) => /^[^*$]/.test(line)));
+  expect(words.map((one) => (one[0] === 'eval' ? 'eval' : one.join(' ')))).toEqual(sent);
+});

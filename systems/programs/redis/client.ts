@@ -1,4 +1,4 @@
-/** The adapter for Redis, Sentinel and Cluster. A command is sent again only after a MOVED redirection. */
+/** The adapter for Redis, Sentinel and Cluster. A command is sent again only after a MOVED or ASK redirection. */
 import type { Invocation, NodeId, OptionValues } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import type { Attempt } from '../kit/attempt.ts';
@@ -8,9 +8,10 @@ import { isRead, shortLine, type Outcome } from '../kit/outcome.ts';
 import { newClientName, storeOperation } from '../kit/store.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { ErrorReply, Resp, type RespValue } from '../wire/resp.ts';
+import type { Batch, Words } from './batch.ts';
 import { commandFor, type RedisCommand } from './commands.ts';
 import { outcomeOfError } from './errors.ts';
-import { FORMS, formNames, type Batch, type Words } from './forms.ts';
+import { FORMS, formNames } from './forms.ts';
 import { leaseCommand } from './leases.ts';
 import { transactionFor } from './transactions.ts';
 
@@ -24,6 +25,8 @@ export interface Route {
   nodeFor(key: string): NodeId | Promise<NodeId>;
   /** Called if the node refused a command or lost its connection. `error` may name the right node. */
   forget(key: string, error: string): void;
+  /** Returns the node that an ASK error names. It is importing the key's slot, and serves only the next request. */
+  importerIn?(error: string): NodeId | undefined;
   beforeFinalRead?(): void;
 }
 
@@ -68,17 +71,20 @@ export class RedisAdapter implements Adapter {
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
     const { key, batch, outcome } = this.#requestFor(invocation);
     if (invocation.final) this.#route.beforeFinalRead?.();
+    let importer: NodeId | undefined;
     for (let redirects = 0; ; redirects++) {
-      attempt.node = await this.#nodeFor(key);
+      attempt.node = importer ?? (await this.#nodeFor(key));
       const connection = await this.#connections.use(attempt.node, attempt);
       attempt.sending();
-      const reply = await send(batch, connection);
+      const reply = await send(batch, connection, importer !== undefined);
       if (!(reply instanceof ErrorReply))
         return this.#confirmed(invocation, outcome(reply), connection, attempt);
       const failure = outcomeOfError(reply.message);
       if (failure.kind !== 'refused') return failure;
-      this.#route.forget(key, reply.message);
-      if (failure.error !== 'MOVED' || redirects === MAX_REDIRECTS) return failure;
+      importer = this.#route.importerIn?.(reply.message);
+      if (importer === undefined) this.#route.forget(key, reply.message);
+      if ((importer === undefined && failure.error !== 'MOVED') || redirects === MAX_REDIRECTS)
+        return failure;
       attempt.redirected();
     }
   }
@@ -130,8 +136,15 @@ export class RedisAdapter implements Adapter {
   }
 }
 
-async function send(batch: Batch, connection: Resp): Promise<RespValue> {
-  const replies = await Promise.all(batch.commands.map((words) => connection.ask(words)));
+/** With `isAsking`, sends ASKING before each command. One ASKING before MULTI covers the whole transaction. */
+async function send(batch: Batch, connection: Resp, isAsking: boolean): Promise<RespValue> {
+  const { commands } = batch;
+  const ask = async (words: Words, at: number): Promise<RespValue> => {
+    const needsAsking = isAsking && (at === 0 || commands[0]![0] !== 'multi');
+    const [, reply] = await Promise.all([needsAsking && connection.ask(['asking']), connection.ask(words)]);
+    return reply;
+  };
+  const replies = await Promise.all(commands.map(ask));
   const next = batch.next?.(replies);
-  return next === undefined ? batch.replyIn(replies) : send(next, connection);
+  return next === undefined ? batch.replyIn(replies) : send(next, connection, isAsking);
 }

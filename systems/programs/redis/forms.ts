@@ -1,97 +1,12 @@
 /** Equivalent ways to send one Redis command. Each way exercises a different code path in the server and its log. */
 import { createHash } from 'node:crypto';
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
+import { first, firstItem, single, type Batch, type Words } from './batch.ts';
 import { CAS } from './commands.ts';
 import { CONFLICT } from './errors.ts';
-
-export type Words = readonly (string | number)[];
-
-/** Commands that are sent together. */
-export interface Batch {
-  readonly commands: readonly Words[];
-  /** Returns the reply that the single command would have had. */
-  replyIn(replies: readonly RespValue[]): RespValue;
-  /** Returns the commands that depend on the replies, if there are any. They then determine the reply. */
-  next?(replies: readonly RespValue[]): Batch | undefined;
-}
+import { synonymsOf } from './synonyms.ts';
 
 type Form = (words: Words, draw: (count: number) => number) => Batch;
-
-const first = ([reply]: readonly RespValue[]): RespValue => reply ?? null;
-const single = (words: Words, decode = (reply: RespValue): RespValue => reply): Batch => ({
-  commands: [words],
-  replyIn: ([reply = null]) => (reply instanceof ErrorReply ? reply : decode(reply)),
-});
-const firstItem = (reply: RespValue): RespValue => (Array.isArray(reply) ? first(reply) : reply);
-const DAY = 86_400;
-/** Long enough to end a compact encoding. */
-const LONG_VALUE = 'x'.repeat(200);
-/** Repeats an argument of a variadic command, to send many arguments with the effect of one. */
-const repeated = (word: string | number): Words => Array.from({ length: 200 }, () => word);
-
-/** Other commands with the same effect, all available since Redis 6.2. */
-const SYNONYMS: { readonly [command: string]: (key: string | number, rest: Words) => readonly Batch[] } = {
-  get: (key) => [
-    single(['mget', key], firstItem),
-    single(['getex', key]),
-    single(['getex', key, 'persist']),
-    single(['getex', key, 'ex', 30 * DAY]),
-  ],
-  set: (key, rest) => [
-    single(['mset', key, ...rest]),
-    single(['getset', key, ...rest]),
-    single(['set', key, ...rest, 'get']),
-    single(['set', key, ...rest, 'keepttl']),
-    single(['setex', key, 30 * DAY, ...rest]),
-    single(['set', key, ...rest, 'px', 30 * DAY * 1000]),
-  ],
-  setnx: (key, rest) => [
-    single(['msetnx', key, ...rest]),
-    single(['set', key, ...rest, 'nx'], (reply) => (reply === null ? 0 : 1)),
-  ],
-  del: (key) => [single(['unlink', key]), single(['getdel', key]), single(['expireat', key, 1])],
-  sadd: (key, [element]) => [single(['sadd', key, ...repeated(element!)])],
-  hset: (key, [field]) => [
-    single(['hsetnx', key, field!, '']),
-    single(['hmset', key, ...repeated(field!)]),
-    single(['hset', key, field!, LONG_VALUE]),
-    single(['hincrby', key, field!, 1]),
-    single(['hincrbyfloat', key, field!, 0.5]),
-  ],
-  zadd: (key, [, element]) => [
-    single(['zadd', key, 'nx', 1, element!]),
-    single(['zadd', key, 'gt', 'incr', '-inf', element!]),
-    single(['zincrby', key, 0.5, element!]),
-    single(['geoadd', key, 0, 0, element!]),
-  ],
-  lpush: (key, rest) => [single(['rpush', key, ...rest])],
-  xadd: (key, rest) => [
-    single(['xadd', key, 'maxlen', '~', 1e9, ...rest]),
-    single(['xadd', key, 'minid', 0, '*', 'padding', LONG_VALUE, ...rest.slice(1)]),
-  ],
-  zrange: (key) => [
-    single(['zrangebyscore', key, '-inf', '+inf']),
-    single(['zrevrange', key, 0, -1]),
-    single(['zunion', 1, key]),
-  ],
-  xrange: (key) => [single(['xrevrange', key, '+', '-'])],
-  smembers: (key) => [
-    single(['sunion', key]),
-    single(['sinter', key]),
-    single(['sdiff', key]),
-    single(['sort', key, 'alpha']),
-  ],
-  lpop: (key) => [
-    single(['lpop', key, 1], firstItem),
-    single(['lmove', key, `{${key}}:taken`, 'left', 'right']),
-    single(['blpop', key, 0.05], (reply) => (Array.isArray(reply) ? first(reply.slice(1)) : null)),
-  ],
-  incr: (key) => [single(['incrby', key, 1]), single(['decrby', key, -1])],
-  incrby: (key, [amount]) => [
-    single(['decrby', key, -Number(amount)]),
-    single(['incrbyfloat', key, amount!]),
-  ],
-};
 
 const CALL = 'return redis.call(ARGV[1], KEYS[1], unpack(ARGV, 2))';
 /**
@@ -171,9 +86,9 @@ export function transaction(commands: readonly Words[]): Batch {
 
 export const FORMS: { readonly [name: string]: Form } = {
   plain: (words) => single(words),
-  synonyms([command, key, ...rest], draw) {
-    const others = Object.hasOwn(SYNONYMS, command!) ? SYNONYMS[command!]!(key!, rest) : [];
-    return others.length === 0 ? single([command!, key!, ...rest]) : others[draw(others.length)]!;
+  synonyms(words, draw) {
+    const others = synonymsOf(words);
+    return others.length === 0 ? single(words) : others[draw(others.length)]!;
   },
   script: (words) => scripted(words),
   'cached-script'(words) {

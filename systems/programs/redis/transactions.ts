@@ -2,8 +2,9 @@
 import type { Invocation, Json } from '../../contract.ts';
 import { decodeElement } from '../kit/store.ts';
 import type { RespValue } from '../wire/resp.ts';
+import type { Batch, Words } from './batch.ts';
 import type { RedisCommand } from './commands.ts';
-import { transaction, type Batch, type Words } from './forms.ts';
+import { transaction } from './forms.ts';
 
 /** Puts all keys into one slot, because a transaction cannot span the nodes of a cluster. */
 const TAG = '{txn}';
