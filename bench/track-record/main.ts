@@ -7,6 +7,7 @@ import { Command } from 'commander';
 import { execa } from 'execa';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { isSwarm, ROWS, type Row } from './rows.ts';
 import { ROOT, search, type Search } from './search.ts';
 import { tableRow, withRow } from './table.ts';
@@ -62,17 +63,28 @@ async function searchFor(
   );
 }
 
+/** Runs each distinct control of `rows` once. */
+async function searchControls(rows: readonly Row[]): Promise<ReadonlyMap<Row, Search>> {
+  const results = new Map<Row, Search>();
+  for (const row of rows) {
+    const { control } = row;
+    if (control === undefined || results.has(row)) continue;
+    const sharing = rows.filter((other) => isDeepStrictEqual(other.control, control));
+    const searches = await searchFor(sharing, control.release, control.arguments);
+    for (const [index, one] of sharing.entries()) results.set(one, searches[index]!);
+  }
+  return results;
+}
+
 /** Measures rows that have the same command and release, and therefore share their campaigns. */
 async function measure(rows: readonly Row[]): Promise<void> {
   const campaigns: (readonly Search[])[] = [];
   for (let left = isSwarm(rows[0]!) ? options.campaigns : 1; left > 0; left--)
     campaigns.push(await searchFor(rows, rows[0]!.release));
+  const controls = options.control ? await searchControls(rows) : undefined;
   for (const [index, row] of rows.entries()) {
     const bug = campaigns.map((results) => results[index]!);
-    const [control] =
-      options.control && row.control
-        ? await searchFor([row], row.control.release, row.control.arguments)
-        : [];
+    const control = controls?.get(row);
     const line = tableRow(row, bug, control);
     console.log(line);
     if (options.write) writeFileSync(PAGE, withRow(readFileSync(PAGE, 'utf8'), row.name, line));
