@@ -37,7 +37,7 @@ export function targetText(target: Target): string {
 /** The state of nodes after a fault stopped holding them down. */
 export interface Back {
   readonly after: { readonly [node: NodeId]: NodeState };
-  /** Nodes that another fault holds down or allows to halt. */
+  /** Nodes that may stay down, because another active fault has stopped them or may make them exit. */
   readonly held: readonly NodeId[];
   /** Returns whether the node is running, paused by another fault, or in `held`. */
   isBack(node: NodeId): boolean;

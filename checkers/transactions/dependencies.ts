@@ -57,8 +57,8 @@ function linesOf(recording: Recording, live: Uint8Array, misreads: Misread[]): L
     elements: spine.some(hasFailed) ? spine.filter((element) => !hasFailed(element)) : spine,
     unread: [] as number[],
   }));
-  // A read may differ from the key's longest read (the spine) only by elements of failed transactions, and so be the
-  // longer one.
+  // Once the elements of failed transactions are removed, another read may extend the key's longest read. That read
+  // then defines the order.
   for (const elements of recording.odd) {
     const key = elementKeys.at(elements[0]!);
     const kept = elements.filter((element) => !hasFailed(element));

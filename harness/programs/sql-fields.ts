@@ -16,7 +16,7 @@ const statement = z.union([
   fields({ always: sql.describe('Does not end the write, even if it returns or changes a row.') }),
 ]);
 
-/** One statement, or a list of forms that are each a statement or a list of statements. */
+/** One SQL statement, or a list of alternatives. Each alternative is a statement or a list of statements. */
 export const forms = z
   .union([sql, z.array(z.union([statement, z.array(statement).min(1)])).min(1)], {
     error: 'an SQL statement, or a list of forms that are each a statement or a list of statements',

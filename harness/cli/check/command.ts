@@ -20,7 +20,7 @@ export function checkCommand(names: InterpretationNames): Command {
     .addOption(
       new Option(
         '--timeout <duration>',
-        'time limit for reading, checking and explaining each history; an unfinished check is unknown. The default applies only to the search for a valid order of operations',
+        'time limit for reading, checking and explaining each history; an unfinished check is unknown. Without this option, only the search for a valid order of operations is limited',
       )
         .argParser(toDuration)
         .default(CHECK_TIMEOUT_MS, formatDuration(CHECK_TIMEOUT_MS)),
@@ -28,7 +28,7 @@ export function checkCommand(names: InterpretationNames): Command {
     .addOption(
       new Option(
         '--memory <bytes>',
-        'memory limit of the process, such as 512MB; a check that exceeds it is unknown. The default applies only to each search for a valid order of operations',
+        'memory limit of the process, such as 512MB; a check that exceeds it is unknown. Without this option, only each search for a valid order of operations is limited',
       )
         .argParser(toBytes)
         .default(CHECK_MEMORY, '1GB'),

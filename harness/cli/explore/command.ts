@@ -48,7 +48,7 @@ export function exploreCommand(): Command {
     .addOption(
       new Option(
         '--moments',
-        'run an external program once to list its kinds of file operation, then make one run per kind, with power losses just before or after such operations',
+        'run an external program once to record its file operations, then repeat the run with power losses at each distinct moment, such as just before the rename of a snapshot',
       ).conflicts(['steer', 'shard', 'resume', 'reach']),
     )
     .addOption(

@@ -14,7 +14,7 @@ export function initCommand(): Command {
     .description('create a starter project: a replicated key-value store, its client and test plans')
     .argument(
       '[name]',
-      `directory to create, which must not exist (default for a Go lab: ${LAB_NAME}); with a compose file, the path of the plan to write (default: faultline.yaml)`,
+      `directory to create (default with --for go-lab: ${LAB_NAME}); if --from is a compose file, the path of the plan to write (default: faultline.yaml)`,
     )
     .option('--program', 'create a Python server instead, as a template for testing an existing program')
     .addOption(

@@ -8,7 +8,7 @@ import { optionValue } from '../option-value.ts';
 import { entriesOf } from '../placeholders.ts';
 import { entryOfSystem } from '../program.ts';
 
-/** Fields that select executables of the machine, or another place for the nodes. */
+/** Fields that apply only to nodes that run a local executable instead of an image. */
 const FOR_EXECUTABLES = ['program', 'bin', 'version', 'ports'];
 const FROM_COMPOSE = ['command', 'processes', 'image'];
 

@@ -83,7 +83,7 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
 function programPasses(leastNodes: number, isDeterministic: boolean): readonly Pass[] {
   const patiently = (pass: Pass): Pass => ({ ...pass, retries: 2 });
   return [
-    // Listed faults name their nodes, which in real time may have other roles in the next run.
+    // An explicit schedule names nodes instead of roles. Try it first only if the roles repeat in the next run.
     ...(isDeterministic ? [listedOneByOne] : []),
     // First remove faults with one run per candidate. Then spend retries only on the faults that remain.
     fewerLanes,
@@ -121,7 +121,7 @@ function maelstromPasses(checker: string): readonly Pass[] {
     endsWithViolation,
     counterexample,
     thinnedAround,
-    // These two only apply if the listed form did not fail.
+    // The next two passes apply only if the plan still generates its faults and operations.
     fewerLanes,
     lessLoad,
     fewerFaults,
