@@ -59,7 +59,7 @@ export interface Progress {
   readonly isMost?: boolean;
   /** Ids of a few operations that prove that the next completion cannot be linearized, if such a proof is known. */
   readonly suspects?: readonly number[];
-  /** Ids of a linearization of the explained prefix. */
+  /** Operation ids, in linearization order, of the history prefix that is known to be linearizable. */
   readonly longest: readonly number[];
   /** Maps the id of an operation of unknown outcome to how often that operation or an equivalent one was tried. */
   readonly tries?: ReadonlyMap<number, number>;

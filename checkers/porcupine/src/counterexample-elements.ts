@@ -10,7 +10,7 @@ import type { Collection, ElementKey, Operation } from './model.ts';
 
 export interface Helpful<I, O> {
   readonly operations: readonly Operation<I, O>[];
-  /** Ids of non-kept operations that can safely be assumed to have taken effect. */
+  /** Ids of operations outside the candidate counterexample that can safely be assumed to have taken effect. */
   readonly given: ReadonlySet<number>;
 }
 

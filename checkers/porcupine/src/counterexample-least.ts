@@ -81,7 +81,10 @@ class LeastSearch<S, I, O> {
     };
   }
 
-  /** Returns an initial contradictory set: the suspects, or the latest 0, 1, 2, 4, … operations. */
+  /**
+   * Returns a first set of operations that shows the violation: those that the algorithm reported, or the latest 0, 1,
+   * 2, 4, … operations.
+   */
   #start(): readonly Operation<I, O>[] | undefined {
     const suspects = new Set(this.#violation.suspects);
     const suspected = this.#known.filter(({ id }) => suspects.has(id));
@@ -94,12 +97,18 @@ class LeastSearch<S, I, O> {
     return this.#known;
   }
 
-  /** Returns whether `some` plus the blocked operation are contradictory. Returns false if the budget runs out. */
+  /**
+   * Returns whether `some`, plus the first operation that cannot be linearized, show a violation whichever other
+   * operations took effect. Returns false if the budget runs out.
+   */
   #contradict(some: readonly Operation<I, O>[]): boolean {
     return this.#explained([...some, this.#violation.blocked]) === undefined;
   }
 
-  /** Returns the other operations that explain `some`, undefined if none can, or null if the budget runs out. */
+  /**
+   * Returns other operations of the history that make `some` linearizable, undefined if none can, or null if the budget
+   * runs out.
+   */
   #explained(some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | null | undefined {
     const kept = new Set(some.map(({ id }) => id));
     const { operations } = this.#violation;
@@ -113,8 +122,8 @@ class LeastSearch<S, I, O> {
       const { rejects, changes } = rejectsAmong(this.#model, operations, kept);
       const explainedBy = (some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | undefined =>
         explainedWith(this.#model, this.#relevant(kept, rejects, some, budget), kept, budget);
-      // Search with only the most recent state changes first. If those make the kept operations legal, so does the full
-      // set, which is much slower to search.
+      // Search with only the most recent state changes first. If those make the candidate counterexample legal, so does
+      // the full set, which is much slower to search.
       const quick =
         changes.length > RECENT_CHANGES ? explainedBy(changes.slice(0, RECENT_CHANGES)) : undefined;
       return quick ?? explainedBy(changes);
@@ -127,8 +136,8 @@ class LeastSearch<S, I, O> {
   }
 
   /**
-   * Drops operations that cannot lead to a state that the kept operations observe, if the model's hints allow.
-   * `rejects` are the kept cas operations that failed; the state changes that may have caused those failures,
+   * Drops operations that cannot lead to a state observed in the candidate counterexample, if the model's hints allow.
+   * `rejects` are the candidate's failed cas operations. The state changes that may have caused those failures,
    * `changes`, are never dropped.
    */
   #relevant(
@@ -148,8 +157,8 @@ class LeastSearch<S, I, O> {
 
   /**
    * Returns the operations to show as context: those that make `needed` legal when any one member is removed, plus
-   * those that make everything but the blocked operation legal. The blocked operation is then the only illegal one
-   * among the displayed operations.
+   * those that make everything legal except the operation at which the check failed. That operation is then the only
+   * illegal one among the displayed operations.
    */
   #othersOf(needed: readonly Operation<I, O>[]): readonly Operation<I, O>[] {
     if (needed.length < 2 || needed.length > MOST_OTHERS) return [];

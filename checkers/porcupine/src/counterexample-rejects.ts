@@ -9,9 +9,9 @@ import { weaker } from './prefix.ts';
 import { StateTable } from './states.ts';
 
 export interface Rejects<I, O> {
-  /** The kept operations that are a failed cas. */
+  /** The failed compare-and-set operations in the candidate counterexample. */
   readonly rejects: readonly Operation<I, O>[];
-  /** The state-changing operations that may directly precede one of the `rejects`, latest call first. */
+  /** The state-changing operations that may directly precede a failed cas in `rejects`, latest call first. */
   readonly changes: readonly Operation<I, O>[];
 }
 

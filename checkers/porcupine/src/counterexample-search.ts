@@ -13,7 +13,7 @@ import type { Budget } from './budget.ts';
 import { ILLEGAL, type Model, type Operation } from './model.ts';
 import { StateTable } from './states.ts';
 
-/** Linked list of the non-kept operations that took effect, latest first. */
+/** Linked list of the operations outside the candidate counterexample that took effect, latest first. */
 interface Used<I, O> {
   readonly operation: Operation<I, O>;
   readonly before: Used<I, O> | undefined;
@@ -28,8 +28,8 @@ interface Configuration<I, O> {
 }
 
 /**
- * Returns the fewest other operations that explain the kept operations, or undefined if the kept operations are
- * contradictory. Throws `OutOfBudget`.
+ * Returns the fewest additional operations that make the candidate counterexample linearizable, or undefined if no
+ * additional operations can. Throws `OutOfBudget`.
  */
 export function explainedWith<S, I, O>(
   model: Model<S, I, O>,
@@ -48,7 +48,7 @@ export function explainedWith<S, I, O>(
   return search.fewest();
 }
 
-/** Returns whether the operation is read-only. A read-only operation cannot explain another operation. */
+/** Returns whether the operation is read-only. A read-only operation cannot make another operation legal. */
 function isPure<S, I, O>(model: Model<S, I, O>, input: I, output: O | undefined): boolean {
   const kind = model.effect?.(input, output)?.kind;
   return kind === 'noop' || kind === 'read' || kind === 'reject' || model.pure?.(input, output) === true;
@@ -154,12 +154,12 @@ class Search<S, I, O> {
   }
 
   /**
-   * Applies operation `last` after any sequence of open operations, and adds the resulting configurations to `next`.
+   * Applies operation `last` after any sequence of pending operations, and adds the resulting configurations to `next`.
    */
   #take(from: Configuration<I, O>, last: number, next: Map<string, Configuration<I, O>>): void {
     const seen = new Map<string, Configuration<I, O>>([[keyOf(from), from]]);
-    // The configurations whose last step was an operation that is not kept. Overwriting that operation's result
-    // immediately is equivalent to omitting the operation, so the search skips that case.
+    // The configurations whose last step was an optional operation, outside the candidate counterexample. Overwriting
+    // that operation's result immediately is equivalent to omitting the operation, so the search skips that case.
     const afterOptional = new Set<Configuration<I, O>>();
     // Map iteration also visits the entries that are added during the loop.
     for (const configuration of seen.values()) {
@@ -212,7 +212,7 @@ function without<I, O>(configuration: Configuration<I, O>, position: number): Co
   return { ...configuration, ahead: configuration.ahead.filter((other) => other !== position) };
 }
 
-/** Adds a configuration. Of two equal configurations, keeps the one that used fewer non-kept operations. */
+/** Adds a configuration. Of two equal configurations, keeps the one that used fewer optional operations. */
 function add<I, O>(to: Map<string, Configuration<I, O>>, configuration: Configuration<I, O>): void {
   const key = keyOf(configuration);
   const known = to.get(key);

@@ -58,7 +58,8 @@ export function explain<S, I, O>(
     try {
       return describe(model, [...needed, ...others], new Set(needed), blocked, minimal, budget);
     } catch (error) {
-      // `NoCounterexample` means that a model hint is wrong. The verdict is unaffected, so fall back to weakening.
+      // `NoCounterexample` means that a model hint is wrong. The verdict is unaffected, so fall back to dropping
+      // operations and outcomes from the history.
       if (!(error instanceof NoCounterexample)) throw error;
     }
   }
@@ -106,7 +107,10 @@ class Weakening<S, I, O> {
     return this.#operations;
   }
 
-  /** Weakens the history. Returns whether every trial search finished within its budget. */
+  /**
+   * Shrinks the invalid history by dropping operations and outcomes. Returns whether every trial search finished within
+   * its budget.
+   */
   run(): boolean {
     const isObserver = (operation: Operation<I, O>): boolean => weaker(this.#model, operation).length === 0;
     try {
@@ -123,7 +127,10 @@ class Weakening<S, I, O> {
     }
   }
 
-  /** Tries to reduce the history to the suspects reported by the algorithm. Returns whether that succeeded. */
+  /**
+   * Tries to reduce the history to the operations that the algorithm reported as showing the violation. Returns whether
+   * that succeeded.
+   */
   #keepSuspects(): boolean {
     if (this.#suspects.length === 0) return false;
     const kept = new Set([...this.#suspects, this.#blocked.id]);
@@ -162,7 +169,10 @@ class Weakening<S, I, O> {
       .sort((a, b) => a.return - b.return);
   }
 
-  /** Weakens the operations and drops those it can, if the history stays invalid. Returns whether it stayed invalid. */
+  /**
+   * Makes the outcomes of `some` unknown and drops the operations that become irrelevant, provided that the history
+   * stays invalid. Returns whether the history stayed invalid.
+   */
   #leaveOut(some: readonly Operation<I, O>[]): boolean {
     let out = new Set(some.map(({ id }) => id));
     const candidate = (): Operation<I, O>[] =>

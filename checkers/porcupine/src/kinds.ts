@@ -13,7 +13,7 @@ export const CAS = 5;
 export const ATTEMPT = 6;
 export const UPDATE = 7;
 
-/** An update that is not an append. The numeric operation tables (`rows.ts`) support only appends. */
+/** A state-dependent change other than an append. The numeric operation tables (`rows.ts`) support only appends. */
 export const OTHER = 8;
 /** The model declares no effect for the operation. */
 export const OPAQUE = 9;

@@ -31,7 +31,7 @@ export function neighbourhood<S, I, O>(
   const byState = new StateTable<S>(model);
   const makers: Weak<S, I, O>[][] = [];
   const updates: Weak<S, I, O>[] = [];
-  /** True if any operation, kept or not, is an update, so that a state may derive from earlier states. */
+  /** True if any operation, selected or not, derives the next state from the current one, as an append does. */
   let grows = false;
   for (const operation of operations) {
     budget.tick();

@@ -70,14 +70,15 @@ export function firstViolation<S, I, O>(
     high = low;
     shownBy = progress.suspects;
   } else if (progress.isMost && low < high) narrow(low);
-  // Start at the likely position: the return of the last suspect, or just after the explained prefix.
+  // Start at the likely position: the last return among the operations reported as showing the violation, or just after
+  // the prefix known to be linearizable.
   const shown = (): number => {
     const last = lastReturnOf(shownBy, operations);
     return last === undefined ? -1 : completed.findLastIndex((operation) => operation.return <= last);
   };
   if (low < high && shown() >= low) {
-    // An invalid prefix may have other suspects that returned earlier. Proving a prefix valid takes longer than proving
-    // it invalid, so the first steps backward are small.
+    // An invalid prefix may show a violation among operations that returned earlier. Proving a prefix valid takes
+    // longer than proving it invalid, so the first steps backward are small.
     for (let steps = 0, explained = false; low < high && !explained;) {
       const suspected = shown();
       const from = high;

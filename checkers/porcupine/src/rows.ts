@@ -65,9 +65,9 @@ const LARGEST_CHUNK = 1024;
 /** The rows as one numeric array per field. */
 export interface Columns {
   readonly kindOf: Uint8Array;
-  /** The state that is read or rejected, or the source state of a cas or attempt. */
+  /** For each operation, the state that a read returned or a compare-and-set expects. */
   readonly from: Int32Array;
-  /** The state that a write, a cas or an attempt leads to. */
+  /** For each operation, the state that a write or a compare-and-set stores. */
   readonly to: Int32Array;
   readonly call: Float64Array;
   /** The return time of each operation, or Infinity if its outcome is unknown. */
@@ -321,7 +321,7 @@ function copy({ floats, ints }: Chunk, columns: Columns, begin: number, end: num
     const kind = ints[int + KIND]!;
     from[i] = ints[int + FROM]!;
     to[i] = ints[int + TO]!;
-    // A cas or attempt from a state to the same state is read-only.
+    // A compare-and-set that stores the state that it expects is read-only.
     const looks = (kind === CAS || kind === ATTEMPT) && from[i] === to[i];
     kindOf[i] = looks ? (kind === CAS ? READ : NOOP) : kind;
   }

@@ -44,9 +44,9 @@ class Stretches {
   /** The sorted times at which elements start or stop being certainly present. */
   readonly #times: Float64Array;
   readonly #coverage: Coverage;
-  /** Elements not yet admitted, ranked by how early they can be pushed. */
+  /** Elements not yet considered for the bottom of the stack, ranked by how early they can be pushed. */
   readonly #early: Tournament;
-  /** Admitted elements, ranked by how late they can be popped. */
+  /** Elements that can be pushed early enough to be at the bottom, ranked by how late they can be popped. */
   readonly #late: Tournament;
   /**
    * A linked list for skipping placed elements: an unplaced element points to itself, and a placed element points
@@ -89,7 +89,10 @@ class Stretches {
     return { kind: 'moves', moves: this.#moves };
   }
 
-  /** Places an element at the bottom of a stretch. Returns false if no element fits. */
+  /**
+   * Chooses the element that stays at the bottom of the stack throughout an interval in which the stack is never empty.
+   * Returns false if no element fits.
+   */
   #place(from: number, end: number): boolean {
     const begins = this.#lifetimes[from]!.insertBy;
     const ends = this.#times[this.#coverage.firstFree(this.#pointOf(begins) + 1)]!;
@@ -110,7 +113,10 @@ class Stretches {
     return true;
   }
 
-  /** Splits the unplaced elements of a range into stretches and schedules each stretch. */
+  /**
+   * Splits the unplaced elements of a range into groups, one per interval in which some element is always certainly
+   * present, and schedules each group for nesting.
+   */
   #split(from: number, end: number): void {
     const stretches: Task[] = [];
     for (let first = this.#left(from); first < end;) {

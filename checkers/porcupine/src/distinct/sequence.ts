@@ -21,7 +21,10 @@ export interface Moment {
   readonly at: number;
 }
 
-/** `section` is even between glimpses and odd at a glimpse. At equal times, insertions come first. */
+/**
+ * `section` is odd for an operation that saw the collection empty, and even between such operations. At equal times,
+ * insertions come first.
+ */
 interface Placed extends Moment {
   readonly section: number;
   readonly isRemoval: boolean;

@@ -19,7 +19,7 @@ const MOST_RIVALS = 8;
 
 export interface Layout {
   readonly count: number;
-  /** Id, class and lane of each operation. A lane is a slot that no concurrently open operation shares. */
+  /** Id, class and lane of each operation. A lane is a slot that no concurrent operation shares. */
   readonly ids: readonly number[];
   readonly classOf: Int32Array;
   readonly laneOf: Int32Array;
@@ -29,7 +29,7 @@ export interface Layout {
    * only the earliest.
    */
   readonly rivals: readonly (readonly number[])[];
-  /** The known operations in return order and, for each return, the number of known operations called before it. */
+  /** The completed operations in return order and, for each return, the number of those called before it. */
   readonly returns: Int32Array;
   readonly called: Int32Array;
   /** Operations of unknown outcome, in call order. */
@@ -86,7 +86,7 @@ export function layOut<S, I, O>(
   return { count, ids, classOf, laneOf, lanes, rivals, returns, called, ...unknown };
 }
 
-/** The known operations that are open, by class. */
+/** The pending operations of known outcome, grouped by class (equal input and output). */
 class Open {
   readonly #known: readonly Operation[];
   readonly #byClass = new Map<number, number[]>();
@@ -95,7 +95,10 @@ class Open {
     this.#known = known;
   }
 
-  /** Marks an operation as open, and updates `rivals` for the operation and for the open operations of its class. */
+  /**
+   * Marks an operation as pending. Updates `rivals`, which lists for each operation the concurrent operations with the
+   * same input and output that return earlier.
+   */
   add(operation: number, of: number, rivals: readonly number[][]): void {
     const others = this.#byClass.get(of);
     if (!others) {

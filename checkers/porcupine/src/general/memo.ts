@@ -41,7 +41,10 @@ export class Memo {
     return this.#entries.byteLength + this.#heads.byteLength;
   }
 
-  /** Returns whether a visited configuration covers the given configuration, and adds the given one if not. */
+  /**
+   * Returns whether a visited configuration allows every continuation that the given one allows. If not, records the
+   * given configuration as visited.
+   */
   covers(k: number, state: number, spent: number, done: Int32Array): boolean {
     const entries = this.#entries;
     const head = this.#hash(k, state, done, 0);

@@ -1,6 +1,6 @@
 /**
- * The known operations that are not yet linearized, as a doubly linked list in call order. Operations are removed with
- * `lift` and restored in reverse order with `putBack` (Wing & Gong).
+ * The completed operations that are not yet linearized, as a doubly linked list in call order. Operations are removed
+ * with `lift` and restored in reverse order with `putBack` (Wing & Gong).
  */
 import type { Layout } from './layout.ts';
 

@@ -23,7 +23,7 @@ import { Remaining } from './remaining.ts';
 import { EMPTY_SET, Sets } from './sets.ts';
 import { NO_STATE, type Steps } from './steps.ts';
 
-/** When to try operations of unknown outcome: before known operations, or after them and only if it matters. */
+/** When to try operations of unknown outcome: before completed operations, or after them and only if it matters. */
 export type Unknowns = 'early' | 'late';
 
 /**
@@ -56,11 +56,14 @@ export class Search<S, I, O> {
   readonly #remaining: Remaining;
   #state: number;
   #spent = EMPTY_SET;
-  /** Stack of untried known operations for all frames. `#group` is the next group of unknown outcome to try. */
+  /**
+   * Stack of the completed operations not yet tried, for all search depths. `#group` is the next group of
+   * interchangeable operations of unknown outcome to try.
+   */
   #pending = new Int32Array(1 << 8);
   #pendingEnd = 0;
   #group = 0;
-  /** Number of linearized members of each group. Members are linearized in order. */
+  /** For each group of interchangeable operations of unknown outcome, how many are linearized, in call order. */
   readonly #used: Int32Array;
   /** For each group, the index of the first return at or after the call of its next member. */
   readonly #since: Int32Array;
@@ -76,7 +79,7 @@ export class Search<S, I, O> {
   #furthest = -1;
   #longest: number[] = [];
   #shared = 0;
-  /** Number of times a member of each group was linearized. */
+  /** For each group of interchangeable operations of unknown outcome, how often the search linearized a member. */
   readonly #tries: Float64Array;
 
   /** `hold` is a callback that checks the memory limit, called when memory use may have grown. */
@@ -98,7 +101,7 @@ export class Search<S, I, O> {
     if (layout.count > 0) this.#collect();
   }
 
-  /** Number of completions, in time order, that some configuration explained. */
+  /** The length, in completions, of the longest history prefix that the search has linearized. */
   get explained(): number {
     return Math.max(this.#furthest, this.#remaining.k);
   }
@@ -134,7 +137,7 @@ export class Search<S, I, O> {
     return true;
   }
 
-  /** Pushes the known operations that may come next onto the stack of choices, with the best on top. */
+  /** Pushes the completed operations that may come next onto the stack of choices, with the best on top. */
   #collect(): void {
     const { called, returns, classOf } = this.#layout;
     const due = returns[this.#remaining.k]!;

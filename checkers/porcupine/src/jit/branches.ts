@@ -1,27 +1,23 @@
 /**
- * Computes the choices at a *deadline*: the return of an operation that is not yet linearized.
- *
- * See `kinds.ts` for the kinds of operation (write, cas, attempt, update, reject). A write *hides* an operation by
- * overwriting its result before anything observes it.
+ * Computes the search's choices at a *deadline*: the return of an operation that is not yet linearized.
  *
  * Operations are linearized just in time (Lowe, "Testing for linearizability", 2017): only at a deadline, in a batch
  * that ends with the returning operation. Anything that would follow that operation can wait. Only batches that a
  * shortest linearization may need are tried:
  *
- * - A write, update or attempt that is overwritten before any operation observes it need not be tried. If its outcome
- *   is unknown it can be omitted, and otherwise it can hide before the overwriting write (`Position.either`). So each
- *   run of operations from one write to the next must contain something that makes a difference: an open operation that
- *   becomes legal, a cas, or the returning operation if that depends on the state. Choices that cannot lead to one of
- *   those are pruned (`#useful`).
+ * - An operation that is legal in every state is not tried if its effect would be overwritten unobserved. It can be
+ *   placed just before the overwriting write instead (`Position.either`), or omitted if its outcome is unknown. So the
+ *   operations from one write to the next must include a pending operation that becomes legal, a compare-and-set (cas),
+ *   or the returning operation if that depends on the state. Other choices are pruned (`#useful`).
  *
  *       w?(1) w?(2) … w?(99) of unknown outcome; r → 7 returns     only w?(7) is tried
  *
- * - A reject (a failed cas) is satisfied by any other state. So while a reject is open and not yet legal, any operation
- *   that changes the state may be needed. Writes of unknown outcome to dead states (see `Horizon`) are then equivalent,
- *   and only one is tried.
+ * - A failed cas is legal in every state but the one it expected. So while a failed cas is pending and not yet legal,
+ *   any operation that changes the state may be needed. Writes of unknown outcome whose values no remaining operation
+ *   observes (see `Horizon`) are then equivalent, and only one is tried.
  *
- * - If the returning operation is a hidden write to a dead state, applying it visibly is no better than leaving the
- *   state unchanged (`#canWait`).
+ * - If the returning operation is a write that may already have been overwritten, and no remaining operation observes
+ *   its value, then applying the write now is usually no better than keeping the current state (`#canWait`).
  */
 import { NO_STATE } from './classes.ts';
 import { ATTEMPT, CAS, REJECT, UPDATE, WRITE } from '../kinds.ts';
@@ -33,8 +29,8 @@ import { LANE, PASS, TAKE, type Position } from './position.ts';
 const NONE = -1;
 
 /**
- * Fixed priorities of choices; lower is tried first. A choice that a waiting operation needs ranks between `OWN` and
- * `UNASKED`, at the event position of that operation's return.
+ * Fixed priorities of search choices; lower is tried first. A choice that makes a pending operation legal ranks between
+ * `OWN` and `UNASKED`: its priority is the event position of that operation's return.
  */
 const NOW = -2;
 const OWN = -1;
@@ -52,17 +48,17 @@ export class Branches {
   readonly #updates: boolean;
   readonly #knownAttempts: boolean;
   /**
-   * The operation classes (`classes.ts`) of unknown outcome. `#writers` maps a state to the class among them that
-   * writes that state.
+   * The classes (groups with the same effect) of the operations of unknown outcome. `#writers` maps a state to the
+   * class among them that writes that state.
    */
   readonly #unknown: readonly number[];
   readonly #writers: Int32Array;
-  /** The classes of cas operations of unknown outcome (attempts), indexed by target state and by source state. */
+  /** The classes of cas operations of unknown outcome, indexed by the state they store and the state they expect. */
   readonly #attemptsTo: Chains;
   readonly #attemptsFrom: Chains;
   /** The latest return of a failed cas whose expected state an operation of unknown outcome can produce. */
   #unknownRejected = -1;
-  /** The states that are worth reaching before the current deadline. `#any` is true if every state may be. */
+  /** The states worth reaching before the returning operation is linearized. If `#any` is set, every state may be. */
   readonly #targets: Int32Array;
   #targetCount = 0;
   readonly #targeted: Int32Array;
@@ -109,12 +105,12 @@ export class Branches {
   }
 
   /**
-   * Fills `choices` for the current deadline, most promising first:
-   * - a cas whose expected state is current, since that state may not recur;
+   * Fills `choices` with what to linearize next at the current return, most promising first:
+   * - a compare-and-set (cas) that expects the current state, since that state may not recur;
    * - the returning operation;
-   * - operations leading to a state that an open read or cas waits for, ordered by the first waiting return;
+   * - operations leading to a state that a pending read or cas needs, ordered by the earliest return of those waiting;
    * - other operations;
-   * - `PASS`, which counts the returning operation as already done and gives up the state that it would lead to.
+   * - `PASS`, which counts the returning operation as linearized earlier and leaves the state unchanged.
    */
   collect(): void {
     this.count = 0;
@@ -148,7 +144,10 @@ export class Branches {
     else this.#addUnknownProducers();
   }
 
-  /** Adds the choices for a returning operation that may count as done. Returns false if no others are needed. */
+  /**
+   * Adds the choices for a returning operation that may count as linearized earlier. Returns false if no other choices
+   * are needed.
+   */
   #passOrTake(kind: number, result: number): boolean {
     const { horizon, opaque } = this.#problem;
     const { state, event } = this.#position;
@@ -157,13 +156,13 @@ export class Branches {
       if (seen && result !== state) this.#add(TAKE, OWN);
       this.#add(PASS, LAST);
       if (!seen && result !== NO_STATE && result !== state) this.#add(TAKE, OWN);
-      // A cas can count as already done only if its source and target states are equal, so applying it now is not a
-      // separate choice.
+      // A compare-and-set can count as linearized earlier only if it stores the state that it expects, so applying it
+      // now is not a separate choice.
       return kind !== CAS;
     }
     const dead = horizon.lastOf(result) <= event;
     if (result === state || (dead && horizon.lastOf(state) <= event)) {
-      // Apply the write now: it leads to the same or an equivalent state, and can hide more operations.
+      // Apply the write now: it leads to the same or an equivalent state, and can overwrite more pending operations.
       this.#add(TAKE, OWN);
       return true;
     }
@@ -174,10 +173,10 @@ export class Branches {
   }
 
   /**
-   * Returns whether keeping the current state is at least as good as writing a dead state (one that no operation
-   * observes) and hiding all open operations. From a dead state, only operations that are legal in every state can run
-   * until the next write, and those can also run from the current state, each at its return. The exception is that they
-   * may then produce a state that a failed cas rules out.
+   * Returns whether keeping the current state is at least as good as applying a write whose value no operation
+   * observes. After such a write, only operations that are legal in every state can run until the next write. Those
+   * operations can also run from the current state, each at its return, unless they might then produce a state that
+   * makes a failed compare-and-set illegal.
    */
   #canWait(): boolean {
     const { horizon, classes, classOf } = this.#problem;
@@ -197,11 +196,13 @@ export class Branches {
     return true;
   }
 
-  /** Finds the target states: the states in which an operation can make a difference. */
+  /**
+   * Finds the states worth reaching before the returning operation, because they can make a pending operation legal.
+   */
   #aim(kind: number): void {
     const { opaque, horizon, classes, classOf, returnedAt } = this.#problem;
     const position = this.#position;
-    // The result of an update or an attempt depends on the previous state.
+    // The effect of an append-like operation or of a cas of unknown outcome depends on the previous state.
     const shapes = kind === UPDATE && horizon.latestReject > position.event;
     this.#any = opaque || kind === ATTEMPT || shapes;
     this.#round++;
@@ -222,7 +223,8 @@ export class Branches {
         }
       }
     }
-    // The source of an attempt that leads to a target is also a target, if such an attempt may be available now.
+    // If a cas of unknown outcome may be available and stores a state worth reaching, the state that it expects is
+    // worth reaching too.
     const attempts = this.#attemptsTo;
     for (let i = 0; i < this.#targetCount; i++) {
       for (let of = attempts.first(this.#targets[i]!); of >= 0; of = attempts.next(of)) {
@@ -256,8 +258,8 @@ export class Branches {
     const { horizon } = this.#problem;
     const { event } = this.#position;
     const last = horizon.lastOf(state);
-    // A state is useful if an open operation observes it, directly or after appends, or if a later operation may
-    // observe the result of the returning update.
+    // A state is useful if a pending operation observes it, directly or after appends. If the returning operation is
+    // like an append, a later operation that observes the state counts too.
     return (last >= event && horizon.firstOf(state) < event) || (deadlineKind === UPDATE && last > event);
   }
 
@@ -311,7 +313,10 @@ export class Branches {
     }
   }
 
-  /** Adds only the operations of unknown outcome that lead to a target, without scanning possibly thousands more. */
+  /**
+   * Adds as choices the operations of unknown outcome that produce a needed state. Uses an index by state, because
+   * there may be thousands of other such operations.
+   */
   #addUnknownProducers(): void {
     const { classes, lanes } = this.#problem;
     const { state } = this.#position;
@@ -335,9 +340,9 @@ export class Branches {
   }
 
   /**
-   * Returns whether a write of the current state is worth trying. Such a write changes nothing but lets other
-   * operations hide before it. That helps only if there are operations to hide and a state-dependent operation (a cas,
-   * attempt or update) can follow.
+   * Returns whether a write of the current state is worth trying. Such a write changes nothing, but other pending
+   * operations can be linearized just before it and be overwritten. That helps only if there are such operations and an
+   * operation that depends on the state, such as a compare-and-set or an append, can follow.
    */
   #hidesForMore(lane: number, deadlineLane: number): boolean {
     const position = this.#position;

@@ -15,13 +15,13 @@ const NAMELESS = -2;
 
 export class Classes<S, I, O> {
   readonly kind: number[] = [];
-  /** The state that is read or rejected, or the source state of a cas or attempt. */
+  /** For each class of operations, the state that a read returned or a compare-and-set expects. */
   readonly from: number[] = [];
-  /** The state that a write, a cas or an attempt leads to. */
+  /** For each class of operations, the state that a write or a compare-and-set stores. */
   readonly to: number[] = [];
   /** A representative operation, for classes whose result only the model's `step` can compute. */
   readonly sample: (Operation<I, O> | undefined)[] = [];
-  /** For updates: a predicate that returns whether the update may have contributed to a state. */
+  /** For each class of append-like operations, a test for whether the operation may have contributed to a state. */
   readonly shows: (((state: S) => boolean) | undefined)[] = [];
   readonly #byKey = new Map<string, number>();
   /** Open-addressing table keyed by (kind, from, to). Holds the class number plus 1, or 0 for an empty slot. */
@@ -65,8 +65,7 @@ export class Classes<S, I, O> {
       }
       case 'cas':
       case 'attempt': {
-        // Treat a cas of unknown outcome as an attempt: an operation that is always legal, but changes the state only
-        // if the comparison matches.
+        // A compare-and-set of unknown outcome is always legal, but changes the state only if the comparison matches.
         const certain = effect.kind === 'cas' && operation.return !== Infinity;
         const from = this.#states.intern(effect.from);
         return this.#add(certain ? CAS : ATTEMPT, from, this.#states.intern(effect.to), operation);
@@ -98,7 +97,10 @@ export class Classes<S, I, O> {
     }
   }
 
-  /** Like `result`, but returns `NAMELESS` instead of numbering a new state that an update produces. */
+  /**
+   * Returns the state after a step, like `result`. If an append-like operation produces a new state, returns `NAMELESS`
+   * instead of assigning the state a number.
+   */
   peek(state: number, of: number): number {
     return this.kind[of] === UPDATE ? this.#step(state, of, false) : this.result(state, of);
   }

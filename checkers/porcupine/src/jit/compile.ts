@@ -1,19 +1,18 @@
 /**
- * Prepares a partition for the search: sorts events by time, replaces inputs and outputs with classes, and drops
- * operations that cannot affect the verdict.
+ * Prepares a partition for the search: sorts events by time, groups operations with the same effect into classes, and
+ * drops operations that cannot affect the verdict.
  *
- * An *attempt* is a cas of unknown outcome, and a *reject* is a failed cas (`kinds.ts`). Dropping the following
- * operations is sound:
+ * Dropping the following operations is sound:
  * - A read-only operation of unknown outcome. Whether it ran is unobservable.
- * - A write, update or attempt of unknown outcome whose result is never observed (see `Horizon`), unless a reject may
- *   need it. Remove the operation from a linearization, so that the previous state persists. No operation observes its
- *   result, so all operations up to the next write are either writes, updates and attempts, which are legal in any
- *   state, or rejects. Only a reject of the previous state may depend on the removed operation.
+ * - A write, append or compare-and-set (cas) of unknown outcome whose result is never observed (see `Horizon`), unless
+ *   a failed cas may need it. Without the operation, the previous state persists. Every operation up to the next write
+ *   is either legal in any state or a failed cas, so only a failed cas that expected the previous state can become
+ *   illegal.
  *
  *       w(1) ok · w?(2) · cas(1→3) failed        valid only because of w?(2)
  *
- *   Each such operation that is needed serves a different reject. So with r rejects, r interchangeable operations
- *   are enough. The r called first are kept, because they are available whenever the others are.
+ *   Each such operation that is needed serves a different failed cas. So if r cas operations failed, r interchangeable
+ *   operations are enough. The r called first are kept, because they are available whenever the others are.
  */
 import type { Budget } from '../budget.ts';
 import { Classes } from './classes.ts';
@@ -25,7 +24,7 @@ import type { Given, Model, Operation } from '../model.ts';
 import { StateTable } from '../states.ts';
 import type { History } from '../zones/history.ts';
 
-/** Class of a dropped operation. */
+/** The `classOf` entry of an operation that is left out of the search. */
 const NO_CLASS = -1;
 
 /** The numeric form of a partition, which is all that the search uses. Operations are identified by position. */
@@ -52,8 +51,8 @@ export interface Problem {
   >;
   readonly demand: Demand;
   /**
-   * For each class of unknown outcome: the first call and the last return among the operations that may observe its
-   * effect.
+   * For each class of operations of unknown outcome: the first call and the last return among the operations that may
+   * observe its effect.
    */
   readonly seen: ReadonlyMap<number, { readonly first: number; readonly last: number }>;
   /** True if some operation's behavior is known only through `step`, which disables lookahead. */
@@ -196,8 +195,8 @@ function dropUnseen(columns: Columns, seen: Seen, { kind, from }: Problem['class
   for (let i = 0; i < classOf.length; i++) {
     const of = classOf[i]!;
     if (end[i] === Infinity && seen.get(of)!.last < 0) {
-      // Group interchangeable operations: any two unobserved writes, any two unobserved updates, or two attempts from
-      // the same state.
+      // Group interchangeable operations: any two unobserved writes, any two unobserved append-like operations, or two
+      // cas operations of unknown outcome that expect the same state.
       const alike = kind[of] === ATTEMPT ? from[of]! : -kind[of]!;
       const before = kept.get(alike) ?? 0;
       kept.set(alike, before + 1);
@@ -210,7 +209,7 @@ function dropUnseen(columns: Columns, seen: Seen, { kind, from }: Problem['class
 
 /**
  * Merges all unobserved writes of unknown outcome into one class, because no operation can distinguish their results.
- * Does the same for updates.
+ * Does the same for append-like operations.
  */
 function mergeUnseen({ classOf, return: end }: Columns, seen: Seen, kind: readonly number[]): void {
   if (!isAnyUnseen(seen)) return;

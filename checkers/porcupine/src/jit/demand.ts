@@ -4,7 +4,7 @@
  * Suppose that an operation not yet called will read 1. If no operation that may still take effect leads to 1, then any
  * order that leaves state 1 now will fail, however distant the read is:
  *
- *     w(1) ok · w(2) |-------| ·········· r → 1       w(2) can only have hidden before w(1)
+ *     w(1) ok · w(2) |-------| ·········· r → 1       w(2) must be linearized before w(1)
  *
  * With updates such as appends, a read of a state also needs the state's *lineage*: the earlier states from which
  * updates derived it, back to the last write. An operation that leads to any state in the lineage may still produce the
@@ -16,18 +16,18 @@ import type { Horizon, Observed } from './horizon.ts';
 
 const NEVER = -1;
 const UNSET = -2;
-/** Supplier values for no operation and for more than one operation. */
+/** Sentinels for a state that no operation produces, and for a state that several operations produce. */
 const NO_SUPPLIER = -1;
 const SEVERAL = -2;
 
 export class Demand {
-  /** For each state, the last call of a known operation that reads the state or is a cas from the state. */
+  /** For each state, the last call of a completed read or successful compare-and-set that found the state. */
   readonly #called: Int32Array;
-  /** Like `#called`, but also covering the states that updates alone can derive from the state. */
+  /** For each state, the last call of an operation that needs the state or a state derived from it by appends. */
   readonly #due: Int32Array;
-  /** For each state, the last return of an operation that leads to any state in its lineage, including itself. */
+  /** For each state, the last return of an operation that stores the state or a state from which appends lead to it. */
   readonly #supplied: Int32Array;
-  /** For each state, the only operation that leads to any state in its lineage, including itself. */
+  /** For each state, the only operation that stores the state or a state from which appends lead to it. */
   readonly #supplier: Int32Array;
   readonly #horizon: Pick<Horizon<unknown, unknown, unknown>, 'parentOf'>;
 
@@ -53,7 +53,8 @@ export class Demand {
       }
       if (kind[of] !== WRITE && kind[of] !== CAS && kind[of] !== ATTEMPT) continue;
       source[to[of]!] = 1;
-      // Skip writes of unknown outcome if the history has no updates: `Foresight` counts those writes itself.
+      // Skip writes of unknown outcome if the history has no append-like operations: `Foresight` counts those writes
+      // itself.
       if (kind[of] === WRITE && !horizon.updates && operations.laneOf[i]! < 0) continue;
       direct[to[of]!] = Math.max(direct[to[of]!]!, operations.returnedAt[i]!);
       this.#supplier[to[of]!] = both(this.#supplier[to[of]!]!, i);
@@ -64,7 +65,7 @@ export class Demand {
     }
   }
 
-  /** Returns the last call of an operation that needs the state, or a state derived from it by updates alone. */
+  /** Returns the last call of an operation that needs the state, or a state derived from it by appends alone. */
   dueUntil(state: number): number {
     return this.#due[state] ?? NEVER;
   }
@@ -75,13 +76,17 @@ export class Demand {
   }
 
   /**
-   * Returns the only operation that leads to the state or its lineage, or a negative number if not exactly one does.
+   * Returns the only operation that stores the state or a state from which appends lead to it. Returns a negative
+   * number if there is no such operation or more than one.
    */
   supplierOf(state: number): number {
     return this.#supplier[state] ?? NO_SUPPLIER;
   }
 
-  /** Returns whether every operation that could lead to the state or its lineage returned at or before `event`. */
+  /**
+   * Returns whether all operations that store the state, or a state from which appends lead to it, returned at or
+   * before `event`.
+   */
   isExhausted(state: number, event: number): boolean {
     return (this.#supplied[state] ?? NEVER) <= event;
   }

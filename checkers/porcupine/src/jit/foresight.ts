@@ -2,9 +2,6 @@
  * Detects dead ends of the linearizability search early: choices after which a later operation can never be linearized,
  * because the state that it needs can no longer be produced (`demand.ts`). Without this lookahead the search would fail
  * only at that operation's return, after trying everything in between.
- *
- * An *update* derives a state from the previous one, as an append does, and a state's *lineage* is the states that it
- * derives from. An *attempt* is a cas of unknown outcome.
  */
 import { CAS, READ, UPDATE, WRITE } from '../kinds.ts';
 import type { Problem } from './compile.ts';
@@ -60,8 +57,8 @@ export class Foresight {
   /**
    * Returns whether the current configuration is a dead end. If a future operation needs the current state and the
    * state cannot recur, the state must persist until that operation's call, so every operation that returns before the
-   * call must already be done. If the future operation needs a state derived by updates, only updates may change the
-   * state until the call, and reads can see only the results of those updates.
+   * call must already be linearized. If the future operation needs a state derived by operations such as append, only
+   * those operations may change the state until the call, and reads can see only their results.
    */
   isDeadEnd(): boolean {
     const { opaque, demand, returnedAt, classes, classOf } = this.#problem;
@@ -78,7 +75,7 @@ export class Foresight {
         if (returnedAt[operation]! >= due) continue;
         if (returnedAt[operation]! < called) return true;
         const kind = classes.kind[classOf[operation]!]!;
-        // A write or a cas would replace the needed state. An attempt might not, because its comparison may fail.
+        // A write or a cas would replace the needed state. A cas of unknown outcome may have failed instead.
         if (kind === WRITE || kind === CAS) return true;
         if (kind === READ && !this.#leadsTo(state, classes.from[classOf[operation]!]!)) return true;
       }
@@ -89,15 +86,15 @@ export class Foresight {
   #mayLeave(choice: number, kind: number, lane: number): boolean {
     const { demand, horizon } = this.#problem;
     const { state, event } = this.#position;
-    // Count the returning operation as a possible producer of the state, unless this choice linearizes it. With updates
-    // it counts even then, because it may lead to another state of the lineage.
+    // Count the returning operation as a possible producer of the state, unless this choice linearizes it. With appends
+    // it counts even then, because it may store a state from which appends lead to this state.
     const until = choice !== TAKE || horizon.updates ? event - 1 : event;
     if (!this.#isLastTime(state, until)) return true;
     const result = this.#position.resultOf(choice);
     if (result === state) return true;
     const due = demand.dueUntil(state);
-    // The update is harmless if the same future operation also needs its result. Calls have unique positions, so equal
-    // positions identify the same operation.
+    // An append-like operation is harmless if the same future operation also needs its result. Calls have unique
+    // positions, so equal positions identify the same operation.
     if (due > event && !(kind === UPDATE && demand.dueUntil(result) === due)) return false;
     return !this.#isAwaited(state, lane);
   }
@@ -133,7 +130,7 @@ export class Foresight {
     return writer !== NONE && this.#position.used[writer]! < this.#writes[state]!;
   }
 
-  /** Returns whether an open operation outside lane `except` is legal only in this state. */
+  /** Returns whether a pending operation, other than the one in slot `except`, is legal only in this state. */
   #isAwaited(state: number, except: number): boolean {
     const position = this.#position;
     const { classes, classOf } = this.#problem;

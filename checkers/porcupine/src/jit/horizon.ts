@@ -8,9 +8,9 @@
  *
  *     w(1) ok · w(2) ok · w(3) ok · r → 3      after w(2), it is irrelevant whether w(1) or w(2) came last
  *
- * A state is also observed through the states that it can become. With updates, a read of `ab` observes `a`, because an
- * append of `b` may come in between. This is why models have a `lineage`. Likewise, an attempt from 1 to 2 makes a read
- * of 2 an observer of 1.
+ * A state is also observed through the states that it can become. A read of `ab` observes `a`, because an append of `b`
+ * may come in between. `Model.lineage` lists such earlier states. Likewise, a cas from 1 to 2 of unknown outcome makes
+ * a read of 2 an observer of 1.
  */
 import type { Budget } from '../budget.ts';
 import type { Classes } from './classes.ts';
@@ -32,14 +32,14 @@ export interface Observed {
 }
 
 export class Horizon<S, I, O> {
-  /** For each state, the first call and the last return among its observers. */
+  /** For each state, the first call and the last return among the operations that observe the state. */
   readonly first: number[] = [];
   readonly last: number[] = [];
   /** For each state, the last return of a failed cas that expected the state. */
   readonly lastReject: number[] = [];
   /** The maximum of `lastReject` over all states. */
   latestReject = NEVER;
-  /** True if the history has updates and the model provides a lineage. */
+  /** True if the history has operations such as append and the model lists a state's predecessors (`lineage`). */
   readonly updates: boolean;
   readonly #parent: number[] = [];
   #leaves: readonly number[] | undefined;
@@ -70,7 +70,7 @@ export class Horizon<S, I, O> {
     this.#followAttempts(classes);
   }
 
-  /** The return of the last observer, or -1. */
+  /** Returns the event position of the last return of an operation that observes the state, or -1. */
   lastOf(state: number): number {
     return this.last[state] ?? NEVER;
   }
@@ -83,7 +83,7 @@ export class Horizon<S, I, O> {
     return this.lastReject[state] ?? NEVER;
   }
 
-  /** Returns the state before the last update, or -1 if there is none or the lineage was not computed. */
+  /** Returns the state from which one append-like operation leads to `state`, or -1 if none is known. */
   parentOf(state: number): number {
     return this.#parent[state] ?? NO_PARENT;
   }
@@ -105,7 +105,7 @@ export class Horizon<S, I, O> {
     return window;
   }
 
-  /** Returns the observed states that are not in the lineage of another observed state. */
+  /** Returns the observed states from which no other observed state is derived by operations such as append. */
   #furthest(): readonly number[] {
     if (this.#leaves === undefined) {
       const hasChild = new Set(this.#parent);
@@ -129,7 +129,10 @@ export class Horizon<S, I, O> {
     }
   }
 
-  /** Numbers the states of a lineage and links their parents, stopping at the first state seen before. */
+  /**
+   * Numbers the earlier states from which appends derived `state`, and links each to its predecessor. Stops at the
+   * first state seen before.
+   */
   #seed(state: number): void {
     let child = NO_PARENT;
     for (const ancestor of this.#lineage!(this.#states.get(state))) {

@@ -61,7 +61,8 @@ class Jit<S, I, O> implements Algorithm {
   }
 
   /**
-   * Returns the numeric history, or undefined if it is unavailable or has appends, which rows do not fully describe.
+   * Returns the history in numeric form, or undefined if that form is unavailable or the history has appends, which the
+   * numeric form does not fully describe.
    */
   #history(): History<S, I, O> | undefined {
     const read = this.#read?.();
@@ -69,7 +70,10 @@ class Jit<S, I, O> implements Algorithm {
   }
 }
 
-/** Converts try counts by class to counts by id, using the first operation of unknown outcome of each class. */
+/**
+ * Returns how often the search tried each group of interchangeable operations of unknown outcome, keyed by the id of
+ * the group's first operation.
+ */
 function triesById<S, I, O>(compiled: Compiled<S, I, O>, tries: Float64Array): ReadonlyMap<number, number> {
   const { classOf } = compiled;
   const first = new Map<number, number>();

@@ -28,7 +28,7 @@ export interface Layout extends Observed {
   readonly lanes: number;
 }
 
-/** Sorts the columns by call, dropping operations with a negative class. */
+/** Sorts the operations by call time, omitting those that a negative `classOf` entry marks as dropped. */
 export function inOrderOfCalls(columns: Columns): Columns {
   const { positions, classOf, call } = columns;
   const order = new Int32Array(positions.length);

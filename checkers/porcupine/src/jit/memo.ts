@@ -2,10 +2,11 @@
  * The set of visited configurations, with a test for whether one of them covers (can do everything of) a new one.
  *
  * A configuration at event `e` is (state, D, K, spent). `spent` counts the operations of unknown outcome that took
- * effect. D is the set of open known operations that are linearized. K, disjoint from D, is the set of operations that
- * may each independently count as linearized or pending, so one configuration represents all those cases. A covers B if
- * every case of B is a case of A (each operation is in A's K, in both D sets, or in neither D nor K of both) and A
- * spent no more than B. For a read-only operation, done is better than pending, so A may have done more of those.
+ * effect. D is the set of pending operations of known outcome that are linearized. K, disjoint from D, is the set of
+ * operations that may each independently count as linearized or pending, so one configuration represents all those
+ * cases. A covers B if every case of B is a case of A (each operation is in A's K, in both D sets, or in neither D nor
+ * K of both) and A spent no more than B. For a read-only operation, linearized is better than pending, so A may have
+ * linearized more of those.
  *
  * Entries are located by the hash of (e, state) and compared exactly.
  */
@@ -41,8 +42,8 @@ export class Memo {
   }
 
   /**
-   * Returns whether a visited configuration covers the given configuration, and adds the given one if not. `pure` holds
-   * the lanes of read-only operations.
+   * Returns whether a visited configuration allows every continuation that the given one allows. If not, records the
+   * given configuration as visited. `pure` is the bit set of pending read-only operations.
    */
   covers(
     e: number,

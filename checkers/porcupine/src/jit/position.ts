@@ -1,16 +1,16 @@
 /**
  * The current position of the search: an event, and a configuration just before that event.
  *
- * A configuration consists of a state, the open known operations that are linearized (`done`), those that may count as
- * either linearized or pending (`either`), and the operations of unknown outcome used so far (`spent`). It represents
- * all concrete configurations obtained by resolving `either`. These rules keep that representation exact:
+ * A configuration consists of a state, the pending operations of known outcome that are linearized (`done`), those that
+ * may count as either linearized or not (`either`), and the operations of unknown outcome used so far (`spent`). It
+ * represents all concrete configurations obtained by resolving `either`. These rules keep that representation exact:
  *
  * - An operation that leaves the current state unchanged may or may not have run here, so it joins `either`.
- * - A write hides whatever ran just before it. So when a write is linearized, every open operation that is legal in any
- *   state may or may not have run before it, and joins `either`.
+ * - A write overwrites whatever ran just before it. So when a write is linearized, every pending operation that is
+ *   legal in any state may or may not have run before it, and joins `either`.
  *
  *       w(1) |------------|
- *       w(2)    |------|         after w(2) the state is 2, and w(1) may be done or pending
+ *       w(2)    |------|         after w(2) the state is 2, and w(1) may or may not be linearized
  *
  * - A read-only operation is linearized as soon as it is legal. Any order that runs it later could run it here with the
  *   same states, so it joins `done`.
@@ -26,7 +26,7 @@ export const PASS = 0;
 /** Choice: the returning operation is linearized now. */
 export const TAKE = 1;
 /**
- * The first choice number that linearizes another operation before the returning one: `LANE + lane` for the open
+ * The first choice number that linearizes another operation before the returning one: `LANE + lane` for the pending
  * operation in that lane (concurrency slot), and `LANE + lanes + class` for an operation of unknown outcome.
  */
 export const LANE = 2;
@@ -38,13 +38,13 @@ export class Position {
   readonly words: number;
   readonly done: Int32Array;
   readonly either: Int32Array;
-  /** Lanes of the open operations that are read-only (`pure`), always legal (`total`), or neither (`partial`). */
+  /** Bit sets of the pending operations that are read-only (`pure`), always legal (`total`), or neither (`partial`). */
   readonly pure: Int32Array;
   readonly total: Int32Array;
   readonly partial: Int32Array;
-  /** The open operation in each lane. */
+  /** The pending operation in each lane (concurrency slot). */
   readonly occupant: Int32Array;
-  /** For each class, how many operations of unknown outcome were called, and how many of those are in `spent`. */
+  /** For each group of interchangeable operations of unknown outcome, how many were called and how many linearized. */
   readonly called: Int32Array;
   readonly used: Int32Array;
   readonly spentTable = new SpentTable();
@@ -97,8 +97,8 @@ export class Position {
       if (choice === TAKE) this.#linearize(classOf[operation]!, -1);
       return;
     }
-    // Choosing another operation first commits to the returning operation being still pending, so remove it from
-    // `either`. The returning operation will be the last one linearized at this event.
+    // Another operation goes first, so the returning operation can no longer count as already linearized. It will be
+    // the last operation linearized at this event.
     const word = lane >> 5;
     this.either[word] = this.either[word]! & ~(1 << (lane & 31));
     if (choice < LANE + lanes) {
@@ -114,7 +114,10 @@ export class Position {
     }
   }
 
-  /** The state that the choice leads to, or NO_STATE, or NAMELESS. */
+  /**
+   * Returns the state that the choice leads to, `NO_STATE` if the choice is illegal, or `NAMELESS` if the state has no
+   * number yet.
+   */
   resultOf(choice: number): number {
     const { classes, classOf, lanes } = this.problem;
     if (choice === PASS) return this.state;
@@ -168,7 +171,7 @@ export class Position {
     }
   }
 
-  /** Returns the result of applying the operation in the lowest of `lanes` to the current state. */
+  /** Returns the state after the pending operation selected by the lowest set bit of `lanes`, without applying it. */
   #here(word: number, lanes: number): number {
     const lane = lowest(word, lanes);
     const { classes, classOf } = this.problem;

@@ -3,9 +3,10 @@
  * not yet linearized) to the next.
  *
  * At each return of an operation that is not linearized, `Branches` lists the choices. The search takes the first and
- * saves the rest. A configuration that is covered by a visited configuration is skipped (`Memo`). Together with the
- * arguments in `Position` and `Branches`, this makes the search complete: it fails only if no linearization exists. The
- * search terminates, because each step advances in time or linearizes one more of finitely many operations.
+ * saves the rest. A configuration is skipped if a visited configuration *covers* it, that is, allows all the same
+ * continuations (`Memo`). Together with the arguments in `Position` and `Branches`, this makes the search complete: it
+ * fails only if no linearization exists. The search terminates, because each step advances in time or linearizes one
+ * more of finitely many operations.
  *
  * A memo entry may cover another configuration while still on the current path. That is sound: if the covered
  * configuration has a run to the end, the covering configuration has a run that is no longer, and its shortest such run
@@ -37,12 +38,12 @@ export class Search {
   /** Frame layout: event, state, spent, length of #choices, start in #pending, then `done` and `either`. */
   readonly #frames = new Stack();
   readonly #frameSize: number;
-  /** The furthest deadline reached by a dead-end path. */
+  /** The furthest event at which a search path failed. */
   #furthest = -1;
   /** A path that ended at `#furthest`, and the number of choices that the current path shares with it. */
   #longest = new Stack();
   #common = 0;
-  /** If true, the search collects paths to the configurations at the furthest deadline. */
+  /** If true, the search collects paths to the configurations at the furthest return reached. */
   readonly #sampling: boolean;
   #sampled = -1;
   #samples: Choices[] = [];
@@ -61,7 +62,10 @@ export class Search {
     this.tries = new Float64Array(problem.classes.size);
   }
 
-  /** The furthest event reached. Earlier events are explained. After a failed search, this event is unexplainable. */
+  /**
+   * The furthest event reached. The history before this event is linearizable. After a failed search, the history
+   * including this event is not.
+   */
   get furthest(): number {
     return Math.max(this.#furthest, this.#position.event);
   }

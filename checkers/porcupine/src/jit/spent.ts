@@ -1,7 +1,7 @@
 /**
- * Interned multisets that count, by class, the operations of unknown outcome that a search configuration has *spent*
- * (linearized). Those operations have no deadline, so of two otherwise equal configurations, the one that spent no more
- * of each class can do anything the other can. `within` tests that order.
+ * Interned multisets that count, by class (group with the same effect), the operations of unknown outcome that a search
+ * configuration has *spent* (linearized). Those operations may take effect at any later time, so of two otherwise equal
+ * configurations, the one that spent no more of each class can do anything the other can. `within` tests that order.
  *
  * All multisets are stored consecutively in one array, because a hundred thousand separate objects would burden the
  * garbage collector. They are located by hash and compared exactly.

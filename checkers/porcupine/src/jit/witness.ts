@@ -1,8 +1,8 @@
 /**
  * Converts the search's choices to a linearization by replaying them and inserting each operation into a linked list.
  *
- * An operation that counted as done is inserted at the point that justified it: right after the operation that led to a
- * state that it does not change, or right before the write that hides it.
+ * The search may count an operation as linearized earlier without saying where. Such an operation is inserted at a
+ * point where it leaves the state unchanged, or right before a write that overwrites its effect.
  */
 import { NO_STATE } from './classes.ts';
 import { ATTEMPT, NOOP, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
@@ -36,17 +36,20 @@ class Walk {
   #tail = HEAD;
   #placed = 0;
   /**
-   * The open operations that may still need a place in the linearization, as a bit set of lanes (concurrency slots).
+   * The pending operations that may still need a place in the linearization, as a bit set of lanes (concurrency slots).
    */
   readonly #open: Int32Array;
   readonly #byLane: Int32Array;
   /**
-   * For each open operation, by lane: the list node after which (or before which) the operation may have run, or
-   * `NONE`.
+   * For each pending operation, by concurrency slot: the list node after which (or before which) the operation may have
+   * run, or `NONE`.
    */
   readonly #behind: Int32Array;
   readonly #before: Int32Array;
-  /** Stacks of called, unused operations of unknown outcome: the top per class, and the entry below each operation. */
+  /**
+   * One linked stack per class of the operations of unknown outcome that were called but not linearized. `#unused`
+   * holds the top of each stack, and `#unusedBefore` the entry below each operation.
+   */
   readonly #unused: Int32Array;
   readonly #unusedBefore: Int32Array;
 
@@ -144,7 +147,8 @@ class Walk {
   }
 
   /**
-   * Updates an open operation for the current state: places it if read-only and legal, or notes that it may have run.
+   * Checks a pending operation against the current state. A read-only operation is linearized if it is legal. Any other
+   * operation is recorded as possibly having run here if it would leave the state unchanged.
    */
   #settle(lane: number): void {
     const { classes, classOf } = this.#problem;

@@ -1,7 +1,7 @@
 /**
  * The effect of an operation in the online checker, as far as currently known. The effect changes once, when the
- * operation returns. Until then, a read may return anything and imposes no constraint, and a cas may succeed or fail
- * (an *attempt*).
+ * operation returns. Until then, a read may return anything and imposes no constraint, and a compare-and-set (cas) may
+ * succeed or fail.
  */
 import { ATTEMPT, CAS, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import { ILLEGAL, type Model } from '../model.ts';
@@ -10,13 +10,13 @@ import type { State, StatePool } from './state-pool.ts';
 export class Action<S> {
   /** Kinds up to and including `PURE` never change the state. */
   readonly kind: number;
-  /** The state that is read or rejected, or the source state of a cas or attempt. */
+  /** The state that a read returned, or that a compare-and-set expects (whatever its outcome). */
   readonly from: State<S> | undefined;
-  /** The state that a write, a cas or an attempt leads to. */
+  /** The state that a write or a compare-and-set stores. */
   readonly to: State<S> | undefined;
-  /** For updates: returns whether the update may have contributed to a state. */
+  /** For an operation such as append: returns whether the operation may have contributed to `state`. */
   readonly shows: ((state: S) => boolean) | undefined;
-  /** Computes the next state, for updates and for operations with no declared effect. */
+  /** Computes the next state with the model's `step`, for operations such as append or with no declared effect. */
   readonly #step: ((state: State<S>) => State<S> | undefined) | undefined;
 
   constructor(
@@ -62,7 +62,7 @@ export class Action<S> {
 }
 
 /**
- * Returns the action of an operation, which is still open if `returned` is undefined. Returns undefined if the
+ * Returns the action of an operation, which is still pending if `returned` is undefined. Returns undefined if the
  * operation imposes no constraint: it is always legal and changes nothing, or it is read-only and may never run.
  */
 export function actionOf<S, I, O>(
@@ -88,7 +88,7 @@ export function actionOf<S, I, O>(
       return new Action(WRITE, undefined, states.intern(effect.state));
     case 'cas':
     case 'attempt': {
-      // A cas that has not returned is an attempt: always legal, but without effect unless the comparison matches.
+      // A compare-and-set that has not returned is always legal, but changes the state only if the comparison matches.
       const kind = effect.kind === 'cas' && returned ? CAS : ATTEMPT;
       return new Action(kind, states.intern(effect.from), states.intern(effect.to));
     }

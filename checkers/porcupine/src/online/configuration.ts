@@ -1,15 +1,16 @@
 /**
- * A configuration is one possible situation at a point in the history: the object's state, the open operations that
+ * A configuration is one possible situation at a point in the history: the object's state, the pending operations that
  * already took effect, and the operations of unknown outcome that took effect (called *spent*).
  *
- * As in `jit/position.ts`, one configuration represents several. An operation marked `EITHER` may count as done or as
- * pending, because it could have run at a point where it made no difference.
+ * As in `jit/position.ts`, one configuration represents several. An operation marked `EITHER` may count as linearized
+ * or not, because it could have run at a point where it made no difference.
  */
 import type { State } from './state-pool.ts';
 import type { UnknownClass } from './unknown.ts';
 
 /**
- * Whether an open operation has taken effect. A configuration stores one of these marks per lane (concurrency slot).
+ * Marks that say whether a running operation is linearized: not yet (`PENDING`), yes (`DONE`), or whichever is needed
+ * later (`EITHER`). A configuration stores one mark per concurrent operation.
  */
 export const PENDING = 0;
 export const DONE = 1;
@@ -25,10 +26,13 @@ export interface Visit<S> {
 /** Immutable, because configurations are shared between points in time. */
 export class Configuration<S> {
   readonly lanes: readonly number[];
-  /** The spent operations of unknown outcome, sorted by class. A class appears once per spent operation. */
+  /**
+   * The operations of unknown outcome that took effect, as a sorted list with one entry per operation. Each entry is
+   * the operation's class: the group of operations with the same effect.
+   */
   readonly spent: readonly UnknownClass<S>[];
   readonly path: Visit<S>;
-  /** True if the state will not be observed again. See `Outlook`. */
+  /** True if lookahead (`Outlook`) shows that no remaining operation observes the state. */
   readonly isDead: boolean;
 
   constructor(lanes: readonly number[], spent: readonly UnknownClass<S>[], path: Visit<S>, isDead = false) {

@@ -7,7 +7,7 @@ import type { UnknownClass } from './unknown.ts';
 
 const MOST = 5;
 
-/** Returns the ids, most expensive first. */
+/** Returns the ids of the operations of unknown outcome that enlarge the search most, in descending order. */
 export function costly<S>(configurations: readonly Configuration<S>[]): readonly number[] {
   const counts = new Map<UnknownClass<S>, number>();
   for (const { spent } of configurations)

@@ -1,21 +1,18 @@
 /**
- * Expands a configuration just before the return of a pending operation into all configurations just after that return.
+ * Computes the configurations that are possible just after an operation returns, from one configuration just before. A
+ * configuration is a state of the object plus a record of which pending operations are already linearized.
  *
  * Operations are linearized just in time (Lowe, "Testing for linearizability", 2017): only at a return, in a batch that
- * ends with the returning operation. Anything that would follow that operation can wait. Within a batch:
+ * ends with the returning operation. Nothing is assumed about future results. Within a batch:
  *
- * - A read-only operation is done as soon as it is legal. An operation that leaves the current state unchanged may have
- *   run here (`EITHER`).
- * - A write hides whatever ran just before it, which may be any open operation that is legal in every state. So a
- *   write, update or attempt that is overwritten before any operation observes it need not be tried: it hides or, if
- *   its outcome is unknown, is omitted.
- * - The remaining candidates lead to a state that an open operation waits for: the state that a read returned, the
- *   source of a cas, or the source of an attempt that leads to such a state. With updates, the ancestors of those
- *   states count too (`Model.lineage`). Every candidate is tried if the returning operation depends on the state in
- *   another way (a reject, an update), or if an operation has no declared effect.
- *
- * `kinds.ts` defines updates, attempts and rejects. There is no lookahead: nothing is assumed about operations that
- * have not returned yet.
+ * - A read-only operation is linearized as soon as it is legal. Any other operation that leaves the current state
+ *   unchanged is marked `EITHER`: it may later count as linearized or as still pending.
+ * - An operation that is legal in every state is not tried if its effect would be overwritten unobserved. It can be
+ *   placed just before the overwriting write instead, or omitted if its outcome is unknown.
+ * - Other operations are tried if they lead toward a state that a pending read returned or a pending compare-and-set
+ *   (cas) expects. The path may include appends (`Model.lineage`) and cas operations of unknown outcome.
+ * - Every operation is tried if the returning operation depends on the state in another way, as a failed cas or an
+ *   append does, or if the model declares no effect for some operation.
  */
 import { ATTEMPT, CAS, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Model } from '../model.ts';
@@ -29,7 +26,7 @@ import type { UnknownClass, UnknownOperations } from './unknown.ts';
 /** Callback that receives a configuration and returns true to stop the expansion. */
 export type Take<S> = (configuration: Configuration<S>) => boolean;
 
-/** Comparing 2 ** COMPARED_PER_STEP configurations counts as one step. */
+/** For the search's work limit, 2 ** COMPARED_PER_STEP comparisons between configurations count as one step. */
 export const COMPARED_PER_STEP = 4;
 
 export class Expansion<S, I> {
@@ -44,7 +41,8 @@ export class Expansion<S, I> {
   #entered: Configuration<S>[] = [];
   #left = 0;
   /**
-   * The states that operations wait for in the current configuration. If `#any` is set, any other state may help too.
+   * The states that the search tries to reach, because they can make a pending read or compare-and-set legal. If `#any`
+   * is set, the search tries all other states too.
    */
   #wanted = new Set<State<S>>();
   #origins: ReadonlySet<unknown> | undefined;
@@ -64,9 +62,9 @@ export class Expansion<S, I> {
   }
 
   /**
-   * Calls `take` with each successor of `from`, most promising first. Some successors may cover others. `steps` limits
-   * the number of configurations entered. Returns false if that limit was exceeded. Unless `exact` is set, some
-   * successors that are expensive to find are skipped.
+   * Calls `take` with each configuration that can follow `from` once the operation `deadline` has returned, most
+   * promising first. Some of these configurations may be redundant. Returns false if the search needed more than
+   * `steps` steps. Unless `exact` is set, configurations that are expensive to find may be skipped.
    */
   run(
     from: Configuration<S>,
@@ -85,12 +83,15 @@ export class Expansion<S, I> {
     return this.#left >= 0;
   }
 
-  /** Number of unused steps. */
+  /** The number of search steps that the last `run` left unused. */
   get left(): number {
     return Math.max(0, this.#left);
   }
 
-  /** Explores a configuration. Returns true if the expansion should stop. */
+  /**
+   * Searches depth-first from `from` for ways to linearize the returning operation. Returns true if the callback or the
+   * step limit stopped the search.
+   */
   #enter(from: Configuration<S>): boolean {
     const { lane, action } = this.#deadline;
     const mark = from.lanes[lane] ?? PENDING;
@@ -109,7 +110,8 @@ export class Expansion<S, I> {
     this.#left -= 1 + (this.#entered.length >> COMPARED_PER_STEP);
     if (this.#left < 0) return true;
     this.#entered.push(from);
-    // Choosing another operation first commits to the returning operation being still pending.
+    // The candidates are linearized before the returning operation, so that operation can no longer count as already
+    // linearized.
     const before = mark === EITHER ? from.withLane(lane, PENDING) : from;
     return this.#candidates(before).some((candidate) => this.#enter(candidate));
   }
@@ -125,7 +127,7 @@ export class Expansion<S, I> {
     });
     for (const one of this.#unknownCandidates()) {
       if (found.length > this.#left) {
-        // An exact expansion must not skip candidates, so report that the step limit was exceeded.
+        // An exhaustive search must not skip candidates, so report that the step limit was exceeded.
         if (this.#exact) this.#left = -1;
         break;
       }
@@ -161,8 +163,8 @@ export class Expansion<S, I> {
   }
 
   #helps(from: Configuration<S>, { kind }: Action<S>, next: State<S>, lane: number): boolean {
-    // An operation that leaves the state unchanged already counts as possibly done. Applying it is useful only if it is
-    // a write that hides other operations.
+    // An operation that leaves the state unchanged can already count as linearized. Applying it helps only if it is a
+    // write, because other pending operations can then be placed just before the write and be overwritten.
     if (next === from.state && (kind !== WRITE || !this.#wouldHide(from, lane))) return false;
     if (this.#any || kind === CAS || this.#wanted.has(next)) return true;
     if (this.#anyLive && !this.#isDead(next, from.lanes)) return true;
@@ -208,7 +210,11 @@ export class Expansion<S, I> {
     return outlook?.isDead(state, lanes, at, at) === true;
   }
 
-  /** Returns whether an operation can hide before a write. An open attempt cannot: its result may reveal its effect. */
+  /**
+   * Returns whether a pending operation can be linearized just before a write, which overwrites its effect. The
+   * operation must be legal in every state. A compare-and-set that is still running does not qualify, because its
+   * result may reveal the state that it found.
+   */
   #hides({ status }: OnlineOperation<S, I>, action: Action<S>): boolean {
     return action.isTotal && (action.kind !== ATTEMPT || status !== 'open');
   }
@@ -227,13 +233,13 @@ export class Expansion<S, I> {
       switch (action.kind) {
         case READ:
         case CAS:
-          // Search for a way to the state that the cas expects even if the cas is legal now, because a longer way may
-          // linearize more operations.
+          // Try to reach the required state even if the operation is legal now, because a path that leaves the state
+          // and comes back may linearize more operations.
           wanted.add(action.from!);
           break;
         case REJECT:
-          // A failed cas becomes legal after any state change. Search for one unless the returning operation itself
-          // changes the state.
+          // A failed compare-and-set is legal in every state but the one it expected, so any state change may help. No
+          // extra change is needed if the returning operation itself changes the state.
           if (isDeadline || this.#deadline.action!.result(state) === state) this.#any = true;
           break;
         case PURE:
@@ -258,8 +264,9 @@ export class Expansion<S, I> {
   }
 
   /**
-   * Widens the search for a returning update. Its result depends on the previous state, but that matters only if an
-   * operation will observe the result.
+   * Widens an exhaustive search when the returning operation derives its new state from the previous state, as an
+   * append does. The search then tries every previous state or, if lookahead shows that this is enough, only the states
+   * that some operation will observe.
    */
   #aimOfUpdate(state: State<S>, action: Action<S>): void {
     if (!this.#exact) return;
@@ -269,7 +276,10 @@ export class Expansion<S, I> {
     else this.#any = true;
   }
 
-  /** Adds to `#wanted` the source of every attempt whose target is wanted. */
+  /**
+   * Extends the set of states that the search tries to reach (`#wanted`). If a compare-and-set of unknown outcome would
+   * write a state in the set, the state that it expects is added too.
+   */
   #reachBack(): void {
     const wanted = this.#wanted;
     // Set iteration also visits the entries that are added during the loop.
@@ -282,7 +292,11 @@ export class Expansion<S, I> {
     }
   }
 
-  /** Like `#reachBack`, but also follows the lineage of each wanted state, for histories with updates. */
+  /**
+   * Extends the set of states that the search tries to reach, for histories with operations such as append. Records in
+   * `#origins` the earlier states from which appends can lead to a state in `#wanted`. If a compare-and-set of unknown
+   * outcome would write such an earlier state, the state that it expects is added to `#wanted`.
+   */
   #growBack(lineage: (state: S) => Iterable<S>): void {
     const wanted = this.#wanted;
     const origins = new Set<unknown>();

@@ -1,11 +1,11 @@
 /**
- * The possible configurations at one point in time, excluding those that another configuration covers.
+ * The configurations (state plus linearized operations) that are possible at one point in time, without redundant ones.
+ * A configuration is redundant if another one *covers* it, that is, allows all the same continuations.
  *
- * A configuration covers another with the same state if each open operation is at least as advanced and no more
- * operations of unknown outcome are spent. `EITHER` is as good as both other marks, and a read-only operation is better
- * done than pending. A configuration also covers one whose only advantage is a state reached by spending a write of
- * unknown outcome, because it can spend that write later, when an operation needs the state. See `Outlook` for further
- * rules.
+ * A covers B if both have the same state, A used no operation of unknown outcome that B did not use, and they agree on
+ * which pending operations are linearized. A may differ by marking an operation `EITHER`, or by having linearized a
+ * read-only operation. The states may differ if B used an extra write of unknown outcome that stores B's state, because
+ * A can use that write later. See `Outlook` for further rules.
  */
 import { ATTEMPT, UPDATE } from '../kinds.ts';
 import { DONE, EITHER, PENDING, spendsNoMore, type Configuration } from './configuration.ts';
@@ -63,8 +63,9 @@ export class Frontier<S, I> {
 }
 
 /**
- * Values of a setting that says which operations may be pending in the covering configuration although they are done in
- * the covered one.
+ * Settings for comparing two configurations. They say which operations the better configuration may still have to
+ * linearize although the other has linearized them: none, only those that keep an unobserved state unobserved, or all
+ * that are legal in every state.
  */
 const NOTHING = 0;
 const WHAT_LEAVES_IT_DEAD = 1;

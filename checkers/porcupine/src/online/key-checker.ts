@@ -1,25 +1,26 @@
 /**
- * Checks one key while its history grows.
+ * Checks the linearizability of one key while its history grows.
  *
  * An operation's result is known only at its return, but may constrain any time since its call. So the checker keeps
- * two sets of configurations. `#base` is exact: all configurations at an earlier point, whose open operations have all
- * been resolved since. The events after that point are stored too. `#front` is a subset of the current configurations.
- * While the front is not empty, the history is linearizable. If the front becomes empty, the recent events are replayed
- * with the results known by now: first with a narrow search from the call of the returning operation, and if that fails
- * too, exactly from the base. If no configuration survives the exact replay, no linearization exists.
+ * two sets of configurations (a state plus the operations linearized so far). The *base* is a checkpoint: all
+ * configurations at an earlier point, whose pending operations have all ended since. The events after that point are
+ * stored too. The *front* is a subset of the current configurations. While the front is not empty, the history is
+ * linearizable. If the front becomes empty, the stored events are replayed with the results known by now: first with a
+ * narrow search from the call of the returning operation, then with an exact (exhaustive) search from the base. If no
+ * configuration survives the exact search, no linearization exists.
  *
  *     base ──exact──────────────────────────▶┐
  *            |  |  | call r |  |  |  | return r → 3
  *                  └─narrow─────────▶ front
  *
- * The base advances at most to the call of the oldest open operation, and preferably to an earlier read, which leaves
- * few configurations (`Outlook`). So memory use depends on how much happens while one operation is open, not on the
- * length of the history. An operation that stays open too long is treated as having an unknown outcome. That only
- * allows more linearizations, so reported violations remain real. But if the operation returns after all, its result is
- * unchecked and the verdict is at best `unknown`.
+ * The base advances at most to the call of the oldest pending operation, and preferably to an earlier read, which
+ * leaves few configurations (`Outlook`). So memory use depends on how much happens while one operation is pending, not
+ * on the length of the history. An operation that stays pending too long is treated as having an unknown outcome. That
+ * only allows more linearizations, so reported violations remain real. But if the operation returns after all, its
+ * result is unchecked and the verdict is at best `unknown`.
  *
- * Operations whose outcome stays unknown are only counted (see `UnknownOperations`). Because the base is exact, an
- * operation that is spent in every base configuration is spent in every linearization.
+ * Operations whose outcome stays unknown are only counted (see `UnknownOperations`). Because the base is complete, an
+ * operation that took effect in every base configuration took effect in every linearization.
  */
 import type { Keys } from '../key.ts';
 import type { Model } from '../model.ts';
@@ -39,9 +40,12 @@ const DEFAULT_MEMORY = 2 ** 26;
 const DEFAULT_CONFIGURATIONS = 2000;
 const NARROW: Extent = { width: 16, steps: 64, exact: false };
 const DEFAULT_CHUNK = 64;
-/** How many chunks of events may accumulate while the checker waits for a read that makes advancing the base cheap. */
+/**
+ * How many chunks of events may accumulate while the checker waits for a read. A read limits the possible states, which
+ * makes a checkpoint cheap to compute.
+ */
 const PATIENCE = 8;
-/** Step allowance of the exact search: the amount added per event, and the maximum that can accumulate. */
+/** Work budget of the exhaustive search: the steps added per event, and the most steps that can accumulate. */
 const EFFORT = 200;
 const MOST_EFFORT = 200_000;
 const SWEEP_AT_LEAST = 256;
@@ -67,7 +71,7 @@ export class KeyChecker<S, I, O> {
   #base: readonly Configuration<S>[];
   #front: readonly Configuration<S>[];
   #explained = 0;
-  /** Number of stored events at which the checker next tries to advance the base. */
+  /** Number of stored events at which the checker next tries to advance its checkpoint (`#base`). */
   #moveAt: number;
   #sweepAt = SWEEP_AT_LEAST;
   #ended: Ended | undefined;
@@ -165,7 +169,9 @@ export class KeyChecker<S, I, O> {
     if (!this.#ended && this.#recent.length >= this.#moveAt) this.#moveBase();
   }
 
-  /** Replays the recent events, because the result of `operation` contradicts every configuration in the front. */
+  /**
+   * Searches the stored events again, because the result of `operation` contradicts every configuration being tracked.
+   */
   #again(operation: OnlineOperation<S, I>): void {
     const recent = this.#recent;
     if (operation.before.length > 0) {
@@ -192,8 +198,8 @@ export class KeyChecker<S, I, O> {
   }
 
   /**
-   * Advances the base, so that earlier events can be discarded. Moves it to the last read that limits the possible
-   * states or, if there is none, to the oldest open call.
+   * Advances the checkpoint (`#base`), so that earlier events can be discarded. The new position is the last read that
+   * limits the possible states or, if there is none, the call of the oldest pending operation.
    */
   #moveBase(): void {
     const recent = this.#recent;
@@ -220,7 +226,7 @@ export class KeyChecker<S, I, O> {
     }
     recent.unwind();
     if (this.#ended) return;
-    // The front is a subset of what the base leads to, so an empty base would be a bug.
+    // Every current configuration descends from the checkpoint, so an empty checkpoint would be a bug.
     if (this.#base.length === 0) throw new Error('the base has no configuration, although the front has one');
     recent.drop(target);
     this.#moveAt = Math.max(this.#chunk, recent.length * 2);
@@ -237,8 +243,8 @@ export class KeyChecker<S, I, O> {
   }
 
   /**
-   * Discards the operations of unknown outcome that took effect in every base configuration, and therefore in every
-   * linearization.
+   * Discards the operations of unknown outcome that took effect in every configuration of the checkpoint (`#base`), and
+   * therefore in every linearization.
    */
   #settleSpent(): void {
     const [first, ...others] = this.#base;
@@ -252,8 +258,8 @@ export class KeyChecker<S, I, O> {
     }
     if (settled.size === 0) return;
     this.#base = this.#base.map((configuration) => without(configuration, settled)!);
-    // Drop the front configurations in which the discarded operations did not take effect. Another configuration covers
-    // each of them, and the front need not be complete.
+    // Drop the current configurations in which the discarded operations did not take effect. These configurations are
+    // redundant, and `#front` need not be complete.
     this.#front = this.#front.flatMap((configuration) => without(configuration, settled) ?? []);
     for (const open of this.#recent.open) if (open) open.before = [];
     for (const [one, count] of settled) {
@@ -301,13 +307,13 @@ export class KeyChecker<S, I, O> {
       this.#endUnknown('memory', costly(this.#base));
       return;
     }
-    // Treat the oldest open operations as having an unknown outcome, so that the base can advance.
+    // Treat the oldest pending operations as having an unknown outcome, so that old events can be discarded.
     this.#moveAt = Infinity;
     for (const open of oldest) if (open) this.giveUp(open);
     this.#moveAt = this.#recent.length;
   }
 
-  /** Records that an operation was resolved after the checker had given up on its outcome. */
+  /** Records that an operation returned or failed after the checker had treated its outcome as unknown. */
   #tooLate({ id }: OnlineOperation<S, I>): void {
     this.#late ??= {
       kind: 'late',
@@ -338,7 +344,10 @@ function cut<S>(path: Visit<S>, before: number): void {
   visit.previous = undefined;
 }
 
-/** Removes `settled` from a configuration's spent operations. Returns undefined if not all of them were spent. */
+/**
+ * Removes `settled` from the operations of unknown outcome that took effect in a configuration. Returns undefined if
+ * some operation in `settled` did not take effect there.
+ */
 function without<S>(
   { lanes, spent, path }: Configuration<S>,
   settled: ReadonlyMap<UnknownClass<S>, number>,

@@ -22,10 +22,11 @@ export interface OnlineChecker<I = unknown, O = unknown> {
    * continue to be checked. Throws `MalformedHistory` if the event cannot come next.
    */
   push(event: OnlineEvent<I, O>): OnlineViolation | undefined;
-  /** Returns the verdict for the events so far. Open operations count as having an unknown outcome. */
+  /** Returns the verdict for the events so far. Pending operations count as having an unknown outcome. */
   verdict(): OnlineVerdict;
   /**
-   * Returns counts of retained objects. They depend on the open and unknown operations, not on the history's length.
+   * Returns counts of retained objects. They depend on the pending operations and those of unknown outcome, not on the
+   * history's length.
    */
   held(): { readonly configurations: number; readonly states: number; readonly events: number };
 }

@@ -4,7 +4,7 @@ import type { Configuration } from './configuration.ts';
 import type { UnknownClass } from './unknown.ts';
 
 export type Status =
-  /** Called and not yet resolved. */
+  /** Called, with no return, failure or unknown outcome reported yet. */
   | 'open'
   | 'returned'
   /** The operation may take effect at any time, or never. */
@@ -15,22 +15,22 @@ export type Status =
 export class OnlineOperation<S, I> {
   readonly id: number;
   readonly input: I;
-  /** A slot that no other open operation of the same key shares. */
+  /** A slot number that no other pending operation on the same key shares. */
   readonly lane: number;
   /** Position of the call among the key's events. */
   readonly call: number;
   status: Status = 'open';
-  /** Position of the event that resolved the operation. */
+  /** Position of the event that reported the operation's return, failure or unknown outcome. */
   end = Infinity;
-  /** The action assumed while the operation was open. */
+  /** The effect that was assumed before the operation's result was known. */
   readonly asked: Action<S> | undefined;
-  /** The action as currently known. */
+  /** The operation's effect as currently known, or undefined if the operation imposes no constraint. */
   action: Action<S> | undefined;
-  /** The operation's class, if its outcome is unknown and it may change the state. */
+  /** The group of operations with the same effect. Set if the outcome is unknown and the state may change. */
   unknown: UnknownClass<S> | undefined;
   /**
    * Some of the search configurations just before the call, from which a replay can start. Kept only while the
-   * operation is open.
+   * operation is pending.
    */
   before: readonly Configuration<S>[];
 

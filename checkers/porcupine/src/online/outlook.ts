@@ -1,20 +1,19 @@
 /**
- * Lookahead for replays. A second pass over the recent events knows which states will be observed, up to some event. A
- * state is *dead* if neither the state nor any state derived from it by updates is observed again. All dead states are
- * equivalent until they are overwritten.
+ * Lookahead for replaying stored events: up to some event, the states that operations will observe are already known. A
+ * state is *dead* if no remaining operation observes the state or a state derived from it, for example by appends. All
+ * dead states are equivalent until they are overwritten.
  *
- * - A dead state satisfies every *reject* (failed cas), and no read or cas. An update of a dead state gives another
- * dead state.
- * - If no rejected state can occur, any state is as good as a dead state. Operations that run in a dead state before it
- *   is overwritten are legal in every state, so they can run in the other state too. Operations that are done or hidden
- *   in the dead state can run visibly in the other state.
- * - If nothing is rejected at all, a write of a state that is no longer observed is better done than pending: a run
- *   that includes the write is also a run without it.
+ * - In a dead state, every failed compare-and-set (cas) is legal, and no read or successful cas is. Appending to a dead
+ *   state gives another dead state.
+ * - If no state that a failed cas expected can occur, any state is as good as a dead state. The operations that run
+ *   before the dead state is overwritten are then legal in the other state too.
+ * - If no failed cas remains, a write of a dead state is better linearized than pending, because any continuation that
+ *   includes the write is also legal without the write.
  *
- * To decide the events so far, the current knowledge is complete. To compute the configurations at an earlier point
- * regardless of future events, the outlook needs a read that was called after that point and returned before the oldest
- * open call. Every operation called before the read's return is then resolved. A state that none of those operations
- * observes must be overwritten before the read takes effect, because the read saw a different state.
+ * A verdict on the events so far needs no further knowledge. A checkpoint must also hold for all future events. That
+ * requires a read that was called after the checkpoint and returned before the oldest pending call. Every operation
+ * called before the read's return has then ended. A state that none of those operations observes must be overwritten
+ * before the read takes effect, because the read saw a different state.
  */
 import { ATTEMPT, CAS, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Model } from '../model.ts';
@@ -25,11 +24,11 @@ import type { RecentEvents } from './recent.ts';
 import type { State, StatePool } from './state-pool.ts';
 import type { UnknownClass, UnknownOperations } from './unknown.ts';
 
-/** An operation that observes a state, and the interval during which the operation is open. */
+/** An operation that observes a state, and the interval during which the operation is pending. */
 interface Observer {
   /**
    * The observer's lane (concurrency slot), by which a configuration records whether the observer took effect.
-   * `NO_LANE` in histories with updates, which have too many observers to track.
+   * `NO_LANE` in histories with operations such as append, which have too many observers to track.
    */
   readonly lane: number;
   readonly call: number;
@@ -46,7 +45,7 @@ export class Outlook<S, I> {
   /** For each state, the last event at which a failed cas expects the state or a state derived from it. */
   readonly #rejected: ReadonlyMap<State<S>, number>;
   readonly #lastReject: number;
-  /** Lazily computes the updates of unknown outcome that may have contributed to an observed state. */
+  /** Lazily finds the append-like operations of unknown outcome that may have contributed to an observed state. */
   readonly #shown: () => ReadonlySet<UnknownClass<S>>;
 
   private constructor(
@@ -65,8 +64,8 @@ export class Outlook<S, I> {
   }
 
   /**
-   * Builds the outlook for deciding all recent events or, if `settled` is given, for computing the configurations at a
-   * point before that event. All operations called before `settled` must be resolved, and the cursor must be at the
+   * Builds the lookahead for checking all stored events or, if `settled` is given, for computing a checkpoint before
+   * that event. All operations called before `settled` must have ended, and the cursor of `recent` must be at the
    * start. Returns undefined if no lookahead is possible.
    */
   static of<S, I>(
@@ -103,8 +102,8 @@ export class Outlook<S, I> {
     const grown = (state: State<S>): State<S>[] =>
       Array.from(model.lineage!(state.value), (origin) => states.intern(origin));
     /**
-     * Returns the state and its ancestors, stopping at the first one that already has an observer that ends at least as
-     * late.
+     * Returns the state and the earlier states from which operations such as append derived it, nearest first. Stops
+     * before the first state that is already known to be observed until `end` or later.
      */
     const origins = (state: State<S>, { end }: Observer): State<S>[] => {
       const found: State<S>[] = [];
@@ -128,12 +127,15 @@ export class Outlook<S, I> {
     return new Outlook(limit, recent.open, observers, rejected, shown);
   }
 
-  /** Returns the updates of unknown outcome that may have contributed to an observed state. */
+  /** Returns the append-like operations of unknown outcome that may have contributed to an observed state. */
   shown(): ReadonlySet<UnknownClass<S>> {
     return this.#shown();
   }
 
-  /** Returns whether the state has no observer at or after `since`. Observers that are done in `lanes` do not count. */
+  /**
+   * Returns whether no operation can observe the state at or after event `since`. Operations that `lanes` marks as
+   * linearized do not count.
+   */
   isDead(state: State<S>, lanes: readonly number[], at: number, since: number): boolean {
     if (at >= this.limit) return false;
     const observers = this.#observers.get(state);
@@ -142,7 +144,7 @@ export class Outlook<S, I> {
     );
   }
 
-  /** Returns whether a configuration in `state` can do everything that a configuration in a dead state can. */
+  /** Returns whether `state` allows every continuation that a state observed by no operation allows. */
   isAsGoodAsDead(state: State<S>, at: number): boolean {
     if (at >= this.limit) return false;
     if (this.#lastReject < at) return true;
@@ -154,8 +156,9 @@ export class Outlook<S, I> {
   }
 
   /**
-   * Returns whether a configuration in which this write is done covers one in which the write is pending. The write
-   * must have returned before `limit`, because future operations may observe a write that takes effect after `limit`.
+   * Returns whether having linearized this write allows every continuation that leaving the write pending allows. The
+   * write must have returned before `limit`, because future operations may observe a write that takes effect after
+   * `limit`.
    */
   isBetterDone(
     { action, status, end }: OnlineOperation<S, I>,

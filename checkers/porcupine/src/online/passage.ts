@@ -17,7 +17,7 @@ import type { UnknownOperations } from './unknown.ts';
 export interface Extent {
   /** Maximum number of configurations at one point in time. */
   readonly width: number;
-  /** Maximum number of steps from one configuration at one return. */
+  /** Maximum number of search steps for expanding one configuration when an operation returns. */
   readonly steps: number;
   /** If true, exceeding a limit throws `TooWide`. Otherwise some configurations are dropped. */
   readonly exact: boolean;
@@ -25,7 +25,7 @@ export interface Extent {
 
 /** Thrown if an exact search exceeds its limits. */
 export class TooWide extends Error {
-  /** Ids of the operations of unknown outcome that contribute most. */
+  /** Ids of the operations of unknown outcome that enlarge the search most. */
   readonly costly: readonly number[];
 
   constructor(costly: readonly number[]) {
@@ -49,12 +49,12 @@ export class Passage<S, I> {
     this.#expansion = expansion;
   }
 
-  /** Adds `steps` to the allowance, capped at `most`. */
+  /** Adds `steps` to the work budget of exhaustive searches, up to a total of `most`. */
   allow(steps: number, most: number): void {
     this.#effort = Math.min(most, this.#effort + steps);
   }
 
-  /** Advances the configurations from the cursor to position `to`. */
+  /** Replays the stored events up to position `to`, and returns the configurations that remain possible. */
   run(
     from: readonly Configuration<S>[],
     to: number,
@@ -155,8 +155,8 @@ export class Passage<S, I> {
   }
 
   /**
-   * Updates configurations computed while `operation` was open with what is now known about the operation. Returns only
-   * the configurations that certainly remain possible.
+   * Updates configurations computed while `operation` was pending with what is now known about the operation. Returns
+   * only the configurations that certainly remain possible.
    */
   resolve(from: readonly Configuration<S>[], operation: OnlineOperation<S, I>): readonly Configuration<S>[] {
     const { lane, asked, action, call } = operation;
@@ -169,7 +169,9 @@ export class Passage<S, I> {
     return resolved;
   }
 
-  /** Returns the configurations in which the failed operation in `lane` did not take effect, with the lane cleared. */
+  /**
+   * Returns the configurations in which the failed operation in slot `lane` did not take effect, and frees that slot.
+   */
   without(from: readonly Configuration<S>[], lane: number): readonly Configuration<S>[] {
     const kept = from.filter(({ lanes }) => lanes[lane] !== DONE);
     return map(kept, (configuration) => configuration.withLane(lane, PENDING));

@@ -1,12 +1,12 @@
 /**
- * The retained events of one key, with a cursor that tracks the open operations and the number of called operations of
- * unknown outcome. Operations always reflect current knowledge, regardless of the cursor's position. Operations known
- * to have failed are skipped.
+ * The stored events of one key, with a cursor for replaying them. Moving the cursor updates the list of pending
+ * operations and the counts of available operations of unknown outcome. An operation's status and result are always the
+ * latest known, wherever the cursor is. Operations known to have failed are skipped.
  */
 import type { OnlineEvent, OnlineOperation } from './operation.ts';
 
 export class RecentEvents<S, I> {
-  /** The operation that is open at the cursor in each lane. */
+  /** The operations that are pending at the cursor, indexed by lane (concurrency slot). */
   readonly open: (OnlineOperation<S, I> | undefined)[] = [];
   #events: OnlineEvent<S, I>[] = [];
   /** Positions of the first retained event and of the next event at the cursor. */
@@ -64,7 +64,7 @@ export class RecentEvents<S, I> {
     while (this.#at < this.end) this.forward();
   }
 
-  /** Removes an open operation that never took effect. The cursor must be at the end. */
+  /** Removes a pending operation that never took effect. The cursor must be at the end. */
   remove(operation: OnlineOperation<S, I>): void {
     this.open[operation.lane] = undefined;
   }
@@ -75,7 +75,7 @@ export class RecentEvents<S, I> {
     this.#start = before;
   }
 
-  /** Yields the operations open at the cursor, then the operations of all retained call events. */
+  /** Yields the operations pending at the cursor, then the operations of all retained call events. */
   *calls(): IterableIterator<OnlineOperation<S, I>> {
     for (const operation of this.open) if (operation) yield operation;
     for (const { kind, operation } of this.#events) if (kind === 'call') yield operation;

@@ -28,9 +28,9 @@ export interface OnlineVerdict {
 export interface OnlineKeyVerdict {
   readonly key: string;
   readonly verdict: Verdict;
-  /** Number of explained completions. */
+  /** The number of operations that returned without causing a violation. */
   readonly explained: number;
-  /** If the verdict is `invalid`, the id of the first operation whose completion cannot be explained. */
+  /** If the verdict is `invalid`, the id of the first operation whose completion no linearization allows. */
   readonly blocked?: number;
   /** Set if the verdict is `unknown`. */
   readonly reason?: OnlineUnknownReason;
@@ -40,8 +40,8 @@ export interface OnlineUnknownReason {
   /**
    * Why the verdict is unknown:
    * - `configurations`: too many configurations were possible at one point in time.
-   * - `memory`: configurations, states and open or unknown operations exceeded the memory limit.
-   * - `late`: an operation stayed open too long, was treated as having an unknown outcome, and was then resolved.
+   * - `memory`: configurations, states and stored operations exceeded the memory limit.
+   * - `late`: an operation stayed pending too long, was treated as having an unknown outcome, and then completed.
    *   Violations are still detected.
    */
   readonly kind: 'configurations' | 'memory' | 'late';

@@ -1,7 +1,7 @@
 /**
  * Operations of unknown outcome, which may take effect at any later time or never. Operations with the same effect are
- * interchangeable, so they are only counted: the number called and, per configuration, the number that took effect
- * (*spent*). Operations that every configuration has spent are discarded.
+ * interchangeable, so they are only counted: the number called and, per configuration, the number that took effect.
+ * Operations that took effect in every configuration are discarded.
  */
 import { ATTEMPT, WRITE } from '../kinds.ts';
 import type { Action } from './action.ts';
@@ -30,7 +30,7 @@ export class UnknownOperations<S> {
   readonly #others = new Map<string, UnknownClass<S>>();
   #classes = 0;
 
-  /** Returns the class of an action, creating the class if necessary. */
+  /** Returns the class (group of interchangeable operations) with the effect `action`, creating it if necessary. */
   classOf(action: Action<S>, key: () => string, example: number): UnknownClass<S> {
     switch (action.kind) {
       case WRITE: {
@@ -59,22 +59,22 @@ export class UnknownOperations<S> {
     }
   }
 
-  /** Returns the class that writes `state`. */
+  /** Returns the group of writes of unknown outcome that store `state`. */
   writerOf(state: State<S>): UnknownClass<S> | undefined {
     return this.#writers.get(state);
   }
 
-  /** Returns the classes of attempts that lead to `state`. */
+  /** Returns the groups of compare-and-set operations of unknown outcome that would store `state`. */
   attemptsTo(state: State<S>): readonly UnknownClass<S>[] {
     return this.#attempts.get(state) ?? [];
   }
 
-  /** Returns the classes of updates and of operations with no declared effect. */
+  /** Returns the groups of operations that are neither writes nor compare-and-set operations, such as appends. */
   others(): IterableIterator<UnknownClass<S>> {
     return this.#others.values();
   }
 
-  /** Yields the classes among `others` that may have contributed to `state`. */
+  /** Yields the groups of operations, other than writes and compare-and-set, that may have contributed to `state`. */
   *showing(state: State<S>): IterableIterator<UnknownClass<S>> {
     for (const one of this.#others.values()) if (one.action.shows?.(state.value) !== false) yield one;
   }
@@ -97,7 +97,7 @@ export class UnknownOperations<S> {
     yield* this.#others.values();
   }
 
-  /** Removes a class whose operations are all permanently spent. */
+  /** Removes a group of operations that have all taken effect in every possible linearization. */
   forget(spent: UnknownClass<S>): void {
     const { action, key } = spent;
     if (action.kind === WRITE) this.#writers.delete(action.to!);

@@ -25,7 +25,8 @@ export function whyNotLeast<S, I, O>(
   if (!ids.has(blocked.id)) return 'it lacks the operation that nothing explains';
   if (!contradict(model, needed, others)) return 'some of the others make it valid';
   for (const one of needed) {
-    // Skip the blocked operation: another operation that returned at the same time may be a violation too.
+    // Skip the operation at which the check failed: another operation that returned at the same time may be a violation
+    // too.
     if (one === blocked) continue;
     const rest = needed.filter((operation) => operation !== one);
     if (contradict(model, rest, [...others, one])) return `operation ${one.id} could be left out`;

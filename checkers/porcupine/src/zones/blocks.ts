@@ -14,7 +14,7 @@ import { NONE } from '../kinds.ts';
 import { INITIAL, type Versions } from './versions.ts';
 
 export interface Blocks {
-  /** The version derived from each version, or `NONE`. */
+  /** For each version (a state and the operation that produced it), the version derived from it, or `NONE`. */
   readonly next: Int32Array;
   /** For each version, the first return and last call among the operations that produced or observed the version. */
   readonly firstReturn: Float64Array;
@@ -22,7 +22,7 @@ export interface Blocks {
   /** Return the operation with a version's first return or last call. Each lookup scans the history. */
   readonly firstToReturn: (version: number) => number;
   readonly lastToCall: (version: number) => number;
-  /** Returns the operations that force each of two blocks before the other, choosing the earliest such evidence. */
+  /** Returns the earliest operations that prove a cycle: block `a` must precede block `b`, and `b` must precede `a`. */
   readonly conflict: (a: number, b: number) => Violation;
   /** The first version of each block. Block 0 is the initial block. */
   readonly root: Int32Array;
@@ -139,7 +139,7 @@ function conflictOf(
   return { suspects: suspects.flatMap((by) => [by, shownBy[versionOf[by]!]!]) };
 }
 
-/** Returns the suspects for a cycle of versions that derive from each other and are unreachable from any root. */
+/** Returns the operations that show a cycle: states that each derive from another, with no write to start the chain. */
 function cycle(
   maker: Versions['maker'],
   { shownBy, parent }: Evidence,

@@ -25,7 +25,7 @@ export function courseOf(
   const slots = inOrder.length;
   const slotOfVersion = scratch.int32(maker.length);
   for (let slot = 0; slot < slots; slot++) slotOfVersion[inOrder[slot]!] = slot;
-  // Producers are counted separately: every slot except the first has exactly one.
+  // The operations that produce a state are counted separately: every state except the initial one has exactly one.
   const slotOfOther = (i: number): number => {
     const version = versionOf[i]!;
     if (version === NONE) return slotOf[i]!;

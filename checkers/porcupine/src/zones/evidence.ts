@@ -28,7 +28,7 @@ export interface Evidence {
   readonly versionOf: Int32Array;
   /** Number of versions that certainly existed, excluding the initial version. */
   readonly live: number;
-  /** For each version, the version that it certainly derives from. */
+  /** For each version, the version that it certainly derives from by a compare-and-set or an append. */
   readonly parent: Int32Array;
   readonly doubt: string | undefined;
 }
@@ -62,7 +62,7 @@ export function evidenceOf(
       shownBy[v] = observer;
       live++;
       const other = versionOf[by]!;
-      // This is a violation: an update takes effect only once, but this update would have produced two versions.
+      // This is a violation: an append takes effect only once, but this append would have produced two versions.
       if (other !== NONE) return { suspects: [observer, shownBy[other]!, by] };
       versionOf[by] = v;
       const before = parentOf[v]!;

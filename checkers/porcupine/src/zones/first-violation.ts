@@ -14,7 +14,7 @@ export interface Explained {
   readonly completions: number;
   /** True if the next completion is known to be a violation. */
   readonly isMost: boolean;
-  /** Return times of the last explained completion and of the next completion. */
+  /** Return times of the last completion in the linearizable prefix and of the next completion. */
   readonly until: number;
   readonly next: number;
   readonly order: Int32Array;
@@ -56,7 +56,10 @@ export function explainedBefore(
     order = decision;
     return true;
   };
-  /** Returns the completion at which the last suspect returned, which is usually the first violation. */
+  /**
+   * Returns the index of the last completion among the operations that show the violation. The history usually becomes
+   * invalid there.
+   */
   const suspected = (): number => {
     const last = isNew ? lastReturn(history, wrong) : undefined;
     return last === undefined ? high : upTo(returns, last) - 1;
@@ -86,7 +89,7 @@ export function explainedBefore(
 }
 
 /**
- * Returns whether each operation that is open at `until` has the same effect when its result is unknown. The prefix
+ * Returns whether each operation that is pending at `until` has the same effect when its result is unknown. The prefix
  * checks assume so, which holds for common models but need not hold for every model.
  */
 export function staySame<S, I, O>(
@@ -137,7 +140,10 @@ function upTo(ascending: Float64Array, limit: number): number {
   return low;
 }
 
-/** Returns the last return time of the read-only suspects or, if there are none, of all completed suspects. */
+/**
+ * Returns the last return time among the completed operations that show a violation. If some of those operations are
+ * read-only, only the read-only ones count.
+ */
 function lastReturn({ kindOf, return: end }: Times, { suspects }: Violation): number | undefined {
   const known = suspects.filter((i) => i >= 0 && end[i] !== Infinity);
   const looked = known.filter((i) => kindOf[i] === READ || kindOf[i] === REJECT || kindOf[i] === NOOP);

@@ -47,7 +47,7 @@ export function place<S, I, O>(known: Known<S, I, O>, budget: Budget): Decision 
 }
 
 class Sweep<S, I, O> {
-  /** The first looker that could not be placed. */
+  /** The first failed compare-and-set for which no position in the linearization was found. */
   stuck = NONE;
   readonly slots: Slots;
   readonly #known: Known<S, I, O>;
@@ -67,9 +67,9 @@ class Sweep<S, I, O> {
   readonly #begun: Uint8Array;
   /** An index into `order.blocks`. All blocks before this index have begun. */
   #position = 0;
-  /** Failed cas operations that were called and have so far found only the state that they reject. */
+  /** Failed cas operations that were called and have so far found only the state that they expected. */
   #open: number[] = [];
-  /** Unobserved writes, appends and (by source state) cas operations of unknown outcome, latest call first. */
+  /** Unobserved writes, appends and (by expected state) cas operations of unknown outcome, latest call first. */
   readonly #unseenWrites: number[] = [];
   readonly #unseenAttempts = new Map<number, number[]>();
 
@@ -84,7 +84,7 @@ class Sweep<S, I, O> {
     this.#schedule(0);
   }
 
-  /** Returns whether all `lookers` could be placed. */
+  /** Returns whether a position in the linearization was found for all `lookers` (no-ops and failed cas operations). */
   run(lookers: Int32Array): boolean {
     const { call, return: end } = this.#known.history;
     if (lookers.length > 0) this.#findUnseen();
@@ -96,7 +96,7 @@ class Sweep<S, I, O> {
       const looker = returning[i]!;
       while (called < lookers.length && call[lookers[called]!]! <= end[looker]!) {
         const next = lookers[called++]!;
-        // A version that is due exactly at the time of a call comes after the call.
+        // If a state must begin exactly at the time of a call, the call comes first.
         if (!this.#until(call[next]!, false)) return false;
         this.#look(next);
       }
@@ -129,8 +129,8 @@ class Sweep<S, I, O> {
   }
 
   /**
-   * Advances the sweep to `time`, beginning each version that is due by then. Returns false if a block is due before
-   * the current block can end.
+   * Advances to `time`, applying each state change that must have happened by then. Returns false if the next block (a
+   * write and the operations that depend on it) must begin before the current block can end.
    */
   #until(time: number, inclusive: boolean): boolean {
     const { blocks, order } = this.#known;
@@ -162,7 +162,10 @@ class Sweep<S, I, O> {
     else this.#open.push(looker);
   }
 
-  /** Forces a state change for a failed cas that returns without a place. Returns whether the cas was placed. */
+  /**
+   * Changes the state early for a failed compare-and-set that would otherwise find its expected state from call to
+   * return. Returns whether the compare-and-set could then be linearized.
+   */
   #force(looker: number): boolean {
     const { history, versions, blocks } = this.#known;
     const now = history.return[looker]!;
@@ -189,9 +192,9 @@ class Sweep<S, I, O> {
   }
 
   /**
-   * Begins a block before it is due, and returns whether one was found. A block qualifies if the write that starts it
-   * was called by `now`. Prefers the first such block that can end by `now`, then one that can end before the next
-   * block in the order is due.
+   * Begins a block (a write and the operations that depend on it) earlier than required, and returns whether one was
+   * found. The write must have been called by `now`. Prefers the first such block that can end by `now`, then one that
+   * can end before the next block in the order must begin.
    */
   #beginEarly(now: number): boolean {
     const { history, versions, blocks, order } = this.#known;
@@ -204,7 +207,7 @@ class Sweep<S, I, O> {
       if (first === NONE) first = block;
       if (history.call[versions.maker[blocks.root[block]!]!]! > now) continue;
       const isOver = blocks.last[block]! <= now;
-      // The next block in the order may always begin early, because all other blocks are due after it.
+      // The next block in the order may always begin early, because all other blocks can begin after it.
       if (isOver || (found === NONE && (block === first || blocks.last[block]! <= order.due[first]!)))
         found = block;
       if (isOver) break;

@@ -6,7 +6,7 @@
  * A block that was placed earlier than necessary can be moved to the end, to make room for a failed cas. For example,
  * writes that were never read are initially placed in return order:
  *
- *     put 1   |---------|            The lazy order 2, 1 cannot explain the failed cas.
+ *     put 1   |---------|            The return order 2, 1 cannot explain the failed cas.
  *     put 2     |----|               Put 1 was called before put 2 returned, so 1, 2 is also allowed.
  *     cas 1 → mismatch    |--|
  */
@@ -17,7 +17,7 @@ import { INITIAL, type Versions } from './versions.ts';
 
 /** Maximum number of slots that `putLast` looks back. */
 const BACK = 32;
-/** Marks a looker that has no slot yet but may get one later. */
+/** Marks a no-op or failed cas that has no position in the linearization yet but may get one later. */
 const LATER = -2;
 
 export class Slots {
@@ -28,10 +28,12 @@ export class Slots {
   readonly versions: number[] = [INITIAL];
   /** The block of each slot, or `NONE` for an unobserved version. */
   readonly #blockIn: number[] = [0];
-  /** Linked lists of lookers: the last looker of each slot, and the previous looker of each operation. */
+  /**
+   * Linked lists of the no-ops and failed cas operations in each slot: the last entry, and each entry's predecessor.
+   */
   readonly #lookerIn: number[] = [NONE];
   readonly #lookedBefore: Int32Array;
-  /** The slot of each looker, by operation. */
+  /** For each no-op or failed cas, the index in `versions` of the state in which the operation is linearized. */
   readonly slotOf: Int32Array;
 
   constructor(
@@ -54,16 +56,17 @@ export class Slots {
     this.#lookerIn.push(NONE);
   }
 
-  /** Places a looker in the last slot. */
+  /** Linearizes a no-op or failed cas in the latest state. */
   look(looker: number): void {
     this.#put(looker, this.versions.length - 1);
   }
 
   /**
-   * Moves a block to the end: the latest block that may follow all its successors and ends in a state other than
-   * `state`. Returns that block, or `NONE`. Never moves a block across an unobserved version, because an append, for
-   * example, would then produce a different string. Lookers that lose their place but return after `now` are removed
-   * from their slots and added to `again`.
+   * Moves a block (a write and the operations that depend on it) to the end of the linearization. Chooses the latest
+   * block that may follow all its successors and ends in a state other than `state`. Returns that block, or `NONE`.
+   * Never moves a block across an unobserved version, because an append, for example, would then produce a different
+   * string. No-ops and failed cas operations that lose their place but return after `now` are removed from their slots
+   * and added to `again`.
    */
   putLast(state: number, now: number, again: number[]): number {
     const count = this.versions.length;
@@ -83,8 +86,8 @@ export class Slots {
   }
 
   /**
-   * Moves the block in slots [begin, end) to the end, if every looker from `begin` on keeps a place or may still find
-   * one. Returns whether the block was moved. The blocks after it last until `lasts`.
+   * Moves the block in slots [begin, end) to the end, if every no-op and failed cas from `begin` on keeps a place or
+   * may still find one. Returns whether the block was moved. The blocks after it last until `lasts`.
    */
   #move(begin: number, end: number, lasts: number, now: number, again: number[]): boolean {
     const count = this.versions.length;
@@ -95,19 +98,20 @@ export class Slots {
     const { call, return: returned, from } = this.#history;
     const lookers = this.#lookers(begin, count).sort((a, b) => call[a]! - call[b]!);
     /**
-     * Earliest return among lookers moved forward to the new slot `begin`. Lookers called later cannot precede them.
+     * The earliest return among the no-ops and failed cas operations moved to the slot that follows the removed block.
+     * Operations called after that time cannot be placed in an earlier slot.
      */
     let wentOn = Infinity;
     const places = lookers.map((looker) => {
       const slot = this.slotOf[looker]!;
-      // No operation of the block had returned when the looker was called, so the looker may precede the block.
+      // No operation of the block had returned when this operation was called, so this one may precede the block.
       if (call[looker]! <= due) {
         if (slot >= end) return slot - shift;
         const place = this.#placeWithout(begin, end, looker, wentOn < call[looker]!);
         if (place === begin) wentOn = Math.min(wentOn, returned[looker]!);
         if (place !== NONE) return place;
       }
-      // Otherwise the looker moves with the block, if all later blocks' operations were called by its return.
+      // Otherwise the operation moves with the block, if all later blocks' operations were called by its return.
       if (slot < end && returned[looker]! >= lasts) return slot + count - end;
       if (returned[looker]! >= over && from[looker] !== last) return count - 1;
       return returned[looker]! > now ? LATER : NONE;
@@ -125,15 +129,15 @@ export class Slots {
   }
 
   /**
-   * Returns a new slot for a looker from slots [begin, end), numbered as if those slots were removed. That is the
-   * preceding slot or, if the preceding slot has the rejected state or `isLate` is set, the following slot. Returns
-   * `NONE` if neither fits.
+   * Returns a new slot for a no-op or failed cas from slots [begin, end), numbered as if those slots were removed. That
+   * is the preceding slot or, if the preceding slot has the state that the cas expected or `isLate` is set, the
+   * following slot. Returns `NONE` if neither fits.
    */
   #placeWithout(begin: number, end: number, looker: number, isLate: boolean): number {
     const { call, return: returned, from } = this.#history;
     const rejected = from[looker];
     if (!isLate && this.#stateOf[this.versions[begin - 1]!] !== rejected) return begin - 1;
-    // Of the operations in the following slot, only the producer must precede the looker.
+    // Of the operations in the following slot, only the one that produces the state must precede this one.
     const next = this.versions[end]!;
     const mayBeThere = call[this.#makerOf[next]!]! <= returned[looker]! && this.#stateOf[next] !== rejected;
     return mayBeThere ? begin : NONE;
@@ -152,7 +156,7 @@ export class Slots {
     });
   }
 
-  /** Returns the lookers in slots [begin, end). */
+  /** Returns the no-ops and failed cas operations in slots [begin, end). */
   #lookers(begin: number, end: number): number[] {
     const found: number[] = [];
     for (let slot = begin; slot < end; slot++)

@@ -12,7 +12,7 @@ export const UNMADE = -2;
 /** The state can be produced in more than one way. */
 export const SEVERAL = -3;
 
-/** A version (see `versions.ts`), `UNMADE` or `SEVERAL`. */
+/** How a state was produced: a version number (`versions.ts`), `UNMADE` if impossible, or `SEVERAL` if ambiguous. */
 export type Made = number;
 
 /** A candidate decomposition: the last append, and the string before that append. */
@@ -22,7 +22,7 @@ interface Split {
 }
 
 export class Texts {
-  /** Maps each base string to its version, or to `SEVERAL`. */
+  /** Maps each initial or written string to its version, or to `SEVERAL` if the string has several producers. */
   readonly #bases: ReadonlyMap<string, Made>;
   readonly #baseLengths: ReadonlySet<number>;
   /** Maps each appended string to its operation, or to `SEVERAL` if several operations append that string. */

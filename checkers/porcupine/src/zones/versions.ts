@@ -22,13 +22,16 @@ const REPEATED = 'a few values are written repeatedly';
 export interface Versions {
   /** The operation that produces each version, or `NONE` for the initial version. */
   readonly maker: Int32Array;
-  /** The parent of each version as a `Made`, or `NONE` if the version does not depend on the previous state. */
+  /**
+   * For each version, the version that its cas or append found (`UNMADE` if impossible, `SEVERAL` if ambiguous), or
+   * `NONE` if the version does not depend on the previous state.
+   */
   readonly parent: Int32Array;
   /** The state of each version, or `NONE` for an append result that is never observed. */
   readonly state: Int32Array;
   /** For each observed state, its version if unique. Otherwise `UNMADE` or `SEVERAL`. */
   readonly made: Int32Array;
-  /** The version that each operation produces. For an update, the version used if its result is never observed. */
+  /** The version that each operation produces. For an append, the version used if its result is never observed. */
   readonly own: Int32Array;
 }
 
