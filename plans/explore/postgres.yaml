@@ -59,6 +59,25 @@ explore:
         isolation: monotonic-atomic-view
         workload.txnLength: 2
         explore.keys: { min: 1, max: 3 }
+      # The same few rows are updated and pruned again and again while each phase of an index build scans the table.
+      read-committed-hot-rows:
+        system.options.isolation: read committed
+        isolation: monotonic-atomic-view
+        workload.txnLength: 1
+        explore.keys: [2]
+        explore.clients: [4]
+        explore.rate: [1000/s]
+        explore.options.pause: [0s]
+        explore.variants.workload:
+          registers: { workload.name: rw-register, workload.writesPerKey: 1000 }
+        explore.variants.faults:
+          online-builds:
+            system.options.statements: >-
+              large-table, secondary-key, primary-key, upsert, update-or-insert, savepoint-insert, index-scans, commit,
+              reindex-concurrently, create-index-concurrently, index-changing-column
+            explore.options.tables: [1]
+            explore.nemesis: []
+            nemesis: [{ fault: do, run: maintain, target: leader, every: 20ms }]
       # A standby makes commits visible in the order of the log, which can differ from the primary's order.
       standby:
         system.nodes: 2
