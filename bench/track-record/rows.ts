@@ -75,7 +75,7 @@ const ETCD_14370 = {
 const ETCD_17780 = {
   ...etcdIssue(17_780),
   title: 'etcd: the revision decreases',
-  symptom: /position went back/,
+  symptom: /position went back: /,
 };
 
 export const ROWS: readonly Row[] = [
@@ -167,7 +167,7 @@ export const ROWS: readonly Row[] = [
     ...ETCD_SWARM,
     ...etcdIssue(15_271),
     title: 'etcd: a watch goes back in time',
-    symptom: /event out of order/,
+    symptom: /watch: event out of order/,
   },
   {
     ...ETCD_SWARM,
@@ -179,19 +179,19 @@ export const ROWS: readonly Row[] = [
     ...ETCD_SWARM,
     ...etcdIssue(15_220),
     title: 'etcd: a progress notice overtakes events',
-    symptom: /progress past a gap/,
+    symptom: /watch: progress past a gap/,
   },
   {
     ...ETCD_SWARM,
     ...etcdIssue(20_221),
     title: 'etcd: a watch from a future revision receives older events',
-    symptom: /event before the start/,
+    symptom: /watch: event before the start/,
   },
   {
     ...ETCD_SWARM,
     ...etcdIssue(15_247),
     title: 'etcd: a stalled leader revokes live leases',
-    symptom: /two holders/,
+    symptom: /lease: two holders/,
   },
   {
     ...etcdIssue(11_456),

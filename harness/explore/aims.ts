@@ -85,5 +85,7 @@ export function aimedPlan({ parent: { plan }, sequence, isCommon }: Aim, seed: n
     seed,
     seeds: { workload: same, faults: same, network: same, disks: same, nodes: same, ...plan.seeds },
     nemesis: [...plan.nemesis, cut],
+    // The power loss may interrupt or prevent a fault that the plan injects only once.
+    require: { ...plan.require, faults: 'some' },
   };
 }

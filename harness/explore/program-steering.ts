@@ -1,7 +1,7 @@
 /**
- * Chooses the runs of an exploration of an external program. Two seeds in three (one in two for a plan with variants)
- * repeat an earlier seed up to a sequence of file operations that was never interrupted, and cut the power there. Of the other seeds, some mutate a seed that
- * showed a new log template, change of role or mark.
+ * Chooses the runs of an exploration of an external program. Two seeds in three (one in three for a plan with variants)
+ * repeat an earlier seed up to a sequence of file operations that was never interrupted, and cut the power there. Of the
+ * other seeds, some mutate a seed that showed a new log template, change of role or mark.
  */
 import { stream, subSeed } from '../../nemesis/random.ts';
 import { chance, pick } from '../faults/draw.ts';
@@ -9,11 +9,20 @@ import { aimedPlan, Aims, type Aim } from './aims.ts';
 import type { JudgedSeed } from './outcome.ts';
 import type { Space } from './space.ts';
 import { freshCandidate, validCandidate, type Candidate, type Strategy } from './strategy.ts';
+import { VariantCounts } from './variant-counts.ts';
 import { mutate } from './variation.ts';
 
+/** The number of combinations of variants, and then of whole plans, from which a new seed is chosen. */
+const VARIANT_DRAWS = 100;
 const DRAWS = 6;
 const MAX_POOL = 8;
 const MAX_FEATURES = 50_000;
+
+/** A number from which a seed's plan can be generated, and the variants that it selects. */
+interface Draw {
+  readonly source: number;
+  readonly variants: readonly string[];
+}
 
 export class ProgramSteering implements Strategy {
   readonly #space: Space;
@@ -21,6 +30,7 @@ export class ProgramSteering implements Strategy {
   readonly #aimed = new WeakMap<Candidate, Aim>();
   readonly #features = new Set<string>();
   readonly #settings = new Set<string>();
+  readonly #variants = new VariantCounts();
   /** The latest candidates whose runs showed a new log template, change of role or mark. */
   #pool: readonly Candidate[] = [];
   #count = 0;
@@ -32,12 +42,13 @@ export class ProgramSteering implements Strategy {
 
   candidateFor(seed: number): Candidate {
     const random = stream(seed, 'explore', 'steer');
-    const { allVariants = [] } = this.#space;
-    const count = this.#count++;
+    const isThird = this.#count++ % 3 === 0;
+    const due = this.#due(seed);
+    const { variants } = due[0]!;
     // Most bugs need only the right variant, so each variant gets a seed before any seed is repeated.
-    if (count < allVariants.length && allVariants.some((variant) => !this.#settings.has(variant)))
-      return traced(this.#untried(seed));
-    const aim = count % (allVariants.length === 0 ? 3 : 2) === 0 ? undefined : this.#aims.take();
+    if (this.#variants.unused(variants) > 0) return traced(this.#untried(seed, due));
+    const isAimed = variants.length === 0 ? !isThird : isThird;
+    const aim = isAimed ? this.#aims.take() : undefined;
     if (aim !== undefined) {
       const aimed = { ...aim.parent, plan: aimedPlan(aim, seed, random) };
       if (aimed.space.whyInvalid?.(aimed.plan) === undefined) {
@@ -45,7 +56,7 @@ export class ProgramSteering implements Strategy {
         return aimed;
       }
     }
-    if (this.#pool.length === 0 || chance(70, random)) return traced(this.#untried(seed));
+    if (this.#pool.length === 0 || chance(70, random)) return traced(this.#untried(seed, due));
     const { space, variation } = pick(this.#pool, random);
     return traced(validCandidate(space, seed, (salted) => mutate(space, variation, salted)));
   }
@@ -68,14 +79,22 @@ export class ProgramSteering implements Strategy {
     if (isNew && !wasFirst) this.#pool = [...this.#pool, candidate].slice(-MAX_POOL);
   }
 
+  /** Returns draws for `seed` whose variants have had the fewest seeds. */
+  #due(seed: number): readonly Draw[] {
+    const { variantsFor } = this.#space;
+    const draws = Array.from({ length: variantsFor === undefined ? DRAWS : VARIANT_DRAWS }, (_, nth) => {
+      const source = nth === 0 ? seed : subSeed(seed, `draw ${nth}`);
+      return { source, variants: variantsFor?.(source) ?? [] };
+    });
+    return this.#variants.due(draws).slice(0, DRAWS);
+  }
+
   /**
    * Generates several candidate plans and returns the one with the most untried settings. An untried cluster size
    * outweighs all other settings.
    */
-  #untried(seed: number): Candidate {
-    const candidates = Array.from({ length: DRAWS }, (_, nth) =>
-      freshCandidate(this.#space, seed, nth === 0 ? seed : subSeed(seed, `draw ${nth}`)),
-    );
+  #untried(seed: number, draws: readonly Draw[]): Candidate {
+    const candidates = draws.map(({ source }) => freshCandidate(this.#space, seed, source));
     const novelty = (candidate: Candidate): number => {
       const [size, ...others] = settingsOf(candidate).map((setting) => Number(!this.#settings.has(setting)));
       // Prefer small clusters, which run faster.
@@ -83,6 +102,7 @@ export class ProgramSteering implements Strategy {
     };
     const best = candidates.reduce((a, b) => (novelty(b) > novelty(a) ? b : a));
     for (const setting of settingsOf(best)) this.#settings.add(setting);
+    this.#variants.add(best.space.variants ?? []);
     return best;
   }
 
@@ -97,7 +117,7 @@ export class ProgramSteering implements Strategy {
 function settingsOf({ space: { variants = [] }, plan }: Candidate): readonly string[] {
   const pairs = variants.flatMap((one, index) => variants.slice(index + 1).map((other) => `${one} ${other}`));
   const faults = new Set(plan.nemesis.map(({ fault }) => fault));
-  return [`nodes ${plan.system.nodes}`, ...variants, ...pairs, ...faults];
+  return [`nodes ${plan.system.nodes}`, ...pairs, ...faults];
 }
 
 /** Returns whether the program is meant to survive a power loss. */

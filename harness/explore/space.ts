@@ -45,6 +45,8 @@ export interface Space {
   readonly allVariants?: readonly string[];
   /** Returns the space of one seed, if the plan has variants, subsets or optional faults. */
   readonly configure?: (seed: number) => Space;
+  /** Returns the variants that `configure` would choose, at less cost. */
+  readonly variantsFor?: (seed: number) => readonly string[];
   /** Returns the first error in a generated plan. Only programs need this, since they restrict faults in many ways. */
   readonly whyInvalid?: (plan: Plan) => string | undefined;
 }

@@ -144,7 +144,7 @@ explore:
     const nested = '{ explore.variants.length: { short: { time: 2s }, long: { time: 9s } } }';
     const text = `explore: { variants: { a: { plain: {}, timed: ${nested} } } }`;
     const plans = plansOf(swarm(text, [], { pinned: { length: 'long' } }));
-    expect(distinct(plans.map(({ time }) => time))).toEqual([9000]);
+    expect(distinct(plans.map(({ time }) => time))).toEqual(['9000']);
     expect(() => swarm(text, [], { pinned: { a: 'plain', length: 'long' } })).toThrow(/no dimension length/);
   });
 
@@ -312,13 +312,13 @@ describe('repetitions with a power loss', () => {
     return plans;
   }
 
-  test('begin after each variant has had a seed, and then take every second seed', async () => {
+  test('begin after each variant has had a seed, and then take every third seed', async () => {
     const plans = await plansWith(
       'explore: { variants: { a: { a1: {}, a2: { time: 2s }, a3: { time: 3s } } } }',
     );
     expect(distinct(plans.slice(0, 3).map(({ time }) => time))).toHaveLength(3);
     const aimed = plans.filter(({ seeds }) => seeds.network !== undefined);
-    expect(aimed.map(({ seed }) => seed)).toEqual([3, 5, 7, 9, 11]);
+    expect(aimed.map(({ seed }) => seed)).toEqual([3, 6, 9]);
   });
 
   test('do not build on a seed that fell back to real time, unless all seeds do', async () => {
@@ -339,4 +339,15 @@ test('steering tries every pair of variants early', async () => {
   const answer = ({ time, settle }: Plan) => (pairs.push(`${time} ${settle}`), judged());
   await run(space, answer, { seeds: 22 });
   expect(distinct(pairs)).toHaveLength(16);
+});
+
+test('steering gives each choice the same share, however many combinations it has', async () => {
+  const space = swarm(`explore:
+  faults: []
+  variants:
+    a: { wide: { time: 1s }, narrow: { time: 2s, explore.variants.b: { only: { settle: 9s } } } }
+    b: { b1: { settle: 1s }, b2: { settle: 2s }, b3: { settle: 3s }, b4: { settle: 4s } }`);
+  const settles: number[] = [];
+  await run(space, ({ settle }) => (settles.push(settle! / 1000), judged()), { seeds: 16 });
+  expect(settles.toSorted().join('')).toBe('1122334499999999');
 });

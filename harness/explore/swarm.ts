@@ -58,7 +58,9 @@ export function swarmOf(plan: Plan, options: SwarmOptions): Space {
     return space;
   };
   spaceFor(0, true);
-  return { ...root, allVariants, configure: spaceFor };
+  // With every subset complete, the resolved plans come from the cache.
+  const variantsFor = (seed: number): readonly string[] => spaceFor(seed, true).variants ?? [];
+  return { ...root, allVariants, configure: spaceFor, ...(allVariants.length > 0 && { variantsFor }) };
 }
 
 class Swarm {
