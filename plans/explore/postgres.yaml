@@ -64,6 +64,7 @@ explore:
         system.options.isolation: read committed
         isolation: monotonic-atomic-view
         workload.txnLength: 1
+        time: 16s
         explore.keys: [2]
         explore.clients: [4]
         explore.rate: [1000/s]
