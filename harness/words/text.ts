@@ -29,3 +29,11 @@ export function elided(text: string, longest: number = LONGEST): string {
   const short = `${head} … ${count(text.length - longest)} characters … ${tail}`;
   return short.length < text.length ? short : text;
 }
+
+/** Long enough for a sentence that cites several operations, or for a line of a server's log. */
+const LONGEST_SUMMARY = 280;
+
+/** Shortens the summary of a check, which may quote a value of any size. */
+export function elidedSummary(summary: string): string {
+  return elided(summary, LONGEST_SUMMARY);
+}

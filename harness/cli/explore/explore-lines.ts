@@ -7,7 +7,7 @@ import { hostNamed, isSimulator } from '../../hosts/registry.ts';
 import { neverMetLines, reachLines } from './never-met.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { count, elided, milliseconds, plural } from '../../words/text.ts';
+import { count, elided, elidedSummary, milliseconds, plural } from '../../words/text.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
 /** Limits on what is printed. `report.json` has the full lists. */
@@ -133,7 +133,7 @@ function groupLines(group: FailureGroup, maxSeeds: number, showsSignature: boole
   const shown = failures.slice(0, maxSeeds);
   const more = seeds - shown.length;
   return [
-    `${chalk.red('✗')} ${chalk.bold(printableLine(checker))}  ${printableLine(elided(summary))}  ${chalk.dim(`(${plural(seeds, 'seed')})`)}`,
+    `${chalk.red('✗')} ${chalk.bold(printableLine(checker))}  ${printableLine(elidedSummary(summary))}  ${chalk.dim(`(${plural(seeds, 'seed')})`)}`,
     ...(showsSignature && hasVerdict(checker)
       ? [chalk.dim(`    signature: ${printableLine(signatureOf(group))}`)]
       : []),

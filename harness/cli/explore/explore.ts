@@ -30,7 +30,7 @@ import { survey, type Surveyed } from './survey.ts';
 import { recordTrend } from './trend.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { elided, plural } from '../../words/text.ts';
+import { elidedSummary, plural } from '../../words/text.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
 
 /** Interval in ms for updating progress and checking `--for`, even if no seed finishes. */
@@ -87,11 +87,15 @@ export async function exploreFile(
     // Print each new kind of failure immediately, because the report may be hours away.
     const tellFailures = newKinds(({ checker, summary, failures }) => {
       const { seed, plan: saved } = failures[0]!;
-      write(`${chalk.red('✗')} seed ${seed}, ${printableLine(checker)}: ${printableLine(elided(summary))}`);
+      write(
+        `${chalk.red('✗')} seed ${seed}, ${printableLine(checker)}: ${printableLine(elidedSummary(summary))}`,
+      );
       if (saved !== undefined && hasVerdict(checker)) explain?.(reload(saved, catalogue));
     });
     const tellKnown = newKinds(({ checker, summary, failures }) =>
-      write(chalk.dim(printableLine(`· seed ${failures[0]!.seed}, known, ${checker}: ${elided(summary)}`))),
+      write(
+        chalk.dim(printableLine(`· seed ${failures[0]!.seed}, known, ${checker}: ${elidedSummary(summary)}`)),
+      ),
     );
     let hasFallenBack = false;
     const surveyed = options.moments

@@ -20,7 +20,7 @@ import { isMeasurement } from '../measurement.ts';
 import { relevantOps } from '../relevant-ops.ts';
 import { stuckLines } from './stuck.ts';
 import { transactionLines } from './transactions.ts';
-import { count, elided } from '../../words/text.ts';
+import { count, elidedSummary } from '../../words/text.ts';
 
 const MARK: Record<Verdict, string> = {
   valid: chalk.green('✓'),
@@ -146,7 +146,7 @@ export function checkLines(
   const width = Math.max(0, ...checks.map(({ checker }) => checker.length));
   const lines = checks.flatMap((check) =>
     wrapped(
-      `  ${isMeasurement(check) ? chalk.dim('·') : MARK[check.verdict]} ${check.checker.padEnd(width)}  ${printable(elided(check.summary))}`,
+      `  ${isMeasurement(check) ? chalk.dim('·') : MARK[check.verdict]} ${check.checker.padEnd(width)}  ${printable(elidedSummary(check.summary))}`,
       room.columns,
       ' '.repeat(width + 6),
     ),
