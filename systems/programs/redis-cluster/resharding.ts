@@ -10,8 +10,11 @@ const STEP_PAUSE = 100;
 /** Timeouts of one MIGRATE and of an atomic migration, in ms. */
 const MIGRATE_TIMEOUT = 2000;
 const ATOMIC_TIMEOUT = 10_000;
-/** Matches a master in the reply to CLUSTER NODES: its ID, host and port. */
-const MASTER = /^(\w+) (\S*):(\d+)@\S+ (?:myself,)?master /gm;
+/**
+ * Matches a master in the reply to CLUSTER NODES: its ID, host and port. It must own slots, because a new replica is
+ * listed as a master until gossip corrects that.
+ */
+const MASTER = /^(\w+) (\S*):(\d+)@\S+ (?:myself,)?master .*connected \d/gm;
 
 interface Master {
   readonly node: NodeId;
