@@ -85,14 +85,15 @@ async function isAccepted(reply: Promise<RespValue>): Promise<boolean> {
   }
 }
 
-/** Redis starts an atomic migration on the target, and Valkey on the source. */
-async function migrateAtomically(env: ProgramEnv, { slot, key, source, target }: Move): Promise<void> {
+/** Redis starts an atomic migration on the target, and Valkey on the source. Older releases move key by key. */
+async function migrateAtomically(env: ProgramEnv, move: Move): Promise<void> {
+  const { slot, key, source, target } = move;
   const isStarted =
     (await isAccepted(send(env, target.node, 'cluster', 'migration', 'import', slot, slot))) ||
     (await isAccepted(
       send(env, source.node, 'cluster', 'migrateslots', 'slotsrange', slot, slot, 'node', target.id),
     ));
-  if (!isStarted) throw new ActionSkipped('this release has no atomic slot migration');
+  if (!isStarted) return migrateKeys(env, move);
   for (const deadline = env.now() + ATOMIC_TIMEOUT; env.now() < deadline; await sleep(STEP_PAUSE)) {
     const reply = await ask(env, source.node, ['exists', key]);
     if (reply instanceof ErrorReply && reply.message.startsWith('MOVED')) return;
@@ -113,5 +114,8 @@ function moving(about: string, migrate: (env: ProgramEnv, move: Move) => Promise
 
 export const RESHARDING_ACTIONS: { readonly [name: string]: Action } = {
   reshard: moving('move a slot to this master, a few keys at a time', migrateKeys),
-  'reshard-atomically': moving('move a slot to this master in one step', migrateAtomically),
+  'reshard-atomically': moving(
+    'move a slot to this master in one step, if the release can',
+    migrateAtomically,
+  ),
 };
