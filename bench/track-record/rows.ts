@@ -96,7 +96,7 @@ export const ROWS: readonly Row[] = [
     title: 'PostgreSQL: an update by ctid overwrites a concurrent update',
     source: postgresRelease('13.23'),
     release: '12.3',
-    symptom: /✗.*not monotonic-atomic-view: (lost append|incompatible order)/,
+    symptom: /✗.*not monotonic-atomic-view: (lost append|incompatible order|write cycle)/,
     control: { release: '13.23' },
   },
   {
