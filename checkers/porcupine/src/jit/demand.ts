@@ -25,9 +25,9 @@ export class Demand {
   readonly #called: Int32Array;
   /** For each state, the last call of an operation that needs the state or a state derived from it by appends. */
   readonly #due: Int32Array;
-  /** For each state, the last return of an operation that stores the state or a state from which appends lead to it. */
+  /** For each state, the last return of an operation that can produce that state, directly or through later appends. */
   readonly #supplied: Int32Array;
-  /** For each state, the only operation that stores the state or a state from which appends lead to it. */
+  /** For each state, the only operation that can produce that state, directly or through later appends. */
   readonly #supplier: Int32Array;
   readonly #horizon: Pick<Horizon<unknown, unknown, unknown>, 'parentOf'>;
 

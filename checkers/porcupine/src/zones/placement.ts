@@ -69,7 +69,10 @@ class Sweep<S, I, O> {
   #position = 0;
   /** Failed cas operations that were called and have so far found only the state that they expected. */
   #open: number[] = [];
-  /** Unobserved writes, appends and (by expected state) cas operations of unknown outcome, latest call first. */
+  /**
+   * Operations of unknown outcome whose effect nothing observed, latest call first: writes, compare-and-sets (grouped by
+   * the state that they expect) and appends.
+   */
   readonly #unseenWrites: number[] = [];
   readonly #unseenAttempts = new Map<number, number[]>();
 

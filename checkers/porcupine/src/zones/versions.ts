@@ -31,7 +31,7 @@ export interface Versions {
   readonly state: Int32Array;
   /** For each observed state, its version if unique. Otherwise `UNMADE` or `SEVERAL`. */
   readonly made: Int32Array;
-  /** The version that each operation produces. For an append, the version used if its result is never observed. */
+  /** The version of the object that each operation creates. An append uses this entry only if nothing reads its result. */
   readonly own: Int32Array;
 }
 
