@@ -70,8 +70,8 @@ class Sweep<S, I, O> {
   /** Failed cas operations that were called and have so far found only the state that they expected. */
   #open: number[] = [];
   /**
-   * Operations of unknown outcome whose effect nothing observed, latest call first: writes, compare-and-sets (grouped by
-   * the state that they expect) and appends.
+   * Pending operations whose effect nothing observed, latest call first. The first field holds writes and appends; the
+   * second holds compare-and-sets, grouped by the state that they expect.
    */
   readonly #unseenWrites: number[] = [];
   readonly #unseenAttempts = new Map<number, number[]>();
