@@ -3,6 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { stream } from '../../nemesis/random.ts';
+import { aimedPlan, type Aim } from './aims.ts';
 import { FileTracer } from '../../nemesis/moments/file-trace.ts';
 import { parseOperation } from '../../nemesis/moments/moment.ts';
 import { formatProblems, type Plan } from '../plan/index.ts';
@@ -319,6 +321,12 @@ describe('repetitions with a power loss', () => {
     expect(distinct(plans.slice(0, 3).map(({ time }) => time))).toHaveLength(3);
     const aimed = plans.filter(({ seeds }) => seeds.network !== undefined);
     expect(aimed.map(({ seed }) => seed)).toEqual([3, 6, 9]);
+  });
+
+  test('need not inject every fault of the seed that they repeat', () => {
+    const plan = { ...plansOf(swarm(''), 1)[0]!, require: { okOps: 1, faults: 'each' } };
+    const aim = { parent: { plan }, sequence: ['sync a'] } as unknown as Aim;
+    expect(aimedPlan(aim, 1, stream(1, 'aim')).require).toEqual({ okOps: 1, faults: 'some' });
   });
 
   test('do not build on a seed that fell back to real time, unless all seeds do', async () => {
