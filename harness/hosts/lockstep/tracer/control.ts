@@ -2,11 +2,11 @@
 import type { FileOperation } from '../../../../nemesis/moments/moment.ts';
 import { flipStored } from '../../program/disk/flip.ts';
 import { MOMENT_SIGNAL, type TracerControl } from '../protocol.ts';
-import { MILLISECOND } from './clock.ts';
-import { signals, sys } from './libc.ts';
-import type { MemoryFolders } from './memory-folders.ts';
-import { signalSent } from './signals.ts';
-import type { World } from './world.ts';
+import { MILLISECOND } from './world/clock.ts';
+import { signals, sys } from './kernel/libc.ts';
+import type { MemoryFolders } from './world/memory-folders.ts';
+import { signalSent } from './world/signals.ts';
+import type { World } from './world/world.ts';
 
 /** While one operation is held at a moment, the node's other threads have this long to send their replies. */
 const REACTION_TIME = 5 * MILLISECOND;

@@ -8,11 +8,11 @@ import { CLIENTS } from '../../../../nemesis/host.ts';
 import { vdsoSymbols } from '../../program/vdso-image.ts';
 import { NODE_VARIABLE } from '../protocol.ts';
 import { syscallNumber } from '../syscall-names.ts';
-import { jumps, SHARED_ADDRESS, SHARED_SIZE } from './clock-code.ts';
-import { readLong } from './memory.ts';
-import type { Thread } from './thread.ts';
-import { REGISTER } from './tracee.ts';
-import { Unsupported, type World } from './world.ts';
+import { jumps, SHARED_ADDRESS, SHARED_SIZE } from './kernel/clock-code.ts';
+import { readLong } from './kernel/memory.ts';
+import type { Thread } from './world/thread.ts';
+import { REGISTER } from './kernel/tracee.ts';
+import { Unsupported, type World } from './world/world.ts';
 
 const AT_RANDOM = 25;
 const AT_SYSINFO_EHDR = 33;

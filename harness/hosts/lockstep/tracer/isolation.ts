@@ -10,8 +10,8 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { TRACER_FOLDER } from '../protocol.ts';
-import { checked, sys } from './libc.ts';
-import { longs, readLong } from './memory.ts';
+import { checked, sys } from './kernel/libc.ts';
+import { longs, readLong } from './kernel/memory.ts';
 
 const TMP = '/tmp';
 const SHARED_MEMORY = '/dev/shm';

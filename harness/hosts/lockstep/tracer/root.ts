@@ -1,13 +1,13 @@
 /** Starts the first traced process. Its filter and settings pass to all of its descendants. */
 import { spawn, type StdioOptions } from 'node:child_process';
 import { afterExec } from './exec.ts';
-import { seccompFilter } from './filter.ts';
-import { checked, signals, sys } from './libc.ts';
-import { longs } from './memory.ts';
-import { EVENT, isStop, stopEvent } from './stops.ts';
-import type { Group } from './thread.ts';
-import { REGISTER } from './tracee.ts';
-import type { World } from './world.ts';
+import { seccompFilter } from './kernel/filter.ts';
+import { checked, signals, sys } from './kernel/libc.ts';
+import { longs } from './kernel/memory.ts';
+import { EVENT, isStop, stopEvent } from './kernel/stops.ts';
+import type { Group } from './world/thread.ts';
+import { REGISTER } from './kernel/tracee.ts';
+import type { World } from './world/world.ts';
 
 const PTRACE_SEIZE = 0x4206;
 /** System call stops are marked; fork, vfork, clone, exec and seccomp are reported; tracees die with the tracer. */

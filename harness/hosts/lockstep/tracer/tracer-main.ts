@@ -15,16 +15,16 @@ import {
   type TracerSummary,
 } from '../protocol.ts';
 import { StepLog } from '../step-log.ts';
-import { MILLISECOND } from './clock.ts';
+import { MILLISECOND } from './world/clock.ts';
 import { controlOf } from './control.ts';
-import { Descriptor } from './descriptors.ts';
+import { Descriptor } from './world/descriptors.ts';
 import { isolate, stableEnvironment } from './isolation.ts';
-import { POLLIN, signals, suspendHandler } from './libc.ts';
-import { MemoryFolders } from './memory-folders.ts';
+import { POLLIN, signals, suspendHandler } from './kernel/libc.ts';
+import { MemoryFolders } from './world/memory-folders.ts';
 import { startRoot } from './root.ts';
-import { Scheduler } from './scheduler.ts';
-import { statFields, Stops } from './stops.ts';
-import { Unsupported, World } from './world.ts';
+import { Scheduler } from './schedule/scheduler.ts';
+import { statFields, Stops } from './kernel/stops.ts';
+import { Unsupported, World } from './world/world.ts';
 
 if (!isInSandbox()) throw new Error('the tracer changes mounts, so it runs only in a sandbox');
 const { argv, seed, channel, folder, visiblePaths, cpu, timeout, spinLimit } = JSON.parse(

@@ -1,9 +1,9 @@
 /** Closing descriptors. The tracer first drops its own copy. */
 import { readdirSync } from 'node:fs';
-import type { Descriptor } from '../descriptors.ts';
-import { sys } from '../libc.ts';
-import { PASS, type Outcome, type Process } from '../thread.ts';
-import type { World } from '../world.ts';
+import type { Descriptor } from '../world/descriptors.ts';
+import { sys } from '../kernel/libc.ts';
+import { PASS, type Outcome, type Process } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
 import { quiet, type Family } from './handler.ts';
 
 const CLOSE_RANGE_CLOEXEC = 4;

@@ -1,14 +1,14 @@
 /** Changing and syncing the contents of files. A sync takes virtual time and never reaches the machine's disk. */
 import { constants, fstatSync, ftruncateSync } from 'node:fs';
 import type { FileOperation } from '../../../../../nemesis/moments/moment.ts';
-import { MILLISECOND } from '../clock.ts';
-import type { Descriptor } from '../descriptors.ts';
-import type { OpenFile } from '../disk.ts';
-import type { Place } from '../disks.ts';
-import { sharedMappingAt } from '../futexes.ts';
-import { errno, sys } from '../libc.ts';
-import { PASS, type Outcome, type Task, type Thread } from '../thread.ts';
-import type { World } from '../world.ts';
+import { MILLISECOND } from '../world/clock.ts';
+import type { Descriptor } from '../world/descriptors.ts';
+import type { OpenFile } from '../world/disk.ts';
+import type { Place } from '../world/disks.ts';
+import { sharedMappingAt } from '../world/futexes.ts';
+import { errno, sys } from '../kernel/libc.ts';
+import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
 import { quiet, step, type Family } from './handler.ts';
 import { placeOf } from './paths.ts';
 

@@ -1,9 +1,9 @@
 /** Futexes. The tracer implements them, so that it knows which threads wait. */
-import { MONOTONIC, REALTIME } from '../clock.ts';
-import { ANY_BITS, type Futex, type Waiter } from '../futexes.ts';
-import { errno } from '../libc.ts';
-import { PASS, type Outcome, type Task, type Thread } from '../thread.ts';
-import type { World } from '../world.ts';
+import { MONOTONIC, REALTIME } from '../world/clock.ts';
+import { ANY_BITS, type Futex, type Waiter } from '../world/futexes.ts';
+import { errno } from '../kernel/libc.ts';
+import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
 import { step, type Family } from './handler.ts';
 
 const OPERATION = {

@@ -1,8 +1,16 @@
 /** The type of a system call handler, and helpers for waiting that several handlers share. */
-import { MILLISECOND } from '../clock.ts';
-import type { Descriptor } from '../descriptors.ts';
-import { PASS, RESTART, type Outcome, type Task, type Thread, type Wait, type Wakeup } from '../thread.ts';
-import type { World } from '../world.ts';
+import { MILLISECOND } from '../world/clock.ts';
+import type { Descriptor } from '../world/descriptors.ts';
+import {
+  PASS,
+  RESTART,
+  type Outcome,
+  type Task,
+  type Thread,
+  type Wait,
+  type Wakeup,
+} from '../world/thread.ts';
+import type { World } from '../world/world.ts';
 
 export type Handle = (thread: Thread, world: World) => Outcome | Task;
 

@@ -1,5 +1,5 @@
 /** The system calls that need no handler. A call that is in no list and has no handler ends the run. */
-import { errno } from '../libc.ts';
+import { errno } from '../kernel/libc.ts';
 
 /** Calls that run unchanged: they cannot wait for another thread, and their results do not depend on time or chance. */
 export const PASSED = `

@@ -1,10 +1,10 @@
 /** File locks and System V semaphores. A call that would block is tried without waiting, and repeated later. */
 import { syscallNumber } from '../../syscall-names.ts';
-import { MILLISECOND } from '../clock.ts';
-import { WAITING_LOCKS } from '../filter.ts';
-import { errno } from '../libc.ts';
-import { PASS, type Task, type Thread } from '../thread.ts';
-import type { World } from '../world.ts';
+import { MILLISECOND } from '../world/clock.ts';
+import { WAITING_LOCKS } from '../kernel/filter.ts';
+import { errno } from '../kernel/libc.ts';
+import { PASS, type Task, type Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
 import { retry, step, type Family } from './handler.ts';
 
 const LOCK_NB = 4;

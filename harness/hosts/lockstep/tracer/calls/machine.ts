@@ -1,9 +1,9 @@
 /** System calls that query the machine. Every run sees one idle processor and the same amount of memory. */
-import { UPTIME } from '../clock.ts';
-import { errno } from '../libc.ts';
-import { longs, SECOND, timespec } from '../memory.ts';
-import { MEMORY } from '../system-files.ts';
-import type { Thread } from '../thread.ts';
+import { UPTIME } from '../world/clock.ts';
+import { errno } from '../kernel/libc.ts';
+import { longs, SECOND, timespec } from '../kernel/memory.ts';
+import { MEMORY } from '../world/system-files.ts';
+import type { Thread } from '../world/thread.ts';
 import { quiet, type Family } from './handler.ts';
 
 export const RUSAGE_SIZE = 144;

@@ -2,8 +2,8 @@
  * System calls that create, rename and remove directory entries. On a node's disk, a fault can start at each of these
  * calls, and a power loss may undo them.
  */
-import { errno } from '../libc.ts';
-import { PASS } from '../thread.ts';
+import { errno } from '../kernel/libc.ts';
+import { PASS } from '../world/thread.ts';
 import { step, type Family, type Handler } from './handler.ts';
 import { placeOf, type PathArgument } from './paths.ts';
 

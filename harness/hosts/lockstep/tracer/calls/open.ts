@@ -1,11 +1,11 @@
 /** Opening files and reading their status. */
 import { constants, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { STAT_SIZE, STATFS_SIZE } from '../file-status.ts';
-import { errno } from '../libc.ts';
-import { MISSING, REAL, systemFile } from '../system-files.ts';
-import { PASS, type Outcome, type Task, type Thread } from '../thread.ts';
-import type { World } from '../world.ts';
+import { STAT_SIZE, STATFS_SIZE } from '../world/file-status.ts';
+import { errno } from '../kernel/libc.ts';
+import { MISSING, REAL, systemFile } from '../world/system-files.ts';
+import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
 import { resize } from './durability.ts';
 import { quiet, type Family, type Handler } from './handler.ts';
 import { normalized, pathOf, type PathArgument } from './paths.ts';

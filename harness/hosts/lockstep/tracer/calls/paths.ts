@@ -1,9 +1,9 @@
 /** Resolves the path arguments of system calls. */
 import { readlinkSync } from 'node:fs';
 import { normalize } from 'node:path';
-import type { Place } from '../disks.ts';
-import type { Thread } from '../thread.ts';
-import type { World } from '../world.ts';
+import type { Place } from '../world/disks.ts';
+import type { Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
 
 const AT_FDCWD = -100;
 

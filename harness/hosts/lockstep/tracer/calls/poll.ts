@@ -1,10 +1,10 @@
 /** Waiting for descriptors. The tracer waits; the kernel then runs the call with a timeout of zero. */
-import { MILLISECOND } from '../clock.ts';
-import type { Descriptor } from '../descriptors.ts';
-import { POLLIN, POLLOUT, POLLPRI } from '../libc.ts';
-import { readLong, timespec } from '../memory.ts';
-import { PASS, type Task, type Thread } from '../thread.ts';
-import type { World } from '../world.ts';
+import { MILLISECOND } from '../world/clock.ts';
+import type { Descriptor } from '../world/descriptors.ts';
+import { POLLIN, POLLOUT, POLLPRI } from '../kernel/libc.ts';
+import { readLong, timespec } from '../kernel/memory.ts';
+import { PASS, type Task, type Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
 import { step, untilReady, type Family } from './handler.ts';
 import { remainingOf } from './time.ts';
 

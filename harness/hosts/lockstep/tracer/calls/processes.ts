@@ -1,7 +1,7 @@
 /** Ending processes and waiting for them. The kernel reports the creation of threads and processes as events. */
-import { PASS, type Task, type Thread } from '../thread.ts';
-import { PROCESS_ENDED } from '../threads.ts';
-import type { World } from '../world.ts';
+import { PASS, type Task, type Thread } from '../world/thread.ts';
+import { PROCESS_ENDED } from '../world/threads.ts';
+import type { World } from '../world/world.ts';
 import { retry, step, type Family } from './handler.ts';
 import { RUSAGE_SIZE } from './machine.ts';
 

@@ -1,12 +1,12 @@
 /** Reading and accepting. A blocking call reaches the kernel only when its descriptor is ready. */
 import { CONTROL_FD } from '../../protocol.ts';
-import { MILLISECOND } from '../clock.ts';
-import type { Descriptor } from '../descriptors.ts';
-import { errno, POLLIN, sys } from '../libc.ts';
-import { SignalDescriptor } from '../signals.ts';
-import { MSG_DONTWAIT, timeoutOf } from '../sockets.ts';
-import { PASS, type Outcome, type Task, type Thread } from '../thread.ts';
-import type { World } from '../world.ts';
+import { MILLISECOND } from '../world/clock.ts';
+import type { Descriptor } from '../world/descriptors.ts';
+import { errno, POLLIN, sys } from '../kernel/libc.ts';
+import { SignalDescriptor } from '../world/signals.ts';
+import { MSG_DONTWAIT, timeoutOf } from '../world/sockets.ts';
+import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
 import { passWhenReady, quiet, step, type Family, type Handle, type Handler } from './handler.ts';
 import { readSignal } from './signals.ts';
 

@@ -1,11 +1,11 @@
 /** Sending signals and waiting for them. */
 import { readFileSync } from 'node:fs';
 import { syscallNumber } from '../../syscall-names.ts';
-import type { Descriptor } from '../descriptors.ts';
-import { errno, POLLIN, signals, sys } from '../libc.ts';
-import { SignalDescriptor, signalSent, updateSignalDescriptors } from '../signals.ts';
-import { PASS, type Outcome, type Process, type Task, type Thread } from '../thread.ts';
-import type { World } from '../world.ts';
+import type { Descriptor } from '../world/descriptors.ts';
+import { errno, POLLIN, signals, sys } from '../kernel/libc.ts';
+import { SignalDescriptor, signalSent, updateSignalDescriptors } from '../world/signals.ts';
+import { PASS, type Outcome, type Process, type Task, type Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
 import { quiet, step, untilReady, type Family } from './handler.ts';
 import { signalMaskAt } from './poll.ts';
 import { EVENTFD } from './timers.ts';

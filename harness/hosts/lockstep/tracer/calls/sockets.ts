@@ -1,13 +1,13 @@
 /** Setting up and shutting down connections. */
 import { CLIENTS } from '../../../../../nemesis/host.ts';
-import { MILLISECOND } from '../clock.ts';
-import type { Descriptor } from '../descriptors.ts';
-import { errno } from '../libc.ts';
-import type { LinkState } from '../links.ts';
-import { SECOND } from '../memory.ts';
-import { IPPROTO_TCP, isInternet, portOf, sendAtOnce, timeoutOf, typeOf } from '../sockets.ts';
-import { PASS, type Outcome, type Task, type Thread } from '../thread.ts';
-import type { World } from '../world.ts';
+import { MILLISECOND } from '../world/clock.ts';
+import type { Descriptor } from '../world/descriptors.ts';
+import { errno } from '../kernel/libc.ts';
+import type { LinkState } from '../world/links.ts';
+import { SECOND } from '../kernel/memory.ts';
+import { IPPROTO_TCP, isInternet, portOf, sendAtOnce, timeoutOf, typeOf } from '../world/sockets.ts';
+import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
 import { quiet, step, type Family } from './handler.ts';
 
 /** A large listen backlog, because a full queue drops handshakes, which the kernel would retry in real time. */

@@ -1,9 +1,9 @@
 /** Reading clocks and sleeping. */
-import { MILLISECOND, REALTIME } from '../clock.ts';
-import { errno } from '../libc.ts';
-import { longs, timespec } from '../memory.ts';
-import type { Task, Thread } from '../thread.ts';
-import type { World } from '../world.ts';
+import { MILLISECOND, REALTIME } from '../world/clock.ts';
+import { errno } from '../kernel/libc.ts';
+import { longs, timespec } from '../kernel/memory.ts';
+import type { Task, Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
 import { quiet, step, type Family } from './handler.ts';
 
 export const TIMER_ABSTIME = 1;

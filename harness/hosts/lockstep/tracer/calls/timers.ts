@@ -1,12 +1,12 @@
 /** Timers that send a signal or make a descriptor readable. */
 import { syscallNumber } from '../../syscall-names.ts';
-import type { Descriptor, Substitute } from '../descriptors.ts';
-import { errno, signals, sys } from '../libc.ts';
-import { SECOND, timespec } from '../memory.ts';
-import { clearEvents, countEvent, signalSent } from '../signals.ts';
-import type { Process, Thread } from '../thread.ts';
-import { IntervalTimer } from '../timers.ts';
-import { Unsupported, type World } from '../world.ts';
+import type { Descriptor, Substitute } from '../world/descriptors.ts';
+import { errno, signals, sys } from '../kernel/libc.ts';
+import { SECOND, timespec } from '../kernel/memory.ts';
+import { clearEvents, countEvent, signalSent } from '../world/signals.ts';
+import type { Process, Thread } from '../world/thread.ts';
+import { IntervalTimer } from '../world/timers.ts';
+import { Unsupported, type World } from '../world/world.ts';
 import { quiet, type Family } from './handler.ts';
 import { TIMER_ABSTIME } from './time.ts';
 

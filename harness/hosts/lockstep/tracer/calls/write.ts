@@ -5,12 +5,12 @@
 import { constants } from 'node:fs';
 import { CLIENTS } from '../../../../../nemesis/host.ts';
 import { CONTROL_FD } from '../../protocol.ts';
-import type { Descriptor } from '../descriptors.ts';
-import { errno, POLLOUT, sys } from '../libc.ts';
-import { longs, readLong } from '../memory.ts';
-import { MSG_DONTWAIT, peerOf, send, timeoutOf, typeOf } from '../sockets.ts';
-import { PASS, type Outcome, type Task, type Thread } from '../thread.ts';
-import type { World } from '../world.ts';
+import type { Descriptor } from '../world/descriptors.ts';
+import { errno, POLLOUT, sys } from '../kernel/libc.ts';
+import { longs, readLong } from '../kernel/memory.ts';
+import { MSG_DONTWAIT, peerOf, send, timeoutOf, typeOf } from '../world/sockets.ts';
+import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
 import { writeFile } from './durability.ts';
 import { passWhenReady, step, untilReady, type Family } from './handler.ts';
 

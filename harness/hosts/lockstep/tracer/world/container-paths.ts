@@ -1,7 +1,7 @@
 /** Translates the paths of programs that run from images, which have their own root and see disks through bind mounts. */
 import { readlinkSync, realpathSync } from 'node:fs';
-import type { MountPoint } from '../../containers/container-files.ts';
-import { isBelow, resolveBelow } from '../../containers/paths.ts';
+import type { MountPoint } from '../../../containers/container-files.ts';
+import { isBelow, resolveBelow } from '../../../containers/paths.ts';
 
 export class ContainerPaths {
   /** The mounts below each container's root, latest first. */

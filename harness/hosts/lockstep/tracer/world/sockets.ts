@@ -1,7 +1,7 @@
 /** Socket addresses and options, on the tracer's copy of a socket. */
 import type { Descriptor } from './descriptors.ts';
-import { sys } from './libc.ts';
-import { readLong, SECOND } from './memory.ts';
+import { sys } from '../kernel/libc.ts';
+import { readLong, SECOND } from '../kernel/memory.ts';
 
 const [AF_INET, AF_INET6] = [2, 10];
 const SOCK_STREAM = 1;

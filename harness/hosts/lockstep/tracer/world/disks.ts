@@ -1,7 +1,7 @@
 /** Finds the node's disk that a path or descriptor belongs to. Only runs with disk faults or moments have disks. */
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { DiskSettings } from '../protocol.ts';
+import type { DiskSettings } from '../../protocol.ts';
 import { MILLISECOND, type Clock } from './clock.ts';
 import { ContainerPaths } from './container-paths.ts';
 import type { Descriptor } from './descriptors.ts';

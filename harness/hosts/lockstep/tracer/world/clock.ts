@@ -1,10 +1,10 @@
 /** Virtual time, in ns since the start of the run. Processes read it from a shared page (`clock-code.ts`). */
 import { chmodSync, openSync, writeFileSync } from 'node:fs';
-import type { Skew } from '../../../../nemesis/host.ts';
-import { EPOCH } from '../protocol.ts';
-import { CODE, CODE_OFFSET, DATA, SHARED_ADDRESS, SHARED_SIZE } from './clock-code.ts';
-import { checked, sys, view } from './libc.ts';
-import { readLong, SECOND, writeLong, type Memory } from './memory.ts';
+import type { Skew } from '../../../../../nemesis/host.ts';
+import { EPOCH } from '../../protocol.ts';
+import { CODE, CODE_OFFSET, DATA, SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-code.ts';
+import { checked, sys, view } from '../kernel/libc.ts';
+import { readLong, SECOND, writeLong, type Memory } from '../kernel/memory.ts';
 
 export const MILLISECOND = 1e6;
 /** The uptime at the start of a run, in seconds. */

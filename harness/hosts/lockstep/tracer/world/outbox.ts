@@ -1,7 +1,7 @@
 /** The data that a socket has sent over a cut or slow link, and that has not arrived yet. */
 import { MILLISECOND, type Clock } from './clock.ts';
 import type { Descriptor } from './descriptors.ts';
-import { errno, sys } from './libc.ts';
+import { errno, sys } from '../kernel/libc.ts';
 import type { LinkState } from './links.ts';
 import { disconnect, send } from './sockets.ts';
 import type { Timers } from './timers.ts';

@@ -1,12 +1,12 @@
 /** Chooses the thread that runs next, and advances virtual time when all threads wait. */
-import type { TracerEnd } from '../protocol.ts';
-import { syscallName } from '../syscall-names.ts';
-import { signals, sys } from './libc.ts';
-import { isInterrupted } from './signals.ts';
-import { Stalled } from './stops.ts';
-import type { Thread } from './thread.ts';
+import type { TracerEnd } from '../../protocol.ts';
+import { syscallName } from '../../syscall-names.ts';
+import { signals, sys } from '../kernel/libc.ts';
+import { isInterrupted } from '../world/signals.ts';
+import { Stalled } from '../kernel/stops.ts';
+import type { Thread } from '../world/thread.ts';
 import { describe, takeTurn } from './turn.ts';
-import { Unsupported, type World } from './world.ts';
+import { Unsupported, type World } from '../world/world.ts';
 
 /** The virtual duration of one step, in ns. */
 const STEP = 5000;

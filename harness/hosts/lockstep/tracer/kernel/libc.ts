@@ -1,7 +1,7 @@
 /** The tracer's own system calls. Each returns the kernel's result: a negative error number on failure. */
 import { constants } from 'node:os';
 import koffi from 'koffi';
-import { syscallNumber } from '../syscall-names.ts';
+import { syscallNumber } from '../../syscall-names.ts';
 
 export const errno = constants.errno;
 export const signals = constants.signals;

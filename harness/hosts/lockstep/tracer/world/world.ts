@@ -1,14 +1,14 @@
 /** Everything that the tracer simulates or controls. Handlers of system calls work on this state. */
 import { join } from 'node:path';
-import { stream, type Random } from '../../../../nemesis/random.ts';
-import type { StepLog } from '../step-log.ts';
+import { stream, type Random } from '../../../../../nemesis/random.ts';
+import type { StepLog } from '../../step-log.ts';
 import { Clock } from './clock.ts';
 import { Disks } from './disks.ts';
 import { FileStatus } from './file-status.ts';
 import { Futexes } from './futexes.ts';
 import { Network } from './network.ts';
 import { signalSent } from './signals.ts';
-import type { Stops } from './stops.ts';
+import type { Stops } from '../kernel/stops.ts';
 import type { Process } from './thread.ts';
 import { Threads } from './threads.ts';
 import { Timers } from './timers.ts';

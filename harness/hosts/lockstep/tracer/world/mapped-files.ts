@@ -3,8 +3,8 @@
  * was at its last sync, and finds the changed pages by comparison.
  */
 import { fstatSync, readSync, writeSync } from 'node:fs';
-import type { Files } from '../../program/disk/files.ts';
-import { sys } from './libc.ts';
+import type { Files } from '../../../program/disk/files.ts';
+import { sys } from '../kernel/libc.ts';
 
 const PAGE = 4096;
 const [SEEK_DATA, SEEK_HOLE] = [3, 4];

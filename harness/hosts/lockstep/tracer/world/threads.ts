@@ -1,7 +1,7 @@
 /** The table of traced threads and processes: their creation, their end, and the groups they belong to. */
-import { stream } from '../../../../nemesis/random.ts';
-import { signals, sys } from './libc.ts';
-import { isStop, type Stops } from './stops.ts';
+import { stream } from '../../../../../nemesis/random.ts';
+import { signals, sys } from '../kernel/libc.ts';
+import { isStop, type Stops } from '../kernel/stops.ts';
 import { Process, Thread, type Group } from './thread.ts';
 
 /** The channel that is notified whenever a process ends. */

@@ -1,16 +1,16 @@
 /** Runs one thread for one step: serves the system call that it stands at, and lets it run up to its next one. */
 import { readFileSync } from 'node:fs';
-import { syscallName, syscallNumber } from '../syscall-names.ts';
-import { handlerOf } from './calls/index.ts';
-import { MILLISECOND } from './clock.ts';
-import { afterExec } from './exec.ts';
-import { signals, sys } from './libc.ts';
-import { isInterrupted } from './signals.ts';
+import { syscallName, syscallNumber } from '../../syscall-names.ts';
+import { handlerOf } from '../calls/index.ts';
+import { MILLISECOND } from '../world/clock.ts';
+import { afterExec } from '../exec.ts';
+import { signals, sys } from '../kernel/libc.ts';
+import { isInterrupted } from '../world/signals.ts';
 import { IN_CYCLE, stopInCycle } from './spin.ts';
-import { EVENT, isStop, Stalled, statFields, stopEvent, stopSignal } from './stops.ts';
-import { PASS, RESTART, type Outcome, type Task, type Thread, type Wait } from './thread.ts';
-import { Ended, REGISTER } from './tracee.ts';
-import { Unsupported, type World } from './world.ts';
+import { EVENT, isStop, Stalled, statFields, stopEvent, stopSignal } from '../kernel/stops.ts';
+import { PASS, RESTART, type Outcome, type Task, type Thread, type Wait } from '../world/thread.ts';
+import { Ended, REGISTER } from '../kernel/tracee.ts';
+import { Unsupported, type World } from '../world/world.ts';
 
 const EXIT = syscallNumber('exit');
 const EXIT_GROUP = syscallNumber('exit_group');

@@ -3,7 +3,7 @@
  * and write to it. A copy must be closed whenever the original is, or the file would stay open.
  */
 import { constants, fstatSync, readlinkSync, statSync } from 'node:fs';
-import { POLLIN, sys } from './libc.ts';
+import { POLLIN, sys } from '../kernel/libc.ts';
 
 const F_GETFL = 3;
 const F_DUPFD_CLOEXEC = 1030;

@@ -1,8 +1,8 @@
 /** The contents of `/proc` and `/sys` for traced programs. Counters and the machine's load would differ in every run. */
 import { readFileSync } from 'node:fs';
-import { EPOCH } from '../protocol.ts';
+import { EPOCH } from '../../protocol.ts';
 import { UPTIME } from './clock.ts';
-import { SECOND } from './memory.ts';
+import { SECOND } from '../kernel/memory.ts';
 import type { Thread } from './thread.ts';
 import type { World } from './world.ts';
 

@@ -1,5 +1,5 @@
 /** The state of each directed link between two endpoints, and the link that a socket uses. */
-import type { CutMode, Link, Shape } from '../../../../nemesis/host.ts';
+import type { CutMode, Link, Shape } from '../../../../../nemesis/host.ts';
 import type { Descriptor } from './descriptors.ts';
 import { hostOf, localOf, peerOf } from './sockets.ts';
 

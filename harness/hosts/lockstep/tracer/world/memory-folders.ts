@@ -4,7 +4,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { cpSync, openSync } from 'node:fs';
-import { checked, sys } from './libc.ts';
+import { checked, sys } from '../kernel/libc.ts';
 
 /** The capacity of one folder. */
 const SIZE = '4g';

@@ -4,8 +4,8 @@
  */
 import { readFileSync } from 'node:fs';
 import type { Descriptor, Substitute } from './descriptors.ts';
-import { signals, sys } from './libc.ts';
-import { longs } from './memory.ts';
+import { signals, sys } from '../kernel/libc.ts';
+import { longs } from '../kernel/memory.ts';
 import type { Process, Thread, Wait } from './thread.ts';
 
 const signalBit = (signal: number): bigint => 1n << BigInt(signal - 1);

@@ -4,17 +4,17 @@
  */
 import { lstatSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { DataLoss, Losses } from '../../../../nemesis/host.ts';
-import type { FileOperation } from '../../../../nemesis/moments/moment.ts';
-import { errnoOf } from '../../program/disk/errno.ts';
-import { Files } from '../../program/disk/files.ts';
-import { Gate } from '../../program/disk/gate.ts';
-import { Health } from '../../program/disk/health.ts';
-import { ROOT } from '../../program/disk/inodes.ts';
-import { dataLoss } from '../../program/disk/losses.ts';
-import type { DiskTime } from '../../program/disk/time.ts';
-import type { DiskSettings } from '../protocol.ts';
-import { errno } from './libc.ts';
+import type { DataLoss, Losses } from '../../../../../nemesis/host.ts';
+import type { FileOperation } from '../../../../../nemesis/moments/moment.ts';
+import { errnoOf } from '../../../program/disk/errno.ts';
+import { Files } from '../../../program/disk/files.ts';
+import { Gate } from '../../../program/disk/gate.ts';
+import { Health } from '../../../program/disk/health.ts';
+import { ROOT } from '../../../program/disk/inodes.ts';
+import { dataLoss } from '../../../program/disk/losses.ts';
+import type { DiskTime } from '../../../program/disk/time.ts';
+import type { DiskSettings } from '../../protocol.ts';
+import { errno } from '../kernel/libc.ts';
 import { MappedFiles } from './mapped-files.ts';
 import type { Task } from './thread.ts';
 import type { Threads } from './threads.ts';

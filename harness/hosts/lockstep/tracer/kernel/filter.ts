@@ -1,6 +1,6 @@
 /** Builds the seccomp filter that stops a thread before every system call that the tracer must see. */
-import { syscallNumber, words } from '../syscall-names.ts';
-import { PASSED, REFUSED } from './calls/lists.ts';
+import { syscallNumber, words } from '../../syscall-names.ts';
+import { PASSED, REFUSED } from '../calls/lists.ts';
 import { errno } from './libc.ts';
 
 const [LOAD, JUMP_IF_EQUAL, JUMP_IF_SET, RETURN] = [0x20, 0x15, 0x45, 0x06];

@@ -2,12 +2,12 @@
  * Cuts and delays between nodes. The kernel carries all traffic without loss, because its retransmission timers run in
  * real time. The tracer holds data back before the kernel sees it.
  */
-import type { CutMode, Link, LinkCounters, Shape } from '../../../../nemesis/host.ts';
-import type { Random } from '../../../../nemesis/random.ts';
-import type { NetworkLayout } from '../protocol.ts';
+import type { CutMode, Link, LinkCounters, Shape } from '../../../../../nemesis/host.ts';
+import type { Random } from '../../../../../nemesis/random.ts';
+import type { NetworkLayout } from '../../protocol.ts';
 import { MILLISECOND, type Clock } from './clock.ts';
 import type { Descriptor } from './descriptors.ts';
-import { errno, sys } from './libc.ts';
+import { errno, sys } from '../kernel/libc.ts';
 import { Links, type LinkState } from './links.ts';
 import { Outbox } from './outbox.ts';
 import { disconnect, hostOf, localOf, portOf, send, typeOf, withHost, withPort } from './sockets.ts';

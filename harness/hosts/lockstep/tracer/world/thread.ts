@@ -1,11 +1,11 @@
 /** The state that the tracer keeps for threads, processes and groups of processes. */
-import type { Skew } from '../../../../nemesis/host.ts';
-import type { Random } from '../../../../nemesis/random.ts';
+import type { Skew } from '../../../../../nemesis/host.ts';
+import type { Random } from '../../../../../nemesis/random.ts';
 import { Descriptors, type Descriptor } from './descriptors.ts';
-import { Memory } from './memory.ts';
-import type { Stops } from './stops.ts';
+import { Memory } from '../kernel/memory.ts';
+import type { Stops } from '../kernel/stops.ts';
 import type { IntervalTimer } from './timers.ts';
-import { Tracee } from './tracee.ts';
+import { Tracee } from '../kernel/tracee.ts';
 
 /** Lets the kernel run the system call unchanged. */
 export const PASS = 'pass';

@@ -4,9 +4,9 @@
  * The tracer notices such a loop in real time. Stopping it is still repeatable if the loop changes nothing: its
  * registers then go through a fixed cycle, and the thread is always left at the same point of that cycle.
  */
-import { signals } from './libc.ts';
-import { EVENT, isStop, stopEvent, stopSignal } from './stops.ts';
-import type { Tracee } from './tracee.ts';
+import { signals } from '../kernel/libc.ts';
+import { EVENT, isStop, stopEvent, stopSignal } from '../kernel/stops.ts';
+import type { Tracee } from '../kernel/tracee.ts';
 
 /** A wait status that the kernel never reports: the thread is stopped in a loop that changes nothing. */
 export const IN_CYCLE = 0x7fff007f;

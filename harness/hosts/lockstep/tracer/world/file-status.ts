@@ -1,8 +1,8 @@
 /** Replaces the fields of `stat` and `statfs` results that differ between two runs. */
 import { constants } from 'node:fs';
-import { EPOCH } from '../protocol.ts';
+import { EPOCH } from '../../protocol.ts';
 import type { Clock } from './clock.ts';
-import { readLong, SECOND, writeLong } from './memory.ts';
+import { readLong, SECOND, writeLong } from '../kernel/memory.ts';
 
 export const STAT_SIZE = 144;
 export const STATFS_SIZE = 120;
