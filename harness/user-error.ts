@@ -10,7 +10,7 @@ const PACKAGE = /[\\/]node_modules[\\/]/;
 const FRAME = /^\s+at (?:async )?(?:.*? \()?((?:file:\/\/|\/|[A-Za-z]:\\).*?):(\d+):\d+\)?$/gm;
 
 /** Errors whose message already names what the user has to change. */
-const EXPLAINED = ['SetupError', 'ModelError'];
+const EXPLAINED = ['SetupError', 'ModelError', 'TextEncodingError'];
 
 /** Returns a one-line description if the user's plan or code caused `error`, and undefined otherwise. */
 export function userErrorText(error: unknown): string | undefined {

@@ -28,7 +28,7 @@ async function* inUtf8(
   let isFirst = true;
   for await (const chunk of chunks) {
     if (isFirst) {
-      const encoding = encodingOf(chunk);
+      const encoding = utf16Encoding(chunk);
       if (encoding !== undefined) decoder = new TextDecoder(encoding, { fatal: true });
     }
     // Skip the byte order mark.
@@ -48,7 +48,7 @@ function decoded(decoder: Decoder, chunk: Buffer | undefined, file: string): Buf
 }
 
 /** Detects UTF-16 by the byte order mark, or by the zero bytes of ASCII characters. */
-function encodingOf(head: Buffer): 'utf-16le' | 'utf-16be' | undefined {
+export function utf16Encoding(head: Buffer): 'utf-16le' | 'utf-16be' | undefined {
   if (head[0] === 0xff && head[1] === 0xfe) return 'utf-16le';
   if (head[0] === 0xfe && head[1] === 0xff) return 'utf-16be';
   if (head.length < 4) return undefined;

@@ -2,11 +2,12 @@
  * Resolves plan arguments to files. An argument can be a path, a directory, the name of a plan in `plans/` or the name
  * of a built-in plan.
  */
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { own } from '../fields/diagnostic.ts';
 import { basesOf, partIn } from './load.ts';
 import { planNames, YAML, yamlBelow } from './plan-names.ts';
+import { readText } from './read-text.ts';
 import { parseYaml, toData } from './source.ts';
 
 const ENDINGS = ['.yaml', '.yml'];
@@ -76,9 +77,11 @@ function withoutParts(files: readonly string[]): readonly string[] {
   return files.filter((file) => !bases.has(resolve(file)) || isComplete(file));
 }
 
-/** Invalid YAML counts as a plan, so that the syntax error is reported. */
+/** An unreadable file or invalid YAML counts as a plan, so that the error is reported. */
 function isPlan(file: string): boolean {
-  const { doc } = parseYaml(readFileSync(file, 'utf8'));
+  const read = readText(file);
+  if ('problem' in read) return true;
+  const { doc } = parseYaml(read.text);
   const content = doc === undefined ? undefined : toData(doc);
   if (content === undefined || !('data' in content)) return true;
   return FIELDS.some((field) => own(content.data, field) !== undefined);

@@ -2,6 +2,7 @@
 import { existsSync, fstatSync, closeSync, openSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { nearest } from '../fields/nearest.ts';
+import { decodeText, TextEncodingError } from '../text-file.ts';
 import { planNames } from './plan-names.ts';
 import type { PlanProblem } from './problem.ts';
 import { MAX_CHARS, position } from './source.ts';
@@ -36,25 +37,15 @@ export function readText(
     if (code === 'ENOENT') return problem('file not found', hintOfFile(file));
     return problem(code === 'EACCES' ? 'permission denied' : `cannot read the file: ${message}`);
   }
-  const encoding = encodingOf(bytes);
   try {
-    // YAML allows a lone CR as a line break, but the parser does not.
-    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes).replace(/\r(?!\n)/g, '\n');
+    const text = decodeText(bytes, file);
     const linked = links > 0 ? linkIn(text, file) : undefined;
     return linked === undefined ? { text } : readText(linked, links - 1);
-  } catch {
-    const text = new TextDecoder(encoding).decode(bytes);
-    const start = Math.max(0, text.indexOf('\ufffd'));
-    const hint = 'save the file as UTF-8';
-    return problem('the file is not valid UTF-8', { ...position(text, { start, end: start + 1 }), hint });
+  } catch (error) {
+    if (!(error instanceof TextEncodingError)) throw error;
+    const { reason, text, offset, hint } = error;
+    return problem(reason, { ...position(text, { start: offset, end: offset + 1 }), hint });
   }
-}
-
-/** Detects UTF-16, which Windows editors may write, by its byte order mark or by alternating zero bytes. */
-function encodingOf(bytes: Buffer): string {
-  const [first, second] = bytes;
-  if ((first === 0xff && second === 0xfe) || (second === 0 && bytes[3] === 0)) return 'utf-16le';
-  return (first === 0xfe && second === 0xff) || (first === 0 && bytes[2] === 0) ? 'utf-16be' : 'utf-8';
 }
 
 /**

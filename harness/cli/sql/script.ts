@@ -1,8 +1,8 @@
 /** Implements `faultline script`. */
 import chalk from 'chalk';
-import { readFileSync } from 'node:fs';
 import { errorText } from '../../../systems/programs/kit/outcome.ts';
 import { parseScript, scriptLines } from '../../sql/script.ts';
+import { readTextFile, TextEncodingError } from '../../text-file.ts';
 import { printableLine } from '../../words/printable.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
@@ -12,9 +12,9 @@ import { performOn, planOfDatabase, type SqlCliOptions } from './database.ts';
 export async function script(database: string, file: string, options: SqlCliOptions): Promise<ExitCode> {
   let source: string;
   try {
-    source = readFileSync(file, 'utf8');
+    source = readTextFile(file);
   } catch (error) {
-    complain(`cannot read ${file}: ${errorText(error)}`);
+    complain(error instanceof TextEncodingError ? error.message : `cannot read ${file}: ${errorText(error)}`);
     return EXIT.usage;
   }
   const steps = parseScript(source);
