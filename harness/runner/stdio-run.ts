@@ -1,5 +1,5 @@
 /** Runs a plan whose nodes speak Maelstrom's protocol over stdin and stdout. */
-import { lockstepAvailability } from '../hosts/lockstep/support.ts';
+import { lockstepAvailability } from '../hosts/lockstep/index.ts';
 import { startStdioHost } from '../hosts/stdio/host.ts';
 import { LineFile } from './line-file.ts';
 import { recordedInLockstep } from './lockstep-run.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runChunks } from '../../../history/chunks.ts';
 import { builtModule } from '../../built.ts';
-import { compareRuns, type Comparison } from '../../hosts/lockstep/comparison.ts';
+import { compareRuns, type Comparison } from '../../hosts/lockstep/index.ts';
 import { isSimulator } from '../../hosts/registry.ts';
 import { trialOf } from '../../trial/index.ts';
 import { stringifyPlan } from '../../plan/index.ts';

@@ -4,8 +4,7 @@
  */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
-import { compareRuns } from '../../hosts/lockstep/comparison.ts';
-import { readSummary } from '../../hosts/lockstep/launch.ts';
+import { compareRuns, readSummary } from '../../hosts/lockstep/index.ts';
 import type { Plan } from '../../plan/index.ts';
 import { firstDivergence } from '../../runner/divergence.ts';
 import { version } from '../../runner/environment.ts';

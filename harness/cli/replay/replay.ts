@@ -6,7 +6,7 @@ import { chalkStderr } from 'chalk';
 import { existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { parseSchedule, type RecordedFault } from '../../../nemesis/index.ts';
-import { readSummary } from '../../hosts/lockstep/launch.ts';
+import { readSummary } from '../../hosts/lockstep/index.ts';
 import { hosts, isSimulator } from '../../hosts/registry.ts';
 import { formatProblems, loadCatalogue, loadPlan, type Plan } from '../../plan/index.ts';
 import { runPlan } from '../../runner/run.ts';

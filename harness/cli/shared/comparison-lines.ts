@@ -1,6 +1,5 @@
 /** Formats the comparison of a deterministic run (host `lockstep`) with an earlier run of the same seed. */
-import type { Comparison } from '../../hosts/lockstep/comparison.ts';
-import type { Step } from '../../hosts/lockstep/step-log.ts';
+import type { Comparison, Step } from '../../hosts/lockstep/index.ts';
 import { count, elided, moment, plural } from '../../words/text.ts';
 
 /** `earlier` names the other run, such as "the recording". */

@@ -22,6 +22,8 @@ import { isolate, stableEnvironment } from './isolation.ts';
 import { POLLIN, signals, suspendHandler } from './kernel/libc.ts';
 import { MemoryFolders } from './world/memory-folders.ts';
 import { startRoot } from './root.ts';
+import { RandomWalk } from './schedule/policy.ts';
+import { RunQueue } from './schedule/run-queue.ts';
 import { Scheduler } from './schedule/scheduler.ts';
 import { statFields, Stops } from './kernel/stops.ts';
 import { Unsupported, World } from './world/world.ts';
@@ -34,8 +36,10 @@ const { argv, seed, channel, folder, visiblePaths, cpu, timeout, spinLimit } = J
 const env = stableEnvironment(process.env);
 const inherited = channel === undefined ? [1, 2] : [1, 2, channel];
 const log = new StepLog(join(folder, STEPS_FILE));
+const queue = new RunQueue();
 const world = new World({
   seed,
+  queue,
   log,
   folder: isolate(cpu, [...visiblePaths, ...argv, ...Object.values(env)]),
   external: new Set(inherited.filter((fd) => !fstatSync(fd).isFile()).map((fd) => new Descriptor(fd).inode)),
@@ -70,7 +74,11 @@ function run(): TracerEnd {
   }
   // Every stop of a thread raises SIGCHLD, and Node.js would handle each one.
   const restore = suspendHandler(signals.SIGCHLD);
-  const end = new Scheduler(world).run((timeout ?? Infinity) * MILLISECOND);
+  const scheduler = new Scheduler(world, queue, new RandomWalk(world.random));
+  scheduler.observers.push({
+    onStep: ({ thread, tid, syscall }) => log.step(tid, thread.process.group.index, syscall, world.clock.now),
+  });
+  const end = scheduler.run((timeout ?? Infinity) * MILLISECOND);
   restore();
   return end;
 }

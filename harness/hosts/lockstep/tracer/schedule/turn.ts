@@ -11,28 +11,36 @@ import { EVENT, isStop, Stalled, statFields, stopEvent, stopSignal } from '../ke
 import { PASS, RESTART, type Outcome, type Task, type Thread, type Wait } from '../world/thread.ts';
 import { Ended, REGISTER } from '../kernel/tracee.ts';
 import { Unsupported, type World } from '../world/world.ts';
+import type { Observer } from './observer.ts';
+import type { Policy } from './policy.ts';
 
 const EXIT = syscallNumber('exit');
 const EXIT_GROUP = syscallNumber('exit_group');
-/** A thread that makes only quiet calls (`handler.ts`), as when polling for a file, is preempted after this many. */
-const MAX_QUIET_CALLS = 10_000;
 /** Time stands still while the driver runs, so a driver that never waits must sleep after this many calls. */
 const MAX_DRIVER_CALLS = 200_000;
 /** A thread is also preempted after this many reads of the processor's cycle counter. */
 const MAX_COUNTER_READS = 1000;
 /** A spinning thread is put to sleep for 1 ms up to this many times. If it still spins, the run ends. */
 const MAX_SPINS = 10;
-/** A timed wait lasts this much longer than requested, in ns. The variation gives each seed its own order of timers. */
-const SLACK = { least: 50_000, spread: 200_000 } as const;
 
-export function takeTurn(thread: Thread, world: World): void {
+/** What a turn needs from the scheduler. */
+export interface TurnContext {
+  readonly world: World;
+  readonly policy: Policy;
+  readonly observers: readonly Observer[];
+}
+
+export function takeTurn(thread: Thread, context: TurnContext): void {
+  const { world, policy, observers } = context;
   try {
     for (let calls = 0; ; calls++) {
-      if (thread.position !== 'elsewhere' && !serve(thread, world)) return;
-      if (!runToNextCall(thread, world) || thread.process.isStopped) return;
+      if (thread.position !== 'elsewhere' && !serve(thread, context)) return;
+      if (!runToNextCall(thread, context)) return;
+      for (const observer of observers) observer.onCall?.(thread);
+      if (thread.process.isStopped) return;
       if (thread.isDriver && calls < MAX_DRIVER_CALLS) continue;
-      if (thread.isDriver) return park(thread, { until: world.clock.after(MILLISECOND) }, world);
-      if (calls === MAX_QUIET_CALLS || handlerOf(thread.syscall)?.isQuiet(thread) !== true) return;
+      if (thread.isDriver) return park(thread, { until: world.clock.after(MILLISECOND) }, context);
+      if (policy.preempts(thread, calls)) return;
     }
   } catch (error) {
     if (!(error instanceof Ended)) throw error;
@@ -48,12 +56,12 @@ export function describe({ tid, process }: Thread): string {
 }
 
 /** Handles the thread's pending system call. Returns false if the thread has to wait. */
-function serve(thread: Thread, world: World): boolean {
+function serve(thread: Thread, context: TurnContext): boolean {
   let outcome: Outcome | Task | undefined = thread.task;
   if (outcome === undefined) {
     const handler = handlerOf(thread.syscall);
     if (handler === undefined) throw new Unsupported(`made the system call ${syscallName(thread.syscall)}`);
-    outcome = handler.handle(thread, world);
+    outcome = handler.handle(thread, context.world);
   }
   if (typeof outcome === 'object') {
     const task = outcome;
@@ -62,7 +70,7 @@ function serve(thread: Thread, world: World): boolean {
     while (next.done !== true && isInterrupted(thread, next.value)) next = task.next('signal');
     if (next.done !== true) {
       thread.task = task;
-      park(thread, next.value, world);
+      park(thread, next.value, context);
       return false;
     }
     outcome = next.value;
@@ -72,16 +80,15 @@ function serve(thread: Thread, world: World): boolean {
   return true;
 }
 
-function park(thread: Thread, wait: Wait, { clock, random }: World): void {
-  const until = Math.max(wait.until ?? Infinity, clock.now);
-  const isExact = thread.isDriver || until === Infinity;
-  thread.wait = wait;
-  thread.watched = wait.descriptors;
-  thread.deadline = isExact ? until : until + SLACK.least + random.int(SLACK.spread);
+/** Makes the thread wait. A thread that is not stopped at a system call then continues where it was. */
+function park(thread: Thread, wait: Wait, { world, policy }: TurnContext): void {
+  const until = Math.max(wait.until ?? Infinity, world.clock.now);
+  thread.park(wait, thread.isDriver || until === Infinity ? until : until + policy.slack(thread));
 }
 
 /** Runs the thread up to its next system call. Returns false if the step ends before the thread reaches one. */
-function runToNextCall(thread: Thread, world: World): boolean {
+function runToNextCall(thread: Thread, context: TurnContext): boolean {
+  const { world } = context;
   const { clock, threads } = world;
   const { process } = thread;
   const isExiting =
@@ -103,7 +110,7 @@ function runToNextCall(thread: Thread, world: World): boolean {
     }
     if (status === IN_CYCLE) {
       if (++thread.spins > MAX_SPINS) throw new Stalled(true);
-      park(thread, { until: clock.after(MILLISECOND) }, world);
+      park(thread, { until: clock.after(MILLISECOND) }, context);
       return false;
     }
     signal = 0;
@@ -116,7 +123,7 @@ function runToNextCall(thread: Thread, world: World): boolean {
         return false;
       case EVENT.vfork:
         threads.addChild(thread).process.vforkParent = thread;
-        park(thread, { ignoresSignals: true }, world);
+        park(thread, { ignoresSignals: true }, context);
         return false;
       case EVENT.fork:
       case EVENT.clone:

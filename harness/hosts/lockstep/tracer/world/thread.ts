@@ -42,6 +42,11 @@ export interface Group {
   skew: (Skew & { readonly since: number }) | undefined;
 }
 
+/** Is told of every change that affects whether a thread can run. */
+export interface ThreadQueue {
+  update(thread: Thread): void;
+}
+
 export class Process {
   readonly pid: number;
   /** The process that created this one, or 0 for the root. */
@@ -51,21 +56,39 @@ export class Process {
   readonly threads = new Set<Thread>();
   /** Timers by id. `setitimer` uses the id -1. */
   readonly timers = new Map<number, IntervalTimer>();
-  group: Group;
   /** The source of the process's random bytes. */
   readonly random: Random;
-  /** Whether the process was sent SIGSTOP. */
-  isStopped = false;
   /** The parent thread that waits for `exec` or exit after `vfork`. */
   vforkParent: Thread | undefined;
+  #group: Group;
+  #isStopped = false;
 
   constructor(pid: number, group: Group, random: Random, parent?: Process) {
     this.pid = pid;
     this.parentPid = parent?.pid ?? 0;
-    this.group = group;
+    this.#group = group;
     this.random = random;
     this.memory = new Memory(pid);
     this.descriptors = new Descriptors(pid, parent?.descriptors);
+  }
+
+  get group(): Group {
+    return this.#group;
+  }
+
+  set group(group: Group) {
+    this.#group = group;
+    for (const thread of this.threads) thread.requeue();
+  }
+
+  /** Whether the process was sent SIGSTOP. */
+  get isStopped(): boolean {
+    return this.#isStopped;
+  }
+
+  set isStopped(isStopped: boolean) {
+    this.#isStopped = isStopped;
+    for (const thread of this.threads) thread.requeue();
   }
 
   randomBytes(length: number): Buffer {
@@ -77,25 +100,39 @@ export class Process {
 
 export class Thread extends Tracee {
   readonly process: Process;
-  /** Defined while the thread is parked. */
+  /** Increases with each thread that is created. */
+  readonly order: number;
+  /** Defined while the thread is parked. Only `park` and `wake` set it. */
   wait: Wait | undefined;
-  /** The descriptors of `wait`, which the scheduler reads at every step. */
-  watched: Wait['descriptors'];
   /** The time at which the wait times out. */
   deadline = Infinity;
+  heapIndex = -1;
+  hasEnded = false;
   /** The handler of the current system call, if it has waited. */
   task: Task | undefined;
   wakeup: Wakeup = 'ready';
   /** Set when a signal is sent, and cleared when none is pending. */
   mayHaveSignal = false;
-  /** Whether the thread runs before others, to receive a signal. */
-  isUrgent = false;
   /** How many times the thread was found spinning since its last system call. */
   spins = 0;
+  readonly #queue: ThreadQueue;
+  #isUrgent = false;
 
-  constructor(tid: number, process: Process, stops: Stops) {
+  constructor(tid: number, process: Process, stops: Stops, queue: ThreadQueue, order: number) {
     super(tid, stops);
     this.process = process;
+    this.#queue = queue;
+    this.order = order;
+  }
+
+  /** Whether the thread runs before others, to receive a signal. */
+  get isUrgent(): boolean {
+    return this.#isUrgent;
+  }
+
+  set isUrgent(isUrgent: boolean) {
+    this.#isUrgent = isUrgent;
+    this.requeue();
   }
 
   get memory(): Memory {
@@ -111,10 +148,20 @@ export class Thread extends Tracee {
     return this.process.descriptors.get(this.int(index));
   }
 
+  park(wait: Wait, deadline: number): void {
+    this.wait = wait;
+    this.deadline = deadline;
+    this.requeue();
+  }
+
   wake(wakeup: Wakeup): void {
     this.wait = undefined;
-    this.watched = undefined;
     this.deadline = Infinity;
     this.wakeup = wakeup;
+    this.requeue();
+  }
+
+  requeue(): void {
+    this.#queue.update(this);
   }
 }

@@ -2,7 +2,7 @@
 import { stream } from '../../../../../nemesis/random.ts';
 import { signals, sys } from '../kernel/libc.ts';
 import { isStop, type Stops } from '../kernel/stops.ts';
-import { Process, Thread, type Group } from './thread.ts';
+import { Process, Thread, type Group, type ThreadQueue } from './thread.ts';
 
 /** The channel that is notified whenever a process ends. */
 export const PROCESS_ENDED = 'process ended';
@@ -19,12 +19,15 @@ export class Threads {
   readonly processes = new Map<number, Process>();
   readonly groups = new Map<string, Group>();
   readonly #stops: Stops;
+  readonly #queue: ThreadQueue;
   readonly #seed: number;
   readonly #listener: ThreadsListener;
   #created = 0;
+  #threadCount = 0;
 
-  constructor(stops: Stops, seed: number, listener: ThreadsListener) {
+  constructor(stops: Stops, queue: ThreadQueue, seed: number, listener: ThreadsListener) {
     this.#stops = stops;
+    this.#queue = queue;
     this.#seed = seed;
     this.#listener = listener;
   }
@@ -119,15 +122,18 @@ export class Threads {
   }
 
   #add(tid: number, process: Process): Thread {
-    const thread = new Thread(tid, process, this.#stops);
+    const thread = new Thread(tid, process, this.#stops, this.#queue, this.#threadCount++);
     process.threads.add(thread);
     this.all.push(thread);
+    thread.requeue();
     return thread;
   }
 
   #remove(thread: Thread): void {
     thread.process.threads.delete(thread);
     this.all.splice(this.all.indexOf(thread), 1);
+    thread.hasEnded = true;
+    thread.requeue();
     const { task } = thread;
     thread.task = undefined;
     task?.return(0);

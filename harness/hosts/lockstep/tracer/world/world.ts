@@ -9,7 +9,7 @@ import { Futexes } from './futexes.ts';
 import { Network } from './network.ts';
 import { signalSent } from './signals.ts';
 import type { Stops } from '../kernel/stops.ts';
-import type { Process } from './thread.ts';
+import type { Process, ThreadQueue } from './thread.ts';
 import { Threads } from './threads.ts';
 import { Timers } from './timers.ts';
 
@@ -21,6 +21,7 @@ export class Unsupported extends Error {}
 export interface WorldOptions {
   readonly seed: number;
   readonly stops: Stops;
+  readonly queue: ThreadQueue;
   readonly log: StepLog;
   /** A private folder that every process can read. */
   readonly folder: string;
@@ -48,7 +49,7 @@ export class World {
   /** Answers the driver's requests. */
   control: { request(bytes: Buffer): number; answer(): Buffer } | undefined;
 
-  constructor({ seed, stops, log, folder, external }: WorldOptions) {
+  constructor({ seed, stops, queue, log, folder, external }: WorldOptions) {
     this.log = log;
     this.folder = folder;
     this.external = external;
@@ -56,7 +57,7 @@ export class World {
     this.clock = new Clock(join(folder, 'clock'));
     this.fileStatus = new FileStatus(this.clock);
     this.network = new Network(this.clock, this.timers, stream(seed, 'links'));
-    this.threads = new Threads(stops, seed, {
+    this.threads = new Threads(stops, queue, seed, {
       onThreadEnd: ({ process }) => this.futexes.wakeChanged(process),
       onProcessEnd: (process, status) => this.#processEnded(process, status),
     });

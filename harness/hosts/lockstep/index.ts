@@ -1,0 +1,10 @@
+/**
+ * The tracer's interface for the rest of the harness. Modules that every command loads import the constants of
+ * `protocol.ts` instead, which has no dependencies.
+ */
+export { OUTPUT_FILE, runInLockstep } from './command.ts';
+export { compareRuns, type Comparison } from './comparison.ts';
+export { readSummary } from './launch.ts';
+export type { TracerEnd } from './protocol.ts';
+export type { Step } from './step-log.ts';
+export { lockstepAvailability } from './support.ts';

@@ -1,0 +1,55 @@
+/**
+ * The scheduling policy: which thread runs next, when it is preempted, and how late a timed wait ends. The scheduler
+ * and `turn.ts` only carry out these decisions. The driver is not subject to a policy.
+ *
+ * The default policy is a random walk. It stays with one thread for a few steps, because many failures need one thread
+ * to get well ahead of another, which a fresh choice at every step makes unlikely.
+ */
+import type { Random } from '../../../../../nemesis/random.ts';
+import { handlerOf } from '../calls/index.ts';
+import type { Thread } from '../world/thread.ts';
+
+export interface Policy {
+  /** Chooses the thread of the next step. `ready` is in order of creation and not empty. */
+  choose(ready: readonly Thread[]): Thread;
+  /** Returns whether the step ends before the system call that `thread` has reached, after `calls` calls in this step. */
+  preempts(thread: Thread, calls: number): boolean;
+  /** Returns how much longer than requested a timed wait of `thread` lasts, in ns. */
+  slack(thread: Thread): number;
+}
+
+/**
+ * Each seed picks one value N. After each step, the policy picks a thread anew with probability 1/N, and otherwise
+ * continues with the same thread.
+ */
+const SWITCH_ODDS = [2, 8, 8, 32];
+/** A thread that makes only quiet calls (`handler.ts`), as when polling for a file, is preempted after this many. */
+const MAX_QUIET_CALLS = 10_000;
+/** In ns. The variation gives each seed its own order of timers. */
+const SLACK = { least: 50_000, spread: 200_000 } as const;
+
+export class RandomWalk implements Policy {
+  readonly #random: Random;
+  readonly #switchOdds: number;
+  #last: Thread | undefined;
+
+  constructor(random: Random) {
+    this.#random = random;
+    this.#switchOdds = SWITCH_ODDS[random.int(SWITCH_ODDS.length)]!;
+  }
+
+  choose(ready: readonly Thread[]): Thread {
+    if (ready.length === 1) return (this.#last = ready[0]!);
+    const last = this.#last;
+    if (last !== undefined && ready.includes(last) && this.#random.int(this.#switchOdds) > 0) return last;
+    return (this.#last = ready[this.#random.int(ready.length)]!);
+  }
+
+  preempts(thread: Thread, calls: number): boolean {
+    return calls === MAX_QUIET_CALLS || handlerOf(thread.syscall)?.isQuiet(thread) !== true;
+  }
+
+  slack(): number {
+    return SLACK.least + this.#random.int(SLACK.spread);
+  }
+}
