@@ -74,7 +74,7 @@ function run(): TracerEnd {
   }
   // Every stop of a thread raises SIGCHLD, and Node.js would handle each one.
   const restore = suspendHandler(signals.SIGCHLD);
-  const scheduler = new Scheduler(world, queue, new RandomWalk(world.random));
+  const scheduler = new Scheduler(world, queue, new RandomWalk(world.streams));
   scheduler.observers.push({
     onStep: ({ thread, tid, syscall }) => log.step(tid, thread.process.group.index, syscall, world.clock.now),
   });

@@ -137,8 +137,8 @@ function* sync(world: World, file: OpenFile | undefined): Task<number> {
   return 0;
 }
 
-function syncEnd({ clock, random }: World): number {
-  return clock.after(random.int(MAX_SYNC));
+function syncEnd({ clock, streams }: World): number {
+  return clock.after(streams.syncs.int(MAX_SYNC));
 }
 
 function operationOn({ disk, id }: OpenFile, operation: 'write' | 'sync'): FileOperation | undefined {

@@ -5,8 +5,8 @@
  * The default policy is a random walk. It stays with one thread for a few steps, because many failures need one thread
  * to get well ahead of another, which a fresh choice at every step makes unlikely.
  */
-import type { Random } from '../../../../../nemesis/random.ts';
 import { handlerOf } from '../calls/index.ts';
+import type { Streams } from '../world/streams.ts';
 import type { Thread } from '../world/thread.ts';
 
 export interface Policy {
@@ -29,20 +29,20 @@ const MAX_QUIET_CALLS = 10_000;
 const SLACK = { least: 50_000, spread: 200_000 } as const;
 
 export class RandomWalk implements Policy {
-  readonly #random: Random;
+  readonly #streams: Streams;
   readonly #switchOdds: number;
   #last: Thread | undefined;
 
-  constructor(random: Random) {
-    this.#random = random;
-    this.#switchOdds = SWITCH_ODDS[random.int(SWITCH_ODDS.length)]!;
+  constructor(streams: Streams) {
+    this.#streams = streams;
+    this.#switchOdds = SWITCH_ODDS[streams.threads.int(SWITCH_ODDS.length)]!;
   }
 
   choose(ready: readonly Thread[]): Thread {
     if (ready.length === 1) return (this.#last = ready[0]!);
-    const last = this.#last;
-    if (last !== undefined && ready.includes(last) && this.#random.int(this.#switchOdds) > 0) return last;
-    return (this.#last = ready[this.#random.int(ready.length)]!);
+    const [last, random] = [this.#last, this.#streams.threads];
+    if (last !== undefined && ready.includes(last) && random.int(this.#switchOdds) > 0) return last;
+    return (this.#last = ready[random.int(ready.length)]!);
   }
 
   preempts(thread: Thread, calls: number): boolean {
@@ -50,6 +50,6 @@ export class RandomWalk implements Policy {
   }
 
   slack(): number {
-    return SLACK.least + this.#random.int(SLACK.spread);
+    return SLACK.least + this.#streams.slack.int(SLACK.spread);
   }
 }

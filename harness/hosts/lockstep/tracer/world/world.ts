@@ -1,6 +1,5 @@
 /** Everything that the tracer simulates or controls. Handlers of system calls work on this state. */
 import { join } from 'node:path';
-import { stream, type Random } from '../../../../../nemesis/random.ts';
 import type { StepLog } from '../../step-log.ts';
 import { Clock } from './clock.ts';
 import { Disks } from './disks.ts';
@@ -9,6 +8,7 @@ import { Futexes } from './futexes.ts';
 import { Network } from './network.ts';
 import { signalSent } from './signals.ts';
 import type { Stops } from '../kernel/stops.ts';
+import { streamsOf, type Streams } from './streams.ts';
 import type { Process, ThreadQueue } from './thread.ts';
 import { Threads } from './threads.ts';
 import { Timers } from './timers.ts';
@@ -40,8 +40,7 @@ export class World {
   readonly log: StepLog;
   readonly folder: string;
   readonly external: ReadonlySet<string>;
-  /** Decides the order of threads and how long waits take. */
-  readonly random: Random;
+  readonly streams: Streams;
   /** The first process. The run ends with it. */
   root: Process | undefined;
   /** The root's wait status, once it has ended. */
@@ -53,10 +52,10 @@ export class World {
     this.log = log;
     this.folder = folder;
     this.external = external;
-    this.random = stream(seed, 'schedule');
+    this.streams = streamsOf(seed);
     this.clock = new Clock(join(folder, 'clock'));
     this.fileStatus = new FileStatus(this.clock);
-    this.network = new Network(this.clock, this.timers, stream(seed, 'links'));
+    this.network = new Network(this.clock, this.timers, this.streams.links);
     this.threads = new Threads(stops, queue, seed, {
       onThreadEnd: ({ process }) => this.futexes.wakeChanged(process),
       onProcessEnd: (process, status) => this.#processEnded(process, status),

@@ -1,0 +1,20 @@
+/** The random streams of a run. Each kind of decision has its own, so that adding one does not shift the others. */
+import { stream, type Random } from '../../../../../nemesis/random.ts';
+
+/** To add a stream, add its name here. Each process also has a stream of random bytes (`Process.random`). */
+const NAMES = [
+  /** The thread of each step. */
+  'threads',
+  /** How late timed waits end. */
+  'slack',
+  /** How long syncs take. */
+  'syncs',
+  /** Losses and delays on slow links. */
+  'links',
+] as const;
+
+export type Streams = Readonly<Record<(typeof NAMES)[number], Random>>;
+
+export function streamsOf(seed: number): Streams {
+  return Object.fromEntries(NAMES.map((name) => [name, stream(seed, name)])) as Streams;
+}
