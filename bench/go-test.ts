@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { openPackage } from '../harness/go-test/go-package.ts';
-import { Tally, runSeeds } from '../harness/go-test/run-seeds.ts';
+import { runSeeds } from '../harness/seeds/seed-loop.ts';
 import { wasmEngine } from '../harness/go-test/wasm/engine.ts';
 
 const GOAL = 20;
@@ -15,13 +15,12 @@ const FIXTURE = fileURLToPath(new URL('../../harness/go-test/fixtures/lab/raft',
 
 const [path = FIXTURE, seeds = '20'] = process.argv.slice(2);
 const scratch = mkdtempSync(join(tmpdir(), 'faultline-bench-go-test-'));
-const options = { pattern: '', jobs: 1, timeoutMs: 180_000, limitMs: 5000, scratch };
+const options = { pattern: '', jobs: 1, settings: { timeout: 180_000, limit: 5000 }, scratch };
 const start = process.cpuUsage();
 try {
   const engine = await wasmEngine(await openPackage(path, scratch), options);
-  const tally = new Tally();
   const { signal } = new AbortController();
-  await runSeeds(engine, tally, {
+  const tally = await runSeeds(engine, {
     firstSeed: 1,
     seeds: Number(seeds),
     jobs: 1,

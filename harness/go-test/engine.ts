@@ -1,42 +1,28 @@
-/** The interface between the seed loop and the two ways of running a test: WebAssembly and `faultline exec`. */
+/** What the two ways of running a Go test have in common: WebAssembly, and natively under the tracer. */
+import type { Engine, RunSettings, SeedRun } from '../seeds/engine.ts';
 
-export interface TestCase {
-  /** A top-level test function. */
-  readonly test: string;
-  readonly seed: number;
-}
-
-export interface TestRun extends TestCase {
+export interface TestRun extends SeedRun {
   /** `hung` means that a goroutine used up the CPU time limit without blocking. */
   readonly status: 'passed' | 'failed' | 'hung';
   /** Interleaved stdout and stderr. */
   readonly output: string;
-  readonly virtualMs: number;
   /** A fingerprint of the run's goroutine schedule. Undefined if the engine cannot compute one. */
   readonly schedule?: string;
   /** The files that a failed test wrote, by name, such as the course's visualization of a history. */
   readonly files: ReadonlyMap<string, Uint8Array>;
 }
 
-export interface Engine {
+export interface GoEngine extends Engine<TestRun> {
   readonly name: 'wasm' | 'exec';
   /** A hash of the compiled tests, which changes when the code does. */
   readonly build: string;
-  /** The top-level tests that match the pattern, in source order. */
-  readonly tests: readonly string[];
-  /** Runs one test in a fresh instance of the program. Rejects if `signal` aborts. */
-  run(testCase: TestCase, signal: AbortSignal): Promise<TestRun>;
-  close(): Promise<void>;
 }
 
 export interface EngineOptions {
   /** The pattern that selects tests, as in `go test -run`. */
   readonly pattern: string;
   readonly jobs: number;
-  /** Virtual time limit of one test. */
-  readonly timeoutMs: number;
-  /** CPU time for which a goroutine may run without blocking. */
-  readonly limitMs: number;
+  readonly settings: RunSettings;
   /** A temporary directory that outlives the engine. */
   readonly scratch: string;
 }
@@ -54,6 +40,6 @@ export const listArguments = ({ pattern }: EngineOptions): string[] => [
 export const listedTests = (output: string): string[] =>
   output.match(/^(Test|Example|Fuzz)[\p{L}\p{N}_]*$/gmu) ?? [];
 
-export function testArguments(test: string, { pattern, timeoutMs }: EngineOptions): string[] {
-  return [`-test.run=^${test}$${splitPattern(pattern)[1]}`, '-test.v', `-test.timeout=${timeoutMs}ms`];
+export function testArguments(test: string, { pattern, settings }: EngineOptions): string[] {
+  return [`-test.run=^${test}$${splitPattern(pattern)[1]}`, '-test.v', `-test.timeout=${settings.timeout}ms`];
 }

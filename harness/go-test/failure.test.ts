@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { splitPattern, type TestRun } from './engine.ts';
 import { failureOf, messagePattern } from './failure.ts';
-import { Tally } from './run-seeds.ts';
+import { FailureGroups } from './failure-groups.ts';
 
 const STACK =
   '\n\ngoroutine 7 [running]:\npanic({0x1, 0x2})\n\t/go/src/runtime/panic.go:9 +0x1\n' +
@@ -38,10 +38,10 @@ test('messages that differ only in values have one pattern', () => {
 
 test('groups do not depend on the order in which runs finish', () => {
   const groupsOf = (seeds: number[]) => {
-    const tally = new Tally();
+    const groups = new FailureGroups();
     for (const seed of seeds) {
       const output = seed === 5 ? 'other' : `value ${seed}`;
-      tally.add({
+      groups.add({
         test: 'TestA',
         seed,
         status: 'failed',
@@ -50,7 +50,7 @@ test('groups do not depend on the order in which runs finish', () => {
         files: new Map(),
       } satisfies TestRun);
     }
-    return tally.groups;
+    return groups.sorted;
   };
   expect(groupsOf([9, 5, 2, 4])).toEqual([
     { test: 'TestA', message: 'value 2', seeds: [2, 4, 9] },

@@ -2,8 +2,9 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { z } from 'zod';
+import type { TestCase } from '../seeds/engine.ts';
 import { makeFolder } from '../store/make-folder.ts';
-import type { TestCase, TestRun } from './engine.ts';
+import type { TestRun } from './engine.ts';
 import { failureOf, messagePattern } from './failure.ts';
 
 const recordSchema = z.object({ build: z.string(), pattern: z.string(), schedule: z.string().optional() });

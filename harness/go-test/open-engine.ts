@@ -1,6 +1,6 @@
 /** Compiles a package's tests for the engine that can run them. */
 import { hosts } from '../hosts/registry.ts';
-import type { Engine, EngineOptions } from './engine.ts';
+import type { GoEngine, EngineOptions } from './engine.ts';
 import { processUse, type GoPackage } from './go-package.ts';
 import { GoTestError } from './toolchain.ts';
 import { wasmEngine } from './wasm/engine.ts';
@@ -10,7 +10,7 @@ export async function openEngine(
   goPackage: GoPackage,
   options: EngineOptions,
   onNote: (note: string) => void,
-): Promise<Engine> {
+): Promise<GoEngine> {
   const use = await processUse(goPackage);
   if (use === undefined) return wasmEngine(goPackage, options);
   const reason = `these tests start processes (${use})`;

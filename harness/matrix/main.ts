@@ -6,7 +6,9 @@
 import { writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { interruption } from '../cli/interruption.ts';
+import { stderr } from '../cli/output.ts';
 import { printable } from '../words/printable.ts';
+import { statusLine } from '../words/status-line.ts';
 import { count, milliseconds } from '../words/text.ts';
 import { ExplorationFolder } from '../explore/exploration-folder.ts';
 import { seedThreads, THREAD_MEMORY } from '../explore/threads.ts';
@@ -91,12 +93,12 @@ async function work(
   );
   const clean = sections.includes('correct') ? swarms.filter(({ system }) => systems.includes(system)) : [];
   const total = searches.length + clean.length;
-  const progress = progressOf(process.stderr);
+  const progress = statusLine(stderr);
   const found: Row[] = [];
   for (const { aim, way, host } of searches) {
     const name = `${aim.system} ${aim.bug}`;
     const doing = `[${found.length + 1}/${total}] ${name}, ${way} on ${host}`;
-    const onSeeds = (seeds: number): void => progress.tell(`${doing}: ${count(seeds)} seeds`);
+    const onSeeds = (seeds: number): void => progress.show(() => `${doing}: ${count(seeds)} seeds`);
     onSeeds(0);
     const row = await look(aim, way, host, { ...options, onSeeds });
     progress.clear();
@@ -108,7 +110,7 @@ async function work(
   for (const swarm of clean) {
     const at = found.length + rows.length + 1;
     const onSeeds = (seeds: number): void =>
-      progress.tell(`[${at}/${total}] ${swarm.system}, correct: ${count(seeds)} seeds`);
+      progress.show(() => `[${at}/${total}] ${swarm.system}, correct: ${count(seeds)} seeds`);
     const row = await correctSeeds(swarm, { ...options, seeds: correct, onSeeds });
     progress.clear();
     if (options.signal.aborted) break;
@@ -142,13 +144,4 @@ function write(matrix: Matrix, out: string, start: Date): string {
   writeFileSync(`${base}.json`, `${JSON.stringify(matrix, null, 2)}\n`);
   writeFileSync(`${base}.md`, matrixTable(matrix));
   return `${base}.json`;
-}
-
-/** Returns a progress line that updates in place. Prints nothing unless the stream is a terminal outside CI. */
-function progressOf(stream: NodeJS.WriteStream): { tell(text: string): void; clear(): void } {
-  const live = stream.isTTY && !process.env['CI'];
-  const write = (text: string): void => {
-    if (live) stream.write(`\r\u001b[K${text.slice(0, Math.max(10, stream.columns - 1))}`);
-  };
-  return { tell: write, clear: () => write('') };
 }

@@ -1,9 +1,8 @@
 /** Progress output for an exploration: a line updated in place on a terminal, otherwise a line every few seconds. */
 import type { Explored } from '../../explore/explore.ts';
 import { speedOf } from '../../explore/report.ts';
-import { typeable } from '../../words/own-name.ts';
+import { statusLine, type StatusOptions, type Terminal } from '../../words/status-line.ts';
 import { count, plural } from '../../words/text.ts';
-import type { Output } from '../output.ts';
 
 export interface ExploreProgress {
   /**
@@ -14,42 +13,25 @@ export interface ExploreProgress {
   clear(): void;
 }
 
-const ON_TERMINAL_MS = 100;
-const ELSEWHERE_MS = 5000;
+const LOG_EVERY_MS = 5000;
 
-export interface ProgressOptions {
-  /** Whether to update a single line in place. */
-  readonly live?: boolean;
+export interface ProgressOptions extends Pick<StatusOptions, 'live' | 'now'> {
   /** Wall-clock ms that the campaign ran before it was resumed. */
   readonly earlier?: number;
-  readonly now?: () => number;
 }
 
 export function exploreProgress(
-  output: Pick<Output, 'isTerminal' | 'line' | 'status'>,
-  {
-    live = output.isTerminal && !process.env['CI'],
-    earlier = 0,
-    now = () => performance.now(),
-  }: ProgressOptions = {},
+  terminal: Terminal,
+  { earlier = 0, ...options }: ProgressOptions = {},
 ): ExploreProgress {
-  const start = now();
-  let last = start;
-  let shown = false;
+  const status = statusLine(terminal, { ...options, logEveryMs: LOG_EVERY_MS });
   return {
-    tell(explored, more) {
-      if (now() - last < (live ? ON_TERMINAL_MS : ELSEWHERE_MS)) return;
-      last = now();
-      const known = explored === undefined ? '0 seeds' : progressText(explored, earlier + last - start);
-      const text = more === undefined ? known : `${known} · ${more}`;
-      if (!live) return output.line(text);
-      shown = true;
-      output.status(typeable(text));
-    },
-    clear() {
-      if (shown) output.status('');
-      shown = false;
-    },
+    tell: (explored, more) =>
+      status.show((elapsed) => {
+        const known = explored === undefined ? '0 seeds' : progressText(explored, earlier + elapsed);
+        return more === undefined ? known : `${known} · ${more}`;
+      }),
+    clear: status.clear,
   };
 }
 

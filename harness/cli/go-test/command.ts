@@ -1,46 +1,28 @@
 /** `faultline go-test PACKAGE`: runs a Go package's tests with many seeds, in virtual time. */
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { availableParallelism } from 'node:os';
-import { formatDuration } from '../../fields/units.ts';
-import { toCount, toDuration, toSeed } from '../options/parsers.ts';
-import type { Defaults, GoTestOptions } from './go-test.ts';
+import { addSeedOptions, type SeedDefaults } from '../shared/seed-options.ts';
+import type { GoTestOptions } from './go-test.ts';
 
 const DEFAULT_SEEDS = 100;
 /**
  * Default option values. The timeout exceeds the two minutes that MIT 6.5840 allows a test, because the course checks
  * that limit only when a test ends.
  */
-const DEFAULTS: Defaults = { timeout: 180_000, limit: 5000, out: 'results' };
+const DEFAULTS: SeedDefaults = { jobs: availableParallelism(), timeout: 180_000, limit: 5000 };
 
 export function goTestCommand(): Command {
-  return new Command('go-test')
+  const command = new Command('go-test')
     .description("run a Go package's tests, such as an MIT 6.5840 lab's, with many seeds in virtual time")
     .argument('[package]', 'directory of the package', '.')
-    .option('--run <pattern>', 'run only the tests that match this regular expression, as in "go test -run"')
-    .option(
-      '--seeds <count>',
-      `number of seeds per test; defaults to ${DEFAULT_SEEDS}, or 1 with --seed`,
-      toCount,
-    )
-    .option(
-      '--seed <number>',
-      "first seed; without --seeds, run only this seed and print the tests' output",
-      toSeed,
-    )
-    .option('--fail-fast', 'stop at the first failure')
-    .option('--jobs <count>', 'number of tests to run at a time', toCount, availableParallelism())
-    .addOption(
-      new Option('--timeout <duration>', 'virtual time limit per test')
-        .argParser(toDuration)
-        .default(DEFAULTS.timeout, formatDuration(DEFAULTS.timeout)),
-    )
-    .addOption(
-      new Option('--limit <duration>', 'CPU time for which a goroutine may run without blocking')
-        .argParser(toDuration)
-        .default(DEFAULTS.limit, formatDuration(DEFAULTS.limit)),
-    )
-    .option('--out <dir>', 'directory for the output of failing seeds', DEFAULTS.out)
-    .option('--json', 'print the summary as JSON; other output goes to stderr')
+    .option('--run <pattern>', 'run only the tests that match this regular expression, as in "go test -run"');
+  return addSeedOptions(command, DEFAULTS, {
+    seed: "first seed; without --seeds, run only this seed and print the tests' output",
+    seeds: `number of seeds per test; defaults to ${DEFAULT_SEEDS}, or 1 with --seed`,
+    jobs: 'number of tests to run at a time',
+    timeout: 'virtual time limit per test',
+    limit: 'CPU time for which a goroutine may run without blocking',
+  })
     .addHelpText(
       'after',
       `

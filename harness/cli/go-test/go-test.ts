@@ -2,55 +2,55 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
-import { formatDuration } from '../../fields/units.ts';
-import { splitPattern, type Engine, type TestCase } from '../../go-test/engine.ts';
+import { splitPattern, type GoEngine } from '../../go-test/engine.ts';
 import { openPackage } from '../../go-test/go-package.ts';
 import { KeptFailures, type Recurrence } from '../../go-test/kept-failures.ts';
 import { openEngine } from '../../go-test/open-engine.ts';
-import { Tally, runSeeds } from '../../go-test/run-seeds.ts';
+import { FailureGroups } from '../../go-test/failure-groups.ts';
 import { GoTestError } from '../../go-test/toolchain.ts';
-import { shellWord } from '../../words/shell-words.ts';
+import type { TestCase } from '../../seeds/engine.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
 import { besideJson, stderr, stdout } from '../output.ts';
-import { showProgress } from './progress.ts';
+import { runCampaign } from '../shared/seed-campaign.ts';
+import { repeatCommand, type SeedDefaults, type SeedOptions } from '../shared/seed-options.ts';
 import { failureText, summaryLines, type Summary } from './summary.ts';
 
-export interface GoTestOptions {
+export interface GoTestOptions extends SeedOptions {
   readonly run?: string;
   readonly seeds: number;
-  readonly seed?: number;
   /** Whether to print the output of every test. */
   readonly showsOutput: boolean;
-  readonly failFast?: boolean;
-  readonly jobs: number;
-  readonly timeout: number;
-  readonly limit: number;
-  readonly out: string;
-  readonly json?: boolean;
 }
 
-/** Option defaults. The printed command for rerunning a seed includes only the options that differ from them. */
-export type Defaults = Pick<GoTestOptions, 'timeout' | 'limit' | 'out'>;
-
-export async function goTest(path: string, options: GoTestOptions, defaults: Defaults): Promise<ExitCode> {
+export async function goTest(
+  path: string,
+  options: GoTestOptions,
+  defaults: SeedDefaults,
+): Promise<ExitCode> {
   const output = besideJson(options.json);
   const scratch = mkdtempSync(join(tmpdir(), 'faultline-go-test-'));
   const interrupt = interruption((line) => stderr.line(line));
-  let engine: Engine | undefined;
+  let engine: GoEngine | undefined;
   try {
     const goPackage = await openPackage(path, scratch, interrupt.signal);
     output.line(`compiling ${path} with ${goPackage.toolchain.version}`);
-    const { run: pattern = '', jobs, timeout: timeoutMs, limit: limitMs } = options;
-    engine = await openEngine(goPackage, { pattern, jobs, timeoutMs, limitMs, scratch }, output.line);
+    const { run: pattern = '', jobs } = options;
+    engine = await openEngine(goPackage, { pattern, jobs, settings: options, scratch }, output.line);
     if (engine.tests.length === 0)
       throw new GoTestError(
         pattern === '' ? `${path} has no tests` : `no test in ${path} matches ${pattern}`,
       );
     const name = relative(goPackage.root, goPackage.folder) || basename(goPackage.folder);
     const kept = new KeptFailures(join(options.out, 'go-test', name), engine.build);
-    const repeat = (testCase: TestCase): string => repeatCommand(path, testCase, options, defaults);
+    const repeat = ({ test, seed }: TestCase): string =>
+      repeatCommand(
+        ['go-test', path, '--run', `^${test}$${splitPattern(pattern)[1]}`],
+        seed,
+        options,
+        defaults,
+      );
     const summary = { package: path, ...(await runAll(engine, kept, repeat, options, interrupt.signal)) };
     output.lines(summaryLines(summary));
     if (options.json === true) stdout.json(summary);
@@ -68,41 +68,35 @@ export async function goTest(path: string, options: GoTestOptions, defaults: Def
 }
 
 async function runAll(
-  engine: Engine,
+  engine: GoEngine,
   kept: KeptFailures,
   repeat: (testCase: TestCase) => string,
   options: GoTestOptions,
   signal: AbortSignal,
 ): Promise<Omit<Summary, 'package'>> {
-  const { seed: firstSeed = 1, seeds, jobs, failFast = false } = options;
+  const { seed: firstSeed = 1, seeds, jobs } = options;
   const output = besideJson(options.json);
-  const tally = new Tally();
+  const groups = new FailureGroups();
   const earlierFailures: (TestCase & { now: Recurrence })[] = [];
-  const started = performance.now();
   output.line(
     `running ${plural(engine.tests.length, 'test')} with ${plural(seeds, 'seed')}, ${jobs} at a time`,
   );
-  const progress = showProgress(output, tally, engine.tests.length * seeds);
-  await runSeeds(engine, tally, {
-    firstSeed,
-    seeds,
-    jobs,
-    failFast,
+  const campaign = await runCampaign(engine, options, {
+    unit: 'run',
     signal,
-    onRun(run, newFailure) {
+    onRun(run, _counts, print) {
+      const newFailure = groups.add(run);
       const { test, seed } = run;
       const now = kept.recurrence(run);
       if (now !== undefined) earlierFailures.push({ test, seed, now });
       if (run.status !== 'passed') kept.keep(run);
-      if (options.showsOutput || newFailure !== undefined) progress.clear();
-      if (options.showsOutput) output.block(run.output);
-      else if (newFailure !== undefined)
-        output.line(`seed ${seed} fails ${test}: ${failureText(newFailure)}`);
+      if (options.showsOutput) print(run.output);
+      else if (newFailure !== undefined) print(`seed ${seed} fails ${test}: ${failureText(newFailure)}`);
     },
-  }).finally(() => progress.stop());
+  });
 
-  const { runs, failed, skipped, virtualMs } = tally;
-  const failures = tally.groups.map((group) => {
+  const { runs, failed, omitted, interrupted, virtualMs, elapsedMs } = campaign;
+  const failures = groups.sorted.map((group) => {
     const first = { test: group.test, seed: group.seeds[0]! };
     return { ...group, output: kept.outputFile(first), repeat: repeat(first) };
   });
@@ -113,31 +107,11 @@ async function runAll(
     seeds,
     runs,
     failed,
-    skipped,
-    interrupted: signal.aborted,
+    skipped: omitted,
+    interrupted,
     virtualMs: Math.round(virtualMs),
-    elapsedMs: Math.round(performance.now() - started),
+    elapsedMs,
     failures,
     earlierFailures,
   };
-}
-
-function repeatCommand(
-  path: string,
-  { test, seed }: TestCase,
-  options: GoTestOptions,
-  defaults: Defaults,
-): string {
-  const words = [
-    'go-test',
-    path,
-    '--run',
-    `^${test}$${splitPattern(options.run ?? '')[1]}`,
-    '--seed',
-    String(seed),
-  ];
-  for (const name of ['timeout', 'limit'] as const)
-    if (options[name] !== defaults[name]) words.push(`--${name}`, formatDuration(options[name]));
-  if (options.out !== defaults.out) words.push('--out', options.out);
-  return `faultline ${words.map(shellWord).join(' ')}`;
 }

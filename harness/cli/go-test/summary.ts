@@ -1,14 +1,16 @@
 /** The result of `faultline go-test`, as JSON and as text. */
 import chalk from 'chalk';
-import type { Engine, TestCase } from '../../go-test/engine.ts';
+import type { GoEngine } from '../../go-test/engine.ts';
 import type { Failure } from '../../go-test/failure.ts';
 import type { Recurrence } from '../../go-test/kept-failures.ts';
-import type { FailureGroup } from '../../go-test/run-seeds.ts';
+import type { FailureGroup } from '../../go-test/failure-groups.ts';
+import type { TestCase } from '../../seeds/engine.ts';
 import { count, plural } from '../../words/text.ts';
+import { roughDuration } from '../shared/seed-campaign.ts';
 
 export interface Summary {
   readonly package: string;
-  readonly engine: Engine['name'];
+  readonly engine: GoEngine['name'];
   readonly tests: readonly string[];
   readonly firstSeed: number;
   readonly seeds: number;
@@ -80,9 +82,4 @@ function recurrenceLines({ earlierFailures, seeds }: Summary): readonly string[]
   return [
     `Still failing: ${count(still)} of the ${plural(earlierFailures.length, 'run')} that failed before the code changed.`,
   ];
-}
-
-export function roughDuration(ms: number): string {
-  if (ms < 100_000) return `${(ms / 1000).toFixed(ms < 10_000 ? 1 : 0)} s`;
-  return ms < 6_000_000 ? `${Math.round(ms / 60_000)} min` : `${(ms / 3_600_000).toFixed(1)} h`;
 }

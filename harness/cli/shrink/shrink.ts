@@ -21,6 +21,7 @@ import { complain, stderr, stdout } from '../output.ts';
 import { tooLongToShrink } from '../../judge/needs.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { shellWord } from '../../words/shell-words.ts';
+import { statusLine } from '../../words/status-line.ts';
 import { shrinkLines } from './shrink-report.ts';
 import { count, milliseconds, plural } from '../../words/text.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
@@ -209,19 +210,14 @@ function pathOf(folder: string): string {
 
 /** Prints progress: updated in place on a terminal, otherwise as a line every few seconds. */
 function progressPrinter(): { show(progress: Progress): void; end(): void } {
-  const isLive = stderr.isTerminal && process.env['CI'] === undefined;
-  const begin = performance.now();
-  let last = begin;
+  const status = statusLine(stderr, { logEveryMs: QUIET_MS });
   return {
-    show({ pass, size, tried }) {
-      const now = performance.now();
-      if (now - last < (isLive ? 100 : QUIET_MS)) return;
-      last = now;
-      const left = `${plural(size.nodes, 'node')}, ${plural(size.faults, 'fault')}, ${plural(size.ops, 'op')}`;
-      const line = `${milliseconds(now - begin)}  ${left} · ${count(tried)} tried · ${pass}`;
-      (isLive ? stderr.status : stderr.line)(line);
-    },
-    end: () => void (isLive && stderr.status('')),
+    show: ({ pass, size, tried }) =>
+      status.show((elapsed) => {
+        const left = `${plural(size.nodes, 'node')}, ${plural(size.faults, 'fault')}, ${plural(size.ops, 'op')}`;
+        return `${milliseconds(elapsed)}  ${left} · ${count(tried)} tried · ${pass}`;
+      }),
+    end: status.clear,
   };
 }
 

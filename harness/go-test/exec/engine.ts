@@ -1,10 +1,10 @@
 /** Runs tests that start processes, natively under the lockstep tracer, as `faultline exec` does. Linux only. */
 import { createHash } from 'node:crypto';
-import { createReadStream, mkdtempSync, rmSync } from 'node:fs';
-import { join, relative } from 'node:path';
-import { OUTPUT_FILE, runInLockstep } from '../../hosts/lockstep/command.ts';
+import { createReadStream } from 'node:fs';
+import { relative } from 'node:path';
 import type { TracerEnd } from '../../hosts/lockstep/protocol.ts';
-import { listArguments, listedTests, testArguments, type Engine, type EngineOptions } from '../engine.ts';
+import { tracedRuns } from '../../seeds/traced-runs.ts';
+import { listArguments, listedTests, testArguments, type GoEngine, type EngineOptions } from '../engine.ts';
 import type { GoPackage } from '../go-package.ts';
 import { OutputBuffer } from '../output-buffer.ts';
 import { GoTestError } from '../toolchain.ts';
@@ -28,8 +28,8 @@ const SCRIPT = [
 /** Added to the tracer's timeout, so that Go's own timeout, which prints all goroutines, fires first. */
 const TIMEOUT_MARGIN_MS = 10_000;
 
-export async function execEngine(goPackage: GoPackage, options: EngineOptions): Promise<Engine> {
-  const { scratch, timeoutMs, limitMs } = options;
+export async function execEngine(goPackage: GoPackage, options: EngineOptions): Promise<GoEngine> {
+  const { scratch, settings } = options;
   const { root, testBinary, build } = await stageTests(goPackage, scratch);
   const command = [
     'sh',
@@ -41,41 +41,34 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
     testBinary,
   ];
 
-  async function execute(args: readonly string[], seed: number, signal: AbortSignal | undefined) {
-    const folder = mkdtempSync(join(scratch, 'run-'));
-    try {
-      const limits = { timeout: timeoutMs + TIMEOUT_MARGIN_MS, spinLimit: limitMs / 1000 };
-      const summary = await runInLockstep([...command, ...args], {
-        seed,
-        folder,
-        cwd: scratch,
-        ...limits,
-        ...(signal && { signal }),
-      });
-      signal?.throwIfAborted();
+  const timeout = settings.timeout + TIMEOUT_MARGIN_MS;
+  const runs = tracedRuns({ ...settings, timeout }, { parent: scratch, cwd: scratch });
+  const execute = (args: readonly string[], seed: number, signal: AbortSignal | undefined) =>
+    runs.run([...command, ...args], seed, signal, async (run) => {
       const output = new OutputBuffer();
-      for await (const chunk of createReadStream(join(folder, OUTPUT_FILE))) output.append(chunk as Buffer);
-      if (summary === undefined) throw new Error(`the tracer failed: ${output.toString().slice(-1000)}`);
-      return { ...summary, output: output.toString() };
-    } finally {
-      rmSync(folder, { recursive: true, force: true });
-    }
+      for await (const chunk of createReadStream(run.outputFile)) output.append(chunk as Buffer);
+      return { ...run, output: output.toString() };
+    });
+
+  async function listTests(): Promise<readonly string[]> {
+    const { end, output } = await execute(listArguments(options), 1, goPackage.context.signal);
+    if (statusOf(end) !== 'passed') throw new GoTestError(`cannot list the tests:\n${output.trim()}`);
+    return listedTests(output);
   }
 
-  const listing = await execute(listArguments(options), 1, goPackage.context.signal);
-  if (statusOf(listing.end) !== 'passed')
-    throw new GoTestError(`cannot list the tests:\n${listing.output.trim()}`);
   return {
     name: 'exec',
     build,
-    tests: listedTests(listing.output),
+    tests: await listTests().catch((error: unknown) =>
+      runs.close().then(() => Promise.reject(error as Error)),
+    ),
     async run({ test, seed }, signal) {
       const mixed = createHash('sha256').update(`${test} ${seed}`).digest().readUInt32LE();
       const { end, output, virtualMs } = await execute(testArguments(test, options), mixed, signal);
       const note = end.kind === 'exited' ? '' : `\nfatal error: ${'reason' in end ? end.reason : end.kind}\n`;
       return { test, seed, status: statusOf(end), output: output + note, virtualMs, files: new Map() };
     },
-    close: () => Promise.resolve(),
+    close: runs.close,
   };
 }
 

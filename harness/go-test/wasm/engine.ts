@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { builtModule } from '../../built.ts';
 import { threadPool } from '../../thread-pool.ts';
-import { listArguments, listedTests, testArguments, type Engine, type EngineOptions } from '../engine.ts';
+import { listArguments, listedTests, testArguments, type GoEngine, type EngineOptions } from '../engine.ts';
 import type { GoPackage } from '../go-package.ts';
 import { GoTestError } from '../toolchain.ts';
 import { compileTests } from './compile.ts';
@@ -25,7 +25,7 @@ interface Outcome extends InstanceResult {
   readonly isHung: boolean;
 }
 
-export async function wasmEngine(goPackage: GoPackage, options: EngineOptions): Promise<Engine> {
+export async function wasmEngine(goPackage: GoPackage, options: EngineOptions): Promise<GoEngine> {
   const binary = await compileTests(goPackage, options.scratch);
   const module = await WebAssembly.compile(binary);
   const pool = threadPool(builtModule(import.meta.url, 'instance-worker'), options.jobs, WORKER_HEAP_BYTES);
@@ -44,7 +44,7 @@ export async function wasmEngine(goPackage: GoPackage, options: EngineOptions): 
       const shareMs = Math.min((user + system) / 1000 / running, WATCH_INTERVAL_MS);
       stuckMs = steps[0] === last.step && last.step > 0 ? stuckMs + shareMs : 0;
       last = { step: steps[0]!, cpu: process.cpuUsage() };
-      if (stuckMs >= options.limitMs) controller.abort();
+      if (stuckMs >= options.settings.limit) controller.abort();
     }, WATCH_INTERVAL_MS);
     return { signal: controller.signal, stop: () => clearInterval(timer) };
   }

@@ -1,0 +1,78 @@
+/** The options that `exec` and `go-test` share, and the command that repeats one of their seeds. */
+import { Option, type Command } from 'commander';
+import { formatDuration } from '../../fields/units.ts';
+import type { RunSettings } from '../../seeds/engine.ts';
+import { shellWord } from '../../words/shell-words.ts';
+import { toCount, toDuration, toSeed } from '../options/parsers.ts';
+
+export interface SeedOptions extends RunSettings {
+  readonly seed?: number;
+  readonly seeds?: number;
+  readonly failFast?: boolean;
+  readonly jobs: number;
+  readonly out: string;
+  readonly json?: boolean;
+}
+
+export type SeedDefaults = RunSettings & Pick<SeedOptions, 'jobs'>;
+
+/** The descriptions that differ between the commands. */
+type Help = Readonly<Record<'seed' | 'seeds' | 'jobs' | 'timeout' | 'limit', string>>;
+
+interface SettingOption<Value> {
+  option(help: Help): Option;
+  /** Returns the value as it is typed on the command line. */
+  format(value: Value): string;
+}
+
+/** One option for each setting. A repeated seed needs the same settings, so the printed command includes them. */
+const SETTINGS: { readonly [Name in keyof RunSettings]-?: SettingOption<NonNullable<RunSettings[Name]>> } = {
+  timeout: {
+    option: (help) => new Option('--timeout <duration>', help.timeout).argParser(toDuration),
+    format: formatDuration,
+  },
+  limit: {
+    option: (help) => new Option('--limit <duration>', help.limit).argParser(toDuration),
+    format: formatDuration,
+  },
+};
+const SETTING_NAMES = Object.keys(SETTINGS) as (keyof RunSettings)[];
+const DEFAULT_OUT = 'results';
+
+export function addSeedOptions(command: Command, defaults: SeedDefaults, help: Help): Command {
+  command
+    .option('--seed <number>', help.seed, toSeed)
+    .option('--seeds <count>', help.seeds, toCount)
+    .option('--fail-fast', 'stop at the first failure')
+    .option('--jobs <count>', help.jobs, toCount, defaults.jobs);
+  for (const name of SETTING_NAMES) {
+    const [option, text] = [SETTINGS[name].option(help), settingText(name, defaults)];
+    command.addOption(text === undefined ? option : option.default(defaults[name], text));
+  }
+  return command
+    .option('--out <dir>', 'directory for the output of failing seeds', DEFAULT_OUT)
+    .option('--json', 'print the summary as JSON; other output goes to stderr');
+}
+
+/** Returns the command that runs `seed` again. It includes only the options that differ from their defaults. */
+export function repeatCommand(
+  head: readonly string[],
+  seed: number,
+  options: SeedOptions,
+  defaults: SeedDefaults,
+  tail: readonly string[] = [],
+): string {
+  const settings = SETTING_NAMES.flatMap((name) => {
+    const text = settingText(name, options);
+    const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+    return text === undefined || text === settingText(name, defaults) ? [] : [flag, text];
+  });
+  const out = options.out === DEFAULT_OUT ? [] : ['--out', options.out];
+  const words = [...head, '--seed', String(seed), ...settings, ...out, ...tail];
+  return `faultline ${words.map(shellWord).join(' ')}`;
+}
+
+function settingText(name: keyof RunSettings, settings: RunSettings): string | undefined {
+  const value: unknown = settings[name];
+  return value === undefined ? undefined : (SETTINGS[name] as SettingOption<unknown>).format(value);
+}

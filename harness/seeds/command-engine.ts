@@ -1,0 +1,63 @@
+/** The engine of `faultline exec`: its only test is a command. It keeps the folder of each seed that does not pass. */
+import { createHash } from 'node:crypto';
+import { renameSync, rmSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { OUTPUT_FILE } from '../hosts/lockstep/command.ts';
+import { compareRuns, type Comparison } from '../hosts/lockstep/comparison.ts';
+import type { TracerEnd } from '../hosts/lockstep/protocol.ts';
+import { milliseconds } from '../words/text.ts';
+import type { Engine, RunSettings, SeedRun } from './engine.ts';
+import { tracedRuns, type TracedOptions } from './traced-runs.ts';
+
+export interface CommandRun extends SeedRun {
+  readonly status: 'passed' | 'failed' | 'unknown';
+  /** How the command ended. */
+  readonly reason: string;
+  readonly steps: number;
+  readonly hash: string;
+  /** The file with the command's output. Absent for a seed that passed. */
+  readonly output?: string;
+  /** The comparison with an earlier failure of this seed. */
+  readonly earlier?: Comparison;
+}
+
+export function commandEngine(
+  argv: readonly string[],
+  settings: RunSettings,
+  { out, onOutput }: { readonly out: string } & Pick<TracedOptions, 'onOutput'>,
+): Engine<CommandRun> {
+  const name = basename(argv[0]!);
+  const id = createHash('sha256').update(argv.join('\0')).digest('hex').slice(0, 8);
+  const parent = join(out, 'exec', `${name}-${id}`);
+  const runs = tracedRuns(settings, { parent, onOutput });
+  return {
+    tests: [name],
+    run: ({ test, seed }, signal) =>
+      runs.run(argv, seed, signal, ({ end, virtualMs, steps, hash, folder }) => {
+        const kept = join(parent, `seed-${seed}`);
+        const earlier = compareRuns(kept, folder);
+        const outcome = outcomeOf(end, settings.timeout);
+        const run = { test, seed, ...outcome, virtualMs, steps, hash, ...(earlier && { earlier }) };
+        rmSync(kept, { recursive: true, force: true });
+        if (run.status === 'passed') return run;
+        renameSync(folder, kept);
+        return { ...run, output: join(kept, OUTPUT_FILE) };
+      }),
+    close: runs.close,
+  };
+}
+
+function outcomeOf(end: TracerEnd, timeout: number): Pick<CommandRun, 'status' | 'reason'> {
+  switch (end.kind) {
+    case 'exited':
+      return { status: end.code === 0 ? 'passed' : 'failed', reason: `exit code ${end.code}` };
+    case 'killed':
+      return { status: 'failed', reason: `killed by ${end.signal}` };
+    case 'deadlock':
+      return { status: 'failed', reason: `deadlock: ${end.reason}` };
+    case 'timeout':
+      return { status: 'failed', reason: `still running after ${milliseconds(timeout)} of virtual time` };
+    case 'unsupported':
+      return { status: 'unknown', reason: end.reason };
+  }
+}

@@ -1,0 +1,28 @@
+/** The interface between the seed loop and a way of running tests. */
+
+export interface TestCase {
+  /** A top-level Go test, or the name of a command. */
+  readonly test: string;
+  readonly seed: number;
+}
+
+export interface SeedRun extends TestCase {
+  /** `hung` is a failure in which the test used up its CPU time without blocking. */
+  readonly status: 'passed' | 'failed' | 'hung' | 'unknown';
+  readonly virtualMs: number;
+}
+
+export interface Engine<Run extends SeedRun> {
+  readonly tests: readonly string[];
+  /** Runs one test in a fresh instance of the program. Rejects if `signal` aborts. */
+  run(testCase: TestCase, signal: AbortSignal): Promise<Run>;
+  close(): Promise<void>;
+}
+
+/** The settings that affect a run besides its seed. `cli/shared/seed-options.ts` defines an option for each. */
+export interface RunSettings {
+  /** The limit of virtual time, in ms. */
+  readonly timeout: number;
+  /** The CPU time for which a thread or goroutine may run without blocking, in ms. */
+  readonly limit: number;
+}
