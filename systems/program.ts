@@ -173,6 +173,8 @@ export interface NodeProgram {
   readonly user?: string;
   /** The container in which all commands of the node run. */
   readonly container?: Container;
+  /** The command that prints the version of the release in `container`. */
+  readonly versionCommand?: readonly string[];
 }
 
 /** A kind of node, such as a master or a storage server. Its nodes are named `KIND1`, `KIND2`, …. */

@@ -117,7 +117,7 @@ function programInImages(
     const launch = launches?.nodes[own.image ?? ''];
     if (launch === undefined) return node;
     if (!isOwn || (own.command ?? own.processes) !== undefined)
-      return { ...node, container: containerOf(launch, own) };
+      return { ...node, container: containerOf(launch, own), ...(!isOwn && versionCommandOf(program)) };
     // As with `docker run`, arguments replace the image's default command but not its entrypoint.
     const argv = [...launch.entrypoint, ...(own.args?.length ? [] : launch.command)];
     const ready: NodeProgram['ready'] = (_, nodes, runOn) =>
@@ -131,6 +131,11 @@ function programInImages(
     ...(program.kinds && { kinds: Object.fromEntries(kinds) }),
     ...(isAllInImages && { needs: [] }),
   };
+}
+
+/** A built-in program chooses its flags by the release, so it must know the version of an image too. */
+function versionCommandOf({ needs: [first] }: Program): Pick<NodeProgram, 'versionCommand'> {
+  return typeof first?.version === 'object' ? { versionCommand: [first.name, ...first.version] } : {};
 }
 
 function nodeOf(launch: Launch, fields: NodeFields, argv: readonly string[]): NodeProgram {

@@ -125,10 +125,12 @@ class ProgramHost implements Host {
     const env = this.#env(0, 'harness');
     if (copy?.kind === 'save') await backdate(nodes, this.#backend);
     await startInOrder(program, nodes, this.#readiness, this.#containers.runJob);
-    if (steps.settle) await prepared(Promise.resolve(program.settle?.(env, this.#runOn, options)));
+    const watching = async (step: Promise<void> | undefined): Promise<void> =>
+      step && this.#readiness.during(prepared(step), nodes);
+    if (steps.settle) await watching(program.settle?.(env, this.#runOn, options));
     await this.#readiness.atStart(nodes);
     const served = { ...env, nodes: this.#topology.clientNodes };
-    if (steps.prepare) await prepared(Promise.resolve(program.prepare?.(served, this.#runOn, options)));
+    if (steps.prepare) await watching(program.prepare?.(served, this.#runOn, options));
     const ended = nodes.find(({ reason }) => reason !== undefined);
     if (ended !== undefined) throw new SetupError(`${ended.id} failed to start: ${ended.reason}`);
     if (copy?.kind === 'save') await Promise.all(nodes.map((node) => node.shutdown()));

@@ -13,7 +13,7 @@ import { ClockAndDisk } from './clock-and-disk.ts';
 import { thisMachine, type NodeMachine, type NodeProcess } from './machine.ts';
 import { ProcessSet, type ProcessHolds } from './process-set.ts';
 import type { ProgramProcessOptions } from './program-process.ts';
-import type { Release } from './release.ts';
+import { versionIn, VERSION_TIMEOUT, type Release } from './release.ts';
 import type { NodeDisk, NodeSandbox } from './backend.ts';
 import { SdkOutput } from './sdk-output.ts';
 import type { User } from './user.ts';
@@ -121,6 +121,7 @@ export class ProgramNode {
 
   async setUp(): Promise<void> {
     await this.#sdkOutput.create(this.#options.user);
+    await this.#learnVersionOfImage();
     if (this.#options.isRestored === true) return;
     try {
       await this.program.setup?.(this.about, (command) => this.run(command));
@@ -268,6 +269,14 @@ export class ProgramNode {
       timeout: command.timeout ?? SETUP_LIMIT,
       shownAs: command.argv,
     });
+  }
+
+  /** If the command fails, the version stays unknown, and the program assumes its newest release. */
+  async #learnVersionOfImage(): Promise<void> {
+    const argv = this.program.versionCommand;
+    if (argv === undefined) return;
+    const output = await this.run({ argv, timeout: VERSION_TIMEOUT }).catch(() => '');
+    this.release = { ...this.release, version: versionIn(output) };
   }
 
   get #machine(): NodeMachine {

@@ -10,7 +10,7 @@ import { sandboxEnvironment } from '../sandbox/enter.ts';
 import { findExecutable, locate, locateIn } from '../executables.ts';
 
 /** Timeout of a version command, in ms. */
-const VERSION_TIMEOUT = 10_000;
+export const VERSION_TIMEOUT = 10_000;
 const VERSION = /(?<![\w.])v?(\d+(?:\.\d+)+(?:-?(?:alpha|beta|rc)[.\d]*)?|\d+(?:beta\d+|rc\d+|devel))/;
 
 export interface Release {
