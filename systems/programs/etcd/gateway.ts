@@ -15,12 +15,18 @@ const PASSWORD = 'test';
 const ADMIN_TIMEOUT = 10_000;
 
 export const INVALID_TOKEN = 'etcdserver: invalid auth token';
+/** The errors for a missing, forgotten or outdated token. */
+const NEEDS_LOGIN = /user name is empty|invalid auth token|revision (of auth store|in header) is old/;
 
 /**
  * The authentication token for each member. All clients share the tokens, because authenticating is slow. Module state
  * is safe here, because every run has its own process.
  */
 export const tokens = new Map<NodeId, string>();
+/** The same for root, if the run has enabled authentication. */
+const rootTokens = new Map<NodeId, string>();
+
+let isAuthEnabled = false;
 
 export function httpRequest(
   env: ProgramEnv,
@@ -52,7 +58,7 @@ const login = (name: string, password = PASSWORD): Request => ({
 });
 
 /** Omits the plan's credentials, because the gateway takes a token instead of a password. */
-function addressOf(env: ProgramEnv, node: NodeId): Address {
+export function addressOf(env: ProgramEnv, node: NodeId): Address {
   const { login: _, ...address } = env.reach(node, CLIENT_PORT);
   return address;
 }
@@ -63,8 +69,11 @@ function planLogin(env: ProgramEnv, node: NodeId): Request | undefined {
   return given && login(given.user ?? 'root', given.password ?? '');
 }
 
-/** Sends one request on a connection of its own, with the plan's login if there is one. */
-export async function sendAsUser(
+/**
+ * Sends a request that only reads, on a connection of its own: with the plan's login if there is one, and else as root
+ * if the member demands a user. Logging in needs a quorum, so tokens are kept, and none is fetched without need.
+ */
+export async function sendAsObserver(
   env: ProgramEnv,
   node: NodeId,
   request: Request,
@@ -72,12 +81,19 @@ export async function sendAsUser(
 ): Promise<HttpResponse> {
   const send = (one: Request, token?: string): Promise<HttpResponse> =>
     sendOnce(addressOf(env, node), httpRequest(env, node, one, token), timeout);
-  const credentials = planLogin(env, node);
-  if (credentials === undefined) return send(request);
-  if (!tokens.has(node)) tokens.set(node, String(fieldOf(resultOf(await send(credentials)), 'token')));
-  const response = await send(request, tokens.get(node));
-  if (response.status !== 200) tokens.delete(node);
-  return response;
+  const given = planLogin(env, node);
+  const known = given === undefined ? rootTokens : tokens;
+  if (given === undefined || known.has(node)) {
+    const response = await send(request, known.get(node));
+    if (!NEEDS_LOGIN.test(response.body) || (given === undefined && !isAuthEnabled)) return response;
+    known.delete(node);
+  }
+  known.set(node, tokenIn(await send(given ?? login('root'))));
+  return send(request, known.get(node));
+}
+
+function tokenIn(response: HttpResponse): string {
+  return String(fieldOf(resultOf(response), 'token'));
 }
 
 export class Gateway {
@@ -103,6 +119,13 @@ export class Gateway {
       if (error instanceof Error && /auth/.test(error.message)) tokens.delete(attempt.node!);
       throw error;
     }
+  }
+
+  /** Like `post`, for a change that needs root in current releases. The plan's own login is never replaced. */
+  async postAsRoot(request: Request, attempt: Attempt): Promise<Json> {
+    if (!isAuthEnabled) return this.post(request, attempt, true);
+    const token = fieldOf(await this.#send(login('root'), attempt, false), 'token');
+    return this.#send(request, attempt, true, String(token));
   }
 
   drawForm(): string {
@@ -132,14 +155,12 @@ export class Gateway {
   }
 }
 
-let isAuthEnabled = false;
-
 /** Sends a request as root, and returns the raw response. */
 export async function sendAsRoot(env: ProgramEnv, node: NodeId, request: Request): Promise<HttpResponse> {
   const send = (one: Request, token?: string): Promise<HttpResponse> =>
     sendOnce(env.reach(node, CLIENT_PORT), httpRequest(env, node, one, token), ADMIN_TIMEOUT);
   if (!isAuthEnabled) return send(request);
-  return send(request, String(fieldOf(resultOf(await send(login('root'))), 'token')));
+  return send(request, tokenIn(await send(login('root'))));
 }
 
 export async function administer(env: ProgramEnv, node: NodeId, request: Request): Promise<Json> {

@@ -1,19 +1,16 @@
 /** An unmodified etcd cluster in which every node is a member. Clients use the JSON gateway. */
-import type { Json, NodeId, OptionValues, ProgramStatus } from '../../contract.ts';
+import type { OptionValues } from '../../contract.ts';
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';
-import { statusText } from '../kit/http.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { actions } from './actions.ts';
 import { EtcdAdapter } from './client.ts';
 import { FORM_NAMES, formNames } from './forms.ts';
-import { CLIENT_PORT, enableAuth, sendAsUser } from './gateway.ts';
-import { fieldOf } from './requests.ts';
+import { CLIENT_PORT, enableAuth } from './gateway.ts';
+import { haveLeader, statusOf } from './status.ts';
 
 const PEER_PORT = 2380;
-/** Status timeout in ms, generous for slow machines. */
-const STATUS_TIMEOUT = 3000;
 
 const count = (about: string) =>
   ({ about: `${about}; 0 is etcd's default`, kind: 'count', default: 0, min: 0, max: 1e9 }) as const;
@@ -118,11 +115,8 @@ export const system: ProgramSystem = {
     },
     actions,
     prepare: async (env, _, options) => (options['auth'] === true ? enableAuth(env) : undefined),
-    async ready(env, nodes) {
-      const all = await Promise.all(nodes.map((node) => statusOf(env, node)));
-      return all.every((status) => Number(fieldOf(status, 'leader')) > 0);
-    },
-    status: async (env, node) => describe(node, await statusOf(env, node)),
+    ready: haveLeader,
+    status: statusOf,
   },
   createClient: (env, { options }) =>
     clientOf(
@@ -142,7 +136,7 @@ function flagsOf(options: OptionValues, version: string | undefined): readonly s
     const value = Math.round(Number(options[option] ?? 0));
     return value > 0 && isAtLeast(version, since) ? text(value).split(' ') : [];
   };
-  const experimental = version !== undefined && isAtLeast(version, '3.6') ? '--' : '--experimental-';
+  const experimental = isAtLeast(version, '3.6') ? '--' : '--experimental-';
   return [
     ...flag('auth', '3.4', () => '--bcrypt-cost=4'),
     ...flag('preVote', '3.4', () => '--pre-vote'),
@@ -157,35 +151,4 @@ function flagsOf(options: OptionValues, version: string | undefined): readonly s
     ),
     ...flag('progressInterval', '3.4.13', (ms) => `${experimental}watch-progress-notify-interval=${ms}ms`),
   ];
-}
-
-async function statusOf(env: ProgramEnv, node: NodeId): Promise<Json> {
-  const response = await sendAsUser(env, node, { path: '/v3/maintenance/status', body: {} }, STATUS_TIMEOUT);
-  if (response.status !== 200) throw new Error(`${node}: ${statusText(response)}`);
-  const status = JSON.parse(response.body) as Json;
-  members.set(memberIdOf(status), node);
-  return status;
-}
-
-function memberIdOf(status: Json): string {
-  return String(fieldOf(fieldOf(status, 'header'), 'member_id'));
-}
-
-/**
- * Member ID → node, learned from each member's own status. A member reports its leader only by ID. The ID is a hash of
- * the member's peer URL, and every run has a sandbox process of its own.
- */
-const members = new Map<string, NodeId>();
-
-function describe(node: NodeId, status: Json): ProgramStatus {
-  const own = memberIdOf(status);
-  const leader = String(fieldOf(status, 'leader'));
-  const applied = Number(fieldOf(status, 'raftAppliedIndex'));
-  return {
-    role: leader === own ? 'leader' : 'follower',
-    leader: members.get(leader) ?? null,
-    term: Number(fieldOf(status, 'raftTerm')),
-    logEnd: Number(fieldOf(status, 'raftIndex')),
-    ...(applied > 0 && { applied }),
-  };
 }

@@ -50,7 +50,7 @@ export async function performOnStream(
       return fieldOf(response, 'deleted') === null ? ok(null) : position(response);
     }
     case 'trim':
-      await gateway.post(compaction(Number(value)), attempt, true);
+      await gateway.postAsRoot(compaction(Number(value)), attempt);
       return { kind: 'ok' };
     case 'open': {
       const token = await gateway.token(attempt);

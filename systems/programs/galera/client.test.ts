@@ -47,3 +47,9 @@ test('a node that can’t be reached, or takes no statements, is left for the ne
   expect(await invoked(client, ADD)).toEqual({ type: 'fail', node: 'n2', error: 'ER_UNKNOWN_COM_ERROR' });
   expect(await invoked(client, ADD)).toEqual({ type: 'ok', node: 'n3' });
 });
+
+test('a client turns off the repetition of single statements before its first write', async () => {
+  const { port, received } = await mysqlServer((socket) => socket.write(changed(1)));
+  await invoked(clientOf(port), ADD);
+  expect(received.join('')).toMatch(/wsrep_retry_autocommit = 0.*insert/s);
+});

@@ -20,3 +20,27 @@ test('a final read leaves a secondary, which may lag', async () => {
   expect(await invoked(client, { ...read, final: true }, 60_000)).toMatchObject({ type: 'fail', node: 'n1' });
   expect(await invoked(client, { ...read, final: true }, 60_000)).toMatchObject({ node: 'n2', value: [1] });
 });
+
+test.each([
+  ['matches nothing', { ok: 1, n: 0, nModified: 0 }, 'fail', 'info'],
+  [
+    'finds the key taken',
+    { ok: 1, n: 0, writeErrors: [{ index: 0, code: 11_000, errmsg: 'dup' }] },
+    'fail',
+    'info',
+  ],
+  ['matches', { ok: 1, n: 1, nModified: 1 }, 'ok', 'ok'],
+])(
+  'a cas that %s is a fail only if it changed nothing and was not retried',
+  async (_, answer, once, retried) => {
+    let requests = 0;
+    const { port } = await mongoServer((socket) =>
+      ++requests === 1 ? socket.destroy() : socket.write(mongoAnswer(answer)),
+    );
+    const client = clientFor(system, envOf(port), { retries: true });
+    const cas = { f: 'cas', key: 'k1', value: ['1', '2'] };
+    expect((await invoked(client, cas)).type).toBe(retried);
+    expect(requests).toBe(2);
+    expect((await invoked(client, cas)).type).toBe(once);
+  },
+);

@@ -35,20 +35,25 @@ export class MongoAdapter implements Adapter {
   readonly #options: MongoOptions;
   readonly #database: string;
   readonly #connections: Connections<NodeId, MongoClient>;
+  /** The number of requests that ended with an error, including those that the driver then repeated. */
+  #failedRequests = 0;
 
   constructor(env: ProgramEnv, options: MongoOptions) {
     const { retries, socketTimeout } = options;
     this.#options = options;
     this.#database = databaseOf(env);
     this.#connections = new Connections({
-      open: (node) =>
-        connect(env, node, {
+      open: async (node) => {
+        const client = await connect(env, node, {
           retryWrites: retries,
           retryReads: retries,
           socketTimeoutMS: socketTimeout,
           // A retry waits for the server to come back.
-          ...(retries && { serverSelectionTimeoutMS: 10_000 }),
-        }),
+          ...(retries && { serverSelectionTimeoutMS: 10_000, monitorCommands: true }),
+        });
+        client.on('commandFailed', () => this.#failedRequests++);
+        return client;
+      },
       close: disconnect,
     });
   }
@@ -134,9 +139,15 @@ export class MongoAdapter implements Adapter {
       }
       case 'cas': {
         const { expected = null, text } = operation;
-        return write({ $set: { value: text } }, { value: expected }, expected === null).catch(
+        const failedBefore = this.#failedRequests;
+        const outcome = await write({ $set: { value: text } }, { value: expected }, expected === null).catch(
           (error: MongoError) => (error.code === DUPLICATE_KEY ? NO_MATCH : Promise.reject(error)),
         );
+        // The server does not record a retry that changes nothing, so a delayed first request can still apply later.
+        const wasRetried = this.#failedRequests > failedBefore;
+        return outcome === NO_MATCH && wasRetried
+          ? { kind: 'error', error: 'no match after a retry' }
+          : outcome;
       }
       default:
         return { kind: 'declined', error: `this client has no operation ${operation.name}` };

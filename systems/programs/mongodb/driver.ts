@@ -46,6 +46,8 @@ export interface MongoClient {
   close(): Promise<void>;
   startSession(options: Document): Session;
   db(name: string): Database;
+  /** Requires the option `monitorCommands`. */
+  on(event: 'commandFailed', listener: () => void): void;
 }
 
 interface Driver {

@@ -76,7 +76,7 @@ export const system: ProgramSystem = {
     driver();
   },
   program: {
-    needs: [{ name: 'mongod' }],
+    needs: [{ name: 'mongod', version: ['--version'] }],
     command: (node) => mongod(node),
     ...probes,
     kinds: {
@@ -147,7 +147,7 @@ function commonArguments({ address }: ProgramNode): readonly string[] {
 }
 
 function mongod(node: ProgramNode, ...role: readonly string[]): Command {
-  const { id, nodes, kinds, options, data, version } = node;
+  const { id, nodes, kinds, options, data } = node;
   const [set] = [...replicaSets(nodes, kinds, options)].find(([, members]) => members.includes(id))!;
   return {
     argv: [
@@ -162,7 +162,6 @@ function mongod(node: ProgramNode, ...role: readonly string[]): Command {
       '--wiredTigerEngineConfigString=log=(prealloc=false,file_max=10MB)',
       // Limit how long the transaction of a disconnected client can lock documents.
       '--setParameter=transactionLifetimeLimitSeconds=10',
-      ...(isAtLeast(version, '7') ? [] : ['--enableFreeMonitoring=off']),
       ...shortShutdown(node, 'shutdownTimeoutMillisForSignaledShutdown'),
     ],
   };

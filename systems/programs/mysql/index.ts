@@ -57,7 +57,15 @@ const server: Server = {
       (!operations.some((f) => ['get', 'read', 'txn'].includes(f)) && 'this workload has no reads'),
   }),
   program: {
-    needs: [{ name: 'mysqld', aliases: ['mariadbd'], paths: ['/usr/sbin'], package: 'mariadb-server' }],
+    needs: [
+      {
+        name: 'mysqld',
+        aliases: ['mariadbd'],
+        version: ['--version'],
+        paths: ['/usr/sbin'],
+        package: 'mariadb-server',
+      },
+    ],
     ports: [mysql.login.port],
     user: 'mysql',
     within: 300_000,

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { clientFor, envOf, invoked } from '../testing/mock.ts';
-import { GREETING, postgresServer, recoveryRow } from '../testing/postgres.ts';
+import { GREETING, pgError, pgErrorAlone, postgresServer, recoveryRow } from '../testing/postgres.ts';
 import { system } from './index.ts';
 import { closedPort } from '../../../testing/ports.ts';
 
@@ -63,4 +63,20 @@ test('the session has the isolation level of the plan, whatever the environment 
   const client = clientFor(system, envOf(port), { isolation: 'serializable' });
   expect((await invoked(client, PUT)).type).toBe('ok');
   expect(received[0]).toContain('options\0-c default_transaction_isolation=serializable\0');
+});
+
+test.each(['FEHLER', 'ERREUR', 'ОШИБКА'])(
+  'a serialization failure with the severity %s is a fail',
+  async (severity) => {
+    const { port } = await postgresServer({ answer: (socket) => socket.write(pgError(severity, '40001')) });
+    expect(await invoked(clientFor(system, envOf(port)), PUT)).toMatchObject({
+      type: 'fail',
+      error: '40001',
+    });
+  },
+);
+
+test('a translated error that ends the session leaves the outcome unknown', async () => {
+  const { port } = await postgresServer({ answer: (socket) => socket.end(pgErrorAlone('ВАЖНО', '40001')) });
+  expect((await invoked(clientFor(system, envOf(port)), PUT)).type).toBe('info');
 });

@@ -81,6 +81,7 @@ const server: Server = {
   program: {
     needs: ['postgres', 'initdb', 'pg_basebackup', 'pg_ctl'].map((name) => ({
       name,
+      ...(name === 'postgres' && { version: ['--version'] }),
       paths: FOLDERS,
       package: 'postgresql',
     })),

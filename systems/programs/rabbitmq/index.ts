@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Json, NodeId, OptionValues } from '../../contract.ts';
 import type { ProgramEnv, ProgramNode, ProgramSystem, RunOn } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';
+import { isAtLeast } from '../kit/version.ts';
 import { RabbitAdapter } from './client.ts';
 import { AMQP_PORT, connected, end } from './connection.ts';
 import { amqp } from './driver.ts';
@@ -31,13 +32,13 @@ export const system: ProgramSystem = {
   attach: { options: ['queues'], hooks: { ready: acceptLogins } },
   options: {
     queues: {
-      about: 'quorum: replicated with Raft; mirrored: classic mirrored queues',
+      about: 'quorum: replicated with Raft; mirrored: classic mirrored queues (before 4.0)',
       kind: 'choice',
       default: 'quorum',
       values: ['quorum', 'mirrored'],
     },
     partitions: {
-      about: 'cluster_partition_handling: how nodes react to a partition',
+      about: 'cluster_partition_handling: how nodes react to a partition (before 4.3)',
       kind: 'choice',
       default: 'ignore',
       values: ['ignore', 'pause_minority', 'autoheal'],
@@ -74,11 +75,17 @@ export const system: ProgramSystem = {
         RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: '+S 1:1 +sbwt none',
       },
     }),
-    async settle(env, runOn, { queues }) {
-      if (queues !== 'mirrored') return;
+    async settle(env, runOn, options) {
+      if (options['queues'] !== 'mirrored' && options['partitions'] === 'ignore') return;
       const deadline = env.now() + START_LIMIT;
       while (!(await isCluster(env.nodes, runOn)) && env.now() < deadline) await sleep(500);
       const first = env.nodes[0]!;
+      const problem = removedOption(
+        options,
+        JSON.parse(await ask(first, runOn, 'rabbit_misc version []')) as string,
+      );
+      if (problem !== undefined) throw new Error(problem);
+      if (options['queues'] !== 'mirrored') return;
       const policy = JSON.stringify({ 'ha-mode': 'all', 'ha-sync-mode': 'automatic' });
       const words = ['-n', nameOf(first), 'set_policy', 'mirrored', '.*', policy, '--apply-to', 'queues'];
       await runOn(first, { argv: ['rabbitmqctl', ...words], env: { HOME: '.' } }); // HOME holds the cookie
@@ -93,6 +100,15 @@ export const system: ProgramSystem = {
   createClient: (env, { options }) =>
     clientOf(env, new RabbitAdapter(env as ProgramEnv, argumentsOf(options, env.nodes.length))),
 };
+
+/** Returns why the release cannot apply an option. Only a running broker knows its version quickly. */
+function removedOption({ queues, partitions }: OptionValues, version: string): string | undefined {
+  if (queues === 'mirrored' && isAtLeast(version, '4'))
+    return `RabbitMQ ${version} has no mirrored queues; set \`queues: quorum\`, or pass a 3.x release with --bin`;
+  if (partitions !== 'ignore' && isAtLeast(version, '4.3'))
+    return `RabbitMQ ${version} ignores \`partitions\`; remove the option, or pass a release before 4.3 with --bin`;
+  return undefined;
+}
 
 async function acceptLogins(env: ProgramEnv, nodes: readonly NodeId[]): Promise<boolean> {
   await Promise.all(nodes.map(async (node) => end(await connected(env, node))));
@@ -111,8 +127,6 @@ function settingsOf({ nodes, address, options }: ProgramNode): string {
     'loopback_users = none',
     'cluster_formation.peer_discovery_backend = classic_config',
     ...nodes.map((node, index) => `cluster_formation.classic_config.nodes.${index + 1} = ${nameOf(node)}`),
-    'cluster_formation.randomized_startup_delay_range.min = 0',
-    'cluster_formation.randomized_startup_delay_range.max = 1',
     'cluster_formation.discovery_retry_interval = 500',
     `cluster_partition_handling = ${String(options['partitions'])}`,
     'net_ticktime = 5', // by default, a silent node is detected only after a minute

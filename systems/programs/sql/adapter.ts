@@ -144,6 +144,7 @@ export class SqlAdapter implements Adapter {
     const setup = this.#database.sessionStatements(() => this.#env.random('setting'));
     const configure = async (): Promise<void> => {
       if (target !== 'standby') await this.#database.prepared.rollBackAbandoned(connection);
+      await this.#database.dialect.forbidRetries?.(connection);
       for (const text of setup) await connection.query(text);
     };
     try {

@@ -40,6 +40,8 @@ export interface Dialect {
   load(): void;
   /** Rejects after `timeout` ms. `isolation` is a hint for drivers that can set the level while connecting. */
   connect(address: Address, login: Login, timeout: number, isolation?: string): Promise<Connection>;
+  /** Turns off the server's own repetition of statements, which would invalidate `noEffect`. */
+  forbidRetries?(connection: Connection): Promise<void>;
   isStandby(connection: Connection): Promise<boolean>;
   /** Returns the error's code if the server sent the error, and undefined for a broken connection. */
   codeOf(error: unknown): string | undefined;

@@ -10,6 +10,9 @@ const HELLO = {
   isWritablePrimary: true,
   minWireVersion: 0,
   maxWireVersion: 17,
+  // The driver retries writes only on a replica set with sessions.
+  setName: 'rs',
+  logicalSessionTimeoutMinutes: 30,
   maxBsonObjectSize: 2 ** 24,
 };
 

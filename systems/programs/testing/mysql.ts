@@ -1,6 +1,6 @@
 /** A mock MySQL server. */
 import type { Socket } from 'node:net';
-import { mockServer } from './mock.ts';
+import { mockServer, type Mock } from './mock.ts';
 
 /** One packet of MySQL's protocol. */
 function packet(place: number, ...parts: readonly (string | readonly number[])[]): Buffer {
@@ -34,9 +34,9 @@ const NOT_STANDBY = Buffer.concat([
 /** Starts a server that passes every statement except session settings to `answer`, and lists them. */
 export async function mysqlServer(
   answer: (socket: Socket, statement: string) => void,
-): Promise<{ readonly port: number; readonly statements: readonly string[] }> {
+): Promise<Mock & { readonly statements: readonly string[] }> {
   const statements: string[] = [];
-  const { port } = await mockServer((text, socket) => {
+  const server = await mockServer((text, socket) => {
     const isLogin = text.charCodeAt(3) === 1;
     const statement = text.slice(5);
     if (isLogin) socket.write(changed(0, 2));
@@ -47,5 +47,5 @@ export async function mysqlServer(
       answer(socket, statement);
     }
   }, GREETING);
-  return { port, statements };
+  return { ...server, statements };
 }

@@ -15,7 +15,12 @@ export const GREETING = Buffer.concat([message('R', Buffer.alloc(4)), READY]);
 export const DONE = Buffer.concat([message('C', 'INSERT 0 1\0'), READY]);
 
 export function pgError(severity: string, state: string): Buffer {
-  return Buffer.concat([message('E', `S${severity}\0C${state}\0Mit went wrong\0\0`), READY]);
+  return Buffer.concat([pgErrorAlone(severity, state), READY]);
+}
+
+/** An error after which the server accepts no further statement. */
+export function pgErrorAlone(severity: string, state: string): Buffer {
+  return message('E', `S${severity}\0C${state}\0Mit went wrong\0\0`);
 }
 
 export function recoveryRow(isStandby: boolean): Buffer {

@@ -47,6 +47,12 @@ export const mysql: Dialect = {
   catalogue,
   load: () => void mysql2(),
   connect,
+  // Galera repeats a single statement after a deadlock error that may follow its commit, and reports only the last error.
+  async forbidRetries(connection) {
+    await connection.query('set session wsrep_retry_autocommit = 0').catch((error: unknown) => {
+      if (codeOf(error) === undefined) throw error; // other servers answer that they lack the variable
+    });
+  },
   async isStandby(connection) {
     const { rows } = await connection.query('select @@global.read_only as standby');
     return !['0', 'OFF'].includes(String(rows?.[0]?.['standby']));

@@ -1,4 +1,5 @@
 /** PostgreSQL's protocol through the driver `pg`, which users install in their project. */
+import type { EventEmitter } from 'node:events';
 import { Socket } from 'node:net';
 import type { Address } from '../../../program.ts';
 import { fromProject } from '../../wire/project-module.ts';
@@ -14,7 +15,8 @@ interface PgResult {
 
 interface PgError {
   readonly code?: string;
-  readonly severity?: string;
+  /** In the server's language, until `connect` has corrected it. */
+  severity?: string;
 }
 
 interface PgClient {
@@ -23,7 +25,7 @@ interface PgClient {
   query(text: string, values?: readonly unknown[]): Promise<PgResult | PgResult[]>;
   on(event: 'error' | 'end' | 'notice', listener: (notice: PgError) => void): void;
   readonly processID: number;
-  readonly connection: { readonly stream: { destroy(): void } };
+  readonly connection: EventEmitter & { readonly stream: { destroy(): void } };
 }
 
 interface Pg {
@@ -106,10 +108,12 @@ async function connect(
   client.on('error', () => undefined); // the current or the next query rejects
   client.on('notice', ({ code }) => (isUnreplicated ||= code === NOT_REPLICATED));
   await client.connect();
+  const untranslated = untranslatingErrors(client.connection);
   return {
     async query(text, values) {
       isUnreplicated = false;
-      const { command, fields, rows, rowCount } = [await client.query(text, values)].flat().at(-1)!;
+      const results = await client.query(text, values).catch(untranslated);
+      const { command, fields, rows, rowCount } = [results].flat().at(-1)!;
       // The server acknowledges the commit of a failed transaction, with the tag ROLLBACK.
       if (command === 'ROLLBACK' && /^\s*(commit|end|prepare)\b/i.test(text)) {
         const message = 'the transaction had failed and was rolled back';
@@ -121,6 +125,26 @@ async function connect(
     onClose: (listener) => client.on('end', listener),
     isWaiting: `select 1 from pg_locks where not granted and pid = ${client.processID}`,
     cancel: `select pg_cancel_backend(${client.processID})`,
+  };
+}
+
+/**
+ * Returns a handler that rethrows a query's error with the severity `ERROR` if the session survived it. The server
+ * translates severities (`lc_messages`), and the driver drops the untranslated field.
+ */
+function untranslatingErrors(connection: EventEmitter): (error: PgError) => Promise<never> {
+  let survives = Promise.resolve(false);
+  let decide: ((survives: boolean) => void) | undefined;
+  connection.on('errorMessage', () => {
+    decide?.(false);
+    survives = new Promise((resolve) => (decide = resolve));
+  });
+  connection.on('readyForQuery', () => decide?.(true));
+  connection.on('end', () => decide?.(false));
+  return async (error) => {
+    const isTranslated = ![undefined, 'ERROR', 'FATAL', 'PANIC'].includes(error.severity);
+    if (isTranslated && (await survives)) error.severity = 'ERROR';
+    throw error;
   };
 }
 

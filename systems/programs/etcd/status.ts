@@ -1,0 +1,65 @@
+/** A member's role and progress, from its status or, if the plan's user may not read that, from its metrics. */
+import type { Json, NodeId, ProgramStatus } from '../../contract.ts';
+import type { ProgramEnv } from '../../program.ts';
+import { sendOnce, statusText } from '../kit/http.ts';
+import { addressOf, sendAsObserver } from './gateway.ts';
+import { fieldOf } from './requests.ts';
+
+/** In ms, generous for slow machines. */
+const TIMEOUT = 3000;
+
+interface Member {
+  readonly hasLeader: boolean;
+  readonly status: ProgramStatus;
+}
+
+/**
+ * Member ID → node, learned from each member's own status. A member reports its leader only by ID. The ID is a hash of
+ * the member's peer URL, and every run has a sandbox process of its own.
+ */
+const nodesById = new Map<string, NodeId>();
+
+export async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus> {
+  return (await memberAt(env, node)).status;
+}
+
+export async function haveLeader(env: ProgramEnv, nodes: readonly NodeId[]): Promise<boolean> {
+  const members = await Promise.all(nodes.map((node) => memberAt(env, node)));
+  return members.every(({ hasLeader }) => hasLeader);
+}
+
+async function memberAt(env: ProgramEnv, node: NodeId): Promise<Member> {
+  const response = await sendAsObserver(env, node, { path: '/v3/maintenance/status', body: {} }, TIMEOUT);
+  if (response.status === 200) return fromStatus(node, JSON.parse(response.body) as Json);
+  // Releases 3.6.0 to 3.6.11 show the status only to root.
+  if (response.body.includes('permission denied')) {
+    const metrics = await sendOnce(addressOf(env, node), { method: 'GET', path: '/metrics' }, TIMEOUT);
+    if (metrics.status === 200) return fromMetrics(node, metrics.body);
+  }
+  throw new Error(`${node}: ${statusText(response)}`);
+}
+
+function fromStatus(node: NodeId, status: Json): Member {
+  const own = String(fieldOf(fieldOf(status, 'header'), 'member_id'));
+  const leader = String(fieldOf(status, 'leader'));
+  const applied = Number(fieldOf(status, 'raftAppliedIndex'));
+  nodesById.set(own, node);
+  return {
+    hasLeader: Number(leader) > 0,
+    status: {
+      role: leader === own ? 'leader' : 'follower',
+      leader: nodesById.get(leader) ?? null,
+      term: Number(fieldOf(status, 'raftTerm')),
+      logEnd: Number(fieldOf(status, 'raftIndex')),
+      ...(applied > 0 && { applied }),
+    },
+  };
+}
+
+function fromMetrics(node: NodeId, metrics: string): Member {
+  const isSet = (gauge: string): boolean => new RegExp(`^etcd_server_${gauge} 1$`, 'm').test(metrics);
+  return {
+    hasLeader: isSet('has_leader'),
+    status: isSet('is_leader') ? { role: 'leader', leader: node } : { role: 'follower', leader: null },
+  };
+}
