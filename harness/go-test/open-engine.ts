@@ -12,7 +12,10 @@ export async function openEngine(
   onNote: (note: string) => void,
 ): Promise<GoEngine> {
   const use = await processUse(goPackage);
-  if (use === undefined) return wasmEngine(goPackage, options);
+  if (use === undefined) {
+    if (options.settings.cpus !== undefined) onNote('--cpus has no effect on tests that run as WebAssembly');
+    return wasmEngine(goPackage, options);
+  }
   const reason = `these tests start processes (${use})`;
   const availability = await hosts.lockstep.available?.();
   if (availability?.available === false) {

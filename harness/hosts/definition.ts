@@ -95,6 +95,8 @@ export interface SandboxRun {
   /** The run folder. */
   readonly folder: string;
   readonly seeds: { readonly nodes: number; readonly network: number };
+  /** The number of processors that programs see, if the plan fixes it. */
+  readonly cpus?: number | undefined;
   /** Every fault that the plan or the replayed schedule may start. */
   readonly faults: readonly (Effect | NemesisEntry)[];
   /** Paths that a program or client may use, which the sandbox must not hide. */

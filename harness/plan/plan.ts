@@ -61,6 +61,8 @@ export interface Plan {
   readonly traceFiles?: boolean | undefined;
   /** Starts the nodes from a copy of the data folders of a prepared cluster. */
   readonly fromCopy?: boolean | undefined;
+  /** The number of processors that programs see in lockstep. Defaults to one that the seed picks. */
+  readonly cpus?: number | undefined;
   /** Whether to record each node's status every second. */
   readonly traceStatus?: boolean | undefined;
   /** The set checks allow losing an element that is younger than this at a crash or power loss, in ms. */

@@ -28,6 +28,7 @@ import {
 } from '../fields/fields.ts';
 import { networkSchema } from './network-fields.ts';
 import { operationSchema } from './operation-fields.ts';
+import { MAX_CPUS } from '../hosts/lockstep/protocol.ts';
 import { HOSTS } from '../hosts/registry.ts';
 import { ownFunctionsSchema } from './own-fields.ts';
 import { CHECKS, type SeedName } from './plan.ts';
@@ -210,6 +211,11 @@ export const planSchema = fields({
     .optional()
     .describe(
       "Sets up a program's cluster once, shuts it down, and starts each run from a copy of its data folders.",
+    ),
+  cpus: count(1, MAX_CPUS)
+    .optional()
+    .describe(
+      'The number of processors that programs see in lockstep. By default, the seed picks 1, 2 or 4.',
     ),
   durableAfter: duration({ positive: true })
     .optional()

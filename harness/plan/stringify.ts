@@ -63,6 +63,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.isolation !== undefined && { isolation: plan.isolation }),
     ...(plan.traceStatus !== undefined && { traceStatus: plan.traceStatus }),
     ...(plan.fromCopy !== undefined && { fromCopy: plan.fromCopy }),
+    ...(plan.cpus !== undefined && { cpus: plan.cpus }),
     ...(plan.traceFiles !== undefined && { traceFiles: plan.traceFiles }),
     ...(plan.durableAfter !== undefined && { durableAfter: plan.durableAfter }),
     ...(plan.delivery !== undefined && { delivery: plan.delivery }),

@@ -36,6 +36,7 @@ export function sandboxRunOf(
     identities: system.launches?.identities ?? {},
     folder,
     seeds: { nodes: seedOf(plan, 'nodes', 'nodes'), network: seedOf(plan, 'network', 'network') },
+    cpus: plan.cpus,
     faults,
     visiblePaths: [
       ...own,

@@ -25,4 +25,6 @@ export interface RunSettings {
   readonly timeout: number;
   /** The CPU time for which a thread or goroutine may run without blocking, in ms. */
   readonly limit: number;
+  /** The number of processors that a program sees. Defaults to one that the seed picks. */
+  readonly cpus?: number;
 }

@@ -46,6 +46,7 @@ export function tracedRuns(settings: RunSettings, { parent, cwd, onOutput }: Tra
         const summary = await runInLockstep(argv, {
           ...options,
           seed,
+          cpus: settings.cpus,
           folder,
           ...(signal && { signal }),
         }).finally(stopFollowing);

@@ -1,6 +1,7 @@
 /** Command-line options that override plan fields, shared by every command that takes plans. */
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { shellWord } from '../../words/shell-words.ts';
+import { cpusOption } from './cpus-option.ts';
 
 export interface OverrideOptions {
   readonly set?: readonly string[];
@@ -8,6 +9,7 @@ export interface OverrideOptions {
   readonly time?: string;
   readonly host?: string;
   readonly bin?: string;
+  readonly cpus?: number;
 }
 
 export function addOverrideOptions(command: Command): Command {
@@ -23,7 +25,8 @@ export function addOptionsOfAnyHost(command: Command, seed: string): Command {
     .addOption(setOption())
     .option('--seed <number>', seed)
     .option('--time <duration>', "override the plan's duration, such as 10s")
-    .addOption(binOption());
+    .addOption(binOption())
+    .addOption(cpusOption());
 }
 
 export function setOption(): Option {
@@ -44,7 +47,7 @@ function collect(value: string, previous: readonly string[] = []): readonly stri
 }
 
 /** Converts the options to the `overrides` argument of `loadPlan`. */
-export function overridesOf({ set, seed, time, host, bin }: OverrideOptions): {
+export function overridesOf({ set, seed, time, host, bin, cpus }: OverrideOptions): {
   set: readonly string[];
   seed?: string;
   time?: string;
@@ -52,7 +55,7 @@ export function overridesOf({ set, seed, time, host, bin }: OverrideOptions): {
   bin?: string;
 } {
   return {
-    set: set ?? [],
+    set: [...(set ?? []), ...(cpus === undefined ? [] : [`cpus=${cpus}`])],
     ...(seed !== undefined && { seed }),
     ...(time !== undefined && { time }),
     ...(host !== undefined && { host }),
@@ -66,5 +69,6 @@ export function overrideWords(options: OverrideOptions): string {
   if (options.time !== undefined) words.push(` --time ${options.time}`);
   if (options.host !== undefined) words.push(` --host ${options.host}`);
   if (options.bin !== undefined) words.push(` --bin ${shellWord(options.bin)}`);
+  if (options.cpus !== undefined) words.push(` --cpus ${options.cpus}`);
   return words.join('');
 }

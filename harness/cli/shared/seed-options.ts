@@ -3,6 +3,7 @@ import { Option, type Command } from 'commander';
 import { formatDuration } from '../../fields/units.ts';
 import type { RunSettings } from '../../seeds/engine.ts';
 import { shellWord } from '../../words/shell-words.ts';
+import { cpusOption } from '../options/cpus-option.ts';
 import { toCount, toDuration, toSeed } from '../options/parsers.ts';
 
 export interface SeedOptions extends RunSettings {
@@ -35,6 +36,7 @@ const SETTINGS: { readonly [Name in keyof RunSettings]-?: SettingOption<NonNulla
     option: (help) => new Option('--limit <duration>', help.limit).argParser(toDuration),
     format: formatDuration,
   },
+  cpus: { option: cpusOption, format: String },
 };
 const SETTING_NAMES = Object.keys(SETTINGS) as (keyof RunSettings)[];
 const DEFAULT_OUT = 'results';

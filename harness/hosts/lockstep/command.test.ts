@@ -1,22 +1,12 @@
 /** The tracer, on commands that share no code with it. */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
-import { OUTPUT_FILE, runInLockstep, type CommandOptions } from './command.ts';
+import { describe, expect, test } from 'vitest';
 import { compareRuns } from './comparison.ts';
 import { lockstepAvailability } from './support.ts';
+import { trace as run } from './testing/trace.ts';
 
 const { available } = await lockstepAvailability();
-
-async function run(argv: readonly string[], options: Partial<CommandOptions> = {}) {
-  const folder = mkdtempSync(join(tmpdir(), 'faultline-tracer-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const summary = await runInLockstep(argv, { seed: 1, folder, ...options });
-  const output = readFileSync(join(folder, OUTPUT_FILE), 'utf8');
-  expect(summary, output).toBeDefined();
-  return { ...summary!, output, folder };
-}
 
 describe.runIf(available)('a command in lockstep', () => {
   test('waits in virtual time for timers, signals, streams, locks and children', async () => {

@@ -15,6 +15,7 @@ export interface CommandOptions {
   /** The limit of virtual time, in ms. */
   readonly timeout?: number;
   readonly spinLimit?: number;
+  readonly cpus?: number | undefined;
   /** The working directory. Defaults to that of the harness. */
   readonly cwd?: string;
   /** Kills the command. */
@@ -24,11 +25,12 @@ export interface CommandOptions {
 /** Resolves with undefined if the command was killed or the tracer failed, in which case the output says why. */
 export async function runInLockstep(
   argv: readonly string[],
-  { seed, folder, timeout, spinLimit = SPIN_LIMIT, cwd = process.cwd(), signal }: CommandOptions,
+  { seed, cpus, folder, timeout, spinLimit = SPIN_LIMIT, cwd = process.cwd(), signal }: CommandOptions,
 ): Promise<TracerSummary | undefined> {
   const tracer = await launchTracer({
     argv,
     seed,
+    cpus,
     folder,
     visiblePaths: [cwd],
     spinLimit,

@@ -51,11 +51,12 @@ export async function launchTracer(options: Omit<TracerOptions, 'cpu'>): Promise
 }
 
 export async function launchDriver(argv: readonly string[], run: SandboxRun): Promise<SandboxLaunch> {
-  const { folder, visiblePaths, seeds } = run;
+  const { folder, visiblePaths, seeds, cpus } = run;
   const [node = process.execPath, ...args] = argv;
   const tracer = await launchTracer({
     argv: [node, ...DRIVER_FLAGS, ...args],
     seed: seeds.network,
+    cpus,
     channel: CHANNEL,
     folder,
     visiblePaths,

@@ -27,6 +27,9 @@ export const MOMENT_SIGNAL = 'SIGUSR2';
 /** Holds the clock and other files that the tracer makes every process open. */
 export const TRACER_FOLDER = '/tmp/.faultline';
 
+/** The most processors that programs can be told of: a set of them fits in 64 bits. */
+export const MAX_CPUS = 64;
+
 export const SUMMARY_FILE = 'lockstep.json';
 export const STEPS_FILE = 'lockstep.steps';
 
@@ -42,6 +45,8 @@ export interface TracerOptions {
   readonly visiblePaths: readonly string[];
   /** The processor to run on. */
   readonly cpu: number;
+  /** The number of processors that programs see. Defaults to one that the seed picks. */
+  readonly cpus?: number | undefined;
   /** The limit of virtual time, in ms. Defaults to none. */
   readonly timeout?: number;
   /** How long a thread may run without a system call, in seconds of CPU time. */
@@ -63,6 +68,8 @@ export interface TracerSummary {
   readonly steps: number;
   /** Covers the order and time of all steps, and all bytes written. */
   readonly hash: string;
+  /** The number of processors that programs saw. Absent in the runs of earlier versions, which had one. */
+  readonly cpus?: number;
   readonly virtualMs: number;
   /** CPU time of the tracer and all programs. */
   readonly cpuMs: number;

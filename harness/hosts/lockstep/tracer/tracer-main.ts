@@ -29,7 +29,7 @@ import { statFields, Stops } from './kernel/stops.ts';
 import { Unsupported, World } from './world/world.ts';
 
 if (!isInSandbox()) throw new Error('the tracer changes mounts, so it runs only in a sandbox');
-const { argv, seed, channel, folder, visiblePaths, cpu, timeout, spinLimit } = JSON.parse(
+const { argv, seed, channel, folder, visiblePaths, cpu, cpus, timeout, spinLimit } = JSON.parse(
   process.argv[2]!,
 ) as TracerOptions;
 
@@ -39,6 +39,7 @@ const log = new StepLog(join(folder, STEPS_FILE));
 const queue = new RunQueue();
 const world = new World({
   seed,
+  cpus,
   queue,
   log,
   folder: isolate(cpu, [...visiblePaths, ...argv, ...Object.values(env)]),
@@ -55,6 +56,7 @@ const summary: TracerSummary = {
   end,
   steps: log.steps,
   hash: log.hash,
+  cpus: world.processors.count,
   virtualMs: world.clock.now / MILLISECOND,
   cpuMs: cpuTime(),
   groups: [...world.threads.groups.keys()],

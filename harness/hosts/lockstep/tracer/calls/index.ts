@@ -1,5 +1,6 @@
 /** The handlers of all system calls that stop a thread. */
 import { syscallNumber, words } from '../../syscall-names.ts';
+import { affinityCalls } from './affinity.ts';
 import { closeCalls } from './close.ts';
 import { durabilityCalls } from './durability.ts';
 import { futexCalls } from './futex.ts';
@@ -18,6 +19,7 @@ import { timerCalls } from './timers.ts';
 import { writeCalls } from './write.ts';
 
 const FAMILIES = [
+  affinityCalls,
   closeCalls,
   durabilityCalls,
   futexCalls,

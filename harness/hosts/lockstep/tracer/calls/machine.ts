@@ -1,6 +1,5 @@
-/** System calls that query the machine. Every run sees one idle processor and the same amount of memory. */
+/** System calls that query the machine. Every run sees an idle machine with the same amount of memory. */
 import { UPTIME } from '../world/clock.ts';
-import { errno } from '../kernel/libc.ts';
 import { longs, SECOND, timespec } from '../kernel/memory.ts';
 import { MEMORY } from '../world/system-files.ts';
 import type { Thread } from '../world/thread.ts';
@@ -12,16 +11,10 @@ const TICKS_PER_SECOND = 100;
 const NORMAL_PRIORITY = 20;
 
 export const machineCalls: Family = {
-  sched_getaffinity: quiet((thread) => {
-    if (thread.int(1) < 8) return -errno.EINVAL;
-    write(thread, 2, longs(1));
-    return 8;
-  }),
-  // Changes of priority and processor are ignored, because the tracer schedules all threads.
-  'sched_setaffinity sched_setscheduler sched_setparam sched_setattr setpriority ioprio_set': quiet(() => 0),
+  // Changes of priority are ignored, because the tracer schedules all threads.
+  'sched_setscheduler sched_setparam sched_setattr setpriority ioprio_set': quiet(() => 0),
   getpriority: quiet(() => NORMAL_PRIORITY),
   sched_rr_get_interval: quiet((thread) => write(thread, 1, timespec(0))),
-  getcpu: quiet((thread) => write(thread, 0, Buffer.alloc(4)) + write(thread, 1, Buffer.alloc(4))),
   getrusage: quiet((thread) => write(thread, 1, Buffer.alloc(RUSAGE_SIZE))),
   times: quiet((thread, { clock }) => {
     write(thread, 0, Buffer.alloc(32));

@@ -5,6 +5,7 @@ import { POLLIN, POLLOUT, POLLPRI } from '../kernel/libc.ts';
 import { readLong, timespec } from '../kernel/memory.ts';
 import { PASS, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
+import { polling } from './busy-poll.ts';
 import { step, untilReady, type Family } from './handler.ts';
 import { remainingOf } from './time.ts';
 
@@ -13,10 +14,12 @@ type Watched = [Descriptor, number][];
 const MAX_DESCRIPTORS = 65_536;
 
 export const pollCalls: Family = {
-  epoll_wait: step((thread, world) => epoll(thread, world, inMilliseconds(thread, world, 3), 0)),
-  epoll_pwait: step((thread, world) => epoll(thread, world, inMilliseconds(thread, world, 3), thread.arg(4))),
+  epoll_wait: polling(3, (thread, world) => epoll(thread, world, inMilliseconds(thread, world, 3), 0)),
+  epoll_pwait: polling(3, (thread, world) =>
+    epoll(thread, world, inMilliseconds(thread, world, 3), thread.arg(4)),
+  ),
   epoll_pwait2: step((thread, world) => epoll(thread, world, inTimespec(thread, world, 3), thread.arg(4))),
-  poll: step(function* (thread, world) {
+  poll: polling(2, function* (thread, world) {
     const descriptors = polled(thread);
     if (descriptors === undefined) return PASS;
     const wakeup = yield* untilReady({ descriptors, until: inMilliseconds(thread, world, 2) });

@@ -17,6 +17,8 @@ export const DATA = {
   tick: 8,
   /** How many more times the thread may read the clock before it must let other threads run. */
   budget: 16,
+  /** The processor of the running thread, in 32 bits. */
+  cpu: 24,
   /** Sixteen offsets from `now`, by clock id. */
   offsets: 64,
   /** Sixteen bytes that stay zero, used as an expired timeout. */
@@ -75,11 +77,12 @@ const FUNCTIONS = {
     'c3', // 1: ret
   ],
   __vdso_getcpu: [
-    '31c0', // xor eax, eax
+    '8b042518000070', // mov eax, [cpu]
     '4885ff', // test rdi, rdi
     '7402', // jz 1f
     '8907', // mov [rdi], eax
-    '4885f6', // 1: test rsi, rsi
+    '31c0', // 1: xor eax, eax
+    '4885f6', // test rsi, rsi
     '7402', // jz 2f
     '8906', // mov [rsi], eax
     'c3', // 2: ret

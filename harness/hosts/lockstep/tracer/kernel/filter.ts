@@ -24,14 +24,6 @@ const ifCall = (name: string, ...body: Instruction[]): Instruction[] => [
   ...body,
 ];
 
-/** A call whose timeout is zero cannot wait. */
-const unlessZero = (argument: number): Instruction[] => [
-  load(ARGUMENTS + argument * 8),
-  [JUMP_IF_EQUAL, 0, 1, 0],
-  result(ALLOW),
-  result(TRACE),
-];
-
 /** Returns the filter as an array of `sock_filter`. */
 export function seccompFilter(): Buffer {
   const waitingLocks = [...WAITING_LOCKS.keys()].flatMap((command): Instruction[] => [
@@ -43,10 +35,7 @@ export function seccompFilter(): Buffer {
     [JUMP_IF_EQUAL, 1, 0, X86_64],
     result(FAIL | errno.ENOSYS),
     load(NUMBER),
-    ...words('futex read write nanosleep').flatMap((name) => ifCall(name, result(TRACE))),
-    ...ifCall('epoll_pwait', ...unlessZero(3)),
-    ...ifCall('epoll_wait', ...unlessZero(3)),
-    ...ifCall('poll', ...unlessZero(2)),
+    ...words('futex read write nanosleep epoll_pwait').flatMap((name) => ifCall(name, result(TRACE))),
     ...ifCall('mmap', load(ARGUMENTS + 3 * 8), [JUMP_IF_SET, 0, 1, MAP_SHARED], result(TRACE), result(ALLOW)),
     ...ifCall('fcntl', load(ARGUMENTS + 8), ...waitingLocks, result(ALLOW)),
     ...words(PASSED).flatMap((name) => ifCall(name, result(ALLOW))),

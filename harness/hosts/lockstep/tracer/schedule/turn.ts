@@ -32,6 +32,7 @@ export interface TurnContext {
 
 export function takeTurn(thread: Thread, context: TurnContext): void {
   const { world, policy, observers } = context;
+  thread.turns++;
   try {
     for (let calls = 0; ; calls++) {
       if (thread.position !== 'elsewhere' && !serve(thread, context)) return;
@@ -96,7 +97,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
   const leavesProcess = isExiting && thread.syscall === EXIT && process.threads.size > 1;
   if (leavesProcess && thread.tid === process.pid) return endMainThread(thread, world);
   for (let signal = 0, counterReads = 0; counterReads < MAX_COUNTER_READS;) {
-    clock.show(process.group);
+    clock.show(process.group, world.processors.currentOf(thread));
     const status = thread.resume(
       signal,
       signal !== 0 || isExiting,
@@ -152,7 +153,7 @@ function endMainThread(thread: Thread, { threads }: World): false {
 }
 
 /** Emulates `rdtsc` and `rdtscp`, which fault in traced processes. Returns false for any other fault. */
-function readCycleCounter(thread: Thread, { clock }: World): boolean {
+function readCycleCounter(thread: Thread, { clock, processors }: World): boolean {
   thread.loadRegisters();
   const rip = thread.register(REGISTER.rip);
   const code = thread.memory.read(rip, 3).toString('hex');
@@ -162,7 +163,7 @@ function readCycleCounter(thread: Thread, { clock }: World): boolean {
   const cycles = clock.now * 2;
   thread.setRegister(REGISTER.rax, cycles >>> 0);
   thread.setRegister(REGISTER.rdx, Math.floor(cycles / 2 ** 32));
-  if (length === 3) thread.setRegister(REGISTER.rcx, 0);
+  if (length === 3) thread.setRegister(REGISTER.rcx, processors.currentOf(thread));
   thread.setRegister(REGISTER.rip, rip + length);
   thread.storeRegisters();
   return true;

@@ -42,7 +42,8 @@ export class Clock {
   }
 
   /** Call before a thread runs. The driver's work takes no time, so that it cannot affect the schedule. */
-  show(owner: ClockOwner): void {
+  show(owner: ClockOwner, cpu: number): void {
+    this.#page[DATA.cpu] = cpu;
     writeLong(this.#page, DATA.now, this.now);
     writeLong(this.#page, DATA.tick, owner.isDriver ? 0 : TICK);
     writeLong(this.#page, DATA.budget, owner.isDriver ? BUDGET.driver : BUDGET.program);

@@ -11,6 +11,8 @@ const NAMES = [
   'syncs',
   /** Losses and delays on slow links. */
   'links',
+  /** The number of processors. */
+  'processors',
 ] as const;
 
 export type Streams = Readonly<Record<(typeof NAMES)[number], Random>>;

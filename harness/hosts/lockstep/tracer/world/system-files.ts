@@ -1,8 +1,9 @@
 /** The contents of `/proc` and `/sys` for traced programs. Counters and the machine's load would differ in every run. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { EPOCH } from '../../protocol.ts';
 import { UPTIME } from './clock.ts';
 import { SECOND } from '../kernel/memory.ts';
+import { CPU_FOLDER, cpuList, cpuMask } from './processors.ts';
 import type { Thread } from './thread.ts';
 import type { World } from './world.ts';
 
@@ -45,13 +46,7 @@ const FILES: readonly (readonly [pattern: string, contents: Contents | ((request
     ['/proc/stat', machineStat],
     ['/proc/uptime', ({ world }) => `${(UPTIME + world.clock.now / SECOND).toFixed(2)} ${UPTIME}.00\n`],
     ['/proc/loadavg', '0.00 0.00 0.00 1/100 100\n'],
-    [
-      '/proc/cpuinfo',
-      ({ path }) =>
-        `${real(path)
-          .split('\n\n')[0]!
-          .replace(/^(cpu MHz\s*:).*$/m, '$1 2000.000')}\n\n`,
-    ],
+    ['/proc/cpuinfo', ({ world }) => world.processors.describe()],
     ['/proc/meminfo', memoryInfo()],
     ['/proc/(vmstat|sys/fs/(file-nr|inode-nr|dentry-state))', withoutCounts],
     ['/proc/(diskstats|swaps|interrupts|softirqs)', ''],
@@ -59,7 +54,8 @@ const FILES: readonly (readonly [pattern: string, contents: Contents | ((request
     ['/proc/sys/kernel/random/boot_id', uuid(Buffer.alloc(16, 1))],
     ['/proc/sys/kernel/random/entropy_avail', '256\n'],
     ['/proc(/(sys|net)(/.*)?|/(version|filesystems|cmdline|devices|misc))?', REAL],
-    ['/sys/devices/system/cpu/(online|possible|present)', '0\n'],
+    // A program from an image has its own /sys, so it gets a copy of the file.
+    [`${CPU_FOLDER}(/.*)?`, ({ path }) => (statSync(path).isFile() ? real(path) : REAL)],
     ['/sys/kernel/mm/transparent_hugepage/(enabled|defrag|hpage_pmd_size)', REAL],
     ['/(proc|sys)/.*', MISSING],
   ];
@@ -104,22 +100,33 @@ function processStat(request: Request): string {
   fields.splice(15, 2, '20', '0');
   fields.splice(19, 3, `${UPTIME}00`, String(RESIDENT_PAGES * 16_384), String(RESIDENT_PAGES));
   fields.fill('0', 36, 42);
+  fields[36] = String(request.world.processors.currentOf(subjectOf(request)));
   return stat.slice(0, end) + fields.join(' ');
 }
 
+/** Returns the thread that a file in `/proc` describes, or the reader if that thread has ended. */
+function subjectOf({ path, thread, world }: Request): Thread {
+  const [, pid, tid = pid] = /^\/proc\/(\d+)(?:\/task\/(\d+))?/.exec(path)!;
+  return world.threads.find(Number(tid)) ?? thread;
+}
+
 function processStatus(request: Request): string {
+  const allowed = request.world.processors.allowedFor(subjectOf(request));
   return real(request.path)
     .replace(/^State:\t(.).*$/m, (_, shown: string) => `State:\t${stateOf(request, shown)} (traced)`)
     .replace(/^((?:Vm|Rss)\w+:).*$/gm, `$1\t${RESIDENT_PAGES * 4} kB`)
-    .replace(/^(TracerPid:|\w*ctxt_switches:|Cpus_allowed_list:).*$/gm, '$1\t0')
-    .replace(/^Cpus_allowed:.*$/m, 'Cpus_allowed:\t1')
+    .replace(/^(TracerPid:|\w*ctxt_switches:).*$/gm, '$1\t0')
+    .replace(/^Cpus_allowed:.*$/m, `Cpus_allowed:\t${cpuMask(allowed)}`)
+    .replace(/^Cpus_allowed_list:.*$/m, `Cpus_allowed_list:\t${cpuList(allowed)}`)
     .replace(/^SigQ:.*$/m, 'SigQ:\t0/1024');
 }
 
 function machineStat({ world }: Request): string {
-  const times = `0 0 0 ${Math.floor((UPTIME + world.clock.now / SECOND) * 100)} 0 0 0 0 0 0`;
+  const { all, count } = world.processors;
+  const idle = Math.floor((UPTIME + world.clock.now / SECOND) * 100);
+  const times = (ticks: number): string => `0 0 0 ${ticks} 0 0 0 0 0 0\n`;
   const rest = `intr 0\nctxt 0\nbtime ${EPOCH - UPTIME}\nprocesses 100\nprocs_running 1\nprocs_blocked 0\n`;
-  return `cpu  ${times}\ncpu0 ${times}\n${rest}`;
+  return `cpu  ${times(idle * count)}${all.map((cpu) => `cpu${cpu} ${times(idle)}`).join('')}${rest}`;
 }
 
 function memoryInfo(): string {

@@ -115,6 +115,12 @@ export class Thread extends Tracee {
   mayHaveSignal = false;
   /** How many times the thread was found spinning since its last system call. */
   spins = 0;
+  /** How many turns the thread has begun. */
+  turns = 0;
+  /** The latest series of polls that did not wait, and the turn of its last poll. */
+  polls = { length: 0, turn: 0 };
+  /** The processors that the thread has been restricted to. */
+  affinity: readonly number[] | undefined;
   readonly #queue: ThreadQueue;
   #isUrgent = false;
 

@@ -54,7 +54,9 @@ export class Threads {
     this.#stops.next(tid);
     const { process } = parent;
     const isThread = sys.tgkill(process.pid, tid, 0) === 0;
-    return isThread ? this.#add(tid, process) : this.addProcess(tid, process.group, process);
+    const child = isThread ? this.#add(tid, process) : this.addProcess(tid, process.group, process);
+    child.affinity = parent.affinity;
+    return child;
   }
 
   /** Wakes the threads that wait on `channel`. */

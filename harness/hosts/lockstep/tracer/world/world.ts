@@ -6,6 +6,7 @@ import { Disks } from './disks.ts';
 import { FileStatus } from './file-status.ts';
 import { Futexes } from './futexes.ts';
 import { Network } from './network.ts';
+import { Processors } from './processors.ts';
 import { signalSent } from './signals.ts';
 import type { Stops } from '../kernel/stops.ts';
 import { streamsOf, type Streams } from './streams.ts';
@@ -20,6 +21,8 @@ export class Unsupported extends Error {}
 
 export interface WorldOptions {
   readonly seed: number;
+  /** The number of processors. Defaults to one that the seed picks. */
+  readonly cpus: number | undefined;
   readonly stops: Stops;
   readonly queue: ThreadQueue;
   readonly log: StepLog;
@@ -41,6 +44,7 @@ export class World {
   readonly folder: string;
   readonly external: ReadonlySet<string>;
   readonly streams: Streams;
+  readonly processors: Processors;
   /** The first process. The run ends with it. */
   root: Process | undefined;
   /** The root's wait status, once it has ended. */
@@ -48,11 +52,13 @@ export class World {
   /** Answers the driver's requests. */
   control: { request(bytes: Buffer): number; answer(): Buffer } | undefined;
 
-  constructor({ seed, stops, queue, log, folder, external }: WorldOptions) {
+  constructor({ seed, cpus, stops, queue, log, folder, external }: WorldOptions) {
     this.log = log;
     this.folder = folder;
     this.external = external;
     this.streams = streamsOf(seed);
+    this.processors = new Processors(this.streams.processors, cpus);
+    this.processors.mount();
     this.clock = new Clock(join(folder, 'clock'));
     this.fileStatus = new FileStatus(this.clock);
     this.network = new Network(this.clock, this.timers, this.streams.links);

@@ -1,0 +1,43 @@
+/** The set of processors that a thread may use. It only determines what the thread is told; the tracer schedules all threads. */
+import { errno } from '../kernel/libc.ts';
+import { longs } from '../kernel/memory.ts';
+import { cpuBits } from '../world/processors.ts';
+import type { Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
+import { quiet, type Family } from './handler.ts';
+
+const MASK_SIZE = 8;
+
+export const affinityCalls: Family = {
+  sched_getaffinity: quiet((thread, world) => {
+    const size = thread.int(1) >>> 0;
+    if (size < MASK_SIZE || size % MASK_SIZE !== 0) return -errno.EINVAL;
+    const target = targetOf(thread, world);
+    if (target === undefined) return -errno.ESRCH;
+    if (thread.memory.read(thread.arg(2), MASK_SIZE).length < MASK_SIZE) return -errno.EFAULT;
+    const mask = Buffer.alloc(MASK_SIZE);
+    mask.writeBigUInt64LE(cpuBits(world.processors.allowedFor(target)));
+    thread.memory.write(thread.arg(2), mask);
+    return MASK_SIZE;
+  }),
+  sched_setaffinity: quiet((thread, world) => {
+    const size = Math.min(thread.int(1) >>> 0, MASK_SIZE);
+    const mask = thread.memory.read(thread.arg(2), size);
+    if (mask.length < size) return -errno.EFAULT;
+    const target = targetOf(thread, world);
+    if (target === undefined) return -errno.ESRCH;
+    const allowed = world.processors.all.filter((cpu) => ((mask[cpu >> 3] ?? 0) & (1 << (cpu & 7))) !== 0);
+    if (allowed.length === 0) return -errno.EINVAL;
+    target.affinity = allowed;
+    return 0;
+  }),
+  getcpu: quiet((thread, { processors }) => {
+    for (const [index, value] of [processors.currentOf(thread), 0].entries())
+      if (thread.arg(index) !== 0) thread.memory.write(thread.arg(index), longs(value).subarray(0, 4));
+    return 0;
+  }),
+};
+
+function targetOf(thread: Thread, { threads }: World): Thread | undefined {
+  return thread.int(0) === 0 ? thread : threads.find(thread.int(0));
+}

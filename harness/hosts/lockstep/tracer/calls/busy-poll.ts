@@ -1,0 +1,40 @@
+/**
+ * Polls with a timeout of zero. Event loops make a few between two waits, and those are quiet. A longer series is a
+ * thread that waits for another one, as in Go's scheduler, so the other threads must run and time must pass.
+ */
+import { PASS, type Task, type Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
+import type { Handle, Handler } from './handler.ts';
+
+/** From these lengths of a series on, each poll ends the step; and each poll sleeps. */
+const [YIELDS_FROM, SLEEPS_FROM] = [3, 16_384];
+/** Before that, only one in this many sleeps, because a loop may be doing work, which takes no time otherwise. */
+const SLEEP_INTERVAL = 16;
+
+/** Returns the handler of a call whose argument `index` is a timeout in ms. `handle` gets the calls that can wait. */
+export function polling(index: number, handle: Handle): Handler {
+  return {
+    isQuiet: (thread) => thread.int(index) === 0 && seriesOf(thread, 0) < YIELDS_FROM,
+    handle(thread, world) {
+      if (thread.int(index) !== 0) return handle(thread, world);
+      if (thread.isDriver) return PASS;
+      const length = seriesOf(thread, thread.polls.length >= YIELDS_FROM ? 1 : 0) + 1;
+      thread.polls = { length, turn: thread.turns };
+      return length % SLEEP_INTERVAL === 0 || length >= SLEEPS_FROM ? sleep(thread, world) : PASS;
+    },
+  };
+}
+
+/**
+ * Returns the number of polls since the thread last made another call that ended a step. `ownTurns` is 1 if the current
+ * poll has ended a step itself.
+ */
+function seriesOf({ polls, turns }: Thread, ownTurns: number): number {
+  return turns - polls.turn <= ownTurns ? polls.length : 0;
+}
+
+function* sleep(thread: Thread, { clock }: World): Task {
+  yield { until: clock.now };
+  thread.polls = { ...thread.polls, turn: thread.turns };
+  return PASS;
+}
