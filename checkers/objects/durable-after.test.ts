@@ -90,6 +90,28 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
     expect((await resultOf(merged(historyOf(added, 'power-loss'), ...more), 2000)).verdict).toBe(verdict);
   });
 
+  const served = (node: string, history: readonly Op[]): readonly Op[] =>
+    history.map((op) => (op.process === 0 && op.type === 'ok' ? { ...op, node } : op));
+  const undone = { lost: { volume: { loses: 'unsynced', bytes: 9, files: [{ file: 'log', bytes: 9 }] } } };
+
+  test.each([
+    [{ targets: ['monitor'] }, 'unknown'],
+    [{ targets: ['volume'], evidence: undone }, 'valid'],
+    [{ targets: ['monitor', 'n1'] }, 'valid'],
+  ])('a recent loss on n1 after the crash %j is %s', async (crash, verdict) => {
+    expect((await resultOf(served('n1', historyOf(8500, 'power-loss', crash)), 2000)).verdict).toBe(verdict);
+  });
+
+  test('a crash does not excuse an element that was added again afterwards', async () => {
+    const again = { process: 1, f: 'add', value: 1 };
+    const history = merged(
+      historyOf(8500, 'crash'),
+      [12_000, { ...again, type: 'invoke' }],
+      [12_001, { ...again, type: 'ok' }],
+    );
+    expect((await resultOf(history, 2000)).verdict).toBe('invalid');
+  });
+
   test('a crash that had no effect excuses nothing', async () => {
     expect((await resultOf(historyOf(8500, 'crash', { observed: false }), 2000)).verdict).toBe('invalid');
   });

@@ -1,13 +1,22 @@
 /**
- * Lets a set check excuse the losses of a store that promises to lose only its last writes. An element may be lost if it
- * became known less than `durableAfter` before a crash or power loss, unless a read shows that it survived that crash.
- * Time in which the node could not sync does not count.
+ * Lets a set check excuse the losses of a store that promises to lose only its last writes. A crash or power loss
+ * explains the loss of an add if all of these hold:
+ *
+ * - It came after the add was invoked, and before the read that lacks the element completed.
+ * - The node that acknowledged the element did not already lack it, and no crashed node returned it afterwards.
+ * - A crashed node held the element, and had less than `durableAfter` to sync it. Time in which that node could not
+ *   sync does not count.
+ *
+ * A node is taken to hold a set if it answered an operation on it, or lost unsynced data. Any other node may be a
+ * monitor as well as a storage server, so a loss that only its crash can explain makes the verdict `unknown`.
  */
 import { isList } from '../../history/json.ts';
-import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
-import { identity } from '../identity.ts';
+import type { Op } from '../../history/op.ts';
+import { counted } from '../listed.ts';
+import { hasUndone, lossesIn } from '../run/data-losses.ts';
 import { FaultLog, wasOn, type Fault } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { SetObservations, type Acknowledgement, type NodeName } from './set-observations.ts';
 import type { Loss, SetOptions } from './set.ts';
 
 const STOPS = ['crash', 'power-loss'];
@@ -28,91 +37,92 @@ export function withDurableAfter<Options extends SetOptions>(
       : new DurableAfter(options.durableAfter, (mayBeLost) => create({ ...options, mayBeLost }));
 }
 
-/** By node: the invocation of the last read that returned an element. The node is undefined if the history omits it. */
-type Sightings = Map<string | undefined, number>;
+/** A crashed node that explains a loss, if it held the element. */
+interface Suspect {
+  readonly node: NodeName;
+  readonly isHolder: boolean;
+}
 
 class DurableAfter implements Checker {
   /** In ns. */
   readonly #limit: number;
   readonly #checker: Checker;
   readonly #log = new FaultLog();
-  readonly #open = new Map<ProcessId, Op>();
-  /** The time of each successful completion, by index. */
-  readonly #times = new Map<number, number>();
-  /** By key and element, and by the invocation of each add. */
-  readonly #byElement = new Map<string | undefined, Map<number | string, Sightings>>();
-  readonly #byAdd = new Map<number, Sightings>();
+  readonly #observations = new SetObservations();
+  /** By add: a node that is not known to hold the set, if only the crash of such a node explains the loss. */
+  readonly #doubtful = new Map<number, NodeName>();
 
   constructor(durableAfter: number, create: (mayBeLost: (loss: Loss) => boolean) => Checker) {
     this.#limit = durableAfter * 1e6;
-    this.#checker = create((loss) => this.#log.faults.some((fault) => this.#excuses(fault, loss)));
+    this.#checker = create((loss) => this.#mayBeLost(loss));
   }
 
   push(op: Op): void {
     this.#log.push(op);
     this.#checker.push(op);
-    if (!isClientOp(op)) return;
-    const invocation = this.#open.get(op.process);
-    this.#open.delete(op.process);
-    if (op.type === 'invoke') {
-      this.#open.set(op.process, op);
-      if (op.f === 'add') this.#byAdd.set(op.index, this.#sightings(op.key, op.value ?? null));
-    }
-    if (op.type !== 'ok' || invocation === undefined) return;
-    this.#times.set(op.index, op.time);
-    for (const element of op.f === 'read' && isList(op.value) ? op.value : []) {
-      const sightings = this.#sightings(invocation.key, element);
-      sightings.set(op.node, Math.max(invocation.index, sightings.get(op.node) ?? 0));
-    }
+    this.#observations.push(op);
   }
 
-  finish(): CheckResult | Promise<CheckResult> {
-    return this.#checker.finish();
+  async finish(): Promise<CheckResult> {
+    this.#doubtful.clear();
+    const result = await this.#checker.finish();
+    if (result.verdict !== 'valid' || this.#doubtful.size === 0) return result;
+    const nodes = [...new Set(this.#doubtful.values())].join(', ');
+    const summary = `\`durableAfter\` excuses ${counted(this.#doubtful.size, 'lost element')} only if ${nodes} held the set, which no operation shows; aim crashes at the nodes that answer clients, or use \`power-loss\``;
+    return { ...result, verdict: 'unknown', summary };
   }
 
-  #sightings(key: string | undefined, element: Json): Sightings {
-    if (!this.#byElement.has(key)) this.#byElement.set(key, new Map());
-    const [elements, id] = [this.#byElement.get(key)!, identity(element)];
-    if (!elements.has(id)) elements.set(id, new Map());
-    return elements.get(id)!;
+  #mayBeLost(loss: Loss): boolean {
+    const missed = this.#observations.completionOf(loss.missed);
+    const crashes = this.#log.faults.filter(
+      (fault) =>
+        STOPS.includes(fault.name) &&
+        fault.outcome !== 'skipped' &&
+        fault.observed !== false &&
+        fault.index < missed,
+    );
+    const explanations = this.#observations
+      .acknowledgementsOf(loss)
+      .map((add) => crashes.flatMap((crash) => this.#suspects(crash, add)));
+    if (explanations.some((suspects) => suspects.length === 0)) return false;
+    const doubtful = explanations.find((suspects) => !suspects.some(({ isHolder }) => isHolder));
+    if (doubtful !== undefined) this.#doubtful.set(loss.added, doubtful[0]!.node);
+    return true;
   }
 
   /** An add may reach the node until the kill completes, and the kill may take effect as soon as it is requested. */
-  #excuses(crash: Fault, { added, known, missed }: Loss): boolean {
-    const { name, outcome, observed, index, from } = crash;
+  #suspects(crash: Fault, add: Acknowledgement): readonly Suspect[] {
     const killed = crash.started?.index ?? Infinity;
-    if (!STOPS.includes(name) || outcome === 'skipped' || observed === false) return false;
-    if (index > missed || added > killed) return false;
+    if (add.invoked > killed) return [];
     const nodes = nodesOf(crash);
-    const sightings = [...(this.#byAdd.get(added) ?? [])];
-    if (sightings.some(([node, read]) => read > killed && mayInclude(nodes, node))) return false;
-    const hindrances = this.#log.faults.filter(
-      (fault) =>
-        HINDRANCES.includes(fault.name) &&
-        wasOn(fault) &&
-        (nodes?.some((node) => mayInclude(nodesOf(fault), node)) ?? true),
-    );
-    const since = this.#times.get(known)!;
-    return from - since - activeBetween(hindrances, since, from) < this.#limit;
+    const young = nodes.filter((node) => this.#timeToSync(node, add.time, crash.from) < this.#limit);
+    if (young.length === 0 || add.wasMissingBefore(crash.index)) return [];
+    if (nodes.some((node) => add.wasReturnedAfter(killed, node))) return [];
+    const undone = lossesIn(crash.evidence).filter(hasUndone);
+    return young.map((node) => ({
+      node,
+      isHolder: add.isSetServedBy(node) || undone.some((loss) => loss.node === node),
+    }));
+  }
+
+  /** Returns for how long in the period, in ns, no fault kept the node from syncing. */
+  #timeToSync(node: NodeName, start: number, end: number): number {
+    let [hindered, countedUntil] = [0, start];
+    for (const fault of this.#log.faults) {
+      if (fault.from >= end) break;
+      const isHit = nodesOf(fault).some((one) => one === node || one === undefined || node === undefined);
+      if (!isHit || !HINDRANCES.includes(fault.name) || !wasOn(fault) || fault.observed === false) continue;
+      const until = Math.min(fault.until ?? end, end);
+      hindered += Math.max(0, until - Math.max(fault.from, countedUntil));
+      countedUntil = Math.max(countedUntil, until);
+    }
+    return end - start - hindered;
   }
 }
 
-/** Returns undefined if the history does not name the targets. A target can also be one process, as in `n1.redis`. */
-function nodesOf({ targets }: Fault): readonly string[] | undefined {
-  return isList(targets) && targets.length > 0 ? targets.map((one) => String(one).split('.')[0]!) : undefined;
-}
-
-function mayInclude(nodes: readonly string[] | undefined, node: string | undefined): boolean {
-  return nodes === undefined || node === undefined || nodes.includes(node);
-}
-
-/** Returns how long in the period at least one fault was active, in ns. `faults` are ordered by their start. */
-function activeBetween(faults: readonly Fault[], start: number, end: number): number {
-  let [total, counted] = [0, start];
-  for (const { from, until = end } of faults) {
-    const last = Math.min(until, end);
-    total += Math.max(0, last - Math.max(from, counted));
-    if (from < end) counted = Math.max(counted, last);
-  }
-  return total;
+/** A target can also be one process, as in `n1.redis`. */
+function nodesOf({ targets }: Fault): readonly NodeName[] {
+  return isList(targets) && targets.length > 0
+    ? targets.map((one) => String(one).split('.')[0])
+    : [undefined];
 }

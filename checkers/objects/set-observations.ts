@@ -1,0 +1,115 @@
+/** Records which node acknowledged, returned or lacked each element of a set, and when. Positions are op indices. */
+import { isList } from '../../history/json.ts';
+import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
+import { identity } from '../identity.ts';
+import type { Loss } from './set.ts';
+
+/** Undefined if the history does not name the node, which may then be any node. */
+export type NodeName = string | undefined;
+
+/** An add that is known to have taken effect, by its own success or by a read that returned the element. */
+export interface Acknowledgement {
+  readonly invoked: number;
+  /** When the add became known, in ns. */
+  readonly time: number;
+  /** Whether a read that completed before `index` shows that the acknowledging node had lost the element for good. */
+  wasMissingBefore(index: number): boolean;
+  wasReturnedAfter(index: number, node: NodeName): boolean;
+  isSetServedBy(node: NodeName): boolean;
+}
+
+/** A successful operation. */
+interface Success {
+  readonly invoked: number;
+  readonly completed: number;
+  readonly time: number;
+  readonly node: NodeName;
+}
+
+interface ObservedSet {
+  readonly elements: Map<number | string, ObservedElement>;
+  readonly reads: Success[];
+  readonly servers: Set<NodeName>;
+}
+
+interface ObservedElement {
+  readonly set: ObservedSet;
+  readonly adds: Success[];
+  /** By node: the invocation of the last read that returned the element. */
+  readonly lastReturned: Map<NodeName, number>;
+}
+
+export class SetObservations {
+  readonly #open = new Map<ProcessId, Op>();
+  readonly #sets = new Map<string | undefined, ObservedSet>();
+  /** By the index of the invocation and of the completion. */
+  readonly #successes = new Map<number, Success>();
+  /** By the invocation of each add. */
+  readonly #elements = new Map<number, ObservedElement>();
+
+  push(op: Op): void {
+    if (!isClientOp(op)) return;
+    const invocation = this.#open.get(op.process);
+    this.#open.delete(op.process);
+    if (op.type === 'invoke') {
+      this.#open.set(op.process, op);
+      if (op.f === 'add') this.#elements.set(op.index, elementOf(this.#setAt(op.key), op.value ?? null));
+    }
+    if (op.type !== 'ok' || invocation === undefined) return;
+    const success = { invoked: invocation.index, completed: op.index, time: op.time, node: op.node };
+    this.#successes.set(invocation.index, success).set(op.index, success);
+    this.#elements.get(invocation.index)?.adds.push(success);
+    const set = this.#setAt(invocation.key);
+    set.servers.add(op.node);
+    if (op.f !== 'read' || !isList(op.value)) return;
+    set.reads.push(success);
+    for (const value of op.value) {
+      const { lastReturned } = elementOf(set, value);
+      lastReturned.set(op.node, Math.max(invocation.index, lastReturned.get(op.node) ?? 0));
+    }
+  }
+
+  /** `index` is the invocation or the completion of a successful operation. */
+  completionOf(index: number): number {
+    return this.#successes.get(index)!.completed;
+  }
+
+  /** Returns the first acknowledgement of a lost element, and one for each later add that preceded the read. */
+  acknowledgementsOf({ added, known, missed }: Loss): readonly Acknowledgement[] {
+    const { set, adds, lastReturned } = this.#elements.get(added)!;
+    const read = this.#successes.get(missed)!;
+    const later = adds.filter(({ invoked, completed }) => invoked > known && completed < read.invoked);
+    const lastReturnedBy = (node: NodeName): number =>
+      Math.max(-1, ...[...lastReturned].flatMap(([other, index]) => (mayBeSame(node, other) ? [index] : [])));
+    return [{ ...this.#successes.get(known)!, invoked: added }, ...later].map(
+      ({ invoked, completed, time, node }, at) => ({
+        invoked,
+        time,
+        wasMissingBefore(index) {
+          const since = Math.max(completed, lastReturnedBy(node));
+          return set.reads.some(
+            (one) => one.invoked > since && one.completed < index && mayBeSame(node, one.node),
+          );
+        },
+        // Once the element has been added again, a read no longer shows that this add survived.
+        wasReturnedAfter: (index, other) => at === later.length && lastReturnedBy(other) > index,
+        isSetServedBy: (other) => [...set.servers].some((server) => mayBeSame(other, server)),
+      }),
+    );
+  }
+
+  #setAt(key: string | undefined): ObservedSet {
+    if (!this.#sets.has(key)) this.#sets.set(key, { elements: new Map(), reads: [], servers: new Set() });
+    return this.#sets.get(key)!;
+  }
+}
+
+function elementOf(set: ObservedSet, value: Json): ObservedElement {
+  const id = identity(value);
+  if (!set.elements.has(id)) set.elements.set(id, { set, adds: [], lastReturned: new Map() });
+  return set.elements.get(id)!;
+}
+
+function mayBeSame(a: NodeName, b: NodeName): boolean {
+  return a === undefined || b === undefined || a === b;
+}
