@@ -23,12 +23,14 @@ export class Stream {
   isOpen = true;
   /** The number of events that were delivered again. */
   repeats = 0;
+  /** The number of gaps that a poll of unknown outcome explains. */
+  excusedGaps = 0;
   readonly #name: string;
   readonly #store: Store;
   readonly #from: number;
   /** The op that last set `next`, with a description for error messages. */
   #since: { readonly op: number; readonly what: string };
-  /** True after a failed poll, which may have consumed items without returning them. */
+  /** True after a poll of unknown outcome, which may have consumed items without returning them. */
   #mayHaveMissed = false;
 
   constructor(name: string, from: number, open: number, store: Store) {
@@ -39,7 +41,7 @@ export class Stream {
     this.#since = { op: open, what: `was opened from position ${from}` };
   }
 
-  pollFailed(): void {
+  pollLost(): void {
     this.#mayHaveMissed = true;
   }
 
@@ -85,8 +87,10 @@ export class Stream {
 
   /** Advances the stream past `item`, and reports a known change below the position `limit` that was not delivered. */
   #advance(item: StreamItem, limit: number, got: string, poll: number): void {
-    const missed = this.#mayHaveMissed ? undefined : this.#firstKnownFrom(this.next);
-    if (missed !== undefined && missed.position < limit) {
+    const missed = this.#firstKnownFrom(this.next);
+    const isGap = missed !== undefined && missed.position < limit;
+    if (isGap && this.#mayHaveMissed) this.excusedGaps++;
+    else if (isGap) {
       const change = `${changeText(missed.changes[0]!)} at position ${missed.position} (op ${missed.op})`;
       const kind = 'progress' in item ? 'progress past a gap' : 'missed event';
       this.#breach(kind, `received ${got}`, poll, `, skipping ${change}`, missed.op);

@@ -31,7 +31,10 @@ test.each([
     'missed event: stream s was opened from position 1 in op 4, and then received position 5 in op 6, skipping x="a" at position 2 (op 0)',
   ],
   [poll(A, { progress: 5 }), 'progress past a gap'],
-  [`1 poll @s; 1 fail timeout; ${poll(B)}`, 'valid'],
+  [`2 poll @s; 2 info timeout; ${poll(B)}`, 'valid'],
+  [`1 poll @s; 1 fail refused; ${poll(B)}`, 'missed event'],
+  [`1 poll @s; 1 fail refused; ${poll(A, { progress: 5 })}`, 'progress past a gap'],
+  [`1 close @s; 1 fail refused; ${poll(B)}`, 'missed event'],
   [
     `${poll(A, B)}; ${poll(A)}`,
     'event out of order: stream s received position 5 in op 6, and then received position 2 in op 8',
@@ -71,6 +74,12 @@ test.each([
   ['0 put @x "c"; 2 put @x "d"; 0 ok 7; 2 ok 7', 'position reused'],
 ])('after two puts, %s: %s', (rest, expected) => {
   expect(judged(historyOf(`${START}; ${rest}`.split('; '))).slice(0, expected.length)).toBe(expected);
+});
+
+test('the summary counts the gaps that polls of unknown outcome explain', () => {
+  const checker = new Watch();
+  for (const op of historyOf(`${START}; 2 poll @s; 2 info; ${poll(B)}`.split('; '))) checker.push(op);
+  expect(checker.finish().summary).toMatch(/in order and with 1 gap after a poll of unknown outcome$/);
 });
 
 const OVERWRITE = '0 put @x "c"; 0 ok 6';

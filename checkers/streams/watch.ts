@@ -21,7 +21,7 @@ export const WATCH_FUNCTIONS = [...WRITES, 'trim', 'open', 'poll', 'close'];
 
 /**
  * An operation on a stream. `op` and `end` are the op indices of its invocation and completion. A poll without `items`
- * did not succeed.
+ * has an unknown outcome.
  */
 type Step = { readonly stream: string; readonly op: number; readonly end: number } & (
   | { readonly f: 'open'; readonly from: number }
@@ -92,10 +92,12 @@ export class Watch implements Checker {
       return result('unknown', 'no stream was open when a fault began');
     const changes = counted(this.#changes.known.size, 'change');
     const repeats = streams.reduce((sum, stream) => sum + stream.repeats, 0);
+    const gaps = streams.reduce((sum, stream) => sum + stream.excusedGaps, 0);
+    const excused = gaps > 0 && `with ${counted(gaps, 'gap')} after a poll of unknown outcome`;
     const how = {
-      'exactly-once': 'in order and without gaps',
-      'at-least-once': `without gaps and with ${counted(repeats, 'repeat')}`,
-      latest: 'in order and with the last change of each key',
+      'exactly-once': `in order and ${excused || 'without gaps'}`,
+      'at-least-once': `${excused || 'without gaps'} and with ${counted(repeats, 'repeat')}`,
+      latest: `in order and ${excused || 'with the last change of each key'}`,
     }[this.#delivery];
     return result(
       'valid',
@@ -116,7 +118,8 @@ export class Watch implements Checker {
     const isOk = completion.type === 'ok';
     const step = { stream: key, op: index, end: completion.index };
     if (WRITES.includes(f)) this.#changes.completed(invocation, completion);
-    else if (f === 'trim' && completion.type === 'fail') this.#trims.delete(index);
+    // Any other operation that failed had no effect.
+    else if (completion.type === 'fail') this.#trims.delete(index);
     else if (f === 'close') this.#steps.push({ ...step, f });
     else if (f === 'open' && isOk) {
       const from = positionOf(memberOf(value, 'from')) ?? malformed(invocation, '{ from: position }');
@@ -164,7 +167,7 @@ export class Watch implements Checker {
         open.set(step.stream, opened);
         spans.set(opened, [step.op, step.op]);
       } else if (step.f === 'close') open.delete(step.stream);
-      else if (step.items === undefined) stream?.pollFailed();
+      else if (step.items === undefined) stream?.pollLost();
       else if (stream !== undefined) {
         for (const item of step.items) stream.take(item, step.op, step.end);
         spans.set(stream, [spans.get(stream)![0], step.end]);
