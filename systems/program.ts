@@ -44,6 +44,8 @@ export interface Executable {
   readonly version?: readonly string[] | boolean;
   /** Directories to search before PATH, which may contain only a wrapper script. */
   readonly first?: readonly string[];
+  /** For a tool: directories below `system.bin` to search first. */
+  readonly inRelease?: readonly string[];
   /** Directories to search after PATH. */
   readonly paths?: readonly string[];
   /** The Debian package that provides the executable, if known; named when the executable is missing. */

@@ -64,7 +64,7 @@ export async function releaseOf(needs: readonly Executable[], choice: ReleaseCho
   const executables = new Map([
     ...locateIn(inRelease, folders),
     ...locate(
-      named.filter((need) => !inRelease.includes(need)),
+      named.filter((need) => !inRelease.includes(need)).map((need) => withReleaseFolders(need, bin)),
       path,
     ),
     ...files.map(({ name }) => [name, fileIn(folders, name)] as const),
@@ -84,6 +84,13 @@ export async function releaseOf(needs: readonly Executable[], choice: ReleaseCho
     programs,
     version: programs.find(({ version }) => !version.startsWith('sha256:'))?.version,
   };
+}
+
+/** `bin` may be the installation prefix or its `bin` folder. */
+function withReleaseFolders(need: Executable, bin: string | undefined): Executable {
+  if (bin === undefined || need.inRelease === undefined) return need;
+  const folders = need.inRelease.flatMap((folder) => [join(bin, folder), join(bin, '..', folder)]);
+  return { ...need, first: [...folders, ...(need.first ?? [])] };
 }
 
 /**

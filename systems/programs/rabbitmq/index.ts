@@ -52,7 +52,7 @@ export const system: ProgramSystem = {
     needs: [
       { name: 'rabbitmq-server', first: FOLDER, package: 'rabbitmq-server' },
       { name: 'rabbitmqctl', first: FOLDER, package: 'rabbitmq-server' },
-      { name: 'erl_call', package: 'erlang-base', isTool: true },
+      { name: 'erl_call', inRelease: ['lib/erlang/bin'], package: 'erlang-base', isTool: true },
     ],
     within: START_LIMIT,
     user: 'rabbitmq',
