@@ -18,6 +18,7 @@ import { GoalsMet, type Goals } from '../../checkers/run/goals.ts';
 import { Nodes } from '../../checkers/run/nodes.ts';
 import { NonVacuity, type Requirements } from '../../checkers/run/non-vacuity.ts';
 import { Recovery } from '../../checkers/run/recovery.ts';
+import { Unreadable } from '../../checkers/run/unreadable.ts';
 import { Stats } from '../../checkers/run/stats.ts';
 import type { Limits } from '../../checkers/limits.ts';
 import { NotChecked } from '../../checkers/not-checked.ts';
@@ -215,7 +216,9 @@ export class Judgement {
     this.#onPartial?.({ ops: this.#ops, checks: this.#shown(checks), pending });
   }
 
-  #shown(results: readonly CheckResult[]): RunVerdict['checks'] {
+  #shown(all: readonly CheckResult[]): RunVerdict['checks'] {
+    // `unreadable` only names a cause of unanswered reads, so it appears only if it found one.
+    const results = all.filter(({ checker, verdict }) => checker !== 'unreadable' || verdict === 'invalid');
     // The cast is safe: the details are JSON, but zod gives them another type.
     return (this.#endedEarly ? afterEarlyEnd(results) : results) as RunVerdict['checks'];
   }
@@ -278,6 +281,7 @@ function checkersFor(
     ...(assertions.length > 0 && { assertions: new Assertions(assertions) }),
     'non-vacuity': new NonVacuity(require ?? { okOps: 1, faults: 0 }),
     ...(require && { recovery: new Recovery({ isViolationExpected: expect === 'invalid' }) }),
+    ...(require && { unreadable: new Unreadable() }),
     ...(goals && { goals: new GoalsMet(goals) }),
     nodes: new Nodes(),
     ...(measured && { availability: new Availability(), stats: new Stats() }),

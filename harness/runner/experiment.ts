@@ -148,8 +148,7 @@ export async function experiment(
         unanswered = (await untilAborted(load.finalReads(settle), signal, timeline)) ?? [];
       }
       // Record the interruption: a final read that was still being retried does not prove data loss.
-      if (signal.aborted && awaitsAppends(plan))
-        history.record({ process: 'runner', type: 'info', f: 'interrupted' });
+      if (signal.aborted) history.record({ process: 'runner', type: 'info', f: 'interrupted' });
       over.abort('over');
       await asking;
       const stuck = timeline.isVirtual && unanswered.length > 0;

@@ -10,6 +10,8 @@ import { decodeElement, decodeValue, newClientName, storeOperation } from '../ki
 export const FILER_PORT = 8888;
 /** Entries per page of a directory listing. */
 const PAGE = 1000;
+/** The number of files that a final read requests at a time. */
+const BATCH = 8;
 
 interface Listing {
   readonly Entries: readonly { readonly FullPath: string }[] | null;
@@ -21,6 +23,12 @@ interface Listing {
 const nameOf = (text: string): string => `x${Buffer.from(text).toString('hex')}`;
 const textOf = (path: string): string =>
   Buffer.from(path.slice(path.lastIndexOf('/x') + 2), 'hex').toString();
+
+/**
+ * The content of each file that a final read has fetched, by path. Fetching all files can take longer than one
+ * operation may, so the next attempt, by any client, continues from here. Every run has its own process.
+ */
+const fetched = new Map<string, string>();
 
 export class FilerAdapter implements Adapter {
   readonly routing = 'any-node';
@@ -55,8 +63,11 @@ export class FilerAdapter implements Adapter {
           { method: 'PUT', path: `${path}/${nameOf(operation.text)}${this.#query}`, body: operation.text },
           [201],
         );
-      case 'set-read':
-        return { kind: 'ok', value: (await this.#list(path, attempt)).map(decodeElement) };
+      case 'set-read': {
+        const names = await this.#list(path, attempt);
+        const texts = invocation.final ? await this.#contents(path, names, attempt) : names;
+        return { kind: 'ok', value: texts.map(decodeElement) };
+      }
       default:
         throw new Error(`SeaweedFS has no operation ${operation.name}`);
     }
@@ -75,12 +86,49 @@ export class FilerAdapter implements Adapter {
         [200, 404],
         attempt,
       );
-      if (response.status === 404) return elements;
+      if (response.status === 404) {
+        // The filer answers 404 for any error of a listing, not only for a directory that does not exist.
+        if (last === '' && !(await this.#exists(directory, attempt))) return [];
+        throw new Error('the listing of an existing directory failed with status 404');
+      }
       const { Entries, LastFileName, ShouldDisplayLoadMore } = JSON.parse(response.body) as Listing;
       elements.push(...(Entries ?? []).map(({ FullPath }) => textOf(FullPath)));
       if (!ShouldDisplayLoadMore || !Entries?.length) return elements;
       last = LastFileName;
     }
+  }
+
+  async #exists(path: string, attempt: Attempt): Promise<boolean> {
+    const { status } = await this.#send(
+      { method: 'GET', path: `${path}?metadata=true` },
+      [200, 404],
+      attempt,
+    );
+    return status === 200;
+  }
+
+  /** A listing shows only the filer's metadata, so it cannot show that a volume server has lost a file. */
+  async #contents(directory: string, names: readonly string[], attempt: Attempt): Promise<readonly string[]> {
+    const paths = names.map((name) => `${directory}/${nameOf(name)}`);
+    const missing = paths.filter((path) => !fetched.has(path));
+    const address = this.#env.reach(attempt.node!, FILER_PORT);
+    for (let at = 0; at < missing.length; at += BATCH) {
+      // An attempt can abort only one request, so the batch collects the aborts of its own.
+      const aborts: (() => void)[] = [];
+      attempt.onAbort(() => aborts.forEach((abort) => abort()));
+      const progress = {
+        onAbort: (abort: () => void) => void aborts.push(abort),
+        connected() {},
+        sending() {},
+      };
+      const fetchFile = async (path: string): Promise<void> => {
+        const response = await this.#http.send(address, { method: 'GET', path }, progress);
+        if (response.status !== 200) throw new Error(`the file of ${textOf(path)}: ${statusText(response)}`);
+        fetched.set(path, response.body);
+      };
+      await Promise.all(missing.slice(at, at + BATCH).map(fetchFile));
+    }
+    return paths.map((path) => fetched.get(path)!);
   }
 
   /** Rejects if the status is not expected. The filer documents no error that rules out an effect. */

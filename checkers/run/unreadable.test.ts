@@ -1,0 +1,123 @@
+import { expect, test } from 'vitest';
+import type { Op } from '../../history/op.ts';
+import { errorKind } from './error-kind.ts';
+import { Unreadable } from './unreadable.ts';
+
+type Entry = Omit<Op, 'index' | 'time'>;
+
+const done = (request: object, result: object = {}): readonly Entry[] =>
+  [
+    { process: 0, type: 'invoke', ...request },
+    { process: 0, type: 'ok', node: 'n1', ...request, ...result },
+  ] as Entry[];
+const failing = (request: object, error: string, result: object = {}): readonly Entry[] =>
+  [1, 2, 3].flatMap(() => done(request, { type: 'fail', error, ...result }));
+const fault = (name: string, value: object, stop = 'ok'): readonly Entry[] => [
+  ...done({ process: 'nemesis-0', f: `${name}.start` }, { value }),
+  ...done({ process: 'nemesis-0', f: `${name}.stop` }, { type: stop }),
+];
+
+const HEALED: Entry = { process: 'runner', type: 'info', f: 'final-reads' };
+const [PUT, GET] = [
+  { f: 'put', key: 'k1', value: 1 },
+  { f: 'get', key: 'k1' },
+];
+const OTHER = done({ f: 'get', key: 'k2' });
+const LOST = 'status 500: read chunk: 404';
+
+function resultOf(...parts: readonly (Entry | readonly Entry[])[]) {
+  const checker = new Unreadable();
+  for (const [index, entry] of parts.flat().entries()) checker.push({ ...entry, index, time: index });
+  return checker.finish();
+}
+
+test('an acknowledged key that ends with a definite error is reported with that error', () => {
+  expect(resultOf(done(PUT), fault('power-loss', {}), HEALED, OTHER, failing(GET, LOST))).toMatchObject({
+    verdict: 'invalid',
+    summary: expect.stringMatching(
+      /^unreadable data: k1 had acknowledged writes, .* op 14 got .*read chunk: 404/,
+    ),
+  });
+});
+
+test.each([
+  ['set', { f: 'add', key: 'k1', value: 1 }, { f: 'read', key: 'k1' }],
+  ['bank', { f: 'transfer', value: {} }, { f: 'read' }],
+  ['queue', { f: 'enqueue', key: 'k1', value: 1 }, { f: 'dequeue', key: 'k1' }],
+  ['list', { f: 'txn', value: [['append', 'k1', 1]] }, { f: 'txn', value: [['r', 'k1', null]] }],
+])('an unreadable %s is invalid if the final write succeeds', (_, write, read) => {
+  const history = [done(write), done(read), HEALED, failing(read, 'XX001: invalid page in block 3')];
+  expect(resultOf(...history, done(write)).verdict).toBe('invalid');
+  expect(resultOf(...history, failing(write, 'XX001')).verdict).toBe('valid');
+});
+
+test.each<[string, readonly (Entry | readonly Entry[])[]]>([
+  ['the read succeeds at last', [done(PUT), HEALED, OTHER, failing(GET, LOST), done(GET)]],
+  ['no write was acknowledged', [done(PUT, { type: 'info' }), HEALED, OTHER, failing(GET, LOST)]],
+  [
+    'the key may be deleted',
+    [done({ ...GET, f: 'delete' }, { type: 'info' }), done(PUT), HEALED, OTHER, failing(GET, 'status 404')],
+  ],
+  ['no read ever succeeded', [done(PUT), HEALED, done(PUT), failing(GET, 'status 404')]],
+  ['only another node answers', [done(PUT), HEALED, OTHER, failing(GET, LOST, { node: 'n2' })]],
+  [
+    'another node is silent',
+    [done(PUT), HEALED, OTHER, failing(GET, 'timeout', { node: 'n2' }), failing(GET, LOST)],
+  ],
+  ['the error is temporary', [done(PUT), HEALED, OTHER, failing(GET, 'status 503')]],
+  [
+    'a bit was flipped',
+    [done(PUT), fault('flip', { mayHalt: ['n1'] }), HEALED, OTHER, failing(GET, 'bad checksum')],
+  ],
+  ['a node did not restart', [done(PUT), fault('crash', {}, 'info'), HEALED, OTHER, failing(GET, LOST)]],
+  [
+    'a node has exited',
+    [done(PUT), { process: 'host', type: 'info', f: 'node.exited' }, HEALED, OTHER, failing(GET, LOST)],
+  ],
+  [
+    'the run was interrupted',
+    [done(PUT), HEALED, OTHER, failing(GET, LOST), { ...HEALED, f: 'interrupted' }],
+  ],
+])('nothing is reported if %s', (_, history) => {
+  expect(resultOf(...history).verdict).toBe('valid');
+});
+
+test.each([
+  [
+    'definite',
+    [
+      'status 500',
+      'status 404',
+      'status 500: checksum mismatch in block 7',
+      'ER_NOT_KEYFILE: Incorrect key file',
+      'EIO',
+      '8 UnknownError: WT_ERROR',
+    ],
+  ],
+  [
+    'temporary',
+    [
+      'CLUSTERDOWN',
+      'LOADING',
+      '10107 NotWritablePrimary',
+      '40001',
+      '57P03: the database system is starting up',
+      'etcdserver: no leader',
+      'status 503',
+      'empty for now',
+    ],
+  ],
+  [
+    'no answer',
+    [
+      'timeout',
+      'ECONNREFUSED',
+      'client-gave-no-answer',
+      'MongoNetworkError: x',
+      'the response is longer than 16 MB',
+      undefined,
+    ],
+  ],
+])('errors of the kind "%s" are recognized', (kind, errors) => {
+  expect(errors.map(errorKind)).toEqual(errors.map(() => kind));
+});

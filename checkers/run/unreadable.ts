@@ -1,0 +1,157 @@
+/**
+ * Finds data that is still unreadable after all faults were healed. A key is unreadable if all of these hold:
+ *
+ * - A write to it was acknowledged, and no later operation may have deleted it.
+ * - Its final read never succeeded, and the last attempts were all answered, some with an error that does not mean
+ *   "not now" or "not here".
+ * - The node that gave that error completed another operation after the heal, and reads of this kind have succeeded in
+ *   the run. So the system is up, and the client's request is right.
+ *
+ * An error is the correct answer for damaged data, and a node that is down may hold the only copy. So nothing is
+ * reported after a fault that lets a node halt or that was not undone, or if a node has ended; `recovery` then still
+ * reports the unanswered reads.
+ *
+ * `details`: `UnreadableDetails`.
+ */
+import { isList } from '../../history/json.ts';
+import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
+import { counted, listed, type Listed } from '../listed.ts';
+import type { Checker, CheckResult } from '../types.ts';
+import { errorKind } from './error-kind.ts';
+import { FaultLog } from './faults.ts';
+
+/** The number of last attempts that decide, and the least number. */
+const LAST_ATTEMPTS = 10;
+const MIN_ATTEMPTS = 3;
+const NOT_WRITES = ['get', 'read', 'open', 'poll', 'close'];
+const READ_STEPS = ['r', 'read', 'select'];
+
+export type UnreadableKey = {
+  readonly key: string;
+  readonly error: string;
+  readonly node: string | null;
+  /** The op indices of the last acknowledgement of a write, and of the last error. */
+  readonly written: number;
+  readonly failed: number;
+};
+
+export type UnreadableDetails = { readonly unreadable: Listed<UnreadableKey> };
+
+interface FinalRead {
+  readonly f: string;
+  readonly keys: readonly string[];
+  /** The completions of the last attempts, or undefined once one has succeeded. */
+  failures: Op[] | undefined;
+}
+
+export class Unreadable implements Checker {
+  readonly #faults = new FaultLog();
+  readonly #open = new Map<ProcessId, Op>();
+  /** By key: the invocation and the completion of the last acknowledged write. */
+  readonly #written = new Map<string, { readonly invoked: number; readonly completed: number }>();
+  /** By key: the op index until which a deletion may have taken effect. */
+  readonly #deleted = new Map<string, number>();
+  readonly #workingFunctions = new Set<string>();
+  /** The nodes that have completed an operation since the heal. */
+  readonly #answering = new Set<string | undefined>();
+  readonly #reads = new Map<string, FinalRead>();
+  #isHealed = false;
+  #isInconclusive = false;
+
+  push(op: Op): void {
+    if (!isClientOp(op)) return this.#note(op);
+    if (op.type === 'invoke') return void this.#open.set(op.process, op);
+    const invocation = this.#open.get(op.process);
+    this.#open.delete(op.process);
+    if (invocation === undefined) return;
+    if (op.type === 'ok') this.#workingFunctions.add(op.f);
+    if (this.#isHealed) this.#afterHeal(invocation, op);
+    else if (op.type !== 'fail') this.#write(invocation, op);
+  }
+
+  finish(): CheckResult {
+    const isExcused =
+      this.#isInconclusive ||
+      this.#faults.faults.some(
+        ({ mayHalt, outcome, undone }) => mayHalt.length > 0 || (outcome === 'stopped' && !undone),
+      );
+    const found = isExcused ? [] : [...this.#reads.values()].flatMap((read) => this.#unreadable(read) ?? []);
+    const details: UnreadableDetails = { unreadable: listed(found, (one) => one) };
+    const [first] = found;
+    if (first === undefined)
+      return {
+        checker: 'unreadable',
+        verdict: 'valid',
+        summary: 'no final read ended with a definite error',
+        details,
+      };
+    const { key, error, failed } = first;
+    const others = found.length > 1 ? ` and ${counted(found.length - 1, 'other key')}` : '';
+    const summary = `unreadable data: ${key || 'the object'}${others} had acknowledged writes, but could not be read after the heal although the system answered; op ${failed} got “${error}”`;
+    return { checker: 'unreadable', verdict: 'invalid', summary, details };
+  }
+
+  #note(op: Op): void {
+    this.#faults.push(op);
+    if (op.process === 'runner' && op.f === 'final-reads') this.#isHealed = true;
+    if (op.process === 'runner' && op.f === 'interrupted') this.#isInconclusive = true;
+    if (op.process === 'host' && ['node.exited', 'node.halted', 'lost'].includes(op.f))
+      this.#isInconclusive = true;
+  }
+
+  #write(invocation: Op, { type, index }: Op): void {
+    const { f, key = '', value = null } = invocation;
+    if (NOT_WRITES.includes(f)) return;
+    if (f === 'delete' || (f === 'put' && value === null))
+      this.#deleted.set(key, Math.max(type === 'ok' ? index : Infinity, this.#deleted.get(key) ?? 0));
+    else if (type === 'ok')
+      for (const written of keysOf(invocation, true))
+        this.#written.set(written, { invoked: invocation.index, completed: index });
+  }
+
+  #afterHeal(invocation: Op, completion: Op): void {
+    const { f, node = '' } = invocation;
+    if (completion.type === 'ok') this.#answering.add(completion.node);
+    if (!isFinalRead(invocation)) return;
+    const keys = keysOf(invocation, false);
+    const name = JSON.stringify([f, keys, node]);
+    if (!this.#reads.has(name)) this.#reads.set(name, { f, keys, failures: [] });
+    const read = this.#reads.get(name)!;
+    read.failures =
+      completion.type === 'ok'
+        ? undefined
+        : read.failures && [...read.failures, completion].slice(-LAST_ATTEMPTS);
+  }
+
+  #unreadable({ f, keys, failures = [] }: FinalRead): UnreadableKey | undefined {
+    const key = keys.find((one) => (this.#written.get(one)?.invoked ?? -1) > (this.#deleted.get(one) ?? -1));
+    if (key === undefined || failures.length < MIN_ATTEMPTS || !this.#workingFunctions.has(f))
+      return undefined;
+    if (failures.some(({ error }) => errorKind(error) === 'no answer')) return undefined;
+    const last = failures.findLast(
+      ({ error, node }) => errorKind(error) === 'definite' && this.#isAnswering(node),
+    );
+    if (last === undefined) return undefined;
+    const written = this.#written.get(key)!.completed;
+    return { key, error: last.error!, node: last.node ?? null, written, failed: last.index };
+  }
+
+  #isAnswering(node: string | undefined): boolean {
+    return node === undefined
+      ? this.#answering.size > 0
+      : this.#answering.has(node) || this.#answering.has(undefined);
+  }
+}
+
+/** After the heal, the runner also sends a write, whose failure says nothing about stored data. */
+function isFinalRead(invocation: Op): boolean {
+  if (invocation.f === 'txn') return keysOf(invocation, true).length === 0;
+  return ['get', 'read', 'dequeue', 'drain'].includes(invocation.f);
+}
+
+/** Returns the key of an operation, or the keys of a transaction's steps. */
+function keysOf({ f, key = '', value }: Op, onlyWritten: boolean): readonly string[] {
+  if (f !== 'txn' || !isList(value)) return [key];
+  const steps = value.filter(isList).filter(([name]) => !onlyWritten || !READ_STEPS.includes(String(name)));
+  return steps.map(([, target]) => String(target));
+}
