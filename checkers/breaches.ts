@@ -29,5 +29,9 @@ export function breached(checker: string, breaches: readonly Breach[]): CheckRes
   const details: BreachDetails = { breaches: listed(sorted, (breach) => breach), otherKinds };
   const more = sorted.length > 1 ? `, and ${sorted.length - 1} more` : '';
   const also = otherKinds.length > 0 ? ` (also ${otherKinds.map((other) => other.kind).join(', ')})` : '';
-  return { checker, verdict: 'invalid', summary: `${kind}: ${what}${more}${also}`, details };
+  const anomalies = [...earliest.values()].map((one) => ({
+    kind: one.kind,
+    summary: `${one.kind}: ${one.what}`,
+  }));
+  return { checker, verdict: 'invalid', summary: `${kind}: ${what}${more}${also}`, anomalies, details };
 }

@@ -67,6 +67,8 @@ export interface CatalogueEntry {
   readonly name: string;
   /** A one-line description of the check. */
   readonly summary: string;
+  /** The kind of violation of a result that has no `anomalies`. */
+  readonly anomaly?: string;
   /** The functions allowed in a history. Undefined means the model's functions; `any` means no restriction. */
   readonly functions: readonly string[] | 'any' | undefined;
   /** Further functions that other tools use for this workload. They are converted to `functions` before the check. */
@@ -82,6 +84,7 @@ export interface CatalogueEntry {
 const catalogue = {
   linearizable: {
     name: 'linearizable',
+    anomaly: 'no order explains it',
     summary: 'the operations on each key have an order that respects real time and the model',
     functions: undefined,
     make: ({ model, long, ...options }) =>
@@ -91,6 +94,7 @@ const catalogue = {
   },
   sequential: {
     name: 'sequential',
+    anomaly: 'no order explains it',
     summary: 'all operations have one order that respects each process and the model; for small histories',
     functions: undefined,
     make: ({ model, timeout, deadline, memory, modelOptions }) =>
@@ -114,12 +118,14 @@ const catalogue = {
   },
   everywhere: {
     name: 'everywhere',
+    anomaly: 'lost element',
     summary: 'every added element is in the last read of every node; also measures propagation time',
     functions: SET_FUNCTIONS,
     make: () => new Everywhere(),
   },
   echo: {
     name: 'echo',
+    anomaly: 'wrong echo',
     summary: 'each response equals its request',
     functions: ECHO_FUNCTIONS,
     make: echo,
@@ -132,6 +138,7 @@ const catalogue = {
   },
   counter: {
     name: 'counter',
+    anomaly: 'impossible count',
     summary: 'each read is within the bounds that concurrent additions allow',
     functions: COUNTER_FUNCTIONS,
     importedFunctions: ['inc', 'dec'],
@@ -140,6 +147,7 @@ const catalogue = {
   },
   'final-sum': {
     name: 'final-sum',
+    anomaly: 'wrong final sum',
     summary: 'the final read of every node equals the sum of all additions',
     functions: COUNTER_FUNCTIONS,
     importedFunctions: ['inc', 'dec'],
@@ -154,12 +162,14 @@ const catalogue = {
   },
   'unique-ids': {
     name: 'unique-ids',
+    anomaly: 'duplicate id',
     summary: 'no ID is generated twice',
     functions: UNIQUE_IDS_FUNCTIONS,
     make: uniqueIds,
   },
   bank: {
     name: 'bank',
+    anomaly: 'total changed',
     summary: 'transfers between accounts never change the total, in any read',
     functions: BANK_FUNCTIONS,
     make: ({ modelOptions }) => bank(initialInteger(modelOptions)),
@@ -192,6 +202,7 @@ const catalogue = {
   },
   durability: {
     name: 'durability',
+    anomaly: 'lost append',
     summary: 'every acknowledged append of a transaction is in the final reads',
     functions: ['txn', 'transaction'],
     make: () => new WellFormed('durability', new Durability()),
@@ -210,12 +221,14 @@ const catalogue = {
   },
   draws: {
     name: 'draws',
+    anomaly: 'wrong token',
     summary: 'generated tokens are distinct, and every read returns the latest one',
     functions: DRAWS_FUNCTIONS,
     make: ({ model: _, ...options }) => new Draws(options),
   },
   ticks: {
     name: 'ticks',
+    anomaly: 'time went back',
     summary: 'timestamps returned by the system never decrease',
     functions: TICKS_FUNCTIONS,
     make: ticks,
@@ -234,6 +247,7 @@ const catalogue = {
   },
   answers: {
     name: 'answers',
+    anomaly: 'malformed answer',
     summary: 'each response follows the protocol, and every operation type succeeds at least once',
     functions: 'any',
     make: () => new WellFormed('answers', new Answers()),

@@ -89,7 +89,8 @@ export class CheckerSet {
 }
 
 function withPlainSummary(result: CheckResult): CheckResult {
-  return { ...result, summary: withoutTags(result.summary) };
+  const anomalies = result.anomalies?.map(({ kind, summary }) => ({ kind, summary: withoutTags(summary) }));
+  return { ...result, summary: withoutTags(result.summary), ...(anomalies && { anomalies }) };
 }
 
 function overLimit(checker: string, { resource }: OutOfBudget): CheckResult {

@@ -1,6 +1,7 @@
 /** The checker interface and its result. Results are plain data, which the CLI, dashboard and reports render. */
 import type { Verdict } from 'porcupine-ts';
 import type { Json, Op } from '../history/op.ts';
+import type { Anomaly } from './anomalies.ts';
 
 export type { Verdict };
 
@@ -8,10 +9,12 @@ export interface CheckResult {
   /** The checker's name, as in a plan's `checks`. */
   readonly checker: string;
   readonly verdict: Verdict;
-  /** A one-line description of the finding, or of why the verdict is unknown. */
+  /** A one-line description of the result, or of why the verdict is unknown. */
   readonly summary: string;
   /** Limits of what the verdict covers. Printed even if the verdict is valid. */
   readonly warnings?: readonly string[];
+  /** One entry for each kind of violation, earliest first. A checker that knows only one kind omits it. */
+  readonly anomalies?: readonly Anomaly[];
   /** Checker-specific JSON, documented by each checker. */
   readonly details: Json;
 }

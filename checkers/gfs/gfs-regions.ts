@@ -21,6 +21,7 @@
  */
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
+import { firstOfEachKind } from '../anomalies.ts';
 import { identity } from '../identity.ts';
 import { counted, listed, type Listed } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
@@ -43,6 +44,13 @@ export type BadRead = {
   readonly write: number | null;
   readonly after: number | null;
   readonly other?: number;
+};
+
+const ANOMALIES: { readonly [why in BadRead['why']]: string } = {
+  nowhere: 'phantom value',
+  failed: 'dirty read',
+  lost: 'lost write',
+  inconsistent: 'disagreement',
 };
 
 export type RegionDetails = {
@@ -131,7 +139,10 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
       bounded: this.#bounded,
       bad: listed(bad, (read) => read),
     };
-    if (bad[0]) return { verdict: 'invalid', summary: `${said(bad[0])}${others(bad.length - 1)}`, details };
+    if (bad[0]) {
+      const anomalies = firstOfEachKind(bad.map((one) => ({ kind: ANOMALIES[one.why], summary: said(one) })));
+      return { verdict: 'invalid', summary: `${said(bad[0])}${others(bad.length - 1)}`, anomalies, details };
+    }
     if (this.#reads === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
     const summary = `${counted(this.#reads, 'read')}, each with an allowed value`;
     return { verdict: 'valid', summary, details };

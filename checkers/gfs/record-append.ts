@@ -14,6 +14,7 @@
 import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
+import { firstOfEachKind } from '../anomalies.ts';
 import { identity } from '../identity.ts';
 import { counted, listed, type Listed } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
@@ -36,6 +37,14 @@ export type BadRecord = {
   readonly append: number | null;
   /** The read, or for `twice` the other append. */
   readonly read: number;
+};
+
+const ANOMALIES: { readonly [why in BadRecord['why']]: string } = {
+  nowhere: 'phantom record',
+  failed: 'dirty read',
+  order: 'wrong order',
+  lost: 'lost record',
+  twice: 'offset given twice',
 };
 
 export type RecordDetails = {
@@ -101,7 +110,10 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
       bad: listed(bad, (one) => one),
     };
     const more = bad.length > 1 ? `; and ${bad.length - 1} more` : '';
-    if (bad[0]) return { verdict: 'invalid', summary: `${said(bad[0])}${more}`, details };
+    if (bad[0]) {
+      const anomalies = firstOfEachKind(bad.map((one) => ({ kind: ANOMALIES[one.why], summary: said(one) })));
+      return { verdict: 'invalid', summary: `${said(bad[0])}${more}`, anomalies, details };
+    }
     if (this.#reads === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
     const summary = `${counted(this.#acknowledged.length, 'record')} acknowledged and found at their offsets, in ${counted(this.#reads, 'read')}`;
     return { verdict: 'valid', summary, details };

@@ -82,7 +82,8 @@ export class Invariants implements Checker {
       })),
     };
     const breaches = all.flatMap(({ breach }) => breach ?? []).sort((a, b) => a.index - b.index);
-    if (breaches.length > 0) return this.#result('invalid', brokenText(breaches), details);
+    const anomalies = breaches.map((breach) => ({ kind: breach.invariant, summary: brokenText([breach]) }));
+    if (breaches.length > 0) return { ...this.#result('invalid', brokenText(breaches), details), anomalies };
     const lack = this.#lack();
     if (lack !== undefined) return this.#result('unknown', lack, details);
     const samples = [...answers.values()].reduce((sum, n) => sum + n, 0);

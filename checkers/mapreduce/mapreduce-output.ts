@@ -74,7 +74,12 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
   }
 
   finish(finalReads: number | undefined): Judgement<MapReduceDetails> {
-    const violations = [...this.#fromNowhere(), ...this.#lost(), ...this.#wrong()];
+    const byKind = {
+      'phantom output': this.#fromNowhere(),
+      'lost output': this.#lost(),
+      'wrong output': this.#wrong(),
+    };
+    const violations = Object.values(byKind).flat();
     const results = this.#said.filter(({ result }) => result !== null);
     const [job] = this.#asked.values();
     const details: MapReduceDetails = {
@@ -83,10 +88,10 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
       job: job ?? null,
       violations,
     };
-    if (violations.length > 0) {
-      const { what, ops } = violations[0]!;
-      return { verdict: 'invalid', summary: `${what} (op ${ops.join(', ')})`, details };
-    }
+    const anomalies = Object.entries(byKind).flatMap(([kind, [first]]) =>
+      first === undefined ? [] : [{ kind, summary: `${first.what} (op ${first.ops.join(', ')})` }],
+    );
+    if (anomalies[0]) return { verdict: 'invalid', summary: anomalies[0].summary, anomalies, details };
     const unknown = (summary: string): Judgement<MapReduceDetails> => ({
       verdict: 'unknown',
       summary,

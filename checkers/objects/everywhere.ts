@@ -9,6 +9,7 @@ import { FinalReads, unsettled } from './final-reads.ts';
 import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
+import { elementAnomaly, violatedBy } from '../anomalies.ts';
 import { identity } from '../identity.ts';
 import { counted, listed, type Listed } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
@@ -77,13 +78,18 @@ export class Everywhere implements Checker {
     });
     const strange = (['phantom', 'early', 'refused'] as const).filter((kind) => found[kind].count > 0);
     const problems = [
-      ...(lost.length > 0 ? [lostText(lost, this.#known.size) + note] : []),
+      ...(lost.length > 0
+        ? [{ kind: 'lost element', summary: lostText(lost, this.#known.size) + note }]
+        : []),
       ...strange.map((kind) => {
         const { count, first } = found[kind];
-        return `${counted(count, `${WORDS[kind]} element`)}, such as ${formatValue(first[0]!.element)}`;
+        const { element } = first[0]!;
+        const summary = `${counted(count, `${WORDS[kind]} element`)}, such as ${formatValue(element)}`;
+        return { ...elementAnomaly(kind, count, element), summary };
       }),
     ];
-    if (problems.length > 0) return result('invalid', problems.join('; '));
+    if (problems.length > 0)
+      return { checker: 'everywhere', ...violatedBy(problems, '; '), details: everywhere };
     if (nodes.length === 0 || !isComplete || missing.length > 0) {
       // Without final reads, only `set-full` can prove a loss.
       const [dropped] = found.lost.first;

@@ -16,6 +16,7 @@
 import { isList, isObject } from '../../history/json.ts';
 import { integerOf, jsonText } from '../../history/numbers.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
+import { violatedBy } from '../anomalies.ts';
 import { counted, listed, type Listed } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { KnownLog, type LogMessage } from './known-log.ts';
@@ -24,6 +25,14 @@ export const LOGS_FUNCTIONS = ['send', 'poll', 'poll-all', 'assign', 'commit'] a
 
 const KINDS = ['moved', 'lost', 'refused', 'phantom', 'disorder'] as const;
 type Kind = (typeof KINDS)[number];
+
+const ANOMALIES: { readonly [kind in Kind]: string } = {
+  moved: 'moved message',
+  lost: 'lost message',
+  refused: 'dirty read',
+  phantom: 'phantom message',
+  disorder: 'wrong order',
+};
 
 export type LogsDetails = {
   readonly sent: number;
@@ -90,9 +99,11 @@ export class Logs implements Checker {
     if (this.#malformed !== undefined) return result('unknown', this.#malformed);
     const problems = KINDS.flatMap((kind) => {
       const found = this.#found[kind];
-      return found.length === 0 ? [] : [`${found.length} ${kind}: ${found[0]}`];
+      return found.length === 0
+        ? []
+        : [{ kind: ANOMALIES[kind], summary: `${found.length} ${kind}: ${found[0]}` }];
     });
-    if (problems.length > 0) return result('invalid', problems.join('; '));
+    if (problems.length > 0) return { checker: 'logs', ...violatedBy(problems, '; '), details };
     if (polled === 0) return result('unknown', 'no message was polled');
     return result(
       'valid',

@@ -8,12 +8,14 @@
  * `details`: `ObjectsDetails` with each object's details, or null if the history could not be read.
  */
 import type { Json, Op } from '../../history/op.ts';
+import { firstOfEachKind, type Anomaly } from '../anomalies.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
 import { composeVerdicts, type Checker, type CheckResult, type Verdict } from '../types.ts';
 
 export interface Judgement<Details extends Json = Json> {
   readonly verdict: Verdict;
   readonly summary: string;
+  readonly anomalies?: readonly Anomaly[];
   readonly details: Details;
 }
 
@@ -86,13 +88,18 @@ export class Objects implements Checker {
   finish(): CheckResult {
     if (this.#unreadable !== undefined) return this.#result('unknown', this.#unreadable, null);
     if (this.#objects.size === 0) return this.#result('unknown', 'no operation to check', null);
-    const objects = [...this.#objects].map(([key, { judge, malformed }]) => ({
-      key,
-      ...(malformed ? notUnderstood(malformed) : judge.finish(this.#finalReads)),
-    }));
+    const found: Anomaly[] = [];
+    const objects = [...this.#objects].map(([key, { judge, malformed }]) => {
+      const { anomalies = [], ...result } = malformed
+        ? notUnderstood(malformed)
+        : judge.finish(this.#finalReads);
+      for (const { kind, summary } of anomalies) found.push({ kind, summary: withKey(key, summary) });
+      return { key, ...result };
+    });
     objects.sort((a, b) => ORDER.indexOf(a.verdict) - ORDER.indexOf(b.verdict));
     const verdict = composeVerdicts(objects.map((object) => object.verdict));
-    return this.#result(verdict, summaryOf(objects), { objects });
+    const result = this.#result(verdict, summaryOf(objects), { objects });
+    return found.length === 0 ? result : { ...result, anomalies: firstOfEachKind(found) };
   }
 
   #push(op: Op): void {
@@ -128,14 +135,18 @@ export class Objects implements Checker {
 
 const ORDER: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 
-function notUnderstood(malformed: MalformedOpError): { verdict: Verdict; summary: string; details: null } {
+function notUnderstood(malformed: MalformedOpError): Judgement<null> {
   return { verdict: 'unknown', summary: malformed.message, details: null };
 }
 
 /** Returns the summary of the worst object, with the number of other objects that share its verdict. */
 function summaryOf(objects: ObjectsDetails['objects']): string {
   const { key, verdict, summary } = objects[0]!;
-  const named = key === '' ? summary : `${JSON.stringify(key)}: ${summary}`;
+  const named = withKey(key, summary);
   const others = objects.filter((object) => object.verdict === verdict).length - 1;
   return others === 0 ? named : `${named}; and ${others} more ${verdict} ${others === 1 ? 'key' : 'keys'}`;
+}
+
+function withKey(key: string, summary: string): string {
+  return key === '' ? summary : `${JSON.stringify(key)}: ${summary}`;
 }

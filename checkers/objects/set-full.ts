@@ -22,8 +22,8 @@
  * Stores state per element, but not the contents of reads. Functions: `add` takes the element, `read` returns all
  * elements. `details`: `SetFullDetails`.
  */
-import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
+import { elementAnomaly, violatedBy, type Anomaly, type ElementClass } from '../anomalies.ts';
 import { counted, listed, type Listed } from '../listed.ts';
 import { Objects, type Judgement, type ObjectJudge } from './objects.ts';
 import { quantiles, type Quantiles } from './quantiles.ts';
@@ -123,7 +123,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
   finish(): Judgement<SetFullDetails> {
     const details = this.#details();
     const violations = this.#violations(details);
-    if (violations.length > 0) return { verdict: 'invalid', summary: violations.join(', '), details };
+    if (violations.length > 0) return { ...violatedBy(violations), details };
     const summary = stabilitySummary(details);
     return { verdict: details.stable === 0 ? 'unknown' : 'valid', summary, details };
   }
@@ -196,7 +196,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     };
   }
 
-  #violations(details: SetFullDetails): string[] {
+  #violations(details: SetFullDetails): Anomaly[] {
     const { lost, stale, refused, early, phantom, duplicated, order, linearizable } = details;
     const kinds = {
       lost,
@@ -207,10 +207,11 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
       ...((linearizable || this.#options.refused !== 'report') && { refused }),
     };
     const found = Object.entries(kinds).flatMap(([kind, { count, first }]) =>
-      count === 0 ? [] : [`${counted(count, `${kind} element`)} (${formatValue(first[0]!.element)})`],
+      count === 0 ? [] : [elementAnomaly(kind as ElementClass, count, first[0]!.element)],
     );
     // Lost and stale elements also violate the order, but their own messages are clearer.
-    if (found.length === 0 && order) found.push(`not linearizable: ${describeOrder(order)}`);
+    if (found.length === 0 && order)
+      found.push({ kind: 'no order explains it', summary: `not linearizable: ${describeOrder(order)}` });
     return found;
   }
 }

@@ -16,8 +16,8 @@
  *
  * Functions: `add` takes the element, `read` returns all elements. `details`: `SetDetails`.
  */
-import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
+import { elementAnomaly, violatedBy, type Anomaly, type ElementClass } from '../anomalies.ts';
 import { identity } from '../identity.ts';
 import { counted, listed, type Listed } from '../listed.ts';
 import { Objects, type Judgement, type ObjectJudge } from './objects.ts';
@@ -95,7 +95,7 @@ class SetJudge implements ObjectJudge<SetDetails> {
     if (details.read === null) return unknown('the set was never read');
     if (finalReads !== undefined && details.read < finalReads) return unknown('no final read succeeded');
     const violations = this.#violations(details);
-    if (violations.length > 0) return { verdict: 'invalid', summary: violations.join(', '), details };
+    if (violations.length > 0) return { ...violatedBy(violations), details };
     if (details.acknowledged === 0) return unknown('no add was acknowledged');
     const unproven = details.unproven.count;
     if (unproven > 0)
@@ -103,10 +103,10 @@ class SetJudge implements ObjectJudge<SetDetails> {
     return { verdict: 'valid', summary: summaryOf(details), details };
   }
 
-  #violations({ lost, unexpected, refused, duplicated }: SetDetails): string[] {
+  #violations({ lost, unexpected, refused, duplicated }: SetDetails): Anomaly[] {
     const kinds = { lost, unexpected, duplicated, ...(this.#options.refused !== 'report' && { refused }) };
     return Object.entries(kinds).flatMap(([kind, { count, first }]) =>
-      count === 0 ? [] : [`${counted(count, `${kind} element`)} (${formatValue(first[0]!)})`],
+      count === 0 ? [] : [elementAnomaly(kind as ElementClass, count, first[0]!)],
     );
   }
 

@@ -18,9 +18,9 @@
  * Functions: `enqueue` takes the element, `dequeue` returns one (null if empty), `drain` returns all removed elements.
  * `details`: `TotalQueueDetails`.
  */
-import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
+import { elementAnomaly, violatedBy, type Anomaly, type ElementClass } from '../anomalies.ts';
 import { identity } from '../identity.ts';
 import { counted, listed, type Listed } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
@@ -129,7 +129,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     });
     const lost = this.#times((tally) => this.#lost(tally));
     const violations = this.#violations(details, lost);
-    if (violations.length > 0) return judgement('invalid', violations.join(', '));
+    if (violations.length > 0) return { ...violatedBy(violations), details };
     if (lost > 0) {
       const many = `${counted(lost, 'acknowledged element')} never dequeued`;
       return judgement('unknown', `${many}; dequeues with an unknown outcome may have removed them`);
@@ -179,7 +179,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     return [...this.#tallies.values()].reduce((sum, tally) => sum + count(tally), 0);
   }
 
-  #violations({ unexpected, refused, duplicated, ...details }: TotalQueueDetails, lost: number): string[] {
+  #violations({ unexpected, refused, duplicated, ...details }: TotalQueueDetails, lost: number): Anomaly[] {
     const kinds = {
       ...(lost > (details.excused ?? Infinity) && { lost: details.lost }),
       unexpected,
@@ -187,7 +187,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
       ...(this.#options.duplicates === 'violation' && { duplicated }),
     };
     return Object.entries(kinds).flatMap(([kind, { count, first }]) =>
-      count === 0 ? [] : [`${counted(count, `${kind} element`)} (${formatValue(first[0]!.element)})`],
+      count === 0 ? [] : [elementAnomaly(kind as ElementClass, count, first[0]!.element)],
     );
   }
 

@@ -9,8 +9,10 @@
  */
 import { memberOf } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
+import { firstOfEachKind } from '../anomalies.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import type { LogLines } from './log-pattern.ts';
+import type { LogLines } from './log-lines.ts';
+import { kindOfQuote } from './log-template.ts';
 
 export type FailedAssertion = {
   readonly node: string;
@@ -72,7 +74,19 @@ export class Assertions implements Checker {
         details,
       };
     const more = failed.size > 1 ? `, and ${failed.size - 1} more` : '';
-    return { checker: 'assertions', verdict: 'invalid', summary: failureText(first) + more, details };
+    const anomalies = firstOfEachKind(
+      details.failed.map((failure) => ({
+        kind: kindOfQuote(failureText({ ...failure, location: null })),
+        summary: failureText(failure),
+      })),
+    );
+    return {
+      checker: 'assertions',
+      verdict: 'invalid',
+      summary: failureText(first) + more,
+      anomalies,
+      details,
+    };
   }
 }
 

@@ -72,9 +72,13 @@ export class GoalsMet implements Checker {
     ].flatMap((line) => line ?? []);
     const missed = lines.filter(({ isMet }) => !isMet);
     const isOpen = missed.length > 0 && missed.every(({ isKnown }) => !isKnown);
+    const anomalies = missed.flatMap(({ goal, text, isKnown }) =>
+      isKnown ? [{ kind: goal, summary: text }] : [],
+    );
     const details: GoalsDetails = { ...found, missed: missed.map(({ text }) => text) };
     return {
       checker: 'goals',
+      ...(anomalies.length > 0 && { anomalies }),
       verdict: missed.length === 0 ? 'valid' : isOpen ? 'unknown' : 'invalid',
       summary:
         [...missed, ...lines.filter(({ isMet }) => isMet)].map(({ text }) => text).join('; ') ||
@@ -85,6 +89,7 @@ export class GoalsMet implements Checker {
 }
 
 interface Line {
+  readonly goal: string;
   readonly text: string;
   readonly isMet: boolean;
   readonly isKnown: boolean;
@@ -108,7 +113,7 @@ function atMost(
         ? `, within the limit of ${goal}${unit}`
         : `, over the limit of ${goal}${unit}`;
   const text = what === 'messages per operation' ? `${amount} ${what}${asked}` : `${what} ${amount}${asked}`;
-  return { text, isMet, isKnown };
+  return { goal: what, text, isMet, isKnown };
 }
 
 function atLeast(found: number | null, goal: number | undefined): Line | undefined {
@@ -117,7 +122,7 @@ function atLeast(found: number | null, goal: number | undefined): Line | undefin
   const isKnown = found !== null;
   const isMet = isKnown && found >= goal;
   const text = `${isKnown ? percent(found) : 'none'} of all operations succeeded, ${isMet ? 'meeting the required' : 'below the required'} ${percent(goal)}`;
-  return { text, isMet, isKnown };
+  return { goal: 'availability', text, isMet, isKnown };
 }
 
 function trafficIn(

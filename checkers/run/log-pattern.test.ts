@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { LogPattern, type LogLines } from './log-pattern.ts';
+import type { LogLines } from './log-lines.ts';
+import { LogPattern } from './log-pattern.ts';
 
 function log(node: string, ...lines: readonly string[]): LogLines {
   return { node, file: 'node.log', lines };

@@ -1,20 +1,16 @@
 /**
- * Searches node logs for a forbidden pattern, such as a panic or a failed assertion. Each matching line is a violation.
- * The history is not used.
+ * Searches node logs for a forbidden pattern. Each matching line is a violation, and each template of such lines is one
+ * kind of anomaly. The history is not used.
  *
- * If a log cannot be read completely and no line matched, the verdict is unknown.
+ * If no line matched, and a log could not be read or lacks some output, the verdict is unknown.
  *
  * `details`: `LogPatternDetails`.
  */
+import { stripVTControlCharacters } from 'node:util';
+import { firstOfEachKind, type Anomaly } from '../anomalies.ts';
 import type { Checker, CheckResult, Verdict } from '../types.ts';
-
-/** A log, which is read once, in `finish`. */
-export interface LogLines {
-  readonly node: string;
-  /** The file name, since a node may have several logs. */
-  readonly file: string;
-  readonly lines: Iterable<string>;
-}
+import { LostOutput, NODE_LOG, outputIn, shownLine, stringsIn, type LogLines } from './log-lines.ts';
+import { kindOfQuote } from './log-template.ts';
 
 export type LogPatternDetails = {
   /** The regular expression as a string. */
@@ -37,7 +33,7 @@ export type LogMatch = {
 export interface LogPatternOptions {
   /** The forbidden pattern. Defaults to `PANICS`. */
   readonly logPattern?: string | undefined;
-  /** Returns the logs. A history that is not from a run has none. */
+  /** Returns the logs, with each node's `node.log` before its other logs. A history that is not from a run has none. */
   readonly logs?: (() => Iterable<LogLines>) | undefined;
 }
 
@@ -46,11 +42,17 @@ export const PANICS =
   "^panic: |^fatal error: |^thread '.*' panicked at |^Exception in thread \"|Assertion .* failed|ERROR: \\w+Sanitizer|Segmentation fault";
 
 const SHOWN = 32;
-const MOST_TEXT = 400;
+/** Limit on templates, for lines that vary in a way that a template does not remove. */
+const MAX_TEMPLATES = 100;
+const OVERFLOW = `more than ${MAX_TEMPLATES} different lines`;
 
 export class LogPattern implements Checker {
   readonly #pattern: RegExp;
   readonly #logs: () => Iterable<LogLines>;
+  readonly #matches = { count: 0, first: [] as LogMatch[] };
+  readonly #anomalies = new Map<string, Anomaly>();
+  /** The matching lines of the current node's `node.log` whose originals have not been read yet, with their counts. */
+  readonly #copies = new Map<string, number>();
 
   constructor(pattern: RegExp, logs: () => Iterable<LogLines>) {
     // The `g` and `y` flags would make `test` stateful.
@@ -62,35 +64,76 @@ export class LogPattern implements Checker {
     // This check does not use the history.
   }
 
-  /** A JavaScript node's `env.log()` writes JSON lines, so an anchored pattern is also tried on their strings. */
-  #matches(line: string): boolean {
-    if (this.#pattern.test(line)) return true;
-    return this.#pattern.source.includes('^') && stringsIn(line).some((text) => this.#pattern.test(text));
-  }
-
   finish(): CheckResult {
-    const found = { count: 0, first: [] as LogMatch[] };
     const problems: LogPatternDetails['problems'][number][] = [];
+    const lost = new LostOutput();
     let [logs, lines] = [0, 0];
-    for (const { node, file, lines: text } of this.#logs()) {
+    let previous: string | undefined;
+    for (const log of this.#logs()) {
+      const { node, file } = log;
+      if (node !== previous) this.#copies.clear();
+      previous = node;
       logs++;
       let line = 0;
       try {
-        for (const one of text) {
+        for (const text of log.lines) {
           line++;
-          lines++;
-          if (!this.#matches(one)) continue;
-          found.count++;
-          if (found.first.length < SHOWN) found.first.push({ node, file, line, text: shown(outputIn(one)) });
+          lost.push(log, text);
+          if (this.#isMatch(text)) this.#add({ node, file, line }, outputIn(text));
         }
       } catch (error) {
         problems.push({ node, file, error: error instanceof Error ? error.message : String(error) });
       }
+      lines += line;
     }
+    for (const node of lost.nodes)
+      problems.push({
+        node,
+        file: 'output.log',
+        error: 'output beyond its size limit was removed; log less',
+      });
     const pattern = String(this.#pattern);
-    const details: LogPatternDetails = { pattern, logs, lines, matches: found, problems };
-    return { checker: 'log-pattern', verdict: verdictOf(details), summary: summaryOf(details), details };
+    const details: LogPatternDetails = { pattern, logs, lines, matches: this.#matches, problems };
+    const anomalies = firstOfEachKind(this.#anomalies.values());
+    return {
+      checker: 'log-pattern',
+      verdict: verdictOf(details),
+      summary: summaryOf(details),
+      ...(anomalies.length > 0 && { anomalies }),
+      details,
+    };
   }
+
+  /** A JavaScript node's `env.log()` writes JSON lines, so an anchored pattern is also tried on their strings. */
+  #isMatch(line: string): boolean {
+    if (this.#pattern.test(line)) return true;
+    return this.#pattern.source.includes('^') && stringsIn(line).some((text) => this.#pattern.test(text));
+  }
+
+  #add(place: Omit<LogMatch, 'text'>, output: string): void {
+    const match = { ...place, text: shownLine(output) };
+    // The copy in `node.log` has no colours and no trailing spaces.
+    const plain = shownLine(stripVTControlCharacters(output).trimEnd());
+    const copies = this.#copies.get(plain) ?? 0;
+    if (place.file === NODE_LOG) this.#copies.set(plain, copies + 1);
+    else if (copies > 0) return void this.#copies.set(plain, copies - 1);
+    this.#matches.count++;
+    if (this.#matches.first.length < SHOWN) this.#matches.first.push(match);
+    const template = kindOfQuote(plain);
+    if (this.#anomalies.has(template)) return;
+    const summary = matchText(match);
+    if (this.#anomalies.size < MAX_TEMPLATES)
+      // Name `node.log` in the kind, so that it does not depend on whether the line was copied there.
+      this.#anomalies.set(template, {
+        kind: kindOfQuote(matchText({ ...place, file: NODE_LOG, text: plain })),
+        summary,
+      });
+    else this.#anomalies.set(OVERFLOW, { kind: OVERFLOW, summary });
+  }
+}
+
+function matchText({ node, line, file, text }: LogMatch): string {
+  return `${node} logged, on line ${line} of ${file}: ${text}`;
 }
 
 function verdictOf({ matches, problems, logs }: LogPatternDetails): Verdict {
@@ -100,38 +143,9 @@ function verdictOf({ matches, problems, logs }: LogPatternDetails): Verdict {
 
 function summaryOf({ pattern, matches, problems, logs, lines }: LogPatternDetails): string {
   const match = matches.first[0];
-  if (match) {
-    const more = matches.count > 1 ? `, and ${matches.count - 1} more` : '';
-    return `${match.node} logged, on line ${match.line} of ${match.file}: ${match.text}${more}`;
-  }
+  if (match) return `${matchText(match)}${matches.count > 1 ? `, and ${matches.count - 1} more` : ''}`;
   const problem = problems[0];
   if (problem) return `${problem.file} of ${problem.node} could not be read: ${problem.error}`;
   if (logs === 0) return 'there are no logs';
   return `no line matches ${pattern} (${lines} lines in ${logs} ${logs === 1 ? 'log' : 'logs'})`;
-}
-
-/** Escapes control characters, because the system under test must not control the user's terminal. */
-function shown(line: string): string {
-  const text = line.length > MOST_TEXT ? `${line.slice(0, MOST_TEXT)}…` : line;
-  return text.replace(/[\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]/gu, (character) => {
-    const code = character.codePointAt(0)!;
-    return `\\u{${code.toString(16)}}`;
-  });
-}
-
-/** In `node.log`, each line of a program's output is wrapped in a record with its time. Returns the line itself. */
-function outputIn(line: string): string {
-  if (!/^\{"time":[\d.]+,"incarnation":\d+,"event":"/.test(line)) return line;
-  const strings = stringsIn(line);
-  return strings.length === 1 && line.endsWith('"}') ? strings[0]! : line;
-}
-
-/** Returns the top-level string values of a line that is a JSON object. */
-function stringsIn(line: string): readonly string[] {
-  if (!line.startsWith('{')) return [];
-  try {
-    return Object.values(JSON.parse(line) as object).filter((value) => typeof value === 'string');
-  } catch {
-    return [];
-  }
 }

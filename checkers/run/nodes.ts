@@ -1,15 +1,22 @@
 /**
- * Checks that no node exited unexpectedly.
+ * Checks that no node crashed.
  *
  * - A node that cannot restart on its own data is a violation (`restarts.ts`).
+ * - So is any other crash: an exit that nothing explains (`exits.ts`), or the report of a crashed thread or child process
+ *   in the node's output (`logged-crashes.ts`).
  * - A node may halt while its disk fails, if the fault restarts it afterwards, and at any time after its data was
  *   corrupted. The fault lists such nodes in `mayHalt`.
- * - Any other exit is not a consistency violation, but the run had fewer nodes than planned, so it is `unknown`.
+ * - After any other exit the run had fewer nodes than planned, so it is `unknown`.
  */
 import { isClientOp, type Op } from '../../history/op.ts';
+import { firstOfEachKind, type Anomaly } from '../anomalies.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { lossesOf, summarizeLosses, type TimedLoss } from './data-losses.ts';
+import { CRASH, EXTERNAL, isCrash, kindOfCrash } from './exits.ts';
 import { FaultLog, isOurs, type Fault } from './faults.ts';
+import type { LogLines } from './log-lines.ts';
+import { kindOfQuote } from './log-template.ts';
+import { loggedCrashesIn, type LoggedCrash } from './logged-crashes.ts';
 import { Restarts, type FailedRestart } from './restarts.ts';
 
 export type NodeEnd = {
@@ -19,75 +26,153 @@ export type NodeEnd = {
   readonly time: number;
   readonly reason: string;
   readonly failedRestart?: FailedRestart;
+  /** Set if the exit is a violation other than a failed restart. */
+  readonly isCrash?: true;
 };
 
 export type NodesDetails = {
   /** The nodes that exited on their own. `because` names the fault that justifies the exit, or is null. */
   readonly ended: readonly (NodeEnd & { readonly because: string | null })[];
+  /** The crashes of threads and child processes, with their place in the node's logs. Absent if there are none. */
+  readonly logged?: readonly {
+    readonly node: string;
+    readonly file: string;
+    readonly line: number;
+    readonly text: string;
+  }[];
   /** What crashes and power losses undid. Absent if the host does not record it. */
   readonly losses?: readonly TimedLoss[];
 };
+
+export interface NodesOptions {
+  readonly logs?: (() => Iterable<LogLines>) | undefined;
+  /** Matches the lines that another check reports. */
+  readonly reported?: RegExp | undefined;
+}
 
 /** Faults whose effect is never undone. */
 const PERMANENT = ['flip'];
 
 export class Nodes implements Checker {
+  readonly #options: NodesOptions;
   readonly #faults = new FaultLog();
   readonly #restarts = new Restarts();
   readonly #ended: NodeEnd[] = [];
   /** Whether Faultline recorded the history. Histories of other tools do not record node exits. */
   #isOurs = false;
   #isAttached = false;
+  #hasServed = false;
+
+  constructor(options: NodesOptions = {}) {
+    this.#options = options;
+  }
 
   push(op: Op): void {
-    if (isClientOp(op)) return this.#restarts.push(op, undefined);
+    if (isClientOp(op)) {
+      this.#hasServed ||= op.type === 'ok';
+      return this.#restarts.push(op, undefined);
+    }
     this.#restarts.push(op, this.#faults.push(op));
     this.#isOurs ||= isOurs(op);
     this.#isAttached ||= op.process === 'host' && op.f === 'attached';
     if (op.process !== 'host' || (op.f !== 'node.halted' && op.f !== 'node.exited')) return;
-    const failedRestart = this.#restarts.failedRestart(op, this.#faults.faults);
-    this.#ended.push({
+    const { faults } = this.#faults;
+    const exit = {
       node: op.node ?? '',
       how: op.f.slice('node.'.length),
       time: op.time,
       reason: op.error ?? '',
-      ...(failedRestart && { failedRestart }),
-    });
+    };
+    const isRestartDisturbed = this.#restarts.isDisturbed(exit.node, faults);
+    const failedRestart = this.#restarts.failedRestart(op, faults);
+    if (failedRestart !== undefined) this.#ended.push({ ...exit, failedRestart });
+    else if (isCrash(exit, { faults, hasServed: this.#hasServed, isRestartDisturbed }))
+      this.#ended.push({ ...exit, isCrash: true });
+    else this.#ended.push(exit);
   }
 
   finish(): CheckResult {
     const ended = this.#ended.map((end) => ({ ...end, because: this.#excuse(end) }));
     const losses = lossesOf(this.#faults.faults);
-    const details: NodesDetails = { ended, ...(losses.length > 0 && { losses }) };
+    const { crashes, warnings } = this.#logged();
+    const logged = crashes.map(({ node, file, line, text }) => ({ node, file, line, text }));
+    const details: NodesDetails = {
+      ended,
+      ...(logged.length > 0 && { logged }),
+      ...(losses.length > 0 && { losses }),
+    };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
       checker: 'nodes',
       verdict,
       summary,
+      ...(warnings.length > 0 && { warnings }),
       details,
     });
     const unexcused = ended.filter(({ because }) => because === null);
-    const first = unexcused.find(({ failedRestart }) => failedRestart !== undefined) ?? unexcused[0];
-    if (first === undefined) {
-      if (this.#isAttached) return result('valid', 'exits of nodes are not visible on a running system');
-      if (!this.#isOurs) return result('valid', 'the history does not record node exits');
-      return result(
-        'valid',
-        [`no node exited unexpectedly${describeExcused(ended)}`, ...summarizeLosses(losses)].join('; '),
-      );
-    }
-    const { node, how, time, reason, failedRestart } = first;
-    const log = how === 'exited' ? `; see nodes/${node}/node.log` : '';
-    const more = unexcused.length > 1 ? `, and ${unexcused.length - 1} more` : '';
-    const rest = `at ${(time / 1e9).toFixed(1)} s: ${reasonLine(reason)}${log}${more}`;
-    return failedRestart === undefined
-      ? result('unknown', `${node} ${how} unexpectedly ${rest}`)
-      : result('invalid', `${node} could not restart on its own data ${rest}`);
+    const others = unexcused.length + crashes.length - 1;
+    const more = others > 0 ? `, and ${others} more` : '';
+    const anomalies = firstOfEachKind([
+      ...unexcused.filter(({ failedRestart }) => failedRestart !== undefined).map(exitAnomaly),
+      ...unexcused.filter((end) => end.isCrash).map(exitAnomaly),
+      ...crashes.map((crash) => ({ kind: CRASH + crash.template, summary: loggedText(crash) })),
+    ]);
+    if (anomalies[0] !== undefined) return { ...result('invalid', anomalies[0].summary + more), anomalies };
+    if (unexcused[0] !== undefined) return result('unknown', exitAnomaly(unexcused[0]).summary + more);
+    if (this.#isAttached) return result('valid', 'exits of nodes are not visible on a running system');
+    if (!this.#isOurs) return result('valid', 'the history does not record node exits');
+    return result(
+      'valid',
+      [`no node exited unexpectedly${describeExcused(ended)}`, ...summarizeLosses(losses)].join('; '),
+    );
   }
 
   #excuse(end: NodeEnd): string | null {
     if (end.how !== 'halted' || end.failedRestart !== undefined) return null;
     return this.#faults.faults.find((fault) => excuses(fault, end))?.name ?? null;
   }
+
+  /** Returns the crashes in the logs that are violations, and warnings about the others. */
+  #logged(): { readonly crashes: readonly LoggedCrash[]; readonly warnings: readonly string[] } {
+    const { logs, reported } = this.#options;
+    if (logs === undefined || !this.#isOurs) return { crashes: [], warnings: [] };
+    const found = loggedCrashesIn(logs);
+    const isReported = ({ node, heading }: LoggedCrash): boolean =>
+      reported?.test(heading) === true ||
+      this.#ended.some((end) => end.node === node && end.reason.includes(heading.slice(0, 100)));
+    const crashes: LoggedCrash[] = [];
+    const warnings = new Map<string, string>();
+    for (const crash of found.crashes.filter((one) => !isReported(one))) {
+      const allowed = this.#whyAllowed(crash);
+      if (allowed === undefined) crashes.push(crash);
+      else if (!warnings.has(allowed))
+        warnings.set(allowed, `not counted, because ${allowed}: ${loggedText(crash)}`);
+    }
+    const unread = found.incomplete.map(
+      (node) => `part of the output of ${node} is missing, so a crashed thread may go unnoticed`,
+    );
+    return { crashes, warnings: [...warnings.values(), ...unread] };
+  }
+
+  #whyAllowed({ node, text, isDisconnect }: LoggedCrash): string | undefined {
+    if (isDisconnect) return 'a peer closed the connection';
+    if (EXTERNAL.test(text)) return 'the machine may have caused it';
+    return this.#faults.faults.some(({ mayHalt }) => mayHalt.includes(node))
+      ? `the disk of ${node} failed`
+      : undefined;
+  }
+}
+
+function exitAnomaly({ node, how, time, reason, failedRestart }: NodeEnd): Anomaly {
+  const what = failedRestart === undefined ? `${how} unexpectedly` : 'could not restart on its own data';
+  const text = `${node} ${what} at ${(time / 1e9).toFixed(1)} s: ${reasonLine(reason)}`;
+  return {
+    kind: failedRestart === undefined ? kindOfCrash(reasonLine(reason)) : kindOfQuote(text),
+    summary: how === 'exited' ? `${text}; see nodes/${node}/node.log` : text,
+  };
+}
+
+function loggedText({ node, file, line, text }: LoggedCrash): string {
+  return `a thread or process of ${node} crashed: ${text}; see nodes/${node}/${file}:${line}`;
 }
 
 /** Returns `reason` as one line: without an exception's stack, but with the output that older histories append. */

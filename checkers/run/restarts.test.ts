@@ -31,29 +31,41 @@ const failing = fault(1, 'disk', ['n1'], ['n1']);
 const restart = [...crash.start, crash.stopping];
 
 test.each<[string, string, readonly Line[]]>([
-  ['during its restart', 'invalid', [...restart, exited, crash.stopped]],
+  ['during its restart', 'a failed restart', [...restart, exited, crash.stopped]],
   [
     'just after a weak readiness check',
-    'invalid',
+    'a failed restart',
     [...crash.all, { ...exited, value: { restarting: true } }],
   ],
-  ['during its restart on a slow disk', 'invalid', [...fault(1, 'disk', ['n1']).start, ...restart, exited]],
-  ['during its restart after a partition', 'invalid', [...fault(1, 'partition', []).all, ...restart, exited]],
-  ['again once its disk is healthy', 'invalid', [...failing.start, halted, failing.stopping, exited]],
+  [
+    'during its restart on a slow disk',
+    'a failed restart',
+    [...fault(1, 'disk', ['n1']).start, ...restart, exited],
+  ],
+  [
+    'during its restart after a partition',
+    'a failed restart',
+    [...fault(1, 'partition', []).all, ...restart, exited],
+  ],
+  [
+    'again once its disk is healthy',
+    'a failed restart',
+    [...failing.start, halted, failing.stopping, exited],
+  ],
   [
     'while another node’s disk fails',
-    'invalid',
+    'a failed restart',
     [...fault(1, 'disk', ['n2'], ['n2']).start, ...restart, exited],
   ],
-  ['later', 'unknown', [...crash.all, exited]],
-  ['after it was ready', 'unknown', [...restart, { ...exited, value: { restarting: false } }]],
-  ['after it served', 'unknown', [...restart, served, exited]],
-  ['while another node restarts', 'unknown', [...restart, { ...exited, node: 'n2' }]],
-  ['while it may be cut off', 'unknown', [...fault(1, 'partition', []).start, ...restart, exited]],
-  ['while a peer is down', 'unknown', [...fault(1, 'crash', ['n2']).start, ...restart, exited]],
+  ['later', 'a crash', [...crash.all, exited]],
+  ['after it was ready', 'a crash', [...restart, { ...exited, value: { restarting: false } }]],
+  ['after it served', 'a crash', [...restart, served, exited]],
+  ['while another node restarts', 'a crash', [...restart, { ...exited, node: 'n2' }]],
+  ['while it may be cut off', 'a crash', [...fault(1, 'partition', []).start, ...restart, exited]],
+  ['while a peer is down', 'a crash', [...fault(1, 'crash', ['n2']).start, ...restart, exited]],
   [
     'after an action while it was down',
-    'unknown',
+    'a crash',
     [...crash.start, ...fault(1, 'do', ['n2']).all, crash.stopping, exited],
   ],
   [
@@ -61,10 +73,12 @@ test.each<[string, string, readonly Line[]]>([
     'unknown',
     [...restart, { ...exited, error: 'bind: address already in use' }],
   ],
-  ['on a failing disk', 'valid', [...failing.start, ...restart, halted]],
-  ['on a flipped bit', 'valid', [...fault(1, 'flip', ['n1'], ['n1']).all, ...restart, halted]],
-])('a node that ends %s: %s', (_name, verdict, lines) => {
-  expect(check(lines).verdict).toBe(verdict);
+  ['on a failing disk', 'allowed', [...failing.start, ...restart, halted]],
+  ['on a flipped bit', 'allowed', [...fault(1, 'flip', ['n1'], ['n1']).all, ...restart, halted]],
+])('the panic of a node %s is %s', (_name, expected, lines) => {
+  const { verdict, anomalies } = check(lines);
+  const kind = anomalies?.[0]?.kind.startsWith('crash: ') ? 'a crash' : 'a failed restart';
+  expect({ valid: 'allowed', unknown: 'unknown', invalid: kind }[verdict]).toBe(expected);
 });
 
 test('a failed restart is summarized and explained with its cause', () => {

@@ -4,6 +4,7 @@
  */
 import { memberOf } from '../../history/json.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
+import { EXTERNAL } from './exits.ts';
 import { wasOn, type Fault } from './faults.ts';
 
 export type FailedRestart = {
@@ -20,9 +21,6 @@ interface Restart {
 }
 
 const STOPPING = ['crash', 'power-loss', 'shutdown'];
-/** Errors that are more likely caused by the machine than by the node's data. */
-const EXTERNAL =
-  /killed by SIGKILL|could not be started|already in use|EADDRINUSE|no space left|ENOSPC|not up after/i;
 
 export class Restarts {
   /** The latest restart of each node that has not answered a client since. */
@@ -39,6 +37,12 @@ export class Restarts {
         if (STOPPING.includes(fault.name) || hasHalted) this.#latest.set(node, { fault, time: op.time });
       }
     }
+  }
+
+  /** Returns whether the node has not answered a client since a restart that another fault may have disturbed. */
+  isDisturbed(node: string, faults: readonly Fault[]): boolean {
+    const restart = this.#latest.get(node);
+    return restart !== undefined && faults.some((other) => mayExplain(other, node, restart));
   }
 
   /** Returns the failed restart that a `node.halted` or `node.exited` entry shows, if any, given all faults so far. */

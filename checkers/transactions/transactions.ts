@@ -15,7 +15,7 @@ import { FaultLog } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import type { LevelAnomaly } from './anomalies.ts';
 import { titleOf } from './explain.ts';
-import { type Level, LEVELS, type RequestedLevel, strongest } from './levels.ts';
+import { implies, type Level, LEVELS, type RequestedLevel, strongest } from './levels.ts';
 import { type Checked, checkLevels, EXCEEDED, type TransactionOptions } from './limits.ts';
 import { FAILED, Recording, UNKNOWN } from './recording.ts';
 import { MalformedTransactionError } from './steps.ts';
@@ -113,8 +113,10 @@ export class Transactions implements Checker {
         ? 'no level holds'
         : `${details.holds.join(' and ')} ${details.holds.length === 1 ? 'holds' : 'hold'} for the ${counted(committed, 'committed transaction')}`;
     if (decision.outcome === 'broken') {
-      const name = titleOf(details.broken[0]!);
-      return this.#result('invalid', `not ${this.#level}: ${name}; ${others}`, details);
+      const anomalies = violationsIn(details, levelToJudge(this.#level, this.#predicates !== undefined)).map(
+        (kind) => ({ kind, summary: `not ${this.#level}: ${kind}` }),
+      );
+      return { ...this.#result('invalid', `${anomalies[0]!.summary}; ${others}`, details), anomalies };
     }
     if (decision.outcome === 'undecided') {
       const why = judged.exhausted
@@ -201,4 +203,12 @@ export class Transactions implements Checker {
   ): CheckResult {
     return { checker: 'transactions', verdict, summary, details };
   }
+}
+
+/** Returns the names of the anomalies that violate the requested level. `broken` also has those of stronger levels. */
+function violationsIn({ level, broken, others }: TransactionsDetails, judged: Level): readonly string[] {
+  const isLevel = (name: RequestedLevel): name is Level => LEVELS.some((one) => one === name);
+  const violates = (anomaly: LevelAnomaly, index: number): boolean =>
+    index === 0 || anomaly.level === level || (isLevel(anomaly.level) && implies(judged, anomaly.level));
+  return [...new Set([...broken.filter(violates), ...others].map(titleOf))];
 }

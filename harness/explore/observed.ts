@@ -2,6 +2,7 @@
  * What a run of a program reveals about the states that it reached. The exploration uses this in place of code coverage
  * to choose new runs.
  */
+import { templateOf } from '../../checkers/run/log-template.ts';
 import { memberOf } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { kindsOf, type FileTraces } from '../../nemesis/moments/file-trace.ts';
@@ -10,7 +11,6 @@ import { readFileOperations } from '../store/file-operations.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { outputIn } from '../trial/marks.ts';
 import type { TrialRun } from '../trial/trial.ts';
-import { templateOf } from './signature.ts';
 
 export interface Observed {
   /** The distinct log messages (without their variable parts) and changes of role that the run showed. */

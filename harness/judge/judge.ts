@@ -12,7 +12,8 @@ import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import type { LinearizableOptions } from '../../checkers/linearizable/linearizable.ts';
 import type { LongOptions } from '../../checkers/linearizable/long/long-linearizable.ts';
 import { Assertions } from '../../checkers/run/assertions.ts';
-import type { LogLines } from '../../checkers/run/log-pattern.ts';
+import type { LogLines } from '../../checkers/run/log-lines.ts';
+import { PANICS } from '../../checkers/run/log-pattern.ts';
 import { afterEarlyEnd } from '../../checkers/run/early-end.ts';
 import { GoalsMet, type Goals } from '../../checkers/run/goals.ts';
 import { Nodes } from '../../checkers/run/nodes.ts';
@@ -283,7 +284,10 @@ function checkersFor(
     ...(require && { recovery: new Recovery({ isViolationExpected: expect === 'invalid' }) }),
     ...(require && { unreadable: new Unreadable() }),
     ...(goals && { goals: new GoalsMet(goals) }),
-    nodes: new Nodes(),
+    nodes: new Nodes({
+      logs,
+      reported: checks.includes('log-pattern') ? new RegExp(logPattern ?? PANICS) : undefined,
+    }),
     ...(measured && { availability: new Availability(), stats: new Stats() }),
   };
 }

@@ -2,13 +2,13 @@
 import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { StringDecoder } from 'node:string_decoder';
-import type { LogLines } from '../../checkers/run/log-pattern.ts';
+import { NODE_LOG, type LogLines } from '../../checkers/run/log-lines.ts';
 import { SDK_OUTPUT } from '../hosts/program/sdk-output.ts';
 import { nodesIn } from '../store/node-logs.ts';
 import { isSafeFile, whyUnsafe } from '../store/run-files.ts';
 
-/** A node's log and its process output. */
-const FILES = ['node.log', 'output.log'];
+/** The output of a node's process. A node with several processes has one file for each. */
+const OUTPUT = /^output(\..+)?\.log$/;
 const CHUNK = 1 << 16;
 /** The maximum line length in characters. Longer lines are split. */
 const MOST_LINE = 1 << 20;
@@ -17,7 +17,8 @@ const MOST_LINE = 1 << 20;
 export function* logsBeside(history: string): Generator<LogLines> {
   const folder = join(dirname(history), 'nodes');
   for (const node of nodesIn(folder)) {
-    for (const file of FILES) {
+    const files = statSync(join(folder, node)).isDirectory() ? readdirSync(join(folder, node)) : [];
+    for (const file of [NODE_LOG, ...files.filter((name) => OUTPUT.test(name)).sort()]) {
       const path = join(folder, node, file);
       if (existsSync(path)) yield { node, file, lines: linesOf(dirname(history), path) };
     }

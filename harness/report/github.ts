@@ -1,17 +1,9 @@
 /**
- * GitHub Actions reporter: an error annotation (workflow command) for each run with an unexpected result, and a step
+ * GitHub Actions reporter: an error annotation (workflow command) for each failing test case, and a step
  * summary in Markdown.
  */
 import { printable, printableLine } from '../words/printable.ts';
-import {
-  headlineOf,
-  isRed,
-  standingOf,
-  storyLines,
-  storyOf,
-  type ReportedRun,
-  type Standing,
-} from './outcome.ts';
+import { failureLines, isRed, type Standing, type TestCase } from './test-case.ts';
 
 const MARKS: { readonly [standing in Standing]: string } = {
   met: '✅',
@@ -29,27 +21,26 @@ const MAX_ANNOTATIONS = 10;
 const MAX_SUMMARY_BYTES = 1_000_000;
 
 /** Returns the workflow commands, one per line. */
-export function annotations(runs: readonly ReportedRun[]): readonly string[] {
-  const red = runs.filter((run) => isRed(standingOf(run)));
+export function annotations(cases: readonly TestCase[]): readonly string[] {
+  const red = cases.filter(({ standing }) => isRed(standing));
   const shown = red.length > MAX_ANNOTATIONS ? red.slice(0, MAX_ANNOTATIONS - 1) : red;
   const more = red.length - shown.length;
   return [
-    ...shown.map((run) => {
-      const title = `${run.plan}: ${headlineOf(run)}`;
-      return `::error file=${property(printableLine(run.file))},title=${property(printableLine(title))}::${data(printable(storyLines(run).join('\n')))}`;
+    ...shown.map(({ file, suite, headline, failure }) => {
+      const title = `${suite}: ${headline}`;
+      return `::error file=${property(printableLine(file))},title=${property(printableLine(title))}::${data(printable(failureLines(failure).join('\n')))}`;
     }),
-    ...(more > 0 ? [`::error::${more} more runs are not as expected; see the log and the summary`] : []),
+    ...(more > 0 ? [`::error::${more} more test cases failed; see the log and the summary`] : []),
   ];
 }
 
-export function stepSummary(runs: readonly ReportedRun[]): string {
-  const done = runs.filter((run) => standingOf(run) !== 'left out');
-  const met = done.filter((run) => standingOf(run) === 'met').length;
-  const rows = runs.map((run) => {
-    const mark = MARKS[standingOf(run)];
-    const ops = run.verdict === undefined ? '' : String(run.verdict.ops);
-    return `| ${mark} | ${cell(run.plan)} | ${run.seed ?? ''} | ${cell(headlineOf(run))} | ${ops} | ${run.seconds.toFixed(1)} s |`;
-  });
+export function stepSummary(cases: readonly TestCase[]): string {
+  const done = cases.filter(({ standing }) => standing !== 'left out');
+  const met = done.filter(({ standing }) => standing === 'met').length;
+  const rows = cases.map(
+    ({ standing, suite, seed = '', headline, ops = '', seconds }) =>
+      `| ${MARKS[standing]} | ${cell(suite)} | ${seed} | ${cell(headline)} | ${ops} | ${seconds.toFixed(1)} s |`,
+  );
   const head = [
     `### Faultline: ${met} of ${done.length} as expected`,
     '',
@@ -57,7 +48,7 @@ export function stepSummary(runs: readonly ReportedRun[]): string {
     '|---|---|---|---|---|---|',
     ...rows,
   ].join('\n');
-  return within(MAX_SUMMARY_BYTES, head, runs.filter((run) => isRed(standingOf(run))).map(storyText));
+  return within(MAX_SUMMARY_BYTES, head, cases.filter(({ standing }) => isRed(standing)).map(storyText));
 }
 
 /** Appends to `head` as many failure descriptions as fit in `bytes`, and a count of those omitted. */
@@ -67,7 +58,7 @@ function within(bytes: number, head: string, stories: readonly string[]): string
   for (const [index, story] of stories.entries()) {
     left -= Buffer.byteLength(story) + 1;
     if (left < 0) {
-      texts.push(`\n${stories.length - index} more runs are not as expected; see the log.`);
+      texts.push(`\n${stories.length - index} more test cases failed; see the log.`);
       break;
     }
     texts.push(story);
@@ -75,11 +66,11 @@ function within(bytes: number, head: string, stories: readonly string[]): string
   return `${texts.join('\n')}\n`;
 }
 
-function storyText(run: ReportedRun): string {
-  const { reasons, proof, commands, folder } = storyOf(run);
+function storyText({ name, failure }: TestCase): string {
+  const { reasons, proof, commands, folder } = failure;
   return [
     '',
-    `#### ${cell(run.plan)}, seed ${run.seed}`,
+    `#### ${cell(name)}`,
     '',
     ...reasons.map((line) => `- ${cell(line)}`),
     ...(proof.length === 0 ? [] : ['', ...fenced(proof), '']),

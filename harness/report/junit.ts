@@ -1,47 +1,44 @@
 /**
- * JUnit XML reporter, with a test suite per plan and a test case per run. An unexpected verdict is a failure, and a run
- * that has no verdict or never ran is an error, so neither counts as passed.
+ * JUnit XML reporter. A finding or an inconclusive result is a failure, and a run that has no verdict or never ran is an
+ * error, so neither counts as passed.
  */
-import { headlineOf, standingOf, storyLines, type ReportedRun } from './outcome.ts';
+import { failureLines, type TestCase } from './test-case.ts';
 
-/** Renders the runs as JUnit XML. `started` is the start time of the first run. */
-export function junitXml(runs: readonly ReportedRun[], started: Date): string {
-  const suites = [...new Set(runs.map(({ file }) => file))].map((file) =>
+/** `started` is the start time of the first run. */
+export function junitXml(cases: readonly TestCase[], started: Date): string {
+  const suites = [...new Set(cases.map(({ file }) => file))].map((file) =>
     suite(
-      file,
-      runs.filter((run) => run.file === file),
+      cases.filter((one) => one.file === file),
       started,
     ),
   );
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
-    `<testsuites name="faultline" ${counts(runs)}>`,
+    `<testsuites name="faultline" ${counts(cases)}>`,
     ...suites.flat(),
     '</testsuites>',
     '',
   ].join('\n');
 }
 
-function suite(file: string, runs: readonly ReportedRun[], started: Date): readonly string[] {
+function suite(cases: readonly TestCase[], started: Date): readonly string[] {
   const timestamp = started.toISOString().slice(0, 19);
   return [
-    `  <testsuite name="${attribute(runs[0]!.plan)}" ${counts(runs)} timestamp="${timestamp}">`,
-    ...runs.flatMap((run) => testcase(run, file)),
+    `  <testsuite name="${attribute(cases[0]!.suite)}" ${counts(cases)} timestamp="${timestamp}">`,
+    ...cases.flatMap(testcase),
     '  </testsuite>',
   ];
 }
 
-function testcase(run: ReportedRun, file: string): readonly string[] {
-  const name = `${run.plan}, seed ${run.seed}`;
-  const head = `    <testcase name="${attribute(name)}" classname="${attribute(className(file))}" time="${run.seconds.toFixed(3)}"`;
-  const standing = standingOf(run);
+function testcase({ file, name, standing, headline, failure, seconds }: TestCase): readonly string[] {
+  const head = `    <testcase name="${attribute(name)}" classname="${attribute(className(file))}" time="${seconds.toFixed(3)}"`;
   if (standing === 'met') return [`${head}/>`];
   if (standing === 'left out' || standing === 'allowed')
-    return [`${head}><skipped message="${attribute(headlineOf(run))}"/></testcase>`];
+    return [`${head}><skipped message="${attribute(headline)}"/></testcase>`];
   const element = standing === 'violated' || standing === 'unknown' ? 'failure' : 'error';
   return [
     `${head}>`,
-    `      <${element} type="${standing}" message="${attribute(headlineOf(run))}">${text(storyLines(run).join('\n'))}</${element}>`,
+    `      <${element} type="${standing}" message="${attribute(headline)}">${text(failureLines(failure).join('\n'))}</${element}>`,
     '    </testcase>',
   ];
 }
@@ -51,13 +48,13 @@ function className(file: string): string {
   return file.replace(/\.ya?ml$/i, '');
 }
 
-function counts(runs: readonly ReportedRun[]): string {
-  const standings = runs.map(standingOf);
+function counts(cases: readonly TestCase[]): string {
+  const standings = cases.map(({ standing }) => standing);
   const failures = standings.filter((one) => one === 'violated' || one === 'unknown').length;
   const errors = standings.filter((one) => one === 'failed' || one === 'not run').length;
-  const time = runs.reduce((sum, { seconds }) => sum + seconds, 0);
+  const time = cases.reduce((sum, { seconds }) => sum + seconds, 0);
   const skipped = standings.filter((one) => one === 'left out' || one === 'allowed').length;
-  return `tests="${runs.length}" failures="${failures}" errors="${errors}" skipped="${skipped}" time="${time.toFixed(3)}"`;
+  return `tests="${cases.length}" failures="${failures}" errors="${errors}" skipped="${skipped}" time="${time.toFixed(3)}"`;
 }
 
 function text(value: string): string {

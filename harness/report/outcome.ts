@@ -1,9 +1,10 @@
-/** Input of the multi-run reporters, with one entry per requested run. */
+/** The outcome of one requested run, and its test case for the reporters. */
 import { stripVTControlCharacters } from 'node:util';
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Explanation } from '../explain/index.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { repeatsProof } from './proofs.ts';
+import { isRed, NO_FAILURE, type FailureSummary, type Standing, type TestCase } from './test-case.ts';
 import { proofLines } from './terminal/verdict.ts';
 
 export interface ReportedRun {
@@ -22,21 +23,11 @@ export interface ReportedRun {
   readonly failure: string | undefined;
 }
 
-/**
- * Status of a run. Only `met` counts as passed. Two statuses count as neither passed nor failed: `allowed`, an unknown
- * verdict that the plan accepts, and `left out`, a repetition skipped for lack of time.
- */
-export type Standing = 'met' | 'allowed' | 'violated' | 'unknown' | 'failed' | 'not run' | 'left out';
-
 export function standingOf({ verdict, wasRun, round }: ReportedRun): Standing {
   if (!wasRun) return round === 0 ? 'not run' : 'left out';
   if (verdict === undefined) return 'failed';
   if (verdict.met) return verdict.verdict === 'unknown' ? 'allowed' : 'met';
   return verdict.verdict === 'unknown' ? 'unknown' : 'violated';
-}
-
-export function isRed(standing: Standing): boolean {
-  return standing !== 'met' && standing !== 'allowed' && standing !== 'left out';
 }
 
 /** Returns a one-line result, such as `invalid, expected valid: stale read`. */
@@ -49,24 +40,17 @@ export function headlineOf(run: ReportedRun): string {
   return pattern === undefined ? said : `${said}: ${pattern}`;
 }
 
-/** Self-contained description of a failure. */
-export interface FailureSummary {
-  /** Summaries of the checks that did not pass, and the explanation of the violation. */
-  readonly reasons: readonly string[];
-  /** The operations that prove the violation, as a plain-text table. */
-  readonly proof: readonly string[];
-  /** Commands that reproduce the run. */
-  readonly commands: readonly string[];
-  readonly folder: string | undefined;
-}
-
 export function storyOf({ verdict, failure, folder }: ReportedRun): FailureSummary {
   if (verdict === undefined) return { reasons: failure?.split('\n') ?? [], proof: [], commands: [], folder };
   const against = (verdict.checks as readonly CheckResult[]).filter((check) => check.verdict !== 'valid');
   const { explanation } = verdict;
   return {
     reasons: [
-      ...against.map(({ checker, summary }) => `${checker}: ${summary}`),
+      ...against.flatMap(({ checker, summary, anomalies = [] }) =>
+        [summary, ...anomalies.flatMap((one) => (summary.includes(one.summary) ? [] : [one.summary]))].map(
+          (text) => `${checker}: ${text}`,
+        ),
+      ),
       ...(explanation == null || repeatsProof(explanation, against) ? [] : explanation.sentences),
     ],
     proof: proofLines(against).map(stripVTControlCharacters),
@@ -75,13 +59,18 @@ export function storyOf({ verdict, failure, folder }: ReportedRun): FailureSumma
   };
 }
 
-/** Formats the failure description as lines of plain text. */
-export function storyLines(run: ReportedRun): readonly string[] {
-  const { reasons, proof, commands, folder } = storyOf(run);
-  return [
-    ...reasons,
-    ...(proof.length > 0 ? ['', ...proof, ''] : []),
-    ...commands.map((command) => `to reproduce: ${command}`),
-    ...(folder === undefined ? [] : [`everything: ${folder}`]),
-  ];
+export function runCase(run: ReportedRun): TestCase {
+  const { file, plan, seed, seconds, verdict } = run;
+  const standing = standingOf(run);
+  return {
+    file,
+    suite: plan,
+    name: `${plan}, seed ${seed}`,
+    standing,
+    headline: headlineOf(run),
+    failure: isRed(standing) ? storyOf(run) : NO_FAILURE,
+    seconds,
+    seed,
+    ops: verdict?.ops,
+  };
 }

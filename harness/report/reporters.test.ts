@@ -3,9 +3,14 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { validateXML } from 'xmllint-wasm';
 import type { RunVerdict } from '../store/verdict.ts';
-import { annotations, stepSummary } from './github.ts';
-import { junitXml } from './junit.ts';
-import { isRed, standingOf, type ReportedRun } from './outcome.ts';
+import * as github from './github.ts';
+import * as junit from './junit.ts';
+import { runCase, standingOf, type ReportedRun } from './outcome.ts';
+import { isRed } from './test-case.ts';
+
+const annotations = (runs: readonly ReportedRun[]) => github.annotations(runs.map(runCase));
+const stepSummary = (runs: readonly ReportedRun[]) => github.stepSummary(runs.map(runCase));
+const junitXml = (runs: readonly ReportedRun[], started: Date) => junit.junitXml(runs.map(runCase), started);
 
 const schema = readFileSync(new URL('./fixtures/junit.xsd', import.meta.url), 'utf8');
 const STARTED = new Date('2026-01-02T03:04:05.678Z');
@@ -186,13 +191,13 @@ describe('GitHub', () => {
   test('at most as many annotations as are shown, and the rest counted', () => {
     const lines = annotations(Array.from({ length: 12 }, () => violated));
     expect(lines).toHaveLength(10);
-    expect(lines.at(-1)).toBe('::error::3 more runs are not as expected; see the log and the summary');
+    expect(lines.at(-1)).toBe('::error::3 more test cases failed; see the log and the summary');
   });
 
   test('the summary fits the size limit of GitHub for any number of runs', () => {
     const summary = stepSummary(Array.from({ length: 3000 }, () => violated));
     expect(Buffer.byteLength(summary)).toBeLessThan(2 ** 20);
-    expect(summary).toMatch(/\n\d+ more runs are not as expected; see the log\.\n$/);
+    expect(summary).toMatch(/\n\d+ more test cases failed; see the log\.\n$/);
   });
 
   test('a summary of all', () => {

@@ -33,9 +33,24 @@ export const runVerdictSchema = z.strictObject({
       verdict: verdictWord,
       summary: z.string().describe('A one-line summary.'),
       warnings: z.array(z.string()).optional().describe('Limits of what the verdict covers.'),
+      anomalies: z
+        .array(z.strictObject({ kind: z.string(), summary: z.string() }))
+        .readonly()
+        .optional()
+        .describe('One entry for each kind of violation, if the check distinguishes several.'),
       details: z.json().describe('Details that are specific to the checker.'),
     }),
   ),
+  findings: z
+    .array(
+      z.strictObject({
+        signature: z.string().describe('Identifies the finding across runs, as `CHECK: KIND`.'),
+        summary: z.string(),
+        known: z.literal(true).optional().describe('Set if `--known` lists the signature.'),
+      }),
+    )
+    .optional()
+    .describe('One entry for each kind of anomaly, log template, assertion, crash or stall.'),
   explanation: z
     .strictObject({
       pattern: z.string().describe('The kind of violation, such as stale read or lost write.'),

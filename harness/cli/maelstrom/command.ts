@@ -5,7 +5,7 @@ import { TOPOLOGIES } from '../../hosts/stdio/topologies.ts';
 import { CHALLENGES } from './challenges.ts';
 import { ignoredOption } from './maelstrom-options.ts';
 import type { MaelstromCliOptions } from './maelstrom.ts';
-import { reporterOption } from '../run/command.ts';
+import { reporterOption } from '../options/reporter-option.ts';
 import { portOption } from '../serve/command.ts';
 import { RUN_DETAILS, verboseOption } from '../options/verbose-option.ts';
 

@@ -6,7 +6,7 @@ import { shellWord } from '../../words/shell-words.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { planOf, type MaelstromOptions } from './maelstrom-plan.ts';
 import { complain, stderr, stdout } from '../output.ts';
-import type { Reporter } from '../run/reporters.ts';
+import type { Reporter } from '../options/reporter-option.ts';
 import { runLoaded } from '../run/run.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 

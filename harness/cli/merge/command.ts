@@ -1,6 +1,6 @@
 /** `faultline merge FOLDER...`: combines the results of sharded jobs. */
 import { Command } from 'commander';
-import { reporterOption } from '../run/command.ts';
+import { reporterOption } from '../options/reporter-option.ts';
 import type { MergeCliOptions } from './merge.ts';
 import { verboseOption } from '../options/verbose-option.ts';
 

@@ -9,7 +9,8 @@ import { mergedReport } from '../../explore/merged-report.ts';
 import { placed } from '../../explore/placed.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
 import { explorationVerdict } from '../../explore/report-verdict.ts';
-import { standingOf, type ReportedRun, type Standing } from '../../report/outcome.ts';
+import { runCase, standingOf, type ReportedRun } from '../../report/outcome.ts';
+import type { Standing } from '../../report/test-case.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { isInside } from '../../store/run-files.ts';
 import { RunFolder } from '../../store/run-folder.ts';
@@ -19,7 +20,8 @@ import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
 import { exploreExit } from '../explore/explore-exit.ts';
 import { explorationLines } from '../explore/explore-lines.ts';
 import { besideJson, complain, stdout } from '../output.ts';
-import { report, whyUnwritable, type Reporter } from '../run/reporters.ts';
+import type { Reporter } from '../options/reporter-option.ts';
+import { report, whyUnwritable } from '../shared/reporters.ts';
 import { outcomeLines, summaryLines } from '../run/summary.ts';
 import { recordTrend, whyNoTrend } from '../explore/trend.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
@@ -96,7 +98,9 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
   const started = wholes.flatMap(({ records }) => records.map(({ record }) => record.started)).sort()[0]!;
   report(
     options.reporter,
-    wholes.flatMap((whole) => [...whole.runs, ...whole.missing.map((shard) => missingRun(shard, whole))]),
+    wholes
+      .flatMap((whole) => [...whole.runs, ...whole.missing.map((shard) => missingRun(shard, whole))])
+      .map(runCase),
     new Date(started),
     out,
   );

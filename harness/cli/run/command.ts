@@ -4,7 +4,7 @@ import { parseDuration } from '../../fields/units.ts';
 import { addOverrideOptions } from '../options/overrides.ts';
 import { addShardOption } from '../options/shard-option.ts';
 import { PLANS } from '../options/plan-argument.ts';
-import type { Reporter } from './reporters.ts';
+import { reporterOption } from '../options/reporter-option.ts';
 import type { RunCliOptions } from './run.ts';
 import { RUN_DETAILS, verboseOption } from '../options/verbose-option.ts';
 
@@ -87,19 +87,4 @@ function budget(text: string): number {
   const parsed = parseDuration(text, { positive: true });
   if ('value' in parsed) return parsed.value;
   throw new InvalidArgumentError(`expected ${parsed.expected}, such as 10m`);
-}
-
-export function reporterOption(about: string): Option {
-  return new Option('--reporter <name>', `${about}; can be repeated`)
-    .argParser(collectReporter)
-    .default([], 'none');
-}
-
-/** Parses one `--reporter` value and appends it to the earlier ones. */
-function collectReporter(text: string, previous: readonly Reporter[] = []): readonly Reporter[] {
-  const [kind, ...rest] = text.split('=');
-  const file = rest.join('=');
-  if (kind === 'junit' && file !== '') return [...previous, { kind, file }];
-  if (text === 'github') return [...previous, { kind: 'github' }];
-  throw new InvalidArgumentError('expected junit=FILE or github');
 }

@@ -17,7 +17,9 @@ import { shellWord } from '../../words/shell-words.ts';
 import { plural } from '../../words/text.ts';
 import { recordRuns } from '../shared/shard-records.ts';
 import { haveSeeds } from '../options/shard-option.ts';
-import { report, whyUnwritable, type Reporter } from './reporters.ts';
+import type { Reporter } from '../options/reporter-option.ts';
+import { report, whyUnwritable } from '../shared/reporters.ts';
+import { runCase } from '../../report/outcome.ts';
 import { canDashboard, isCi, plainView, quietView, type RunView } from './run-view.ts';
 import { outcomeLines, summaryLines, type PlanOutcome } from './summary.ts';
 import { exitOf } from '../shared/verdict-exit.ts';
@@ -120,7 +122,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
     }));
     stdout.json(turns.length === 1 ? verdicts[0] : verdicts);
   }
-  report(options.reporter, outcomes, started, out);
+  report(options.reporter, outcomes.map(runCase), started, out);
   if (shard !== undefined)
     write(recordRuns(shard, plans, outcomes, options, { started, interrupted: signal.aborted }));
   return interrupt.signal.aborted ? EXIT.interrupted : worstExit(outcomes.map(({ exit }) => exit));

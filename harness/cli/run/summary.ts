@@ -1,6 +1,7 @@
 /** Formats the results of several runs: one line each and a total. */
 import chalk from 'chalk';
-import { headlineOf, isRed, standingOf, type ReportedRun, type Standing } from '../../report/outcome.ts';
+import { headlineOf, standingOf, type ReportedRun } from '../../report/outcome.ts';
+import { isRed, type Standing } from '../../report/test-case.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { printableLine } from '../../words/printable.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';

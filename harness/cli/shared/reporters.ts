@@ -3,12 +3,11 @@ import { appendFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { annotations, stepSummary } from '../../report/github.ts';
 import { junitXml } from '../../report/junit.ts';
-import type { ReportedRun } from '../../report/outcome.ts';
+import type { TestCase } from '../../report/test-case.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { tryWriting } from '../../store/try-writing.ts';
+import type { Reporter } from '../options/reporter-option.ts';
 import type { Output } from '../output.ts';
-
-export type Reporter = { readonly kind: 'junit'; readonly file: string } | { readonly kind: 'github' };
 
 /**
  * Checks before the first run that the report files are writable, creating their directories. Returns an error message
@@ -30,19 +29,19 @@ export function whyUnwritable(reporters: readonly Reporter[]): string | undefine
 /** Writes every report. GitHub annotations go to `out`. Throws on file system errors. */
 export function report(
   reporters: readonly Reporter[],
-  runs: readonly ReportedRun[],
+  cases: readonly TestCase[],
   started: Date,
   out: Output,
 ): void {
   for (const reporter of reporters) {
     if (reporter.kind === 'junit') {
       makeFolder(dirname(reporter.file));
-      writeFileSync(reporter.file, junitXml(runs, started));
+      writeFileSync(reporter.file, junitXml(cases, started));
       continue;
     }
-    out.commands(annotations(runs));
+    out.commands(annotations(cases));
     // GitHub Actions sets this variable for each step.
     const file = process.env['GITHUB_STEP_SUMMARY'];
-    if (file !== undefined && file !== '') appendFileSync(file, stepSummary(runs));
+    if (file !== undefined && file !== '') appendFileSync(file, stepSummary(cases));
   }
 }

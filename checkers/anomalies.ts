@@ -1,0 +1,47 @@
+/** The kinds of violation that a check reports, so that a known kind cannot hide a new one in the same run. */
+import { formatValue } from '../history/notation.ts';
+import type { Json } from '../history/op.ts';
+import { counted } from './listed.ts';
+
+export type Anomaly = {
+  /** The name of the violation, such as `lost element`. It is the same in every run that shows the violation. */
+  readonly kind: string;
+  /** A one-line description of its first occurrence. */
+  readonly summary: string;
+};
+
+/** Keeps the first anomaly of each kind. */
+export function firstOfEachKind(anomalies: Iterable<Anomaly>): readonly Anomaly[] {
+  const first = new Map<string, Anomaly>();
+  for (const anomaly of anomalies) if (!first.has(anomaly.kind)) first.set(anomaly.kind, anomaly);
+  return [...first.values()];
+}
+
+/** The kind of anomaly for each class of element that the checkers of sets and queues distinguish. */
+const ELEMENT_KINDS = {
+  lost: 'lost element',
+  stale: 'stale read',
+  phantom: 'phantom element',
+  unexpected: 'phantom element',
+  early: 'early element',
+  refused: 'dirty read',
+  duplicated: 'duplicate element',
+} as const;
+
+export type ElementClass = keyof typeof ELEMENT_KINDS;
+
+/** Describes `count` elements of a class, such as `3 lost elements (7)`. */
+export function elementAnomaly(name: ElementClass, count: number, example: Json): Anomaly {
+  return {
+    kind: ELEMENT_KINDS[name],
+    summary: `${counted(count, `${name} element`)} (${formatValue(example)})`,
+  };
+}
+
+/** Returns the members of an invalid result whose summary lists all its anomalies. */
+export function violatedBy(
+  anomalies: readonly Anomaly[],
+  separator = ', ',
+): { readonly verdict: 'invalid'; readonly summary: string; readonly anomalies: readonly Anomaly[] } {
+  return { verdict: 'invalid', summary: anomalies.map(({ summary }) => summary).join(separator), anomalies };
+}

@@ -1,0 +1,66 @@
+/**
+ * The logs of a node as the checkers read them. A program's output is in `output.log`. `node.log` has a copy of each line
+ * with its time, unless the output came too fast.
+ */
+
+/** A log, which can be read once. */
+export interface LogLines {
+  readonly node: string;
+  /** The file name, since a node may have several logs. */
+  readonly file: string;
+  readonly lines: Iterable<string>;
+}
+
+export const NODE_LOG = 'node.log';
+
+const MAX_TEXT = 400;
+const COPY = /^\{"time":[\d.]+,"incarnation":\d+,"event":"/;
+const NOT_COPIED = /"event":"(\[faultline: skipped |log-full")/;
+
+/** Returns the line of output that a record of `node.log` holds. Returns any other line unchanged. */
+export function outputIn(line: string): string {
+  if (!COPY.test(line) || !line.endsWith('"}')) return line;
+  const strings = stringsIn(line);
+  return strings.length === 1 ? strings[0]! : line;
+}
+
+/** Returns the top-level string values of a line that is a JSON object. */
+export function stringsIn(line: string): readonly string[] {
+  if (!line.startsWith('{')) return [];
+  try {
+    return Object.values(JSON.parse(line) as object).filter((value) => typeof value === 'string');
+  } catch {
+    return [];
+  }
+}
+
+/** Shortens a line and escapes its control characters, because the system under test must not control the terminal. */
+export function shownLine(line: string): string {
+  const text = line.length > MAX_TEXT ? `${line.slice(0, MAX_TEXT)}…` : line;
+  return text.replace(/[\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]/gu, (character) => {
+    const code = character.codePointAt(0)!;
+    return `\\u{${code.toString(16)}}`;
+  });
+}
+
+/** Returns whether a line of `output.log` marks the place of output that was removed. */
+export function isRemovalNotice(line: string): boolean {
+  return line.startsWith('[faultline: this file exceeded ');
+}
+
+/** Finds the nodes of which some output is in none of their logs, because it exceeded the size limit. */
+export class LostOutput {
+  readonly #copied = new Map<string, boolean>();
+  readonly #removed = new Set<string>();
+
+  push({ node, file }: LogLines, line: string): void {
+    if (file !== NODE_LOG) {
+      if (isRemovalNotice(line)) this.#removed.add(node);
+    } else if (NOT_COPIED.test(line)) this.#copied.set(node, false);
+    else if (!this.#copied.has(node) && COPY.test(line)) this.#copied.set(node, true);
+  }
+
+  get nodes(): readonly string[] {
+    return [...this.#removed].filter((node) => this.#copied.get(node) !== true);
+  }
+}

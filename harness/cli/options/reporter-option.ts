@@ -1,0 +1,19 @@
+/** The option `--reporter`. */
+import { InvalidArgumentError, Option } from 'commander';
+
+export type Reporter = { readonly kind: 'junit'; readonly file: string } | { readonly kind: 'github' };
+
+export function reporterOption(about: string): Option {
+  return new Option('--reporter <name>', `${about}; can be repeated`)
+    .argParser(collectReporter)
+    .default([], 'none');
+}
+
+/** Parses one `--reporter` value and appends it to the earlier ones. */
+function collectReporter(text: string, previous: readonly Reporter[] = []): readonly Reporter[] {
+  const [kind, ...rest] = text.split('=');
+  const file = rest.join('=');
+  if (kind === 'junit' && file !== '') return [...previous, { kind, file }];
+  if (text === 'github') return [...previous, { kind: 'github' }];
+  throw new InvalidArgumentError('expected junit=FILE or github');
+}

@@ -1,0 +1,39 @@
+/**
+ * A finding is one kind of anomaly, log template, assertion, crash or stall that a run showed. Every command decides its
+ * exit code from findings, and groups seeds by their signatures.
+ */
+
+export interface Finding {
+  /** The check that reported it, such as `linearizable` or `nodes`. */
+  readonly checker: string;
+  /** What went wrong, without the values, ids and times that vary between runs. */
+  readonly kind: string;
+  /** A one-line description of this occurrence. */
+  readonly summary: string;
+  /** The signatures that earlier releases gave to it, which files of known findings may still list. */
+  readonly aliases?: readonly string[] | undefined;
+}
+
+export function signatureOf({ checker, kind }: Pick<Finding, 'checker' | 'kind'>): string {
+  return `${checker}: ${kind}`;
+}
+
+/** Returns a signature as a YAML scalar, which can be pasted into a plan or a file of known findings. */
+export function quotedSignature(finding: Pick<Finding, 'checker' | 'kind'>): string {
+  return `'${signatureOf(finding).replaceAll("'", "''")}'`;
+}
+
+export function isListed(finding: Finding, signatures: ReadonlySet<string>): boolean {
+  return (
+    signatures.has(signatureOf(finding)) || (finding.aliases ?? []).some((alias) => signatures.has(alias))
+  );
+}
+
+/** Derives a kind from a summary, by removing its values, ids, counts and times. */
+export function kindOf(summary: string): string {
+  return summary
+    .replaceAll(/"(?:[^"\\]|\\.)*"/g, '…')
+    .replaceAll(/, and \d+ more.*$/gs, '')
+    .replaceAll(/\d+(?:[.,]\d+)*/g, '#')
+    .slice(0, 160);
+}
