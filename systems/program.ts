@@ -114,7 +114,7 @@ export interface ProgramEnv extends ClientEnv {
    * invocations already include it.
    */
   readonly prefix?: string;
-  /** For a running system: returns the IP addresses of a node's host, which servers may use in redirections. */
+  /** Returns a node's other addresses and host names, which servers may use in redirections. */
   resolved?(node: NodeId): readonly string[];
   /** The nodes of each kind. Empty if the run has no kinds. */
   readonly kinds?: NodesByKind;
@@ -227,6 +227,8 @@ export interface ProgramSystem extends SystemTraits {
   readonly program: Program;
   /** Set if the client can use nodes that are already running (`system.at`). */
   readonly attach?: {
+    /** The usual ports of the client's protocol, which the plan's `client.port` replaces. */
+    readonly ports?: readonly number[];
     /**
      * The names of the options that configure the client. Other options have no effect on a system that is already
      * running.

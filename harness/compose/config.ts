@@ -1,12 +1,15 @@
 /** Reads compose files with `docker compose config`, which applies variables, overrides and defaults without an engine. */
 import { spawnSync } from 'node:child_process';
 import { statSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { SetupError } from '../hosts/prepare.ts';
 import { shownSystem } from '../hosts/system.ts';
+import { envFileBeside } from './env-file.ts';
 
 const CANDIDATES = [['docker', 'compose'], ['docker-compose']];
 const TIMEOUT = 60_000;
 const MAX_OUTPUT = 64 * 2 ** 20;
+const WARNING = /level=warning|^WARN/;
 
 export interface ComposeConfig {
   /** The normalized project, in the long syntax of the Compose specification. */
@@ -14,10 +17,90 @@ export interface ComposeConfig {
   readonly warnings: readonly string[];
 }
 
+export interface Selection {
+  /** Selects these services and their dependencies. */
+  readonly services?: readonly string[];
+  readonly profiles?: readonly string[];
+}
+
 let found: readonly string[] | undefined;
 
-/** Returns the command that runs Compose on `files`. Throws `SetupError` if Compose is not installed. */
-export function composeCommand(files: readonly string[]): readonly string[] {
+/** Calls `use` with the command that runs Compose on `files`. Rejects with `SetupError` if Compose is not installed. */
+export async function withCompose<T>(
+  files: readonly string[],
+  use: (command: readonly string[]) => Promise<T>,
+): Promise<T> {
+  const envFile = envFileBeside(files[0]!);
+  try {
+    return await use([...composeProgram(), ...envFile.options, ...repeated('--file', files)]);
+  } finally {
+    envFile.remove();
+  }
+}
+
+/** Later files override earlier ones. Throws `SetupError`. */
+export function readConfig(
+  files: readonly string[],
+  { services = [], profiles = [] }: Selection,
+): ComposeConfig {
+  const options = [...repeated('--file', files), ...repeated('--profile', profiles)];
+  const { stdout, warnings } = config(files, [...options, 'config', '--format', 'json', '--', ...services]);
+  return { model: modelIn(stdout), warnings };
+}
+
+/** Returns the profiles that the files mention. Throws `SetupError`. */
+export function profilesOf(files: readonly string[]): readonly string[] {
+  return config(files, [...repeated('--file', files), 'config', '--profiles']).stdout.match(/\S+/g) ?? [];
+}
+
+/**
+ * Returns those of the variables that the environment or the project's `.env` sets. Compose evaluates them in a project
+ * of one service, so quoting, comments and nested variables mean exactly what they mean in the compose file.
+ */
+export function variablesOf(
+  files: readonly string[],
+  names: readonly string[],
+): { readonly [name: string]: string | undefined } {
+  if (names.length === 0) return {};
+  const environment = Object.fromEntries(names.map((name) => [name, null]));
+  const input = JSON.stringify({ name: 'variables', services: { reader: { image: 'none', environment } } });
+  const args = ['--project-directory', dirname(files[0]!), '--file', '-', 'config', '--format', 'json'];
+  const { services } = modelIn(config(files, args, input).stdout) as {
+    readonly services: { readonly reader: { readonly environment?: Record<string, string | null> } };
+  };
+  return Object.fromEntries(names.map((name) => [name, services.reader.environment?.[name] ?? undefined]));
+}
+
+function config(files: readonly string[], args: readonly string[], input?: string) {
+  const missing = files.find((file) => statSync(file, { throwIfNoEntry: false })?.isFile() !== true);
+  if (missing !== undefined) throw new SetupError(`there is no compose file ${shownSystem(missing)}`);
+  const program = composeProgram();
+  const envFile = envFileBeside(files[0]!);
+  const { status, stdout, stderr, error } = run([...program, ...envFile.options, ...args], input);
+  envFile.remove();
+  const lines = stderr.split('\n').filter((line) => line.trim() !== '');
+  const warnings = [...new Set(lines.filter((line) => WARNING.test(line)).flatMap(warningIn))];
+  if (status === 0) return { stdout, warnings };
+  const reason = error?.message ?? lines.filter((line) => !WARNING.test(line)).join(' ');
+  const causes = warnings.length === 0 ? '' : ` (${warnings.join('; ')})`;
+  throw new SetupError(`Compose cannot read ${files.map(shownSystem).join(' with ')}: ${reason}${causes}`);
+}
+
+/** Omits the warning about `version`, which most files get and which has no consequence. */
+function warningIn(line: string): readonly string[] {
+  const message = /msg="(.*)"/.exec(line)?.[1]?.replaceAll('\\"', '"') ?? line.replace(/^WARN\S*\s*/, '');
+  const variable = /The "?(\w+)"? variable is not set/.exec(message)?.[1];
+  if (variable !== undefined) return [`the variable ${variable} is not set, so it is empty`];
+  return /`version` is obsolete/.test(message) ? [] : [`Compose warns: ${message}`];
+}
+
+/** Compose doubles each `$`, so that its output can be read again as a compose file. */
+function modelIn(json: string): unknown {
+  return JSON.parse(json.replaceAll('$$', () => '$'));
+}
+
+/** Returns the command that runs Compose. Throws `SetupError` if it is not installed. */
+export function composeProgram(): readonly string[] {
   found ??= CANDIDATES.find((command) => {
     const { status, stdout } = run([...command, 'version', '--short']);
     // Some distributions report the version `dev`.
@@ -27,33 +110,20 @@ export function composeCommand(files: readonly string[]): readonly string[] {
     throw new SetupError(
       'reading a compose file needs Docker Compose 2 or later; neither `docker compose` nor `docker-compose` provides it',
     );
-  return [...found, ...files.flatMap((file) => ['--file', file])];
+  return found;
 }
 
-/** Later files override earlier ones. `services` selects services and their dependencies. Throws `SetupError`. */
-export function readConfig(files: readonly string[], services: readonly string[]): ComposeConfig {
-  const missing = files.find((file) => statSync(file, { throwIfNoEntry: false })?.isFile() !== true);
-  if (missing !== undefined) throw new SetupError(`there is no compose file ${shownSystem(missing)}`);
-  const command = [...composeCommand(files), 'config', '--format', 'json', '--', ...services];
-  const { status, stdout, stderr, error } = run(command);
-  const lines = stderr.split('\n').filter((line) => line.trim() !== '');
-  const isWarning = (line: string): boolean => /level=warning|^WARN/.test(line);
-  if (status !== 0) {
-    const reason = error?.message ?? lines.filter((line) => !isWarning(line)).join(' ');
-    throw new SetupError(`Compose cannot read ${files.map(shownSystem).join(' with ')}: ${reason}`);
-  }
-  const warnings = lines.filter((line) => isWarning(line) && line.includes('variable is not set'));
-  return {
-    // Compose doubles each `$`, so that its output can be read again as a compose file.
-    model: JSON.parse(stdout.replaceAll('$$', () => '$')),
-    warnings: [...new Set(warnings.map((line) => /The \\?"?(\w+)/.exec(line)?.[1]))].map(
-      (name) => `the variable ${name} is not set, so it is empty`,
-    ),
-  };
+function repeated(option: string, values: readonly string[]): readonly string[] {
+  return values.flatMap((value) => [option, value]);
 }
 
-function run([program = '', ...args]: readonly string[]) {
-  const result = spawnSync(program, args, { encoding: 'utf8', timeout: TIMEOUT, maxBuffer: MAX_OUTPUT });
+function run([program = '', ...args]: readonly string[], input = '') {
+  const result = spawnSync(program, args, {
+    encoding: 'utf8',
+    timeout: TIMEOUT,
+    maxBuffer: MAX_OUTPUT,
+    input,
+  });
   // The streams are null if the program could not be started.
   const [stdout, stderr] = [result.stdout as string | null, result.stderr as string | null];
   return { status: result.status, error: result.error, stdout: stdout ?? '', stderr: stderr ?? '' };

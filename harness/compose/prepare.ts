@@ -1,8 +1,8 @@
 /** Obtains the images of a plan before a run, and describes how each node and job is started from them. */
 import type { NodesByKind } from '../../systems/program.ts';
-import type { ImageSource } from '../hosts/containers/images.ts';
+import type { Image, ImageSource } from '../hosts/containers/images.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { composeCommand } from './config.ts';
+import { withCompose } from './config.ts';
 import { identitiesOf, launchOfImage, launchOfService, type Launch, type Launches } from './launches.ts';
 import { kindOf, readProject, type ProjectChoice, type Service } from './project.ts';
 
@@ -22,14 +22,13 @@ export async function launchesOfProject(
   const others = project.services.filter((service) => !jobs.includes(service));
   if (String(others.map(({ kind }) => kind).sort()) !== String(Object.keys(kinds).sort()))
     throw new SetupError('the services of the compose file have changed since the plan was loaded');
-  const compose = composeCommand([choice.compose].flat());
-  const built = project.services.filter(({ model }) => model['build'] !== undefined).map(({ name }) => name);
-  if (built.length > 0) await source.run(`building ${built.join(', ')}`, [...compose, 'build', ...built]);
+  const images = await withCompose([choice.compose].flat(), (compose) =>
+    imagesOf(project.services, compose, source),
+  );
   const active = project.services.map(({ kind }) => kind);
   const launches = new Map<Service, Launch>();
   for (const service of project.services) {
-    const pull = service.model['pull_policy'] === 'never' ? null : [...compose, 'pull', service.name];
-    const launch = launchOfService(service, await source.image(service.image, pull), kinds);
+    const launch = launchOfService(service, images.get(service)!, kinds);
     const [after = [], afterStart = []] = [launch.after, launch.afterStart].map((names) =>
       names.filter((name) => active.includes(name)),
     );
@@ -39,6 +38,22 @@ export async function launchesOfProject(
     Object.fromEntries(services.map((service) => [service.kind, launches.get(service)!]));
   const identities = others.flatMap((service) => identitiesOf(service, kinds[service.kind]!, project));
   return { nodes: byKind(others), jobs: byKind(jobs), identities: Object.fromEntries(identities) };
+}
+
+/** Builds the services that have `build`, and pulls the missing images of the others. */
+async function imagesOf(
+  services: readonly Service[],
+  compose: readonly string[],
+  source: ImageSource,
+): Promise<ReadonlyMap<Service, Image>> {
+  const built = services.filter(({ model }) => model['build'] !== undefined).map(({ name }) => name);
+  if (built.length > 0) await source.run(`building ${built.join(', ')}`, [...compose, 'build', ...built]);
+  const images = new Map<Service, Image>();
+  for (const service of services) {
+    const pull = service.model['pull_policy'] === 'never' ? null : [...compose, 'pull', service.name];
+    images.set(service, await source.image(service.image, pull));
+  }
+  return images;
 }
 
 /** Returns the services that run once: those that the plan lists, and those whose completion another service awaits. */

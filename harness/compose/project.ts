@@ -58,7 +58,7 @@ export interface ProjectChoice {
 /** Throws `SetupError` if Compose cannot read the files, or if they use a key that is refused. */
 export function readProject({ compose, services = [] }: ProjectChoice): Project {
   const files = [compose].flat();
-  const { model, warnings } = readConfig(files, [services].flat());
+  const { model, warnings } = readConfig(files, { services: [services].flat() });
   const project = projectOf(model);
   const override = overrideOf(files[0]!);
   const isForgotten = override !== undefined && files.length === 1;

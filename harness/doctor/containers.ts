@@ -1,5 +1,5 @@
 /** Checks what compose files and images need, and tries the sandbox inside a container where runs would use one. */
-import { composeCommand } from '../compose/config.ts';
+import { composeProgram } from '../compose/config.ts';
 import { findEngine } from '../hosts/containers/engine.ts';
 import { tryContainer } from '../hosts/sandbox/outer-container.ts';
 import { sandboxPlace } from '../hosts/sandbox/place.ts';
@@ -17,7 +17,7 @@ export async function containers(): Promise<readonly Finding[]> {
 function compose(): Finding {
   const name = 'compose';
   try {
-    return { name, state: 'ok', found: `\`${composeCommand([]).join(' ')}\` reads compose files` };
+    return { name, state: 'ok', found: `\`${composeProgram().join(' ')}\` reads compose files` };
   } catch (error) {
     const hint = 'install the Compose plugin of Docker, or the program docker-compose';
     return { name, state: 'poor', found: (error as Error).message, hint };

@@ -1,5 +1,6 @@
 /** Schema of the `system` fields for a system that is already running. */
 import { z } from 'zod';
+import { SERVICE_SETTING } from '../compose/login.ts';
 import { fields, text } from '../fields/fields.ts';
 import { ENDPOINT, VARIABLE } from '../hosts/attached/settings.ts';
 import { commandLine } from './command-line.ts';
@@ -8,7 +9,9 @@ const ADDRESS = 'an address such as db1.example or 10.0.0.1:2379';
 const SECRET = 'an environment variable such as "${DB_PASSWORD}", because the plan is saved with each run';
 const NAME = 'a node name made of letters, digits, "-" and "_"';
 
-const secret = z.string({ error: SECRET }).regex(VARIABLE, { error: SECRET });
+const secret = z
+  .string({ error: SECRET })
+  .regex(new RegExp(`${VARIABLE.source}|${SERVICE_SETTING.source}`), { error: SECRET });
 const file = text('the path of a PEM file');
 
 const commands = (placeholders: string, seen: string) =>
@@ -42,14 +45,18 @@ export const attachFields = {
     user: text('a user name')
       .optional()
       .describe('The user, or an environment variable such as `${DB_USER}`.'),
-    password: secret.optional().describe('The environment variable that holds the password.'),
+    password: secret
+      .optional()
+      .describe(
+        'The environment variable that holds the password. With `compose`, also a setting of a service, such as `${db:POSTGRES_PASSWORD}`.',
+      ),
     token: secret
       .optional()
       .describe('The environment variable that holds a bearer token for HTTP requests.'),
     header: text('a header name').optional().describe('Sends `token` as the value of this header instead.'),
   })
     .optional()
-    .describe('Credentials for the nodes in `at`, or for nodes that run from images.'),
+    .describe('Credentials that clients and probes send.'),
   tls: z
     .union(
       [

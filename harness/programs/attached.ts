@@ -2,7 +2,6 @@
 import type { Client } from '../../systems/contract.ts';
 import type { ProgramEnv, ProgramSystem } from '../../systems/program.ts';
 import { isSqlSystem, withSqlClient } from '../../systems/programs/sql/system.ts';
-import { redactorOf } from '../hosts/attached/secrets.ts';
 import type { Extension } from './extended.ts';
 import { definesClient } from './fields.ts';
 
@@ -14,9 +13,8 @@ export function withoutServers(system: ProgramSystem): ProgramSystem {
   return withSqlClient({ ...system.sql.server, program }, system.sql.client);
 }
 
-/** Puts the run's prefix before every key that clients send, and hides secrets in their errors. */
+/** Puts the run's prefix before every key that clients send. */
 export function withOwnData(system: ProgramSystem, fields: Extension): ProgramSystem {
-  const redact = redactorOf(fields);
   // The SQL client needs no key prefix, because it works in a schema that is named after the prefix.
   const prefixesKeys = !isSqlSystem(system) || definesClient(fields.client);
   const count = Object.keys(fields.at ?? {}).length;
@@ -31,12 +29,7 @@ export function withOwnData(system: ProgramSystem, fields: Extension): ProgramSy
           client.invoke(
             prefixesKeys ? { ...invocation, key: prefix + (invocation.key ?? '') } : invocation,
             timeout,
-            (completion) =>
-              done(
-                completion.error === undefined
-                  ? completion
-                  : Object.assign(completion, { error: redact(completion.error) }),
-              ),
+            done,
           ),
         ...(client.waited && { waited: () => client.waited!() }),
         close: () => client.close(),

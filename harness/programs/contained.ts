@@ -11,11 +11,14 @@ import type {
   ProgramSystem,
   RunOn,
 } from '../../systems/program.ts';
+import { SENTINEL_PORT } from '../../systems/programs/redis-sentinel/route.ts';
 import { isSqlSystem, withSqlClient } from '../../systems/programs/sql/system.ts';
 import { anonymousVolume, withMounts, type Launch, type Launches } from '../compose/launches.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { hasImages } from './container-fields.ts';
 import { fieldsOfKind, type NodeFields } from './extended-node.ts';
+import { acceptsConnections } from './probes.ts';
+import { sqlReadiness } from './sql-client.ts';
 
 /** The pause after a failed health check, in ms. A check may start a JVM. */
 const HEALTH_INTERVAL = 200;
@@ -37,15 +40,31 @@ export function inContainers(
   const change = (program: Program): Program =>
     fields.compose === undefined
       ? programInImages(program, fields, launches, isOwn)
-      : composedProgram(
-          program,
-          system.attach?.hooks ?? { ...(program.status && { status: program.status }) },
-          fields,
-          launches,
-        );
-  if (!isSqlSystem(system)) return { ...system, program: change(system.program) };
+      : composedProgram(program, hooksOf(system, program, fields), fields, launches);
+  if (!isSqlSystem(system)) return withSentinels({ ...system, program: change(system.program) }, fields);
   const { server, client } = system.sql;
   return withSqlClient({ ...server, program: change(server.program) }, client);
+}
+
+function hooksOf({ attach }: ProgramSystem, { status }: Program, { client }: NodeFields): Hooks {
+  const ready = sqlReadiness(client);
+  return attach?.hooks ?? (status ? { status } : { ...(ready && { ready }) });
+}
+
+/** The client of `redis-sentinel` expects the kinds `redis` and `sentinel`, but services can have any names. */
+function withSentinels(system: ProgramSystem, { client }: NodeFields): ProgramSystem {
+  if (client?.sentinels?.services === undefined) return system;
+  const services = [client.sentinels.services].flat();
+  const renamed = (env: ProgramEnv): ProgramEnv => ({
+    ...env,
+    kinds: { redis: env.nodes, sentinel: services.flatMap((name) => env.kinds?.[name] ?? name) },
+  });
+  const { program } = system;
+  return {
+    ...system,
+    program: { ...program, prepare: async (env, ...rest) => program.prepare?.(renamed(env), ...rest) },
+    createClient: (env, config) => system.createClient(renamed(env as ProgramEnv), config),
+  };
 }
 
 /** Returns `program` with the services of a compose file as its kinds. Of a built-in program, only probes remain. */
@@ -62,6 +81,7 @@ function composedProgram(
   const kinds = Object.entries(fields.kinds ?? {}).map(([name, { names = [], after = [] }]) => {
     const launch = launches?.nodes[name];
     const isServer = clientsTo?.some((to) => to === name || names.includes(to)) ?? true;
+    const isSentinel = [fields.client?.sentinels?.services].flat().includes(name);
     const kind: Kind = {
       ...(launch && nodeOf(launch, fieldsOfKind(fields, name), [...launch.entrypoint, ...launch.command])),
       ...(isServer && status && { status }),
@@ -70,6 +90,8 @@ function composedProgram(
       afterStart: launch?.afterStart ?? [],
       async ready(env, nodes, runOn) {
         await checkHealth(launch, nodes, runOn);
+        if (areAllStarted && isSentinel)
+          await Promise.all(nodes.map((node) => acceptsConnections(env.reach(node, SENTINEL_PORT))));
         return !(areAllStarted && isServer) || answers(hooks, env, nodes, runOn);
       },
     };

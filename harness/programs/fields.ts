@@ -73,10 +73,27 @@ const operation = fields({
 });
 export type HttpOperation = z.output<typeof operation>;
 
+const ports = z.union([count(1, 65_535), z.record(z.string(), count(1, 65_535))], {
+  error: 'a port, or a mapping of nodes or kinds to ports',
+});
+
 const client = fields({
   to: oneOrMore('a node or kind')
     .optional()
     .describe('The kinds or nodes that clients talk to. Defaults to all nodes.'),
+  port: ports
+    .optional()
+    .describe(
+      "The servers' port for a built-in or SQL client, or the port of each node or kind. Defaults to the protocol's usual port.",
+    ),
+  sentinels: fields({
+    services: oneOrMore('the name of a service')
+      .optional()
+      .describe('The services of `compose` that run Sentinels. Defaults to those of the servers.'),
+    port: ports.optional().describe("The Sentinels' port, or the port of each. Defaults to 26379."),
+  })
+    .optional()
+    .describe('Where the client of `redis-sentinel` finds the Sentinels.'),
   http: port
     .optional()
     .describe('Port of the HTTP server. Define each request in the field named after its operation.'),

@@ -23,8 +23,10 @@ export function portsOf(system: unknown): readonly number[] {
     ...text.matchAll(NAMED),
     ...[ASKED.exec(text)].filter((found) => found !== null),
   ]);
-  const sqlPort = memberOf(client, 'port') ?? dialectOf(client)?.login.port;
-  const asked = [...probedPorts([...described, ready]), memberOf(client, 'http'), sqlPort];
+  const given = [memberOf(client, 'port'), memberOf(memberOf(client, 'sentinels'), 'port')];
+  const sqlPort = typeof given[0] === 'number' ? undefined : dialectOf(client)?.login.port;
+  const clientPorts = given.flatMap((port) => (typeof port === 'object' ? Object.values(port ?? {}) : port));
+  const asked = [...probedPorts([...described, ready]), memberOf(client, 'http'), ...clientPorts, sqlPort];
   return [...new Set([...numbersIn(asked), ...named.map(([, port]) => Number(port))])];
 }
 

@@ -1,5 +1,7 @@
 /** Applies a plan's SQL fields to a system: adds the SQL client, or changes the client of a built-in SQL system. */
-import type { ProgramSystem } from '../../systems/program.ts';
+import type { Program, ProgramSystem } from '../../systems/program.ts';
+import { once } from '../../systems/programs/sql/database.ts';
+import { CONNECT_TIMEOUT } from '../../systems/programs/sql/servers.ts';
 import type { Dialect } from '../../systems/programs/sql/dialect.ts';
 import { mysql } from '../../systems/programs/sql/mysql/index.ts';
 import { postgres } from '../../systems/programs/sql/postgres/index.ts';
@@ -47,6 +49,19 @@ export function withPlanSql(system: ProgramSystem, { client, actions = {} }: Pro
   );
 }
 
+/** Returns a readiness check for the servers of a plan's SQL client: each must answer a query. */
+export function sqlReadiness(client: ClientFields | undefined): Program['ready'] {
+  const dialect = dialectOf(client);
+  if (client === undefined || dialect === undefined) return undefined;
+  const { login } = changed(defaultClient(dialect).settingsOf({}), client);
+  // The client creates a missing MySQL database later.
+  const probe = dialect === mysql ? { ...login, database: '' } : login;
+  return async (env, nodes) => {
+    await Promise.all(nodes.map((node) => once(dialect, env, node, probe, ['select 1'], CONNECT_TIMEOUT)));
+    return true;
+  };
+}
+
 function defaultClient(dialect: Dialect): SqlClient {
   const settings: Settings = {
     login: dialect.login,
@@ -68,7 +83,7 @@ function changed(settings: Settings, client: ClientFields): Settings {
   return {
     ...settings,
     login: {
-      port: client.port ?? login.port,
+      port: typeof client.port === 'number' ? client.port : login.port,
       user: client.user ?? login.user,
       password: client.password,
       database: client.database ?? login.database,

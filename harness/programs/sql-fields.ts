@@ -44,7 +44,6 @@ const STORE_STATEMENTS =
 /** The SQL client's fields, except `append`: the HTTP client has a field of that name, and defines it for both. */
 export const sqlFields = {
   sql: z.enum(DIALECTS).optional().describe('Selects the [SQL client](sql.md) and its protocol.'),
-  port: count(1, 65_535).optional().describe('Port of the SQL server. Defaults to 5432 or 3306.'),
   user: text('a user name').optional().describe('SQL user. Defaults to `postgres` or `root`.'),
   password: text('a password').optional().describe("The SQL user's password, which is saved with each run."),
   database: text('a database name')

@@ -9,6 +9,7 @@ import { inContainers } from './contained.ts';
 import { describedSystem, type ProgramSpec } from './described.ts';
 import { extendedSystem, type Extension } from './extended.ts';
 import { maelstromSystem } from './maelstrom/system.ts';
+import { withRedactedErrors } from './redacted-errors.ts';
 import { withPlanSql } from './sql-client.ts';
 
 interface NamedSystem {
@@ -22,8 +23,9 @@ interface NamedSystem {
 
 /** Returns the plan's system. Rejects with `SetupError` if it cannot be loaded. */
 export async function systemOf(named: NamedSystem): Promise<SystemTraits> {
-  const system = await withFields(named);
+  const base = await withFields(named);
   const fields = named.described ?? named.extension;
+  const system = fields?.login !== undefined && isProgram(base) ? withRedactedErrors(base, fields) : base;
   if (fields?.at !== undefined && isProgram(system)) return withOwnData(system, fields);
   const count = named.layout?.kinds?.flatMap(({ nodes }) => nodes).length;
   // The kinds determine the number of nodes, so exploration and shrinking must not vary it.

@@ -2,6 +2,8 @@
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
 import { securing } from '../hosts/attached/access.ts';
+import { redactorOf } from '../hosts/attached/secrets.ts';
+import { portResolver } from '../programs/client-ports.ts';
 import { diskPlanOf } from '../hosts/program/disk/disk-plan.ts';
 import { startProgramHost } from '../hosts/program/host.ts';
 import type { SandboxRun } from '../hosts/definition.ts';
@@ -38,11 +40,14 @@ async function startHost(
   if (!isProgram(system)) throw new Error(`${system.name} is not a program`);
   const { program, user, described, extension } = plan.system;
   const start = sandboxStartOf(plan);
+  const topology = planTopology(plan);
+  const portOf = portResolver(system, (described ?? extension)?.client, topology.kinds);
   if ('attach' in start)
     return start.attach({
       ...options,
       system,
-      topology: planTopology(plan),
+      topology,
+      portOf,
       settings: (described ?? extension)!,
     });
   const { onForeignConnection = () => undefined } = options;
@@ -55,7 +60,10 @@ async function startHost(
   return startProgramHost(backend, {
     ...options,
     system,
-    topology: planTopology(plan),
+    topology,
+    portOf,
+    aliasesOf: (node) => run.identities[node]?.aliases ?? [],
+    redact: redactorOf(described ?? extension ?? {}),
     upgrades: upgradesIn(run.faults),
     executable: program,
     bin: plan.system.bin,

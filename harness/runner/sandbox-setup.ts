@@ -1,5 +1,6 @@
 /** Prepares what a sandbox needs from a container engine: the images of the nodes, and its own container if it has one. */
 import type { Launches } from '../compose/launches.ts';
+import { resolvedLogin } from '../compose/login.ts';
 import { launchesOfImages, launchesOfProject } from '../compose/prepare.ts';
 import { findEngine } from '../hosts/containers/engine.ts';
 import { localImageCache } from '../hosts/containers/image-cache.ts';
@@ -13,7 +14,7 @@ import { hasImages, imagesOf } from '../programs/container-fields.ts';
 import type { RunOptions } from './running.ts';
 
 export interface SandboxSetup {
-  /** The plan for the sandbox, with `system.launches` if nodes run from images. */
+  /** The plan for the sandbox, with `system.launches` if nodes run from images. It may hold secrets: never store it. */
   readonly plan: Plan;
   /** Undefined if the sandbox runs directly on this machine. */
   readonly container: OuterContainer | undefined;
@@ -41,7 +42,15 @@ export async function setUpSandbox(plan: Plan, options: Options): Promise<Sandbo
   const images = new Map(containers.map(({ image, imageId }) => [image, imageId]));
   const programs = [...images].map(([name, version]) => ({ name, version, path: 'image' }));
   options.onEvent({ kind: 'programs', programs });
-  return { plan: { ...plan, system: { ...plan.system, launches } }, container };
+  return { plan: { ...plan, system: { ...withLogin(plan.system), launches } }, container };
+}
+
+/** Replaces the references in `login` that only the compose project can resolve. */
+function withLogin(system: Plan['system']): Plan['system'] {
+  const part = system.described === undefined ? 'extension' : 'described';
+  const { compose, services, login } = system[part]!;
+  if (compose === undefined || login === undefined) return system;
+  return { ...system, [part]: { ...system[part], login: resolvedLogin(login, { compose, services }) } };
 }
 
 async function launchesOf(

@@ -3,7 +3,7 @@
  * (`hosts/sandbox/enter.ts`). This module relays the child's events and forwards commands to the child.
  */
 import { appendFileSync } from 'node:fs';
-import { redactorOf, streamRedactorOf } from '../hosts/attached/secrets.ts';
+import { redactorOf, secretsInLogs, streamRedactorOf } from '../hosts/attached/secrets.ts';
 import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { withoutRedirections } from '../hosts/sandbox/environment.ts';
 import { MAX_OUTPUT } from '../hosts/os/output-limit.ts';
@@ -15,6 +15,7 @@ import { connect, errorFrom, type Peer, type SerializedError } from '../rpc.ts';
 import { describeFailure } from '../words/failure-cause.ts';
 import type { RunHandle } from './live.ts';
 import { startContainedSandbox } from './contained-sandbox.ts';
+import { redactLogs } from './redact-logs.ts';
 import type { Ending, Running, RunOptions } from './running.ts';
 import type { SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { startSandbox, type SandboxProcess } from './sandbox-process.ts';
@@ -35,7 +36,7 @@ export const inSandbox: Running = async (plan, folder, options) => {
     appendFileSync(folder.history, '');
     return { interrupted: true, seen: undefined };
   }
-  const fields = plan.system.described ?? plan.system.extension ?? {};
+  const fields = sandbox.plan.system.described ?? sandbox.plan.system.extension ?? {};
   const redact = redactorOf(fields);
   const output = captureOutput(sandbox, folder.clientLog, () => streamRedactorOf(fields));
   let ending: Ending | undefined;
@@ -78,6 +79,7 @@ export const inSandbox: Running = async (plan, folder, options) => {
   signal.removeEventListener('abort', end);
   clearTimeout(endTimer);
   peer.close(new Error('the sandbox has ended'));
+  redactLogs(folder.path, secretsInLogs(fields));
   if (reason !== undefined) {
     const advice = hosts[plan.host].runs === 'maelstrom' ? 'run it without lockstep' : 'use --host netns';
     return {

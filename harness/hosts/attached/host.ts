@@ -30,6 +30,8 @@ export interface AttachOptions extends Omit<HostOptions, 'system' | 'bugs'> {
   readonly system: ProgramSystem;
   readonly topology: Topology;
   readonly settings: AttachSettings;
+  /** Returns the port that replaces a client's usual port on a node. */
+  readonly portOf?: (node: NodeId, usual: number) => number;
 }
 
 /** Resolves when every node answers and the plan's preparation is done. */
@@ -58,7 +60,8 @@ class AttachedHost implements Host {
     this.nodes = options.nodes;
     this.groups = options.topology.groups;
     this.#options = options;
-    this.#reach = accessOf(options.settings);
+    const access = accessOf(options.settings);
+    this.#reach = (node, port) => access(node, options.portOf?.(node, port) ?? port);
     this.#redact = redactorOf(options.settings);
     this.#faults = new CommandFaults(options.position ?? (() => ({ index: 0, time: 0 })));
   }

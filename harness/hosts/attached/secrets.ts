@@ -1,7 +1,7 @@
 /** Hides the password and the token of a running system in text. */
 import { VARIABLE, type AttachSettings } from './settings.ts';
 
-type Login = Pick<AttachSettings, 'login'>;
+type Login = Pick<AttachSettings, 'login'> & { readonly kinds?: object | undefined };
 
 const HIDDEN = '***';
 /** Where a long error message was shortened. */
@@ -37,8 +37,13 @@ export function streamRedactorOf(settings: Login): (chunk: string) => string {
   };
 }
 
+/** Returns the texts to hide in nodes' logs. Omits very short ones, which occur in any output. */
+export function secretsInLogs(settings: Login): readonly string[] {
+  return formsOf(settings).filter((form) => form.length > MIN_PIECE);
+}
+
 /** Returns the secrets in every form in which they are sent or printed, longest first. */
-function formsOf({ login = {} }: Login): readonly string[] {
+function formsOf({ login = {}, kinds }: Login): readonly string[] {
   const valueOf = (text = ''): string => text.replace(VARIABLE, (_, name: string) => process.env[name] ?? '');
   const base64 = (text: string): string => Buffer.from(text).toString('base64');
   const password = valueOf(login.password);
@@ -49,7 +54,11 @@ function formsOf({ login = {} }: Login): readonly string[] {
     encodeURIComponent(secret),
   ]);
   if (password !== '') forms.push(base64(`${valueOf(login.user)}:${password}`));
-  return [...new Set(forms)].filter((form) => form !== '').sort((a, b) => b.length - a.length);
+  // Compose files often use the name of the user or of a service as the password. The plan shows those names anyway.
+  const names = kinds === undefined ? [] : [login.user, ...Object.keys(kinds)];
+  return [...new Set(forms)]
+    .filter((form) => form !== '' && !names.includes(form))
+    .sort((a, b) => b.length - a.length);
 }
 
 function longest(forms: readonly string[], lengthOf: (form: string) => number): number {

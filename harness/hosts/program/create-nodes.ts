@@ -60,6 +60,7 @@ export async function createNodes(
       logs,
       onLine: (line) => onLine(id, line),
       onEnd,
+      redact: hostOptions.redact,
     });
     // The executable's name may contain a placeholder, so the name is known only once the node exists.
     const name = executable === undefined ? undefined : own.command?.(node.about).argv[0];

@@ -296,7 +296,7 @@ class ProgramHost implements Host {
   #env(seed: number, by: 'clients' | 'harness'): ProgramEnv {
     const draw = uniform(seed);
     const { nodes } = this;
-    const { secure = (address: Address): Address => address } = this.#options;
+    const { secure = (address: Address): Address => address, portOf, aliasesOf } = this.#options;
     return {
       nodes,
       now: () => performance.now(),
@@ -308,7 +308,8 @@ class ProgramHost implements Host {
       kinds: this.#topology.kinds,
       describe: (node) => this.#node(node).about,
       versionOf: (node) => this.#node(node).release.version,
-      reach: (node, port) => secure(this.#backend.reach(node, port, by), node),
+      ...(aliasesOf && { resolved: aliasesOf }),
+      reach: (node, port) => secure(this.#backend.reach(node, portOf?.(node, port) ?? port, by), node),
     };
   }
 

@@ -45,6 +45,8 @@ export interface ProgramNodeOptions {
   readonly onLine: (line: string) => void;
   /** Called when the program ends without the host asking it to. */
   readonly onEnd: (event: HostEvent) => void;
+  /** Hides the plan's secrets in the output that explains an exit. */
+  readonly redact?: ((text: string) => string) | undefined;
 }
 
 export class ProgramNode {
@@ -135,6 +137,7 @@ export class ProgramNode {
     return this.#life.change(async () => {
       this.#life.checkStartable();
       const { program, about } = this;
+      const { redact } = this.#options;
       await this.#writeFiles(program.files?.(about) ?? {});
       await this.clockAndDisk.beforeStart();
       await this.container?.files.mount();
@@ -143,7 +146,9 @@ export class ProgramNode {
       this.#life.start((incarnation, ended) => {
         const onEnd = (reason: string | undefined): void =>
           ended(
-            reason === undefined ? undefined : { state: this.#endedBy(), reason: this.#withHint(reason) },
+            reason === undefined
+              ? undefined
+              : { state: this.#endedBy(), reason: this.#withHint(redact?.(reason) ?? reason) },
           );
         const { place } = this.#options;
         const { processes } = program;

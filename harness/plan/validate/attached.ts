@@ -7,7 +7,6 @@ import { definesClient, describesProgram, FUNCTIONS } from '../../programs/field
 import { optionValue } from '../option-value.ts';
 import { checkPlaceholders, entriesOf } from '../placeholders.ts';
 
-const ONLY_WITH_AT = ['login', 'tls', 'faults'];
 const FOR_STARTING =
   'command processes kinds names args program bin files setup stop user version ports marks protocol'.split(
     ' ',
@@ -23,7 +22,11 @@ export function checkAttached(data: unknown, named: SystemEntry | undefined): Di
   const given = (fields: readonly string[]): string[] =>
     fields.filter((field) => own(system, field) !== undefined);
   if (own(system, 'at') === undefined)
-    return given(hasImages(system) ? ['faults'] : ONLY_WITH_AT).flatMap((field) =>
+    return given([
+      'faults',
+      ...(hasImages(system) ? [] : ['tls']),
+      ...(own(system, 'protocol') === undefined ? [] : ['login']),
+    ]).flatMap((field) =>
       mistake(
         ['system', field],
         `${quoted(field)} applies only to a running system`,

@@ -16,6 +16,7 @@ const KINDS = ['http', 'module', 'program', 'sql'];
 const APPLIES_TO: { readonly [field: string]: readonly string[] } = {
   ...Object.fromEntries([...FUNCTIONS, 'requests', 'refused', 'headers'].map((field) => [field, ['http']])),
   ...Object.fromEntries(Object.keys(sqlFields).map((field) => [field, ['sql']])),
+  port: ['sql'],
   append: ['http', 'sql'],
   clients: ['program'],
   options: ['module', 'program'],

@@ -3,6 +3,7 @@ import { NODE_WORDS } from '../../programs/template-vars.ts';
 import { definesClient, describesProgram, programFields } from '../../programs/fields.ts';
 import type { SystemEntry } from '../../fields/catalogue.ts';
 import { checkClient } from './client.ts';
+import { checkEndpoints } from './endpoints.ts';
 import { checkKinds } from './kinds.ts';
 import { checkAction, checkPattern, checkProbe, checkReady, checkStatus } from './probes.ts';
 import { own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
@@ -43,6 +44,7 @@ export function checkProgram(system: unknown, known: SystemEntry | undefined): D
       ...checkPlaceholders(['system', 'kinds', name, 'args'], own(kind, 'args'), words),
     ]),
     ...checkKinds(system, known),
+    ...checkEndpoints(system, known),
     ...lists.flatMap(([name, list]) =>
       checkPlaceholders(['system', 'lists', name, 'each'], own(list, 'each'), NODE_WORDS),
     ),
@@ -83,12 +85,14 @@ function checkOwnClient(client: unknown, { dialect }: SystemEntry): Diagnostic[]
   if (typeof client !== 'object' || client === null) return [];
   if (dialect !== undefined) return checkClient({ ...client, sql: dialect });
   return Object.keys(client)
-    .filter((field) => field !== 'to')
+    .filter((field) => !['to', 'port', 'sentinels'].includes(field))
     .map((field) => ({
       path: ['system', 'client', field],
       at: 'name',
       message: `${quoted(field)} does not apply to the system's own client`,
-      hint: 'replace the client with `http`, `module` or `program`, or use `system.options`',
+      hint: ['user', 'password'].includes(field)
+        ? 'use `system.login`'
+        : 'replace the client with `http`, `module` or `program`, or use `system.options`',
     }));
 }
 

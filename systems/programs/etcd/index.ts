@@ -30,7 +30,11 @@ export const system: ProgramSystem = {
   bugs: {},
   // These operations are unsafe on a running cluster, because the workload `watch` compacts the whole cluster's
   // history.
-  attach: { options: ['reads', 'requests', 'locks'], unsafe: ['batch', 'trim', 'open', 'poll', 'close'] },
+  attach: {
+    ports: [CLIENT_PORT],
+    options: ['reads', 'requests', 'locks'],
+    unsafe: ['batch', 'trim', 'open', 'poll', 'close'],
+  },
   options: {
     reads: {
       about: 'serializable: the member serves reads from its local state, which may be stale',

@@ -5,7 +5,7 @@
 import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv, ProgramNode } from '../../program.ts';
 import { once } from '../sql/database.ts';
-import { mysql } from '../sql/mysql/index.ts';
+import { mysql, PROBE_LOGIN } from '../sql/mysql/index.ts';
 import {
   CLIENT_OPTIONS,
   ineffectiveSqlOptions,
@@ -44,7 +44,7 @@ const server: Server = {
   leaderRole: 'synced',
   nodes: { default: 3, min: 1, max: 9 },
   bugs: {},
-  attach: { options: [...CLIENT_OPTIONS, 'syncWait'] },
+  attach: { ports: [mysql.login.port], options: [...CLIENT_OPTIONS, 'syncWait'] },
   options: {
     syncWait: {
       about: 'wsrep_sync_wait: a node applies all earlier commits before it responds',
@@ -149,7 +149,7 @@ function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNod
 }
 
 async function variablesOf(env: ProgramEnv, node: NodeId): Promise<ReadonlyMap<unknown, unknown>> {
-  const { rows = [] } = await once(mysql, env, node, mysql.login, [`show status like 'wsrep%'`], TIMEOUT_MS);
+  const { rows = [] } = await once(mysql, env, node, PROBE_LOGIN, [`show status like 'wsrep%'`], TIMEOUT_MS);
   return new Map(rows.map((row) => [row['Variable_name'], row['Value']]));
 }
 

@@ -29,6 +29,7 @@ export const system: ProgramSystem = {
   objects: { add: ['set', 'counter'], read: ['set', 'counter', 'kv', 'text'] },
   bugs: {},
   attach: {
+    ports: [PORT],
     options: ['readConcern', 'writeConcern', 'retries', 'socketTimeout'],
     hooks: { status: statusOf, prepare: (env) => createCollections(env, PRIMARY_TIMEOUT) },
   },

@@ -26,7 +26,7 @@ const server: Server = {
   leaderRole: 'primary',
   nodes: { default: 1, min: 1, max: 5 },
   bugs: {},
-  attach: { options: [...CLIENT_OPTIONS, 'reads'] },
+  attach: { ports: [mysql.login.port], options: [...CLIENT_OPTIONS, 'reads'] },
   options: {
     replication: {
       about: 'sync: semisynchronous; a commit waits, without a timeout, until a standby has received it',

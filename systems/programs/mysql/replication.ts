@@ -4,7 +4,7 @@ import type { ProgramEnv, RunOn } from '../../program.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { once } from '../sql/database.ts';
 import type { Row } from '../sql/dialect.ts';
-import { mysql } from '../sql/mysql/index.ts';
+import { mysql, PROBE_LOGIN } from '../sql/mysql/index.ts';
 import { isMariaDb, ROLE_FILE, SOURCE_FILE } from './server.ts';
 
 /** Timeout of a probe, and of a change of replication, ms. */
@@ -17,7 +17,7 @@ export async function rowsOf(
   text: string,
   timeout = PROBE_TIMEOUT,
 ): Promise<readonly Row[]> {
-  return (await once(mysql, env, node, mysql.login, [text], timeout)).rows ?? [];
+  return (await once(mysql, env, node, PROBE_LOGIN, [text], timeout)).rows ?? [];
 }
 
 /** MySQL 8.0.23 renamed the replication statements, and 8.4 removed the old names. */

@@ -37,7 +37,7 @@ const server: Server = {
   leaderRole: 'primary',
   nodes: { default: 2, min: 1, max: 5 },
   bugs: {},
-  attach: { options: [...CLIENT_OPTIONS, 'reads', 'cancelAfter'] },
+  attach: { ports: [POSTGRES_PORT], options: [...CLIENT_OPTIONS, 'reads', 'cancelAfter'] },
   options: {
     replication: {
       about: 'sync: a commit waits until a standby has it on its disk',

@@ -4,7 +4,7 @@ import type { ProgramEnv } from '../../program.ts';
 import { amqp, type AmqpConnection } from './driver.ts';
 
 export const AMQP_PORT = 5672;
-const TLS_PORT = 5671;
+export const TLS_PORT = 5671;
 /** Heartbeat interval in seconds. The broker drops a connection that is silent for two intervals. */
 const HEARTBEAT = 2;
 /** Socket timeout during the connection handshake, in ms. */

@@ -8,7 +8,7 @@ import type { ProgramEnv, ProgramNode, ProgramSystem, RunOn } from '../../progra
 import { clientOf } from '../kit/client.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { RabbitAdapter } from './client.ts';
-import { AMQP_PORT, connected, end } from './connection.ts';
+import { AMQP_PORT, connected, end, TLS_PORT } from './connection.ts';
 import { amqp } from './driver.ts';
 
 /** Directory of the real executables. Those in PATH are wrappers that switch user and directory. */
@@ -29,7 +29,7 @@ export const system: ProgramSystem = {
   operations: ['enqueue', 'dequeue'],
   bugs: {},
   // Only a command on a broker can tell which node leads a queue.
-  attach: { options: ['queues'], hooks: { ready: acceptLogins } },
+  attach: { ports: [AMQP_PORT, TLS_PORT], options: ['queues'], hooks: { ready: acceptLogins } },
   options: {
     queues: {
       about: 'quorum: replicated with Raft; mirrored: classic mirrored queues (before 4.0)',

@@ -39,7 +39,7 @@ export const system: ProgramSystem = {
   operations: OPERATIONS,
   objects: STORE_OBJECTS,
   bugs: {},
-  attach: { options: ['commands', 'sets', 'wait'] },
+  attach: { ports: [REDIS_PORT], options: ['commands', 'sets', 'wait'] },
   options: {
     nodeTimeout: {
       about: 'time after which an unreachable master is replaced by its replica',

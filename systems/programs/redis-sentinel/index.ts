@@ -34,6 +34,7 @@ export const system: ProgramSystem = {
   objects: STORE_OBJECTS,
   bugs: {},
   attach: {
+    ports: [REDIS_PORT],
     options: ['commands', 'sets', 'wait', 'group'],
     hooks: { status: statusOf, prepare: checkSentinels },
   },
@@ -176,9 +177,9 @@ function sentinelConf(node: ProgramNode): string {
 /** Without a Sentinel, clients would read from replicas and seem to find stale reads. */
 async function checkSentinels(env: ProgramEnv, _: unknown, options: OptionValues): Promise<void> {
   const group = String(options['group']);
-  const masters = await Promise.all(env.nodes.map((node) => masterNamedBy(env, node, group)));
+  const masters = await Promise.all(running('sentinel', env).map((node) => masterNamedBy(env, node, group)));
   if (masters.every((master) => master === undefined))
     throw new Error(
-      `no Sentinel names a node in \`at\` as the master of "${group}"; set the option \`group\`, and list hosts without ports (Sentinels must use port ${SENTINEL_PORT})`,
+      `no Sentinel names one of the servers as the master of "${group}"; check the option \`group\` and \`client.sentinels\`, and list hosts in \`at\` without ports`,
     );
 }

@@ -20,7 +20,7 @@ export const system: ProgramSystem = {
   operations: OPERATIONS,
   objects: STORE_OBJECTS,
   bugs: {},
-  attach: { options: ['commands', 'sets', 'waitaof'] },
+  attach: { ports: [REDIS_PORT], options: ['commands', 'sets', 'waitaof'] },
   options: {
     appendfsync: {
       about: 'when its log is synced; only `always` keeps all acknowledged writes when the power fails',

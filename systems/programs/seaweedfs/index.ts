@@ -27,7 +27,12 @@ export const system: ProgramSystem = {
   operations: ['get', 'put', 'delete', 'add', 'read'],
   objects: { add: ['set'], read: ['set'] },
   bugs: {},
-  attach: { options: ['fsync'], hooks: { ready: answers(FILER_PORT, '/healthz') }, takesToken: true },
+  attach: {
+    ports: [FILER_PORT],
+    options: ['fsync'],
+    hooks: { ready: answers(FILER_PORT, '/healthz') },
+    takesToken: true,
+  },
   options: {
     replication: {
       about: 'the replica placement; the last digit is the number of additional copies',

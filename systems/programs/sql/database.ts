@@ -68,6 +68,7 @@ export class Database {
 
   /** Creates the schema and leaves out the forms that the server does not support. */
   async setUp(env: ProgramEnv): Promise<void> {
+    if (env.prefix === undefined && this.dialect.name === 'mysql') await this.#createDatabase(env);
     const node = await this.writer(env);
     if (env.prefix !== undefined) {
       await this.once(env, node, [`create schema ${env.prefix}`]);
@@ -82,6 +83,19 @@ export class Database {
     this.schema = schema;
     // The output of the sandbox process goes to clients.log.
     for (const line of unsupported) process.stderr.write(`left out the form ${line}\n`);
+  }
+
+  /** Creates MySQL's database if it is missing, as `test` is in the official images. */
+  async #createDatabase(env: ProgramEnv): Promise<void> {
+    const { login } = this.settings;
+    const server = new Database(this.dialect, { ...this.settings, login: { ...login, database: '' } });
+    const node = await server.writer(env);
+    try {
+      await this.once(env, node, []);
+    } catch (error) {
+      if (this.dialect.codeOf(error) !== 'ER_BAD_DB_ERROR') throw error;
+      await server.once(env, node, [`create database \`${login.database.replaceAll('`', '``')}\``]);
+    }
   }
 
   /** Returns the statements for a new connection, with one of the selected settings. */

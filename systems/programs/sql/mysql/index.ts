@@ -67,6 +67,9 @@ export const mysql: Dialect = {
   conflicts: ['ER_LOCK_DEADLOCK', 'ER_LOCK_WAIT_TIMEOUT', 'ER_CHECKREAD'],
 };
 
+/** Selects no database, because a server that Faultline has not set up may lack the default one. */
+export const PROBE_LOGIN: Login = { ...mysql.login, database: '' };
+
 async function connect(
   address: Address,
   { user, password, database, schema }: Login,

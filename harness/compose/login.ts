@@ -1,0 +1,32 @@
+/** Resolves the references in the `login` of a compose plan, so that the plan itself holds no secret. */
+import { VARIABLE } from '../hosts/attached/settings.ts';
+import { SetupError } from '../hosts/prepare.ts';
+import { variablesOf } from './config.ts';
+import { cachedProject, kindOf, type ProjectChoice } from './project.ts';
+import { settingOf } from './settings.ts';
+
+/** A reference to a setting of a service, such as `${db:POSTGRES_PASSWORD}` or `${cache:requirepass}`. */
+export const SERVICE_SETTING = /^\$\{([\w.-]+):([A-Za-z][\w.-]*)\}$/;
+
+type Login = { readonly [field: string]: string | undefined };
+
+/** Returns `login` with the values of services' settings and of variables from `.env`. Throws `SetupError`. */
+export function resolvedLogin(login: Login, choice: ProjectChoice): Login {
+  const valueOf = (field: string, text: string): string => {
+    const variable = VARIABLE.exec(text)?.[1];
+    if (variable !== undefined)
+      return process.env[variable]
+        ? text
+        : variablesOf([choice.compose].flat(), [variable])[variable] || text;
+    const [, name, setting = ''] = SERVICE_SETTING.exec(text) ?? [];
+    if (name === undefined) return text;
+    const service = cachedProject(choice).services.find(({ kind }) => kind === kindOf(name));
+    if (service === undefined) throw new SetupError(`system.login.${field}: no service is named ${name}`);
+    const value = settingOf(service, setting);
+    if (value) return value;
+    throw new SetupError(
+      `system.login.${field}: service ${name} has no value for ${setting} in its variables, its command or its mounted files`,
+    );
+  };
+  return Object.fromEntries(Object.entries(login).map(([field, text = '']) => [field, valueOf(field, text)]));
+}

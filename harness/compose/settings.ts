@@ -1,0 +1,122 @@
+/** Looks up how a service is configured: by a variable, a command-line option or a line of a mounted file. */
+import { readdirSync, statSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { readTextFile } from '../text-file.ts';
+import type { Service } from './project.ts';
+
+/** A larger file is data, not configuration. */
+const MAX_FILE = 256 * 1024;
+const SHELL = /^(ba|da|a|z)?sh$/;
+const CONFIGURATION = /\.(conf|cnf|cfg|ini|ya?ml|toml|properties)$/;
+const WORD = /(?:[^\s"'\\;&|<>()]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')+/gs;
+
+/**
+ * Returns the value of a setting. A name in capitals is a variable, which `NAME_FILE` may replace. Any other name is an
+ * option, as in `--port 1` or `--port=1`, or else starts a line of a configuration file, as in `port 1` or `port = 1`.
+ */
+export function settingOf(service: Service, name: string): string | undefined {
+  const { environment } = service.model;
+  if (name === name.toUpperCase()) {
+    const file = environment[`${name}_FILE`];
+    return environment[name] || (file ? mountedText(service, file)?.replace(/\n+$/, '') : undefined);
+  }
+  // MySQL and others treat `-` and `_` in names alike.
+  const pattern = name.replaceAll(/[^\w -]/g, '\\$&').replaceAll(/[-_]/g, '[-_]');
+  const words = wordsOf(service);
+  const option = new RegExp(`^(?:--?${pattern}(?:[= ](.*))?|${pattern}=(.*))$`, 's');
+  const index = words.findLastIndex((word) => option.test(word));
+  if (index >= 0) {
+    const [, attached, assigned] = option.exec(words[index]!)!;
+    const next = words[index + 1] ?? '';
+    return attached ?? assigned ?? (next.startsWith('--') ? '' : next);
+  }
+  const line = new RegExp(`^[ \\t]*${pattern}(?:[ \\t]*[=:][ \\t]*|[ \\t]+|$)(.*?)[ \\t]*$`, 'gim');
+  const value = [...configurationOf(service).matchAll(line)].at(-1)?.[1];
+  return value?.replace(/^(["'])(.*)\1$/, '$2');
+}
+
+/**
+ * Returns the words of the entrypoint and the command. Shell scripts among them are split, with the service's variables
+ * expanded. So are variables that hold options, such as `REDIS_ARGS`.
+ */
+export function wordsOf(service: Service): readonly string[] {
+  const { entrypoint, command, environment } = service.model;
+  const argv = [...(entrypoint ?? []), ...(command ?? [])];
+  const hasShell = argv.some((word) => SHELL.test(posix.basename(word)));
+  const options = Object.entries(environment).flatMap(([name, value]) =>
+    /_(ARGS|FLAGS)$/.test(name) && value ? shellWords(value, service) : [],
+  );
+  return [...argv.flatMap((word) => (hasShell ? shellWords(word, service) : word)), ...options];
+}
+
+/** Returns the command, the variables' values, and the mounted scripts and configuration files that the service uses. */
+export function textOf(service: Service): string {
+  const named = wordsOf(service).flatMap((word) => mountedText(service, word) ?? []);
+  const scripts = filesIn(service, (target) => target.startsWith('/docker-entrypoint-initdb.d'));
+  const values = Object.values(service.model.environment);
+  return [wordsOf(service).join(' '), ...values, ...named, ...scripts, configurationOf(service)].join('\n');
+}
+
+/** Returns the configuration files that the command names or, if it names none, those that are mounted. */
+function configurationOf(service: Service): string {
+  const paths = wordsOf(service).map((word) => word.replace(/^--?[\w.-]+=/, ''));
+  const named = [...new Set(paths.filter((path) => CONFIGURATION.test(path)))];
+  const texts = named.flatMap((path) => mountedText(service, path) ?? []);
+  if (texts.length > 0) return texts.join('\n');
+  // The official images of Redis read no file unless the command names it.
+  const isUnread = (target: string): boolean =>
+    /^(\/usr\/local)?\/etc\/(redis|valkey)/.test(target) && service.model['build'] === undefined;
+  return filesIn(service, (target) => CONFIGURATION.test(target) && !isUnread(target)).join('\n');
+}
+
+/** Returns the contents of the mounted files, and of the files directly in mounted folders, whose paths are wanted. */
+function filesIn(service: Service, isWanted: (target: string) => boolean): readonly string[] {
+  const targets = service.mounts.flatMap((mount) => {
+    const names = mount.type === 'bind' ? orNothing(() => readdirSync(mount.source)) : undefined;
+    return names?.map((name) => posix.join(mount.target, name)) ?? mount.target;
+  });
+  return targets.filter(isWanted).flatMap((target) => mountedText(service, target) ?? []);
+}
+
+/** Returns the text of a file in the container, if a bind mount, config or secret supplies it. */
+function mountedText({ mounts, model }: Service, path: string): string | undefined {
+  const target = posix.resolve(model.working_dir ?? '/', path);
+  const [mount] = mounts
+    .filter((one) => target === one.target || target.startsWith(`${one.target}/`))
+    .sort((a, b) => b.target.length - a.target.length);
+  if (mount?.type === 'text') return mount.text;
+  if (mount?.type !== 'bind') return undefined;
+  const file = join(mount.source, target.slice(mount.target.length));
+  return orNothing(() => {
+    const stat = statSync(file);
+    return stat.isFile() && stat.size <= MAX_FILE ? readTextFile(file) : undefined;
+  });
+}
+
+function shellWords(script: string, service: Service): readonly string[] {
+  const { environment } = service.model;
+  const expand = (text: string): string =>
+    text.replaceAll(
+      /\\(.)|\$(?:(\w+)|\{(\w+)(?::?-([^}]*))?\})|\$\((?:cat|<) *([^\s)]+)\)/gs,
+      (all, escaped?: string, name?: string, braced?: string, fallback?: string, file?: string) =>
+        escaped ??
+        (file === undefined
+          ? (environment[name ?? braced!] ?? fallback ?? all)
+          : (mountedText(service, file)?.trimEnd() ?? all)),
+    );
+  return (script.replaceAll('\\\n', ' ').match(WORD) ?? []).map((word) =>
+    word.replaceAll(
+      /'([^']*)'|"((?:[^"\\]|\\.)*)"|((?:[^"'\\]|\\.)+)/gs,
+      (_, literal?: string, quoted?: string, bare?: string) => literal ?? expand(quoted ?? bare!),
+    ),
+  );
+}
+
+/** A mounted path may be missing, unreadable or binary. */
+function orNothing<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
