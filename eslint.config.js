@@ -6,7 +6,7 @@ const SYNTAX = [
     message: 'Private members are #name.',
   },
   {
-    // The bundled CLI and the exported package each load their own copy of a module.
+    // A user's module may import another installation than the one that runs it.
     selector: 'ExportNamedDeclaration VariableDeclarator > CallExpression[callee.name="Symbol"]',
     message: 'An exported symbol must be the same in every copy of its module: use Symbol.for().',
   },

@@ -16,7 +16,8 @@ install() {
   fi
 }
 
-(install from-git "git+file://$PWD/faultline.git" && npx faultline --version)
+(install from-git "git+file://$PWD/faultline.git" && npx faultline --version &&
+  ls node_modules/faultline/dist/types/index.d.ts)
 install project "$(ls "$PWD"/faultline-*.tgz)"
 
 npx faultline list plans >plans.txt

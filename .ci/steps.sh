@@ -138,15 +138,16 @@ step waits correct 'correct systems are valid on processes' correct_plans
 step waits seeds 'other seeds of the main job' other_seeds
 step waits bugs 'seeded bugs are found on processes' seeded_bugs
 
-if [ -d ../shared/release ]; then
-  shared=$PWD/../shared
-  step waits release 'what worked in earlier releases still works' bash "$shared/release/try.sh"
-  step waits maelstrom "a correct and a wrong node for each of Maelstrom's workloads" maelstrom
-  step computes inputs 'histories as people bring them' bash "$shared/inputs/try.sh"
-  step waits learners 'correct Maelstrom nodes with unusual habits' bash "$shared/learners/try.sh"
-  step waits guards 'mistakes and misbehaving programs get the right verdict' guards
-  step computes readers "other tools' histories" bash "$shared/inputs/try.sh" "$shared/readers/inputs"
-  step computes research 'register transactions from research data sets' bash "$shared/inputs/try.sh" "$shared/readers/research"
-  step computes verdicts 'histories with known verdicts' bash .ci/verdicts.sh "$shared/histories"
-  step computes levels 'transactions with known isolation levels' node .ci/levels.mjs "$shared/transactions/corpus"
-fi
+# The remaining steps read third-party histories and programs, which are kept beside the repository. Steps that need
+# only the repository go above this line.
+shared=$PWD/../shared
+[ -d "$shared/release" ] || skip_reason='needs the folder ../shared'
+step waits release 'what worked in earlier releases still works' bash "$shared/release/try.sh"
+step waits maelstrom "a correct and a wrong node for each of Maelstrom's workloads" maelstrom
+step computes inputs 'histories as people bring them' bash "$shared/inputs/try.sh"
+step waits learners 'correct Maelstrom nodes with unusual habits' bash "$shared/learners/try.sh"
+step waits guards 'mistakes and misbehaving programs get the right verdict' guards
+step computes readers "other tools' histories" bash "$shared/inputs/try.sh" "$shared/readers/inputs"
+step computes research 'register transactions from research data sets' bash "$shared/inputs/try.sh" "$shared/readers/research"
+step computes verdicts 'histories with known verdicts' bash .ci/verdicts.sh "$shared/histories"
+step computes levels 'transactions with known isolation levels' node .ci/levels.mjs "$shared/transactions/corpus"

@@ -1,9 +1,9 @@
 /** A pool of worker threads that run the default export of one built module for each task. */
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { builtModule } from './built.ts';
+import { compiledFile } from './built.ts';
 
-const THREAD = fileURLToPath(builtModule(import.meta.url, 'thread', '.cjs'));
+const THREAD = fileURLToPath(compiledFile(import.meta.url, 'thread.cjs'));
 
 export interface ThreadPool {
   /** Runs a task. Rejects if the task throws or its thread exits. An exited thread is replaced for the next task. */

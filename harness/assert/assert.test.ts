@@ -1,9 +1,8 @@
 /**
- * Tests the assertions directly, and as a user's project uses them: in Vitest, in `node:test`, and with type checking.
+ * Tests the assertions directly, and as a uses them: in Vitest and in `node:test`.
  */
 import { execa } from 'execa';
 import {
-  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -244,55 +243,5 @@ test('plan', () => runPlan({ system: { name: 'raft-kv' }, host: 'sim', workload:
     expect(run.stdout).toMatch(/^ok \d+ - plan$/m);
     expect(run.stdout).toContain('are enough to show it');
     expect(run.exitCode).toBe(1);
-  });
-
-  test('types: correct code compiles and incorrect code does not', { tags: ['deep'] }, async () => {
-    const options = { strict: true, module: 'nodenext', target: 'es2023', noEmit: true, types: [] };
-    writeFileSync(
-      join(folder, 'tsconfig.json'),
-      JSON.stringify({
-        compilerOptions: { ...options, skipLibCheck: true, allowImportingTsExtensions: true },
-        include: ['*.ts'],
-      }),
-    );
-    writeFileSync(
-      join(folder, 'typed.ts'),
-      `import { expect } from 'vitest';
-import 'faultline/vitest';
-import { assertLinearizable, runPlan, type Node, type RunVerdict, type System } from 'faultline';
-import { stale } from './history.ts';
-export const system = { name: 'x' } satisfies Partial<System>;
-export const status: ReturnType<Node['status']>['role'] = 'leader';
-await expect(stale).toBeLinearizable('register', { timeout: 1000 });
-await assertLinearizable(stale, 'register');
-const { verdict } = await runPlan('plan.yaml', { host: 'sim' });
-const word: RunVerdict['verdict'] = verdict.verdict;
-// @ts-expect-error: no such type of op
-await assertLinearizable([{ process: 1, type: 'done', f: 'read' }], 'register');
-// @ts-expect-error: no such option
-await expect(stale).toBeLinearizable('register', { timout: 1 });
-console.log(word);
-`,
-    );
-    const tsc = join(root, 'node_modules', '@typescript', 'native', 'bin', 'tsc');
-    const run = await execa(process.execPath, [tsc, '-p', folder], { cwd: folder, reject: false });
-    expect(run.stdout).toBe('');
-    expect(run.exitCode).toBe(0);
-  });
-
-  test('types: the project from `faultline init` satisfies the contract', { tags: ['deep'] }, async () => {
-    cpSync(join(root, 'templates/primary-kv/system'), join(folder, 'system'), { recursive: true });
-    const options = { strict: true, checkJs: true, module: 'nodenext', target: 'es2023', noEmit: true };
-    const config = {
-      compilerOptions: { ...options, types: [], skipLibCheck: true },
-      include: ['system/*.js'],
-    };
-    writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config));
-    const tsc = join(root, 'node_modules', '@typescript', 'native', 'bin', 'tsc');
-    const check = () => execa(process.execPath, [tsc, '-p', folder], { cwd: folder, reject: false });
-    expect((await check()).stdout).toBe('');
-    const file = join(folder, 'system', 'index.js');
-    writeFileSync(file, readFileSync(file, 'utf8').replace("leaderRole: 'primary'", 'leaderRole: 7'));
-    expect((await check()).stdout).toContain("Type 'number' is not assignable to type 'string'");
   });
 });

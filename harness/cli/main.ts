@@ -1,8 +1,13 @@
 #!/usr/bin/env node
-import { builtModule, precompiled } from '../built.ts';
+import { builtModule } from '../built.ts';
 import type * as CheckScript from './check/script.ts';
 
 // For a small history, loading the program takes longer than checking it, so `check` starts from a precompiled script.
-const script = process.argv[2] === 'check' && precompiled<typeof CheckScript>('check');
-if (script) script.exports.start();
-else await import(builtModule(import.meta.url, 'start').href);
+const script =
+  process.argv[2] === 'check' && (await import('../precompiled.ts')).precompiled<typeof CheckScript>('check');
+if (script) {
+  // Help and usage errors run too little of the script to make a useful cache.
+  const isHelp = process.argv.includes('--help') || process.argv.includes('-h');
+  process.on('exit', (code) => code <= 2 && !isHelp && script.storeCache());
+  script.exports.start();
+} else await import(builtModule(import.meta.url, 'start').href);

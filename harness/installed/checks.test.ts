@@ -1,6 +1,6 @@
 /**
- * Every checker and every extension point must be able to fail in the installed package, where the bundled CLI and
- * the exports are separate copies of the code. Each case runs a correct and a buggy system through both.
+ * Every checker and every extension point must be able to fail in the installed package. Each case runs a correct and
+ * a buggy system through both the CLI and the exports.
  */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -5,8 +5,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { builtModule } from '../built.ts';
+import { codeFolder } from '../built.ts';
 import { stringifyPlan, type Plan } from '../plan/index.ts';
 import { version } from '../runner/environment.ts';
 
@@ -20,8 +19,7 @@ let known: string | undefined;
 
 /** Returns the version with a code digest, such as `0.1.0 (3f2a9c41)`, to distinguish builds of one version. */
 export function programVersion(): string {
-  const folder = dirname(fileURLToPath(builtModule(import.meta.url, 'identity')));
-  return (known ??= `${version()} (${digestOf(join(folder, '../..'))})`);
+  return (known ??= `${version()} (${digestOf(codeFolder())})`);
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { builtModule } from '../built.ts';
+import { compiledFile } from '../built.ts';
 import { typeable } from '../words/own-name.ts';
 import { escapeHtml as text } from './escape-html.ts';
 import { excerptHtml, involvedHtml } from './excerpt-html.ts';
@@ -46,7 +46,7 @@ export function reportHtml(data: ReportData): string {
 const SCRIPTS = ['dom', 'ticks', 'charts', 'history', 'main'];
 
 function scriptOf(name: string): string {
-  return readFileSync(builtModule(import.meta.url, `page/${name}`), 'utf8')
+  return readFileSync(compiledFile(import.meta.url, `page/${name}.js`), 'utf8')
     .replaceAll(/^import .*$/gm, '')
     .replaceAll(/^export /gm, '')
     .replace(/^\/\/# sourceMappingURL.*$/m, '');

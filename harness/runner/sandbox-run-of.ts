@@ -1,5 +1,5 @@
 /** Translates a plan into what its host needs to set up a sandbox. Both the harness and the sandbox process use it. */
-import { fileURLToPath } from 'node:url';
+import { codeFolder } from '../built.ts';
 import { pathsOf } from '../compose/launches.ts';
 import type { SandboxRun, SandboxStart } from '../hosts/definition.ts';
 import { hosts } from '../hosts/registry.ts';
@@ -30,7 +30,7 @@ export function sandboxRunOf(
     workload.name,
     copy?.kind === 'restore' ? copy.nodes : undefined,
   ];
-  const own = [folder, process.cwd(), process.execPath, fileURLToPath(import.meta.url)];
+  const own = [folder, process.cwd(), process.execPath, codeFolder()];
   return {
     nodes: nodeNames(plan),
     identities: system.launches?.identities ?? {},

@@ -1,4 +1,4 @@
-/** The exports of the precompiled script of `faultline check`; see `bundle.js`. */
+/** The exports of the precompiled script of `faultline check`; see `build/check-script.js`. */
 import { guarded } from '../guard.ts';
 import { main } from '../program.ts';
 

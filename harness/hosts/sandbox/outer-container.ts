@@ -1,5 +1,6 @@
 /** The container that holds a sandbox. It has no network and no access to the engine. */
 import { createHash } from 'node:crypto';
+import { codeFolder } from '../../built.ts';
 import { errorText } from '../../../nemesis/holds.ts';
 import { runEngine, type Engine } from '../containers/engine.ts';
 import type { ImageCache } from '../containers/image-cache.ts';
@@ -113,7 +114,7 @@ export function imageCacheIn(container: OuterContainer): ImageCache {
 
 /** Creates a sandbox in the container, and checks that Node.js can read Faultline's files there. */
 export async function tryContainer(container: OuterContainer): Promise<SandboxSupport> {
-  const read = `require('fs').accessSync(new URL(${JSON.stringify(import.meta.url)}))`;
+  const read = `require('fs').accessSync(${JSON.stringify(codeFolder())})`;
   const script = '"$0" -e "$1" && exec unshare --net --mount --pid --fork --mount-proc sh -c "$2"';
   const argv = inOuterContainer(container, { readOnly: [] }, [
     'sh',

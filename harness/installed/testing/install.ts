@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 
-const root = join(import.meta.dirname, '..', '..', '..');
+export const root = join(import.meta.dirname, '..', '..', '..');
 
 /**
  * Returns the project's folder, which holds the files of `../fixtures`. The package is unpacked from `npm pack`;
@@ -17,11 +17,10 @@ export async function installPackage(): Promise<string> {
   const pack = ['pack', '--ignore-scripts', '--silent', '--pack-destination', project];
   const { stdout: tarball } = await execa('npm', pack, { cwd: root });
   await execa('tar', ['-xzf', join(project, tarball.trim()), '-C', installed, '--strip-components=1']);
-  const { dependencies, bundleDependencies } = JSON.parse(
+  const { dependencies, optionalDependencies } = JSON.parse(
     readFileSync(join(installed, 'package.json'), 'utf8'),
-  ) as { dependencies: Record<string, string>; bundleDependencies: string[] };
-  for (const name of [...Object.keys(dependencies), 'vitest']) {
-    if (bundleDependencies.includes(name)) continue;
+  ) as Record<'dependencies' | 'optionalDependencies', Record<string, string>>;
+  for (const name of [...Object.keys({ ...dependencies, ...optionalDependencies }), 'vitest']) {
     const link = join(project, 'node_modules', name);
     mkdirSync(dirname(link), { recursive: true });
     symlinkSync(join(root, 'node_modules', name), link, 'dir');

@@ -14,7 +14,7 @@ test.each(Object.values(models))('$name: MODELS.md has its legal steps', ({ name
 
 test('the custom model in MODELS.md works in a check', () => {
   const source = readFileSync(new URL('../testing/own-model.ts', import.meta.url), 'utf8');
-  expect(text).toContain(source.trim().replace("'../index.ts'", "'porcupine-ts'"));
+  expect(text).toContain(source.trim().replace("'../index.ts'", "'faultline/porcupine'"));
   const look = (output: number): string =>
     checkOperations(thermostat, [
       { id: 0, process: 0, input: 'warmer', output: undefined, call: 0, return: Infinity },

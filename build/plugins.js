@@ -1,0 +1,72 @@
+/** The bundler's options and plugins that the ES modules and the script of `faultline check` share. */
+import { readFileSync, readdirSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { BUNDLED, ROOT, relativePath } from './paths.js';
+
+const { dependencies, optionalDependencies, peerDependencies } = JSON.parse(
+  readFileSync(join(ROOT, 'package.json'), 'utf8'),
+);
+/** `zod` is installed only for the type declarations. Its code is bundled, which loads faster. */
+const installed = Object.keys({ ...dependencies, ...optionalDependencies, ...peerDependencies }).filter(
+  (name) => name !== 'zod',
+);
+
+export const INPUT_OPTIONS = {
+  cwd: ROOT,
+  platform: 'node',
+  // Every other imported package is bundled, and so belongs in `devDependencies`. Users install Vitest themselves.
+  external: [...installed, 'vitest'],
+  logLevel: 'warn',
+};
+
+/** Comments are a third of the code. The markers that name each module stay, for `harness/cli/place.ts`. */
+export const OUTPUT_OPTIONS = { comments: { legal: true, annotation: false, jsdoc: false } };
+
+/**
+ * Keeps `import.meta` pointing at each module's compiled file, from which the module locates data files and entry
+ * points. The package does not contain that file. `base` is code for the URL of the bundle.
+ */
+export function importMeta(base) {
+  const url = (file) => `new URL(${JSON.stringify(relativePath(BUNDLED, file))}, ${base}).href`;
+  const path = (file) => `process.getBuiltinModule('node:url').fileURLToPath(${url(file)})`;
+  return {
+    name: 'import-meta',
+    transform: {
+      filter: { code: 'import.meta' },
+      handler: (code, id) =>
+        code.replaceAll(/import\.meta\.(url|filename|dirname)\b/g, (_, member) =>
+          member === 'url' ? url(id) : path(member === 'filename' ? id : dirname(id)),
+        ),
+    },
+  };
+}
+
+/** Omits the development builds of React, and Ink's connection to the React developer tools. */
+export const productionReact = {
+  name: 'production-react',
+  transform: {
+    filter: {
+      id: /node_modules[\\/](?:(?:react|react-reconciler|scheduler)[\\/][\w-]+|ink[\\/]build[\\/]reconciler)\.js$/,
+    },
+    handler: (code) =>
+      code
+        .replace(/^if \(process\.env\.NODE_ENV === 'production'\) \{\n(.*)\n\} else \{\n.*\n\}/m, '$1')
+        .replaceAll('isDev()', 'false'),
+  },
+};
+
+/** Collects the license of each package whose code is bundled. */
+export const licenses = {
+  name: 'licenses',
+  generateBundle() {
+    const inPackage = /^.*[\\/]node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/;
+    const folders = new Set([...this.getModuleIds()].flatMap((id) => inPackage.exec(id) ?? []));
+    const texts = [...folders].sort().map((folder) => {
+      const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'));
+      const file = readdirSync(folder).find((entry) => /^licen[cs]e/i.test(entry));
+      const text = file === undefined ? license : readFileSync(join(folder, file), 'utf8').trim();
+      return `${name} ${version}\n\n${text}\n`;
+    });
+    this.emitFile({ type: 'asset', fileName: 'LICENSES.txt', source: texts.join('\n---\n\n') });
+  },
+};

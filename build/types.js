@@ -1,0 +1,48 @@
+/** Bundles the declarations that the package's exports can reach into `dist/types/`. The build must be current. */
+import { existsSync, mkdirSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { rollup } from 'rollup';
+import { dts } from 'rollup-plugin-dts';
+import { EXPORTS } from './entries.js';
+import { DIST, ROOT } from './paths.js';
+
+const dir = join(DIST, 'types');
+const input = Object.fromEntries(
+  Object.entries(EXPORTS).map(([name, module]) => [name, join(ROOT, `${module}.d.ts`)]),
+);
+
+/** The compiler keeps the extension `.ts` in the imports of declaration files. */
+const declarationFiles = {
+  name: 'declaration-files',
+  resolveId(source, importer) {
+    if (source === 'porcupine-ts') return input.porcupine;
+    if (importer === undefined) return source;
+    return source.startsWith('.') ? join(importer, '..', source.replace(/\.tsx?$/, '.d.ts')) : false;
+  },
+};
+
+const bundle = await rollup({
+  input,
+  plugins: [declarationFiles, dts({ respectExternal: true })],
+  treeshake: { moduleSideEffects: 'no-external' },
+  onwarn(warning) {
+    // The exports refer to types that are not exported themselves, on purpose.
+    if (warning.code === 'UNUSED_EXTERNAL_IMPORT' || warning.message.includes('private shared type')) return;
+    throw new Error(warning.message);
+  },
+});
+const { output } = await bundle.generate({
+  format: 'es',
+  chunkFileNames: ({ name }) => `shared-${name.replace(/\.d$/, '')}.d.ts`,
+});
+
+// Only changed files are replaced, because a test may be packing the folder.
+mkdirSync(dir, { recursive: true });
+for (const { fileName, code } of output) {
+  const file = join(dir, fileName);
+  if (existsSync(file) && readFileSync(file, 'utf8') === code) continue;
+  writeFileSync(join(DIST, fileName), code);
+  renameSync(join(DIST, fileName), file);
+}
+for (const name of readdirSync(dir))
+  if (!output.some(({ fileName }) => fileName === name)) rmSync(join(dir, name));
