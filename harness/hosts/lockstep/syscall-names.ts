@@ -58,6 +58,10 @@ export function syscallNumber(name: string): number {
   return number;
 }
 
+export function isKnownSyscall(number: number): boolean {
+  return NAMES.has(number);
+}
+
 export function syscallName(number: number): string {
   return NAMES.get(number) ?? `number ${number}`;
 }

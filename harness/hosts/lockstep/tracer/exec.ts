@@ -9,11 +9,13 @@ import { vdsoSymbols } from '../../program/vdso-image.ts';
 import { NODE_VARIABLE } from '../protocol.ts';
 import { syscallNumber } from '../syscall-names.ts';
 import { jumps, SHARED_ADDRESS, SHARED_SIZE } from './kernel/clock-code.ts';
+import { trapCpuid } from './instructions.ts';
 import { readLong } from './kernel/memory.ts';
 import type { Thread } from './world/thread.ts';
 import { REGISTER } from './kernel/tracee.ts';
 import { Unsupported, type World } from './world/world.ts';
 
+const AT_BASE = 7;
 const AT_RANDOM = 25;
 const AT_SYSINFO_EHDR = 33;
 const CODE_SEGMENT_64 = 0x33;
@@ -48,6 +50,9 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: Inject)
   thread.withoutSignals(() => {
     const inject: Inject = (name, ...args) => thread.inject(instruction, syscallNumber(name), args);
     mapClock(thread, inject, world.clock.file);
+    // The dynamic loader runs `cpuid` up to hundreds of times, so it is intercepted from the loader's first `open` on.
+    process.awaitsCpuidTrap = !thread.isDriver && auxiliary.get(AT_BASE) !== 0;
+    if (!thread.isDriver && !process.awaitsCpuidTrap) trapCpuid(inject);
     setUp?.(inject);
   });
   for (const [offset, jump] of patches) memory.write(vdso + offset, jump);

@@ -27,7 +27,7 @@ const FIRST_PID = 100;
 /** Variables that differ between two terminals or two CI jobs on one machine. */
 const VOLATILE =
   /^(_|PWD|OLDPWD|SHLVL|INIT_CWD|COLUMNS|LINES|WINDOWID|DISPLAY|STY|TMUX.*|COLORTERM|TERM_.*|LS_COLORS|(SSH|XDG_SESSION|DBUS|VSCODE|ITERM|KITTY|GNOME|npm|GITHUB|RUNNER|ACTIONS|CI|VITEST)_.*|COLOR|NODE|EDITOR|INVOCATION_ID|JOURNAL_STREAM|NODE_CHANNEL_.*)$/;
-/** Hides RDRAND and RDSEED from OpenSSL, because the tracer cannot intercept these instructions. */
+/** Hides RDRAND and RDSEED from OpenSSL, also on processors where the tracer cannot intercept `cpuid`. */
 const OPENSSL_CAPABILITIES = '~0x4000000000000000:~0x40000';
 
 /** Returns a private folder. Call inside a sandbox, before the first program starts. */
@@ -45,6 +45,8 @@ export function isolate(cpu: number, visiblePaths: readonly string[]): string {
   setLimit(LIMITS.core, 0);
   setLimit(LIMITS.files, 65_536);
   if (!visiblePaths.some((path) => path.startsWith(`${SHARED_MEMORY}/`))) mountEmpty(SHARED_MEMORY);
+  // Terminals are numbered from 0 in every run. Where this mount fails, they share the machine's numbers.
+  sys.mount('devpts', '/dev/pts', 'devpts', 0, 'newinstance,ptmxmode=666,mode=620');
   privateTmp(visiblePaths);
   const folder = TRACER_FOLDER;
   mkdirSync(folder, { mode: 0o755, recursive: true });

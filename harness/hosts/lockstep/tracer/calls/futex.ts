@@ -1,8 +1,9 @@
 /** Futexes. The tracer implements them, so that it knows which threads wait. */
 import { MONOTONIC, REALTIME } from '../world/clock.ts';
 import { ANY_BITS, type Futex, type Waiter } from '../world/futexes.ts';
-import { errno } from '../kernel/libc.ts';
-import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import { CallError, errno } from '../kernel/libc.ts';
+import { ints } from '../kernel/memory.ts';
+import { PASS, RESTART, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { step, type Family } from './handler.ts';
 
@@ -12,24 +13,37 @@ const OPERATION = {
   requeue: 3,
   compareRequeue: 4,
   wakeOp: 5,
+  lock: 6,
+  unlock: 7,
+  tryLock: 8,
   waitBits: 9,
   wakeBits: 10,
+  waitToRequeue: 11,
+  requeueToLock: 12,
+  lockWithClock: 13,
 } as const;
 const [PRIVATE, CLOCK_REALTIME] = [128, 256];
+const WITH_CLOCK: readonly number[] = [OPERATION.waitBits, OPERATION.waitToRequeue, OPERATION.lockWithClock];
+/** The bits of the word of a priority-inheriting mutex. */
+const [WAITERS, OWNER_DIED, OWNER] = [1 << 31, 1 << 30, (1 << 30) - 1];
 
 export const futexCalls: Family = { futex: step(futex) };
 
 function futex(thread: Thread, world: World): Outcome | Task {
   const { futexes, clock } = world;
   const { process, memory } = thread;
-  const flags = thread.int(1);
-  const at = (index: number): Futex => ({
-    process,
-    address: thread.arg(index),
-    isPrivate: (flags & PRIVATE) !== 0,
-  });
-  const [value, timeout] = [thread.int(2), thread.arg(3)];
-  switch (flags & 127) {
+  const [flags, value, timeout] = [thread.int(1), thread.int(2), thread.arg(3)];
+  const operation = flags & ~(PRIVATE | CLOCK_REALTIME);
+  if ((flags & CLOCK_REALTIME) !== 0 && !WITH_CLOCK.includes(operation)) return -errno.ENOSYS;
+  const at = (index: number): Futex => {
+    if (thread.int(index) % 4 !== 0) throw new CallError(errno.EINVAL);
+    return { process, address: thread.arg(index), isPrivate: (flags & PRIVATE) !== 0 };
+  };
+  const deadline = (): number => {
+    const id = (flags & CLOCK_REALTIME) !== 0 || operation === OPERATION.lock ? REALTIME : MONOTONIC;
+    return timeout === 0 ? Infinity : clock.at(id, process.group, memory, timeout);
+  };
+  switch (operation) {
     case OPERATION.wait:
       return wait(
         thread,
@@ -38,28 +52,81 @@ function futex(thread: Thread, world: World): Outcome | Task {
         ANY_BITS,
         timeout === 0 ? Infinity : clock.after(memory.duration(timeout)),
       );
-    case OPERATION.waitBits: {
-      const id = (flags & CLOCK_REALTIME) === 0 ? MONOTONIC : REALTIME;
-      const until = timeout === 0 ? Infinity : clock.at(id, process.group, memory, timeout);
-      return wait(thread, world, at(0), thread.int(5), until);
-    }
+    case OPERATION.waitBits:
+      return thread.int(5) === 0 ? -errno.EINVAL : wait(thread, world, at(0), thread.int(5), deadline());
     case OPERATION.wake:
       return futexes.wake(at(0), Math.max(1, value));
     case OPERATION.wakeBits:
-      return futexes.wake(at(0), Math.max(1, value), thread.int(5));
+      return thread.int(5) === 0 ? -errno.EINVAL : futexes.wake(at(0), Math.max(1, value), thread.int(5));
     case OPERATION.compareRequeue:
     case OPERATION.requeue:
-      if ((flags & 127) === OPERATION.compareRequeue && word(thread, at(0)) !== thread.int(5))
+      if (value < 0 || thread.int(3) < 0) return -errno.EINVAL;
+      if (operation === OPERATION.compareRequeue && word(thread, at(0)) !== thread.int(5))
         return -errno.EAGAIN;
       return futexes.wake(at(0), value) + futexes.requeue(at(0), at(4), thread.int(3));
     case OPERATION.wakeOp:
-      // Let the kernel update the second futex word, then wake the waiters of both words. Skipping the operation's
-      // comparison causes at worst a spurious wakeup.
-      thread.execute();
-      return futexes.wake(at(0), value) + futexes.wake(at(4), thread.int(3));
+      return wakeAndUpdate(thread, world, at(0), at(4));
+    case OPERATION.lock:
+    case OPERATION.lockWithClock:
+      return lock(thread, world, at(0), deadline());
+    case OPERATION.tryLock:
+      return tryLock(thread, world, at(0));
+    case OPERATION.unlock:
+      if ((word(thread, at(0)) & OWNER) !== thread.tid) return -errno.EPERM;
+      memory.store(thread.arg(0), ints(0));
+      futexes.wake(at(0), Infinity);
+      return 0;
+    case OPERATION.waitToRequeue:
+    case OPERATION.requeueToLock:
+      return world.refusals.refuse(thread, errno.ENOSYS);
     default:
-      // Priority inheritance. The C library probes for it and reports that it is unavailable.
       return -errno.ENOSYS;
+  }
+}
+
+/** Serves FUTEX_WAKE_OP. The kernel updates the second word, but has no waiters to wake. */
+function wakeAndUpdate(thread: Thread, { futexes }: World, first: Futex, second: Futex): number {
+  const [old, encoded] = [word(thread, second), thread.int(5)];
+  const result = thread.execute();
+  if (result < 0) return result;
+  const operand = (encoded << 20) >> 20;
+  const holds = [
+    old === operand,
+    old !== operand,
+    old < operand,
+    old <= operand,
+    old > operand,
+    old >= operand,
+  ];
+  const woken = futexes.wake(first, Math.max(1, thread.int(2)));
+  return (
+    woken + (holds[(encoded >> 24) & 15] === true ? futexes.wake(second, Math.max(1, thread.int(3))) : 0)
+  );
+}
+
+/** Takes a priority-inheriting mutex if it is free. Priorities have no effect, so it is an ordinary mutex. */
+function tryLock(thread: Thread, { threads }: World, futex: Futex): number {
+  const value = word(thread, futex);
+  const owner = value & OWNER;
+  if (owner === thread.tid) return -errno.EDEADLK;
+  if (owner !== 0) return threads.find(owner) === undefined ? -errno.ESRCH : -errno.EAGAIN;
+  thread.memory.store(futex.address, ints(thread.tid | (value & (OWNER_DIED | WAITERS))));
+  return 0;
+}
+
+function* lock(thread: Thread, world: World, futex: Futex, until: number): Task {
+  for (;;) {
+    const result = tryLock(thread, world, futex);
+    if (result !== -errno.EAGAIN) return result;
+    const waiter: Waiter = { thread, futex, expected: word(thread, futex) | WAITERS, bits: ANY_BITS };
+    thread.memory.store(futex.address, ints(waiter.expected));
+    world.futexes.add(waiter);
+    try {
+      const wakeup = yield { until };
+      if (wakeup !== 'ready') return wakeup === 'signal' ? RESTART : -errno.ETIMEDOUT;
+    } finally {
+      world.futexes.remove(waiter);
+    }
   }
 }
 
@@ -80,5 +147,5 @@ function* wait(thread: Thread, { futexes }: World, futex: Futex, bits: number, u
 }
 
 function word({ memory }: Thread, { address }: Futex): number {
-  return memory.struct(address, 4).readInt32LE();
+  return memory.load(address, 4).readInt32LE();
 }

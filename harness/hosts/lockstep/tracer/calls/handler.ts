@@ -1,15 +1,10 @@
 /** The type of a system call handler, and helpers for waiting that several handlers share. */
+import { syscallNumber } from '../../syscall-names.ts';
+import { CallError, errno } from '../kernel/libc.ts';
+import type { Changes } from '../kernel/tracee.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
-import {
-  PASS,
-  RESTART,
-  type Outcome,
-  type Task,
-  type Thread,
-  type Wait,
-  type Wakeup,
-} from '../world/thread.ts';
+import { RESTART, type Outcome, type Task, type Thread, type Wait, type Wakeup } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 
 export type Handle = (thread: Thread, world: World) => Outcome | Task;
@@ -31,25 +26,80 @@ export const quiet = (handle: Handle): Handler => ({ handle, isQuiet: () => true
 
 /** Makes the kernel restart the call after a signal handler with SA_RESTART, and return EINTR otherwise. */
 const ERESTARTSYS = 512;
+const GETPID = syscallNumber('getpid');
 
-/** Waits until one of the descriptors is ready. */
+/**
+ * Returns the result of a call that a signal has ended. As on Linux, a call with a deadline is never restarted. The
+ * kernel restarts only a call that it has entered, so a harmless one runs in its place.
+ */
+export function interrupted(thread: Thread, until = Infinity): number {
+  if (until !== Infinity) return -errno.EINTR;
+  if (thread.position === 'before') thread.execute({}, GETPID);
+  return -ERESTARTSYS;
+}
+
+/** Waits until one of the descriptors is ready. They stay open meanwhile, even if the program closes them. */
 export function* untilReady(wait: Wait & Required<Pick<Wait, 'descriptors'>>): Task<Wakeup> {
-  // Another thread may consume the event between the wakeup and this thread's turn.
-  for (let wakeup: Wakeup = 'ready'; ; wakeup = yield wait) {
-    if (wakeup === 'signal') return wakeup;
-    if (wait.descriptors.some(([descriptor, events]) => descriptor.isReady(events))) return 'ready';
-    if (wakeup === 'timeout') return wakeup;
+  const { descriptors } = wait;
+  if (isAnyReady(descriptors)) return 'ready';
+  for (const [descriptor] of descriptors) descriptor.retain();
+  try {
+    // Another thread may consume the event between the wakeup and this thread's turn.
+    for (;;) {
+      const wakeup = yield wait;
+      if (wakeup === 'signal') return wakeup;
+      if (isAnyReady(descriptors)) return 'ready';
+      if (wakeup === 'timeout') return wakeup;
+    }
+  } finally {
+    for (const [descriptor] of descriptors) descriptor.close();
   }
 }
 
-/** Lets the kernel run a blocking call once it cannot block: the descriptor is ready, or a signal is pending. */
-export function* passWhenReady(
-  descriptor: Descriptor,
-  events: number,
-  until: number,
-  onTimeout: number,
-): Task {
-  return (yield* untilReady({ descriptors: [[descriptor, events]], until })) === 'timeout' ? onTimeout : PASS;
+function isAnyReady(descriptors: NonNullable<Wait['descriptors']>): boolean {
+  return descriptors.some(([descriptor, events]) => descriptor.isReady(events));
+}
+
+/** Keeps `descriptor` open until `task` has ended. */
+export function* holding<Result>(descriptor: Descriptor, task: Task<Result>): Task<Result> {
+  descriptor.retain();
+  try {
+    return yield* task;
+  } finally {
+    descriptor.close();
+  }
+}
+
+/**
+ * Serves another call as part of the current one, and returns its result. `handle` sees the other call's arguments, and
+ * may not return `RESTART`.
+ */
+export function* subCall(
+  thread: Thread,
+  syscall: number,
+  args: Changes,
+  handle: () => Outcome | Task,
+): Task<number> {
+  const restore = thread.replaceCall(syscall, args);
+  try {
+    const started = handle();
+    const outcome = typeof started === 'object' ? yield* started : started;
+    return typeof outcome === 'number' ? outcome : thread.execute();
+  } catch (error) {
+    if (error instanceof CallError) return error.result;
+    throw error;
+  } finally {
+    restore();
+  }
+}
+
+/** Returns a function that gives each run, process or descriptor its own state, created on first use. */
+export function stateOf<State>(create: () => State): (owner: object) => State {
+  const states = new WeakMap<object, State>();
+  return (owner) => {
+    if (!states.has(owner)) states.set(owner, create());
+    return states.get(owner)!;
+  };
 }
 
 /** Waits, by default for 1 ms, and then restarts a call whose non-blocking attempt through `Thread.execute` failed. */

@@ -1,7 +1,9 @@
 /** The handlers of all system calls that stop a thread. */
-import { syscallNumber, words } from '../../syscall-names.ts';
+import { isKnownSyscall, syscallNumber, words } from '../../syscall-names.ts';
 import { affinityCalls } from './affinity.ts';
-import { closeCalls } from './close.ts';
+import { aioCalls } from './aio.ts';
+import { attributeCalls } from './attributes.ts';
+import { descriptorCalls } from './descriptors.ts';
 import { durabilityCalls } from './durability.ts';
 import { futexCalls } from './futex.ts';
 import type { Handler } from './handler.ts';
@@ -10,17 +12,24 @@ import { machineCalls } from './machine.ts';
 import { nameCalls } from './names.ts';
 import { openCalls } from './open.ts';
 import { pollCalls } from './poll.ts';
+import { priorityCalls } from './priorities.ts';
 import { processCalls } from './processes.ts';
+import { ptraceCalls } from './ptrace.ts';
 import { readCalls } from './read.ts';
+import { receiveCalls } from './receive.ts';
+import { missingCall, refusedCalls } from './refused.ts';
 import { signalCalls } from './signals.ts';
 import { socketCalls } from './sockets.ts';
+import { spliceCalls } from './splice.ts';
 import { timeCalls } from './time.ts';
 import { timerCalls } from './timers.ts';
 import { writeCalls } from './write.ts';
 
 const FAMILIES = [
   affinityCalls,
-  closeCalls,
+  aioCalls,
+  attributeCalls,
+  descriptorCalls,
   durabilityCalls,
   futexCalls,
   lockCalls,
@@ -28,10 +37,15 @@ const FAMILIES = [
   nameCalls,
   openCalls,
   pollCalls,
+  priorityCalls,
   processCalls,
+  ptraceCalls,
   readCalls,
+  receiveCalls,
+  refusedCalls,
   signalCalls,
   socketCalls,
+  spliceCalls,
   timeCalls,
   timerCalls,
   writeCalls,
@@ -44,5 +58,5 @@ const HANDLERS = new Map(
 );
 
 export function handlerOf(syscall: number): Handler | undefined {
-  return HANDLERS.get(syscall);
+  return HANDLERS.get(syscall) ?? (isKnownSyscall(syscall) ? undefined : missingCall);
 }

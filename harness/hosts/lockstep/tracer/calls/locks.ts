@@ -1,13 +1,16 @@
 /** File locks and System V semaphores. A call that would block is tried without waiting, and repeated later. */
 import { syscallNumber } from '../../syscall-names.ts';
-import { MILLISECOND } from '../world/clock.ts';
-import { WAITING_LOCKS } from '../kernel/filter.ts';
 import { errno } from '../kernel/libc.ts';
+import { MILLISECOND } from '../world/clock.ts';
 import { PASS, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { retry, step, type Family } from './handler.ts';
+import { interrupted, retry, stateOf, step, type Family } from './handler.ts';
+import { FCNTL } from './lists.ts';
 
 const LOCK_NB = 4;
+const [F_GETLK, F_SETLK, F_OFD_SETLK] = [5, 6, 37];
+/** The size of `flock`, and the offset of the holder's process id. */
+const LOCK = { size: 32, holder: 24 } as const;
 const SEMOP = syscallNumber('semop');
 const IPC_NOWAIT = 0x800;
 const SEMBUF = { size: 6, flags: 4 } as const;
@@ -16,8 +19,16 @@ const SEMAPHORE_CHANGED = 'semaphore changed';
 /** `semctl` and the end of a process also change semaphores, without the tracer noticing. */
 const SEMAPHORE_RETRY = 10 * MILLISECOND;
 
-/** The deadlines of `semtimedop` calls that are being repeated. */
-const deadlines = new WeakMap<Thread, number>();
+/** A process that waits for a record lock. */
+interface LockWait {
+  readonly since: number;
+  /** The process that held the lock at the time `checked`. */
+  readonly holder: number;
+  readonly checked: number;
+}
+
+/** By process id. */
+const lockWaitsOf = stateOf(() => new Map<number, LockWait>());
 
 export const lockCalls: Family = {
   flock: step((thread, world) => {
@@ -25,35 +36,71 @@ export const lockCalls: Family = {
     const result = thread.execute({ 1: thread.int(1) | LOCK_NB });
     return result === -errno.EAGAIN ? retry(world) : result;
   }),
-  // The seccomp filter stops `fcntl` only for the commands that wait for a lock.
-  fcntl: step((thread, world) => {
-    const result = thread.execute({ 1: WAITING_LOCKS.get(thread.int(1))! });
-    return result === -errno.EAGAIN || result === -errno.EACCES ? retry(world) : result;
-  }),
   'semop semtimedop': step(operateSemaphores),
 };
 
-function* operateSemaphores(thread: Thread, world: World): Task {
-  const { clock, threads } = world;
-  if (thread.int(2) > MAX_OPERATIONS) return -errno.E2BIG;
-  const operations = thread.memory.struct(thread.arg(1), Math.max(0, thread.int(2)) * SEMBUF.size);
+/** Serves F_SETLKW and F_OFD_SETLKW. */
+export function* waitForRecordLock(thread: Thread, world: World): Task {
+  const { clock } = world;
+  const { memory, process } = thread;
+  const [belongsToProcess, waits, since] = [
+    thread.int(1) === FCNTL.waitForLock,
+    lockWaitsOf(world),
+    clock.now,
+  ];
+  try {
+    for (;;) {
+      const result = thread.execute({ 1: belongsToProcess ? F_SETLK : F_OFD_SETLK });
+      if (result !== -errno.EAGAIN && result !== -errno.EACCES) return result;
+      if (belongsToProcess) {
+        const query = clock.lend(memory.load(thread.arg(2), LOCK.size));
+        thread.execute({ 1: F_GETLK, 2: query });
+        waits.set(process.pid, {
+          since,
+          holder: memory.load(query + LOCK.holder, 4).readInt32LE(),
+          checked: clock.now,
+        });
+        if (closesCycle(waits, process.pid)) return -errno.EDEADLK;
+      }
+      if ((yield { until: clock.after(MILLISECOND) }) === 'signal') return interrupted(thread);
+    }
+  } finally {
+    waits.delete(process.pid);
+  }
+}
+
+/**
+ * Returns whether process `pid` was the last to join a cycle of waiting processes. A holder that was found before that
+ * may have released its lock since.
+ */
+function closesCycle(waits: ReadonlyMap<number, LockWait>, pid: number): boolean {
+  const own = waits.get(pid)!;
+  let wait = own;
+  for (let length = 0; length < waits.size; length++) {
+    if (wait.holder === pid) return true;
+    const next = waits.get(wait.holder);
+    if (next === undefined || next.since > own.since || next.checked < own.since) return false;
+    wait = next;
+  }
+  return false;
+}
+
+function* operateSemaphores(thread: Thread, { clock, threads }: World): Task {
+  if (thread.int(2) >>> 0 > MAX_OPERATIONS) return -errno.E2BIG;
+  const operations = thread.memory.load(thread.arg(1), thread.int(2) * SEMBUF.size);
   let mayWait = false;
   for (let at = SEMBUF.flags; at < operations.length; at += SEMBUF.size) {
     mayWait ||= (operations.readUInt16LE(at) & IPC_NOWAIT) === 0;
     operations.writeUInt16LE(operations.readUInt16LE(at) | IPC_NOWAIT, at);
   }
-  const timeout =
-    thread.syscall === SEMOP || thread.arg(3) === 0 ? Infinity : thread.memory.duration(thread.arg(3));
-  const until = deadlines.get(thread) ?? clock.after(timeout);
-  deadlines.delete(thread);
-  const result = thread.execute({ 1: clock.lend(operations) }, SEMOP);
-  if (result === 0) threads.notify(SEMAPHORE_CHANGED);
-  if (result !== -errno.EAGAIN || !mayWait || clock.now >= until) return result;
-  const outcome = yield* retry(world, {
-    channel: SEMAPHORE_CHANGED,
-    until: Math.min(until, clock.after(SEMAPHORE_RETRY)),
-  });
-  if (typeof outcome === 'number') return -errno.EINTR;
-  deadlines.set(thread, until);
-  return outcome;
+  const hasTimeout = thread.syscall !== SEMOP && thread.arg(3) !== 0;
+  const until = hasTimeout ? clock.after(thread.memory.duration(thread.arg(3))) : Infinity;
+  for (let hasWaited = false; ; hasWaited = true) {
+    const result = thread.execute({ 1: clock.lend(operations) }, SEMOP);
+    if (result === 0) threads.notify(SEMAPHORE_CHANGED);
+    if (result === -errno.EINVAL && hasWaited) return -errno.EIDRM;
+    if (result !== -errno.EAGAIN || !mayWait || clock.now >= until) return result;
+    const wakeup = yield { channel: SEMAPHORE_CHANGED, until: Math.min(until, clock.after(SEMAPHORE_RETRY)) };
+    if (wakeup === 'signal') return -errno.EINTR;
+  }
 }

@@ -1,24 +1,36 @@
 /** System calls that query the machine. Every run sees an idle machine with the same amount of memory. */
 import { UPTIME } from '../world/clock.ts';
+import { errno } from '../kernel/libc.ts';
 import { longs, SECOND, timespec } from '../kernel/memory.ts';
 import { MEMORY } from '../world/system-files.ts';
 import type { Thread } from '../world/thread.ts';
 import { quiet, type Family } from './handler.ts';
 
-export const RUSAGE_SIZE = 144;
+const RUSAGE_SIZE = 144;
+const RUSAGE = { children: -1, self: 0, thread: 1 } as const;
 const TICKS_PER_SECOND = 100;
-/** `getpriority` returns 20 minus the nice value. */
-const NORMAL_PRIORITY = 20;
+/** The peak of every process's resident memory, in KiB. */
+const RESIDENT = 65_536;
 
 export const machineCalls: Family = {
-  // Changes of priority are ignored, because the tracer schedules all threads.
-  'sched_setscheduler sched_setparam sched_setattr setpriority ioprio_set': quiet(() => 0),
-  getpriority: quiet(() => NORMAL_PRIORITY),
-  sched_rr_get_interval: quiet((thread) => write(thread, 1, timespec(0))),
-  getrusage: quiet((thread) => write(thread, 1, Buffer.alloc(RUSAGE_SIZE))),
-  times: quiet((thread, { clock }) => {
-    write(thread, 0, Buffer.alloc(32));
-    return Math.floor((UPTIME + clock.now / SECOND) * TICKS_PER_SECOND);
+  sched_rr_get_interval: quiet((thread, { threads }) => {
+    if (thread.int(0) < 0) return -errno.EINVAL;
+    if (thread.int(0) > 0 && threads.find(thread.int(0)) === undefined) return -errno.ESRCH;
+    return write(thread, 1, timespec(0));
+  }),
+  getrusage: quiet((thread, { cpu }) => {
+    const [who, { process }] = [thread.int(0), thread];
+    if (who < RUSAGE.children || who > RUSAGE.thread) return -errno.EINVAL;
+    const time =
+      who === RUSAGE.children ? process.childrenTime : cpu.of(who === RUSAGE.self ? process.cpu : thread.cpu);
+    return write(thread, 1, usageOf(time));
+  }),
+  times: quiet((thread, { clock, cpu }) => {
+    const ticks = (ns: number): number => Math.floor((ns / SECOND) * TICKS_PER_SECOND);
+    const { process } = thread;
+    if (thread.arg(0) !== 0)
+      write(thread, 0, longs(ticks(cpu.of(process.cpu)), 0, ticks(process.childrenTime), 0));
+    return ticks(UPTIME * SECOND + clock.now);
   }),
   sysinfo: quiet((thread, { clock }) => {
     const [uptime, free, processes, unit] = [UPTIME + Math.floor(clock.now / SECOND), MEMORY * 0.75, 100, 1];
@@ -26,8 +38,12 @@ export const machineCalls: Family = {
   }),
 };
 
-/** Writes to the pointer in argument `index`, unless it is null. */
+/** Returns an `rusage` with `time` ns of user time. */
+export function usageOf(time: number): Buffer {
+  return Buffer.concat([timespec(time, 1000), longs(0, 0, RESIDENT)], RUSAGE_SIZE);
+}
+
 function write(thread: Thread, index: number, bytes: Buffer): 0 {
-  if (thread.arg(index) !== 0) thread.memory.write(thread.arg(index), bytes);
+  thread.memory.store(thread.arg(index), bytes);
   return 0;
 }

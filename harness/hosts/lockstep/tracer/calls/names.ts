@@ -3,11 +3,12 @@
  * calls, and a power loss may undo them.
  */
 import { errno } from '../kernel/libc.ts';
-import { PASS } from '../world/thread.ts';
-import { step, type Family, type Handler } from './handler.ts';
-import { placeOf, type PathArgument } from './paths.ts';
+import { PASS, type Task } from '../world/thread.ts';
+import { step, subCall, type Family, type Handler } from './handler.ts';
+import { locate, parentOf, placeOf, statusAt, type PathArgument } from './paths.ts';
 
 const RENAME_EXCHANGE = 2;
+const AT_SYMLINK_NOFOLLOW = 0x100;
 const FIRST = { path: 0 } as const;
 const FIRST_AT = { folder: 0, path: 1 } as const;
 const SECOND_AT = { folder: 2, path: 3 } as const;
@@ -40,15 +41,36 @@ const renaming = (source: PathArgument, target: PathArgument, flagsAt?: number):
     );
   });
 
+/** Adds the virtual times of the files that a call names, and of their folders. `isNew` if it creates a file. */
+const stamping = (handler: Handler, names: readonly PathArgument[], isNew = false): Handler =>
+  step(function* (thread, world): Task {
+    const { fileStatus } = world;
+    const locations = thread.isDriver ? [] : names.map((name) => locate(thread, name));
+    const inodes = (): (string | undefined)[] =>
+      locations.map((each) => statusAt(each, AT_SYMLINK_NOFOLLOW)?.inode);
+    const [before, folders] = [inodes(), locations.map((each) => statusAt(parentOf(each))?.inode)];
+    const result = yield* subCall(thread, thread.syscall, {}, () => handler.handle(thread, world));
+    if (result < 0) return result;
+    for (const folder of folders) fileStatus.written(folder);
+    for (const inode of before.some(Boolean) ? before : inodes()) {
+      if (isNew) fileStatus.created(inode);
+      else fileStatus.stamp(inode, ['changed']);
+    }
+    return result;
+  });
+
+const making = (name: PathArgument, isNew = true): Handler => stamping(creating(name), [name], isNew);
+
 export const nameCalls: Family = {
-  'mkdir mknod': creating(FIRST),
-  'mkdirat mknodat': creating(FIRST_AT),
-  'link symlink': creating({ path: 1 }),
-  linkat: creating(SECOND_AT),
-  symlinkat: creating({ folder: 1, path: 2 }),
-  'unlink rmdir': removing(FIRST),
-  unlinkat: removing(FIRST_AT),
-  rename: renaming(FIRST, { path: 1 }),
-  renameat: renaming(FIRST_AT, SECOND_AT),
-  renameat2: renaming(FIRST_AT, SECOND_AT, 4),
+  'mkdir mknod': making(FIRST),
+  'mkdirat mknodat': making(FIRST_AT),
+  link: making({ path: 1 }, false),
+  linkat: making(SECOND_AT, false),
+  symlink: making({ path: 1 }),
+  symlinkat: making({ folder: 1, path: 2 }),
+  'unlink rmdir': stamping(removing(FIRST), [FIRST]),
+  unlinkat: stamping(removing(FIRST_AT), [FIRST_AT]),
+  rename: stamping(renaming(FIRST, { path: 1 }), [FIRST, { path: 1 }]),
+  renameat: stamping(renaming(FIRST_AT, SECOND_AT), [FIRST_AT, SECOND_AT]),
+  renameat2: stamping(renaming(FIRST_AT, SECOND_AT, 4), [FIRST_AT, SECOND_AT]),
 };

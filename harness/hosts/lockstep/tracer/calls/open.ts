@@ -1,16 +1,24 @@
-/** Opening files and reading their status. */
+/** Opening files. */
 import { constants, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { STAT_SIZE, STATFS_SIZE } from '../world/file-status.ts';
+import { syscallNumber } from '../../syscall-names.ts';
+import { trapCpuid } from '../instructions.ts';
 import { errno } from '../kernel/libc.ts';
+import type { Changes } from '../kernel/tracee.ts';
+import { kindOfDevice } from '../world/descriptors.ts';
 import { MISSING, REAL, systemFile } from '../world/system-files.ts';
-import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import { PASS, RESTART, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
+import { traceReads } from './descriptors.ts';
+import { directFlag } from './direct.ts';
 import { resize } from './durability.ts';
-import { quiet, type Family, type Handler } from './handler.ts';
-import { normalized, pathOf, type PathArgument } from './paths.ts';
+import { openFifo } from './fifo.ts';
+import { subCall, type Family, type Handler } from './handler.ts';
+import { locate, normalized, parentOf, pathOf, statusAt, type PathArgument } from './paths.ts';
 
-const { O_CREAT, O_TRUNC, O_EXCL, O_WRONLY, O_RDWR, O_DIRECT } = constants;
+const { O_CREAT, O_TRUNC, O_EXCL, O_WRONLY, O_RDWR, O_DIRECT, O_DIRECTORY, O_NOFOLLOW } = constants;
+const [O_PATH, O_TMPFILE] = [0x200000, 0x400000];
+const AT_SYMLINK_NOFOLLOW = 0x100;
 
 function opening(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handler {
   const flagsOf = (thread: Thread): number =>
@@ -18,20 +26,19 @@ function opening(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handler {
   return {
     isQuiet: (thread) => (flagsOf(thread) & (O_CREAT | O_TRUNC)) === 0,
     handle(thread, world) {
+      if (thread.process.awaitsCpuidTrap) return trapCpuidFirst(thread);
       const flags = flagsOf(thread);
       const path = pathOf(thread, argument);
       const contents =
         (flags & (O_WRONLY | O_RDWR)) === 0 ? systemFile(normalized(path, thread), thread, world) : REAL;
       if (contents !== REAL)
         return contents === MISSING ? -errno.ENOENT : substitute(thread, world, argument, contents);
-      // File systems in memory refuse O_DIRECT on older kernels.
+      if ((flags & (O_PATH | O_DIRECTORY)) !== 0 && (flags & O_TMPFILE) === 0) return PASS;
       const changes =
-        flagsAt !== undefined && (flags & O_DIRECT) !== 0 ? { [flagsAt]: flags & ~O_DIRECT } : undefined;
-      const execute = (): number => thread.execute(changes);
-      return (
-        (thread.isDriver ? undefined : change(world, thread, path, flags, execute)) ??
-        (changes ? execute() : PASS)
-      );
+        flagsAt !== undefined && (flags & O_DIRECT) !== 0
+          ? { [flagsAt]: (flags & ~O_DIRECT) | directFlag(world) }
+          : {};
+      return open(thread, world, { argument, path, flags, changes });
     },
   };
 }
@@ -40,16 +47,48 @@ export const openCalls: Family = {
   open: opening({ path: 0 }, 1),
   openat: opening({ folder: 0, path: 1 }, 2),
   creat: opening({ path: 0 }, undefined),
-  'stat lstat fstat': quiet((thread, { fileStatus }) =>
-    rewrite(thread, 1, STAT_SIZE, (stat) => fileStatus.normalize(stat)),
-  ),
-  newfstatat: quiet((thread, { fileStatus }) =>
-    rewrite(thread, 2, STAT_SIZE, (stat) => fileStatus.normalize(stat)),
-  ),
-  'statfs fstatfs': quiet((thread, { fileStatus }) =>
-    rewrite(thread, 1, STATFS_SIZE, (statfs) => fileStatus.normalizeFileSystem(statfs)),
-  ),
 };
+
+function trapCpuidFirst(thread: Thread): Outcome {
+  thread.process.awaitsCpuidTrap = false;
+  trapCpuid((name, code, isEnabled) => thread.execute({ 0: code, 1: isEnabled }, syscallNumber(name)));
+  return RESTART;
+}
+
+interface Opening {
+  readonly argument: PathArgument;
+  readonly path: string;
+  readonly flags: number;
+  readonly changes: Changes;
+}
+
+function open(thread: Thread, world: World, { argument, path, flags, changes }: Opening): Outcome | Task {
+  const { fileStatus, kernelSignals, clock } = world;
+  const location = locate(thread, argument);
+  const status = statusAt(location, (flags & O_NOFOLLOW) === 0 ? 0 : AT_SYMLINK_NOFOLLOW);
+  if (status?.type === constants.S_IFIFO && (flags & O_EXCL) === 0) {
+    const redirect = (other: string): Changes => ({ [argument.path]: clock.lend(Buffer.from(`${other}\0`)) });
+    return openFifo(thread, world, { location, inode: status.inode, flags, redirect });
+  }
+  if (thread.isDriver) return PASS;
+  const kind = status?.type === constants.S_IFCHR ? kindOfDevice(status.device) : undefined;
+  if (kind === 'terminal') kernelSignals.terminalUsers.add(thread.process.group);
+  const checksReads = kind === 'random' || (flags & O_DIRECT) !== 0;
+  const creates = (flags & O_TMPFILE) !== 0 || (status === undefined && (flags & O_CREAT) !== 0);
+  const truncates = status?.type === constants.S_IFREG && (flags & O_TRUNC) !== 0;
+  const execute = (): number => thread.execute(changes);
+  const start = (): Outcome | Task => change(world, thread, path, flags, execute) ?? PASS;
+  if (!checksReads && !creates && !truncates) return start();
+  return (function* (): Task {
+    const fd = yield* subCall(thread, thread.syscall, changes, start);
+    if (fd < 0) return fd;
+    if (checksReads) traceReads(thread, world, fd);
+    if (truncates) fileStatus.written(status.inode);
+    if (creates) fileStatus.created(thread.process.descriptors.get(fd)?.inode);
+    if (creates && status === undefined) fileStatus.written(statusAt(parentOf(location))?.inode);
+    return fd;
+  })();
+}
 
 /** Returns undefined unless the call creates or truncates a file on a node's disk. */
 function change(
@@ -82,15 +121,4 @@ function substitute(
   const fd = thread.execute({ [path]: clock.lend(Buffer.from(`${file}\0`)) });
   unlinkSync(file);
   return fd;
-}
-
-/** Runs the call and edits the structure that it has written to argument `index`. */
-function rewrite(thread: Thread, index: number, size: number, edit: (struct: Buffer) => void): Outcome {
-  if (thread.isDriver) return PASS;
-  const result = thread.execute();
-  if (result < 0) return result;
-  const struct = thread.memory.struct(thread.arg(index), size);
-  edit(struct);
-  thread.memory.write(thread.arg(index), struct);
-  return result;
 }

@@ -1,11 +1,18 @@
 /** Resolves the path arguments of system calls. */
-import { readlinkSync } from 'node:fs';
+import { constants } from 'node:fs';
 import { normalize } from 'node:path';
+import { sys } from '../kernel/libc.ts';
+import { readLong } from '../kernel/memory.ts';
+import { targetOf } from '../world/descriptors.ts';
+import { inodeOf, STAT, STAT_SIZE } from '../world/file-status.ts';
 import type { Place } from '../world/disks.ts';
 import type { Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 
 const AT_FDCWD = -100;
+const AT_EMPTY_PATH = 0x1000;
+const SLASH = 0x2f;
+const stat = Buffer.alloc(STAT_SIZE);
 
 /** The positions of a path argument and of the folder descriptor that it is relative to. */
 export interface PathArgument {
@@ -25,7 +32,7 @@ export function pathOf(thread: Thread, { path, folder }: PathArgument): string {
 /** Removes `.` and `..` from a result of `pathOf`. Symbolic links are kept, except that to the working directory. */
 export function normalized(path: string, { tid }: Thread): string {
   const cwd = `/proc/${tid}/cwd`;
-  return normalize(path.startsWith(`${cwd}/`) ? readlinkSync(cwd) + path.slice(cwd.length) : path);
+  return normalize(path.startsWith(`${cwd}/`) ? targetOf(cwd) + path.slice(cwd.length) : path);
 }
 
 /**
@@ -34,4 +41,51 @@ export function normalized(path: string, { tid }: Thread): string {
  */
 export function placeOf(thread: Thread, { disks }: World, argument: PathArgument): Place | undefined {
   return thread.isDriver ? undefined : disks.at(pathOf(thread, argument), thread.tid);
+}
+
+/** A file as the tracer's own `openat` names it. Unlike `pathOf`, this works at any depth and for any bytes. */
+export interface Location {
+  readonly folder: number;
+  /** Ends with a NUL. */
+  readonly path: Buffer;
+}
+
+export interface Status {
+  readonly inode: string;
+  /** The S_IFMT bits of the mode. */
+  readonly type: number;
+  /** The number of the device that the file stands for. */
+  readonly device: number;
+}
+
+export function locate(thread: Thread, { path, folder }: PathArgument): Location {
+  const given = thread.arg(path) === 0 ? '' : thread.memory.path(thread.arg(path)).toString('latin1');
+  const fd = folder === undefined ? AT_FDCWD : thread.int(folder);
+  const own = `/proc/${thread.tid}`;
+  const at = (start: number, text: string): Location => ({
+    folder: start,
+    path: Buffer.from(`${text}\0`, 'latin1'),
+  });
+  if (given.startsWith('/')) {
+    const alias = /^\/(?:proc\/(?:thread-)?self|dev(?=\/fd\/))/.exec(given)?.[0];
+    return at(AT_FDCWD, alias === undefined ? `${own}/root${given}` : own + given.slice(alias.length));
+  }
+  return fd === AT_FDCWD
+    ? at(fd, `${own}/cwd/${given}`)
+    : at(thread.process.descriptors.get(fd)?.fd ?? -1, given);
+}
+
+/** Returns the folder that holds the last part of a path. */
+export function parentOf({ folder, path }: Location): Location {
+  let end = path.length - 1;
+  while (end > 0 && path[end - 1] === SLASH) end--;
+  while (end > 0 && path[end - 1] !== SLASH) end--;
+  return { folder, path: Buffer.concat([path.subarray(0, end)], end + 1) };
+}
+
+/** Returns undefined if there is no such file. `flags` are those of `fstatat`. */
+export function statusAt({ folder, path }: Location, flags = 0): Status | undefined {
+  if (sys.fstatat(folder, path, stat, flags | AT_EMPTY_PATH) < 0) return undefined;
+  const type = stat.readUInt32LE(STAT.mode) & constants.S_IFMT;
+  return { inode: inodeOf(stat), type, device: readLong(stat, STAT.special) };
 }

@@ -1,8 +1,8 @@
 /** Waiting for descriptors. The tracer waits; the kernel then runs the call with a timeout of zero. */
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
-import { POLLIN, POLLOUT, POLLPRI } from '../kernel/libc.ts';
-import { readLong, timespec } from '../kernel/memory.ts';
+import { CallError, errno, POLLIN, POLLOUT, POLLPRI } from '../kernel/libc.ts';
+import { longs, readLong, SECOND, timespec } from '../kernel/memory.ts';
 import { PASS, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { polling } from './busy-poll.ts';
@@ -12,29 +12,54 @@ import { remainingOf } from './time.ts';
 type Watched = [Descriptor, number][];
 
 const MAX_DESCRIPTORS = 65_536;
+const MASK_SIZE = 8;
+/** The kernel's results for a call that a signal has ended. Both become EINTR if a handler runs, and else repeat the call. */
+const [ERESTARTNOHAND, ERESTART_RESTARTBLOCK] = [514, 516];
 
 export const pollCalls: Family = {
   epoll_wait: polling(3, (thread, world) => epoll(thread, world, inMilliseconds(thread, world, 3), 0)),
   epoll_pwait: polling(3, (thread, world) =>
-    epoll(thread, world, inMilliseconds(thread, world, 3), thread.arg(4)),
+    epoll(thread, world, inMilliseconds(thread, world, 3), maskOf(thread, 4)),
   ),
-  epoll_pwait2: step((thread, world) => epoll(thread, world, inTimespec(thread, world, 3), thread.arg(4))),
+  epoll_pwait2: step((thread, world) =>
+    epoll(thread, world, inTimespec(thread, world, 3), maskOf(thread, 4)),
+  ),
   poll: polling(2, function* (thread, world) {
     const descriptors = polled(thread);
     if (descriptors === undefined) return PASS;
     const wakeup = yield* untilReady({ descriptors, until: inMilliseconds(thread, world, 2) });
-    return wakeup === 'timeout' ? thread.execute({ 2: 0 }) : PASS;
+    // The wait may end for a signal or because the descriptor was closed, so the kernel must not start its own.
+    if (wakeup === 'ready' && !descriptors.some(([{ isDetached }]) => isDetached)) return PASS;
+    const result = thread.execute({ 2: 0 });
+    if (result !== -ERESTART_RESTARTBLOCK) return result;
+    return wakeup === 'signal' ? -ERESTARTNOHAND : 0;
   }),
-  ppoll: step((thread, world) => waitAndCollect(thread, world, polled(thread), 2, 1, thread.arg(3))),
+  ppoll: step((thread, world) => waitAndCollect(thread, world, polled(thread), 2, 1, maskOf(thread, 3))),
   select: step((thread, world) => waitAndCollect(thread, world, selected(thread), 4, 1000, 0)),
   pselect6: step((thread, world) => {
-    const mask = thread.arg(5) === 0 ? 0 : readLong(thread.memory.struct(thread.arg(5), 8));
-    return waitAndCollect(thread, world, selected(thread), 4, 1, mask);
+    return waitAndCollect(thread, world, selected(thread), 4, 1, indirectMaskAt(thread, thread.arg(5)));
   }),
 };
 
 export function signalMaskAt({ memory }: Thread, address: number): bigint | undefined {
-  return address === 0 ? undefined : memory.struct(address, 8).readBigUInt64LE();
+  return address === 0 ? undefined : memory.load(address, MASK_SIZE).readBigUInt64LE();
+}
+
+/** Returns the address of a signal mask. Throws `CallError` unless the mask has the kernel's size. */
+function checkedMask(address: number, size: number): number {
+  if (address !== 0 && size !== MASK_SIZE) throw new CallError(errno.EINVAL);
+  return address;
+}
+
+/** For a pointer to the address and size of a signal mask. */
+export function indirectMaskAt({ memory }: Thread, pointer: number): number {
+  const pair = pointer === 0 ? longs(0, 0) : memory.load(pointer, 16);
+  return checkedMask(readLong(pair), readLong(pair, 8));
+}
+
+/** For a signal mask in argument `index` and its size in the next one. */
+export function maskOf(thread: Thread, index: number): number {
+  return checkedMask(thread.arg(index), thread.arg(index + 1));
 }
 
 function inMilliseconds(thread: Thread, { clock }: World, index: number): number {
@@ -46,18 +71,23 @@ function inMilliseconds(thread: Thread, { clock }: World, index: number): number
 }
 
 function inTimespec(thread: Thread, { clock }: World, index: number, unit = 1): number {
-  return thread.arg(index) === 0 ? Infinity : clock.after(thread.memory.duration(thread.arg(index), unit));
+  if (thread.arg(index) === 0) return Infinity;
+  if (unit === 1) return clock.after(thread.memory.duration(thread.arg(index)));
+  // `select` accepts more than a second's worth of microseconds.
+  const timeval = thread.memory.load(thread.arg(index), 16);
+  if (readLong(timeval) < 0 || readLong(timeval, 8) < 0) throw new CallError(errno.EINVAL);
+  return clock.after(readLong(timeval) * SECOND + readLong(timeval, 8) * unit);
 }
 
 function* epoll(thread: Thread, { clock }: World, until: number, mask: number): Task {
   const descriptor = thread.descriptor(0);
-  if (descriptor === undefined || until <= clock.now) return PASS;
+  if (descriptor?.isEpoll !== true || thread.int(2) <= 0 || until <= clock.now) return PASS;
   const wakeup = yield* untilReady({
     descriptors: [[descriptor, POLLIN]],
     until,
     blocked: signalMaskAt(thread, mask),
   });
-  return wakeup === 'timeout' ? 0 : PASS;
+  return wakeup === 'timeout' || (descriptor.isDetached && wakeup === 'ready') ? 0 : PASS;
 }
 
 /** For the calls that write the remaining time back to their timeout, which is argument `index`. */
@@ -73,8 +103,8 @@ function* waitAndCollect(
   const until = inTimespec(thread, world, index, unit);
   if (descriptors === undefined || until <= clock.now) return PASS;
   yield* untilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
-  if (thread.arg(index) === 0) return PASS;
-  thread.memory.write(thread.arg(index), timespec(remainingOf(until, clock.now), unit));
+  if (thread.arg(index) !== 0)
+    thread.memory.write(thread.arg(index), timespec(remainingOf(until, clock.now), unit));
   return thread.execute({ [index]: clock.noTimeout });
 }
 
@@ -82,7 +112,7 @@ function* waitAndCollect(
 function polled(thread: Thread): Watched | undefined {
   const count = thread.int(1);
   if (count < 0 || count > MAX_DESCRIPTORS) return undefined;
-  const entries = thread.memory.struct(thread.arg(0), count * 8);
+  const entries = thread.memory.load(thread.arg(0), count * 8);
   const wanted: [number, number][] = [];
   for (let at = 0; at < entries.length; at += 8)
     if (entries.readInt32LE(at) >= 0) wanted.push([entries.readInt32LE(at), entries.readUInt16LE(at + 4)]);

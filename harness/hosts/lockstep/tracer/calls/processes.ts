@@ -1,37 +1,78 @@
 /** Ending processes and waiting for them. The kernel reports the creation of threads and processes as events. */
+import { errno, signals, sys } from '../kernel/libc.ts';
+import { ints } from '../kernel/memory.ts';
+import { infoOf, type JobChange } from '../world/jobs.ts';
 import { PASS, type Task, type Thread } from '../world/thread.ts';
-import { PROCESS_ENDED } from '../world/threads.ts';
+import { PROCESS_CHANGED } from '../world/threads.ts';
 import type { World } from '../world/world.ts';
-import { retry, step, type Family } from './handler.ts';
-import { RUSAGE_SIZE } from './machine.ts';
+import { quiet, retry, step, type Family } from './handler.ts';
+import { PRCTL } from './lists.ts';
+import { usageOf } from './machine.ts';
+import { waitForAttached } from './ptrace.ts';
 
-const WNOHANG = 1;
-/** Offsets in `siginfo_t`. */
-const CHILD = { pid: 16, times: 32 } as const;
+const WAIT = { noHang: 1, stopped: 2, continued: 8, keep: 0x1000000 } as const;
+const ID_TYPE = { all: 0, pid: 1, group: 2, pidfd: 3 } as const;
+const CONTINUED_STATUS = 0xffff;
+/** Offsets in `siginfo_t`, and its size. */
+const CHILD = { pid: 16, size: 128 } as const;
 
 export const processCalls: Family = {
   'exit exit_group': step(() => PASS),
-  wait4: step((thread, world) => {
-    const result = thread.execute({ 2: thread.int(2) | WNOHANG });
-    return collected(thread, world, result, result === 0 && (thread.int(2) & WNOHANG) === 0, thread.arg(3));
-  }),
-  waitid: step((thread, world) => {
-    const info = thread.arg(2) === 0 ? world.clock.lend(Buffer.alloc(128)) : thread.arg(2);
-    const result = thread.execute({ 2: info, 3: thread.int(3) | WNOHANG });
-    const isRunning = result === 0 && thread.memory.struct(info + CHILD.pid, 4).readInt32LE() === 0;
-    if (result === 0) thread.memory.write(info + CHILD.times, Buffer.alloc(16));
-    return collected(thread, world, result, isRunning && (thread.int(3) & WNOHANG) === 0, thread.arg(4));
+  wait4: step((thread, world) => waitForAttached(thread) ?? waitForStatus(thread, world)),
+  waitid: step(waitForInfo),
+  // The seccomp filter stops `prctl` only for these two options.
+  prctl: quiet((thread) => {
+    if (thread.int(0) === PRCTL.getDumpable) return thread.process.dumpable;
+    if (thread.arg(1) !== 0 && thread.arg(1) !== 1) return -errno.EINVAL;
+    thread.process.dumpable = thread.arg(1);
+    return 0;
   }),
 };
 
-function collected(
-  thread: Thread,
-  world: World,
-  result: number,
-  mustWait: boolean,
-  usage: number,
-): number | Task {
-  if (mustWait) return retry(world, { channel: PROCESS_ENDED });
-  if (usage !== 0) thread.memory.write(usage, Buffer.alloc(RUSAGE_SIZE));
+function waitForStatus(thread: Thread, world: World): number | Task {
+  const [pid, options] = [thread.int(0), thread.int(2)];
+  const result = thread.execute({ 2: options | WAIT.noHang });
+  if (result !== 0) return collected(thread, result, thread.arg(3));
+  const change = takeChange(thread, world, pid, options);
+  if (change === undefined)
+    return (options & WAIT.noHang) === 0 ? retry(world, { channel: PROCESS_CHANGED }) : 0;
+  const status = change.signal === signals.SIGCONT ? CONTINUED_STATUS : (change.signal << 8) | 0x7f;
+  if (thread.arg(1) !== 0) thread.memory.store(thread.arg(1), ints(status));
+  return collected(thread, change.process.pid, thread.arg(3));
+}
+
+function waitForInfo(thread: Thread, world: World): number | Task {
+  const [{ memory }, type, id, options] = [thread, thread.int(0), thread.int(1), thread.int(3)];
+  const info = thread.arg(2) === 0 ? world.clock.lend(Buffer.alloc(CHILD.size)) : thread.arg(2);
+  const result = thread.execute({ 2: info, 3: options | WAIT.noHang });
+  if (result < 0 || memory.load(info + CHILD.pid, 4).readInt32LE() !== 0)
+    return collected(thread, result, thread.arg(4));
+  const pidfd = type === ID_TYPE.pidfd ? thread.descriptor(1) : undefined;
+  const pid =
+    { [ID_TYPE.all]: -1, [ID_TYPE.pid]: id, [ID_TYPE.group]: -id }[type] ?? Number(pidfd?.info('Pid'));
+  const change = takeChange(thread, world, pid, options);
+  if (change !== undefined) memory.store(info, infoOf(change));
+  if (change !== undefined || (options & WAIT.noHang) !== 0) return collected(thread, 0, thread.arg(4));
+  return pidfd?.isBlocking === false ? -errno.EAGAIN : retry(world, { channel: PROCESS_CHANGED });
+}
+
+/** Returns a child that has stopped or continued. `pid` selects children as in `waitpid`. */
+function takeChange(
+  { process }: Thread,
+  { jobs }: World,
+  pid: number,
+  options: number,
+): JobChange | undefined {
+  const isWanted = ({ process: child, signal }: JobChange): boolean =>
+    (options & (signal === signals.SIGCONT ? WAIT.continued : WAIT.stopped)) !== 0 &&
+    (pid > 0
+      ? child.pid === pid
+      : pid === -1 || sys.getpgid(child.pid) === (-pid || sys.getpgid(process.pid)));
+  return jobs.takeChange(process, isWanted, (options & WAIT.keep) !== 0);
+}
+
+/** Replaces the child's real use of resources. */
+function collected({ memory }: Thread, result: number, usage: number): number {
+  if (result >= 0 && usage !== 0) memory.store(usage, usageOf(0));
   return result;
 }

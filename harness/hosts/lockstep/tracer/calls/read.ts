@@ -1,103 +1,111 @@
-/** Reading and accepting. A blocking call reaches the kernel only when its descriptor is ready. */
+/** Reading. A blocking call reaches the kernel only when its descriptor is ready. */
+import { fstatSync } from 'node:fs';
 import { CONTROL_FD } from '../../protocol.ts';
+import { errno, POLLIN, sys } from '../kernel/libc.ts';
+import { lengthOf, type Vectors } from '../kernel/memory.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
-import { errno, POLLIN, sys } from '../kernel/libc.ts';
 import { SignalDescriptor } from '../world/signals.ts';
-import { MSG_DONTWAIT, timeoutOf } from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { passWhenReady, quiet, step, type Family, type Handle, type Handler } from './handler.ts';
-import { readSignal } from './signals.ts';
+import { isDirect, isMisaligned, positionOf } from './direct.ts';
+import { holding, interrupted, quiet, untilReady, type Family, type Handler } from './handler.ts';
+import { MAX_READ, readFor, severalBuffers, singleBuffer } from './messages.ts';
+import { receive } from './receive.ts';
+import { readSignals } from './signals.ts';
 
-const MSG_WAITALL = 0x100;
-const MSG_ERRQUEUE = 0x2000;
-const MSG_WAITFORONE = 0x10000;
-const POLLRDHUP = 0x2000;
-const FIONREAD = 0x541b;
-/**
- * The maximum number of random bytes per call. The kernel, too, returns fewer bytes than a very large request asks for.
- */
-const MAX_RANDOM = 1 << 24;
+const RWF_NOWAIT = 8;
+const GRND = { all: 7, random: 2, insecure: 4 } as const;
+const [TCGETS, TIOCGPTN] = [0x5401, 0x80045430];
+/** Offsets in `termios`. */
+const TERMINAL = { localFlags: 12, time: 22, minimum: 23, size: 36 } as const;
+const ICANON = 2;
 
-const reading = (handle: Handle): Handler => ({
-  handle,
+type Buffers = (thread: Thread) => Vectors;
+
+const reading = (
+  buffers: Buffers,
+  offsetOf: (thread: Thread) => number | undefined = () => undefined,
+): Handler => ({
+  handle: (thread, world) => read(thread, world, buffers, offsetOf(thread)),
   isQuiet: (thread) => ['file', 'random'].includes(thread.descriptor(0)?.kind ?? 'file'),
 });
 
+const plain = reading(singleBuffer);
+const flagged = reading(severalBuffers, (thread) => (thread.arg(3) === -1 ? undefined : thread.arg(3)));
+
 export const readCalls: Family = {
-  read: reading((thread, world) => {
-    if (thread.int(0) !== CONTROL_FD || world.control === undefined || !thread.isDriver)
-      return read(thread, world, () => [[thread.arg(1), thread.arg(2)]]);
-    const answer = world.control.answer();
-    thread.memory.write(thread.arg(1), answer);
-    return answer.length;
+  read: {
+    ...plain,
+    handle(thread, world) {
+      if (thread.int(0) !== CONTROL_FD || world.control === undefined || !thread.isDriver)
+        return plain.handle(thread, world);
+      const answer = world.control.answer();
+      thread.memory.write(thread.arg(1), answer);
+      return answer.length;
+    },
+  },
+  readv: reading(severalBuffers),
+  // These two stop only for some descriptors (`traceReads`).
+  pread64: reading(singleBuffer, (thread) => thread.arg(3)),
+  preadv: reading(severalBuffers, (thread) => thread.arg(3)),
+  preadv2: {
+    ...flagged,
+    handle: (thread, world) =>
+      (thread.int(5) & RWF_NOWAIT) !== 0 && !flagged.isQuiet(thread) ? PASS : flagged.handle(thread, world),
+  },
+  getrandom: quiet((thread) => {
+    const flags = thread.int(2);
+    const isContradictory = (flags & GRND.random) !== 0 && (flags & GRND.insecure) !== 0;
+    if ((flags & ~GRND.all) !== 0 || isContradictory) return -errno.EINVAL;
+    return fill(thread, [[thread.arg(0), thread.arg(1) < 0 ? MAX_READ : thread.arg(1)]]);
   }),
-  'readv preadv2': reading((thread, world) =>
-    read(thread, world, () => thread.memory.vectors(thread.arg(1), thread.int(2))),
-  ),
-  recvfrom: step((thread, world) => receive(thread, world, thread.int(3), thread.arg(2))),
-  recvmsg: step((thread, world) => receive(thread, world, thread.int(2), 1)),
-  recvmmsg: step(function* (thread, world) {
-    const started = receive(thread, world, thread.int(3), 1);
-    const outcome = typeof started === 'object' ? yield* started : started;
-    return outcome === PASS ? thread.execute({ 3: thread.int(3) | MSG_WAITFORONE, 4: 0 }) : outcome;
-  }),
-  'accept accept4': step((thread, world) => receive(thread, world, 0, 1)),
-  getrandom: quiet((thread) => fill(thread, [[thread.arg(0), thread.arg(1)]])),
 };
 
-type Vectors = readonly (readonly [address: number, length: number])[];
-
-function read(thread: Thread, world: World, vectors: () => Vectors): Outcome | Task {
+function read(thread: Thread, world: World, buffers: Buffers, offset: number | undefined): Outcome | Task {
   const descriptor = thread.descriptor(0);
-  if (descriptor === undefined || descriptor.kind === 'file' || thread.arg(2) === 0) return PASS;
-  if (descriptor.kind === 'random') return fill(thread, vectors());
+  if (descriptor === undefined || descriptor.kind === 'folder' || (offset ?? 0) < 0) return PASS;
+  if (descriptor.kind === 'file')
+    return isDirect(descriptor) ? readDirectly(descriptor, buffers(thread), offset) : PASS;
+  if (descriptor.kind === 'random') return descriptor.isReadable ? fill(thread, buffers(thread)) : PASS;
+  if (offset !== undefined) return PASS;
   if (descriptor.substitute instanceof SignalDescriptor)
-    return readSignal(thread, world, descriptor, vectors()[0]![0]);
-  return receive(thread, world, 0, 1);
+    return readSignals(thread, world, descriptor, buffers(thread));
+  if (!descriptor.isBlocking || descriptor.isReady() || !descriptor.isReadable) return PASS;
+  const vectors = buffers(thread);
+  if (descriptor.kind === 'socket')
+    return lengthOf(vectors) === 0
+      ? PASS
+      : holding(descriptor, receive(thread, world, descriptor, { vectors }, 0));
+  return holding(descriptor, readWhenReady(thread, world, descriptor, vectors));
 }
 
-function receive(thread: Thread, world: World, flags: number, length: number): Outcome | Task {
-  const descriptor = thread.descriptor(0);
-  if (descriptor === undefined || (flags & (MSG_DONTWAIT | MSG_ERRQUEUE)) !== 0 || !descriptor.isBlocking)
-    return PASS;
-  const until = world.clock.after(timeoutOf(descriptor, 'receiveTimeout'));
-  return (flags & MSG_WAITALL) !== 0 && length > 1
-    ? receiveAll(thread, world, descriptor, length, until)
-    : passWhenReady(descriptor, POLLIN, until, -errno.EAGAIN);
+function readDirectly(file: Descriptor, vectors: Vectors, offset = positionOf(file)): Outcome {
+  return isMisaligned(vectors, offset) && offset < fstatSync(file.fd).size ? -errno.EINVAL : PASS;
 }
 
-/** Implements MSG_WAITALL by polling, because a socket is reported as readable as soon as one byte has arrived. */
-function* receiveAll(
-  thread: Thread,
-  { clock }: World,
-  socket: Descriptor,
-  length: number,
-  until: number,
-): Task {
-  const available = new Int32Array(1);
-  while (
-    sys.ioctl(socket.fd, FIONREAD, available) === 0 &&
-    available[0]! < length &&
-    !socket.isReady(POLLRDHUP)
-  ) {
-    const wakeup = yield available[0] === 0
-      ? { descriptors: [[socket, POLLIN]], until }
-      : { until: clock.after(MILLISECOND) };
-    if (wakeup === 'signal') return PASS;
-    if (clock.now >= until) break;
+function* readWhenReady(thread: Thread, { clock }: World, descriptor: Descriptor, vectors: Vectors): Task {
+  // Whether `poll` reports other files as readable does not tell whether a read would block.
+  if (descriptor.kind !== 'pipe' || descriptor.isFifo || lengthOf(vectors) === 0) {
+    const result = descriptor.withoutBlocking(() => thread.execute());
+    if (result !== -errno.EAGAIN) return result;
   }
-  return thread.execute({ 3: thread.int(3) | MSG_DONTWAIT });
+  const until = descriptor.kind === 'terminal' ? clock.after(terminalTimeout(descriptor)) : Infinity;
+  const wakeup = yield* untilReady({ descriptors: [[descriptor, POLLIN]], until });
+  if (wakeup !== 'ready') return wakeup === 'signal' ? interrupted(thread) : 0;
+  return descriptor.isDetached ? readFor(thread, descriptor, vectors) : PASS;
+}
+
+/** Returns the time after which a read returns no bytes, in ns. */
+function terminalTimeout({ fd }: Descriptor): number {
+  const settings = Buffer.alloc(TERMINAL.size);
+  const isSlave = sys.ioctl(fd, TIOCGPTN, new Int32Array(1)) < 0;
+  if (!isSlave || sys.ioctl(fd, TCGETS, settings) < 0) return Infinity;
+  const isTimed =
+    (settings.readUInt32LE(TERMINAL.localFlags) & ICANON) === 0 && settings[TERMINAL.minimum] === 0;
+  return isTimed ? settings[TERMINAL.time]! * 100 * MILLISECOND : Infinity;
 }
 
 function fill({ memory, process }: Thread, vectors: Vectors): number {
-  let total = 0;
-  for (const [address, length] of vectors) {
-    const bytes = process.randomBytes(Math.min(length, MAX_RANDOM));
-    memory.write(address, bytes);
-    total += bytes.length;
-    if (bytes.length < length) break;
-  }
-  return total;
+  return memory.scatter(vectors, process.randomBytes(Math.min(lengthOf(vectors), MAX_READ)));
 }

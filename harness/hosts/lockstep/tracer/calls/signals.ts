@@ -1,48 +1,71 @@
 /** Sending signals and waiting for them. */
-import { readFileSync } from 'node:fs';
 import { syscallNumber } from '../../syscall-names.ts';
-import type { Descriptor } from '../world/descriptors.ts';
 import { errno, POLLIN, signals, sys } from '../kernel/libc.ts';
-import { SignalDescriptor, signalSent, updateSignalDescriptors } from '../world/signals.ts';
+import { lengthOf, readLong, type Vectors } from '../kernel/memory.ts';
+import type { Descriptor } from '../world/descriptors.ts';
+import {
+  masksOf,
+  signalBit,
+  SignalDescriptor,
+  signalSent,
+  updateSignalDescriptors,
+} from '../world/signals.ts';
 import { PASS, type Outcome, type Process, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { quiet, step, untilReady, type Family } from './handler.ts';
-import { signalMaskAt } from './poll.ts';
-import { EVENTFD } from './timers.ts';
+import { interrupted, quiet, step, untilReady, type Family } from './handler.ts';
+import { maskOf, signalMaskAt } from './poll.ts';
+import { DESCRIPTOR_FLAGS, EVENTFD } from './timers.ts';
 
 const SIGTIMEDWAIT = syscallNumber('rt_sigtimedwait');
 const INFO_SIZE = 128;
 const EVERY_PROCESS = -1;
+const SA_NOCLDSTOP = 1;
 
 export const signalCalls: Family = {
   kill: step((thread, world) => {
     const [pid, signal] = [thread.int(0), thread.int(1)];
-    // Refuse `kill(-1)`, which would also signal the tracer.
-    if (pid === EVERY_PROCESS) return -errno.EPERM;
+    // The tracer must not get the signal. It is the parent of the first process, and part of `kill(-1)`.
+    if (signal !== 0 && (pid === EVERY_PROCESS || pid === process.pid))
+      return world.refusals.refuse(thread, errno.EPERM);
     const all = [...world.threads.processes.values()];
     const group = pid === 0 ? sys.getpgid(thread.process.pid) : -pid;
-    const targets = all.filter((each) => (pid > 0 ? each.pid === pid : sys.getpgid(each.pid) === group));
-    return send(thread, world, signal, targets);
+    const named =
+      pid > 0 ? (world.threads.processes.get(pid) ?? world.threads.find(pid)?.process) : undefined;
+    return send(
+      thread,
+      world,
+      signal,
+      all.filter((each) => (pid > 0 ? each === named : sys.getpgid(each.pid) === group)),
+    );
+  }),
+  // The seccomp filter stops this call only for SIGCHLD.
+  rt_sigaction: quiet((thread, { jobs }) => {
+    if (thread.arg(1) === 0) return PASS;
+    const flags = readLong(thread.memory.load(thread.arg(1), 16), 8);
+    if ((flags & SA_NOCLDSTOP) === 0) jobs.uninterested.delete(thread.process);
+    else jobs.uninterested.add(thread.process);
+    return PASS;
   }),
   rt_sigqueueinfo: step((thread, world) => sendToProcess(thread, world, thread.int(0))),
-  pidfd_send_signal: step((thread, world) => {
-    const fd = thread.descriptor(0)?.fd;
-    const info = fd === undefined ? '' : readFileSync(`/proc/self/fdinfo/${fd}`, 'latin1');
-    return sendToProcess(thread, world, Number(/^Pid:\t(\d+)/m.exec(info)?.[1]));
-  }),
+  pidfd_send_signal: step((thread, world) =>
+    sendToProcess(thread, world, Number(thread.descriptor(0)?.info('Pid'))),
+  ),
   tkill: step((thread, world) => sendToThread(thread, world, thread.int(0), thread.int(1))),
   'tgkill rt_tgsigqueueinfo': step((thread, world) =>
-    sendToThread(thread, world, thread.int(1), thread.int(2)),
+    world.threads.find(thread.int(1))?.process.pid === thread.int(0)
+      ? sendToThread(thread, world, thread.int(1), thread.int(2))
+      : PASS,
   ),
   pause: step(function* (): Task {
     yield {};
     return PASS;
   }),
   rt_sigsuspend: step(function* (thread): Task {
-    yield { blocked: signalMaskAt(thread, thread.arg(0)) };
+    if (thread.arg(0) !== 0) yield { blocked: signalMaskAt(thread, maskOf(thread, 0)) };
     return PASS;
   }),
   rt_sigtimedwait: step(function* (thread, { clock }) {
+    if (thread.arg(0) === 0 || thread.arg(3) !== 8) return PASS;
     const until = thread.arg(2) === 0 ? Infinity : clock.after(thread.memory.duration(thread.arg(2)));
     // Check for a pending signal even if no process sent one, because the kernel raises some itself, such as SIGPIPE.
     thread.mayHaveSignal = true;
@@ -53,70 +76,107 @@ export const signalCalls: Family = {
   signalfd4: quiet((thread) => openSignalDescriptor(thread, thread.int(3))),
 };
 
-function sendToProcess(thread: Thread, world: World, pid: number): Outcome {
+function sendToProcess(thread: Thread, world: World, pid: number): Outcome | Task {
   const target = world.threads.processes.get(pid);
   return send(thread, world, thread.int(1), target === undefined ? [] : [target]);
 }
 
-function sendToThread(thread: Thread, world: World, tid: number, signal: number): Outcome {
+function sendToThread(thread: Thread, world: World, tid: number, signal: number): Outcome | Task {
   const target = world.threads.find(tid);
   return send(thread, world, signal, target === undefined ? [] : [target.process], target);
 }
 
 function send(
   thread: Thread,
-  { threads }: World,
+  world: World,
   signal: number,
   targets: readonly Process[],
   only?: Thread,
-): Outcome {
+): Outcome | Task {
+  const { threads, jobs } = world;
   if (targets.length === 0 || signal === 0) return PASS;
   if (signal === signals.SIGKILL) {
     for (const target of targets) if (target !== thread.process) threads.kill(target);
     return targets.includes(thread.process) ? PASS : 0;
   }
-  // A stopped process is one that the scheduler does not run.
-  if (signal === signals.SIGSTOP || signal === signals.SIGCONT) {
-    for (const target of targets) target.isStopped = signal === signals.SIGSTOP;
-    return 0;
+  const receivers = targets.flatMap(({ threads: [first] }) => only ?? first ?? []);
+  // The kernel gets SIGCONT and the stop signals only if a program wants to see them.
+  const stopped = receivers.filter((receiver) => jobs.isStoppedBy(receiver, signal));
+  const isUnseen =
+    signal === signals.SIGCONT ? !receivers.some(seesContinue) : stopped.length === receivers.length;
+  const result = isUnseen ? 0 : thread.execute();
+  if (result < 0) return result;
+  for (const target of targets) {
+    if (signal === signals.SIGCONT) jobs.resume(target);
+    if (!isUnseen) signalSent(target, only);
   }
-  const result = thread.execute();
-  for (const target of targets) signalSent(target, only);
-  return result;
+  if (isUnseen) for (const receiver of stopped) jobs.stop(receiver.process, signal);
+  return thread.process.isStopped ? untilContinued(world) : result;
+}
+
+function seesContinue(thread: Thread): boolean {
+  const { caught, blocked } = masksOf(thread);
+  return ((caught | blocked) & signalBit(signals.SIGCONT)) !== 0n;
+}
+
+/** The wait cannot end while the process is stopped. */
+function* untilContinued({ clock }: World): Task {
+  yield { until: clock.now, ignoresSignals: true };
+  return 0;
 }
 
 function openSignalDescriptor(thread: Thread, flags: number): number {
   const { process } = thread;
-  const mask = signalMaskAt(thread, thread.arg(1)) ?? 0n;
+  if (thread.arg(2) !== 8 || (flags & ~DESCRIPTOR_FLAGS) !== 0) return -errno.EINVAL;
+  const mask = signalMaskAt(thread, thread.arg(1));
+  if (mask === undefined) return -errno.EFAULT;
   let fd = thread.int(0);
-  if (fd < 0) {
+  if (fd === -1) {
     fd = thread.execute({ 0: 0, 1: flags }, EVENTFD);
     if (fd < 0) return fd;
     process.descriptors.attach(fd, new SignalDescriptor(mask));
   }
-  const substitute = process.descriptors.get(fd)?.substitute;
+  const descriptor = process.descriptors.get(fd);
+  if (descriptor === undefined) return -errno.EBADF;
+  const { substitute } = descriptor;
   if (!(substitute instanceof SignalDescriptor)) return -errno.EINVAL;
   substitute.mask = mask;
   updateSignalDescriptors(process);
   return fd;
 }
 
-/** Reads one signal from a signal descriptor into the `signalfd_siginfo` at `address`. */
-export function* readSignal(thread: Thread, { clock }: World, descriptor: Descriptor, address: number): Task {
+/** Reads from a signal descriptor as many `signalfd_siginfo` as are pending and fit. */
+export function* readSignals(
+  thread: Thread,
+  { clock }: World,
+  descriptor: Descriptor,
+  vectors: Vectors,
+): Task {
+  const { memory, process } = thread;
+  if (lengthOf(vectors) < INFO_SIZE) return -errno.EINVAL;
+  updateSignalDescriptors(process);
   if (descriptor.isBlocking && (yield* untilReady({ descriptors: [[descriptor, POLLIN]] })) === 'signal')
-    return PASS;
+    return interrupted(thread);
   const mask = Buffer.alloc(8);
   mask.writeBigUInt64LE((descriptor.substitute as SignalDescriptor).mask);
-  const result = thread.execute({ 0: clock.lend(mask), 1: address, 2: clock.noTimeout, 3: 8 }, SIGTIMEDWAIT);
-  updateSignalDescriptors(thread.process);
-  if (result < 0) return result;
-  const info = thread.memory.struct(address, INFO_SIZE);
-  const converted = Buffer.alloc(INFO_SIZE);
-  info.copy(converted, 0, 0, 12); // number, error and code
-  info.copy(converted, 12, 16, 24); // sender's process and user
-  info.copy(converted, 40, 24, 28); // exit status
-  info.copy(converted, 44, 24, 28); // value as an integer
-  info.copy(converted, 48, 24, 32); // value as a pointer
-  thread.memory.write(address, converted);
-  return INFO_SIZE;
+  const records: Buffer[] = [];
+  while ((records.length + 1) * INFO_SIZE <= lengthOf(vectors)) {
+    const address = clock.lend(Buffer.alloc(INFO_SIZE), mask.length);
+    if (thread.execute({ 0: clock.lend(mask), 1: address, 2: clock.noTimeout, 3: 8 }, SIGTIMEDWAIT) < 0)
+      break;
+    records.push(recordOf(memory.load(address, INFO_SIZE)));
+  }
+  updateSignalDescriptors(process);
+  return records.length === 0 ? -errno.EAGAIN : memory.scatter(vectors, Buffer.concat(records));
+}
+
+/** Converts a `siginfo_t` to a `signalfd_siginfo`. */
+function recordOf(info: Buffer): Buffer {
+  const record = Buffer.alloc(INFO_SIZE);
+  info.copy(record, 0, 0, 12); // number, error and code
+  info.copy(record, 12, 16, 24); // sender's process and user
+  info.copy(record, 40, 24, 28); // exit status
+  info.copy(record, 44, 24, 28); // value as an integer
+  info.copy(record, 48, 24, 32); // value as a pointer
+  return record;
 }

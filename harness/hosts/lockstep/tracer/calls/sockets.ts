@@ -4,11 +4,12 @@ import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { errno } from '../kernel/libc.ts';
 import type { LinkState } from '../world/links.ts';
-import { SECOND } from '../kernel/memory.ts';
-import { IPPROTO_TCP, isInternet, portOf, sendAtOnce, timeoutOf, typeOf } from '../world/sockets.ts';
+import { ints, SECOND } from '../kernel/memory.ts';
+import { IPPROTO_TCP, isInternet, localOf, portOf, sendAtOnce, timeoutOf, typeOf } from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { quiet, step, type Family } from './handler.ts';
+import { quiet, stateOf, step, type Family } from './handler.ts';
+import { TCP_OPTION } from './lists.ts';
 
 /** A large listen backlog, because a full queue drops handshakes, which the kernel would retry in real time. */
 const BACKLOG = 4096;
@@ -16,18 +17,30 @@ const CONNECT_TIMEOUT = 127 * SECOND;
 const CONNECT_RETRY = 10 * MILLISECOND;
 const SHUT_RD = 0;
 const TCP_INFO = 11;
+const MAX_ADDRESS = 128;
+
+/**
+ * The values of TCP_NODELAY and TCP_CORK that programs have set. The kernel is not told, because both options depend on
+ * its timers. The key is the option with the socket's inode, or with the port of a listening socket.
+ */
+const tcpOptionsOf = stateOf(() => new Map<string, number>());
 
 export const socketCalls: Family = {
   bind: quiet((thread, { network }) => {
-    const [socket, address] = [thread.descriptor(0), thread.memory.read(thread.arg(1), thread.int(2))];
-    if (socket === undefined || !isInternet(address) || portOf(address) !== 0) return PASS;
+    const [socket, address] = [thread.descriptor(0), addressOf(thread)];
+    if (socket?.kind !== 'socket' || !isInternet(address) || portOf(address) !== 0) return PASS;
     return network.bindToNextPort(socket, address);
   }),
-  listen: step((thread, { network }) => {
+  listen: step((thread, world) => {
+    const { network } = world;
     const socket = thread.descriptor(0);
     if (socket?.kind === 'socket' && typeOf(socket).isInternet) {
       network.ensurePort(socket);
       sendAtOnce(socket); // accepted sockets inherit the option
+      for (const option of Object.values(TCP_OPTION)) {
+        const options = tcpOptionsOf(world);
+        options.set(`${option} ${listenerOf(thread, socket)}`, options.get(`${option} ${socket.inode}`) ?? 0);
+      }
     }
     return thread.execute({ 1: BACKLOG });
   }),
@@ -38,7 +51,19 @@ export const socketCalls: Family = {
     // The shutdown of the sending side is delayed. Shut down the receiving side now, so that a local reader wakes up.
     return how === 1 ? 0 : thread.execute({ 1: SHUT_RD });
   }),
-  getsockopt: quiet((thread) => {
+  // The seccomp filter stops this call only for the numbers in `TCP_OPTION`.
+  setsockopt: quiet((thread, world) => {
+    const socket = tcpSocketOf(thread);
+    if (socket === undefined || thread.int(4) < 4) return PASS;
+    const isSet = thread.memory.load(thread.arg(3), 4).readInt32LE() !== 0;
+    tcpOptionsOf(world).set(`${thread.int(2)} ${socket.inode}`, Number(isSet));
+    return 0;
+  }),
+  getsockopt: quiet((thread, world) => {
+    const socket = Object.values<number>(TCP_OPTION).includes(thread.int(2))
+      ? tcpSocketOf(thread)
+      : undefined;
+    if (socket !== undefined) return readTcpOption(thread, world, socket);
     if (thread.int(1) !== IPPROTO_TCP || thread.int(2) !== TCP_INFO) return PASS;
     const result = thread.execute();
     // Zero all of `tcp_info` except the connection state in its first byte, because the rest depends on real time.
@@ -48,9 +73,37 @@ export const socketCalls: Family = {
   }),
 };
 
+/** Returns no bytes if the address is too long, which the kernel reports. */
+function addressOf(thread: Thread): Buffer {
+  return thread.memory.read(thread.arg(1), thread.int(2) > MAX_ADDRESS ? 0 : thread.int(2));
+}
+
+/** Returns the socket of `setsockopt` or `getsockopt`, if the call concerns TCP. */
+function tcpSocketOf(thread: Thread): Descriptor | undefined {
+  const socket = thread.int(1) === IPPROTO_TCP ? thread.descriptor(0) : undefined;
+  return socket?.kind === 'socket' && typeOf(socket).isInternet && typeOf(socket).isStream
+    ? socket
+    : undefined;
+}
+
+function listenerOf({ process }: Thread, socket: Descriptor): string {
+  return `${process.group.name}:${portOf(localOf(socket))}`;
+}
+
+function readTcpOption(thread: Thread, world: World, socket: Descriptor): number {
+  const [result, options] = [thread.execute(), tcpOptionsOf(world)];
+  if (result < 0) return result;
+  const value =
+    options.get(`${thread.int(2)} ${socket.inode}`) ??
+    options.get(`${thread.int(2)} ${listenerOf(thread, socket)}`);
+  const length = thread.memory.load(thread.arg(4), 4).readInt32LE();
+  thread.memory.store(thread.arg(3), ints(value ?? 0).subarray(0, length));
+  return 0;
+}
+
 function connect(thread: Thread, world: World): Outcome | Task {
   const { network } = world;
-  const [socket, address] = [thread.descriptor(0), thread.memory.read(thread.arg(1), thread.int(2))];
+  const [socket, address] = [thread.descriptor(0), addressOf(thread)];
   if (socket?.kind !== 'socket' || !isInternet(address)) return PASS;
   network.ensurePort(socket);
   if (!typeOf(socket).isStream) return PASS;

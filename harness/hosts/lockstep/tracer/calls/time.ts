@@ -1,26 +1,30 @@
 /** Reading clocks and sleeping. */
-import { MILLISECOND, REALTIME } from '../world/clock.ts';
-import { errno } from '../kernel/libc.ts';
-import { longs, timespec } from '../kernel/memory.ts';
+import { CallError, errno } from '../kernel/libc.ts';
+import { longs, SECOND, timespec } from '../kernel/memory.ts';
+import { isSystemClock, MILLISECOND, REALTIME, THREAD_CPU } from '../world/clock.ts';
 import type { Task, Thread } from '../world/thread.ts';
+import type { TimeBase } from '../world/timers.ts';
 import type { World } from '../world/world.ts';
 import { quiet, step, type Family } from './handler.ts';
 
 export const TIMER_ABSTIME = 1;
+/** The raw and coarse clocks, which can only be read. */
+const READ_ONLY_CLOCKS = [4, 5, 6];
 
 export const timeCalls: Family = {
   clock_gettime: quiet((thread, world) => {
-    thread.memory.write(thread.arg(1), longs(...read(thread.int(0), thread, world)));
+    thread.memory.store(thread.arg(1), longs(...read(thread.int(0), thread, world)));
     return 0;
   }),
   gettimeofday: quiet((thread, world) => {
     const [seconds, ns] = read(REALTIME, thread, world);
-    if (thread.arg(0) !== 0) thread.memory.write(thread.arg(0), longs(seconds, Math.floor(ns / 1000)));
+    if (thread.arg(0) !== 0) thread.memory.store(thread.arg(0), longs(seconds, Math.floor(ns / 1000)));
+    if (thread.arg(1) !== 0) thread.memory.store(thread.arg(1), longs(0));
     return 0;
   }),
   time: quiet((thread, world) => {
     const [seconds] = read(REALTIME, thread, world);
-    if (thread.arg(0) !== 0) thread.memory.write(thread.arg(0), longs(seconds));
+    if (thread.arg(0) !== 0) thread.memory.store(thread.arg(0), longs(seconds));
     return seconds;
   }),
   nanosleep: step((thread, world) =>
@@ -28,9 +32,14 @@ export const timeCalls: Family = {
   ),
   clock_nanosleep: step((thread, world) => {
     const { memory, process } = thread;
-    return (thread.int(1) & TIMER_ABSTIME) === 0
-      ? sleep(thread, world, world.clock.after(memory.duration(thread.arg(2))), thread.arg(3))
-      : sleep(thread, world, world.clock.at(thread.int(0), process.group, memory, thread.arg(2)), 0);
+    const [id, isAbsolute] = [thread.int(0), (thread.int(1) & TIMER_ABSTIME) !== 0];
+    if (id === THREAD_CPU) return -errno.EOPNOTSUPP;
+    const base = baseOf(id, thread, world, 'timer');
+    if (!isSystemClock(id))
+      return sleepOnCpuClock(world, base, memory.duration(thread.arg(2)) + (isAbsolute ? 0 : base.now()));
+    return isAbsolute
+      ? sleep(thread, world, world.clock.at(id, process.group, memory, thread.arg(2)), 0)
+      : sleep(thread, world, world.clock.after(memory.duration(thread.arg(2))), thread.arg(3));
   }),
   // A short sleep, so that time passes quickly while a thread yields in a loop.
   sched_yield: step(function* (thread, { clock }) {
@@ -39,15 +48,33 @@ export const timeCalls: Family = {
   }),
 };
 
-function read(id: number, { process }: Thread, { clock }: World): [seconds: number, ns: number] {
-  clock.tick(process.group);
-  return clock.reading(id, process.group);
+/** Returns what clock `id` runs on. Throws `CallError` if it does not exist, or if it cannot serve for `use`. */
+export function baseOf(id: number, thread: Thread, { clock, timers, cpu }: World, use?: 'timer'): TimeBase {
+  if (use === 'timer' && READ_ONLY_CLOCKS.includes(id)) throw new CallError(errno.EOPNOTSUPP);
+  return isSystemClock(id) ? { timers, now: () => clock.now } : cpu.clock(id, thread);
+}
+
+function read(id: number, thread: Thread, { clock, cpu }: World): [seconds: number, ns: number] {
+  const { group } = thread.process;
+  clock.tick(group);
+  if (isSystemClock(id)) return clock.reading(id, group);
+  const ns = cpu.clock(id, thread).now();
+  return [Math.floor(ns / SECOND), ns % SECOND];
 }
 
 function* sleep(thread: Thread, { clock }: World, until: number, remainder: number): Task {
   if ((yield { until }) !== 'signal') return 0;
-  if (remainder !== 0) thread.memory.write(remainder, timespec(remainingOf(until, clock.now)));
+  if (remainder !== 0) thread.memory.store(remainder, timespec(remainingOf(until, clock.now)));
   return -errno.EINTR;
+}
+
+function* sleepOnCpuClock({ threads }: World, base: TimeBase, until: number): Task {
+  const cancel = base.timers.set(until, () => threads.notify(base));
+  try {
+    return (yield { channel: base }) === 'signal' ? -errno.EINTR : 0;
+  } finally {
+    cancel();
+  }
 }
 
 /** Returns the ns until a deadline, or `Number.MAX_SAFE_INTEGER` if the deadline is infinite. */

@@ -1,21 +1,29 @@
 /** Timers that send a signal or make a descriptor readable. */
+import { constants } from 'node:fs';
 import { syscallNumber } from '../../syscall-names.ts';
+import { CallError, errno, signals, sys } from '../kernel/libc.ts';
+import { ints, SECOND, timespec } from '../kernel/memory.ts';
+import { isSystemClock, PROCESS_CPU } from '../world/clock.ts';
 import type { Descriptor, Substitute } from '../world/descriptors.ts';
-import { errno, signals, sys } from '../kernel/libc.ts';
-import { SECOND, timespec } from '../kernel/memory.ts';
-import { clearEvents, countEvent, signalSent } from '../world/signals.ts';
+import { clearEvents, countEvent, masksOf, signalBit, signalSent } from '../world/signals.ts';
 import type { Process, Thread } from '../world/thread.ts';
-import { IntervalTimer } from '../world/timers.ts';
-import { Unsupported, type World } from '../world/world.ts';
+import { IntervalTimer, type TimeBase } from '../world/timers.ts';
+import type { World } from '../world/world.ts';
 import { quiet, type Family } from './handler.ts';
-import { TIMER_ABSTIME } from './time.ts';
+import { baseOf, TIMER_ABSTIME } from './time.ts';
 
 export const EVENTFD = syscallNumber('eventfd2');
-const ITIMER_REAL = 0;
-const ALARM_ID = -1;
-const [SIGEV_NONE, SIGEV_THREAD_ID] = [1, 4];
+/** The flags that `timerfd_create` and `signalfd4` accept: O_NONBLOCK and O_CLOEXEC. */
+export const DESCRIPTOR_FLAGS = constants.O_NONBLOCK | 0x80000;
+/** The signals of ITIMER_REAL, ITIMER_VIRTUAL and ITIMER_PROF. */
+const ITIMER_SIGNALS = [signals.SIGALRM, signals.SIGVTALRM, signals.SIGPROF];
+const SIGEV = { signal: 0, none: 1, thread: 2, threadId: 4 } as const;
 const SI_TIMER = -2;
+const LAST_SIGNAL = 64;
 const MICROSECOND = 1000;
+const TIMERFD_CLOCKS = [0, 1, 7, 8, 9];
+/** TFD_TIMER_ABSTIME and TFD_TIMER_CANCEL_ON_SET. */
+const TIMERFD_FLAGS = 3;
 
 /** Replaces a timerfd. Reading an eventfd likewise returns and resets a count. */
 class TimerDescriptor implements Substitute {
@@ -23,135 +31,157 @@ class TimerDescriptor implements Substitute {
   readonly timer: IntervalTimer;
   readonly events: Descriptor;
 
-  constructor(descriptor: Descriptor, clockId: number, { timers }: World) {
+  constructor(descriptor: Descriptor, base: TimeBase, clockId: number) {
     this.events = descriptor.duplicate();
-    this.timer = new IntervalTimer(timers, () => countEvent(this.events), clockId);
+    this.timer = new IntervalTimer(base, (expirations) => countEvent(this.events, expirations), clockId);
   }
 
   dispose(): void {
-    this.timer.arm(Infinity);
+    this.timer.disarm();
     this.events.close();
   }
 }
 
 export const timerCalls: Family = {
   alarm: quiet((thread, world) => {
-    const timer = alarmOf(thread.process, world);
-    const [left, seconds] = [timer.remaining(world.clock.now), thread.int(0) >>> 0];
-    timer.arm(seconds === 0 ? Infinity : world.clock.after(seconds * SECOND));
-    return Math.ceil(left / SECOND);
+    const timer = intervalTimerOf(thread, world, 0);
+    const [{ remaining }, seconds] = [timer, thread.int(0) >>> 0];
+    if (seconds === 0) timer.disarm();
+    else timer.arm(world.clock.now + seconds * SECOND);
+    return remaining === 0 ? 0 : Math.max(1, Math.round(remaining / SECOND));
   }),
-  // Timers of CPU time never fire, because computing takes no virtual time.
-  setitimer: quiet((thread, world) => {
-    const timer = thread.int(0) === ITIMER_REAL ? alarmOf(thread.process, world) : idleTimer(world);
-    report(thread, world, timer, thread.arg(2), MICROSECOND);
-    return thread.int(0) === ITIMER_REAL ? set(thread, world, timer, thread.arg(1), 0, MICROSECOND) : 0;
-  }),
-  getitimer: quiet((thread, world) => {
-    const timer = thread.int(0) === ITIMER_REAL ? alarmOf(thread.process, world) : idleTimer(world);
-    return report(thread, world, timer, thread.arg(1), MICROSECOND);
-  }),
-  timer_create: quiet(createTimer),
-  timer_settime: quiet((thread, world) => replace(thread, world, thread.process.timers.get(thread.int(0)))),
-  timer_gettime: quiet((thread, world) =>
-    report(thread, world, thread.process.timers.get(thread.int(0)), thread.arg(1)),
+  setitimer: quiet((thread, world) =>
+    replace(thread, world, intervalTimerOf(thread, world, thread.int(0)), {
+      at: 1,
+      flags: 0,
+      unit: MICROSECOND,
+    }),
   ),
-  timer_getoverrun: quiet(() => 0),
+  getitimer: quiet((thread, world) =>
+    report(thread, intervalTimerOf(thread, world, thread.int(0)), MICROSECOND),
+  ),
+  timer_create: quiet(createTimer),
+  timer_settime: quiet((thread, world) =>
+    thread.arg(2) === 0
+      ? -errno.EINVAL
+      : replace(thread, world, posixTimerOf(thread), { at: 2, flags: thread.int(1), unit: 1 }),
+  ),
+  timer_gettime: quiet((thread) => report(thread, posixTimerOf(thread), 1)),
+  timer_getoverrun: quiet((thread) => posixTimerOf(thread).overruns),
   timer_delete: quiet((thread) => {
-    thread.process.timers.get(thread.int(0))?.arm(Infinity);
-    return thread.process.timers.delete(thread.int(0)) ? 0 : -errno.EINVAL;
+    posixTimerOf(thread).disarm();
+    thread.process.timers.delete(thread.int(0));
+    return 0;
   }),
   timerfd_create: quiet((thread, world) => {
-    const { descriptors } = thread.process;
+    const [{ descriptors }, clockId] = [thread.process, thread.int(0)];
+    if (!TIMERFD_CLOCKS.includes(clockId) || (thread.int(1) & ~DESCRIPTOR_FLAGS) !== 0) return -errno.EINVAL;
     const fd = thread.execute({ 0: 0 }, EVENTFD);
-    if (fd >= 0) descriptors.attach(fd, new TimerDescriptor(descriptors.get(fd)!, thread.int(0), world));
+    if (fd >= 0)
+      descriptors.attach(
+        fd,
+        new TimerDescriptor(descriptors.get(fd)!, baseOf(clockId, thread, world), clockId),
+      );
     return fd;
   }),
   timerfd_settime: quiet((thread, world) => {
+    if (thread.arg(2) === 0) return -errno.EFAULT;
+    if ((thread.int(1) & ~TIMERFD_FLAGS) !== 0) return -errno.EINVAL;
     const { timer, events } = timerDescriptorOf(thread);
+    replace(thread, world, timer, { at: 2, flags: thread.int(1), unit: 1 });
     clearEvents(events);
-    return replace(thread, world, timer);
+    return 0;
   }),
-  timerfd_gettime: quiet((thread, world) =>
-    report(thread, world, timerDescriptorOf(thread).timer, thread.arg(1)),
-  ),
+  timerfd_gettime: quiet((thread) => report(thread, timerDescriptorOf(thread).timer, 1)),
 };
 
 function timerDescriptorOf(thread: Thread): TimerDescriptor {
-  const substitute = thread.descriptor(0)?.substitute;
-  if (substitute instanceof TimerDescriptor) return substitute;
-  throw new Unsupported('used a timerfd that it had duplicated or received from another process');
+  const descriptor = thread.descriptor(0);
+  if (descriptor?.substitute instanceof TimerDescriptor) return descriptor.substitute;
+  throw new CallError(descriptor === undefined ? errno.EBADF : errno.EINVAL);
 }
 
-const idleTimer = ({ timers }: World): IntervalTimer => new IntervalTimer(timers, () => undefined);
-
-function alarmOf(process: Process, { timers }: World): IntervalTimer {
-  const timer =
-    process.timers.get(ALARM_ID) ??
-    new IntervalTimer(timers, () => {
-      sys.kill(process.pid, signals.SIGALRM);
-      signalSent(process);
-    });
-  process.timers.set(ALARM_ID, timer);
+function posixTimerOf(thread: Thread): IntervalTimer {
+  const timer = thread.int(0) < 0 ? undefined : thread.process.timers.get(thread.int(0));
+  if (timer === undefined) throw new CallError(errno.EINVAL);
   return timer;
 }
 
-function createTimer(thread: Thread, { timers, threads }: World): number {
-  const { process, memory } = thread;
-  const id = Math.max(ALARM_ID, ...process.timers.keys()) + 1;
-  // Without a `sigevent`, the timer sends SIGALRM with its id.
-  const event =
-    thread.arg(1) === 0
-      ? Buffer.from(Int32Array.of(id, 0, signals.SIGALRM, 0, 0).buffer)
-      : memory.struct(thread.arg(1), 20);
-  const [signal, notify, tid] = [event.readInt32LE(8), event.readInt32LE(12), event.readInt32LE(16)];
-  const info = Buffer.alloc(128);
-  info.set(Buffer.from(Int32Array.of(signal, 0, SI_TIMER, 0, id).buffer));
-  event.copy(info, 24, 0, 8);
+function intervalTimerOf(thread: Thread, world: World, which: number): IntervalTimer {
+  const [{ process }, signal, id] = [thread, ITIMER_SIGNALS[which], -1 - which];
+  if (signal === undefined) throw new CallError(errno.EINVAL);
   const fire = (): void => {
-    if (notify === SIGEV_NONE) return;
-    if (notify === SIGEV_THREAD_ID) sys.queueToThread(process.pid, tid, signal, info);
-    else sys.queueToProcess(process.pid, signal, info);
-    signalSent(process, notify === SIGEV_THREAD_ID ? threads.find(tid) : undefined);
+    sys.kill(process.pid, signal);
+    signalSent(process);
   };
-  process.timers.set(id, new IntervalTimer(timers, fire, thread.int(0)));
-  memory.write(thread.arg(2), Buffer.from(Int32Array.of(id).buffer));
+  if (!process.timers.has(id))
+    process.timers.set(id, new IntervalTimer(baseOf(which === 0 ? 0 : PROCESS_CPU, thread, world), fire));
+  return process.timers.get(id)!;
+}
+
+function createTimer(thread: Thread, world: World): number {
+  const { process, memory } = thread;
+  const base = baseOf(thread.int(0), thread, world, 'timer');
+  const id = Math.max(-1, ...process.timers.keys()) + 1;
+  // Without a `sigevent`, the timer sends SIGALRM with its id.
+  const event = thread.arg(1) === 0 ? ints(id, 0, signals.SIGALRM, 0, 0) : memory.load(thread.arg(1), 20);
+  const [signal, notify, tid] = [event.readInt32LE(8), event.readInt32LE(12), event.readInt32LE(16)];
+  const target = notify === SIGEV.threadId ? world.threads.find(tid) : undefined;
+  const isValid =
+    notify === SIGEV.threadId
+      ? target?.process === process
+      : notify === SIGEV.signal || notify === SIGEV.thread;
+  if (notify !== SIGEV.none && (!isValid || signal < 1 || signal > LAST_SIGNAL)) return -errno.EINVAL;
+  let hasSent = false;
+  const fire = (expirations: number): void => {
+    if (notify === SIGEV.none || target?.hasEnded === true) return;
+    // A timer has at most one signal in the queue.
+    const isQueued = hasSent && isPending(process, target, signal);
+    timer.overruns = isQueued ? timer.overruns + expirations : expirations - 1;
+    if (isQueued) return;
+    const info = Buffer.concat([ints(signal, 0, SI_TIMER, 0, id, timer.overruns), event.subarray(0, 8)], 128);
+    if (target === undefined) sys.queueToProcess(process.pid, signal, info);
+    else sys.queueToThread(process.pid, tid, signal, info);
+    hasSent = true;
+    signalSent(process, target);
+  };
+  const timer = new IntervalTimer(base, fire, thread.int(0));
+  memory.store(thread.arg(2), ints(id));
+  process.timers.set(id, timer);
   return 0;
 }
 
-/** Handles the arguments that `timer_settime` and `timerfd_settime` share. */
-function replace(thread: Thread, world: World, timer: IntervalTimer | undefined): number {
-  if (timer === undefined) return -errno.EINVAL;
-  report(thread, world, timer, thread.arg(3));
-  return set(thread, world, timer, thread.arg(2), thread.int(1));
+function isPending({ threads }: Process, target: Thread | undefined, signal: number): boolean {
+  const [thread] = target === undefined ? threads : [target];
+  return thread !== undefined && (masksOf(thread).pending & signalBit(signal)) !== 0n;
 }
 
-/** Arms a timer from an interval and a first expiry at `address`. */
-function set(
+/** Sets a timer from the interval and first expiry in argument `at`, and stores its old setting in the next argument. */
+function replace(
   thread: Thread,
   { clock }: World,
   timer: IntervalTimer,
-  address: number,
-  flags: number,
-  unit = 1,
+  { at, flags, unit }: { readonly at: number; readonly flags: number; readonly unit: number },
 ): number {
   const { memory, process } = thread;
-  const value = address === 0 ? 0 : memory.duration(address + 16, unit);
-  const isAbsolute = (flags & TIMER_ABSTIME) !== 0;
-  const at = isAbsolute ? clock.at(timer.clockId, process.group, memory, address + 16) : clock.after(value);
-  timer.arm(value === 0 ? Infinity : at, memory.duration(address, unit));
+  const [address, old] = [thread.arg(at), settingOf(timer, unit)];
+  const [interval, value] =
+    address === 0 ? [0, 0] : [memory.duration(address, unit), memory.duration(address + 16, unit)];
+  const now = timer.base.now();
+  if (value === 0) timer.disarm();
+  else if ((flags & TIMER_ABSTIME) === 0) timer.arm(now + value, interval);
+  else if (!isSystemClock(timer.clockId)) timer.arm(value, interval);
+  else timer.arm(now + clock.until(timer.clockId, process.group, memory, address + 16), interval);
+  if (value === 0) timer.interval = timer.base.timers === process.cpu.timers || unit === 1 ? interval : 0;
+  if (thread.arg(at + 1) !== 0) memory.store(thread.arg(at + 1), old);
   return 0;
 }
 
-function report(
-  thread: Thread,
-  { clock }: World,
-  timer: IntervalTimer | undefined,
-  address: number,
-  unit = 1,
-): number {
-  if (timer === undefined) return -errno.EINVAL;
-  const times = [timer.interval, timer.remaining(clock.now)].map((ns) => timespec(ns, unit));
-  if (address !== 0) thread.memory.write(address, Buffer.concat(times));
+function report(thread: Thread, timer: IntervalTimer, unit: number): number {
+  thread.memory.store(thread.arg(1), settingOf(timer, unit));
   return 0;
+}
+
+function settingOf({ interval, remaining }: IntervalTimer, unit: number): Buffer {
+  return Buffer.concat([timespec(interval, unit), timespec(remaining, unit)]);
 }

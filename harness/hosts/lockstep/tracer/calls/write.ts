@@ -1,121 +1,164 @@
-/**
- * Writing and sending. Every byte enters the run's hash. The tracer writes to streams itself, in pieces that cannot
- * block, and can hold data back for a cut link.
- */
-import { constants } from 'node:fs';
+/** Writing and sending. Every byte enters the run's hash. */
+import { constants, fstatSync } from 'node:fs';
 import { CLIENTS } from '../../../../../nemesis/host.ts';
 import { CONTROL_FD } from '../../protocol.ts';
+import { errno, sys } from '../kernel/libc.ts';
+import { ints, type Vectors } from '../kernel/memory.ts';
 import type { Descriptor } from '../world/descriptors.ts';
-import { errno, POLLOUT, sys } from '../kernel/libc.ts';
-import { longs, readLong } from '../kernel/memory.ts';
-import { MSG_DONTWAIT, peerOf, send, timeoutOf, typeOf } from '../world/sockets.ts';
+import { peerOf, typeOf } from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
+import { sendSubstitutes } from './descriptors.ts';
+import { isDirect, isMisaligned, positionOf } from './direct.ts';
 import { writeFile } from './durability.ts';
-import { passWhenReady, step, untilReady, type Family } from './handler.ts';
+import { step, subCall, type Family } from './handler.ts';
+import {
+  BATCH,
+  controlMessages,
+  envelopeAt,
+  passedDescriptors,
+  SENDMSG,
+  severalBuffers,
+  singleBuffer,
+  type Envelope,
+} from './messages.ts';
+import { sendInThread, writeDevice, writeOutside, writeStream } from './streams.ts';
 
-/** A pipe that is writable takes this many bytes without blocking. */
-const PIPE_BUF = 4096;
-const [SEEK_SET, SEEK_CUR] = [0, 1];
-const [RWF_DSYNC, RWF_SYNC] = [2, 4];
-const MSG_OOB = 1;
-const MAX_SENDFILE = 1 << 20;
-/** The size of `mmsghdr`, and the offset of its result. */
-const MESSAGE = { size: 64, sent: 56 } as const;
+const RWF = { dataSync: 2, sync: 4, noWait: 8, append: 16 } as const;
+const [MSG_OOB, MSG_DONTWAIT] = [1, 0x40];
+const MAX_ADDRESS = 128;
 
-interface Message {
-  /** Reads the data, which is needed only for some descriptors. */
-  readonly bytes: () => Buffer;
+interface Message extends Envelope {
+  /** The flags of `send`. */
   readonly flags?: number;
-  readonly to?: Buffer | undefined;
-  /** Whether descriptors or credentials travel with the data. */
-  readonly hasControl?: boolean;
   /** The position in a file. Defaults to the current one. */
   readonly offset?: number;
   readonly isSynced?: boolean;
 }
 
-const plain = (thread: Thread) => (): Buffer => thread.memory.read(thread.arg(1), Math.max(0, thread.arg(2)));
-const gathered =
-  ({ memory }: Thread, address: number, count: number) =>
-  (): Buffer =>
-    Buffer.concat(memory.vectors(address, count).map(([at, length]) => memory.read(at, Math.max(0, length))));
-const vector = (thread: Thread): (() => Buffer) => gathered(thread, thread.arg(1), thread.int(2));
-
 export const writeCalls: Family = {
   write: step((thread, world) =>
     thread.int(0) === CONTROL_FD && world.control !== undefined && thread.isDriver
-      ? world.control.request(plain(thread)())
-      : write(thread, world, { bytes: plain(thread) }),
+      ? world.control.request(bytesOf(thread, singleBuffer(thread)))
+      : write(thread, world, { vectors: singleBuffer(thread) }),
   ),
-  writev: step((thread, world) => write(thread, world, { bytes: vector(thread) })),
-  pwrite64: step((thread, world) => write(thread, world, { bytes: plain(thread), offset: thread.arg(3) })),
-  pwritev: step((thread, world) => write(thread, world, { bytes: vector(thread), offset: thread.arg(3) })),
-  pwritev2: step((thread, world) => {
-    const isSynced = (thread.int(5) & (RWF_DSYNC | RWF_SYNC)) !== 0;
-    return write(thread, world, {
-      bytes: vector(thread),
-      isSynced,
-      ...(thread.arg(3) >= 0 && { offset: thread.arg(3) }),
-    });
-  }),
-  sendto: step((thread, world) => {
-    const to = thread.arg(4) === 0 ? undefined : thread.memory.read(thread.arg(4), thread.int(5));
-    return write(thread, world, { bytes: plain(thread), flags: thread.int(3), to });
-  }),
-  sendmsg: step((thread, world) => write(thread, world, messageAt(thread, thread.arg(1), thread.int(2)))),
-  // Sends only the first message. Callers must expect that, and repeat the call for the rest.
+  writev: step((thread, world) => write(thread, world, { vectors: severalBuffers(thread) })),
+  pwrite64: step((thread, world) =>
+    write(thread, world, { vectors: singleBuffer(thread), offset: thread.arg(3) }),
+  ),
+  pwritev: step((thread, world) =>
+    write(thread, world, { vectors: severalBuffers(thread), offset: thread.arg(3) }),
+  ),
+  pwritev2: step(writeWithFlags),
+  sendto: step((thread, world) =>
+    send(thread, world, {
+      vectors: singleBuffer(thread),
+      flags: thread.int(3),
+      name: thread.arg(4),
+      nameLength: thread.int(5),
+    }),
+  ),
+  sendmsg: step(sendMessage),
   sendmmsg: step(function* (thread, world) {
-    if (thread.int(2) === 0) return 0;
-    const started = write(thread, world, messageAt(thread, thread.arg(1), thread.int(3)));
-    const outcome = typeof started === 'object' ? yield* started : started;
-    if (typeof outcome !== 'number') return thread.execute({ 2: 1 });
-    if (outcome >= 0) thread.memory.write(thread.arg(1) + MESSAGE.sent, longs(outcome).subarray(0, 4));
-    return outcome < 0 ? outcome : 1;
+    const count = Math.min(thread.int(2) >>> 0, BATCH.maxCount);
+    for (let done = 0; done < count; done++) {
+      const header = thread.arg(1) + done * BATCH.size;
+      const sent = yield* subCall(thread, SENDMSG, { 1: header, 2: thread.int(3) }, () =>
+        sendMessage(thread, world),
+      );
+      if (sent < 0) return done > 0 ? done : sent;
+      thread.memory.store(header + BATCH.result, ints(sent));
+    }
+    return count === 0 ? PASS : count;
   }),
-  sendfile: step(sendFile),
 };
 
-function messageAt(thread: Thread, address: number, flags: number): Message {
-  const header = thread.memory.struct(address, MESSAGE.size - 8);
-  const name = readLong(header);
-  return {
-    bytes: gathered(thread, readLong(header, 16), readLong(header, 24)),
-    flags,
-    to: name === 0 ? undefined : thread.memory.read(name, header.readInt32LE(8)),
-    hasControl: readLong(header, 40) !== 0,
-  };
+/** Serves `pwritev2`. */
+export function writeWithFlags(thread: Thread, world: World): Outcome | Task {
+  const [file, flags] = [thread.descriptor(0), thread.int(5)];
+  const appends = (flags & RWF.append) !== 0 && file?.kind === 'file';
+  return write(thread, world, {
+    vectors: severalBuffers(thread),
+    flags: (flags & RWF.noWait) === 0 ? 0 : MSG_DONTWAIT,
+    isSynced: (flags & (RWF.dataSync | RWF.sync)) !== 0,
+    ...((appends || thread.arg(3) !== -1) && { offset: appends ? fstatSync(file.fd).size : thread.arg(3) }),
+  });
+}
+
+function sendMessage(thread: Thread, world: World): Outcome | Task {
+  if (thread.descriptor(0)?.kind !== 'socket') return PASS;
+  const envelope = envelopeAt(thread, thread.arg(1));
+  if (envelope.controlLength !== 0)
+    sendSubstitutes(thread.process, world, passedDescriptors(controlMessages(thread, envelope)));
+  return send(thread, world, { ...envelope, flags: thread.int(2) });
+}
+
+function send(thread: Thread, world: World, message: Message): Outcome | Task {
+  return thread.descriptor(0)?.kind === 'socket' ? write(thread, world, message) : PASS;
+}
+
+function bytesOf({ memory }: Thread, vectors: Vectors): Buffer {
+  const parts = vectors.map(([address, length]) => memory.read(address, length));
+  const end = parts.findIndex((part, index) => part.length < vectors[index]![1]);
+  return parts.length === 1 ? parts[0]! : Buffer.concat(end < 0 ? parts : parts.slice(0, end + 1));
 }
 
 function write(thread: Thread, world: World, message: Message): Outcome | Task {
   const descriptor = thread.descriptor(0);
   if (descriptor === undefined || (thread.isDriver && descriptor.kind === 'file')) return PASS;
   const { kind } = descriptor;
-  const type = kind === 'socket' ? typeOf(descriptor) : undefined;
-  const isStream = kind === 'pipe' || type?.isStream === true;
+  if (kind === 'file' ? (message.offset ?? 0) < 0 : message.offset !== undefined) return PASS;
   const isExternal = world.external.has(descriptor.inode);
-  if (kind !== 'file' && !isStream && type?.isInternet !== true && !isExternal)
-    return isBlocking(descriptor, message) && kind === 'socket'
-      ? passWhenReady(descriptor, POLLOUT, Infinity, 0)
-      : PASS;
-  const bytes = message.bytes();
-  if (!thread.isDriver || type?.isInternet === true) world.log.wrote(bytes);
-  // While a lock that the whole machine shares is held, the kernel restarts a write to a network setting. The thread
-  // would then take an extra step, so the tracer writes for it.
-  if (kind === 'file' && descriptor.isInProc && descriptor.path.startsWith('/proc/sys/net/'))
-    return sys.write(descriptor.fd, bytes, bytes.length);
-  if (kind === 'file') return writeFile(thread, world, descriptor, bytes.length, message);
-  if (type?.isInternet === true && !isStream)
-    return sendDatagram(thread, world, descriptor, bytes, message.to);
-  if (bytes.length === 0 || (descriptor.flags & (constants.O_WRONLY | constants.O_RDWR)) === 0) return PASS;
+  if (!isExternal && (kind === 'other' || kind === 'random' || kind === 'folder'))
+    return writeDevice(thread, world, descriptor);
+  const bytes = bytesOf(thread, message.vectors);
+  const isInternet = kind === 'socket' && typeOf(descriptor).isInternet;
+  // Other datagrams include netlink requests, which contain ids that the machine has chosen.
+  const isHashed = kind !== 'socket' || typeOf(descriptor).isStream;
+  if (isInternet || (isHashed && !thread.isDriver)) world.log.wrote(bytes);
+  if (!isInternet) world.refusals.wrote(thread.process, bytes);
+  if (kind === 'file') return writeRegular(thread, world, descriptor, bytes, message);
   if (isExternal) return writeOutside(descriptor, bytes);
-  if ((message.hasControl === true && type?.isInternet !== true) || ((message.flags ?? 0) & MSG_OOB) !== 0)
-    return isBlocking(descriptor, message) ? passWhenReady(descriptor, POLLOUT, Infinity, 0) : PASS;
-  return writeStream(world, descriptor, bytes, message);
+  if (kind === 'socket') return writeSocket(thread, world, descriptor, bytes, message);
+  return bytes.length === 0 ? PASS : writeStream(thread, world, descriptor, bytes, message.flags);
 }
 
-function isBlocking(descriptor: Descriptor, { flags = 0 }: Pick<Message, 'flags'>): boolean {
-  return (flags & MSG_DONTWAIT) === 0 && descriptor.isBlocking;
+function writeRegular(
+  thread: Thread,
+  world: World,
+  file: Descriptor,
+  bytes: Buffer,
+  message: Message,
+): Outcome | Task {
+  // While a lock that the whole machine shares is held, the kernel restarts a write to a network setting. The thread
+  // would then take an extra step, so the tracer writes for it.
+  if (file.isInProc && file.path.startsWith('/proc/sys/net/')) return sys.write(file.fd, bytes, bytes.length);
+  if (isDirect(file) && file.isWritable) {
+    const offset =
+      (file.flags & constants.O_APPEND) === 0
+        ? (message.offset ?? positionOf(file))
+        : fstatSync(file.fd).size;
+    if (isMisaligned(message.vectors, offset)) return -errno.EINVAL;
+  }
+  return bytes.length === 0 ? PASS : writeFile(thread, world, file, bytes.length, message);
+}
+
+function writeSocket(
+  thread: Thread,
+  world: World,
+  socket: Descriptor,
+  bytes: Buffer,
+  message: Message,
+): Outcome | Task {
+  const { isInternet, isStream } = typeOf(socket);
+  const { flags = 0, controlLength = 0 } = message;
+  if (isInternet && !isStream) return sendDatagram(thread, world, socket, bytes, message);
+  if (isStream && bytes.length === 0) return PASS;
+  // A local socket records who has sent each message, so the tracer sends only for the driver, which is faster.
+  const mayStandIn = isInternet || (thread.isDriver && isStream && controlLength === 0);
+  return mayStandIn && (flags & MSG_OOB) === 0
+    ? writeStream(thread, world, socket, bytes, flags)
+    : sendInThread(thread, world, socket, message, flags);
 }
 
 function sendDatagram(
@@ -123,70 +166,12 @@ function sendDatagram(
   { network }: World,
   socket: Descriptor,
   bytes: Buffer,
-  to?: Buffer,
+  { name = 0, nameLength = 0 }: Envelope,
 ): Outcome {
   network.ensurePort(socket);
+  const to = name === 0 ? undefined : thread.memory.read(name, Math.min(nameLength, MAX_ADDRESS));
   const address = to !== undefined && to.length >= 16 ? to : peerOf(socket);
   if (address !== undefined && network.isOutside(address)) return -errno.ENETUNREACH;
   const owner = thread.isDriver ? CLIENTS : thread.process.group.name;
   return address !== undefined && network.takeDatagram(socket, bytes, address, owner) ? bytes.length : PASS;
-}
-
-/** Waits in real time, so that a slow reader outside the run cannot change the schedule. */
-function writeOutside(descriptor: Descriptor, bytes: Buffer): Outcome {
-  for (let done = 0; done < bytes.length;) {
-    const written = sys.write(descriptor.fd, bytes.subarray(done), bytes.length - done);
-    if (written === -errno.EAGAIN) descriptor.isReady(POLLOUT, -1);
-    else if (written >= 0) done += written;
-    else if (written !== -errno.EINTR) return PASS;
-  }
-  return bytes.length;
-}
-
-function* writeStream(
-  world: World,
-  stream: Descriptor,
-  bytes: Buffer,
-  message: Pick<Message, 'flags'>,
-): Task {
-  let until: number | undefined;
-  for (let done = 0; ;) {
-    const written = writeSome(world, stream, bytes.subarray(done));
-    done += Math.max(0, written);
-    if (done === bytes.length) return done;
-    if (written > 0) continue;
-    // On EPIPE, let the kernel run the call, so that the thread also gets SIGPIPE.
-    if (written !== -errno.EAGAIN) return done > 0 ? done : written === -errno.EPIPE ? PASS : written;
-    if (!isBlocking(stream, message)) return done > 0 ? done : written;
-    until ??= world.clock.after(timeoutOf(stream, 'sendTimeout'));
-    const wakeup = yield* untilReady({ descriptors: [[stream, POLLOUT]], until });
-    if (wakeup !== 'ready') return done > 0 ? done : wakeup === 'signal' ? PASS : -errno.EAGAIN;
-  }
-}
-
-function writeSome({ network }: World, stream: Descriptor, bytes: Buffer): number {
-  if (stream.kind === 'socket')
-    return typeOf(stream).isInternet ? network.sendStream(stream, bytes) : send(stream, bytes);
-  return stream.isReady(POLLOUT)
-    ? sys.write(stream.fd, bytes, Math.min(bytes.length, PIPE_BUF))
-    : -errno.EAGAIN;
-}
-
-/** Supports sockets and pipes. For other targets, callers fall back to `read` and `write`. */
-function* sendFile(thread: Thread, world: World): Task {
-  const [target, source, pointer] = [thread.descriptor(0), thread.descriptor(1), thread.arg(2)];
-  if (target === undefined || source === undefined) return -errno.EBADF;
-  const isStream = target.kind === 'pipe' || (target.kind === 'socket' && typeOf(target).isStream);
-  if (!isStream || source.kind !== 'file' || world.external.has(target.inode)) return -errno.EINVAL;
-  const offset =
-    pointer === 0 ? sys.lseek(source.fd, 0, SEEK_CUR) : readLong(thread.memory.struct(pointer, 8));
-  const bytes = Buffer.allocUnsafe(Math.min(thread.arg(3), MAX_SENDFILE));
-  const length = sys.pread(source.fd, bytes, bytes.length, offset);
-  if (length <= 0) return length;
-  const sent = yield* writeStream(world, target, bytes.subarray(0, length), {});
-  if (typeof sent !== 'number' || sent < 0) return sent;
-  world.log.wrote(bytes.subarray(0, sent));
-  if (pointer === 0) sys.lseek(source.fd, offset + sent, SEEK_SET);
-  else thread.memory.write(pointer, longs(offset + sent));
-  return sent;
 }

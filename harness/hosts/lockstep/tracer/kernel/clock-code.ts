@@ -13,16 +13,20 @@ export const CODE_OFFSET = 4096;
 /** Byte offsets in the data page. Times are 64-bit counts of ns. */
 export const DATA = {
   now: 0,
-  /** Added to `now` by each reading, so that a loop that watches the clock ends. */
-  tick: 8,
+  /** Multiplies the duration of each reading. */
+  scale: 8,
   /** How many more times the thread may read the clock before it must let other threads run. */
   budget: 16,
   /** The processor of the running thread, in 32 bits. */
-  cpu: 24,
+  cpu: 32,
+  /** How often the clock was read in this step. */
+  reads: 24,
   /** Sixteen offsets from `now`, by clock id. */
   offsets: 64,
   /** Sixteen bytes that stay zero, used as an expired timeout. */
   zero: 256,
+  /** The 32-bit durations of the first 32 readings in a step. Further readings repeat the first eight. */
+  durations: 288,
   /** Space for arguments that the tracer substitutes. */
   scratch: 512,
 } as const;
@@ -30,8 +34,14 @@ export const DATA = {
 const FUNCTIONS = {
   // Returns the time of clock r8 as seconds in rax and ns in rdx.
   now: [
-    '488b042500000070', // mov rax, [now]
-    '4803042508000070', // add rax, [tick]
+    '488b0c2518000070', // mov rcx, [reads]
+    '48ff042518000070', // inc qword ptr [reads]
+    '4883f920', // cmp rcx, 32
+    '7203', // jb 0f
+    '83e107', // and ecx, 7
+    '8b048d20010070', // 0: mov eax, [durations + rcx * 4]
+    '480faf042508000070', // imul rax, [scale]
+    '4803042500000070', // add rax, [now]
     '4889042500000070', // mov [now], rax
     '48ff0c2510000070', // dec qword ptr [budget]
     '7f0f', // jg 1f
@@ -45,20 +55,26 @@ const FUNCTIONS = {
     'c3', // ret
   ],
   __vdso_clock_gettime: [
-    '41b802000000', // mov r8d, 2; other ids are CPU clocks
-    '83ff10', // cmp edi, 16
-    '440f42c7', // cmovb r8d, edi
-    'e8aaffffff', // call now
+    '83ff08', // cmp edi, 8
+    '7208', // jb 1f
+    'b8e4000000', // mov eax, 228; the tracer handles rare and invalid clocks
+    '0f05', // syscall
+    'c3', // ret
+    '4189f8', // 1: mov r8d, edi
+    'e886ffffff', // call now
     '488906', // mov [rsi], rax
     '48895608', // mov [rsi + 8], rdx
     '31c0', // xor eax, eax
     'c3', // ret
   ],
   __vdso_gettimeofday: [
-    '4885ff', // test rdi, rdi
+    '4885f6', // test rsi, rsi
+    '7404', // jz 0f
+    '48832600', // and qword ptr [rsi], 0
+    '4885ff', // 0: test rdi, rdi
     '741a', // jz 1f
     '4531c0', // xor r8d, r8d
-    'e893ffffff', // call now
+    'e866ffffff', // call now
     '488907', // mov [rdi], rax
     '89d0', // mov eax, edx
     '31d2', // xor edx, edx
@@ -70,14 +86,14 @@ const FUNCTIONS = {
   ],
   __vdso_time: [
     '4531c0', // xor r8d, r8d
-    'e876ffffff', // call now
+    'e849ffffff', // call now
     '4885ff', // test rdi, rdi
     '7403', // jz 1f
     '488907', // mov [rdi], rax
     'c3', // 1: ret
   ],
   __vdso_getcpu: [
-    '8b042518000070', // mov eax, [cpu]
+    '8b042520000070', // mov eax, [cpu]
     '4885ff', // test rdi, rdi
     '7402', // jz 1f
     '8907', // mov [rdi], eax

@@ -1,6 +1,6 @@
 /** Builds the seccomp filter that stops a thread before every system call that the tracer must see. */
 import { syscallNumber, words } from '../../syscall-names.ts';
-import { PASSED, REFUSED } from '../calls/lists.ts';
+import { CLONE_UNTRACED, PASSED, STOPPED_FOR } from '../calls/lists.ts';
 import { errno } from './libc.ts';
 
 const [LOAD, JUMP_IF_EQUAL, JUMP_IF_SET, RETURN] = [0x20, 0x15, 0x45, 0x06];
@@ -9,10 +9,6 @@ const [ALLOW, TRACE, FAIL] = [0x7fff0000, 0x7ff00000, 0x00050000];
 const [NUMBER, ARCHITECTURE, ARGUMENTS] = [0, 4, 16];
 const X86_64 = 0xc000003e;
 const MAP_SHARED = 1;
-export const WAITING_LOCKS: ReadonlyMap<number, number> = new Map([
-  [7, 6], // F_SETLKW and F_SETLK
-  [38, 37], // F_OFD_SETLKW and F_OFD_SETLK
-]);
 
 type Instruction = readonly [code: number, ifTrue: number, ifFalse: number, value: number];
 
@@ -24,26 +20,46 @@ const ifCall = (name: string, ...body: Instruction[]): Instruction[] => [
   ...body,
 ];
 
+/** Stops a call only if an argument has one of `values`. */
+const ifOneOf = (argument: number, values: readonly number[]): Instruction[] => [
+  load(ARGUMENTS + argument * 8),
+  ...values.flatMap((value): Instruction[] => [[JUMP_IF_EQUAL, 0, 1, value], result(TRACE)]),
+  result(ALLOW),
+];
+
+/** Stops a call only if an argument has a bit of `mask`. */
+const ifSet = (argument: number, mask: number): Instruction[] => [
+  load(ARGUMENTS + argument * 8),
+  [JUMP_IF_SET, 0, 1, mask],
+  result(TRACE),
+  result(ALLOW),
+];
+
 /** Returns the filter as an array of `sock_filter`. */
 export function seccompFilter(): Buffer {
-  const waitingLocks = [...WAITING_LOCKS.keys()].flatMap((command): Instruction[] => [
-    [JUMP_IF_EQUAL, 0, 1, command],
-    result(TRACE),
-  ]);
-  const program: Instruction[] = [
+  return encode([
     load(ARCHITECTURE),
     [JUMP_IF_EQUAL, 1, 0, X86_64],
     result(FAIL | errno.ENOSYS),
     load(NUMBER),
     ...words('futex read write nanosleep epoll_pwait').flatMap((name) => ifCall(name, result(TRACE))),
-    ...ifCall('mmap', load(ARGUMENTS + 3 * 8), [JUMP_IF_SET, 0, 1, MAP_SHARED], result(TRACE), result(ALLOW)),
-    ...ifCall('fcntl', load(ARGUMENTS + 8), ...waitingLocks, result(ALLOW)),
+    ...ifCall('mmap', ...ifSet(3, MAP_SHARED)),
+    ...ifCall('clone', ...ifSet(0, CLONE_UNTRACED)),
+    ...STOPPED_FOR.flatMap(([name, argument, values]) => ifCall(name, ...ifOneOf(argument, values))),
     ...words(PASSED).flatMap((name) => ifCall(name, result(ALLOW))),
-    ...REFUSED.flatMap(([error, names]) =>
-      words(names).flatMap((name) => ifCall(name, result(FAIL | error))),
-    ),
+    // The C library tries this call in every thread, and never depends on it.
+    ...ifCall('rseq', result(FAIL | errno.ENOSYS)),
     result(TRACE),
-  ];
+  ]);
+}
+
+/** Returns a filter that also stops `pread` on descriptor `fd`. Of all filters, the strictest one applies. */
+export function readFilter(fd: number): Buffer {
+  const calls = words('pread64 preadv').flatMap((name) => ifCall(name, ...ifOneOf(0, [fd])));
+  return encode([load(NUMBER), ...calls, result(ALLOW)]);
+}
+
+function encode(program: readonly Instruction[]): Buffer {
   const bytes = Buffer.alloc(program.length * 8);
   program.forEach(([code, ifTrue, ifFalse, value], index) => {
     bytes.writeUInt16LE(code, index * 8);

@@ -33,8 +33,10 @@ export const sys = {
   epollCtl: bind('epoll_ctl', 'nnnp'),
   fcntl: bind('fcntl', 'nnn'),
   flock: bind('flock', 'nn'),
+  fstatat: bind('newfstatat', 'nppn'),
   getpeername: bind('getpeername', 'npp'),
   getpgid: bind('getpgid', 'n'),
+  getsid: bind('getsid', 'n'),
   getsockname: bind('getsockname', 'npp'),
   getsockopt: bind('getsockopt', 'nnnpp'),
   ioctl: bind('ioctl', 'nnp'),
@@ -42,9 +44,11 @@ export const sys = {
   lseek: bind('lseek', 'nnn'),
   mmap: bind('mmap', 'nnnnnn'),
   mount: bind('mount', 'sssns'),
+  openat: bind('openat', 'npn'),
   personality: bind('personality', 'n'),
   pidfdGetfd: bind('pidfd_getfd', 'nnn'),
   pidfdOpen: bind('pidfd_open', 'nn'),
+  pipe: bind('pipe2', 'pn'),
   poll: bind('poll', 'pnn'),
   prctl: bind('prctl', 'nn'),
   pread: bind('pread64', 'npnn'),
@@ -55,16 +59,20 @@ export const sys = {
   queueToProcess: bind('rt_sigqueueinfo', 'nnp'),
   queueToThread: bind('rt_tgsigqueueinfo', 'nnnp'),
   read: bind('read', 'npn'),
+  readMemory: bind('process_vm_readv', 'npnpnn'),
+  recvfrom: bind('recvfrom', 'npnnpp'),
   sendto: bind('sendto', 'npnnpn'),
   setaffinity: bind('sched_setaffinity', 'nnp'),
   sethostname: bind('sethostname', 'sn'),
   setitimer: bind('setitimer', 'npp'),
   setsockopt: bind('setsockopt', 'nnnpn'),
   shutdown: bind('shutdown', 'nn'),
+  tee: bind('tee', 'nnnn'),
   tgkill: bind('tgkill', 'nnn'),
   unshare: bind('unshare', 'n'),
   wait4: bind('wait4', 'npnp'),
   write: bind('write', 'npn'),
+  writeMemory: bind('process_vm_writev', 'npnpnn'),
   yield: bind('sched_yield', ''),
 };
 
@@ -84,6 +92,24 @@ export function suspendHandler(signal: number): () => void {
 /** Returns a view of the tracer's own memory. */
 export function view(address: number, length: number): ArrayBuffer {
   return koffi.view(BigInt(address), length);
+}
+
+/** Returns a function that runs machine code in the tracer. The code takes two integers and a pointer. */
+export function machineFunction(code: Buffer): (first: number, second: number, third: Pointer) => void {
+  const address = checked('mmap', sys.mmap(0, code.length, 7, 0x22, -1, 0));
+  code.copy(Buffer.from(view(address, code.length)));
+  const type = koffi.proto('void', ['uint32_t', 'uint32_t', 'void *']);
+  return (...args) => void koffi.call(BigInt(address), type, ...args);
+}
+
+/** Thrown by a handler, or by what it calls, to make the program's system call fail with an error number. */
+export class CallError extends Error {
+  readonly result: number;
+
+  constructor(error: number) {
+    super(`the system call fails with error ${error}`);
+    this.result = -error;
+  }
 }
 
 /** Returns `result`, or throws if it is an error. */

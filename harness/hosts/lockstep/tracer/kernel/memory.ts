@@ -1,12 +1,23 @@
 /** Reads and writes the memory of a traced process. */
 import { closeSync, openSync } from 'node:fs';
-import { sys } from './libc.ts';
+import { CallError, checked, errno, sys, view } from './libc.ts';
 
 const PAGE = 4096;
 const MAX_PATH = 4096;
 const MAX_VECTORS = 1024;
+/** The most bytes that Linux transfers in one call. */
+const MAX_TRANSFER = 0x7ffff000;
 const WORD = 2 ** 32;
 export const SECOND = 1e9;
+
+/** The address and length of each buffer of a call. */
+export type Vectors = readonly (readonly [address: number, length: number])[];
+
+/** `process_vm_readv` takes addresses instead of buffers, so bytes pass through a mapping whose address is known. */
+const WINDOW_SIZE = 65_536;
+const WINDOW_ADDRESS = checked('mmap', sys.mmap(0, WINDOW_SIZE, 3, 0x22, -1, 0));
+const window = Buffer.from(view(WINDOW_ADDRESS, WINDOW_SIZE));
+const [localVector, remoteVector] = [longs(WINDOW_ADDRESS, 0), longs(0, 0)];
 
 /** Reads a signed 64-bit integer. Addresses, sizes and offsets are exact, because they stay below 2^53. */
 export function readLong(bytes: Buffer, at = 0): number {
@@ -30,18 +41,32 @@ export function timespec(ns: number, unit = 1): Buffer {
   return longs(Math.floor(ns / SECOND), Math.floor((ns % SECOND) / unit));
 }
 
+/** Returns `values` as consecutive 32-bit integers. */
+export function ints(...values: readonly number[]): Buffer {
+  return Buffer.from(Int32Array.from(values).buffer);
+}
+
+export function lengthOf(vectors: Vectors): number {
+  return vectors.reduce((sum, [, length]) => sum + length, 0);
+}
+
+/**
+ * `read` and `write` ignore the protection of pages, as a debugger does. The methods for the arguments of system calls,
+ * such as `load` and `store`, respect it, and throw `CallError` where the kernel would fail.
+ */
 export class Memory {
-  readonly #pid: number;
+  /** A living thread of the process. The memory cannot be reached through a main thread that has ended. */
+  tid: number;
   #fd: number | undefined;
 
   constructor(pid: number) {
-    this.#pid = pid;
+    this.tid = pid;
   }
 
   /** Returns fewer than `length` bytes if the range is not mapped. */
   read(address: number, length: number): Buffer {
-    const bytes = Buffer.allocUnsafe(length);
-    const read = sys.pread(this.#file, bytes, length, address);
+    const bytes = Buffer.allocUnsafe(Math.min(Math.max(0, length), MAX_TRANSFER));
+    const read = sys.pread(this.#file, bytes, bytes.length, address);
     return read === length ? bytes : bytes.subarray(0, Math.max(0, read));
   }
 
@@ -55,27 +80,60 @@ export class Memory {
     sys.pwrite(this.#file, bytes, bytes.length, address);
   }
 
+  load(address: number, length: number): Buffer {
+    const bytes = Buffer.allocUnsafe(length);
+    for (let at = 0; at < length; at += WINDOW_SIZE) {
+      const size = Math.min(WINDOW_SIZE, length - at);
+      this.#transfer(sys.readMemory, address + at, size);
+      window.copy(bytes, at, 0, size);
+    }
+    return bytes;
+  }
+
+  store(address: number, bytes: Buffer): void {
+    for (let at = 0; at < bytes.length; at += WINDOW_SIZE)
+      this.#transfer(sys.writeMemory, address + at, bytes.copy(window, 0, at));
+  }
+
+  /** Stores bytes in several buffers, and returns how many fitted. */
+  scatter(vectors: Vectors, bytes: Buffer): number {
+    let done = 0;
+    for (const [address, length] of vectors) {
+      this.store(address, bytes.subarray(done, done + length));
+      done = Math.min(done + length, bytes.length);
+    }
+    return done;
+  }
+
   /** Reads a NUL-terminated path. */
   string(address: number): string {
+    return this.path(address).toString('utf8');
+  }
+
+  /** Like `string`, but keeps bytes that are not UTF-8. */
+  path(address: number): Buffer {
     const first = this.read(address, Math.min(256, PAGE - (address % PAGE)));
     const bytes = first.includes(0) ? first : this.read(address, MAX_PATH);
-    return bytes.toString('utf8', 0, Math.max(0, bytes.indexOf(0)));
+    return bytes.subarray(0, Math.max(0, bytes.indexOf(0)));
   }
 
   /** Reads a `timespec` in ns, or a `timeval` if `unit` is 1000. `origin` is subtracted, in seconds. */
   duration(address: number, unit = 1, origin = 0): number {
-    const bytes = this.struct(address, 16);
-    return (readLong(bytes) - origin) * SECOND + readLong(bytes, 8) * unit;
+    const bytes = this.load(address, 16);
+    const [seconds, ns] = [readLong(bytes), readLong(bytes, 8) * unit];
+    if (seconds < 0 || ns < 0 || ns >= SECOND) throw new CallError(errno.EINVAL);
+    return (seconds - origin) * SECOND + ns;
   }
 
-  /** Returns the address and length of each element of an `iovec` array. */
-  vectors(address: number, count: number): [address: number, length: number][] {
-    const length = Math.min(Math.max(count, 0), MAX_VECTORS);
-    const bytes = this.struct(address, length * 16);
-    return Array.from({ length }, (_, index) => [
-      readLong(bytes, index * 16),
-      readLong(bytes, index * 16 + 8),
-    ]);
+  /** Reads an array of `iovec`. */
+  vectors(address: number, count: number): Vectors {
+    if (count < 0 || count > MAX_VECTORS) throw new CallError(errno.EINVAL);
+    const bytes = this.load(address, count * 16);
+    return Array.from({ length: count }, (_, index) => {
+      const length = readLong(bytes, index * 16 + 8);
+      if (length < 0) throw new CallError(errno.EINVAL);
+      return [readLong(bytes, index * 16), length];
+    });
   }
 
   /** Call after `exec`, which replaces the address space, and after the process has ended. */
@@ -84,7 +142,14 @@ export class Memory {
     this.#fd = undefined;
   }
 
+  #transfer(call: typeof sys.readMemory, address: number, length: number): void {
+    writeLong(localVector, 8, length);
+    writeLong(remoteVector, 0, address);
+    writeLong(remoteVector, 8, length);
+    if (call(this.tid, localVector, 1, remoteVector, 1, 0) !== length) throw new CallError(errno.EFAULT);
+  }
+
   get #file(): number {
-    return (this.#fd ??= openSync(`/proc/${this.#pid}/mem`, 'r+'));
+    return (this.#fd ??= openSync(`/proc/${this.tid}/mem`, 'r+'));
   }
 }

@@ -11,9 +11,10 @@ const PTRACE = {
   syscall: 24,
   eventMessage: 0x4201,
 } as const;
+const SIGNAL_INFO = { get: 0x4202, set: 0x4203, size: 128 } as const;
 const SIGNAL_MASK = { get: 0x420a, set: 0x420b } as const;
 /** Indices in `user_regs_struct`. */
-export const REGISTER = { rax: 10, rcx: 11, rdx: 12, call: 15, rip: 16, cs: 17, rsp: 19 } as const;
+export const REGISTER = { rbx: 5, rax: 10, rcx: 11, rdx: 12, call: 15, rip: 16, cs: 17, rsp: 19 } as const;
 const ARGUMENTS = [14, 13, 12, 7, 9, 8] as const;
 const SYSCALL_LENGTH = 2;
 const WORD = 2 ** 32;
@@ -39,6 +40,8 @@ export class Tracee {
   position: 'before' | 'after' | 'elsewhere' = 'elsewhere';
   readonly #stops: Stops;
   readonly #registers = new Int32Array(54);
+  /** Whether `replaceCall` is in effect. */
+  #isReplaced = false;
 
   constructor(tid: number, stops: Stops) {
     this.tid = tid;
@@ -57,6 +60,11 @@ export class Tracee {
 
   register(index: number): number {
     return (this.#registers[index * 2]! >>> 0) + this.#registers[index * 2 + 1]! * WORD;
+  }
+
+  /** Returns the low 32 bits of a register, unsigned. */
+  lowHalf(index: number): number {
+    return this.#registers[index * 2]! >>> 0;
   }
 
   setRegister(index: number, value: number): void {
@@ -134,13 +142,18 @@ export class Tracee {
   }
 
   /**
-   * Runs the pending system call, or another one in its place, and returns the result. The call must not block. Allowed
-   * once per stop; `finish` or `restart` must follow, and restores the original arguments.
+   * Runs the pending system call, or another one in its place, and returns the result. The call must not block.
+   * `finish` or `restart` must follow, and restores the original arguments. Calls after the first one at a stop cost
+   * more, and run with all signals blocked.
    */
   execute(changes?: Changes, syscall = this.syscall): number {
+    if (this.position === 'after') {
+      const instruction = this.register(REGISTER.rip) - SYSCALL_LENGTH;
+      return this.withoutSignals(() => this.#runAt(instruction, syscall, changes ?? {}));
+    }
     const saved = this.#registers.slice();
-    if (changes !== undefined) {
-      this.#setArguments(changes);
+    if (changes !== undefined || this.#isReplaced) {
+      this.#setArguments(changes ?? {});
       this.setRegister(REGISTER.call, syscall);
       this.storeRegisters();
     }
@@ -151,25 +164,42 @@ export class Tracee {
 
   /** Runs a system call through the `syscall` instruction at `instruction`. The thread must be stopped after a call. */
   inject(instruction: number, syscall: number, args: readonly number[]): number {
-    const saved = this.#registers.slice();
-    this.#setArguments({ 3: 0, 4: 0, 5: 0, ...args });
-    this.setRegister(REGISTER.rip, instruction);
-    this.setRegister(REGISTER.rax, syscall);
+    return this.#runAt(instruction, syscall, { 3: 0, 4: 0, 5: 0, ...args });
+  }
+
+  /** Makes the thread appear to stand at another call, until the returned function is called. */
+  replaceCall(syscall: number, changes: Changes): () => void {
+    const [registers, original, wasReplaced] = [this.#registers.slice(), this.syscall, this.#isReplaced];
+    this.#setArguments(changes);
+    [this.syscall, this.#isReplaced] = [syscall, true];
+    return () => {
+      this.#registers.set(registers);
+      [this.syscall, this.#isReplaced] = [original, wasReplaced];
+    };
+  }
+
+  /** Changes an argument of the call that the kernel is about to run. The register keeps the new value. */
+  setArgument(index: number, value: number): void {
+    this.setRegister(ARGUMENTS[index]!, value);
     this.storeRegisters();
-    this.toSyscallStop();
-    this.toSyscallStop();
-    const result = this.#result(saved);
-    this.storeRegisters();
-    return result;
+  }
+
+  /** Edits the `siginfo_t` of the signal that the thread is stopped for. */
+  editSignalInfo(edit: (info: Buffer) => void): void {
+    const info = Buffer.alloc(SIGNAL_INFO.size);
+    sys.ptraceData(SIGNAL_INFO.get, this.tid, 0, info);
+    edit(info);
+    sys.ptraceData(SIGNAL_INFO.set, this.tid, 0, info);
   }
 
   /** Runs `work` with all of the thread's signals blocked. */
-  withoutSignals(work: () => void): void {
+  withoutSignals<Result>(work: () => Result): Result {
     const mask = Buffer.alloc(8);
     sys.ptraceData(SIGNAL_MASK.get, this.tid, 8, mask);
     sys.ptraceData(SIGNAL_MASK.set, this.tid, 8, Buffer.alloc(8, 0xff));
-    work();
+    const result = work();
     sys.ptraceData(SIGNAL_MASK.set, this.tid, 8, mask);
+    return result;
   }
 
   /** Runs the thread to the next entry or exit of a system call. */
@@ -180,6 +210,19 @@ export class Tracee {
       if (!isStop(status)) throw new Ended(status);
       if (stopSignal(status) === SYSCALL_STOP) return;
     }
+  }
+
+  #runAt(instruction: number, syscall: number, changes: Changes): number {
+    const saved = this.#registers.slice();
+    this.#setArguments(changes);
+    this.setRegister(REGISTER.rip, instruction);
+    this.setRegister(REGISTER.rax, syscall);
+    this.storeRegisters();
+    this.toSyscallStop();
+    this.toSyscallStop();
+    const result = this.#result(saved);
+    this.storeRegisters();
+    return result;
   }
 
   #setArguments(changes: Changes): void {

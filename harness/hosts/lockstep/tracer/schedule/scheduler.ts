@@ -3,12 +3,12 @@ import type { TracerEnd } from '../../protocol.ts';
 import { syscallName } from '../../syscall-names.ts';
 import { signals } from '../kernel/libc.ts';
 import { Stalled } from '../kernel/stops.ts';
-import type { Thread } from '../world/thread.ts';
+import { describe, type Thread } from '../world/thread.ts';
 import { Unsupported, type World } from '../world/world.ts';
 import type { Observer } from './observer.ts';
 import type { Policy } from './policy.ts';
 import type { RunQueue } from './run-queue.ts';
-import { describe, takeTurn, type TurnContext } from './turn.ts';
+import { takeTurn, type TurnContext } from './turn.ts';
 
 /** The virtual duration of one step, in ns. */
 const STEP = 5000;
@@ -61,13 +61,17 @@ export class Scheduler implements TurnContext {
   #runThread(thread: Thread): TracerEnd | undefined {
     const { isDriver, tid } = thread;
     const syscall = thread.position === 'elsewhere' ? -1 : thread.syscall;
-    if (!isDriver) this.world.clock.now += STEP;
+    const { world } = this;
+    if (!isDriver) world.beginStep(thread);
+    if (!isDriver) world.clock.now += STEP;
     try {
       takeTurn(thread, this);
     } catch (error) {
       return { kind: 'unsupported', reason: `${describe(thread)} ${reasonOf(error, thread)}` };
     }
     if (isDriver) return undefined;
+    world.endStep();
+    if (world.refusals.fatal !== undefined) return { kind: 'unsupported', reason: world.refusals.fatal };
     const step = { thread, tid, syscall };
     for (const observer of this.observers) observer.onStep?.(step);
     return undefined;
@@ -85,8 +89,10 @@ export class Scheduler implements TurnContext {
 /** Returns why the run cannot continue. Throws `error` if the program is not its cause. */
 function reasonOf(error: unknown, thread: Thread): string {
   if (error instanceof Unsupported) return error.message;
-  if (!(error instanceof Stalled)) throw error;
   const call = syscallName(thread.syscall);
+  if (error instanceof Error && 'syscall' in error)
+    return `made the system call ${call}, which the tracer could not serve (${error.message})`;
+  if (!(error instanceof Stalled)) throw error;
   return error.isSpinning
     ? `spins: after ${call} it made no system call at which another thread could run`
     : `is blocked in the kernel, in or after ${call}`;

@@ -1,15 +1,15 @@
 /** Runs one thread for one step: serves the system call that it stands at, and lets it run up to its next one. */
-import { readFileSync } from 'node:fs';
 import { syscallName, syscallNumber } from '../../syscall-names.ts';
 import { handlerOf } from '../calls/index.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import { afterExec } from '../exec.ts';
-import { signals, sys } from '../kernel/libc.ts';
+import { emulateInstruction } from '../instructions.ts';
+import { CallError, signals, sys } from '../kernel/libc.ts';
 import { isInterrupted } from '../world/signals.ts';
 import { IN_CYCLE, stopInCycle } from './spin.ts';
 import { EVENT, isStop, Stalled, statFields, stopEvent, stopSignal } from '../kernel/stops.ts';
-import { PASS, RESTART, type Outcome, type Task, type Thread, type Wait } from '../world/thread.ts';
-import { Ended, REGISTER } from '../kernel/tracee.ts';
+import { PASS, RESTART, type Outcome, type Thread, type Wait } from '../world/thread.ts';
+import { Ended } from '../kernel/tracee.ts';
 import { Unsupported, type World } from '../world/world.ts';
 import type { Observer } from './observer.ts';
 import type { Policy } from './policy.ts';
@@ -50,35 +50,34 @@ export function takeTurn(thread: Thread, context: TurnContext): void {
   }
 }
 
-/** Names a thread for a message, such as `n1 (etcd, thread 120)`. */
-export function describe({ tid, process }: Thread): string {
-  const program = readFileSync(`/proc/${process.pid}/comm`, 'utf8').trim();
-  return `${process.group.name} (${program}, thread ${tid})`;
-}
-
 /** Handles the thread's pending system call. Returns false if the thread has to wait. */
 function serve(thread: Thread, context: TurnContext): boolean {
-  let outcome: Outcome | Task | undefined = thread.task;
-  if (outcome === undefined) {
-    const handler = handlerOf(thread.syscall);
-    if (handler === undefined) throw new Unsupported(`made the system call ${syscallName(thread.syscall)}`);
-    outcome = handler.handle(thread, context.world);
+  let outcome: Outcome | undefined;
+  try {
+    outcome = runHandler(thread, context);
+  } catch (error) {
+    if (!(error instanceof CallError)) throw error;
+    outcome = error.result;
   }
-  if (typeof outcome === 'object') {
-    const task = outcome;
-    thread.task = undefined;
-    let next = task.next(thread.wakeup);
-    while (next.done !== true && isInterrupted(thread, next.value)) next = task.next('signal');
-    if (next.done !== true) {
-      thread.task = task;
-      park(thread, next.value, context);
-      return false;
-    }
-    outcome = next.value;
-  }
+  if (outcome === undefined) return false;
   if (outcome === RESTART) thread.restart();
   else if (outcome !== PASS) thread.finish(outcome);
+  else if (thread.position === 'after') thread.finish(thread.execute());
   return true;
+}
+
+/** Starts or continues the handler. Returns undefined if it has parked the thread. */
+function runHandler(thread: Thread, context: TurnContext): Outcome | undefined {
+  const task = thread.task ?? handlerOf(thread.syscall)?.handle(thread, context.world);
+  if (task === undefined) throw new Unsupported(`made the system call ${syscallName(thread.syscall)}`);
+  if (typeof task !== 'object') return task;
+  thread.task = undefined;
+  let next = task.next(thread.wakeup);
+  while (next.done !== true && isInterrupted(thread, next.value)) next = task.next('signal');
+  if (next.done === true) return next.value;
+  thread.task = task;
+  park(thread, next.value, context);
+  return undefined;
 }
 
 /** Makes the thread wait. A thread that is not stopped at a system call then continues where it was. */
@@ -111,6 +110,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
     }
     if (status === IN_CYCLE) {
       if (++thread.spins > MAX_SPINS) throw new Stalled(true);
+      world.cpu.spun(thread);
       park(thread, { until: clock.after(MILLISECOND) }, context);
       return false;
     }
@@ -135,8 +135,9 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
         process.isStopped ||= stopSignal(status) !== signals.SIGTRAP;
         break;
       default:
-        signal = stopSignal(status);
-        if (signal !== signals.SIGSEGV || !readCycleCounter(thread, world)) break;
+        signal = world.jobs.beforeDelivery(thread, stopSignal(status));
+        if (signal === 0) return false;
+        if (signal !== signals.SIGSEGV || !emulateInstruction(thread, world)) break;
         signal = 0;
         counterReads++;
     }
@@ -150,21 +151,4 @@ function endMainThread(thread: Thread, { threads }: World): false {
   while ((statFields(`/proc/${thread.tid}/stat`)[0] ?? 'Z') !== 'Z') sys.yield();
   threads.threadEnded(thread);
   return false;
-}
-
-/** Emulates `rdtsc` and `rdtscp`, which fault in traced processes. Returns false for any other fault. */
-function readCycleCounter(thread: Thread, { clock, processors }: World): boolean {
-  thread.loadRegisters();
-  const rip = thread.register(REGISTER.rip);
-  const code = thread.memory.read(rip, 3).toString('hex');
-  const length = code.startsWith('0f31') ? 2 : code === '0f01f9' ? 3 : 0;
-  if (length === 0) return false;
-  clock.tick(thread.process.group);
-  const cycles = clock.now * 2;
-  thread.setRegister(REGISTER.rax, cycles >>> 0);
-  thread.setRegister(REGISTER.rdx, Math.floor(cycles / 2 ** 32));
-  if (length === 3) thread.setRegister(REGISTER.rcx, processors.currentOf(thread));
-  thread.setRegister(REGISTER.rip, rip + length);
-  thread.storeRegisters();
-  return true;
 }

@@ -4,7 +4,7 @@ import type { Skew } from '../../../../../nemesis/host.ts';
 import { EPOCH } from '../../protocol.ts';
 import { CODE, CODE_OFFSET, DATA, SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-code.ts';
 import { checked, sys, view } from '../kernel/libc.ts';
-import { readLong, SECOND, writeLong, type Memory } from '../kernel/memory.ts';
+import { ints, readLong, SECOND, writeLong, type Memory } from '../kernel/memory.ts';
 
 export const MILLISECOND = 1e6;
 /** The uptime at the start of a run, in seconds. */
@@ -13,11 +13,20 @@ export const REALTIME = 0;
 export const MONOTONIC = 1;
 const WALL_CLOCKS = [REALTIME, 5, 8, 11];
 const UPTIME_CLOCKS = [MONOTONIC, 4, 6, 7, 9];
-const TICK = 100;
+export const [PROCESS_CPU, THREAD_CPU] = [2, 3];
+/**
+ * How long each of the first 32 clock readings in a step takes, in ns. Readings take time so that a loop that watches
+ * the clock ends. A few pairs take longer, as after an interrupt, so that a loop also ends that doubles some work until
+ * it lasts up to 100 µs.
+ */
+const READINGS = Array.from(
+  { length: 32 },
+  (_, index) => ({ 2: 1100, 6: 11_000, 12: 110_000 })[index >> 1] ?? 100,
+);
 /** How often a thread may read the clock without a system call before it yields. */
 const BUDGET = { program: 2000, driver: 100_000 } as const;
 /** A deadline beyond this time counts as infinite, which keeps all times exact as doubles. */
-const HORIZON = 100 * 86_400 * SECOND;
+export const HORIZON = 100 * 86_400 * SECOND;
 
 /** The part of a group of processes that determines what their clocks show. */
 export interface ClockOwner {
@@ -31,6 +40,7 @@ export class Clock {
   readonly file: string;
   readonly #page: Buffer;
   #shownSkew = NaN;
+  #scale = 1;
 
   constructor(file: string) {
     this.file = file;
@@ -39,13 +49,22 @@ export class Clock {
     const address = checked('mmap', sys.mmap(0, SHARED_SIZE, 3, 1, openSync(file, 'r+'), 0));
     this.#page = Buffer.from(view(address, SHARED_SIZE));
     for (const id of UPTIME_CLOCKS) writeLong(this.#page, DATA.offsets + id * 8, UPTIME * SECOND);
+    ints(...READINGS).copy(this.#page, DATA.durations);
+  }
+
+  /** Call before each step, with the CPU time of the process and the thread. Readings take `scale` times as long. */
+  beginStep(processTime: number, threadTime: number, scale: number): void {
+    this.#scale = scale;
+    writeLong(this.#page, DATA.reads, 0);
+    writeLong(this.#page, DATA.offsets + PROCESS_CPU * 8, processTime - this.now);
+    writeLong(this.#page, DATA.offsets + THREAD_CPU * 8, threadTime - this.now);
   }
 
   /** Call before a thread runs. The driver's work takes no time, so that it cannot affect the schedule. */
   show(owner: ClockOwner, cpu: number): void {
     this.#page[DATA.cpu] = cpu;
     writeLong(this.#page, DATA.now, this.now);
-    writeLong(this.#page, DATA.tick, owner.isDriver ? 0 : TICK);
+    writeLong(this.#page, DATA.scale, owner.isDriver ? 0 : this.#scale);
     writeLong(this.#page, DATA.budget, owner.isDriver ? BUDGET.driver : BUDGET.program);
     const skew = this.skewOf(owner);
     if (skew === this.#shownSkew) return;
@@ -66,7 +85,10 @@ export class Clock {
 
   /** Advances virtual time by the duration of one clock read. */
   tick(owner: ClockOwner): void {
-    if (!owner.isDriver) this.now += TICK;
+    if (owner.isDriver) return;
+    const reads = readLong(this.#page, DATA.reads);
+    writeLong(this.#page, DATA.reads, reads + 1);
+    this.now += READINGS[reads < READINGS.length ? reads : reads & 7]! * this.#scale;
   }
 
   skewOf({ skew }: ClockOwner): number {
@@ -88,20 +110,30 @@ export class Clock {
 
   /** Returns the virtual time at which clock `id` shows the `timespec` at `address`. */
   at(id: number, owner: ClockOwner, memory: Memory, address: number): number {
-    const skew = WALL_CLOCKS.includes(id) ? this.skewOf(owner) : 0;
-    return this.after(memory.duration(address, 1, originOf(id)) - skew - this.now);
+    return this.after(this.until(id, owner, memory, address));
   }
 
-  /** Places bytes where the running thread can read them, and returns their address there. */
-  lend(bytes: Uint8Array): number {
-    this.#page.set(bytes, DATA.scratch);
-    return SHARED_ADDRESS + DATA.scratch;
+  /** Like `at`, but returns the ns from now, which may be negative. */
+  until(id: number, owner: ClockOwner, memory: Memory, address: number): number {
+    const skew = WALL_CLOCKS.includes(id) ? this.skewOf(owner) : 0;
+    return memory.duration(address, 1, originOf(id)) - skew - this.now;
+  }
+
+  /** Places bytes where the running thread can read them, and returns their address there. `at` is an offset. */
+  lend(bytes: Uint8Array, at = 0): number {
+    this.#page.set(bytes, DATA.scratch + at);
+    return SHARED_ADDRESS + DATA.scratch + at;
   }
 
   /** Returns the address of an expired `timespec` or `timeval`. */
   get noTimeout(): number {
     return SHARED_ADDRESS + DATA.zero;
   }
+}
+
+/** Returns whether `id` names a clock that shows the wall time or the uptime. */
+export function isSystemClock(id: number): boolean {
+  return originOf(id) !== 0;
 }
 
 function originOf(id: number): number {

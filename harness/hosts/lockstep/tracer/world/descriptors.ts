@@ -2,13 +2,17 @@
  * The tracer's copies of a process's file descriptors. A copy refers to the same open file, so the tracer can poll it
  * and write to it. A copy must be closed whenever the original is, or the file would stay open.
  */
-import { constants, fstatSync, readlinkSync, statSync } from 'node:fs';
+import { constants, fstatSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { POLLIN, sys } from '../kernel/libc.ts';
 
-const F_GETFL = 3;
+const [F_GETFL, F_SETFL] = [3, 4];
+const ACCESS_MODE = 3;
+const PIDFD_THREAD = constants.O_EXCL;
 const F_DUPFD_CLOEXEC = 1030;
 /** Device numbers of `/dev/random` and `/dev/urandom`. */
 const RANDOM_DEVICES = [0x108, 0x109];
+/** The major device numbers of `/dev/tty` and `/dev/ptmx`, and of the files in `/dev/pts`. */
+const TERMINAL_MAJORS = [5, 136];
 const KINDS: Readonly<Record<number, Kind>> = {
   [constants.S_IFREG]: 'file',
   [constants.S_IFDIR]: 'folder',
@@ -16,7 +20,7 @@ const KINDS: Readonly<Record<number, Kind>> = {
   [constants.S_IFSOCK]: 'socket',
 };
 
-type Kind = 'file' | 'folder' | 'pipe' | 'socket' | 'random' | 'other';
+type Kind = 'file' | 'folder' | 'pipe' | 'socket' | 'random' | 'terminal' | 'other';
 
 /** A timer or signal descriptor. The process holds an eventfd in its place, which the tracer makes readable. */
 export interface Substitute {
@@ -38,13 +42,16 @@ export class Descriptor {
   substitute: Substitute | undefined;
   /** Releases what other parts of the tracer keep for this descriptor. */
   onClose: (() => void) | undefined;
+  /** Whether the process has closed the original. A call that waits for the file keeps it open, as on Linux. */
+  isDetached = false;
+  #users = 1;
+  #path: string | undefined;
 
   constructor(fd: number) {
     this.fd = fd;
     const { mode, rdev, dev, ino } = fstatSync(fd);
     const type = mode & constants.S_IFMT;
-    this.kind =
-      type === constants.S_IFCHR && RANDOM_DEVICES.includes(rdev) ? 'random' : (KINDS[type] ?? 'other');
+    this.kind = type === constants.S_IFCHR ? kindOfDevice(rdev) : (KINDS[type] ?? 'other');
     this.inode = `${dev}:${ino}`;
     this.isInProc = dev === PROC_DEVICE;
   }
@@ -58,12 +65,51 @@ export class Descriptor {
     return (this.flags & constants.O_NONBLOCK) === 0;
   }
 
-  get isEpoll(): boolean {
-    return this.kind === 'other' && this.path === 'anon_inode:[eventpoll]';
+  get isReadable(): boolean {
+    return (this.flags & ACCESS_MODE) !== constants.O_WRONLY;
   }
 
+  get isWritable(): boolean {
+    return (this.flags & ACCESS_MODE) !== constants.O_RDONLY;
+  }
+
+  get isEpoll(): boolean {
+    return this.kind === 'other' && (this.#path ??= this.path) === 'anon_inode:[eventpoll]';
+  }
+
+  get isEventfd(): boolean {
+    return this.kind === 'other' && (this.#path ??= this.path) === 'anon_inode:[eventfd]';
+  }
+
+  get isFifo(): boolean {
+    return this.kind === 'pipe' && !(this.#path ??= this.path).startsWith('pipe:');
+  }
+
+  /** A path that is longer than PATH_MAX is returned as the descriptor's link in `/proc`. */
   get path(): string {
-    return readlinkSync(`/proc/self/fd/${this.fd}`);
+    return targetOf(`/proc/self/fd/${this.fd}`);
+  }
+
+  /** Returns a field of the descriptor's file in `/proc/self/fdinfo`. */
+  info(field: string): string | undefined {
+    const text = readFileSync(`/proc/self/fdinfo/${this.fd}`, 'latin1');
+    return new RegExp(String.raw`^${field}:\s*(\S+)`, 'm').exec(text)?.[1];
+  }
+
+  setFlags(flags: number): void {
+    sys.fcntl(this.fd, F_SETFL, flags);
+  }
+
+  /** Runs `work` while the file is non-blocking. No other thread runs meanwhile, so none can notice. */
+  withoutBlocking<Result>(work: () => Result): Result {
+    const { flags } = this;
+    if ((flags & constants.O_NONBLOCK) !== 0) return work();
+    this.setFlags(flags | constants.O_NONBLOCK);
+    try {
+      return work();
+    } finally {
+      this.setFlags(flags);
+    }
   }
 
   /** Returns whether one of `events`, an error or a hang-up is pending. `timeout` is in real ms. */
@@ -77,7 +123,13 @@ export class Descriptor {
     return new Descriptor(sys.fcntl(this.fd, F_DUPFD_CLOEXEC, 0));
   }
 
+  /** Keeps the copy open until `close` has been called once more. */
+  retain(): void {
+    this.#users++;
+  }
+
   close(): void {
+    if (--this.#users > 0) return;
     sys.close(this.fd);
     this.fd = -1;
     this.onClose?.();
@@ -85,8 +137,22 @@ export class Descriptor {
   }
 }
 
+export function kindOfDevice(device: number): Kind {
+  if (RANDOM_DEVICES.includes(device)) return 'random';
+  return TERMINAL_MAJORS.includes((device >> 8) & 0xfff) ? 'terminal' : 'other';
+}
+
+/** Returns the target of a link in `/proc`, or the link itself if the target is too long. */
+export function targetOf(link: string): string {
+  try {
+    return readlinkSync(link);
+  } catch {
+    return link;
+  }
+}
+
 export class Descriptors {
-  readonly #pidfd: number;
+  #pidfd: number;
   readonly #copies = new Map<number, Descriptor>();
 
   constructor(pid: number, parent?: Descriptors) {
@@ -118,8 +184,19 @@ export class Descriptors {
   }
 
   forget(number: number): void {
-    this.#copies.get(number)?.close();
+    const descriptor = this.#copies.get(number);
+    if (descriptor === undefined) return;
+    descriptor.isDetached = true;
+    descriptor.close();
     this.#copies.delete(number);
+  }
+
+  /** Copies descriptors from thread `tid` from now on. Has no effect before Linux 6.9. */
+  useThread(tid: number): void {
+    const pidfd = sys.pidfdOpen(tid, PIDFD_THREAD);
+    if (pidfd < 0) return;
+    sys.close(this.#pidfd);
+    this.#pidfd = pidfd;
   }
 
   /** Drops the copies after `exec`, which may have closed the originals. Substitutes that stayed open are kept. */

@@ -1,50 +1,134 @@
-/** Replaces the fields of `stat` and `statfs` results that differ between two runs. */
+/**
+ * Replaces the fields of `stat` and `statfs` results that differ between two runs. The kernel stamps files with the real
+ * time, so the tracer keeps their virtual times. Reading a file does not change its access time, as with `noatime`.
+ */
 import { constants } from 'node:fs';
 import { EPOCH } from '../../protocol.ts';
+import { longs, readLong, SECOND, writeLong } from '../kernel/memory.ts';
 import type { Clock } from './clock.ts';
-import { readLong, SECOND, writeLong } from '../kernel/memory.ts';
 
 export const STAT_SIZE = 144;
+export const STATX_SIZE = 256;
 export const STATFS_SIZE = 120;
-const STAT = { device: 0, inode: 8, mode: 24, accessed: 72, modified: 88, changed: 104 } as const;
+export const STAT = {
+  device: 0,
+  inode: 8,
+  mode: 24,
+  user: 28,
+  group: 32,
+  special: 40,
+  accessed: 72,
+  modified: 88,
+  changed: 104,
+} as const;
+const STATX = {
+  user: 20,
+  mode: 28,
+  inode: 32,
+  accessed: 64,
+  born: 80,
+  changed: 96,
+  modified: 112,
+  major: 136,
+  minor: 140,
+  mount: 144,
+} as const;
 const STATFS = { blocks: 16, free: 24, available: 32, files: 40, freeFiles: 48, id: 56 } as const;
 /** Bits of a device number that hold its major number. File systems in memory have none. */
 const MAJOR = 0xfff00;
 /** File times come from a coarse clock, which can lag by this many ms. */
 const CLOCK_LAG = 20;
+/** The id that an ordinary user's sandbox shows for every other user and group. */
+const OVERFLOW_ID = 65_534;
+
+type Field = 'accessed' | 'modified' | 'changed' | 'born';
+/** Virtual times. `given` stands for an access time that a program has chosen, and that the kernel holds. */
+type Times = { [Name in Field]?: number | undefined } & { given?: boolean };
+type Setting = 'now' | 'omitted' | 'given';
 
 export class FileStatus {
   readonly #clock: Clock;
   readonly #started = performance.timeOrigin - CLOCK_LAG;
-  /** Virtual modification times by inode. */
-  readonly #modified = new Map<string, number>();
+  /** By inode. */
+  readonly #times = new Map<string, Times>();
   readonly #devices = new Map<number, number>();
   readonly #endpoints = new Map<string, number>();
+  readonly #ownIds = [process.getuid!(), process.getgid!()];
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  written(inode: string): void {
-    this.#modified.set(inode, this.#clock.now);
+  /** Sets times of a file to the present. */
+  stamp(inode: string | undefined, fields: readonly Field[]): void {
+    if (inode === undefined) return;
+    const times = this.#timesOf(inode);
+    for (const field of fields) times[field] = this.#clock.now;
   }
 
-  normalize(stat: Buffer): void {
+  /** Call when the contents of a file or the entries of a folder change. */
+  written(inode: string | undefined): void {
+    this.stamp(inode, ['modified', 'changed']);
+  }
+
+  created(inode: string | undefined): void {
+    if (inode !== undefined) this.#times.delete(inode);
+    this.stamp(inode, ['accessed', 'modified', 'changed', 'born']);
+  }
+
+  /** Call after `utimensat`. */
+  timesSet(inode: string | undefined, accessed: Setting, modified: Setting): void {
+    if (inode === undefined || (accessed === 'omitted' && modified === 'omitted')) return;
+    const times = this.#timesOf(inode);
+    if (accessed !== 'omitted')
+      Object.assign(times, { accessed: this.#clock.now, given: accessed === 'given' });
+    if (modified !== 'omitted') times.modified = modified === 'now' ? this.#clock.now : undefined;
+    times.changed = this.#clock.now;
+  }
+
+  /** Returns the file's virtual time of creation, if it was created in this run. */
+  normalize(stat: Buffer): number | undefined {
     const device = readLong(stat, STAT.device);
-    const inode = `${device}:${readLong(stat, STAT.inode)}`;
+    const inode = inodeOf(stat);
     const type = stat.readUInt32LE(STAT.mode) & constants.S_IFMT;
     if ((device & MAJOR) === 0) writeLong(stat, STAT.device, numbered(this.#devices, device));
     if (type === constants.S_IFIFO || type === constants.S_IFSOCK)
       writeLong(stat, STAT.inode, numbered(this.#endpoints, inode));
-    const ms = readLong(stat, STAT.modified) * 1000 + readLong(stat, STAT.modified + 8) / 1e6;
-    if (ms >= this.#started && ms <= Date.now() + CLOCK_LAG) {
-      if (!this.#modified.has(inode)) this.written(inode);
-      const time = this.#modified.get(inode)!;
-      writeLong(stat, STAT.modified, EPOCH + Math.floor(time / SECOND));
-      writeLong(stat, STAT.modified + 8, time % SECOND);
-    }
-    for (const field of [STAT.accessed, STAT.changed])
-      stat.copy(stat, field, STAT.modified, STAT.modified + 16);
+    // Most files of others belong to root, and programs such as `ssh` check that.
+    for (const [index, field] of [STAT.user, STAT.group].entries())
+      if (stat.readUInt32LE(field) === OVERFLOW_ID && ![0, OVERFLOW_ID].includes(this.#ownIds[index]!))
+        stat.writeUInt32LE(0, field);
+    // A file that has changed without the tracer noticing counts as changed when it is first examined.
+    if (this.#isRecent(stat, STAT.modified))
+      virtual((this.#timesOf(inode).modified ??= this.#clock.now)).copy(stat, STAT.modified);
+    const { accessed, changed, born, given = false } = this.#times.get(inode) ?? {};
+    const modified = stat.subarray(STAT.modified, STAT.modified + 16);
+    if (!given || this.#isRecent(stat, STAT.accessed))
+      (accessed === undefined ? modified : virtual(accessed)).copy(stat, STAT.accessed);
+    (changed === undefined ? modified : virtual(changed)).copy(stat, STAT.changed);
+    return born;
+  }
+
+  /** Like `normalize`, for the result of `statx`. */
+  normalizeExtended(statx: Buffer): void {
+    const [major, minor] = [statx.readUInt32LE(STATX.major), statx.readUInt32LE(STATX.minor)];
+    const stat = Buffer.alloc(STAT_SIZE);
+    writeLong(stat, STAT.device, (minor & 0xff) + major * 0x100 + (minor >>> 8) * 0x100000);
+    stat.writeUInt32LE(statx.readUInt16LE(STATX.mode), STAT.mode);
+    const shared = [
+      ['inode', 8],
+      ['user', 8],
+      ['accessed', 12],
+      ['modified', 12],
+      ['changed', 12],
+    ] as const;
+    for (const [name, size] of shared) statx.copy(stat, STAT[name], STATX[name], STATX[name] + size);
+    const born = this.normalize(stat);
+    for (const [name, size] of shared) stat.copy(statx, STATX[name], STAT[name], STAT[name] + size);
+    (born === undefined ? stat.subarray(STAT.modified) : virtual(born)).copy(statx, STATX.born, 0, 12);
+    const device = readLong(stat, STAT.device);
+    if (major === 0) statx.writeUInt32LE(device, STATX.minor);
+    writeLong(statx, STATX.mount, device);
   }
 
   /** Reports every file system as large and almost empty. */
@@ -55,6 +139,26 @@ export class FileStatus {
       writeLong(statfs, field, blocks * 0.875);
     writeLong(statfs, STATFS.id, 0);
   }
+
+  #timesOf(inode: string): Times {
+    if (!this.#times.has(inode)) this.#times.set(inode, {});
+    return this.#times.get(inode)!;
+  }
+
+  /** Returns whether a time lies within this run in real time. */
+  #isRecent(stat: Buffer, field: number): boolean {
+    const ms = readLong(stat, field) * 1000 + readLong(stat, field + 8) / 1e6;
+    return ms >= this.#started && ms <= Date.now() + CLOCK_LAG;
+  }
+}
+
+/** Returns the same text as `Descriptor.inode`. */
+export function inodeOf(stat: Buffer): string {
+  return `${readLong(stat, STAT.device)}:${readLong(stat, STAT.inode)}`;
+}
+
+function virtual(time: number): Buffer {
+  return longs(EPOCH + Math.floor(time / SECOND), time % SECOND);
 }
 
 /** Numbers keys in order of their first appearance. */

@@ -81,9 +81,11 @@ export interface SharedMapping {
 }
 
 /** Returns undefined if `address` is private memory. */
-export function sharedMappingAt({ pid }: Process, address: number): SharedMapping | undefined {
+export function sharedMappingAt({ memory }: Process, address: number): SharedMapping | undefined {
   const shared = /^(\w+)-(\w+) ...s (\w+) (\S+ \d+) *(.*)$/gm;
-  for (const [, from, to, offset, file, path] of readFileSync(`/proc/${pid}/maps`, 'utf8').matchAll(shared)) {
+  for (const [, from, to, offset, file, path] of readFileSync(`/proc/${memory.tid}/maps`, 'utf8').matchAll(
+    shared,
+  )) {
     const start = parseInt(from!, 16);
     if (address >= start && address < parseInt(to!, 16))
       return { file: file!, offset: parseInt(offset!, 16) + address - start, path: path! };

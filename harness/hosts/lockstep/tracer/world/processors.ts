@@ -74,7 +74,8 @@ export class Processors {
           .replace(/^(processor|core id|apicid|initial apicid)(\s*:).*$/gm, `$1$2 ${cpu}`)
           .replace(/^(siblings|cpu cores)(\s*:).*$/gm, `$1$2 ${this.count}`)
           .replace(/^(physical id\s*:).*$/m, '$1 0')
-          .replace(/^(cpu MHz\s*:).*$/m, '$1 2000.000'),
+          .replace(/^(cpu MHz\s*:).*$/m, '$1 2000.000')
+          .replace(/ (rdrand|rdseed|rdpid)\b/g, ''),
       )
       .map((text) => `${text}\n\n`)
       .join('');

@@ -8,7 +8,7 @@ import { signals, sys } from '../kernel/libc.ts';
 import { longs } from '../kernel/memory.ts';
 import type { Process, Thread, Wait } from './thread.ts';
 
-const signalBit = (signal: number): bigint => 1n << BigInt(signal - 1);
+export const signalBit = (signal: number): bigint => 1n << BigInt(signal - 1);
 
 const IGNORED_BY_DEFAULT = [signals.SIGCHLD, signals.SIGCONT, signals.SIGURG, signals.SIGWINCH]
   .map(signalBit)
@@ -61,16 +61,19 @@ export function updateSignalDescriptors(process: Process): void {
   }
 }
 
-/** Adds one to an eventfd. */
-export function countEvent({ fd }: Descriptor): void {
-  sys.write(fd, longs(1), 8);
+/** Adds to an eventfd. */
+export function countEvent({ fd }: Descriptor, count = 1): void {
+  sys.write(fd, longs(count), 8);
 }
 
 export function clearEvents(descriptor: Descriptor): void {
   if (descriptor.isReady()) sys.read(descriptor.fd, Buffer.alloc(8), 8);
 }
 
-function masksOf({ tid, process }: Thread): Record<'pending' | 'blocked' | 'ignored' | 'caught', bigint> {
+export function masksOf({
+  tid,
+  process,
+}: Thread): Record<'pending' | 'blocked' | 'ignored' | 'caught', bigint> {
   const found = MASKS.exec(readFileSync(`/proc/${process.pid}/task/${tid}/status`, 'latin1')) ?? [];
   const mask = (index: number): bigint => BigInt(`0x${found[index] ?? 0}`);
   return { pending: mask(1) | mask(2), blocked: mask(3), ignored: mask(4), caught: mask(5) };

@@ -8,7 +8,7 @@ const SOCK_STREAM = 1;
 const SOL_SOCKET = 1;
 export const IPPROTO_TCP = 6;
 const TCP_NODELAY = 1;
-const OPTION = { type: 3, error: 4, receiveTimeout: 20, sendTimeout: 21, domain: 39 } as const;
+const OPTION = { type: 3, error: 4, receiveTimeout: 20, sendTimeout: 21, listens: 30, domain: 39 } as const;
 export const MSG_DONTWAIT = 0x40;
 const MSG_NOSIGNAL = 0x4000;
 const SIOCOUTQ = 0x5411;
@@ -43,6 +43,10 @@ export function timeoutOf(descriptor: Descriptor, direction: 'receiveTimeout' | 
   if (descriptor.kind !== 'socket') return Infinity;
   const value = option(descriptor, OPTION[direction]);
   return readLong(value) * SECOND + readLong(value, 8) * 1000 || Infinity;
+}
+
+export function isListening(socket: Descriptor): boolean {
+  return option(socket, OPTION.listens).readInt32LE() !== 0;
 }
 
 /** Returns undefined for a socket that is not connected. */

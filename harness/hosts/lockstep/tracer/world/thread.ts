@@ -1,10 +1,11 @@
 /** The state that the tracer keeps for threads, processes and groups of processes. */
+import { readFileSync } from 'node:fs';
 import type { Skew } from '../../../../../nemesis/host.ts';
 import type { Random } from '../../../../../nemesis/random.ts';
 import { Descriptors, type Descriptor } from './descriptors.ts';
 import { Memory } from '../kernel/memory.ts';
 import type { Stops } from '../kernel/stops.ts';
-import type { IntervalTimer } from './timers.ts';
+import { Timers, type IntervalTimer } from './timers.ts';
 import { Tracee } from '../kernel/tracee.ts';
 
 /** Lets the kernel run the system call unchanged. */
@@ -47,6 +48,21 @@ export interface ThreadQueue {
   update(thread: Thread): void;
 }
 
+/** The virtual time that a process or thread has spent in its own steps, and the timers that run on it. */
+export class CpuUsage {
+  /** In ns, without the current step. */
+  time = 0;
+  readonly timers = new Timers();
+}
+
+/** Scheduling attributes. Programs can set and read them, but they have no effect. */
+export interface Priority {
+  readonly nice: number;
+  readonly policy: number;
+  readonly realTime: number;
+  readonly io: number;
+}
+
 export class Process {
   readonly pid: number;
   /** The process that created this one, or 0 for the root. */
@@ -54,12 +70,21 @@ export class Process {
   readonly memory: Memory;
   readonly descriptors: Descriptors;
   readonly threads = new Set<Thread>();
-  /** Timers by id. `setitimer` uses the id -1. */
+  /** Timers by id. `setitimer` uses negative ids. */
   readonly timers = new Map<number, IntervalTimer>();
   /** The source of the process's random bytes. */
   readonly random: Random;
   /** The parent thread that waits for `exec` or exit after `vfork`. */
   vforkParent: Thread | undefined;
+  readonly cpu = new CpuUsage();
+  /** The CPU time of the children that have ended, in ns. */
+  childrenTime = 0;
+  /** What `PR_SET_DUMPABLE` has set. The kernel is not told, because it would hide the process from the tracer. */
+  dumpable: number;
+  /** The descriptors for which an additional seccomp filter stops `pread`. */
+  readonly tracedReads: Set<number>;
+  /** Whether `cpuid` is yet to be intercepted in this program (`instructions.ts`). */
+  awaitsCpuidTrap = false;
   #group: Group;
   #isStopped = false;
 
@@ -68,6 +93,8 @@ export class Process {
     this.parentPid = parent?.pid ?? 0;
     this.#group = group;
     this.random = random;
+    this.dumpable = parent?.dumpable ?? 1;
+    this.tracedReads = new Set(parent?.tracedReads);
     this.memory = new Memory(pid);
     this.descriptors = new Descriptors(pid, parent?.descriptors);
   }
@@ -121,6 +148,8 @@ export class Thread extends Tracee {
   polls = { length: 0, turn: 0 };
   /** The processors that the thread has been restricted to. */
   affinity: readonly number[] | undefined;
+  readonly cpu = new CpuUsage();
+  priority: Priority = { nice: 0, policy: 0, realTime: 0, io: 0 };
   readonly #queue: ThreadQueue;
   #isUrgent = false;
 
@@ -170,4 +199,10 @@ export class Thread extends Tracee {
   requeue(): void {
     this.#queue.update(this);
   }
+}
+
+/** Names a thread for a message, such as `n1 (etcd, thread 120)`. */
+export function describe({ tid, process }: Thread): string {
+  const program = readFileSync(`/proc/${process.pid}/comm`, 'utf8').trim();
+  return `${process.group.name} (${program}, thread ${tid})`;
 }

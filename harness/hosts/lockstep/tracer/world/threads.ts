@@ -4,8 +4,8 @@ import { signals, sys } from '../kernel/libc.ts';
 import { isStop, type Stops } from '../kernel/stops.ts';
 import { Process, Thread, type Group, type ThreadQueue } from './thread.ts';
 
-/** The channel that is notified whenever a process ends. */
-export const PROCESS_ENDED = 'process ended';
+/** The channel that is notified whenever a process ends, stops or continues. */
+export const PROCESS_CHANGED = 'process changed';
 
 export interface ThreadsListener {
   onThreadEnd(thread: Thread): void;
@@ -56,6 +56,7 @@ export class Threads {
     const isThread = sys.tgkill(process.pid, tid, 0) === 0;
     const child = isThread ? this.#add(tid, process) : this.addProcess(tid, process.group, process);
     child.affinity = parent.affinity;
+    child.priority = parent.priority;
     return child;
   }
 
@@ -73,6 +74,14 @@ export class Threads {
       this.#remove(other);
     }
     thread.tid = process.pid;
+    if (process.memory.tid !== process.pid) process.descriptors.useThread(process.pid);
+    process.memory.tid = process.pid;
+    process.dumpable = 1;
+    for (const [id, timer] of process.timers) {
+      if (id < 0) continue;
+      timer.disarm();
+      process.timers.delete(id);
+    }
     process.memory.close();
     process.descriptors.afterExec();
     this.#releaseParent(process);
@@ -81,6 +90,12 @@ export class Threads {
   /** Call when a thread has left through `exit` and its process lives on. */
   threadEnded(thread: Thread): void {
     this.#remove(thread);
+    const { memory, descriptors, threads } = thread.process;
+    const [other] = threads;
+    if (memory.tid === thread.tid && other !== undefined) {
+      memory.tid = other.tid;
+      descriptors.useThread(other.tid);
+    }
     this.#listener.onThreadEnd(thread);
   }
 
@@ -116,11 +131,11 @@ export class Threads {
     const status = leaderStatus ?? this.#stops.end(process.pid);
     this.processes.delete(process.pid);
     this.#listener.onProcessEnd(process, status);
-    for (const timer of process.timers.values()) timer.arm(Infinity);
+    for (const timer of process.timers.values()) timer.disarm();
     process.descriptors.close();
     process.memory.close();
     this.#releaseParent(process);
-    this.notify(PROCESS_ENDED);
+    this.notify(PROCESS_CHANGED);
   }
 
   #add(tid: number, process: Process): Thread {

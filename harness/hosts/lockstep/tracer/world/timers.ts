@@ -1,4 +1,5 @@
 /** The tracer's own timers in virtual time: timers of programs, and deliveries over slow links. */
+import { HORIZON } from './clock.ts';
 
 interface Timer {
   readonly at: number;
@@ -28,36 +29,54 @@ export class Timers {
   }
 }
 
+/** A clock that timers run on: virtual time, or the CPU time of a process or thread. */
+export interface TimeBase {
+  readonly timers: Timers;
+  now(): number;
+}
+
+/** A periodic timer fires at most this often, in ns, and then reports several expirations at once. */
+const MIN_PERIOD = 20_000;
+
 /** A timer as `setitimer`, `timer_create` and `timerfd_create` provide it. */
 export class IntervalTimer {
   interval = 0;
+  /** The expirations that the timer's last signal stood for, beyond the first. */
+  overruns = 0;
   /** The clock that absolute expiry times refer to. */
   readonly clockId: number;
-  readonly #timers: Timers;
-  readonly #fire: () => void;
-  #at = Infinity;
+  readonly base: TimeBase;
+  readonly #fire: (expirations: number) => void;
+  #at: number | undefined;
   #cancel: (() => void) | undefined;
 
-  constructor(timers: Timers, fire: () => void, clockId = 0) {
+  constructor(base: TimeBase, fire: (expirations: number) => void, clockId = 0) {
     this.clockId = clockId;
-    this.#timers = timers;
+    this.base = base;
     this.#fire = fire;
   }
 
-  /** Returns 0 if the timer is not armed. */
-  remaining(now: number): number {
-    return this.#at === Infinity ? 0 : Math.max(1000, this.#at - now);
+  /** The ns until the next expiration, or 0 if the timer is not armed. */
+  get remaining(): number {
+    return this.#at === undefined ? 0 : Math.max(1000, this.#at - this.base.now());
   }
 
-  /** Disarms the timer if `at` is Infinity. */
-  arm(at: number, interval = 0): void {
+  disarm(): void {
     this.#cancel?.();
+    this.#at = undefined;
+  }
+
+  arm(at: number, interval = 0, earliest = at): void {
+    this.disarm();
     this.#at = at;
     this.interval = interval;
-    if (at === Infinity) return;
-    this.#cancel = this.#timers.set(at, () => {
-      this.arm(interval > 0 ? at + interval : Infinity, interval);
-      this.#fire();
+    if (at - this.base.now() > HORIZON) return;
+    this.#cancel = this.base.timers.set(Math.max(at, earliest), () => {
+      const now = this.base.now();
+      const expirations = interval > 0 ? 1 + Math.floor((now - at) / interval) : 1;
+      if (interval > 0) this.arm(at + expirations * interval, interval, now + MIN_PERIOD);
+      else this.disarm();
+      this.#fire(expirations);
     });
   }
 }

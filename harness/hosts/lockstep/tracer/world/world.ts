@@ -2,15 +2,19 @@
 import { join } from 'node:path';
 import type { StepLog } from '../../step-log.ts';
 import { Clock } from './clock.ts';
+import { CpuTime } from './cpu-time.ts';
 import { Disks } from './disks.ts';
 import { FileStatus } from './file-status.ts';
 import { Futexes } from './futexes.ts';
+import { Jobs } from './jobs.ts';
+import { KernelSignals } from './kernel-signals.ts';
 import { Network } from './network.ts';
 import { Processors } from './processors.ts';
+import { Refusals } from './refusals.ts';
 import { signalSent } from './signals.ts';
 import type { Stops } from '../kernel/stops.ts';
 import { streamsOf, type Streams } from './streams.ts';
-import type { Process, ThreadQueue } from './thread.ts';
+import type { Process, Thread, ThreadQueue } from './thread.ts';
 import { Threads } from './threads.ts';
 import { Timers } from './timers.ts';
 
@@ -40,6 +44,10 @@ export class World {
   readonly network: Network;
   readonly disks: Disks;
   readonly fileStatus: FileStatus;
+  readonly cpu: CpuTime;
+  readonly jobs: Jobs;
+  readonly kernelSignals: KernelSignals;
+  readonly refusals = new Refusals();
   readonly log: StepLog;
   readonly folder: string;
   readonly external: ReadonlySet<string>;
@@ -67,15 +75,32 @@ export class World {
       onProcessEnd: (process, status) => this.#processEnded(process, status),
     });
     this.disks = new Disks(this.clock, this.timers, this.threads);
+    this.cpu = new CpuTime(this.clock, this.threads);
+    this.jobs = new Jobs(this.threads);
+    this.kernelSignals = new KernelSignals(this.threads);
+  }
+
+  /** Call before each step of a program. */
+  beginStep(thread: Thread): void {
+    this.cpu.begin(thread);
+    this.refusals.beforeStep(thread);
+  }
+
+  endStep(): void {
+    this.cpu.end();
+    this.kernelSignals.check();
   }
 
   #processEnded(process: Process, status: number): void {
     if (process === this.root) this.rootStatus = status;
+    const parent = this.threads.processes.get(process.parentPid);
+    if (parent !== undefined) parent.childrenTime += process.cpu.time + process.childrenTime;
+    this.refusals.processEnded(process, status, process === this.root ? 'root' : parent);
     this.futexes.wakeChanged(process);
     for (const descriptor of process.descriptors.known.values()) this.network.beforeClose(descriptor);
     // The parent gets SIGCHLD, and children may have asked for a signal at their parent's death. If the process was an
     // orphan, its new parent is unknown, so every process is checked for a signal.
-    const isOrphan = !this.threads.processes.has(process.parentPid);
+    const isOrphan = parent === undefined;
     for (const other of this.threads.processes.values())
       if (other.pid === process.parentPid || other.parentPid === process.pid || isOrphan) signalSent(other);
   }

@@ -1,0 +1,138 @@
+/**
+ * Kernel AIO. `io_submit` serves each request at once as an ordinary read, write or sync, as Linux does for buffered
+ * files, and queues its event. The kernel never learns of the context.
+ */
+import { syscallNumber } from '../../syscall-names.ts';
+import { CallError, errno } from '../kernel/libc.ts';
+import { longs, readLong } from '../kernel/memory.ts';
+import { countEvent } from '../world/signals.ts';
+import type { Task, Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
+import { durabilityCalls } from './durability.ts';
+import { quiet, stateOf, step, subCall, type Family, type Handler } from './handler.ts';
+import { indirectMaskAt, signalMaskAt } from './poll.ts';
+import { readCalls } from './read.ts';
+import { writeWithFlags } from './write.ts';
+
+const [MMAP, MUNMAP] = [syscallNumber('mmap'), syscallNumber('munmap')];
+const PAGE = 4096;
+/** The default of `fs.aio-max-nr`. */
+const MAX_EVENTS = 65_536;
+/** Offsets in `iocb`, and its size. */
+const REQUEST = {
+  flags: 12,
+  opcode: 16,
+  fd: 20,
+  buffer: 24,
+  length: 32,
+  offset: 40,
+  reserved: 48,
+  options: 56,
+  eventfd: 60,
+  size: 64,
+} as const;
+const IOCB_FLAG_RESFD = 1;
+const IOCB_CMD_POLL = 5;
+const EVENT_SIZE = 32;
+
+const sync = Object.entries(durabilityCalls).find(([names]) => /\bfsync\b/.test(names))![1];
+/** By opcode. `isSingle` requests name a buffer instead of an array of buffers. */
+const OPERATIONS: Readonly<Record<number, readonly [call: string, handler: Handler, isSingle?: boolean]>> = {
+  0: ['preadv2', readCalls['preadv2']!, true],
+  1: ['pwritev2', step(writeWithFlags), true],
+  2: ['fsync', sync],
+  3: ['fdatasync', sync],
+  7: ['preadv2', readCalls['preadv2']!],
+  8: ['pwritev2', step(writeWithFlags)],
+};
+
+/** The completed events of each context, by its id. */
+const contextsOf = stateOf(() => new Map<number, Buffer[]>());
+
+export const aioCalls: Family = {
+  io_setup: quiet((thread) => {
+    const [count, pointer] = [thread.int(0) >>> 0, thread.arg(1)];
+    if (readLong(thread.memory.load(pointer, 8)) !== 0 || count === 0) return -errno.EINVAL;
+    if (count > MAX_EVENTS) return count > MAX_EVENTS * 128 ? -errno.EINVAL : -errno.EAGAIN;
+    // An id is the address of the context's ring. Libraries look there first, and make the call if it holds only zeros.
+    const id = thread.execute({ 0: 0, 1: PAGE, 2: 3, 3: 0x22, 4: -1, 5: 0 }, MMAP);
+    if (id < 0) return id;
+    contextsOf(thread.process).set(id, []);
+    thread.memory.store(pointer, longs(id));
+    return 0;
+  }),
+  io_destroy: step((thread, { threads }) => {
+    threads.notify(eventsOf(thread));
+    contextsOf(thread.process).delete(thread.arg(0));
+    return thread.execute({ 1: PAGE }, MUNMAP);
+  }),
+  io_submit: step(function* (thread, world) {
+    const [events, count] = [eventsOf(thread), thread.arg(1)];
+    if (count < 0) return -errno.EINVAL;
+    for (let done = 0; done < count; done++) {
+      const result = yield* subCall(thread, thread.syscall, {}, () =>
+        submit(thread, world, events, readLong(thread.memory.load(thread.arg(2) + done * 8, 8))),
+      );
+      if (result < 0) return done > 0 ? done : result;
+    }
+    return count;
+  }),
+  // Every request has already completed.
+  io_cancel: quiet(() => -errno.EINVAL),
+  io_getevents: step((thread, world) => collect(thread, world, 0)),
+  io_pgetevents: step((thread, world) => collect(thread, world, indirectMaskAt(thread, thread.arg(5)))),
+};
+
+function eventsOf(thread: Thread): Buffer[] {
+  const events = contextsOf(thread.process).get(thread.arg(0));
+  if (events === undefined) throw new CallError(errno.EINVAL);
+  return events;
+}
+
+function* submit(thread: Thread, world: World, events: Buffer[], address: number): Task {
+  const { descriptors } = thread.process;
+  const request = thread.memory.load(address, REQUEST.size);
+  const [opcode, fd] = [request.readUInt16LE(REQUEST.opcode), request.readInt32LE(REQUEST.fd)];
+  const file = descriptors.get(fd);
+  const notifies = (request.readUInt32LE(REQUEST.options) & IOCB_FLAG_RESFD) !== 0;
+  const eventfd = notifies ? descriptors.get(request.readInt32LE(REQUEST.eventfd)) : undefined;
+  if (file === undefined || (notifies && eventfd === undefined)) return -errno.EBADF;
+  if (opcode === IOCB_CMD_POLL) return world.refusals.refuse(thread, errno.EINVAL);
+  const [call, handler, isSingle] = OPERATIONS[opcode] ?? [];
+  const offset = readLong(request, REQUEST.offset);
+  if (call === undefined || handler === undefined || offset < 0 || readLong(request, REQUEST.reserved) !== 0)
+    return -errno.EINVAL;
+  if ((call === 'preadv2' && !file.isReadable) || (call === 'pwritev2' && !file.isWritable))
+    return -errno.EBADF;
+  const args = {
+    0: fd,
+    // The address and length in the request have the layout of an `iovec`.
+    1: isSingle === true ? address + REQUEST.buffer : readLong(request, REQUEST.buffer),
+    2: isSingle === true ? 1 : readLong(request, REQUEST.length),
+    3: file.kind === 'file' ? offset : -1,
+    4: 0,
+    5: request.readInt32LE(REQUEST.flags),
+  };
+  const result = yield* subCall(thread, syscallNumber(call), args, () => handler.handle(thread, world));
+  events.push(Buffer.concat([request.subarray(0, 8), longs(address, result, 0)]));
+  if (eventfd !== undefined) countEvent(eventfd);
+  world.threads.notify(events);
+  return 0;
+}
+
+function* collect(thread: Thread, { clock }: World, mask: number): Task {
+  const { memory } = thread;
+  const [least, most, timeout] = [thread.arg(1), thread.arg(2), thread.arg(4)];
+  const until = timeout === 0 ? Infinity : clock.after(memory.duration(timeout));
+  if (least < 0 || least > most) return -errno.EINVAL;
+  while (eventsOf(thread).length < least && clock.now < until) {
+    const wakeup = yield { channel: eventsOf(thread), until, blocked: signalMaskAt(thread, mask) };
+    if (wakeup !== 'signal') continue;
+    if (eventsOf(thread).length === 0) return -errno.EINTR;
+    break;
+  }
+  const events = eventsOf(thread);
+  const bytes = Buffer.concat(events.slice(0, most));
+  memory.store(thread.arg(3), bytes);
+  return events.splice(0, bytes.length / EVENT_SIZE).length;
+}

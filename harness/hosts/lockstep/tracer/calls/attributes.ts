@@ -1,0 +1,97 @@
+/** Reading and changing the status of files. The kernel keeps the status, and `FileStatus` the virtual times. */
+import { errno } from '../kernel/libc.ts';
+import { readLong } from '../kernel/memory.ts';
+import { STAT_SIZE, STATFS_SIZE, STATX_SIZE } from '../world/file-status.ts';
+import { PASS, type Outcome, type Thread } from '../world/thread.ts';
+import { quiet, type Family, type Handler } from './handler.ts';
+import { locate, statusAt, type PathArgument } from './paths.ts';
+
+const AT_SYMLINK_NOFOLLOW = 0x100;
+const [UTIME_NOW, UTIME_OMIT] = [2 ** 30 - 1, 2 ** 30 - 2];
+const PATH = { path: 0 } as const;
+const PATH_AT = { folder: 0, path: 1 } as const;
+
+/** Returns the inode of the file that a call has changed. */
+type Subject = (thread: Thread) => string | undefined;
+
+const byDescriptor: Subject = (thread) => thread.descriptor(0)?.inode;
+/** `flags` returns the AT_ flags of the call. A missing or empty path names the folder argument itself. */
+const byPath =
+  (argument: PathArgument, flags: (thread: Thread) => number = () => 0): Subject =>
+  (thread) =>
+    statusAt(locate(thread, argument), flags(thread) & AT_SYMLINK_NOFOLLOW)?.inode;
+
+const changing = (subject: Subject): Handler =>
+  quiet((thread, { fileStatus }) => {
+    if (thread.isDriver) return PASS;
+    const result = thread.execute();
+    if (result === 0) fileStatus.stamp(subject(thread), ['changed']);
+    return result;
+  });
+
+/** An ordinary user's sandbox knows no other user, so the kernel calls their ids invalid instead of forbidden. */
+const forbiddingOthers = (handler: Handler): Handler =>
+  quiet((thread, world) => {
+    const outcome = handler.handle(thread, world);
+    return outcome === -errno.EINVAL && process.getuid!() !== 0 ? -errno.EPERM : outcome;
+  });
+
+/** `timesAt` is the position of the argument with the two times. Only those of `utimensat` have special values. */
+const settingTimes = (subject: Subject, timesAt: number, hasSpecialValues = false): Handler =>
+  quiet((thread, { fileStatus }) => {
+    if (thread.isDriver) return PASS;
+    const result = thread.execute();
+    if (result < 0) return result;
+    const times = thread.arg(timesAt);
+    const kindAt = (offset: number): 'now' | 'omitted' | 'given' => {
+      const ns =
+        times === 0 ? UTIME_NOW : hasSpecialValues ? readLong(thread.memory.load(times + offset + 8, 8)) : 0;
+      return ns === UTIME_NOW ? 'now' : ns === UTIME_OMIT ? 'omitted' : 'given';
+    };
+    fileStatus.timesSet(subject(thread), kindAt(0), kindAt(16));
+    return result;
+  });
+
+export const attributeCalls: Family = {
+  'stat lstat fstat': quiet((thread, { fileStatus }) =>
+    rewrite(thread, 1, STAT_SIZE, (stat) => fileStatus.normalize(stat)),
+  ),
+  newfstatat: quiet((thread, { fileStatus }) =>
+    rewrite(thread, 2, STAT_SIZE, (stat) => fileStatus.normalize(stat)),
+  ),
+  statx: quiet((thread, { fileStatus }) =>
+    rewrite(thread, 4, STATX_SIZE, (statx) => fileStatus.normalizeExtended(statx)),
+  ),
+  'statfs fstatfs': quiet((thread, { fileStatus }) =>
+    rewrite(thread, 1, STATFS_SIZE, (statfs) => fileStatus.normalizeFileSystem(statfs)),
+  ),
+  chmod: changing(byPath(PATH)),
+  fchmod: changing(byDescriptor),
+  fchmodat: changing(byPath(PATH_AT)),
+  fchmodat2: changing(byPath(PATH_AT, (thread) => thread.int(3))),
+  chown: forbiddingOthers(changing(byPath(PATH))),
+  lchown: forbiddingOthers(changing(byPath(PATH, () => AT_SYMLINK_NOFOLLOW))),
+  fchown: forbiddingOthers(changing(byDescriptor)),
+  fchownat: forbiddingOthers(changing(byPath(PATH_AT, (thread) => thread.int(4)))),
+  'setuid setgid setreuid setregid setresuid setresgid': forbiddingOthers(
+    quiet((thread) => (process.getuid!() === 0 ? PASS : thread.execute())),
+  ),
+  'utime utimes': settingTimes(byPath(PATH), 1),
+  futimesat: settingTimes(byPath(PATH_AT), 2),
+  utimensat: settingTimes(
+    byPath(PATH_AT, (thread) => thread.int(3)),
+    2,
+    true,
+  ),
+};
+
+/** Runs the call and edits the structure that it has written to argument `index`. */
+function rewrite(thread: Thread, index: number, size: number, edit: (struct: Buffer) => void): Outcome {
+  if (thread.isDriver) return PASS;
+  const result = thread.execute();
+  if (result < 0) return result;
+  const struct = thread.memory.struct(thread.arg(index), size);
+  edit(struct);
+  thread.memory.write(thread.arg(index), struct);
+  return result;
+}

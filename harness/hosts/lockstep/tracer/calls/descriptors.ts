@@ -1,0 +1,127 @@
+/** Closing, duplicating and passing descriptors. The tracer's copies must follow the originals. */
+import { readdirSync } from 'node:fs';
+import { syscallNumber } from '../../syscall-names.ts';
+import { readFilter } from '../kernel/filter.ts';
+import { sys } from '../kernel/libc.ts';
+import { longs } from '../kernel/memory.ts';
+import type { Descriptor } from '../world/descriptors.ts';
+import { PASS, type Outcome, type Process, type Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
+import { quiet, stateOf, type Family } from './handler.ts';
+import { FCNTL } from './lists.ts';
+import { waitForRecordLock } from './locks.ts';
+
+const CLOSE_RANGE_CLOEXEC = 4;
+const EPOLL_CTL_DEL = 2;
+const SECCOMP = syscallNumber('seccomp');
+/** The flags apply the filter to all threads, without speculation barriers. */
+const [SET_MODE_FILTER, FILTER_FLAGS] = [1, 1 | 4];
+
+/** Copies of the timer and signal descriptors that are on their way to another process. */
+const inTransitOf = stateOf((): Descriptor[] => []);
+
+const waitsForLock = (thread: Thread): boolean =>
+  thread.int(1) === FCNTL.waitForLock || thread.int(1) === FCNTL.waitForFileLock;
+
+export const descriptorCalls: Family = {
+  close: quiet((thread, world) => close(thread.process, world, thread.int(0))),
+  dup: quiet(duplicate),
+  'dup2 dup3': quiet((thread, world) => {
+    if (thread.int(0) === thread.int(1)) return PASS;
+    close(thread.process, world, thread.int(1));
+    return duplicate(thread, world);
+  }),
+  close_range: quiet((thread, world) => {
+    if ((thread.int(2) & CLOSE_RANGE_CLOEXEC) !== 0) return PASS;
+    for (const fd of [...thread.process.descriptors.known.keys()])
+      if (fd >= thread.int(0) >>> 0 && fd <= thread.int(1) >>> 0) close(thread.process, world, fd);
+    return PASS;
+  }),
+  // The seccomp filter stops these two calls only for a few commands (`STOPPED_FOR`).
+  fcntl: {
+    isQuiet: (thread) => !waitsForLock(thread),
+    handle(thread, world) {
+      if (waitsForLock(thread)) return waitForRecordLock(thread, world);
+      const duplicates = thread.int(1) === FCNTL.duplicate || thread.int(1) === FCNTL.duplicateCloseOnExec;
+      return duplicates ? duplicate(thread, world) : askForSignals(thread, world);
+    },
+  },
+  ioctl: quiet(askForSignals),
+};
+
+function askForSignals(thread: Thread, { kernelSignals, threads }: World): Outcome {
+  const owner = thread.int(1) === FCNTL.setOwner ? threads.processes.get(Math.abs(thread.int(2))) : undefined;
+  kernelSignals.owners.add(owner ?? thread.process);
+  return PASS;
+}
+
+function duplicate(thread: Thread, world: World): Outcome {
+  const { descriptors, tracedReads } = thread.process;
+  const substitute = descriptors.known.get(thread.int(0))?.substitute;
+  const checksReads = tracedReads.has(thread.int(0)) && thread.descriptor(0)?.kind === 'random';
+  if (substitute === undefined && !checksReads) return PASS;
+  const fd = thread.execute();
+  if (fd >= 0) descriptors.attach(fd, substitute);
+  if (fd >= 0 && checksReads) traceReads(thread, world, fd);
+  return fd;
+}
+
+/**
+ * Makes `pread` on descriptor `fd` stop from now on, in this process and its descendants. Stopping it for all
+ * descriptors would slow databases down.
+ */
+export function traceReads(thread: Thread, { clock }: World, fd: number): void {
+  const { tracedReads } = thread.process;
+  if (tracedReads.has(fd)) return;
+  tracedReads.add(fd);
+  const filter = readFilter(fd);
+  const program = clock.lend(longs(filter.length / 8, clock.lend(filter, 16)));
+  thread.execute({ 0: SET_MODE_FILTER, 1: FILTER_FLAGS, 2: program }, SECCOMP);
+}
+
+/** Call before a process sends descriptors through a socket. */
+export function sendSubstitutes({ descriptors }: Process, world: World, fds: readonly number[]): void {
+  for (const fd of fds) {
+    const descriptor = descriptors.known.get(fd);
+    if (descriptor?.substitute === undefined) continue;
+    descriptor.retain();
+    inTransitOf(world).push(descriptor);
+  }
+}
+
+/** Call after a process has received descriptors. */
+export function receiveSubstitutes({ descriptors }: Process, world: World, fds: readonly number[]): void {
+  const inTransit = inTransitOf(world);
+  for (const fd of inTransit.length === 0 ? [] : fds) {
+    const id = descriptors.get(fd)?.info('eventfd-id');
+    const index = inTransit.findIndex((sent) => sent.info('eventfd-id') === id);
+    if (index < 0) continue;
+    descriptors.attach(fd, inTransit[index]!.substitute);
+    inTransit.splice(index, 1)[0]!.close();
+  }
+}
+
+function close(process: Process, { network }: World, fd: number): Outcome {
+  const { descriptors } = process;
+  const descriptor = network.mayHold ? descriptors.get(fd) : undefined;
+  if (descriptor !== undefined && network.beforeClose(descriptor)) leaveEpollSets(process, descriptor, fd);
+  descriptors.forget(fd);
+  return PASS;
+}
+
+/**
+ * Removes a socket that the tracer keeps open from the process's epoll sets, as closing it would have. An entry is
+ * identified by the file and its descriptor number, so the tracer briefly gives its copy the same number.
+ */
+function leaveEpollSets({ memory, descriptors }: Process, socket: Descriptor, number: number): void {
+  for (const name of readdirSync(`/proc/${memory.tid}/fd`)) {
+    const epoll = descriptors.get(Number(name));
+    if (epoll?.isEpoll !== true) continue;
+    const saved = sys.fcntl(number, FCNTL.duplicate, number + 1);
+    const set = epoll.fd === number ? saved : epoll.fd;
+    sys.dup2(socket.fd, number);
+    sys.epollCtl(set, EPOLL_CTL_DEL, number, null);
+    if (saved >= 0) sys.dup2(saved, number);
+    sys.close(saved >= 0 ? saved : number);
+  }
+}

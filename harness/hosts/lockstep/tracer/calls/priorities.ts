@@ -1,0 +1,122 @@
+/** Priorities and scheduling policies. Programs read back what they set, but only the tracer schedules threads. */
+import { CallError, errno, sys } from '../kernel/libc.ts';
+import { ints, readLong } from '../kernel/memory.ts';
+import type { Priority, Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
+import { quiet, type Family } from './handler.ts';
+
+const [PRIO_PROCESS, PRIO_PGRP, PRIO_USER] = [0, 1, 2];
+const NICE = { least: -20, most: 19 } as const;
+const REAL_TIME_POLICIES = [1, 2];
+const OTHER_POLICIES = [0, 3, 5];
+const RESET_ON_FORK = 0x40000000;
+const MAX_REAL_TIME = 99;
+const IO_CLASS = { shift: 13, realTime: 1, last: 3 } as const;
+/** Offsets in `sched_attr`, and its first size. */
+const ATTRIBUTES = { policy: 4, nice: 16, realTime: 20, size: 48 } as const;
+const RLIMIT = { nice: 13, realTime: 14 } as const;
+
+export const priorityCalls: Family = {
+  // Returns 20 minus the nice value, because negative results are errors.
+  getpriority: quiet(
+    (thread, world) =>
+      20 -
+      Math.min(...selected(thread, world, thread.int(0), thread.int(1)).map(({ priority }) => priority.nice)),
+  ),
+  setpriority: quiet((thread, world) => {
+    const nice = Math.min(Math.max(thread.int(2), NICE.least), NICE.most);
+    const targets = selected(thread, world, thread.int(0), thread.int(1));
+    if (!targets.every((target) => mayBeNice(target, nice))) return -errno.EACCES;
+    return change(targets, { nice });
+  }),
+  ioprio_get: quiet(
+    (thread, world) => selected(thread, world, thread.int(0) - 1, thread.int(1))[0]!.priority.io,
+  ),
+  ioprio_set: quiet((thread, world) => {
+    const io = thread.int(2);
+    if (io >>> IO_CLASS.shift > IO_CLASS.last) return -errno.EINVAL;
+    if (io >>> IO_CLASS.shift === IO_CLASS.realTime && !isRoot()) return -errno.EPERM;
+    return change(selected(thread, world, thread.int(0) - 1, thread.int(1)), { io });
+  }),
+  sched_getscheduler: quiet((thread, world) => named(thread, world).priority.policy),
+  sched_setscheduler: quiet((thread, world) =>
+    setPolicy(named(thread, world), thread.int(1), parameterAt(thread, 2)),
+  ),
+  sched_getparam: quiet((thread, world) => {
+    if (thread.arg(1) === 0) return -errno.EINVAL;
+    thread.memory.store(thread.arg(1), ints(named(thread, world).priority.realTime));
+    return 0;
+  }),
+  sched_setparam: quiet((thread, world) => {
+    const target = named(thread, world);
+    return setPolicy(target, target.priority.policy, parameterAt(thread, 1));
+  }),
+  sched_getattr: quiet((thread, world) => {
+    if (thread.arg(1) === 0 || thread.int(2) < ATTRIBUTES.size || thread.int(3) !== 0) return -errno.EINVAL;
+    const { policy, nice, realTime } = named(thread, world).priority;
+    const attributes = ints(ATTRIBUTES.size, policy & ~RESET_ON_FORK, 0, 0, nice, realTime);
+    thread.memory.store(thread.arg(1), Buffer.concat([attributes], ATTRIBUTES.size));
+    return 0;
+  }),
+  sched_setattr: quiet((thread, world) => {
+    if (thread.arg(1) === 0 || thread.int(2) !== 0) return -errno.EINVAL;
+    const [target, attributes] = [named(thread, world), thread.memory.load(thread.arg(1), ATTRIBUTES.size)];
+    const nice = attributes.readInt32LE(ATTRIBUTES.nice);
+    if (!mayBeNice(target, nice)) return -errno.EPERM;
+    const policy = attributes.readInt32LE(ATTRIBUTES.policy);
+    return (
+      setPolicy(target, policy, attributes.readInt32LE(ATTRIBUTES.realTime)) || change([target], { nice })
+    );
+  }),
+};
+
+const isRoot = (): boolean => process.getuid!() === 0;
+
+/** Returns the threads that the first two arguments of `getpriority` name. */
+function selected(thread: Thread, { threads }: World, which: number, who: number): readonly Thread[] {
+  if (which < PRIO_PROCESS || which > PRIO_USER) throw new CallError(errno.EINVAL);
+  const group = who === 0 ? sys.getpgid(thread.tid) : who;
+  const found = threads.all.filter(({ tid, process: { group: node } }) => {
+    if (which === PRIO_PROCESS) return tid === (who === 0 ? thread.tid : who);
+    if (which === PRIO_PGRP) return sys.getpgid(tid) === group;
+    return node === thread.process.group && (who === 0 || who === process.getuid!());
+  });
+  if (found.length === 0) throw new CallError(errno.ESRCH);
+  return found;
+}
+
+/** Returns the thread that the first argument of a `sched_` call names. */
+function named(thread: Thread, world: World): Thread {
+  if (thread.int(0) < 0) throw new CallError(errno.EINVAL);
+  return selected(thread, world, PRIO_PROCESS, thread.int(0))[0]!;
+}
+
+function parameterAt(thread: Thread, index: number): number {
+  if (thread.arg(index) === 0) throw new CallError(errno.EINVAL);
+  return thread.memory.load(thread.arg(index), 4).readInt32LE();
+}
+
+function setPolicy(target: Thread, policy: number, realTime: number): number {
+  const isRealTime = REAL_TIME_POLICIES.includes(policy & ~RESET_ON_FORK);
+  const isValid = isRealTime
+    ? realTime >= 1 && realTime <= MAX_REAL_TIME
+    : OTHER_POLICIES.includes(policy & ~RESET_ON_FORK) && realTime === 0;
+  if (!isValid) return -errno.EINVAL;
+  if (isRealTime && !isRoot() && realTime > limitOf(target, RLIMIT.realTime)) return -errno.EPERM;
+  return change([target], { policy, realTime });
+}
+
+function mayBeNice(target: Thread, nice: number): boolean {
+  return isRoot() || nice >= target.priority.nice || 20 - nice <= limitOf(target, RLIMIT.nice);
+}
+
+function limitOf({ tid }: Thread, resource: number): number {
+  const limits = Buffer.alloc(16);
+  sys.prlimit(tid, resource, null, limits);
+  return readLong(limits) < 0 ? Infinity : readLong(limits);
+}
+
+function change(targets: readonly Thread[], changes: Partial<Priority>): 0 {
+  for (const target of targets) target.priority = { ...target.priority, ...changes };
+  return 0;
+}

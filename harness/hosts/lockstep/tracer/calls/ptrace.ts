@@ -1,0 +1,66 @@
+/**
+ * As much of `ptrace` as LeakSanitizer needs. It clones an untraceable helper, which attaches to each thread, reads its
+ * registers and detaches. A thread has only one tracer, so every other use of `ptrace` is refused.
+ */
+import { errno, signals, sys } from '../kernel/libc.ts';
+import { ints, longs } from '../kernel/memory.ts';
+import { PASS, type Thread } from '../world/thread.ts';
+import { quiet, stateOf, step, type Family } from './handler.ts';
+import { CLONE_UNTRACED } from './lists.ts';
+
+const PTRACE = { getRegisters: 12, attach: 16, detach: 17, getRegisterSet: 0x4204 } as const;
+const REGISTERS_SIZE = 216;
+const NT_PRSTATUS = 1;
+
+/** The processes that have cloned a helper. */
+const inspected = new WeakSet<object>();
+/** The threads that each helper has attached to. */
+const attachedTo = stateOf(() => new Set<number>());
+
+export const ptraceCalls: Family = {
+  // An untraced process could make no system call, because the seccomp filter needs a tracer.
+  clone: quiet((thread) => {
+    inspected.add(thread.process);
+    thread.setArgument(0, thread.arg(0) - CLONE_UNTRACED);
+    return PASS;
+  }),
+  ptrace: step((thread, { threads, refusals }) => {
+    const target = threads.find(thread.int(1));
+    if (target?.process.pid !== thread.process.parentPid || !inspected.has(target.process))
+      return refusals.refuse(thread, errno.EPERM);
+    const attached = attachedTo(thread.process);
+    switch (thread.int(0)) {
+      case PTRACE.attach:
+        attached.add(target.tid);
+        break;
+      case PTRACE.detach:
+        attached.delete(target.tid);
+        break;
+      case PTRACE.getRegisters:
+      case PTRACE.getRegisterSet:
+        return copyRegisters(thread, target);
+      default:
+        return refusals.refuse(thread, errno.EPERM);
+    }
+    target.process.isStopped = attached.size > 0;
+    return 0;
+  }),
+};
+
+/** Serves `wait4` for a thread that the caller has attached to. Returns undefined for any other. */
+export function waitForAttached(thread: Thread): number | undefined {
+  if (!attachedTo(thread.process).has(thread.int(0))) return undefined;
+  if (thread.arg(1) !== 0) thread.memory.store(thread.arg(1), ints((signals.SIGSTOP << 8) | 0x7f));
+  return thread.int(0);
+}
+
+/** Only the general registers are available. LeakSanitizer then does not look for pointers in the others. */
+function copyRegisters(thread: Thread, target: Thread): number {
+  const { memory } = thread;
+  const registers = Buffer.alloc(REGISTERS_SIZE);
+  sys.ptraceData(PTRACE.getRegisters, target.tid, 0, registers);
+  if (thread.int(0) === PTRACE.getRegisters) memory.store(thread.arg(3), registers);
+  else if (thread.int(2) !== NT_PRSTATUS) return -errno.EINVAL;
+  else memory.store(thread.arg(3) + 8, longs(memory.scatter(memory.vectors(thread.arg(3), 1), registers)));
+  return 0;
+}

@@ -1,0 +1,177 @@
+/** Receiving from sockets, and accepting connections. */
+import { errno, POLLIN, sys } from '../kernel/libc.ts';
+import { ints, lengthOf, longs, readLong } from '../kernel/memory.ts';
+import { MILLISECOND, REALTIME } from '../world/clock.ts';
+import type { Descriptor } from '../world/descriptors.ts';
+import { isListening, MSG_DONTWAIT, timeoutOf, typeOf } from '../world/sockets.ts';
+import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
+import { receiveSubstitutes } from './descriptors.ts';
+import { holding, interrupted, step, subCall, untilReady, type Family } from './handler.ts';
+import {
+  BATCH,
+  controlMessages,
+  envelopeAt,
+  HEADER,
+  passedDescriptors,
+  readFor,
+  RECVMSG,
+  singleBuffer,
+  transferPart,
+  type Envelope,
+} from './messages.ts';
+
+const MSG = { outOfBand: 1, peek: 2, waitAll: 0x100, errorQueue: 0x2000, waitForOne: 0x10000 } as const;
+const NEVER_WAITS = MSG_DONTWAIT | MSG.outOfBand | MSG.errorQueue;
+const POLLRDHUP = 0x2000;
+const FIONREAD = 0x541b;
+const ACCEPT_FLAGS = 0x80800;
+/** The ns per unit of the fraction in each kind of timestamp: SO_TIMESTAMP, SO_TIMESTAMPNS and SO_TIMESTAMPING, old and new. */
+const TIMESTAMP_UNITS: Readonly<Record<number, number>> = { 29: 1000, 35: 1, 37: 1, 63: 1000, 64: 1, 65: 1 };
+const peeked = Buffer.alloc(1);
+
+export const receiveCalls: Family = {
+  recvfrom: step((thread, world) => {
+    const [socket, flags] = [thread.descriptor(0), thread.int(3)];
+    if (!mayWait(socket, flags)) return PASS;
+    return holding(socket, receive(thread, world, socket, { vectors: singleBuffer(thread) }, flags));
+  }),
+  recvmsg: step(receiveMessage),
+  recvmmsg: step(receiveBatch),
+  accept: step((thread, world) => accept(thread, world, 0)),
+  accept4: step((thread, world) => accept(thread, world, thread.int(3))),
+};
+
+function mayWait(socket: Descriptor | undefined, flags: number): socket is Descriptor {
+  return socket?.kind === 'socket' && (flags & NEVER_WAITS) === 0 && socket.isBlocking;
+}
+
+/** Serves a blocking call that receives one message. `header` is the address of its `msghdr`, if it has one. */
+export function* receive(
+  thread: Thread,
+  world: World,
+  socket: Descriptor,
+  envelope: Envelope & { readonly header?: number },
+  flags: number,
+): Task {
+  const wantsAll = (flags & MSG.waitAll) !== 0 && typeOf(socket).isStream;
+  if (socket.isReady() ? !wantsAll : failsAtOnce(socket)) return PASS;
+  const until = world.clock.after(timeoutOf(socket, 'receiveTimeout'));
+  const wakeup = yield* untilReady({ descriptors: [[socket, POLLIN]], until });
+  if (wakeup !== 'ready') return wakeup === 'signal' ? interrupted(thread, until) : -errno.EAGAIN;
+  if (socket.isDetached) return readFor(thread, socket, envelope.vectors);
+  if (!wantsAll || hasEnough(socket, envelope)) return PASS;
+  if ((flags & MSG.peek) === 0) return yield* receiveAll(thread, world, socket, envelope, { flags, until });
+  // A socket is readable as soon as one byte has arrived, so the tracer cannot wait for the rest.
+  while (typeOf(socket).isInternet && !hasEnough(socket, envelope) && world.clock.now < until)
+    if ((yield { until: world.clock.after(MILLISECOND) }) === 'signal') break;
+  return socket.withoutBlocking(() => thread.execute());
+}
+
+/** Returns whether receiving from a socket that is not readable fails, as from one that listens. */
+function failsAtOnce({ fd }: Descriptor): boolean {
+  const result = sys.recvfrom(fd, peeked, 1, MSG.peek | MSG_DONTWAIT, null, null);
+  return result < 0 && result !== -errno.EAGAIN;
+}
+
+function hasEnough(socket: Descriptor, { vectors }: Envelope): boolean {
+  const available = new Int32Array(1);
+  return (
+    sys.ioctl(socket.fd, FIONREAD, available) < 0 ||
+    available[0]! >= lengthOf(vectors) ||
+    socket.isReady(POLLRDHUP)
+  );
+}
+
+/** Implements MSG_WAITALL by receiving in parts, because the message may be larger than the socket's buffer. */
+function* receiveAll(
+  thread: Thread,
+  world: World,
+  socket: Descriptor,
+  envelope: Envelope & { readonly header?: number },
+  { flags, until }: { readonly flags: number; readonly until: number },
+): Task {
+  const { memory } = thread;
+  const { header, vectors } = envelope;
+  // The first part is the program's own call, which also returns the sender's address.
+  let done = socket.withoutBlocking(() => thread.execute());
+  // A stream ends a message after the part that carries descriptors.
+  const hasDescriptors = (): boolean =>
+    header !== undefined && passedDescriptors(controlMessages(thread, envelopeAt(thread, header))).length > 0;
+  while (done > 0 && done < lengthOf(vectors) && !hasDescriptors()) {
+    if ((yield* untilReady({ descriptors: [[socket, POLLIN]], until })) !== 'ready' || socket.isDetached)
+      break;
+    const [received, used] = transferPart(thread, world, RECVMSG, envelope, { done, flags });
+    if (received <= 0) break;
+    done += received;
+    if (header !== undefined)
+      memory.store(header + HEADER.controlLength, memory.load(used + HEADER.controlLength, 12));
+  }
+  return done;
+}
+
+function receiveMessage(thread: Thread, world: World): Outcome | Task {
+  const [socket, header, flags] = [thread.descriptor(0), thread.arg(1), thread.int(2)];
+  if (socket?.kind !== 'socket') return PASS;
+  const waits = mayWait(socket, flags);
+  if (thread.isDriver && !waits) return PASS;
+  const envelope = { ...envelopeAt(thread, header), header };
+  return holding(
+    socket,
+    (function* (): Task {
+      const outcome = waits ? yield* receive(thread, world, socket, envelope, flags) : PASS;
+      if (envelope.controlLength === 0) return outcome;
+      const result = typeof outcome === 'number' ? outcome : thread.execute();
+      if (result >= 0 && socket.isDetached) thread.memory.store(header + HEADER.controlLength, longs(0));
+      else if (result >= 0) correctControl(thread, world, envelopeAt(thread, header));
+      return result;
+    })(),
+  );
+}
+
+/** Replaces the kernel's timestamps with the virtual time, and recognizes the timers that the message has passed. */
+function correctControl(thread: Thread, world: World, envelope: Envelope): void {
+  const messages = controlMessages(thread, envelope);
+  const [seconds, ns] = world.clock.reading(REALTIME, thread.process.group);
+  for (const { type, address, data } of messages) {
+    const unit = TIMESTAMP_UNITS[type];
+    if (unit !== undefined && data.length >= 16 && readLong(data) !== 0)
+      thread.memory.store(address, longs(seconds, Math.floor(ns / unit)));
+  }
+  receiveSubstitutes(thread.process, world, passedDescriptors(messages));
+}
+
+/** As on Linux, the timeout is checked only after each message. */
+function* receiveBatch(thread: Thread, world: World): Task {
+  const { memory } = thread;
+  const [list, count, timeout] = [
+    thread.arg(1),
+    Math.min(thread.int(2) >>> 0, BATCH.maxCount),
+    thread.arg(4),
+  ];
+  const until = timeout === 0 ? Infinity : world.clock.after(memory.duration(timeout));
+  let flags = thread.int(3);
+  let done = 0;
+  while (done < count && (done === 0 || world.clock.now < until)) {
+    const header = list + done * BATCH.size;
+    const args = { 1: header, 2: flags & ~MSG.waitForOne };
+    const result = yield* subCall(thread, RECVMSG, args, () => receiveMessage(thread, world));
+    if (result < 0) return done > 0 ? done : result;
+    memory.store(header + BATCH.result, ints(result));
+    if ((flags & MSG.waitForOne) !== 0) flags |= MSG_DONTWAIT;
+    done++;
+  }
+  return count === 0 ? PASS : done;
+}
+
+function accept(thread: Thread, { clock }: World, flags: number): Outcome | Task {
+  const socket = thread.descriptor(0);
+  if (!mayWait(socket, 0) || (flags & ~ACCEPT_FLAGS) !== 0 || !isListening(socket)) return PASS;
+  const until = clock.after(timeoutOf(socket, 'receiveTimeout'));
+  return (function* (): Task {
+    const wakeup = yield* untilReady({ descriptors: [[socket, POLLIN]], until });
+    if (wakeup !== 'ready') return wakeup === 'signal' ? interrupted(thread, until) : -errno.EAGAIN;
+    // The socket was closed meanwhile, usually after `shutdown`, for which Linux returns this error.
+    return socket.isDetached ? -errno.EINVAL : PASS;
+  })();
+}

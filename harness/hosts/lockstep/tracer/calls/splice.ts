@@ -1,0 +1,205 @@
+/** Moving bytes between two descriptors. Bytes reach files and TCP sockets through the same code as those of `write`. */
+import { fstatSync } from 'node:fs';
+import { errno, POLLIN, POLLOUT, sys } from '../kernel/libc.ts';
+import { longs, readLong } from '../kernel/memory.ts';
+import type { Descriptor } from '../world/descriptors.ts';
+import { typeOf } from '../world/sockets.ts';
+import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
+import { positionOf } from './direct.ts';
+import { writeFile } from './durability.ts';
+import { holding, interrupted, step, subCall, untilReady, type Family } from './handler.ts';
+import { writeSome, writeStream } from './streams.ts';
+
+const SPLICE_F = { nonblock: 2, all: 15 } as const;
+const SEEK_SET = 0;
+const O_NONBLOCK = 0x800;
+/** The most bytes per call. Callers must expect fewer bytes than they ask for. */
+const MAX_BYTES = { blocking: 1 << 26, other: 1 << 20 } as const;
+
+/** The descriptors of a call, and the positions of its arguments. A pointer is 0 for the file's current offset. */
+interface Move {
+  readonly source: Descriptor;
+  readonly target: Descriptor;
+  readonly sourcePointer: number;
+  readonly targetPointer: number;
+  readonly lengthAt: 2 | 3 | 4;
+}
+
+export const spliceCalls: Family = {
+  sendfile: step((thread, world) => {
+    const move = moveOf(thread, world, 1, 0, { sourcePointer: thread.arg(2), targetPointer: 0, lengthAt: 3 });
+    if (typeof move !== 'object') return move;
+    const { source, target } = move;
+    if (target.kind === 'pipe') return whenPossible(thread, move, 0, () => attempt(thread, move));
+    if (source.kind !== 'file') return PASS;
+    if (target.kind === 'file') return copyFile(thread, world, move);
+    return isStream(target) ? sendFile(thread, world, move) : attempt(thread, move);
+  }),
+  copy_file_range: step((thread, world) => {
+    const move = moveOf(thread, world, 0, 2, pointersOf(thread));
+    if (typeof move !== 'object') return move;
+    return move.source.kind === 'file' && move.target.kind === 'file' && thread.int(5) === 0
+      ? copyFile(thread, world, move)
+      : PASS;
+  }),
+  splice: step((thread, world) => {
+    const [move, flags] = [moveOf(thread, world, 0, 2, pointersOf(thread)), thread.int(5)];
+    if (typeof move !== 'object') return move;
+    const { source, target, sourcePointer, targetPointer } = move;
+    const isValid = (flags & ~SPLICE_F.all) === 0 && (source.kind !== 'pipe' || sourcePointer === 0);
+    if (!isValid || (source.kind !== 'pipe' && target.kind !== 'pipe')) return PASS;
+    if (target.kind === 'file')
+      return whenPossible(thread, move, flags, () => spliceToFile(thread, world, move));
+    if (target.kind === 'socket' && isStream(target) && targetPointer === 0)
+      return whenPossible(thread, move, flags, () => spliceToSocket(thread, world, move));
+    return whenPossible(thread, move, flags, () => attempt(thread, move));
+  }),
+  tee: step((thread, world) => {
+    const move = moveOf(thread, world, 0, 1, { sourcePointer: 0, targetPointer: 0, lengthAt: 2 });
+    return typeof move === 'object'
+      ? whenPossible(thread, move, thread.int(3), () => attempt(thread, move))
+      : move;
+  }),
+  vmsplice: step(function* (thread, { external }) {
+    const [pipe, flags] = [thread.descriptor(0), thread.int(3)];
+    if (pipe?.kind !== 'pipe' || (flags & SPLICE_F.nonblock) !== 0) return PASS;
+    if (external.has(pipe.inode)) return -errno.EINVAL;
+    for (;;) {
+      const result = thread.execute({ 3: flags | SPLICE_F.nonblock });
+      if (result !== -errno.EAGAIN) return result;
+      const wakeup = yield* untilReady({ descriptors: [[pipe, pipe.isWritable ? POLLOUT : POLLIN]] });
+      if (wakeup === 'signal') return interrupted(thread);
+    }
+  }),
+};
+
+const pointersOf = (thread: Thread) =>
+  ({ sourcePointer: thread.arg(1), targetPointer: thread.arg(3), lengthAt: 4 }) as const;
+
+const isStream = (target: Descriptor): boolean =>
+  target.kind === 'socket' ? typeOf(target).isStream : target.kind === 'terminal';
+
+/** Returns the call's outcome instead if it moves nothing. */
+function moveOf(
+  thread: Thread,
+  { external }: World,
+  sourceAt: number,
+  targetAt: number,
+  rest: Omit<Move, 'source' | 'target'>,
+): Move | Outcome {
+  const [source, target] = [thread.descriptor(sourceAt), thread.descriptor(targetAt)];
+  if (source?.isReadable !== true || target?.isWritable !== true || thread.arg(rest.lengthAt) === 0)
+    return PASS;
+  // After this error, programs use `read` and `write`, through which random bytes follow the seed.
+  if (source.kind === 'random' || external.has(target.inode)) return -errno.EINVAL;
+  return { source, target, ...rest };
+}
+
+function attempt(thread: Thread, { source, target }: Move): number {
+  return source.withoutBlocking(() => target.withoutBlocking(() => thread.execute()));
+}
+
+/** Calls `move` until it does not return EAGAIN, and in between waits for the side that is not ready. */
+function whenPossible(
+  thread: Thread,
+  { source, target }: Move,
+  flags: number,
+  move: () => number | Task<number>,
+): Task {
+  return holding(
+    source,
+    holding(
+      target,
+      (function* (): Task {
+        for (;;) {
+          const started = source.isDetached || target.isDetached ? -errno.EBADF : move();
+          const result = typeof started === 'number' ? started : yield* started;
+          if (result !== -errno.EAGAIN) return result;
+          const [side, events] = source.isReady() ? [target, POLLOUT] : [source, POLLIN];
+          // A pipe does not block if the call's other pipe is non-blocking.
+          const isPipeNonblocking =
+            (flags & SPLICE_F.nonblock) !== 0 ||
+            [source, target].some((each) => each.kind === 'pipe' && !each.isBlocking);
+          if (!side.isBlocking || (side.kind === 'pipe' && isPipeNonblocking)) return result;
+          if (side.isReady(events)) return result;
+          if ((yield* untilReady({ descriptors: [[side, events]] })) === 'signal') return interrupted(thread);
+        }
+      })(),
+    ),
+  );
+}
+
+function offsetOf({ memory }: Thread, file: Descriptor, pointer: number): number {
+  return pointer === 0 ? positionOf(file) : readLong(memory.load(pointer, 8));
+}
+
+/** Returns the bytes that the call would take from its source, a file. */
+function upcomingBytes(thread: Thread, { source, target, sourcePointer, lengthAt }: Move): Buffer {
+  const offset = offsetOf(thread, source, sourcePointer);
+  const [wanted, { size }] = [thread.arg(lengthAt), fstatSync(source.fd)];
+  // Files in `/proc` have no size.
+  const left = size === 0 ? MAX_BYTES.other : size - offset;
+  const limit = target.isBlocking ? MAX_BYTES.blocking : MAX_BYTES.other;
+  const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(wanted < 0 ? limit : wanted, left, limit)));
+  return bytes.subarray(0, Math.max(0, sys.pread(source.fd, bytes, bytes.length, offset)));
+}
+
+/** Returns the first bytes of a pipe without removing them, or the error of reading it. */
+function peek({ fd }: Descriptor, length: number): Buffer | number {
+  const ends = new Int32Array(2);
+  sys.pipe(ends, O_NONBLOCK);
+  const copied = sys.tee(fd, ends[1]!, length < 0 ? MAX_BYTES.other : length, SPLICE_F.nonblock);
+  const bytes = Buffer.allocUnsafe(Math.max(0, copied));
+  sys.read(ends[0]!, bytes, bytes.length);
+  for (const end of ends) sys.close(end);
+  return copied <= 0 ? copied : bytes;
+}
+
+function copyFile(thread: Thread, world: World, move: Move): Outcome | Task {
+  const bytes = upcomingBytes(thread, move);
+  return bytes.length === 0 ? PASS : intoFile(thread, world, move, bytes);
+}
+
+function spliceToFile(thread: Thread, world: World, move: Move): number | Task<number> {
+  const bytes = peek(move.source, thread.arg(move.lengthAt));
+  return typeof bytes === 'number' ? attempt(thread, move) : intoFile(thread, world, move, bytes);
+}
+
+/** Runs the program's call, limited to `bytes`, as a write to its target. */
+function intoFile(
+  thread: Thread,
+  world: World,
+  { target, targetPointer, lengthAt }: Move,
+  bytes: Buffer,
+): Task<number> {
+  const offset = offsetOf(thread, target, targetPointer);
+  world.log.wrote(bytes);
+  return subCall(thread, thread.syscall, { [lengthAt]: bytes.length }, () =>
+    offset < 0 ? PASS : writeFile(thread, world, target, bytes.length, { offset }),
+  );
+}
+
+function spliceToSocket(thread: Thread, world: World, move: Move): number {
+  const { source, target } = move;
+  const bytes = peek(source, thread.arg(move.lengthAt));
+  if (typeof bytes === 'number') return bytes;
+  const sent = writeSome(thread, world, target, bytes);
+  if (sent === -errno.EPIPE) return attempt(thread, move);
+  if (sent <= 0) return sent;
+  world.log.wrote(bytes.subarray(0, sent));
+  return sys.read(source.fd, bytes, sent);
+}
+
+function* sendFile(thread: Thread, world: World, move: Move): Task {
+  const { source, target, sourcePointer } = move;
+  const offset = offsetOf(thread, source, sourcePointer);
+  const bytes = upcomingBytes(thread, move);
+  if (bytes.length === 0 || thread.arg(3) < 0) return attempt(thread, move);
+  const sent = yield* holding(source, writeStream(thread, world, target, bytes));
+  if (typeof sent !== 'number' || sent < 0) return sent;
+  world.log.wrote(bytes.subarray(0, sent));
+  if (sourcePointer === 0) sys.lseek(source.fd, offset + sent, SEEK_SET);
+  else thread.memory.store(sourcePointer, longs(offset + sent));
+  return sent;
+}

@@ -1,0 +1,112 @@
+/**
+ * Job control. A stopped process is one that the scheduler does not run. The kernel does not know about it, so the
+ * tracer also informs the parent.
+ */
+import { signals, sys } from '../kernel/libc.ts';
+import { ints } from '../kernel/memory.ts';
+import { masksOf, signalBit, signalSent } from './signals.ts';
+import type { Process, Thread } from './thread.ts';
+import { PROCESS_CHANGED, type Threads } from './threads.ts';
+
+const TERMINAL_STOPS: readonly number[] = [signals.SIGTSTP, signals.SIGTTIN, signals.SIGTTOU];
+const [CLD_STOPPED, CLD_CONTINUED] = [5, 6];
+
+/** A process has stopped or continued. */
+export interface JobChange {
+  readonly process: Process;
+  readonly signal: number;
+}
+
+export class Jobs {
+  /** The processes that have set SA_NOCLDSTOP. */
+  readonly uninterested = new WeakSet<Process>();
+  readonly #threads: Threads;
+  /** The last change of each process, until its parent has waited for it. */
+  readonly #unreported = new WeakMap<Process, JobChange>();
+  /** The change behind the pending SIGCHLD of each parent. */
+  readonly #signalled = new WeakMap<Process, JobChange>();
+
+  constructor(threads: Threads) {
+    this.#threads = threads;
+  }
+
+  /** Returns whether `signal` stops the process of `thread` when it is sent now. */
+  isStoppedBy(thread: Thread, signal: number): boolean {
+    if (!TERMINAL_STOPS.includes(signal)) return signal === signals.SIGSTOP;
+    const { blocked, ignored, caught } = masksOf(thread);
+    return ((blocked | ignored | caught) & signalBit(signal)) === 0n;
+  }
+
+  stop(process: Process, signal: number): void {
+    if (process.isStopped || (signal !== signals.SIGSTOP && this.#isOrphaned(process))) return;
+    process.isStopped = true;
+    this.#report({ process, signal });
+  }
+
+  resume(process: Process): void {
+    if (!process.isStopped) return;
+    process.isStopped = false;
+    this.#report({ process, signal: signals.SIGCONT });
+  }
+
+  /** Call when the kernel is about to deliver `signal`. Returns the signal to deliver, or 0 if it was a stop signal. */
+  beforeDelivery(thread: Thread, signal: number): number {
+    if (this.isStoppedBy(thread, signal)) {
+      this.stop(thread.process, signal);
+      return 0;
+    }
+    if (signal !== signals.SIGCHLD) return signal;
+    const change = this.#signalled.get(thread.process);
+    this.#signalled.delete(thread.process);
+    thread.editSignalInfo((info) => {
+      // The child's CPU times are real.
+      if (info.readInt32LE(8) > 0) info.fill(0, 32, 48);
+      else if (change !== undefined) infoOf(change).copy(info);
+    });
+    return signal;
+  }
+
+  /** Returns the first change of a child of `parent` that `isWanted` accepts. It is returned again if `keeps`. */
+  takeChange(
+    parent: Process,
+    isWanted: (change: JobChange) => boolean,
+    keeps: boolean,
+  ): JobChange | undefined {
+    for (const child of this.#threads.processes.values()) {
+      const change = child.parentPid === parent.pid ? this.#unreported.get(child) : undefined;
+      if (change === undefined || !isWanted(change)) continue;
+      if (!keeps) this.#unreported.delete(child);
+      return change;
+    }
+    return undefined;
+  }
+
+  #report(change: JobChange): void {
+    const parent = this.#threads.processes.get(change.process.parentPid);
+    if (parent === undefined || parent.group.isDriver) return;
+    this.#unreported.set(change.process, change);
+    this.#threads.notify(PROCESS_CHANGED);
+    if (this.uninterested.has(parent)) return;
+    this.#signalled.set(parent, change);
+    sys.kill(parent.pid, signals.SIGCHLD);
+    signalSent(parent);
+  }
+
+  /** Signals from a terminal do not stop a process group in which no parent could continue it. */
+  #isOrphaned({ pid }: Process): boolean {
+    const [group, session] = [sys.getpgid(pid), sys.getsid(pid)];
+    return ![...this.#threads.processes.values()].some(
+      (member) =>
+        sys.getpgid(member.pid) === group &&
+        this.#threads.processes.has(member.parentPid) &&
+        sys.getpgid(member.parentPid) !== group &&
+        sys.getsid(member.parentPid) === session,
+    );
+  }
+}
+
+/** Returns the start of the `siginfo_t` that describes a change. */
+export function infoOf({ process: { pid }, signal }: JobChange): Buffer {
+  const code = signal === signals.SIGCONT ? CLD_CONTINUED : CLD_STOPPED;
+  return ints(signals.SIGCHLD, 0, code, 0, pid, process.getuid!(), signal);
+}

@@ -1,0 +1,52 @@
+/**
+ * Notices the signals that the kernel raises because of another process's call: those of terminals, and SIGIO. Looking
+ * for them is slow, so only processes that can get one are examined after each step.
+ */
+import { readdirSync } from 'node:fs';
+import { targetOf } from './descriptors.ts';
+import { masksOf, signalSent } from './signals.ts';
+import type { Group, Process } from './thread.ts';
+import type { Threads } from './threads.ts';
+
+export class KernelSignals {
+  /** The processes that have asked for signals about a descriptor. */
+  readonly owners = new Set<Process>();
+  /** The groups in which a process has opened a terminal. */
+  readonly terminalUsers = new Set<Group>();
+  readonly #threads: Threads;
+  readonly #noticed = new WeakMap<Process, bigint>();
+
+  constructor(threads: Threads) {
+    this.#threads = threads;
+  }
+
+  check(): void {
+    if (this.owners.size === 0 && this.terminalUsers.size === 0) return;
+    for (const owner of this.owners) if (owner.threads.size === 0) this.owners.delete(owner);
+    for (const process of this.#threads.processes.values()) {
+      const [thread] = process.threads;
+      if (thread === undefined || !(this.owners.has(process) || this.terminalUsers.has(process.group)))
+        continue;
+      const { pending, blocked } = masksOf(thread);
+      // A blocked signal stays pending, and must not make its process urgent at every step.
+      if ((pending & ~(blocked & (this.#noticed.get(process) ?? 0n))) !== 0n && !process.isStopped)
+        signalSent(process);
+      this.#noticed.set(process, pending);
+    }
+  }
+
+  /**
+   * Call after a write to a terminal. The kernel passes the bytes to the other side in the background, and polling that
+   * side waits for it. The second round waits for the echo.
+   */
+  flushTerminals(group: Group): void {
+    const terminals = [...this.#threads.processes.values()]
+      .filter((process) => process.group === group)
+      .flatMap(({ memory: { tid }, descriptors }) =>
+        readdirSync(`/proc/${tid}/fd`)
+          .filter((fd) => /\/dev\/(ptmx|pts\/|tty)/.test(targetOf(`/proc/${tid}/fd/${fd}`)))
+          .flatMap((fd) => descriptors.get(Number(fd)) ?? []),
+      );
+    for (const terminal of [...terminals, ...terminals]) terminal.isReady();
+  }
+}

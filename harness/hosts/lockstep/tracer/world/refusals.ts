@@ -1,0 +1,100 @@
+/**
+ * Decides whether a program has failed because the tracer refused one of its calls. Such a failure says nothing about
+ * the program, so the run ends as unsupported. Many programs try a call and carry on without it, so the refusal counts
+ * as the cause only if the process did nothing but report an error and end, or if it named the error shortly before.
+ */
+import { syscallName, syscallNumber, words } from '../../syscall-names.ts';
+import { errno, signals } from '../kernel/libc.ts';
+import { describe, type Process, type Thread } from './thread.ts';
+
+const callsOf = (names: string): ReadonlySet<number> => new Set(words(names).map(syscallNumber));
+const WRITES = callsOf('write writev');
+/** The calls of a program that is ending. */
+const ENDING = callsOf('exit exit_group futex kill tkill tgkill wait4 waitid');
+/** The calls of a parent that collects the output of a failed child. */
+const COLLECTING = callsOf('read poll ppoll select pselect6 epoll_wait epoll_pwait rt_sigsuspend');
+/** For how many of a process's steps a refusal counts as the cause, if the process has not named the error, and if it has. */
+const STEPS = { silent: 100, named: 2000 } as const;
+/** Longer writes are data, not messages. */
+const MAX_MESSAGE = 16_384;
+const CRASHES: readonly number[] = [
+  signals.SIGABRT,
+  signals.SIGSEGV,
+  signals.SIGBUS,
+  signals.SIGILL,
+  signals.SIGTRAP,
+];
+
+interface Refusal {
+  /** The thread and its call, for a message. */
+  readonly description: string;
+  /** Matches the ways in which a program names the error. */
+  readonly pattern: RegExp;
+  isNamed: boolean;
+  /** Whether the refusal has ended a child of this process. */
+  isInherited: boolean;
+  stepsLeft: number;
+}
+
+export class Refusals {
+  /** Why the run cannot continue, once a refusal has ended the command or a process that the driver started. */
+  fatal: string | undefined;
+  readonly #latest = new Map<Process, Refusal>();
+
+  /** Returns the result of the thread's current call, which fails with `error`. */
+  refuse(thread: Thread, error: number): number {
+    if (thread.isDriver) return -error;
+    const call = syscallName(thread.syscall);
+    const text =
+      error === errno.EPERM
+        ? 'not permitted|EPERM'
+        : String.raw`not implemented|ENOSYS|err(no|or)\W{1,3}38\b`;
+    this.#latest.set(thread.process, {
+      description: `${describe(thread)} failed after the tracer refused the system call ${call}`,
+      pattern: new RegExp(`${text}|${call.replace(/_setup$/, '')}`, 'i'),
+      isNamed: false,
+      isInherited: false,
+      stepsLeft: STEPS.silent,
+    });
+    return -error;
+  }
+
+  beforeStep(thread: Thread): void {
+    const refusal = this.#latest.get(thread.process);
+    if (refusal === undefined || refusal.stepsLeft === 0) return;
+    const { syscall } = thread;
+    const isEnding =
+      ENDING.has(syscall) ||
+      (WRITES.has(syscall) && [1, 2].includes(thread.int(0))) ||
+      (refusal.isInherited && (COLLECTING.has(syscall) || thread.task !== undefined));
+    refusal.stepsLeft = refusal.isNamed || isEnding ? refusal.stepsLeft - 1 : 0;
+  }
+
+  /** Call with the bytes that a process writes to a file, a pipe or a local socket. */
+  wrote(process: Process, bytes: Buffer): void {
+    const refusal = this.#latest.get(process);
+    if (
+      refusal === undefined ||
+      bytes.length > MAX_MESSAGE ||
+      !refusal.pattern.test(bytes.toString('latin1'))
+    )
+      return;
+    refusal.isNamed = true;
+    refusal.stepsLeft = STEPS.named;
+  }
+
+  /** `parent` is undefined for an orphan. */
+  processEnded(process: Process, status: number, parent: Process | 'root' | undefined): void {
+    const refusal = this.#latest.get(process);
+    this.#latest.delete(process);
+    const hasFailed = (status & 0x7f) === 0 ? status !== 0 : CRASHES.includes(status & 0x7f);
+    if (refusal === undefined || refusal.stepsLeft === 0 || !hasFailed || parent === undefined) return;
+    if (parent === 'root' || parent.group.isDriver) this.fatal ??= refusal.description;
+    else
+      this.#latest.set(parent, {
+        ...refusal,
+        isInherited: true,
+        stepsLeft: refusal.isNamed ? STEPS.named : STEPS.silent,
+      });
+  }
+}
