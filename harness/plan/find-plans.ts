@@ -5,7 +5,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { own } from '../fields/diagnostic.ts';
-import { basesOf, partIn } from './load.ts';
+import { basesOf, draftOf } from './load.ts';
 import { planNames, YAML, yamlBelow } from './plan-names.ts';
 import { readText } from './read-text.ts';
 import { parseYaml, toData } from './source.ts';
@@ -73,7 +73,7 @@ function plansIn(folder: string): readonly string[] {
 function withoutParts(files: readonly string[]): readonly string[] {
   const bases = new Set(files.flatMap(basesOf).map((file) => resolve(file)));
   const isComplete = (file: string): boolean =>
-    [partIn(file, 'system', {}), partIn(file, 'workload', {})].every(Boolean);
+    [draftOf(file, {}).system, draftOf(file, {}).workload].every(Boolean);
   return files.filter((file) => !bases.has(resolve(file)) || isComplete(file));
 }
 

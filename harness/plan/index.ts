@@ -8,7 +8,7 @@ export { planJsonSchema } from './json-schema.ts';
 export { runsPrograms, type HostName } from '../hosts/registry.ts';
 export { pairedLinks } from '../fields/links.ts';
 export { catalogueToRead, loadCatalogue } from './load-catalogue.ts';
-export { basesOf, loadPlan, partIn } from './load.ts';
+export { basesOf, loadPlan, draftOf } from './load.ts';
 export { nodeNames, planTopology } from './node-names.ts';
 export type { PlanOperation } from './operation-fields.ts';
 export type { Overrides } from './overrides.ts';

@@ -14,7 +14,7 @@ import { wrongSystem } from '../hosts/system-shape.ts';
 import { isSystemPath, shownSystem, systemNamed } from '../hosts/system.ts';
 import type { Catalogue, HostEntry, ProgramShape, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { kindOf } from './host-of.ts';
-import { modulePathIn, partIn, type PlanSource } from './load.ts';
+import { draftOf, modulePathIn, type Draft, type PlanSource } from './load.ts';
 import { own } from '../fields/diagnostic.ts';
 import type { Overrides } from './overrides.ts';
 import { entryOf as entryOfWorkload } from './workload-entry.ts';
@@ -43,10 +43,11 @@ export async function loadCatalogue(
   plans: readonly PlanSource[] = [],
   overrides: Overrides = {},
 ): Promise<Catalogue> {
-  const ours = await shipped(plans, overrides);
-  const modules = await modulesOf(plans, overrides);
+  const drafts = plans.map((plan) => draftOf(plan, overrides));
+  const ours = await shipped(drafts);
+  const modules = await modulesOf(drafts);
   const known = { ...ours.systems, ...modules.systems };
-  const parts = plans.map((plan) => partIn(plan, 'system', overrides));
+  const parts = drafts.map(({ system }) => system);
   const kinds = parts.map((system) => kindIn(system, known));
   return {
     ...ours,
@@ -59,11 +60,11 @@ export async function loadCatalogue(
 
 /** Returns a catalogue that imports no custom modules, for reading the plan of a recorded run. */
 export async function catalogueToRead(plan: PlanSource): Promise<Catalogue> {
-  return { ...(await shipped([plan], {})), isToRead: true };
+  return { ...(await shipped([draftOf(plan, {})])), isToRead: true };
 }
 
-async function shipped(plans: readonly PlanSource[], overrides: Overrides): Promise<Catalogue> {
-  const named = shippedIn(plans, overrides) ?? Object.keys(systems);
+async function shipped(plans: readonly Draft[]): Promise<Catalogue> {
+  const named = shippedIn(plans) ?? Object.keys(systems);
   const loaded = await Promise.all(
     named.map(async (name) => [name, entryOf((await systems[name]!()).system)] as const),
   );
@@ -75,8 +76,8 @@ async function shipped(plans: readonly PlanSource[], overrides: Overrides): Prom
  * Returns the built-in systems that the plans use, or undefined if a name is unknown and all are needed for
  * suggestions.
  */
-function shippedIn(plans: readonly PlanSource[], overrides: Overrides): readonly string[] | undefined {
-  const parts = plans.map((plan) => partIn(plan, 'system', overrides));
+function shippedIn(plans: readonly Draft[]): readonly string[] | undefined {
+  const parts = plans.map(({ system }) => system);
   const others = parts.filter((system) => !describesProgram(system)).map((system) => own(system, 'name'));
   const isKnown = (name: unknown): name is string =>
     typeof name === 'string' && (isSystemPath(name) || Object.hasOwn(systems, name));
@@ -104,14 +105,14 @@ interface UserModules extends Required<Pick<Catalogue, 'systems' | 'unusable'>> 
   readonly workloads: Catalogue['workloads'];
 }
 
-async function modulesOf(plans: readonly PlanSource[], overrides: Overrides): Promise<UserModules> {
+async function modulesOf(plans: readonly Draft[]): Promise<UserModules> {
   const unusable: Record<string, string> = {};
   const loadedAs = async <T>(
     part: 'system' | 'workload',
     load: (path: string) => Promise<T>,
   ): Promise<Record<string, T>> => {
     const known: Record<string, T> = {};
-    for (const path of new Set(plans.map((file) => modulePathIn(file, part, overrides)))) {
+    for (const path of new Set(plans.map((plan) => modulePathIn(plan, part)))) {
       if (path === undefined) continue;
       try {
         known[path] = await load(path);

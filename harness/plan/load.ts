@@ -18,15 +18,23 @@ export function loadPlan(file: string, overrides: Overrides, catalogue: Catalogu
   return 'text' in read ? resolvePlan(read.text, file, overrides, catalogue) : { problems: [read.problem] };
 }
 
-/** Returns one unvalidated section of a plan, or undefined if the plan cannot be parsed. */
-export function partIn(source: PlanSource, part: 'system' | 'workload', overrides: Overrides): unknown {
+/** The unvalidated sections that decide what a plan needs loaded. They are undefined if the plan cannot be parsed. */
+export interface Draft {
+  readonly file: string;
+  readonly system?: unknown;
+  readonly workload?: unknown;
+}
+
+export function draftOf(source: PlanSource, overrides: Overrides): Draft {
+  const file = typeof source === 'string' ? source : source.file;
   const plan = parsed(source);
-  if (plan === undefined) return undefined;
-  const { doc } = plan;
+  if (plan === undefined) return { file };
   applyBases(plan);
-  applyOverrides(doc, overrides);
-  const content = toData(doc);
-  return 'data' in content ? own(content.data, part) : undefined;
+  applyOverrides(plan.doc, overrides);
+  const content = toData(plan.doc);
+  return 'data' in content
+    ? { file, system: own(content.data, 'system'), workload: own(content.data, 'workload') }
+    : { file };
 }
 
 /** Returns the files that a plan extends, directly or not. */
@@ -43,12 +51,8 @@ function parsed(source: PlanSource): Source | undefined {
 }
 
 /** Returns the absolute path of the custom module that the section names, if any. */
-export function modulePathIn(
-  source: PlanSource,
-  part: 'system' | 'workload',
-  overrides: Overrides,
-): string | undefined {
-  const file = typeof source === 'string' ? source : source.file;
-  const name = own(partIn(source, part, overrides), 'name');
+export function modulePathIn(draft: Draft, part: 'system' | 'workload'): string | undefined {
+  const { file } = draft;
+  const name = own(draft[part], 'name');
   return typeof name === 'string' && isSystemPath(name) ? absoluteSystem(name, dirname(file)) : undefined;
 }

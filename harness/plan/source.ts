@@ -4,12 +4,14 @@
  * The result is plain data: tags outside the core schema are rejected, and aliases, length and nesting are limited.
  */
 import {
+  Composer,
+  Lexer,
   Parser,
+  YAMLParseError,
   isAlias,
   isMap,
   isScalar,
   isSeq,
-  parseDocument,
   visit,
   type Alias,
   type CST,
@@ -34,22 +36,37 @@ export interface Source {
   readonly doc: Document;
 }
 
-/** Returns the syntax errors, and the document if it is usable. */
-export function parseYaml(text: string): {
+interface Parsed {
   readonly doc?: Document;
   readonly mistakes: readonly SyntaxDiagnostic[];
-} {
+}
+
+/** The most recent texts with their results. Loading a plan asks for it and its bases several times. */
+const recent = new Map<string, Parsed>();
+const MAX_RECENT = 16;
+
+/** Returns the syntax errors, and the document if it is usable. The caller may change the document. */
+export function parseYaml(text: string): Parsed {
+  const parsed = recent.get(text) ?? parseOnce(text);
+  recent.delete(text);
+  recent.set(text, parsed);
+  if (recent.size > MAX_RECENT) recent.delete(recent.keys().next().value!);
+  return parsed.doc === undefined ? parsed : { ...parsed, doc: parsed.doc.clone() };
+}
+
+function parseOnce(text: string): Parsed {
   const whole = { start: 0, end: 0 };
   if (text.length > MAX_CHARS) {
     const message = `a plan has at most ${MAX_CHARS} characters, this has ${text.length}`;
     return { mistakes: [{ ...whole, message }] };
   }
-  const { depth, fields } = extentOf(text);
-  if (depth > MAX_DEPTH)
+  const tokens = tokensOf(text);
+  const { depth, fields } = extentOf(tokens ?? []);
+  if (tokens === undefined || depth > MAX_DEPTH)
     return { mistakes: [{ ...whole, message: `nested more than ${MAX_DEPTH} levels deep` }] };
   if (fields > MAX_FIELDS)
     return { mistakes: [{ ...whole, message: `a mapping of more than ${MAX_FIELDS} fields` }] };
-  const doc = parseDocument(text, { version: '1.2', schema: 'core', prettyErrors: false, logLevel: 'error' });
+  const doc = documentOf(tokens, text.length);
   const mistakes = [...doc.errors, ...doc.warnings].map((error) => syntaxMistake(error, text));
   // After any error other than a duplicate key, the parsed document may not be what the author intended.
   const broken = [...doc.errors, ...doc.warnings].some(({ code }) => code !== 'DUPLICATE_KEY');
@@ -175,13 +192,35 @@ function nameOf(key: unknown): string | undefined {
   return isScalar(key) ? String(key.value ?? '') : undefined;
 }
 
+/** Runs the parser's first stage. Returns undefined as soon as the text is certainly nested too deeply. */
+function tokensOf(text: string): readonly CST.Token[] | undefined {
+  const parser = new Parser();
+  const tokens: CST.Token[] = [];
+  for (const lexeme of new Lexer().lex(text)) {
+    tokens.push(...parser.next(lexeme));
+    if (parser.stack.length > 2 * MAX_DEPTH) return undefined;
+  }
+  return [...tokens, ...parser.end()];
+}
+
+/** Runs the second stage, as `parseDocument` would. */
+function documentOf(tokens: readonly CST.Token[], length: number): Document {
+  const composer = new Composer({ version: '1.2', schema: 'core', prettyErrors: false, logLevel: 'error' });
+  const [doc, second] = composer.compose(tokens, true, length);
+  if (second !== undefined)
+    doc!.errors.push(
+      new YAMLParseError([second.range[0], second.range[1]], 'MULTIPLE_DOCS', 'several documents'),
+    );
+  return doc!;
+}
+
 /**
  * Measures the nesting depth and the largest mapping using the parser's first stage, which is iterative. The second
  * stage is recursive, and near the stack limit V8 may abort the process instead of throwing.
  */
-function extentOf(text: string): { readonly depth: number; readonly fields: number } {
+function extentOf(tokens: readonly CST.Token[]): { readonly depth: number; readonly fields: number } {
   let [depth, fields] = [0, 0];
-  const open: [CST.Token, number][] = [...new Parser().parse(text)].map((token) => [token, 0]);
+  const open: [CST.Token, number][] = tokens.map((token) => [token, 0]);
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
     const [token, level] = next;
     depth = Math.max(depth, level);

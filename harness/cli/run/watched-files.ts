@@ -1,7 +1,7 @@
 /** Finds the files that `--watch` monitors: the plans and the sources of their systems and workloads. */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { dirname, extname, join, resolve } from 'node:path';
-import { basesOf, partIn, type Overrides } from '../../plan/index.ts';
+import { basesOf, draftOf, type Overrides } from '../../plan/index.ts';
 
 /** Directories of dependencies and generated files. */
 const NO_SOURCES = ['node_modules', 'results', '__pycache__'];
@@ -14,7 +14,7 @@ const DEPTH = 6;
  */
 export function watchedFiles(plans: readonly string[], overrides: Overrides): readonly string[] {
   const files = plans.flatMap((plan) => {
-    const texts = [...textsIn(partIn(plan, 'system', overrides)), ...workloadNameIn(plan, overrides)];
+    const texts = [...textsIn(draftOf(plan, overrides).system), ...workloadNameIn(plan, overrides)];
     const named = texts.flatMap((text) => text.split(/\s+/));
     const found = named.flatMap((word) => sourcesAt(word, dirname(plan)));
     return [...[plan, ...basesOf(plan)].map((file) => resolve(file)), ...found];
@@ -24,7 +24,7 @@ export function watchedFiles(plans: readonly string[], overrides: Overrides): re
 
 /** Only the `name` field of a workload can be a path. */
 function workloadNameIn(plan: string, overrides: Overrides): readonly string[] {
-  const workload = partIn(plan, 'workload', overrides);
+  const workload = draftOf(plan, overrides).workload;
   return textsIn(typeof workload === 'object' && workload !== null && 'name' in workload && workload.name);
 }
 
