@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isolationSpec, parseScript, scriptLines } from './script.ts';
+import { isolationSpec, meets, parseScript, scriptLines } from './script.ts';
 
 test('a comment gives its session to the statements of its line, and its result to the last one', () => {
   const source = [
@@ -19,6 +19,54 @@ test('a comment gives its session to the statements of its line, and its result 
     { text: 'do $f$ begin perform 1; end $f$', session: 'T10', expected: 'error 40001' },
     { text: 'select 1' },
   ]);
+});
+
+test.each(['→', '->', '=>'])('an expectation may follow %s', (arrow) => {
+  expect(parseScript(`select 1; -- T1 ${arrow} (1)`)).toEqual([
+    { text: 'select 1', session: 'T1', expected: '(1)' },
+  ]);
+});
+
+test.each(
+  [
+    ...[
+      'T2 = (1)',
+      'T2: (1)',
+      'T2 (1)',
+      'T2 ⇒ (1)',
+      'T2 --> (1)',
+      'T2 1 row',
+      'T2 expect 1',
+      'T2 waits',
+      'T2, then -> (1)',
+      'T1, T2',
+    ],
+    ...['t2', 't2 -> (1)', 'T 2', 'T2a', 'session 2', '→ (1)', '=> (1)', 'expected: (1)', 'reader -> (1)'],
+  ]
+    .map((comment) => ` -- ${comment}`)
+    .concat(' /* T2 */', ' # T2', ' // T2', ' — T2', ' --> (1)'),
+)('the comment%s is reported with its line', (comment) => {
+  expect(() => parseScript(`select 'a\nb'; -- T1\nselect 1;${comment}\n`)).toThrow(
+    /^line 3: .*"-- T1 → RESULT"/,
+  );
+});
+
+test.each(['-- T2', '-- T2 → (1)', '-- → (1)'])('%s on a line of its own is reported', (comment) => {
+  expect(() => parseScript(`select 1; -- T1\n${comment}\nselect 2;`)).toThrow(/^line 2: /);
+});
+
+test('prose beside a tag or on its own line is not reported', () => {
+  const source = `-- T1 reads -> T2 writes\n-- s1 is a name\nselect a->'b' - 1; -- T1. Shows 1 => 10\nselect 2; -- T2, BLOCKS\nselect 3; -- either`;
+  expect(parseScript(source).map(({ session }) => session)).toEqual(['T1', 'T2', undefined]);
+});
+
+test.each([
+  ['waits, then 1 row', '1 row', true],
+  ['1 row', 'waits, then 1 row', false],
+  ['waits, then error 40001: new text', 'waits, then error 40001: old text', true],
+  ['(1)', '(2)', false],
+])('whether the result "%s" meets "%s" is %s', (actual, expected, isMet) => {
+  expect(meets(actual, expected)).toBe(isMet);
 });
 
 const STEPS = [

@@ -3,6 +3,7 @@
  * `-- T1 → (1,2)` adds the expected result of the last one. Statements without a session set up the database.
  */
 import { statementLine } from '../words/statements.ts';
+import { readComment, STRAY_TAG } from './tags.ts';
 
 export interface ScriptStep {
   readonly text: string;
@@ -10,11 +11,29 @@ export interface ScriptStep {
   readonly expected?: string | undefined;
 }
 
+/** A comment that would be dropped although its author meant something by it. */
+export class ScriptMistake extends Error {
+  override readonly name = 'ScriptMistake';
+  readonly problems: readonly ScriptProblem[];
+
+  constructor(problems: readonly ScriptProblem[]) {
+    super(problems.map(({ line, message }) => `line ${line}: ${message}`).join('\n'));
+    this.problems = problems;
+  }
+}
+
+interface ScriptProblem {
+  readonly line: number;
+  readonly message: string;
+}
+
 /** Matches one SQL token: a comment, a quoted string or name, a word, or any other character. */
 const TOKEN =
-  /--.*|\/\*[^]*?\*\/|(?<!\w)[eE]'(?:[^'\\]|\\[^]|'')*'|'(?:[^']|'')*'|"(?:[^"]|"")*"|`[^`]*`|\$(\w*)\$[^]*?\$\1\$|\w+|[^]/g;
-const TAG = /^--\s*(T\d+)\b(?:\s*(?:→|->)\s*(.*?)\s*$)?/;
+  /--.*|(?=[#/—–-])(?<=;[ \t]*)(?:#|\/\/|[—–-]).*|\/\*[^]*?\*\/|(?<!\w)[eE]'(?:[^'\\]|\\[^]|'')*'|'(?:[^']|'')*'|"(?:[^"]|"")*"|`[^`]*`|\$(\w*)\$[^]*?\$\1\$|\w+|[^]/g;
+/** Also matches what follows a statement in another language's syntax for comments. */
+const COMMENT = /^(?:--|\/\*|(?:#|\/\/|[—–-]).)/;
 
+/** Throws `ScriptMistake`. */
 export function parseScript(source: string): readonly ScriptStep[] {
   const steps: ScriptStep[] = [];
   let [text, ended] = ['', [] as string[]];
@@ -32,23 +51,37 @@ export function parseScript(source: string): readonly ScriptStep[] {
     if (text.trim() !== '') ended.push(text.trim());
     text = '';
   };
+  const problems: ScriptProblem[] = [];
+  let [line, lastStatementLine] = [1, 0];
   for (const [token] of source
     .replace(/^\uFEFF/, '')
-    .replaceAll('\r\n', '\n')
+    .replaceAll(/\r\n?/g, '\n')
     .matchAll(TOKEN)) {
-    const tag = TAG.exec(token);
-    if (tag !== null) {
+    const comment = COMMENT.test(token) ? readComment(token, lastStatementLine === line) : undefined;
+    if (comment?.kind === 'mistake') problems.push({ line, message: comment.message });
+    else if (comment?.kind === 'tag') {
       end();
-      flush(tag[1], tag[2]);
+      if (ended.length === 0 && !comment.hasProse) problems.push({ line, message: STRAY_TAG });
+      flush(comment.session, comment.expected);
     } else if (token === ';') end();
     else if (!token.startsWith('--')) {
       if (token === '\n' && text.trim() === '') flush();
       text += token;
     }
+    line += token.split('\n').length - 1;
+    if (comment === undefined && token.trim() !== '') lastStatementLine = line;
   }
+  if (problems.length > 0) throw new ScriptMistake(problems);
   end();
   flush();
   return steps;
+}
+
+/** Ignores the text after an error code, and a wait that `expected` does not mention. Both differ between releases. */
+export function meets(actual: string, expected: string): boolean {
+  const WAITS = /^waits(, then )?/;
+  const gist = (result: string): string => result.replace(WAITS, '').replace(/^(error \w+):.*/, '$1');
+  return gist(actual) === gist(expected) && (WAITS.test(actual) || !WAITS.test(expected));
 }
 
 export function scriptLines(steps: readonly ScriptStep[]): readonly string[] {

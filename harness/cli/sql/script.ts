@@ -1,7 +1,7 @@
 /** Implements `faultline script`. */
 import chalk from 'chalk';
 import { errorText } from '../../../systems/programs/kit/outcome.ts';
-import { parseScript, scriptLines } from '../../sql/script.ts';
+import { meets, parseScript, scriptLines, ScriptMistake, type ScriptStep } from '../../sql/script.ts';
 import { readTextFile, TextEncodingError } from '../../text-file.ts';
 import { printableLine } from '../../words/printable.ts';
 import { plural } from '../../words/text.ts';
@@ -10,14 +10,18 @@ import { complain, stdout } from '../output.ts';
 import { performOn, planOfDatabase, type SqlCliOptions } from './database.ts';
 
 export async function script(database: string, file: string, options: SqlCliOptions): Promise<ExitCode> {
-  let source: string;
+  let steps: readonly ScriptStep[];
   try {
-    source = readTextFile(file);
+    steps = parseScript(readTextFile(file));
   } catch (error) {
-    complain(error instanceof TextEncodingError ? error.message : `cannot read ${file}: ${errorText(error)}`);
+    if (error instanceof ScriptMistake)
+      for (const { line, message } of error.problems) complain(`${file}:${line}: ${message}`);
+    else
+      complain(
+        error instanceof TextEncodingError ? error.message : `cannot read ${file}: ${errorText(error)}`,
+      );
     return EXIT.usage;
   }
-  const steps = parseScript(source);
   if (!steps.some(({ session }) => session !== undefined)) {
     complain(`${file} names no session; end a line with a comment such as "-- T1"`);
     return EXIT.usage;
@@ -34,7 +38,7 @@ export async function script(database: string, file: string, options: SqlCliOpti
     return {
       ...step,
       actual,
-      differs: step.expected === undefined ? isFailure : gist(step.expected) !== gist(actual),
+      differs: step.expected === undefined ? isFailure : !meets(actual, step.expected),
     };
   });
   const differences = compared.filter(({ differs }) => differs).length;
@@ -50,12 +54,4 @@ export async function script(database: string, file: string, options: SqlCliOpti
     stdout.line(chalk.bold(`-- ${printableLine(release)}: ${summary}`));
   }
   return differences === 0 ? EXIT.met : EXIT.violated;
-}
-
-/**
- * Reduces a result for comparison. Drops whether the step waited and the text after an error code, because both differ
- * between database releases.
- */
-function gist(result: string): string {
-  return result.replace(/^waits(, then )?/, '').replace(/^(error \w+):.*/, '$1');
 }

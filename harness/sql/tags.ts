@@ -1,0 +1,49 @@
+/** Reads the comments of a script: tags, prose, and near misses whose session or expectation would be dropped. */
+
+export type Comment =
+  | { readonly kind: 'prose' }
+  | {
+      readonly kind: 'tag';
+      readonly session: string;
+      readonly expected: string | undefined;
+      readonly hasProse: boolean;
+    }
+  | { readonly kind: 'mistake'; readonly message: string };
+
+const TAG = /^--\s*(T\d+)\b\s*(.*?)\s*$/;
+const EXPECTATION = /^(?:→|->|=>)\s*(.*)$/;
+/** Words after a tag, as in Hermitage's `-- T2. Shows 1 => 10` and `-- T2, BLOCKS`. */
+const PROSE = /^(?:[.,]?$|(?:[.,:;]|-+ )?\s*\p{L})/u;
+const RESULT_WORDS = /^[:\s-]*(?:expect|should|returns?\b|gives?\b|result|error\b|no rows|waits\b)/i;
+const ARROW = /[→⇒⟶➜]|->/;
+
+const COMMENT_START = /^(?:-+|\/\*+|#+|\/\/|[—–]+)\s*/;
+const NEAR_SESSION = /^[[(]?(?:t|tx|txn|s|session)[\s_-]?\d+/i;
+const NEAR_EXPECTATION = /^(?:[→⇒⟶➜]|=+>|>(?!>)|expect(?:s|ed)?\s*(?::|\(|\d))|^-+>/i;
+
+const FORM = 'write "-- T1" or "-- T1 → RESULT" after the statement, on its last line';
+
+/** `followsStatement` is true if the comment shares its line with a statement. */
+export function readComment(text: string, followsStatement: boolean): Comment {
+  const mistake = (what: string): Comment => ({ kind: 'mistake', message: `${what}; ${FORM}` });
+  const [, session, rest = ''] = TAG.exec(text) ?? [];
+  if (session === undefined) {
+    const body = text.replace(COMMENT_START, '');
+    if (NEAR_EXPECTATION.test(body))
+      return mistake('this looks like an expected result, but names no session');
+    return followsStatement && (NEAR_SESSION.test(body) || ARROW.test(body))
+      ? mistake('this looks like the tag of a session, but is not one')
+      : { kind: 'prose' };
+  }
+  const expected = EXPECTATION.exec(rest)?.[1];
+  const hasProse = expected === undefined && rest !== '';
+  if (
+    hasProse &&
+    followsStatement &&
+    (!PROSE.test(rest) || RESULT_WORDS.test(rest) || ARROW.test(rest) || /^\W*T\d+\W*$/.test(rest))
+  )
+    return mistake(`the text after ${session} looks like an expectation, but is not one`);
+  return { kind: 'tag', session, expected, hasProse };
+}
+
+export const STRAY_TAG = `this tag follows no statement; ${FORM}`;
