@@ -45,6 +45,43 @@ describe.each(['linearizable', 'sequential'] as const)('%s with a user model', (
     },
   );
 
+  const STALE = `${history(1)}
+  4 0 invoke write x 2
+  5 0 ok     write x 2
+  6 1 invoke read x
+  7 1 ok     read x 1`;
+
+  test.each([
+    [null, undefined],
+    [undefined, undefined],
+    [null, false],
+  ])(
+    'a model from %s whose reads return %s for a wrong or unknown result proves nothing',
+    async (initial, rejection) => {
+      const model: Model<unknown, Input, Output> = {
+        name: 'register',
+        init: () => initial,
+        // Writes can be rejected, so the model as a whole does reject results.
+        step: (state, { f, value }, output) =>
+          f === 'write' ? (value === state ? ILLEGAL : value) : output?.value === state ? state : rejection,
+      };
+      expect(await check(model, STALE)).toMatchObject({
+        verdict: 'unknown',
+        summary: expect.stringContaining(`returned ${rejection} for read`),
+      });
+    },
+  );
+
+  test('a model whose reads empty it to undefined is valid if it rejects wrong reads', async () => {
+    const slot: Model<unknown, Input, Output> = {
+      name: 'slot',
+      init: () => undefined,
+      step: (state, { f, value }, output) =>
+        f === 'write' ? value : output === undefined || output.value === state ? undefined : ILLEGAL,
+    };
+    expect((await check(slot, history(1))).verdict).toBe('valid');
+  });
+
   test('a model that accepts everything on purpose is valid, with a warning', async () => {
     expect(await check({ ...register(ILLEGAL), step: (state) => state }, history(7))).toMatchObject({
       verdict: 'valid',

@@ -9,6 +9,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { OperationReader, type Input, type Output } from '../linearizable/operations.ts';
 import { Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { MissingRejections } from './missing-rejections.ts';
 import { describeOperation, isUserModel, ModelError, type UserModel } from './user-model.ts';
 
 /** Operations sampled for each function. */
@@ -32,6 +33,7 @@ class Audit implements Checker {
   readonly #pairing = new Pairing();
   readonly #samples: Sample[] = [];
   readonly #sampled = new Map<string, number>();
+  readonly #missing: MissingRejections | undefined;
   #error: ModelError | undefined;
   #isMalformed = false;
 
@@ -40,6 +42,12 @@ class Audit implements Checker {
     this.#model = model;
     this.#checker = checker;
     this.#reader = new OperationReader(model);
+    try {
+      this.#missing = new MissingRejections(model.init());
+      model.onStep = this.#missing.observe;
+    } catch {
+      // The search calls `init` again, and reports the exception.
+    }
     model.takeError();
   }
 
@@ -76,13 +84,20 @@ class Audit implements Checker {
     const { mutated, hasRejected, hasForged, substitute } = probe(this.#model, this.#samples);
     if (mutated !== undefined)
       return this.#unknown(`${subject} modified its state for ${mutated}; return a new state instead`);
-    if (result.verdict === 'invalid' || hasRejected) return result;
-    if (substitute !== undefined) {
+    if (result.verdict === 'invalid') return result;
+    if (substitute !== undefined && !hasRejected) {
       return this.#unknown(
         `${subject} never rejects a result: it returned ${substitute}; return ILLEGAL (import { ILLEGAL } from 'faultline') to reject one`,
       );
     }
-    return hasForged ? { ...result, warnings: [`${subject} also accepts made-up results`] } : result;
+    const missing = this.#missing?.found;
+    if (missing !== undefined)
+      return this.#unknown(
+        `${subject} returned ${missing}; return the next state, or ILLEGAL (import { ILLEGAL } from 'faultline') to reject a result`,
+      );
+    return hasForged && !hasRejected
+      ? { ...result, warnings: [`${subject} also accepts made-up results`] }
+      : result;
   }
 
   #sample(op: Op): void {

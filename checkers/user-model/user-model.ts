@@ -12,6 +12,8 @@ export interface UserModel extends Model<unknown, Input, Output> {
   readonly source: Model<unknown, Input, Output>;
   /** Returns and clears the first exception. The search catches exceptions, so they are also kept here. */
   takeError(): ModelError | undefined;
+  /** Called with the arguments and the result of each call of the user's `step`. */
+  onStep?: ((state: unknown, input: Input, output: Output | undefined, next: unknown) => void) | undefined;
 }
 
 const OPTIONAL = [
@@ -52,7 +54,9 @@ export function userModel(given: Model<unknown, never, never> | Model): Model {
   const step = (state: unknown, input: Input, output: Output | undefined): unknown => {
     const next = guardedStep(state, input, output);
     // A model may import ILLEGAL from an earlier release, in which the symbol was not registered.
-    return typeof next === 'symbol' && next.description === 'illegal' ? ILLEGAL : next;
+    const result = typeof next === 'symbol' && next.description === 'illegal' ? ILLEGAL : next;
+    model.onStep?.(state, input, output, result);
+    return result;
   };
   const model: UserModel = {
     describeOperation,

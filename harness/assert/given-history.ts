@@ -3,6 +3,7 @@
  * the array.
  */
 import { z } from 'zod';
+import { own } from '../fields/diagnostic.ts';
 import { historyValue, UnsupportedValue } from './native-values.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { Entry } from '../../history/recorder.ts';
@@ -38,8 +39,9 @@ const HARNESS = /nemesis|^(?:host|runner)$/i;
 
 /** Converts the given ops to history ops. Throws `HistoryMistake` if they are invalid. */
 export function opsOf(given: readonly GivenOp[], keepBigints = false): readonly Op[] {
+  if (!Array.isArray(given)) throw new HistoryMistake('expected an array of ops, or a path');
   let last = { index: -1, time: -Infinity };
-  return given.map((one, at): Op => {
+  return (given as readonly GivenOp[]).map((one, at): Op => {
     const read = opSchema.safeParse(one);
     if (!read.success) {
       const [issue] = read.error.issues;
@@ -65,6 +67,17 @@ export function opsOf(given: readonly GivenOp[], keepBigints = false): readonly 
       ...(node !== undefined && { node }),
       ...(error !== undefined && { error }),
     };
+  });
+}
+
+/** Returns the ops with the value of `field` as their key. */
+export function keyedBy(field: string, given: readonly GivenOp[]): readonly GivenOp[] {
+  const keys = given.map((op) => own(op, field));
+  if (keys.every((key) => key === undefined))
+    throw new HistoryMistake(`option \`key\`: no op has a field named ${field}`);
+  return given.map((op, at) => {
+    const key = keys[at];
+    return key === undefined ? op : { ...op, key: typeof key === 'string' ? key : JSON.stringify(key) };
   });
 }
 

@@ -3,9 +3,10 @@
  */
 import { stripVTControlCharacters } from 'node:util';
 import type { Value } from 'porcupine-ts';
-import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
+import { REQUESTABLE_LEVELS, type RequestedLevel } from '../../checkers/transactions/levels.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { HistoryFormatError } from '../../history/reader.ts';
+import { didYouMean } from '../fields/diagnostic.ts';
 import { limitsOf, prepare, type CheckRequest } from '../judge/prepare.ts';
 import { Judgement } from '../judge/judge.ts';
 import { judgePrepared } from '../judge/judged.ts';
@@ -13,7 +14,8 @@ import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../judge/limits.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 import { checkLines } from '../report/terminal/verdict.ts';
 import { HistoryMistake, opsOf } from './given-history.ts';
-import type { GivenHistory, Judged, LinearizableOptions } from './linearizable.ts';
+import { LIMIT_RULES, type GivenHistory, type Judged, type LinearizableOptions } from './linearizable.ts';
+import { ANY, checkOptions } from './options.ts';
 
 /** These options match the options of `faultline check` with the same names. `timeout` is in ms, `memory` in bytes. */
 export type IsolationOptions = Pick<LinearizableOptions, 'timeout' | 'memory'> & Pick<CheckRequest, 'init'>;
@@ -22,8 +24,17 @@ export type IsolationOptions = Pick<LinearizableOptions, 'timeout' | 'memory'> &
 export async function judgeTransactions(
   history: GivenHistory,
   level: RequestedLevel,
-  { init, timeout, memory }: IsolationOptions = {},
+  options: IsolationOptions = {},
 ): Promise<Judged> {
+  checkOptions(options, { ...LIMIT_RULES, init: ANY }, HistoryMistake);
+  if (!REQUESTABLE_LEVELS.includes(level)) {
+    const { hint = `expected one of ${REQUESTABLE_LEVELS.join(', ')}` } = didYouMean(
+      String(level),
+      REQUESTABLE_LEVELS,
+    );
+    throw new HistoryMistake(`unknown level \`${level}\`; ${hint}`);
+  }
+  const { init, timeout, memory } = options;
   const checkRequest: CheckRequest = {
     checker: 'transactions',
     level,

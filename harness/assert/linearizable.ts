@@ -31,7 +31,8 @@ import { checkLines, warningLines } from '../report/terminal/verdict.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
-import { HistoryMistake, opsOf, type GivenOp, givenValue } from './given-history.ts';
+import { HistoryMistake, opsOf, type GivenOp, givenValue, keyedBy } from './given-history.ts';
+import { ANY, checkOptions, choice, isPlainObject, positive, TEXT, type OptionRules } from './options.ts';
 
 /** An array of ops, or the path of a run folder or of a file in any format that `faultline check` reads. */
 export type GivenHistory = readonly GivenOp[] | string;
@@ -63,6 +64,20 @@ export interface Judged {
   readonly message: string;
 }
 
+export const LIMIT_RULES = { timeout: positive('milliseconds'), memory: positive('bytes') };
+const RULES: OptionRules<LinearizableOptions> = {
+  ...LIMIT_RULES,
+  key: TEXT,
+  init: ANY,
+  nilReads: choice(['initial', 'unknown'] satisfies NilReads[]),
+  failedCas: choice(['mismatch', 'observed', 'dropped'] satisfies FailedCas[]),
+  map: {
+    expected: `an object such as { add: 'publish' }`,
+    accepts: (value) => isPlainObject(value) && Object.values(value).every(TEXT.accepts),
+  },
+  keepIn: { expected: 'a folder or false', accepts: (value) => value === false || TEXT.accepts(value) },
+};
+
 const TIMEOUT_MS = 120_000;
 const MEMORY = 2 ** 30;
 
@@ -85,6 +100,13 @@ export async function judgeHistory(
   model?: GivenModel,
   options: LinearizableOptions = {},
 ): Promise<Judged> {
+  checkOptions(options, RULES, HistoryMistake);
+  if (typeof model === 'object' && [model.init, model.step].some((method) => typeof method !== 'function'))
+    throw new HistoryMistake('a model needs the functions `init` and `step`; options come after the model');
+  if (typeof model === 'object' && options.nilReads === 'unknown')
+    throw new HistoryMistake(
+      '`nilReads` has no effect on a model of your own; let its `step` accept reads of null',
+    );
   if (typeof history === 'string') {
     const found = await ofFile(history, model, options);
     return { verdict: found.verdict, message: messageOf(found, commandFor(history, model, options)) };
@@ -93,6 +115,9 @@ export async function judgeHistory(
     throw new HistoryMistake(`expected a model: ${Object.keys(models).join(', ')}, or one of your own`);
   }
   const isOwn = typeof model === 'object';
+  const { key, ...others } = options;
+  if (key !== undefined && !['none', 'value', 'key'].includes(key))
+    return judgeHistory(keyedBy(key, history), model, others);
   const ops = opsOf(history, isOwn);
   const hasNativeValues = isOwn && ops.some(({ value }, at) => !isDeepStrictEqual(value, history[at]!.value));
   const found = await ofOps(ops, hasNativeValues ? withNativeValues(model) : model, options);

@@ -8,18 +8,42 @@ import { formatProblems, loadCatalogue, loadPlan, resolvePlan, type Overrides } 
 import { runPlan as runResolved, type RunOutcome } from '../runner/run.ts';
 import type { RunEvent } from '../runner/events.ts';
 import { Failed } from './failed.ts';
+import { checkOptions, isPlainObject, TEXT, type OptionRule, type OptionRules } from './options.ts';
 
 /** The fields of a plan, as in its YAML (docs/plan.md). Paths are relative to the working directory. */
 export type PlanFields = { readonly [field: string]: unknown };
 
 /** `set`, `seed`, `time` and `host` match the options of `faultline run`. */
-export interface RunPlanOptions extends Overrides {
+export interface RunPlanOptions extends Omit<Overrides, 'set'> {
+  /** `['system.nodes=1']`, or `{ 'system.nodes': 1 }`. */
+  readonly set?: readonly string[] | { readonly [path: string]: unknown };
   /** The parent folder of run folders. Defaults to `results`. */
   readonly out?: string;
   /** Ends the run early, with the verdict `unknown`. */
   readonly signal?: AbortSignal;
   readonly onEvent?: (event: RunEvent) => void;
 }
+
+const SCALAR: OptionRule = {
+  expected: 'a string or a number',
+  accepts: (value) => ['string', 'number'].includes(typeof value),
+};
+const RULES: OptionRules<RunPlanOptions> = {
+  set: {
+    expected: `a list such as ['system.nodes=1'], or an object such as { 'system.nodes': 1 }`,
+    accepts: (value) => (Array.isArray(value) ? value.every(TEXT.accepts) : isPlainObject(value)),
+  },
+  seed: SCALAR,
+  time: SCALAR,
+  host: TEXT,
+  bin: TEXT,
+  out: TEXT,
+  signal: {
+    expected: 'an AbortSignal',
+    accepts: (value) => typeof (value as AbortSignal | null)?.aborted === 'boolean',
+  },
+  onEvent: { expected: 'a function', accepts: (value) => typeof value === 'function' },
+};
 
 /** The plan is invalid and nothing was started. The message lists every error with its position. */
 export class PlanMistake extends Error {
@@ -28,15 +52,23 @@ export class PlanMistake extends Error {
 
 /**
  * Resolves if the verdict is the one that the plan expects. Rejects with `Failed` for any other verdict, with
- * `PlanMistake` for an invalid plan, and with the underlying error if the run fails.
+ * `PlanMistake` for an invalid plan or option, and with the underlying error if the run fails.
  */
 export async function runPlan(plan: string | PlanFields, options: RunPlanOptions = {}): Promise<RunOutcome> {
+  checkOptions(options, RULES, PlanMistake);
   const {
     out = 'results',
     signal = new AbortController().signal,
     onEvent = () => {},
-    ...overrides
+    set = [],
+    ...others
   } = options;
+  const settings = isPlainObject(set)
+    ? Object.entries(set).flatMap(([path, value]) =>
+        value === undefined ? [] : `${path}=${JSON.stringify(value)}`,
+      )
+    : set;
+  const overrides = { ...others, set: settings };
   const source = typeof plan === 'string' ? plan : { text: stringify(plan), file: resolve('plan.yaml') };
   const catalogue = await loadCatalogue([source], overrides);
   const loaded =

@@ -1,0 +1,81 @@
+/** What a test passes to an assertion takes effect or is reported. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { ILLEGAL, judgeHistory, runPlan, type GivenOp, type Model } from './index.ts';
+import { judgeTransactions } from './isolated.ts';
+
+const PLAN = { system: { name: 'raft-kv' }, host: 'sim', workload: { name: 'kv' }, time: '1s', seed: 1 };
+const done = (f: string, argument?: unknown, result?: unknown): readonly GivenOp[] => [
+  { process: 0, type: 'invoke', f, value: argument },
+  { process: 0, type: 'ok', f, value: result },
+];
+const HISTORY = [...done('write', 1), ...done('read', null, 1)];
+
+test.each([
+  [{ repeat: 3 }, /unknown option `repeat`; expected one of .*seed/],
+  [{ sead: 3 }, /did you mean `seed`/],
+  [{ set: 3 }, /option `set`: expected /],
+  [{ out: true }, /option `out`: expected a string, found true/],
+  ['sim', /expected an object of options/],
+])('runPlan rejects the options %j', async (options, message) => {
+  await expect(runPlan(PLAN, options as never)).rejects.toMatchObject({
+    name: 'PlanMistake',
+    message: expect.stringMatching(message),
+  });
+});
+
+test('runPlan applies `set` as an object', async () => {
+  const out = mkdtempSync(join(tmpdir(), 'faultline-assert-'));
+  onTestFinished(() => rmSync(out, { recursive: true }));
+  const { verdict } = await runPlan(PLAN, {
+    out,
+    set: { name: 'renamed', 'system.nodes': 1, 'workload.ops': { get: 1, put: 1 } },
+  });
+  expect(verdict.plan).toBe('renamed');
+});
+
+test.each([
+  ['register', { timout: 5 }, /did you mean `timeout`/],
+  ['register', { timeout: '5s' }, /a positive number of milliseconds/],
+  ['register', { nilReads: 'ignore' }, /one of initial, unknown/],
+  ['register', { key: 'object' }, /no op has a field named object/],
+  [{ init: () => 0, step: () => 0 }, { nilReads: 'unknown' }, /no effect on a model of your own/],
+  [{ timeout: 5 }, {}, /a model needs the functions `init` and `step`/],
+])(
+  'a linearizability assertion rejects the model %j with the options %j',
+  async (model, options, message) => {
+    await expect(judgeHistory(HISTORY, model as never, options as never)).rejects.toThrow(message);
+  },
+);
+
+test('`key` may name a field of the ops in an array', async () => {
+  const history = HISTORY.map((op) => ({ ...op, object: op.f }));
+  expect((await judgeHistory(history, 'register', { key: 'object', keepIn: false })).verdict).toBe('invalid');
+});
+
+test.each([
+  ['serialisable', {}, /unknown level `serialisable`; did you mean `serializable`/],
+  ['serializable', { level: 'read-committed' }, /unknown option `level`/],
+])('an isolation assertion rejects the level %s with the options %j', async (level, options, message) => {
+  await expect(judgeTransactions([], level as never, options as never)).rejects.toThrow(message);
+});
+
+test.each(['docs/history.md', 'checkers/porcupine/MODELS.md'])(
+  'the custom model of %s accepts only correct histories',
+  async (page) => {
+    const text = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8');
+    const [, source] = /const thermostat = (\{\n[^]*?\n\});/.exec(text)!;
+    const model = (new Function('ILLEGAL', `return ${source}`) as (illegal: symbol) => Model)(ILLEGAL);
+    const verdictOf = async (...ops: readonly GivenOp[]) =>
+      (await judgeHistory([...done('turn', 2), ...ops], model, { keepIn: false })).verdict;
+    const lost: GivenOp[] = [
+      { process: 1, type: 'invoke', f: 'turn', value: -1 },
+      { process: 1, type: 'info', f: 'turn' },
+    ];
+    expect(await verdictOf(...done('look', null, 22))).toBe('valid');
+    expect(await verdictOf(...lost, ...done('look', null, 21))).toBe('valid');
+    expect(await verdictOf(...done('look', null, 20))).toBe('invalid');
+  },
+);
