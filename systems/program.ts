@@ -206,6 +206,11 @@ export interface Program extends NodeProgram {
   /** Called once when all nodes are ready, before the first client connects: creates a schema, for example. */
   prepare?(env: ProgramEnv, runOn: RunOn, options: OptionValues): Promise<void>;
   /**
+   * For a system that is already running: called when a run ends or is interrupted, after its clients have closed.
+   * Removes what would affect the server's other users. Resolves with a message for each thing that may remain.
+   */
+  cleanUp?(env: ProgramEnv, options: OptionValues): Promise<readonly string[]>;
+  /**
    * When a plan with `fromCopy` copies the data folders. Defaults to after `prepare`. Use `before-prepare` if `prepare`
    * also sets state in the harness, and `never` if the cluster cannot start again once all nodes have shut down.
    */
@@ -237,7 +242,7 @@ export interface ProgramSystem extends SystemTraits {
     /** The operations that would affect data other than the run's own. */
     readonly unsafe?: readonly string[];
     /** The only hooks that are used for running nodes. Defaults to the program's `status`. */
-    readonly hooks?: Pick<Program, 'ready' | 'status' | 'prepare'>;
+    readonly hooks?: Pick<Program, 'ready' | 'status' | 'prepare' | 'cleanUp'>;
     /** Whether the client sends `system.login.token`. */
     readonly takesToken?: boolean;
   };

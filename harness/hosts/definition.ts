@@ -21,6 +21,8 @@ export interface HostDefinition {
   readonly needsPorts?: true;
   /** Set if the host runs the plans with `system.machines`, and only those. */
   readonly needsMachines?: true;
+  /** Set if all runs of a plan use the same nodes or ports, so that only one may run at a time. */
+  readonly isExclusive?: true;
   /** Whether nodes can run from container images, and the sandbox inside a container (`sandbox/place.ts`). */
   readonly runsImages?: true;
   /** Set if the host runs fewer nodes than a system may have. */

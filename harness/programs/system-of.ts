@@ -9,7 +9,7 @@ import { inContainers } from './contained.ts';
 import { describedSystem, type ProgramSpec } from './described.ts';
 import { extendedSystem, type Extension } from './extended.ts';
 import { maelstromSystem } from './maelstrom/system.ts';
-import { withRedactedErrors } from './redacted-errors.ts';
+import { withRedactedResults } from './redacted-results.ts';
 import { withPlanSql } from './sql-client.ts';
 
 interface NamedSystem {
@@ -25,7 +25,7 @@ interface NamedSystem {
 export async function systemOf(named: NamedSystem): Promise<SystemTraits> {
   const base = await withFields(named);
   const fields = named.described ?? named.extension;
-  const system = fields?.login !== undefined && isProgram(base) ? withRedactedErrors(base, fields) : base;
+  const system = fields?.login !== undefined && isProgram(base) ? withRedactedResults(base, fields) : base;
   if (fields?.at !== undefined && isProgram(system)) return withOwnData(system, fields);
   const count = named.layout?.kinds?.flatMap(({ nodes }) => nodes).length;
   // The kinds determine the number of nodes, so exploration and shrinking must not vary it.

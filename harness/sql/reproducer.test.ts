@@ -33,7 +33,14 @@ function toyServer(): Server {
       if (verb === 'commit' || verb === 'rollback') end();
       return { count: 1 };
     };
-    return { query, close: end, onClose: () => undefined, cancel: '', isWaiting: `waiting ${id}` };
+    return {
+      query,
+      close: end,
+      onClose: () => undefined,
+      cancel: '',
+      isPresent: '',
+      isWaiting: `waiting ${id}`,
+    };
   };
   return { dialect: postgres, connect };
 }

@@ -28,7 +28,7 @@ export function exploreCommand(): Command {
     )
     .option(
       '--jobs <count>',
-      'number of seeds to run at a time',
+      'number of seeds to run at a time; always 1 with system.at or system.machines',
       toJobs,
       Math.min(AHEAD, availableParallelism()),
     )

@@ -46,8 +46,8 @@ export async function exploreFile(
   const options = {
     ...given,
     keepGoing: given.keepGoing ?? campaign.plan.explore?.keepGoing ?? false,
-    // Every seed needs the same ports on the same machines.
-    ...(hosts[campaign.plan.host].needsMachines && { jobs: 1 }),
+    // Seeds that share nodes would disturb each other with their faults.
+    ...(hosts[campaign.plan.host].isExclusive && { jobs: 1 }),
   };
   const { queue, shard } = options;
   const { file, plan, catalogue, journal } = campaign;

@@ -1,7 +1,8 @@
 /** Implements `faultline run`. */
 import { relative } from 'node:path';
 import { has, shardName, type Shard } from '../../explore/shard.ts';
-import { isSimulator } from '../../hosts/registry.ts';
+import type { Plan } from '../../plan/index.ts';
+import { hosts, isSimulator } from '../../hosts/registry.ts';
 import { needsOf, availableAt } from '../../judge/needs.ts';
 import type { LogSource } from '../../runner/events.ts';
 import { runPlan } from '../../runner/run.ts';
@@ -81,11 +82,12 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
     write(
       `shard ${shardName(shard)}: ${turns.length === 0 ? 'none' : turns.length} of ${plural(all.length, 'run')}`,
     );
-  const isAlone = Math.min(options.jobs, turns.length) === 1;
+  const jobs = jobsFor(turns, options.jobs);
+  const isAlone = Math.min(jobs, turns.length) === 1;
   const { signal } = interrupt;
   const isQuiet = options.quiet ?? (turns.length > 1 && isAlone && !options.verbose && isCi(process.env));
   const outcomes = await inLanes(turns, {
-    jobs: options.jobs,
+    jobs,
     refusal: (turn) => {
       if (signal.aborted) return 'not run: interrupted';
       const fits = fitsBudget(turn, Date.now() - started.getTime(), options.budget);
@@ -220,4 +222,15 @@ async function inspected(folder: string, say: (line: string) => void): Promise<v
     const reason = error instanceof Error ? error.message : String(error);
     complain(`the inspector can't show it: ${reason}`);
   }
+}
+
+/** Runs on the same running servers or machines would disturb each other with their faults. */
+function jobsFor(turns: readonly { readonly plan: Plan }[], asked: number): number {
+  const sharing = turns.filter(({ plan }) => hosts[plan.host].isExclusive);
+  const hasFaults = sharing.some(({ plan }) => plan.nemesis.length > 0 || plan.schedule !== undefined);
+  if (asked === 1 || sharing.length < 2 || !hasFaults) return asked;
+  stderr.line(
+    '--jobs: plans with `system.at` or `system.machines` inject faults into shared nodes, so one runs at a time',
+  );
+  return 1;
 }

@@ -153,3 +153,43 @@ test('a fault is undone after SIGKILL of the harness', async () => {
   await vi.waitUntil(() => state() === 'T', WAIT).finally(() => running.kill('SIGKILL'));
   await expect.poll(state, WAIT).toMatch(/[SR]/);
 });
+
+/** A client program behind a wrapper. It answers `init` and one operation, and then blocks. */
+function stuckClient(site: Site) {
+  const mark = join(site.folder, 'stuck');
+  const answer = `read -r _; echo '{"id":1,"type":"ok"}'; read -r _; echo '{"id":2,"type":"ok","value":'$$'}'`;
+  const program = ['sh', '-c', `${answer}; : > "$0"; sh -c 'sleep 600; :' "$0"; :`, mark];
+  onTestFinished(() => withArgument(mark).forEach((pid) => process.kill(pid, 'SIGKILL')));
+  return { mark, system: { at: { n1: '127.0.0.1:1' }, client: { program, operations: ['generate'] } } };
+}
+
+test.for(['ends', 'is killed'])(
+  'no process of a client program remains when Faultline %s',
+  { tags: ['deep'] },
+  async (how) => {
+    const site = new Site();
+    const { mark, system } = stuckClient(site);
+    const workload = { name: 'unique-ids', clients: 1, opTimeout: '1s' };
+    const run = site.run(system, { workload, time: how === 'ends' ? '1s' : '10m', settle: '1s' });
+    await expect.poll(() => withArgument(`sleep 600; :\0${mark}`)).not.toEqual([]);
+    if (how !== 'ends') run.kill('SIGKILL');
+    await run;
+    await expect.poll(() => withArgument(mark)).toEqual([]);
+  },
+);
+
+test('explore runs one seed at a time on running servers', { tags: ['deep'] }, async () => {
+  const { site, system } = await store();
+  await site.run(system);
+  const { all } = await site.faultline([
+    'explore',
+    'plan.yaml',
+    '--jobs',
+    '2',
+    '--seeds',
+    '1',
+    '--out',
+    'out',
+  ]);
+  expect(all).toContain('1 at a time');
+});

@@ -6,6 +6,7 @@ export const attached: HostDefinition = {
   faults: ['partition', 'pause', 'crash', 'do', 'quiet', 'stall'],
   // The plan's command decides how a link breaks, so only the default mode is accepted.
   cutModes: ['stall'],
+  isExclusive: true,
   isVirtual: false,
   isDeterministic: false,
   diagnose: async () => ({ state: 'ok', found: 'a system that is already running needs only `system.at`' }),

@@ -17,6 +17,7 @@ import { SetupError } from '../prepare.ts';
 import { runCommand } from '../sandbox/run-command.ts';
 import { accessOf } from './access.ts';
 import { CommandFaults } from './command-faults.ts';
+import { mapTexts } from './result-secrets.ts';
 import { redactorOf } from './secrets.ts';
 import type { AttachSettings, COMMAND_FAULTS } from './settings.ts';
 
@@ -55,6 +56,7 @@ class AttachedHost implements Host {
   readonly #addresses = new Map<NodeId, readonly string[]>();
   /** The output of a running system is not visible, so no mark is ever reached. */
   readonly #marks = new MarkWaiters();
+  #isAttached = false;
 
   constructor(options: AttachOptions) {
     this.nodes = options.nodes;
@@ -77,9 +79,11 @@ class AttachedHost implements Host {
           found.map(({ address }) => address),
         );
       }
+      this.#isAttached = true;
       onAttached?.(this.#prefix);
       await system.program.prepare?.({ ...this.#env(0), nodes: topology.clientNodes }, this.#runOn, options);
     } catch (error) {
+      await this.#cleanUp();
       throw new SetupError(this.#redact(errorText(error)));
     }
   }
@@ -129,14 +133,16 @@ class AttachedHost implements Host {
   }
 
   async status(node: NodeId, timeout = 500): Promise<ProgramStatus | undefined> {
-    const status = this.#options.system.program.status?.(this.#env(0), node, this.#runOn);
-    return (
-      status &&
-      within(
+    const { roles } = this.#options.system;
+    const asked = this.#options.system.program.status?.(this.#env(0), node, this.#runOn);
+    const status =
+      asked &&
+      (await within(
         timeout,
-        status.catch(() => undefined),
-      )
-    );
+        asked.catch(() => undefined),
+      ));
+    // A described status may pass the server's own text on as its role.
+    return status && (roles.includes(status.role) ? status : { ...status, role: this.#redact(status.role) });
   }
 
   async act(node: NodeId, name: string): Promise<Json> {
@@ -145,7 +151,7 @@ class AttachedHost implements Host {
     const answer = await action.run(this.#env(0), node, this.#runOn).catch((error: unknown) => {
       throw new Error(this.#redact(errorText(error)));
     });
-    return typeof answer === 'string' ? this.#redact(answer) : answer;
+    return mapTexts(answer, this.#redact);
   }
 
   shape(): Promise<never> {
@@ -160,9 +166,17 @@ class AttachedHost implements Host {
     return this.#marks.next(mark, signal);
   }
 
-  stop(): Promise<void> {
+  async stop(): Promise<void> {
     this.#marks.close();
-    return this.#faults.close();
+    // Undo the faults first, because a paused server cannot clean up.
+    await this.#faults.close().finally(() => this.#cleanUp());
+  }
+
+  async #cleanUp(): Promise<void> {
+    const { system, options, onNotice } = this.#options;
+    if (!this.#isAttached) return;
+    const left = (await system.program.cleanUp?.(this.#env(0), options)) ?? [];
+    for (const text of left) onNotice?.(this.#redact(text));
   }
 
   /** Returns why the node does not answer, or undefined if it does. */
@@ -234,7 +248,7 @@ class AttachedHost implements Host {
 
   /** Commands run on this machine, in the plan's folder. */
   readonly #runOn: RunOn = (_node, { argv, env = {} }) =>
-    runCommand(argv, { cwd: this.#options.settings.folder, env, timeout: COMMAND_TIMEOUT });
+    runCommand(argv, { cwd: this.#options.settings.folder, env, timeout: COMMAND_TIMEOUT, isTethered: true });
 
   #env(seed: number): ProgramEnv {
     const draw = uniform(seed);

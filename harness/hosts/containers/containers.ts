@@ -9,8 +9,10 @@ import type { Job } from '../../../systems/program.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import { locate } from '../executables.ts';
 import { CLIENTS_ADDRESS } from '../netns/addresses.ts';
+import { killGroup } from '../os/tether.ts';
 import { SetupError } from '../prepare.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
+import type { BindCopy } from './bind-copies.ts';
 import type { Bind, ContainerFilesOptions } from './container-files.ts';
 import { NodeContainer, type NodeContainerOptions } from './node-container.ts';
 import { OutputPipe } from './output-pipe.ts';
@@ -41,6 +43,7 @@ export interface ContainersOptions {
   readonly runFolder: string;
   /** The plan's folder, whose files the plan's commands may name. */
   readonly planFolder: string | undefined;
+  readonly onCopy: (copy: BindCopy) => void;
 }
 
 export class Containers {
@@ -55,7 +58,7 @@ export class Containers {
 
   /** Rejects with `SetupError`. */
   async create(): Promise<void> {
-    const { support, nodes, jobs, addressOf, runFolder } = this.#options;
+    const { support, nodes, jobs, addressOf, runFolder, onCopy } = this.#options;
     locate([{ name: 'perl', package: 'perl-base' }], sandboxEnvironment()['PATH'] ?? '');
     // The folders that are created for a container must be accessible to all its users.
     process.umask(0o022);
@@ -74,7 +77,7 @@ export class Containers {
     }));
     const users = [...nodes, ...jobUsers];
     const results = [dirname(runFolder), dirname(dirname(runFolder))];
-    const storage = await createStorage(users, { shared: support.folder, results });
+    const storage = await createStorage(users, { shared: support.folder, results, onCopy });
     this.shared = storage.shared;
     for (const user of users) {
       const container = new NodeContainer({
@@ -114,6 +117,7 @@ export class Containers {
     });
     closeSync(pipe.writer);
     const [code, signal] = (await once(child, 'exit')) as [number | null, string | null];
+    // End the processes that the job has left in the background, as the end of its container would.
     killGroup(child.pid!);
     pipe.close();
     if (code === 0) return;
@@ -143,13 +147,4 @@ function isFree(path: string, { root, mounts }: Container): boolean {
     ({ type, target }) => isBelow(target, path) || (type !== 'tmpfs' && isBelow(path, target)),
   );
   return !overlaps && !existsSync(resolveBelow(root, path));
-}
-
-/** Ends the processes that a job has left in the background, as the end of its container would. */
-function killGroup(pid: number): void {
-  try {
-    process.kill(-pid, 'SIGKILL');
-  } catch {
-    // The process group is already empty.
-  }
 }

@@ -2,6 +2,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
   symlinkSync,
@@ -12,6 +13,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { Mount } from '../../../systems/container.ts';
 import { accountOf } from './account.ts';
+import { removeOriginals } from './bind-copies.ts';
 import { resolveBelow } from './paths.ts';
 import { createStorage, type StorageUser } from './storage.ts';
 
@@ -130,4 +132,17 @@ test('nodes see what a job writes into an enclosing bind mount', async () => {
   expect((await sourcesOf(users)).sources).toEqual(
     ['', '/a', '/b'].map((part) => `shared/volumes/certs${part}`),
   );
+});
+
+test('a copy of a bind mount keeps only what the run wrote, and no file that is named like a secret', () => {
+  const unchanged = ['.env', 'config/settings.yaml', 'certs/server'];
+  for (const path of [...unchanged, 'prod.env', 'key.pem', 'data/log']) write(`project/${path}`, 'before');
+  for (const path of unchanged) write(`copy/${path}`, 'before');
+  for (const path of ['prod.env', 'key.pem', 'data/log', 'data/new']) write(`copy/${path}`, 'after!');
+  write('project/linked/file', 'before');
+  symlinkSync(join(folder, 'project/linked'), join(folder, 'copy/linked'));
+  removeOriginals({ source: join(folder, 'project'), copy: join(folder, 'copy') });
+  expect(readdirSync(join(folder, 'copy')).sort()).toEqual(['data', 'linked']);
+  expect(readdirSync(join(folder, 'copy/data')).sort()).toEqual(['log', 'new']);
+  expect(readFileSync(join(folder, 'project/linked/file'), 'utf8')).toBe('before');
 });

@@ -6,6 +6,7 @@ import { existsSync, mkdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import type { BindMount, Container, Mount, VolumeMount } from '../../../systems/container.ts';
 import { runCommand } from '../sandbox/run-command.ts';
+import type { BindCopy } from './bind-copies.ts';
 import { isBelow, resolveBelow } from './paths.ts';
 
 /** The largest bind mount that is copied, in KiB. */
@@ -24,6 +25,8 @@ export interface StorageOptions {
   readonly shared: string;
   /** Folders that are omitted from copies, because they hold the results of runs. */
   readonly results: readonly string[];
+  /** Called before a bind mount is copied into a node's data folder. */
+  readonly onCopy?: (copy: BindCopy) => void;
 }
 
 type Stored = Mount & (VolumeMount | BindMount);
@@ -64,6 +67,8 @@ export async function createStorage(
     if (mount.type === 'volume' || isWritten || !existsSync(key)) {
       const name = mount.type === 'bind' ? basename(key) : (mount.name ?? basename(mount.target));
       path = freePath(join(nodes.length === 1 ? nodes[0]! : options.shared, 'volumes'), name);
+      if (mount.type === 'bind' && nodes.length === 1 && existsSync(key))
+        options.onCopy?.({ source: realpathSync(key), copy: path });
       if (mount.type === 'bind') await copyBind(key, path, options.results);
       else await fillVolume(path, group.find((use) => hasImageFiles(use)) ?? { user, mount });
       if (nodes.length > 1 && isWritten && statSync(path).isDirectory())

@@ -288,7 +288,7 @@ class ProgramHost implements Host {
   async stop(): Promise<void> {
     this.#ended.abort();
     await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()));
-    await this.#backend.down();
+    await this.#backend.down().finally(() => this.#containers.removeUserFiles());
   }
 
   readonly #runOn: RunOn = (node, command) => this.#node(node).run(command);

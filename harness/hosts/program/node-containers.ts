@@ -1,7 +1,10 @@
 /** Gives the nodes of a program that run from images their containers, and reports what a power loss cannot reach. */
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
+import { errorText } from '../../../nemesis/holds.ts';
 import type { ProgramSystem } from '../../../systems/program.ts';
 import type { HostOptions } from '../host.ts';
+import { removeOriginals, type BindCopy } from '../containers/bind-copies.ts';
+import { isBelow } from '../containers/paths.ts';
 import { Containers, type ContainerNode } from '../containers/containers.ts';
 import type { Backend } from './backend.ts';
 import type { DiskPlan } from './disk/disk-plan.ts';
@@ -21,6 +24,8 @@ export class NodeContainers {
   readonly #options: NodeContainersOptions;
   /** The kinds of node that a power loss has hit. */
   readonly #examined = new Set<string | undefined>();
+  /** The copies of bind mounts in the run folder. */
+  readonly #copies: BindCopy[] = [];
   #containers: Containers | undefined;
 
   constructor(options: NodeContainersOptions) {
@@ -58,12 +63,28 @@ export class NodeContainers {
       addressOf: (node) => backend.addresses(node).address,
       runFolder: dirname(resolve(directory)),
       planFolder,
+      onCopy: ({ source, copy }) => {
+        // The disk that may be mounted over the data folder is gone when the run ends.
+        const { id, about } = nodes.find((node) => isBelow(copy, node.about.data))!;
+        this.#copies.push({ source, copy: resolve(directory, id, 'data', relative(about.data, copy)) });
+      },
     });
     await containers.create();
     this.#containers = containers;
     for (const node of nodes) node.container = containers.of(node.id);
     if (disks.areMounted && containers.shared.length > 0)
       onNotice?.(`disk faults do not reach ${containers.shared.join(', ')}, which several nodes share`);
+  }
+
+  /** Call after all nodes and disks have stopped. */
+  removeUserFiles(): void {
+    for (const copy of this.#copies.splice(0)) {
+      try {
+        removeOriginals(copy);
+      } catch (error) {
+        this.#options.onNotice?.(`${copy.copy} may still hold files of ${copy.source}: ${errorText(error)}`);
+      }
+    }
   }
 
   readonly runJob = (name: string): Promise<void> => this.#containers!.runJob(name);

@@ -2,6 +2,7 @@ import { execa } from 'execa';
 import { describeFailure } from '../../words/failure-cause.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { elided } from '../../words/text.ts';
+import { killGroup, tether } from '../os/tether.ts';
 import { sandboxEnvironment } from './enter.ts';
 
 export interface CommandOptions {
@@ -10,6 +11,11 @@ export interface CommandOptions {
   readonly input?: string;
   /** The timeout in ms. */
   readonly timeout?: number;
+  /**
+   * Kills the command with all its processes at the timeout, or if this process ends first. What a command that has
+   * completed leaves in the background continues.
+   */
+  readonly isTethered?: boolean;
   /** The command as an error shows it, without wrappers such as `nsenter`. Defaults to `argv`. */
   readonly shownAs?: readonly string[];
 }
@@ -17,8 +23,9 @@ export interface CommandOptions {
 /** Runs a command and returns its stdout. Rejects with the command and the likely cause if it fails. */
 export async function runCommand(argv: readonly string[], options: CommandOptions = {}): Promise<string> {
   const [file = '', ...args] = argv;
-  const { env, input, cwd, timeout, shownAs = argv } = options;
-  const { failed, stdout, stderr, exitCode, signal, timedOut, code } = await execa(file, args, {
+  const { env, input, cwd, timeout, isTethered = false, shownAs = argv } = options;
+  const command = execa(file, args, {
+    detached: isTethered,
     reject: false,
     env: { ...sandboxEnvironment(), ...env },
     extendEnv: false,
@@ -26,6 +33,14 @@ export async function runCommand(argv: readonly string[], options: CommandOption
     ...(timeout !== undefined && { timeout, killSignal: 'SIGKILL' as const }),
     ...(input === undefined ? { stdin: 'ignore' as const } : { input }),
   });
+  if (isTethered && command.pid !== undefined) {
+    const [leader, untether] = [command.pid, tether(command.pid)];
+    command.once('exit', () => {
+      if (command.killed) killGroup(leader);
+      untether();
+    });
+  }
+  const { failed, stdout, stderr, exitCode, signal, timedOut, code } = await command;
   if (!failed) return stdout;
   const how = timedOut
     ? `timed out after ${(timeout ?? 0) / 1000} s`
@@ -34,6 +49,6 @@ export async function runCommand(argv: readonly string[], options: CommandOption
       : signal === undefined
         ? `exited with code ${exitCode}`
         : `was killed by ${signal}`;
-  const command = elided(shownAs.map(shellWord).join(' '));
-  throw new Error(describeFailure(`\`${command}\` ${how}`, `${stdout}\n${stderr}`.split('\n')));
+  const shown = elided(shownAs.map(shellWord).join(' '));
+  throw new Error(describeFailure(`\`${shown}\` ${how}`, `${stdout}\n${stderr}`.split('\n')));
 }

@@ -5,6 +5,7 @@ import { MAX_MACHINES } from './settings.ts';
 export const ssh: HostDefinition = {
   runs: 'programs',
   needsMachines: true,
+  isExclusive: true,
   maxNodes: MAX_MACHINES,
   faults: ['partition', 'pause', 'crash', 'shutdown', 'delay', 'do', 'quiet', 'stall'],
   cutModes: ['stall', 'reset'],

@@ -8,6 +8,8 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import type { Completion, Json } from '../../../systems/contract.ts';
 import { shortLine } from '../../../systems/programs/kit/outcome.ts';
+import { killGroup, tether } from '../../hosts/os/tether.ts';
+import { isInSandbox } from '../../hosts/sandbox/enter.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import { memberAt, parsedJson } from '../json-path.ts';
 import { isBlockedOnStdin } from './blocked-on-stdin.ts';
@@ -31,6 +33,8 @@ interface Waiting {
 export class LineProgram {
   readonly #child: ChildProcessWithoutNullStreams;
   readonly #onProtocolError: (problem: string) => void;
+  /** Whether the program leads a process group, which also holds what a wrapper such as `sh -c` has started. */
+  readonly #hasGroup: boolean;
   readonly #waiting = new Map<number, Waiting>();
   #lastId = 0;
   #ending: string | undefined;
@@ -43,7 +47,17 @@ export class LineProgram {
   constructor(command: readonly string[], cwd: string, onProtocolError: (problem: string) => void) {
     const [program = '', ...args] = command;
     this.#onProtocolError = onProtocolError;
-    this.#child = spawn(program, args, { cwd });
+    // In a sandbox, the PID namespace ends all processes with the run.
+    this.#hasGroup = process.platform !== 'linux' || !isInSandbox();
+    this.#child = spawn(program, args, { cwd, detached: this.#hasGroup });
+    const { pid } = this.#child;
+    if (this.#hasGroup && pid !== undefined) {
+      const untether = tether(pid);
+      this.#child.once('close', () => {
+        killGroup(pid);
+        untether();
+      });
+    }
     this.#child.stdin.on('error', () => undefined); // ignore: a `close` event follows
     this.#child.stdout
       .setEncoding('utf8')
@@ -91,7 +105,9 @@ export class LineProgram {
   }
 
   close(): void {
-    this.#child.kill('SIGKILL');
+    const { pid } = this.#child;
+    if (this.#hasGroup && pid !== undefined && !this.hasEnded) killGroup(pid);
+    else this.#child.kill('SIGKILL');
     // Close the pipes explicitly, because the program's own children may still hold them open.
     this.#child.stdout.destroy();
     this.#child.stderr.destroy();

@@ -7,6 +7,7 @@ import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
+import { deleteLibrary } from '../redis/clean-up.ts';
 import { RedisAdapter, REDIS_PORT } from '../redis/client.ts';
 import { OPERATIONS } from '../redis/commands.ts';
 import { REDIS_CLI, REDIS_SERVER } from '../redis/executables.ts';
@@ -39,7 +40,11 @@ export const system: ProgramSystem = {
   operations: OPERATIONS,
   objects: STORE_OBJECTS,
   bugs: {},
-  attach: { ports: [REDIS_PORT], options: ['commands', 'sets', 'wait'] },
+  attach: {
+    ports: [REDIS_PORT],
+    options: ['commands', 'sets', 'wait'],
+    hooks: { status: statusOf, cleanUp: deleteLibrary },
+  },
   options: {
     nodeTimeout: {
       about: 'time after which an unreachable master is replaced by its replica',

@@ -7,6 +7,7 @@ import type { NodeId, OptionValues } from '../../contract.ts';
 import type { Command, ProgramEnv, ProgramNode, ProgramSystem } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
+import { deleteLibrary } from '../redis/clean-up.ts';
 import { RedisAdapter, REDIS_PORT } from '../redis/client.ts';
 import { OPERATIONS } from '../redis/commands.ts';
 import { REDIS_SERVER } from '../redis/executables.ts';
@@ -36,7 +37,7 @@ export const system: ProgramSystem = {
   attach: {
     ports: [REDIS_PORT],
     options: ['commands', 'sets', 'wait', 'group'],
-    hooks: { status: statusOf, prepare: checkSentinels },
+    hooks: { status: statusOf, prepare: checkSentinels, cleanUp: deleteLibrary },
   },
   options: {
     group: {

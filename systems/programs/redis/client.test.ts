@@ -119,3 +119,15 @@ test.each([
   const words = received.map((text) => text.split('\r\n').filter((line) => /^[^*$]/.test(line)));
   expect(words.map((one) => (one[0] === 'eval' ? 'eval' : one.join(' ')))).toEqual(sent);
 });
+
+test("on a running server, the function library has the run's prefix and is deleted at the end", async () => {
+  const { port, received } = await mockServer((text, socket) =>
+    socket.write('+OK\r\n'.repeat(text.match(/^\*/gm)!.length)),
+  );
+  const env = { ...envOf(port), prefix: 'faultline_ab_' };
+  const options = { commands: 'function' };
+  await invoked(clientFor(system, env, options), { f: 'put', key: 'k1', value: '1' });
+  expect(received.join('')).toMatch(/name=faultline_ab_call\n.*register_function\('faultline_ab_call'/);
+  expect(await system.attach!.hooks!.cleanUp!(env, options)).toEqual([]);
+  expect(received.at(-1)).toMatch(/delete\r\n\$\d+\r\nfaultline_ab_call\r\n/);
+});

@@ -102,7 +102,7 @@ export class RedisAdapter implements Adapter {
       invocation.object === 'lease'
         ? leaseCommand(invocation)
         : commandFor(storeOperation(invocation, this.#name), this.#env.prefix, this.#setType);
-    return { key, outcome, batch: FORMS[form]!(words, draw) };
+    return { key, outcome, batch: FORMS[form]!(words, draw, this.#env.prefix) };
   }
 
   /** A write that is not confirmed has taken effect but may be lost, so its outcome is unknown. */

@@ -6,7 +6,8 @@ import { CAS } from './commands.ts';
 import { CONFLICT } from './errors.ts';
 import { synonymsOf } from './synonyms.ts';
 
-type Form = (words: Words, draw: (count: number) => number) => Batch;
+/** `prefix` is that of a run on a running server. */
+type Form = (words: Words, draw: (count: number) => number, prefix?: string) => Batch;
 
 const CALL = 'return redis.call(ARGV[1], KEYS[1], unpack(ARGV, 2))';
 /**
@@ -30,8 +31,14 @@ function scripted([command, key, ...rest]: Words, wrap = (source: string): strin
   );
 }
 
-const LIBRARY = `#!lua name=faultline
-redis.register_function('call', function(KEYS, ARGV) ${CALL} end)`;
+/** The name of the library and of its function. All users of a server share these names. */
+export function libraryName(prefix = 'faultline_'): string {
+  return `${prefix}call`;
+}
+
+function library(name: string): string {
+  return `#!lua name=${name}\nredis.register_function('${name}', function(KEYS, ARGV) ${CALL} end)`;
+}
 
 /** Sends `load` before `call`, because a restart or a failover may have discarded what an earlier request loaded. */
 function loading(load: Words, call: Words): Batch {
@@ -96,10 +103,14 @@ export const FORMS: { readonly [name: string]: Form } = {
     const hash = createHash('sha1').update(String(source)).digest('hex');
     return loading(['script', 'load', source!], ['evalsha', hash, ...rest]);
   },
-  function: ([command, key, ...rest]) =>
-    command === 'eval'
-      ? single([command, key!, ...rest])
-      : loading(['function', 'load', 'replace', LIBRARY], ['fcall', 'call', 1, key!, command!, ...rest]),
+  function([command, key, ...rest], _, prefix) {
+    if (command === 'eval') return single([command, key!, ...rest]);
+    const name = libraryName(prefix);
+    return loading(
+      ['function', 'load', 'replace', library(name)],
+      ['fcall', name, 1, key!, command!, ...rest],
+    );
+  },
   watch: (words) => (words[1] === CAS ? watched(words[3]!, words[4]!, words[5]!) : single(words)),
   'slow-script': (words, draw) =>
     draw(SLOW_SHARE) === 0 ? scripted(words, SLOW_SCRIPTS[draw(SLOW_SCRIPTS.length)]) : single(words),

@@ -2,6 +2,7 @@
 import type { ProgramEnv, ProgramSystem } from '../../program.ts';
 import { clientOf } from '../kit/client.ts';
 import { STORE_OBJECTS } from '../kit/store.ts';
+import { deleteLibrary } from './clean-up.ts';
 import { RedisAdapter, REDIS_PORT } from './client.ts';
 import { OPERATIONS } from './commands.ts';
 import { REDIS_SERVER } from './executables.ts';
@@ -20,7 +21,11 @@ export const system: ProgramSystem = {
   operations: OPERATIONS,
   objects: STORE_OBJECTS,
   bugs: {},
-  attach: { ports: [REDIS_PORT], options: ['commands', 'sets', 'waitaof'] },
+  attach: {
+    ports: [REDIS_PORT],
+    options: ['commands', 'sets', 'waitaof'],
+    hooks: { status: statusOf, cleanUp: deleteLibrary },
+  },
   options: {
     appendfsync: {
       about: 'when its log is synced; only `always` keeps all acknowledged writes when the power fails',

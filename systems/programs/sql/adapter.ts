@@ -43,7 +43,7 @@ export class SqlAdapter implements Adapter {
   }
 
   async invoke(invocation: Invocation, attempt: Attempt): Promise<Outcome> {
-    const { dialect, settings } = this.#database;
+    const { dialect, settings, prepared } = this.#database;
     const target = this.#targetOf(invocation, attempt);
     const session = await this.#sessions.use(target, attempt);
     attempt.node = session.node;
@@ -55,7 +55,8 @@ export class SqlAdapter implements Adapter {
     );
     let isUnreplicated = false;
     const query: Query = async (text, purpose, values) => {
-      const result = await send(text, purpose, values);
+      const answer = send(text, purpose, values);
+      const result = await (text.includes(prepared.prefix) ? prepared.awaiting(session, answer) : answer);
       isUnreplicated ||= attempt.wasSent && result.isUnreplicated === true;
       return result;
     };

@@ -49,6 +49,7 @@ function start(
       onClose: () => undefined,
       cancel: '',
       isWaiting: '',
+      isPresent: 'is present',
     }),
   };
   const env = envOf(0);
@@ -148,6 +149,7 @@ test('a final read goes to the primary, because a standby may lag', async () => 
       onClose: () => undefined,
       cancel: String(port),
       isWaiting: '',
+      isPresent: 'is present',
     }),
     isStandby: async ({ cancel: port }) => port === '2',
   };
@@ -169,4 +171,43 @@ test('only a final read waits until its node has caught up', async () => {
   const before = sent.length;
   await invoked(client, { ...read, final: true });
   expect(sent[before]).toBe('catch up');
+});
+
+/** A server whose PREPARE completes only after the client has lost its connection and `isPresent` has been asked. */
+function slowPrepare(canRollBack: boolean) {
+  const prepared = new Set(['of_another_user']);
+  let isPreparing = true;
+  const started = start({ statements: 'two-phase' }, (text) => {
+    if (text.startsWith('prepare transaction')) return new Error('connection closed');
+    if (text.startsWith('rollback prepared')) {
+      if (!canRollBack) return new Error('connection closed');
+      prepared.delete(text.split("'")[1]!);
+    }
+    if (text === 'is present') {
+      if (!isPreparing) prepared.add('faultline_1');
+      const count = Number(isPreparing);
+      isPreparing = false;
+      return { count };
+    }
+    return text.includes('pg_prepared_xacts')
+      ? { rows: [...prepared].map((gid) => ({ gid })), count: 0 }
+      : undefined;
+  });
+  return { ...started, prepared };
+}
+
+test('the end of a run waits for a late PREPARE, and rolls back only its own transactions', async () => {
+  const { client, database, env, prepared, sent } = slowPrepare(true);
+  expect((await invoked(client, APPEND)).type).toBe('info');
+  expect(await database.cleanUp(env)).toEqual([]);
+  expect(sent).toContain("rollback prepared 'faultline_1'");
+  expect([...prepared]).toEqual(['of_another_user']);
+});
+
+test('the end of a run says how to roll back the prepared transactions that may remain', async () => {
+  const { client, database, env } = slowPrepare(false);
+  await invoked(client, APPEND);
+  expect(await database.cleanUp(env)).toEqual([
+    expect.stringMatching(/may remain on n1.*faultline_.*rollback prepared/),
+  ]);
 });

@@ -74,10 +74,16 @@ export class Database {
       await this.once(env, node, [`create schema ${env.prefix}`]);
       this.prepared.prefix = env.prefix;
     }
-    const setUp = new SetUp(this.dialect, this.settings, this.catalogue, async (work) => {
-      const connection = await this.connect(env, node);
-      return limited(connection, SLOW_TIMEOUT, work(connection)).finally(() => connection.close());
-    });
+    const setUp = new SetUp(
+      this.dialect,
+      this.settings,
+      this.catalogue,
+      this.prepared.prefix,
+      async (work) => {
+        const connection = await this.connect(env, node);
+        return limited(connection, SLOW_TIMEOUT, work(connection)).finally(() => connection.close());
+      },
+    );
     const { forms, schema, unsupported } = await setUp.run();
     this.catalogue = { ...this.catalogue, forms };
     this.schema = schema;
@@ -96,6 +102,14 @@ export class Database {
       if (this.dialect.codeOf(error) !== 'ER_BAD_DB_ERROR') throw error;
       await server.once(env, node, [`create database \`${login.database.replaceAll('`', '``')}\``]);
     }
+  }
+
+  /** Rolls back the run's prepared transactions. Returns a message for each node on which some may remain. */
+  async cleanUp(env: ProgramEnv): Promise<readonly string[]> {
+    const messages = await Promise.all(
+      env.nodes.map((node) => this.prepared.rollBackAll(node, () => this.connect(env, node))),
+    );
+    return messages.filter((message) => message !== undefined);
   }
 
   /** Returns the statements for a new connection, with one of the selected settings. */

@@ -16,6 +16,8 @@ export interface Connection {
   readonly cancel: string;
   /** An SQL query that returns a row if this connection is waiting for a lock. Send the query on another connection. */
   readonly isWaiting: string;
+  /** An SQL query that returns a row while the server still has this connection's session. */
+  readonly isPresent: string;
 }
 
 export interface Login {

@@ -34,6 +34,8 @@ export class SetUp {
   readonly #dialect: Dialect;
   readonly #settings: Settings;
   readonly #catalogue: Catalogue;
+  /** The prefix of the names of prepared transactions. */
+  readonly #prefix: string;
   readonly #withConnection: <T>(work: (connection: Connection) => Promise<T>) => Promise<T>;
   readonly #schema = new Set<string>();
   readonly #unsupported = new Set<string>();
@@ -43,11 +45,13 @@ export class SetUp {
     dialect: Dialect,
     settings: Settings,
     catalogue: Catalogue,
+    prefix: string,
     withConnection: <T>(work: (connection: Connection) => Promise<T>) => Promise<T>,
   ) {
     this.#dialect = dialect;
     this.#settings = settings;
     this.#catalogue = catalogue;
+    this.#prefix = prefix;
     this.#withConnection = withConnection;
   }
 
@@ -104,7 +108,11 @@ export class SetUp {
   }
 
   async #try(connection: Connection, group: Group, form: Form): Promise<void> {
-    const values = { ...TRIAL, isolation: this.#settings.isolation, txn: `trial_${++this.#trials}` };
+    const values = {
+      ...TRIAL,
+      isolation: this.#settings.isolation,
+      txn: `${this.#prefix}trial_${++this.#trials}`,
+    };
     await this.#create(connection, form.schema ?? []);
     const own = form.send.map(textOf);
     const texts =

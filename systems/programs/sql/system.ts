@@ -68,6 +68,7 @@ export function withSqlClient(
         current = new Database(dialect, settingsOf(options));
         await current.setUp(env);
       },
+      cleanUp: async (env) => (await current?.cleanUp(env)) ?? [],
       actions: {
         ...Object.fromEntries(maintenance.map(({ name, send }) => [name, actionOf(send.map(textOf))])),
         maintain: {

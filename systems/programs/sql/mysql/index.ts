@@ -111,6 +111,7 @@ async function connect(
     close: () => void socket?.destroy(new Error('connection closed')),
     onClose: (listener) => connection.on('error', listener),
     isWaiting: `select 1 from information_schema.innodb_trx where trx_state = 'LOCK WAIT' and trx_mysql_thread_id = ${connection.threadId}`,
+    isPresent: `select 1 from information_schema.processlist where id = ${connection.threadId}`,
     cancel: `kill query ${connection.threadId}`,
   };
 }

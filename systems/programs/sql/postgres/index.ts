@@ -124,6 +124,7 @@ async function connect(
     close: () => client.connection.stream.destroy(),
     onClose: (listener) => client.on('end', listener),
     isWaiting: `select 1 from pg_locks where not granted and pid = ${client.processID}`,
+    isPresent: `select 1 from pg_stat_activity where pid = ${client.processID}`,
     cancel: `select pg_cancel_backend(${client.processID})`,
   };
 }

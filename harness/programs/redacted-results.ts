@@ -1,0 +1,24 @@
+/** Hides the plan's secrets in the results and errors that clients record in the history. */
+import type { Client } from '../../systems/contract.ts';
+import type { ProgramSystem } from '../../systems/program.ts';
+import { ResultRedactor } from '../hosts/attached/result-secrets.ts';
+import { redactorOf } from '../hosts/attached/secrets.ts';
+import type { Extension } from './extended.ts';
+
+export function withRedactedResults(system: ProgramSystem, fields: Extension): ProgramSystem {
+  const redactor = new ResultRedactor(redactorOf(fields));
+  return {
+    ...system,
+    createClient(env, config): Client {
+      const client = system.createClient(env, config);
+      return {
+        invoke(invocation, timeout, done) {
+          redactor.sending(invocation);
+          client.invoke(invocation, timeout, (completion) => done(redactor.hideIn(completion)));
+        },
+        ...(client.waited && { waited: () => client.waited!() }),
+        close: () => client.close(),
+      };
+    },
+  };
+}
