@@ -1,5 +1,5 @@
 /**
- * `npm run track-record`: installs the releases of `rows.ts` with micromamba, searches each for its published bug, runs the
+ * `npm run track-record`: installs the releases of `rows.ts` from conda-forge or Debian, searches each for its published bug, runs the
  * same search on the control, and prints the rows of docs/track-record.md. Exits with 1 if at least half of a row's
  * searches miss the bug, or if the control shows the bug.
  */
@@ -8,6 +8,7 @@ import { execa } from 'execa';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
+import { unpackFromDebian } from './debian.ts';
 import { isSwarm, ROWS, type Row } from './rows.ts';
 import { ROOT, search, type Search } from './search.ts';
 import { tableRow, withRow } from './table.ts';
@@ -33,7 +34,13 @@ const options = new Command('track-record')
 
 /** Returns the arguments that select the release. */
 async function install({ package: name, control }: Row, version: string): Promise<readonly string[]> {
-  if (name === undefined || (version === control?.release && control.isInstalled === true)) return [];
+  const own = version === control?.release ? control : undefined;
+  if (own?.debian !== undefined) {
+    const folder = resolve(options.releases, `${own.debian.package.replace(/-server$/, '')}-${version}`);
+    if (!existsSync(join(folder, 'bin'))) await unpackFromDebian(own.debian, version, folder);
+    return ['--bin', folder];
+  }
+  if (name === undefined || own?.isInstalled === true) return [];
   const prefix = resolve(options.releases, `${name}-${version}`);
   if (existsSync(join(prefix, 'bin'))) return ['--bin', prefix];
   const channel = ['--override-channels', '-c', 'conda-forge'];

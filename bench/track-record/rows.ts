@@ -16,6 +16,8 @@ export interface Row {
     readonly arguments?: readonly string[];
     /** True for the release that is installed from Debian. */
     readonly isInstalled?: boolean;
+    /** The package and suite, for a release that only another version of Debian has. */
+    readonly debian?: { readonly package: string; readonly suite: string };
   };
 }
 
@@ -53,7 +55,7 @@ const MYSQL_REPEATABLE_READ = {
 const MONGODB = { package: 'mongodb', release: '4.2.6' };
 const MONGODB_LOST_WRITES = {
   ...MONGODB,
-  title: 'MongoDB: lost writes at the default concerns',
+  title: 'MongoDB: lost writes at the default concerns (documented behaviour)',
   source: 'https://jepsen.io/analyses/mongodb-4.2.6',
   symptom: /✗.*\blost\b/,
 };
@@ -63,6 +65,8 @@ const ETCD_SWARM = {
   release: '3.4.16',
   command: 'explore etcd --for 5m --no-shrink',
 };
+const ETCD_3_5_16 = { release: '3.5.16', debian: { package: 'etcd-server', suite: 'trixie' } };
+const ETCD_3_5_30 = { release: '3.5.30', debian: { package: 'etcd-server', suite: 'sid' } };
 const etcdIssue = (number: number) => ({
   name: `etcd-${number}`,
   source: `https://github.com/etcd-io/etcd/issues/${number}`,
@@ -76,6 +80,7 @@ const ETCD_17780 = {
   ...etcdIssue(17_780),
   title: 'etcd: the revision decreases',
   symptom: /position went back: /,
+  control: ETCD_3_5_16,
 };
 
 export const ROWS: readonly Row[] = [
@@ -135,6 +140,8 @@ export const ROWS: readonly Row[] = [
     ...MONGODB_LOST_WRITES,
     name: 'mongodb-lost-writes',
     command: 'explore mongodb --for 5m --no-shrink',
+    // The manual describes this rollback, so the swarm reports it as known.
+    symptom: /(known|✗).*\blost\b/,
     control: { release: '8.3.7' },
   },
   {
@@ -168,30 +175,35 @@ export const ROWS: readonly Row[] = [
     ...etcdIssue(15_271),
     title: 'etcd: a watch goes back in time',
     symptom: /watch: event out of order/,
+    control: ETCD_3_5_16,
   },
   {
     ...ETCD_SWARM,
     ...etcdIssue(19_179),
     title: 'etcd: a watch misses a deletion',
     symptom: /missed event.*skipping the deletion/,
+    control: ETCD_3_5_30,
   },
   {
     ...ETCD_SWARM,
     ...etcdIssue(15_220),
     title: 'etcd: a progress notice overtakes events',
     symptom: /watch: progress past a gap/,
+    control: ETCD_3_5_16,
   },
   {
     ...ETCD_SWARM,
     ...etcdIssue(20_221),
     title: 'etcd: a watch from a future revision receives older events',
     symptom: /watch: event before the start/,
+    control: ETCD_3_5_30,
   },
   {
     ...ETCD_SWARM,
     ...etcdIssue(15_247),
     title: 'etcd: a stalled leader revokes live leases',
     symptom: /lease: two holders/,
+    control: ETCD_3_5_16,
   },
   {
     ...etcdIssue(11_456),

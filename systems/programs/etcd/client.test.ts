@@ -91,3 +91,22 @@ test('the form beside-history reads an old revision in the transaction of a writ
     success: [{ requestPut: { key: 'azE=' } }, { requestRange: { revision: 1 } }],
   });
 });
+
+test.each([
+  ['2', '1'],
+  [undefined, '2'],
+])(
+  'a repeated acquire whose earlier lease has the TTL %s waits in the lock service with lease %s',
+  async (TTL, lease) => {
+    let [grants, locks] = [0, 0];
+    const { port, received } = await mockServer((text, socket) => {
+      if (text.includes('/lock/lock') && ++locks === 1) socket.destroy();
+      else socket.write(response(text.includes('/lease/grant') ? { ID: String(++grants) } : { TTL }));
+    });
+    const client = clientFor(system, envOf(port), { locks: 'service' });
+    const acquire = { f: 'acquire', key: 'k1', object: 'lease', value: { holder: `h${lease}`, ttl: 2000 } };
+    expect((await invoked(client, acquire)).type).toBe('info');
+    expect((await invoked(client, acquire)).type).toBe('ok');
+    expect(bodyOf(received.at(-1)!)).toMatchObject({ lease });
+  },
+);

@@ -39,7 +39,11 @@ async function acquire(
   // Read the lock first, to avoid granting a lease for a lock that is already held.
   if (!usesService && found(await gateway.post(get(name, false), attempt, false)).length > 0) return HELD;
   const grant = { path: '/v3/lease/grant', body: { TTL: Math.ceil(Number(fieldOf(value, 'ttl')) / 1000) } };
-  const lease = fieldOf(await gateway.post(grant, attempt, false), 'ID');
+  // With authentication, the service fails to remove a waiter that gave up. A retry with a new lease would queue behind
+  // its own earlier attempt, and never succeed.
+  const earlier = usesService ? leases.get(holder) : undefined;
+  const isAlive = earlier !== undefined && (await keepAlive(earlier, gateway, attempt, false));
+  const lease = isAlive ? earlier : fieldOf(await gateway.post(grant, attempt, false), 'ID');
   leases.set(holder, lease);
   const attach = { requestPut: { key: encoded(name), value: encoded(String(holder)), lease } };
   const request = usesService
@@ -55,11 +59,19 @@ async function renewOrRevoke({ f, value }: Invocation, gateway: Gateway, attempt
   const holder = fieldOf(value, 'holder');
   const body = { ID: leases.get(holder) ?? null };
   if (body.ID === null) return NOT_HELD;
-  if (f === 'renew') {
-    const response = await gateway.post({ path: '/v3/lease/keepalive', body }, attempt, true);
-    return Number(fieldOf(response, 'TTL')) > 0 ? { kind: 'ok' } : NOT_HELD;
-  }
+  if (f === 'renew') return (await keepAlive(body.ID, gateway, attempt, true)) ? { kind: 'ok' } : NOT_HELD;
   if (f === 'release') leases.delete(holder);
   await gateway.post({ path: '/v3/kv/lease/revoke', body }, attempt, true);
   return { kind: 'ok' };
+}
+
+/** Returns false if the lease has ended. */
+async function keepAlive(
+  ID: Json,
+  gateway: Gateway,
+  attempt: Attempt,
+  canTakeEffect: boolean,
+): Promise<boolean> {
+  const response = await gateway.post({ path: '/v3/lease/keepalive', body: { ID } }, attempt, canTakeEffect);
+  return Number(fieldOf(response, 'TTL')) > 0;
 }

@@ -31,7 +31,7 @@ export async function haveLeader(env: ProgramEnv, nodes: readonly NodeId[]): Pro
 async function memberAt(env: ProgramEnv, node: NodeId): Promise<Member> {
   const response = await sendAsObserver(env, node, { path: '/v3/maintenance/status', body: {} }, TIMEOUT);
   if (response.status === 200) return fromStatus(node, JSON.parse(response.body) as Json);
-  // Releases 3.6.0 to 3.6.11 show the status only to root.
+  // Some releases, such as 3.5.30 and 3.6.0 to 3.6.11, show the status only to root.
   if (response.body.includes('permission denied')) {
     const metrics = await sendOnce(addressOf(env, node), { method: 'GET', path: '/metrics' }, TIMEOUT);
     if (metrics.status === 200) return fromMetrics(node, metrics.body);
