@@ -1,5 +1,6 @@
 /** Compiles a package's tests for the engine that can run them. */
 import { hosts } from '../hosts/registry.ts';
+import { holdsThreads } from '../seeds/hold-settings.ts';
 import type { GoEngine, EngineOptions } from './engine.ts';
 import { processUse, type GoPackage } from './go-package.ts';
 import { GoTestError } from './toolchain.ts';
@@ -11,12 +12,13 @@ export async function openEngine(
   options: EngineOptions,
   onNote: (note: string) => void,
 ): Promise<GoEngine> {
-  const use = await processUse(goPackage);
-  if (use === undefined) {
+  const isNative = holdsThreads(options.settings);
+  const use = isNative ? undefined : await processUse(goPackage);
+  if (!isNative && use === undefined) {
     if (options.settings.cpus !== undefined) onNote('--cpus has no effect on tests that run as WebAssembly');
     return wasmEngine(goPackage, options);
   }
-  const reason = `these tests start processes (${use})`;
+  const reason = isNative ? 'the threads of these tests are held' : `these tests start processes (${use})`;
   const availability = await hosts.lockstep.available?.();
   if (availability?.available === false) {
     throw new GoTestError(

@@ -7,7 +7,9 @@ import { compareRuns, type Comparison } from '../hosts/lockstep/comparison.ts';
 import type { TracerEnd } from '../hosts/lockstep/protocol.ts';
 import { milliseconds } from '../words/text.ts';
 import type { Engine, RunSettings, SeedRun } from './engine.ts';
-import { tracedRuns, type TracedOptions } from './traced-runs.ts';
+import { saveCommand } from './saved-command.ts';
+import type { HoldsDropped } from './sound-run.ts';
+import { tracedRuns, type TracedOptions, type TracedRuns } from './traced-runs.ts';
 
 export interface CommandRun extends SeedRun {
   readonly status: 'passed' | 'failed' | 'unknown';
@@ -19,27 +21,50 @@ export interface CommandRun extends SeedRun {
   readonly output?: string;
   /** The comparison with an earlier failure of this seed. */
   readonly earlier?: Comparison;
+  /** How many times a thread was held. */
+  readonly holds: number;
+  /** Set if the result is that of a run without holds. */
+  readonly holdsDropped?: HoldsDropped;
+}
+
+export interface CommandEngine extends Engine<CommandRun> {
+  readonly runs: TracedRuns;
+}
+
+/** Returns the folder for the results of a command. */
+export function commandFolder(argv: readonly string[], out: string): string {
+  const id = createHash('sha256').update(argv.join('\0')).digest('hex').slice(0, 8);
+  return join(out, 'exec', `${basename(argv[0]!)}-${id}`);
 }
 
 export function commandEngine(
   argv: readonly string[],
   settings: RunSettings,
-  { out, onOutput }: { readonly out: string } & Pick<TracedOptions, 'onOutput'>,
-): Engine<CommandRun> {
-  const name = basename(argv[0]!);
-  const id = createHash('sha256').update(argv.join('\0')).digest('hex').slice(0, 8);
-  const parent = join(out, 'exec', `${name}-${id}`);
+  { parent, onOutput }: Pick<TracedOptions, 'parent' | 'onOutput'>,
+): CommandEngine {
   const runs = tracedRuns(settings, { parent, onOutput });
   return {
-    tests: [name],
+    runs,
+    tests: [basename(argv[0]!)],
     run: ({ test, seed }, signal) =>
-      runs.run(argv, seed, signal, ({ end, virtualMs, steps, hash, folder }) => {
-        const kept = join(parent, `seed-${seed}`);
+      runs.run(argv, seed, signal, ({ end, virtualMs, steps, hash, folder, holds, dropped }) => {
+        const kept = join(parent, `seed-${seed}${settings.holdsFrom === undefined ? '' : '-listed'}`);
         const earlier = compareRuns(kept, folder);
         const outcome = outcomeOf(end, settings.timeout);
-        const run = { test, seed, ...outcome, virtualMs, steps, hash, ...(earlier && { earlier }) };
+        const run = {
+          test,
+          seed,
+          ...outcome,
+          virtualMs,
+          steps,
+          hash,
+          ...(earlier && { earlier }),
+          holds: holds?.count ?? 0,
+          ...(dropped && { holdsDropped: dropped }),
+        };
         rmSync(kept, { recursive: true, force: true });
         if (run.status === 'passed') return run;
+        saveCommand(folder, { argv, seed, settings });
         renameSync(folder, kept);
         return { ...run, output: join(kept, OUTPUT_FILE) };
       }),

@@ -27,4 +27,10 @@ export interface RunSettings {
   readonly limit: number;
   /** The number of processors that a program sees. Defaults to one that the seed picks. */
   readonly cpus?: number;
+  /** Whether threads are held between system calls. */
+  readonly holds?: boolean;
+  /** The executables, libraries and functions to which holds are limited. */
+  readonly holdsIn?: readonly string[];
+  /** A file with the holds to repeat, instead of those that the seed draws. */
+  readonly holdsFrom?: string;
 }

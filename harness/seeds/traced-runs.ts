@@ -2,16 +2,22 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { OUTPUT_FILE, runInLockstep } from '../hosts/lockstep/command.ts';
+import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
 import type { TracerSummary } from '../hosts/lockstep/protocol.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import { describeFailure } from '../words/failure-cause.ts';
 import type { RunSettings } from './engine.ts';
+import { HoldNotes } from './hold-notes.ts';
+import { holdOptionsOf } from './hold-settings.ts';
 import { followOutput, lastLines } from './output-file.ts';
+import { soundRun, type HoldsDropped } from './sound-run.ts';
 
 export interface TracedRun extends TracerSummary {
   /** Holds the output and the tracer's files. */
   readonly folder: string;
   readonly outputFile: string;
+  /** Set if this is the seed's run without holds. */
+  readonly dropped?: HoldsDropped | undefined;
 }
 
 export interface TracedOptions {
@@ -19,45 +25,84 @@ export interface TracedOptions {
   readonly parent: string;
   /** The working directory. Defaults to that of the harness. */
   readonly cwd?: string;
-  /** Called with a command's output as it appears. */
+  /** Called with a command's output as it appears. The holds of such a run get their functions and lines. */
   readonly onOutput?: ((text: string) => void) | undefined;
 }
 
+/** The run's folder is removed after this returns, unless it moves the folder. */
+type Use<T> = (run: TracedRun) => T | Promise<T>;
+
 export interface TracedRuns {
-  /** The run's folder is removed after `use` returns, unless `use` moves it. Rejects if `signal` aborts. */
-  run<T>(
+  /** What the user should know about the holds of the seeds so far. */
+  readonly notes: HoldNotes;
+  /** Runs a seed. Rejects if `signal` aborts. */
+  run<T>(argv: readonly string[], seed: number, signal: AbortSignal | undefined, use: Use<T>): Promise<T>;
+  /** Runs a seed once with other holds, and without showing its output. */
+  runWith<T>(
     argv: readonly string[],
     seed: number,
+    holds: HoldOptions | undefined,
     signal: AbortSignal | undefined,
-    use: (run: TracedRun) => T | Promise<T>,
+    use: Use<T>,
   ): Promise<T>;
   close(): Promise<void>;
 }
 
 export function tracedRuns(settings: RunSettings, { parent, cwd, onOutput }: TracedOptions): TracedRuns {
   const options = { timeout: settings.timeout, spinLimit: settings.limit / 1000, ...(cwd && { cwd }) };
-  return {
-    async run(argv, seed, signal, use) {
-      makeFolder(parent);
-      const folder = mkdtempSync(join(parent, '.running-'));
-      const outputFile = join(folder, OUTPUT_FILE);
-      try {
-        const stopFollowing = onOutput && followOutput(outputFile, onOutput);
+  const configured = holdOptionsOf(settings);
+  const notes = new HoldNotes();
+
+  /** Gives `work` a function that runs the seed, and removes the folders of those runs afterwards. */
+  async function withRuns<T>(
+    argv: readonly string[],
+    seed: number,
+    signal: AbortSignal | undefined,
+    work: (once: (holds: HoldOptions | undefined, isShown: boolean) => Promise<TracedRun>) => Promise<T>,
+  ): Promise<T> {
+    const folders: string[] = [];
+    try {
+      return await work(async (holds, isShown) => {
+        makeFolder(parent);
+        const folder = mkdtempSync(join(parent, '.running-'));
+        folders.push(folder);
+        const outputFile = join(folder, OUTPUT_FILE);
+        const stopFollowing = isShown ? onOutput && followOutput(outputFile, onOutput) : undefined;
         const summary = await runInLockstep(argv, {
           ...options,
           seed,
           cpus: settings.cpus,
+          holds,
           folder,
           ...(signal && { signal }),
         }).finally(stopFollowing);
         signal?.throwIfAborted();
         if (summary === undefined)
           throw new Error(describeFailure('the tracer failed', lastLines(outputFile, 50)));
-        return await use({ ...summary, folder, outputFile });
-      } finally {
-        rmSync(folder, { recursive: true, force: true });
-      }
-    },
+        return { ...summary, folder, outputFile };
+      });
+    } finally {
+      for (const folder of folders) rmSync(folder, { recursive: true, force: true });
+    }
+  }
+
+  return {
+    notes,
+    run: (argv, seed, signal, use) =>
+      withRuns(argv, seed, signal, async (once) => {
+        const first = configured && { ...configured, locates: onOutput !== undefined };
+        const { run, dropped } = await soundRun(first, (holds) => once(holds, holds === first));
+        notes.add(run.holds, dropped);
+        if (dropped !== undefined && onOutput !== undefined) {
+          onOutput('\nThe same seed without holds:');
+          followOutput(run.outputFile, onOutput)();
+        }
+        return use({ ...run, dropped });
+      }),
+    runWith: (argv, seed, holds, signal, use) =>
+      withRuns(argv, seed, signal, async (once) =>
+        use(await once(holds && { ...holds, only: configured?.only }, false)),
+      ),
     close: () => Promise.resolve(),
   };
 }

@@ -1,8 +1,8 @@
 /** `faultline exec -- COMMAND`: runs any command deterministically, in virtual time. */
 import { Command } from 'commander';
-import { addSeedOptions, type SeedDefaults, type SeedOptions } from '../shared/seed-options.ts';
-
-const DEFAULTS: SeedDefaults = { jobs: 1, timeout: 3_600_000, limit: 10_000 };
+import { addSeedOptions } from '../shared/seed-options.ts';
+import { EXEC_DEFAULTS } from './defaults.ts';
+import type { ExecOptions } from './exec.ts';
 
 export function execCommand(): Command {
   const command = new Command('exec')
@@ -11,32 +11,40 @@ export function execCommand(): Command {
     )
     .usage('[options] -- <command> [arguments...]')
     .argument('<command...>', 'the program and its arguments');
-  return addSeedOptions(command, DEFAULTS, {
+  return addSeedOptions(command, EXEC_DEFAULTS, {
     seed: "first seed, 1 by default; without --seeds, run only this seed and print the command's output",
     seeds: 'number of seeds to try',
     jobs: 'number of seeds to run at a time; they share the files outside /tmp',
     timeout: 'virtual time limit per seed',
     limit: 'CPU time for which a thread may run without a system call',
+    holds: 'hold threads for a moment at instructions that the seed picks, to find races',
   })
+    .option('--no-shrink', 'do not search for the holds that the first failure needs')
     .addHelpText(
       'after',
       `
 The command and its child processes run one thread at a time. The seed determines that order and all random
 bytes, and idle time is skipped. A seed fails if the command exits with an error, is killed, deadlocks or
 exceeds --timeout. The command has its own loopback network and /tmp, no other network, and no input.
-Requires Linux on x86-64. Threads switch only at system calls, so data races on memory are not found.
+Requires Linux on x86-64.
+
+Most seeds also hold threads between system calls, in executables and libraries from C, C++, Rust and Go.
+For the first failure, the holds that it needs are named with their functions and lines. "go test" and
+"cargo test" build once, and each seed runs only the tests.
 
 Examples:
   faultline exec --seeds 200 -- ./server.test -test.run Election
   faultline exec --seed 17 -- ./server.test -test.run Election    # repeat one seed
+  faultline exec --seeds 100 -- go test ./...
+  faultline exec --seeds 500 --holds-in libsqlite3 -- ./store_test  # hold threads only there
   faultline exec --seeds 50 --jobs 4 -- python3 -m unittest
 
 Exit codes: 0 all seeds passed, 1 a seed failed, 2 the command used an unsupported system call or a thread
 ran longer than --limit without a system call, 130 interrupted, 254 invalid arguments or not supported on
 this machine, 255 internal error.`,
     )
-    .action(async (argv: string[], options: SeedOptions) => {
+    .action(async (argv: string[], options: ExecOptions) => {
       const { exec } = await import('./exec.ts');
-      process.exitCode = await exec(argv, options, DEFAULTS);
+      process.exitCode = await exec(argv, options);
     });
 }

@@ -22,16 +22,19 @@ export function goTestCommand(): Command {
     jobs: 'number of tests to run at a time',
     timeout: 'virtual time limit per test',
     limit: 'CPU time for which a goroutine may run without blocking',
+    holds:
+      'run the tests natively, and hold threads at instructions that the seed picks; needs Linux on x86-64',
   })
     .addHelpText(
       'after',
       `
 Compiles the tests unchanged to WebAssembly and runs each test once per seed. The seed determines random
 numbers and the order of goroutines, so a failure repeats exactly, even after you add prints. Requires Go 1.22
-or later. Data races are not detected: also run "go test -race".
+or later. Goroutines switch only where they block, unless you pass --holds; also run "go test -race".
 
 Examples:
   faultline go-test src/raft --seeds 20
+  faultline go-test ./cache --holds                                       # find races between threads
   faultline go-test src/raft1 --run 3C --seeds 1000
   faultline go-test src/raft1 --run TestFigure8Unreliable3C --seed 417    # repeat one seed
 

@@ -4,6 +4,7 @@ import { formatDuration } from '../../fields/units.ts';
 import type { RunSettings } from '../../seeds/engine.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { cpusOption } from '../options/cpus-option.ts';
+import { holdsFromOption, holdsInOption } from '../options/holds-options.ts';
 import { toCount, toDuration, toSeed } from '../options/parsers.ts';
 
 export interface SeedOptions extends RunSettings {
@@ -18,7 +19,7 @@ export interface SeedOptions extends RunSettings {
 export type SeedDefaults = RunSettings & Pick<SeedOptions, 'jobs'>;
 
 /** The descriptions that differ between the commands. */
-type Help = Readonly<Record<'seed' | 'seeds' | 'jobs' | 'timeout' | 'limit', string>>;
+type Help = Readonly<Record<'seed' | 'seeds' | 'jobs' | 'timeout' | 'limit' | 'holds', string>>;
 
 interface SettingOption<Value> {
   option(help: Help): Option;
@@ -37,6 +38,9 @@ const SETTINGS: { readonly [Name in keyof RunSettings]-?: SettingOption<NonNulla
     format: formatDuration,
   },
   cpus: { option: cpusOption, format: String },
+  holds: { option: (help) => new Option('--holds', help.holds), format: String },
+  holdsIn: { option: holdsInOption, format: (patterns) => patterns.join(',') },
+  holdsFrom: { option: holdsFromOption, format: String },
 };
 const SETTING_NAMES = Object.keys(SETTINGS) as (keyof RunSettings)[];
 const DEFAULT_OUT = 'results';
@@ -52,6 +56,7 @@ export function addSeedOptions(command: Command, defaults: SeedDefaults, help: H
     command.addOption(text === undefined ? option : option.default(defaults[name], text));
   }
   return command
+    .option('--no-holds', 'switch threads only at system calls')
     .option('--out <dir>', 'directory for the output of failing seeds', DEFAULT_OUT)
     .option('--json', 'print the summary as JSON; other output goes to stderr');
 }
@@ -67,7 +72,10 @@ export function repeatCommand(
   const settings = SETTING_NAMES.flatMap((name) => {
     const text = settingText(name, options);
     const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-    return text === undefined || text === settingText(name, defaults) ? [] : [flag, text];
+    if (text === undefined || text === settingText(name, defaults)) return [];
+    return typeof options[name] === 'boolean'
+      ? [options[name] ? flag : flag.replace('--', '--no-')]
+      : [flag, text];
   });
   const out = options.out === DEFAULT_OUT ? [] : ['--out', options.out];
   const words = [...head, '--seed', String(seed), ...settings, ...out, ...tail];

@@ -44,12 +44,16 @@ If an SQL database violated its isolation level, the run is reduced to an SQL sc
 the run's folder. If no script reproduces the anomaly, or if --host or --seed is given, the result is a
 shrunk plan, as for any other run.
 
+For the folder of a seed that failed in "faultline exec", the thread holds are reduced to those that
+the failure needs.
+
 Exit codes: 0 a minimal case was saved, 2 the plan does not fail, 254 invalid arguments or plan.
 
 Examples:
   faultline shrink
   faultline shrink results/raft-kv/2026-01-31T120000Z-42 --budget 5m
   faultline shrink plans/bugs/raft-kv/stale-read.yaml --seed 7
+  faultline shrink results/exec/store_test-5c1f09ab/seed-17
   faultline replay results/latest --host process -n 10       # confirm the result on real processes`,
     )
     .action(async (path: string, options: ShrinkCliOptions) => {

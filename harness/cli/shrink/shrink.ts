@@ -22,6 +22,8 @@ import { tooLongToShrink } from '../../judge/needs.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { statusLine } from '../../words/status-line.ts';
+import { isCommandFolder } from '../../seeds/saved-command.ts';
+import { shrinkCommandSeed } from '../exec/shrink-holds.ts';
 import { shrinkLines } from './shrink-report.ts';
 import { count, milliseconds, plural } from '../../words/text.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
@@ -52,6 +54,7 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
     complain(`--budget: ${budget.problem}${hint}`);
     return EXIT.usage;
   }
+  if (isCommandFolder(path)) return shrinkCommandSeed(path, budget?.value ?? BUDGET.program, options);
   const file = findRunFolder(path)?.plan ?? findPlans([path], [])[0]!;
   if (!existsSync(file)) {
     complain(`${path} is neither a run folder nor a plan`);

@@ -4,7 +4,7 @@ import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { LIFELINE, sandboxEnvironment } from '../sandbox/enter.ts';
 import { launchTracer, SPIN_LIMIT } from './launch.ts';
-import type { TracerSummary } from './protocol.ts';
+import type { TracerOptions, TracerSummary } from './protocol.ts';
 
 export const OUTPUT_FILE = 'output.log';
 
@@ -16,6 +16,7 @@ export interface CommandOptions {
   readonly timeout?: number;
   readonly spinLimit?: number;
   readonly cpus?: number | undefined;
+  readonly holds?: TracerOptions['holds'];
   /** The working directory. Defaults to that of the harness. */
   readonly cwd?: string;
   /** Kills the command. */
@@ -25,12 +26,13 @@ export interface CommandOptions {
 /** Resolves with undefined if the command was killed or the tracer failed, in which case the output says why. */
 export async function runInLockstep(
   argv: readonly string[],
-  { seed, cpus, folder, timeout, spinLimit = SPIN_LIMIT, cwd = process.cwd(), signal }: CommandOptions,
+  { seed, cpus, holds, folder, timeout, spinLimit = SPIN_LIMIT, cwd = process.cwd(), signal }: CommandOptions,
 ): Promise<TracerSummary | undefined> {
   const tracer = await launchTracer({
     argv,
     seed,
     cpus,
+    holds,
     folder,
     visiblePaths: [cwd],
     spinLimit,

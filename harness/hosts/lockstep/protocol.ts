@@ -13,6 +13,7 @@ import type {
 import type { FileTrace } from '../../../nemesis/moments/file-trace.ts';
 import type { FileOperation, Moment } from '../../../nemesis/moments/moment.ts';
 import type { MountPoint } from '../containers/container-files.ts';
+import type { HoldOptions, HoldSummary } from './holds/hold.ts';
 import type { Flipped } from '../program/disk/flip.ts';
 
 /** The wall clock at the start of every run, in seconds since 1970: 2030-01-01T00:00:00Z. */
@@ -47,6 +48,8 @@ export interface TracerOptions {
   readonly cpu: number;
   /** The number of processors that programs see. Defaults to one that the seed picks. */
   readonly cpus?: number | undefined;
+  /** Without this, no thread is held. */
+  readonly holds?: HoldOptions | undefined;
   /** The limit of virtual time, in ms. Defaults to none. */
   readonly timeout?: number;
   /** How long a thread may run without a system call, in seconds of CPU time. */
@@ -70,6 +73,7 @@ export interface TracerSummary {
   readonly hash: string;
   /** The number of processors that programs saw. Absent in the runs of earlier versions, which had one. */
   readonly cpus?: number;
+  readonly holds?: HoldSummary | undefined;
   readonly virtualMs: number;
   /** CPU time of the tracer and all programs. */
   readonly cpuMs: number;

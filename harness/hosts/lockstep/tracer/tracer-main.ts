@@ -29,7 +29,7 @@ import { statFields, Stops } from './kernel/stops.ts';
 import { Unsupported, World } from './world/world.ts';
 
 if (!isInSandbox()) throw new Error('the tracer changes mounts, so it runs only in a sandbox');
-const { argv, seed, channel, folder, visiblePaths, cpu, cpus, timeout, spinLimit } = JSON.parse(
+const { argv, seed, channel, folder, visiblePaths, cpu, cpus, holds, timeout, spinLimit } = JSON.parse(
   process.argv[2]!,
 ) as TracerOptions;
 
@@ -48,6 +48,7 @@ const world = new World({
 });
 const memoryFolders = new MemoryFolders();
 
+const observers = holds === undefined ? [] : [world.holdThreads(holds, channel !== undefined)];
 const end = run();
 for (const left of [...world.threads.processes.values()]) world.threads.kill(left);
 log.close();
@@ -57,6 +58,7 @@ const summary: TracerSummary = {
   steps: log.steps,
   hash: log.hash,
   cpus: world.processors.count,
+  holds: world.holds?.close(folder),
   virtualMs: world.clock.now / MILLISECOND,
   cpuMs: cpuTime(),
   groups: [...world.threads.groups.keys()],
@@ -77,7 +79,7 @@ function run(): TracerEnd {
   // Every stop of a thread raises SIGCHLD, and Node.js would handle each one.
   const restore = suspendHandler(signals.SIGCHLD);
   const scheduler = new Scheduler(world, queue, new RandomWalk(world.streams));
-  scheduler.observers.push({
+  scheduler.observers.push(...observers, {
     onStep: ({ thread, tid, syscall }) => log.step(tid, thread.process.group.index, syscall, world.clock.now),
   });
   const end = scheduler.run((timeout ?? Infinity) * MILLISECOND);

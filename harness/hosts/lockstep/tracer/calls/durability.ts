@@ -16,6 +16,7 @@ import { placeOf } from './paths.ts';
 const MAX_SYNC = 2 * MILLISECOND;
 const SEEK_CUR = 1;
 const MS_SYNC = 4;
+const MAP_SHARED = 1;
 const PROT_WRITE = 2;
 const FALLOCATE = { keepSize: 1, punchHole: 2 } as const;
 
@@ -43,10 +44,12 @@ export const durabilityCalls: Family = {
       file?.disk.close(file);
     }
   }),
-  // The seccomp filter stops `mmap` only for shared mappings.
+  // The seccomp filter stops `mmap` only for shared mappings and for code.
   mmap: quiet((thread, { disks }) => {
     const descriptor =
-      (thread.int(2) & PROT_WRITE) === 0 || thread.isDriver ? undefined : thread.descriptor(4);
+      (thread.int(2) & PROT_WRITE) === 0 || (thread.int(3) & MAP_SHARED) === 0 || thread.isDriver
+        ? undefined
+        : thread.descriptor(4);
     const file = descriptor && disks.opened(descriptor);
     if (file?.handle !== undefined) file.disk.mapped.add(file.id);
     return PASS;

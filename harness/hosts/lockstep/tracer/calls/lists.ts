@@ -20,7 +20,7 @@ removexattr lremovexattr fremovexattr inotify_init inotify_init1 inotify_add_wat
 
 socket socketpair getsockname getpeername epoll_create epoll_create1 epoll_ctl eventfd eventfd2
 
-shmget shmat shmdt shmctl semget semctl
+shmget shmdt shmctl semget semctl
 
 chroot pivot_root mount umount2 unshare setns sethostname setdomainname open_tree move_mount fsopen fsconfig fsmount
 fspick mount_setattr`;

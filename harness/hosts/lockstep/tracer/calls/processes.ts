@@ -18,6 +18,8 @@ const CHILD = { pid: 16, size: 128 } as const;
 
 export const processCalls: Family = {
   'exit exit_group': step(() => PASS),
+  // Traced only so that threads can be held in processes that share memory.
+  shmat: quiet(() => PASS),
   wait4: step((thread, world) => waitForAttached(thread) ?? waitForStatus(thread, world)),
   waitid: step(waitForInfo),
   // The seccomp filter stops `prctl` only for these two options.

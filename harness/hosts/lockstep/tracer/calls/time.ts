@@ -42,8 +42,9 @@ export const timeCalls: Family = {
       : sleep(thread, world, world.clock.after(memory.duration(thread.arg(2))), thread.arg(3));
   }),
   // A short sleep, so that time passes quickly while a thread yields in a loop.
-  sched_yield: step(function* (thread, { clock }) {
-    yield { until: clock.after(thread.isDriver && clock.isBudgetSpent ? MILLISECOND : 0) };
+  sched_yield: step(function* (thread, { clock, holds }) {
+    const holdEnd = thread.isBusy ? holds?.endOfBusyWait(thread, false) : undefined;
+    yield { until: holdEnd ?? clock.after(thread.isDriver && thread.isBusy ? MILLISECOND : 0) };
     return 0;
   }),
 };

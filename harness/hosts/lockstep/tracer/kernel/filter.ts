@@ -8,7 +8,7 @@ const [ALLOW, TRACE, FAIL] = [0x7fff0000, 0x7ff00000, 0x00050000];
 /** Offsets in `seccomp_data`. */
 const [NUMBER, ARCHITECTURE, ARGUMENTS] = [0, 4, 16];
 const X86_64 = 0xc000003e;
-const MAP_SHARED = 1;
+const [MAP_SHARED, MAP_ANONYMOUS, PROT_EXEC] = [1, 0x20, 4];
 
 type Instruction = readonly [code: number, ifTrue: number, ifFalse: number, value: number];
 
@@ -35,6 +35,14 @@ const ifSet = (argument: number, mask: number): Instruction[] => [
   result(ALLOW),
 ];
 
+/** Stops `mmap` for shared memory, and for the code of a library. */
+const SHARED_OR_CODE: readonly Instruction[] = [
+  load(ARGUMENTS + 3 * 8),
+  [JUMP_IF_SET, 3, 0, MAP_SHARED],
+  [JUMP_IF_SET, 3, 0, MAP_ANONYMOUS],
+  ...ifSet(2, PROT_EXEC),
+];
+
 /** Returns the filter as an array of `sock_filter`. */
 export function seccompFilter(): Buffer {
   return encode([
@@ -43,7 +51,7 @@ export function seccompFilter(): Buffer {
     result(FAIL | errno.ENOSYS),
     load(NUMBER),
     ...words('futex read write nanosleep epoll_pwait').flatMap((name) => ifCall(name, result(TRACE))),
-    ...ifCall('mmap', ...ifSet(3, MAP_SHARED)),
+    ...ifCall('mmap', ...SHARED_OR_CODE),
     ...ifCall('clone', ...ifSet(0, CLONE_UNTRACED)),
     ...STOPPED_FOR.flatMap(([name, argument, values]) => ifCall(name, ...ifOneOf(argument, values))),
     ...words(PASSED).flatMap((name) => ifCall(name, result(ALLOW))),

@@ -16,6 +16,8 @@ const SIGNAL_MASK = { get: 0x420a, set: 0x420b } as const;
 /** Indices in `user_regs_struct`. */
 export const REGISTER = { rbx: 5, rax: 10, rcx: 11, rdx: 12, call: 15, rip: 16, cs: 17, rsp: 19 } as const;
 const ARGUMENTS = [14, 13, 12, 7, 9, 8] as const;
+/** Values of `si_code` for SIGTRAP: after a single step, after one over a system call, and after `int3`. */
+const [TRAP_TRACE, TRAP_BRKPT, SI_KERNEL] = [2, 1, 0x80];
 const SYSCALL_LENGTH = 2;
 const WORD = 2 ** 32;
 
@@ -108,6 +110,17 @@ export class Tracee {
   singleStep(): number {
     sys.ptrace(PTRACE.singleStep, this.tid, 0, 0);
     return this.#stops.next(this.tid);
+  }
+
+  /** Returns whether the SIGTRAP at which the thread has stopped comes from `singleStep`. */
+  hasStepped(): boolean {
+    const code = this.#signalCode();
+    return code === TRAP_TRACE || code === TRAP_BRKPT;
+  }
+
+  /** Returns whether the SIGTRAP at which the thread has stopped comes from the instruction `int3`. */
+  hasTrapped(): boolean {
+    return this.#signalCode() === SI_KERNEL;
   }
 
   /** Returns the current registers as a string. */
@@ -223,6 +236,12 @@ export class Tracee {
     const result = this.#result(saved);
     this.storeRegisters();
     return result;
+  }
+
+  #signalCode(): number {
+    const info = new Int32Array(SIGNAL_INFO.size / 4);
+    sys.ptraceData(SIGNAL_INFO.get, this.tid, 0, info);
+    return info[2]!;
   }
 
   #setArguments(changes: Changes): void {

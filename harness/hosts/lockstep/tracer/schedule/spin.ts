@@ -25,6 +25,7 @@ export function stopInCycle(thread: Tracee): number | undefined {
   for (let steps = 0; steps <= last; steps++) {
     status = thread.singleStep();
     if (!isStop(status) || stopEvent(status) !== 0 || stopSignal(status) !== signals.SIGTRAP) return status;
+    if (!thread.hasStepped()) return status;
     const state = thread.snapshot();
     if (length === undefined && state === cycle[0]) {
       length = steps;

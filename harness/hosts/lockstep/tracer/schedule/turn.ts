@@ -34,6 +34,7 @@ export function takeTurn(thread: Thread, context: TurnContext): void {
   const { world, policy, observers } = context;
   thread.turns++;
   try {
+    if (!world.breakpoints.beforeTurn(thread)) return;
     for (let calls = 0; ; calls++) {
       if (thread.position !== 'elsewhere' && !serve(thread, context)) return;
       if (!runToNextCall(thread, context)) return;
@@ -89,46 +90,49 @@ function park(thread: Thread, wait: Wait, { world, policy }: TurnContext): void 
 /** Runs the thread up to its next system call. Returns false if the step ends before the thread reaches one. */
 function runToNextCall(thread: Thread, context: TurnContext): boolean {
   const { world } = context;
-  const { clock, threads } = world;
+  const { clock, threads, breakpoints } = world;
   const { process } = thread;
+  breakpoints.beforeRun(thread);
   const isExiting =
     thread.position === 'before' && (thread.syscall === EXIT || thread.syscall === EXIT_GROUP);
   const leavesProcess = isExiting && thread.syscall === EXIT && process.threads.size > 1;
   if (leavesProcess && thread.tid === process.pid) return endMainThread(thread, world);
   for (let signal = 0, counterReads = 0; counterReads < MAX_COUNTER_READS;) {
     clock.show(process.group, world.processors.currentOf(thread));
-    const status = thread.resume(
-      signal,
-      signal !== 0 || isExiting,
-      thread.isDriver ? undefined : stopInCycle,
-    );
-    clock.collect();
+    const status = resume(thread, signal, isExiting, world);
+    if (status === undefined) return false;
     if (!isStop(status)) {
       if (leavesProcess) threads.threadEnded(thread);
       else threads.processEnded(thread, status);
       return false;
     }
     if (status === IN_CYCLE) {
-      if (++thread.spins > MAX_SPINS) throw new Stalled(true);
+      const holdEnd = world.holds?.endOfBusyWait(thread, true);
+      if (holdEnd === undefined && ++thread.spins > MAX_SPINS) throw new Stalled(true);
       world.cpu.spun(thread);
-      park(thread, { until: clock.after(MILLISECOND) }, context);
+      park(thread, { until: holdEnd ?? clock.after(MILLISECOND) }, context);
       return false;
     }
     signal = 0;
     switch (stopEvent(status)) {
       case EVENT.seccomp:
         thread.spins = 0;
+        thread.isBusy = clock.isBudgetSpent;
         return true;
       case EVENT.exec:
         afterExec(thread, world);
+        breakpoints.afterExec(process);
         return false;
-      case EVENT.vfork:
-        threads.addChild(thread).process.vforkParent = thread;
+      case EVENT.vfork: {
+        const child = threads.addChild(thread).process;
+        child.vforkParent = thread;
+        breakpoints.afterFork(process, child);
         park(thread, { ignoresSignals: true }, context);
         return false;
+      }
       case EVENT.fork:
       case EVENT.clone:
-        threads.addChild(thread);
+        breakpoints.afterFork(process, threads.addChild(thread).process);
         if (!thread.isDriver) return false;
         break;
       case EVENT.stop:
@@ -143,6 +147,25 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
     }
   }
   return false;
+}
+
+/**
+ * Runs the thread to its next stop, and returns the wait status. Breakpoints do not count as stops, because they must not
+ * affect the run. Returns undefined if the thread was parked at one.
+ */
+function resume(
+  thread: Thread,
+  signal: number,
+  isExiting: boolean,
+  { clock, breakpoints }: World,
+): number | undefined {
+  const onBusy = thread.isDriver ? undefined : stopInCycle;
+  for (let pending = signal; ; pending = 0) {
+    const status = breakpoints.stepOver(thread) ?? thread.resume(pending, pending !== 0 || isExiting, onBusy);
+    clock.collect();
+    if (!breakpoints.onStop(thread, status)) return status;
+    if (thread.wait !== undefined) return undefined;
+  }
 }
 
 /** The kernel reports the end of a main thread only when its whole process has ended. */

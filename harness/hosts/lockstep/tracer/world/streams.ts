@@ -13,6 +13,8 @@ const NAMES = [
   'links',
   /** The number of processors. */
   'processors',
+  /** Where and for how long threads are held. */
+  'holds',
 ] as const;
 
 export type Streams = Readonly<Record<(typeof NAMES)[number], Random>>;

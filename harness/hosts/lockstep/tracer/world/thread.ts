@@ -70,6 +70,7 @@ export class Process {
   readonly memory: Memory;
   readonly descriptors: Descriptors;
   readonly threads = new Set<Thread>();
+  threadsCreated = 0;
   /** Timers by id. `setitimer` uses negative ids. */
   readonly timers = new Map<number, IntervalTimer>();
   /** The source of the process's random bytes. */
@@ -129,6 +130,8 @@ export class Thread extends Tracee {
   readonly process: Process;
   /** Increases with each thread that is created. */
   readonly order: number;
+  /** The threads of a process are numbered from 1. */
+  readonly number: number;
   /** Defined while the thread is parked. Only `park` and `wake` set it. */
   wait: Wait | undefined;
   /** The time at which the wait times out. */
@@ -142,6 +145,8 @@ export class Thread extends Tracee {
   mayHaveSignal = false;
   /** How many times the thread was found spinning since its last system call. */
   spins = 0;
+  /** Whether the thread has stopped because it read the clock many times without another system call. */
+  isBusy = false;
   /** How many turns the thread has begun. */
   turns = 0;
   /** The latest series of polls that did not wait, and the turn of its last poll. */
@@ -158,6 +163,7 @@ export class Thread extends Tracee {
     this.process = process;
     this.#queue = queue;
     this.order = order;
+    this.number = ++process.threadsCreated;
   }
 
   /** Whether the thread runs before others, to receive a signal. */

@@ -1,6 +1,10 @@
 /** Everything that the tracer simulates or controls. Handlers of system calls work on this state. */
 import { join } from 'node:path';
+import { Binaries } from '../../binaries/binary.ts';
+import type { HoldOptions } from '../../holds/hold.ts';
 import type { StepLog } from '../../step-log.ts';
+import { Breakpoints } from '../breakpoints/breakpoints.ts';
+import { Holds } from '../holds/holds.ts';
 import { Clock } from './clock.ts';
 import { CpuTime } from './cpu-time.ts';
 import { Disks } from './disks.ts';
@@ -22,6 +26,9 @@ import { Timers } from './timers.ts';
  * A program did something that the tracer cannot make deterministic. The message is printed after the program's name.
  */
 export class Unsupported extends Error {}
+
+/** Depends only on the contents of files, so all runs of a tracer share it. */
+const binaries = new Binaries();
 
 export interface WorldOptions {
   readonly seed: number;
@@ -53,6 +60,9 @@ export class World {
   readonly external: ReadonlySet<string>;
   readonly streams: Streams;
   readonly processors: Processors;
+  readonly breakpoints = new Breakpoints(binaries);
+  /** Undefined if threads are not held. */
+  holds: Holds | undefined;
   /** The first process. The run ends with it. */
   root: Process | undefined;
   /** The root's wait status, once it has ended. */
@@ -89,6 +99,13 @@ export class World {
   endStep(): void {
     this.cpu.end();
     this.kernelSignals.check();
+  }
+
+  /** Call before the first program starts. Returns an observer that must see each step. */
+  holdThreads(options: HoldOptions, isForNodes: boolean): Holds {
+    this.holds = new Holds(this, options, isForNodes);
+    this.breakpoints.add(this.holds);
+    return this.holds;
   }
 
   #processEnded(process: Process, status: number): void {

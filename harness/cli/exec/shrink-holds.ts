@@ -1,0 +1,93 @@
+/** Shrinks the holds of a seed that failed in `faultline exec`, at the end of its seeds or for `faultline shrink`. */
+import { existsSync, renameSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { holdLines } from '../../hosts/lockstep/holds/hold-text.ts';
+import { HOLDS_FILE } from '../../hosts/lockstep/holds/hold.ts';
+import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
+import { explainHolds, type HoldsExplained } from '../../seeds/explain-holds.ts';
+import { readCommand } from '../../seeds/saved-command.ts';
+import { tracedRuns, type TracedRuns } from '../../seeds/traced-runs.ts';
+import { shellWord } from '../../words/shell-words.ts';
+import { statusLine } from '../../words/status-line.ts';
+import { plural } from '../../words/text.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { interruption } from '../interruption.ts';
+import { besideJson, complain, stderr, stdout } from '../output.ts';
+import { repeatCommand } from '../shared/seed-options.ts';
+import { EXEC_DEFAULTS } from './defaults.ts';
+
+const LOG_EVERY_MS = 10_000;
+
+export interface ShrunkSeed extends HoldsExplained {
+  /** The file for `--holds-from`. */
+  readonly file: string;
+}
+
+/** Saves the shrunk run in `folder`/shrunk. Resolves with undefined if the seed does not fail again. */
+export async function shrinkSeed(
+  runs: TracedRuns,
+  {
+    argv,
+    seed,
+    folder,
+  }: { readonly argv: readonly string[]; readonly seed: number; readonly folder: string },
+  budget: number,
+  signal: AbortSignal,
+): Promise<ShrunkSeed | undefined> {
+  const shrunk = join(folder, 'shrunk');
+  const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
+  const explained = await explainHolds(runs, argv, seed, {
+    budget,
+    signal,
+    onProgress: (holds, count) =>
+      status.show(() => `shrinking seed ${seed} · ${plural(holds, 'hold')} left · ${plural(count, 'run')}`),
+    onShrunk(run) {
+      rmSync(shrunk, { recursive: true, force: true });
+      renameSync(run.folder, shrunk);
+    },
+  }).finally(status.clear);
+  return explained && { ...explained, file: join(shrunk, HOLDS_FILE) };
+}
+
+export function shrunkLines({ held, isMinimal }: HoldsExplained): readonly string[] {
+  return held.length === 0 ? ['The failure needs no holds.'] : holdLines(held, isMinimal);
+}
+
+/** Implements `faultline shrink` for the folder of a seed. */
+export async function shrinkCommandSeed(
+  folder: string,
+  budget: number,
+  { json }: { readonly json?: boolean },
+): Promise<ExitCode> {
+  const [saved, availability] = [readCommand(folder), await lockstepAvailability()];
+  if (saved === undefined || !existsSync(saved.cwd) || !availability.available) {
+    if (!availability.available) complain(`exec is not available: ${availability.why}`);
+    else
+      complain(
+        `${folder}: ${saved ? `its command ran in ${saved.cwd}, which is gone` : 'command.json is damaged'}`,
+      );
+    return EXIT.usage;
+  }
+  const { argv, cwd, seed, settings } = saved;
+  const runs = tracedRuns(settings, { parent: dirname(folder), cwd });
+  const interrupt = interruption((line) => stderr.line(line));
+  stderr.line(`shrinking seed ${seed} of: ${argv.map(shellWord).join(' ')}`);
+  const shrunk = await shrinkSeed(runs, { argv, seed, folder }, budget, interrupt.signal).finally(() =>
+    runs.close().finally(interrupt.dispose),
+  );
+  if (shrunk === undefined) {
+    complain(
+      interrupt.signal.aborted ? 'interrupted' : `seed ${seed} does not fail again; has an input changed?`,
+    );
+    return interrupt.signal.aborted ? EXIT.interrupted : EXIT.unknown;
+  }
+  const options = { ...settings, holdsFrom: shrunk.file, jobs: 1, out: dirname(dirname(dirname(folder))) };
+  const repeat = repeatCommand(['exec'], seed, options, EXEC_DEFAULTS, ['--', ...argv]);
+  besideJson(json).lines([
+    `SHRUNK from ${plural(shrunk.before, 'hold')} in ${plural(shrunk.runs, 'run')}`,
+    ...shrunkLines(shrunk),
+    `to reproduce:  ${repeat}`,
+  ]);
+  if (json === true) stdout.json({ command: argv, seed, ...shrunk, repeat });
+  return EXIT.met;
+}

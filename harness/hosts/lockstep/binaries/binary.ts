@@ -1,0 +1,108 @@
+/** An executable or a shared library, with everything that setting breakpoints in it requires. */
+import { createHash } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { ElfFile, type FunctionRange, type Segment } from './elf.ts';
+import { functionsOf } from './functions.ts';
+import { GoTable } from './go-table.ts';
+import { cachedSites, siteCacheFolder } from './site-cache.ts';
+import { findSites, SITE, type Sites } from './sites.ts';
+
+const NO_SITES: Sites = { addresses: new Uint32Array(), flags: new Uint8Array(), bytes: new Uint8Array() };
+/** How many binaries `Binaries` keeps in memory. */
+const MAX_KEPT = 256;
+
+export class Binary {
+  /** A hash of the code and of the names in it. Copies of a file have the same id. */
+  readonly id: string;
+  readonly isGo: boolean;
+  readonly segments: readonly Segment[];
+  readonly sites: Sites;
+
+  constructor(file: ElfFile, cacheFolder: string) {
+    this.id = idOf(file);
+    this.isGo = file.sections.some(({ name }) => name === '.go.buildinfo' || name.endsWith('.gopclntab'));
+    this.segments = file.segments;
+    this.sites = cachedSites(cacheFolder, this.id, () => sitesOrNone(file));
+  }
+
+  /** Returns the index of the first site at or after `address`. */
+  firstSiteFrom(address: number): number {
+    const { addresses } = this.sites;
+    let [low, high] = [0, addresses.length];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (addresses[middle]! < address) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** Returns the index of the site at `address`, or undefined if there is none. */
+  siteAt(address: number): number | undefined {
+    const site = this.firstSiteFrom(address);
+    return this.sites.addresses[site] === address ? site : undefined;
+  }
+
+  /** Returns the index of the site that each call of `func` passes once. Some functions have none. */
+  entryOf({ start, end }: FunctionRange): number | undefined {
+    const { addresses, flags } = this.sites;
+    for (let site = this.firstSiteFrom(start); (addresses[site] ?? end) < end; site++)
+      if ((flags[site]! & SITE.entry) !== 0) return site;
+    return undefined;
+  }
+}
+
+/** Loads binaries, and keeps them in memory until their file changes. */
+export class Binaries {
+  readonly #cacheFolder: string;
+  readonly #loaded = new Map<string, Binary | undefined>();
+
+  constructor(cacheFolder = siteCacheFolder()) {
+    this.#cacheFolder = cacheFolder;
+  }
+
+  /** Returns undefined if `path` is not a readable x86-64 binary. */
+  load(path: string): Binary | undefined {
+    const version = versionOf(path);
+    if (version === undefined) return undefined;
+    if (!this.#loaded.has(version)) {
+      if (this.#loaded.size === MAX_KEPT) this.#loaded.clear();
+      this.#loaded.set(
+        version,
+        ElfFile.read(path, (file) => new Binary(file, this.#cacheFolder)),
+      );
+    }
+    return this.#loaded.get(version);
+  }
+}
+
+/** Returns the functions of the binary at `path`, by address. */
+export function readFunctions(path: string): readonly FunctionRange[] {
+  return ElfFile.read(path, (file) => functionsOf(file, GoTable.of(file))) ?? [];
+}
+
+export function idOf(file: ElfFile): string {
+  const hash = createHash('sha1').update(JSON.stringify([file.segments, file.sections]));
+  for (const segment of file.segments) if (segment.isExecutable) hash.update(file.bytesOf(segment));
+  for (const section of file.sections)
+    if (/^\.(?:eh_frame|strtab|dynstr)$|\.gopclntab$/.test(section.name)) hash.update(file.bytesOf(section));
+  return hash.digest('hex').slice(0, 16);
+}
+
+function sitesOrNone(file: ElfFile): Sites {
+  try {
+    return findSites(file);
+  } catch (error) {
+    if (error instanceof RangeError) return NO_SITES;
+    throw error;
+  }
+}
+
+function versionOf(path: string): string | undefined {
+  try {
+    const { dev, ino, size, mtimeNs, ctimeNs } = statSync(path, { bigint: true });
+    return [dev, ino, size, mtimeNs, ctimeNs].join();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,37 @@
+/** Reads consecutive values from a buffer. Throws a `RangeError` at its end. */
+export class Cursor {
+  readonly bytes: Buffer;
+  at: number;
+
+  constructor(bytes: Buffer, at = 0) {
+    this.bytes = bytes;
+    this.at = at;
+  }
+
+  byte(): number {
+    return this.bytes.readUInt8(this.at++);
+  }
+
+  /** Reads a little-endian integer of 2, 4 or 8 bytes. */
+  integer(size: number, isSigned = false): number {
+    const { bytes, at } = this;
+    this.at += size;
+    if (size === 8) return Number(isSigned ? bytes.readBigInt64LE(at) : bytes.readBigUInt64LE(at));
+    return isSigned ? bytes.readIntLE(at, size) : bytes.readUIntLE(at, size);
+  }
+
+  /** Reads an unsigned LEB128 number. It also skips a signed one. */
+  varint(): number {
+    for (let [value, scale] = [0, 1]; ; scale *= 128) {
+      const byte = this.byte();
+      value += (byte & 127) * scale;
+      if (byte < 128) return value;
+    }
+  }
+
+  string(): string {
+    const start = this.at;
+    while (this.byte() !== 0);
+    return this.bytes.toString('latin1', start, this.at - 1);
+  }
+}

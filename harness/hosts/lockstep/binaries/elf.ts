@@ -1,0 +1,197 @@
+/** Reads the segments, sections and symbols of an x86-64 ELF file. Parts are read on demand, because files can be large. */
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
+
+const HEADER_SIZE = 64;
+/** The magic number, then 64 bits and little endian. */
+const IDENTITY = '7f454c460201';
+const X86_64 = 62;
+const ET_EXEC = 2;
+const [PT_LOAD, PT_GNU_EH_FRAME, PT_GNU_RELRO] = [1, 0x6474e550, 0x6474e552];
+const [PF_X, PF_W] = [1, 2];
+const SHT_NOBITS = 8;
+const STT_FUNC = 2;
+const SYMBOL_SIZE = 24;
+
+/** A range of link-time addresses, as `objdump` and `addr2line` show them. */
+export interface Range {
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface Segment extends Range {
+  readonly type: number;
+  /** The position in the file. */
+  readonly offset: number;
+  /** The number of bytes that come from the file. */
+  readonly size: number;
+  readonly isExecutable: boolean;
+  readonly isWritable: boolean;
+}
+
+export interface Section {
+  readonly name: string;
+  readonly start: number;
+  readonly offset: number;
+  readonly size: number;
+}
+
+export interface FunctionRange extends Range {
+  /** As the linker sees it, so possibly mangled. Undefined in a stripped file. */
+  readonly name?: string | undefined;
+}
+
+export class ElfFile {
+  /** Whether the file is loaded at its link-time addresses, so that its code may contain absolute addresses. */
+  readonly isFixed: boolean;
+  /** The segments that are loaded into memory. */
+  readonly segments: readonly Segment[];
+  /** Empty if the section table was stripped. */
+  readonly sections: readonly Section[];
+  /** The address of `.eh_frame_hdr`. */
+  readonly frameIndex: number | undefined;
+  readonly #relocatedConstants: Range | undefined;
+  readonly #fd: number;
+  readonly #size: number;
+  readonly #contents = new Map<Segment | Section, Buffer>();
+
+  /** Calls `use` with the open file. Returns undefined if it is missing, of another format, or malformed. */
+  static read<Result>(path: string, use: (file: ElfFile) => Result): Result | undefined {
+    let fd: number;
+    try {
+      fd = openSync(path, 'r');
+    } catch {
+      return undefined;
+    }
+    try {
+      const header = Buffer.alloc(HEADER_SIZE);
+      if (!fstatSync(fd).isFile() || readSync(fd, header, 0, HEADER_SIZE, 0) < HEADER_SIZE) return undefined;
+      if (header.toString('hex', 0, 6) !== IDENTITY || header.readUInt16LE(18) !== X86_64) return undefined;
+      return use(new ElfFile(fd, header));
+    } catch (error) {
+      // Buffers throw this when an offset in the file points outside it.
+      if (error instanceof RangeError) return undefined;
+      throw error;
+    } finally {
+      closeSync(fd);
+    }
+  }
+
+  constructor(fd: number, header: Buffer) {
+    this.#fd = fd;
+    this.#size = fstatSync(fd).size;
+    this.isFixed = header.readUInt16LE(16) === ET_EXEC;
+    const segments = this.#table(long(header, 32), header.readUInt16LE(56), 56).map(segmentOf);
+    this.segments = segments.filter(({ type }) => type === PT_LOAD);
+    this.frameIndex = segments.find(({ type }) => type === PT_GNU_EH_FRAME)?.start;
+    this.#relocatedConstants = segments.find(({ type }) => type === PT_GNU_RELRO);
+    const entries = this.#table(long(header, 40), header.readUInt16LE(60), 64);
+    const namesEntry = entries[header.readUInt16LE(62)];
+    const names = namesEntry && this.#read(long(namesEntry, 24), long(namesEntry, 32));
+    this.sections = entries.map((entry) => ({
+      name: names === undefined ? '' : stringAt(names, entry.readUInt32LE(0)),
+      start: long(entry, 16),
+      offset: long(entry, 24),
+      size: entry.readUInt32LE(4) === SHT_NOBITS ? 0 : long(entry, 32),
+    }));
+  }
+
+  section(name: string): Section | undefined {
+    return this.sections.find((section) => section.name === name && section.size > 0);
+  }
+
+  bytesOf(part: Segment | Section): Buffer {
+    const bytes = this.#contents.get(part) ?? this.#read(part.offset, part.size);
+    this.#contents.set(part, bytes);
+    return bytes;
+  }
+
+  segmentAt(address: number): Segment | undefined {
+    return this.segments.find(({ start, end }) => start <= address && address < end);
+  }
+
+  /** Returns the bytes from `address` to the end of its segment, or none if the address is not in the file. */
+  bytesAt(address: number): Buffer {
+    const segment = this.segmentAt(address);
+    return segment === undefined ? Buffer.alloc(0) : this.bytesOf(segment).subarray(address - segment.start);
+  }
+
+  /** Returns whether the running program can change the memory at `address`. */
+  isVariable(address: number): boolean {
+    const constants = this.#relocatedConstants;
+    if (constants !== undefined && constants.start <= address && address < constants.end) return false;
+    return this.segmentAt(address)?.isWritable === true;
+  }
+
+  /** Returns the functions in the symbol tables. A stripped file lists only those that it exports. */
+  symbols(): FunctionRange[] {
+    return [...this.#symbols('.symtab', '.strtab'), ...this.#symbols('.dynsym', '.dynstr')];
+  }
+
+  #symbols(tableName: string, stringsName: string): FunctionRange[] {
+    const [table, strings] = [this.section(tableName), this.section(stringsName)];
+    if (table === undefined || strings === undefined) return [];
+    const [bytes, names] = [this.bytesOf(table), this.bytesOf(strings)];
+    const functions: FunctionRange[] = [];
+    for (let at = 0; at + SYMBOL_SIZE <= bytes.length; at += SYMBOL_SIZE) {
+      const isDefined = bytes.readUInt16LE(at + 6) !== 0;
+      if ((bytes[at + 4]! & 15) !== STT_FUNC || !isDefined) continue;
+      const start = long(bytes, at + 8);
+      functions.push({
+        name: stringAt(names, bytes.readUInt32LE(at)),
+        start,
+        end: start + long(bytes, at + 16),
+      });
+    }
+    return functions;
+  }
+
+  #table(offset: number, count: number, entrySize: number): Buffer[] {
+    if (offset === 0 || offset + count * entrySize > this.#size) return [];
+    const bytes = this.#read(offset, count * entrySize);
+    return Array.from({ length: count }, (_, index) => bytes.subarray(index * entrySize));
+  }
+
+  #read(offset: number, size: number): Buffer {
+    if (offset + size > this.#size) throw new RangeError('the file is truncated');
+    const bytes = Buffer.allocUnsafe(size);
+    for (let at = 0; at < size;) {
+      const count = readSync(this.#fd, bytes, at, size - at, offset + at);
+      if (count === 0) throw new RangeError('the file is truncated');
+      at += count;
+    }
+    return bytes;
+  }
+}
+
+function segmentOf(entry: Buffer): Segment {
+  const [flags, start] = [entry.readUInt32LE(4), long(entry, 16)];
+  return {
+    type: entry.readUInt32LE(0),
+    start,
+    end: start + long(entry, 40),
+    offset: long(entry, 8),
+    size: long(entry, 32),
+    isExecutable: (flags & PF_X) !== 0,
+    isWritable: (flags & PF_W) !== 0,
+  };
+}
+
+/** Reads an unsigned 64-bit integer. */
+export function long(bytes: Buffer, at: number): number {
+  return bytes.readUInt32LE(at) + bytes.readUInt32LE(at + 4) * 2 ** 32;
+}
+
+export function stringAt(bytes: Buffer, at: number): string {
+  return bytes.toString('utf8', at, Math.max(at, bytes.indexOf(0, at)));
+}
+
+/** Returns the index of the range that contains `address`, or -1. `ranges` must be sorted and must not overlap. */
+export function indexAt(ranges: readonly Range[], address: number): number {
+  let [low, high] = [0, ranges.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (ranges[middle]!.end <= address) low = middle + 1;
+    else high = middle;
+  }
+  return low < ranges.length && ranges[low]!.start <= address ? low : -1;
+}

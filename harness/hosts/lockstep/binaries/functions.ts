@@ -1,0 +1,34 @@
+/** Lists the functions of a binary, from Go's table, the unwinding table and the symbols. */
+import { indexAt, type ElfFile, type FunctionRange } from './elf.ts';
+import { frameRanges } from './frames.ts';
+import type { GoFunction, GoTable } from './go-table.ts';
+
+export const isGoFunction = (func: FunctionRange): func is GoFunction => 'record' in func;
+
+/** Returns the functions by address. Leaves out those that overlap, because their true start is uncertain. */
+export function functionsOf(file: ElfFile, go: GoTable | undefined): FunctionRange[] {
+  const goFunctions = go?.functions ?? [];
+  const symbols = file.symbols();
+  const names = new Map(symbols.toReversed().map(({ start, name }) => [start, name]));
+  // A symbol can cover several frames, as in code that is written in assembly. The frames are then the functions.
+  const framed = disjoint(frameRanges(file).map((range) => ({ ...range, name: names.get(range.start) })));
+  const unframed = symbols.filter(({ start }) => indexAt(framed, start) < 0);
+  const native = [...framed, ...unframed].filter(({ start }) => indexAt(goFunctions, start) < 0);
+  return disjoint([...goFunctions, ...native]).filter(({ start, end }) => {
+    const segment = file.segmentAt(start);
+    return segment?.isExecutable === true && !segment.isWritable && end <= segment.start + segment.size;
+  });
+}
+
+function disjoint(functions: readonly FunctionRange[]): FunctionRange[] {
+  const sorted = functions
+    .filter(({ start, end }) => end > start)
+    .sort((one, other) => one.start - other.start || one.end - other.end)
+    .filter(({ start, end }, index, all) => start !== all[index - 1]?.start || end !== all[index - 1]?.end);
+  let covered = 0;
+  return sorted.filter(({ start, end }, index) => {
+    const isAlone = start >= covered && end <= (sorted[index + 1]?.start ?? Infinity);
+    covered = Math.max(covered, end);
+    return isAlone;
+  });
+}

@@ -1,0 +1,154 @@
+/** Reads `pclntab`, the table of functions and lines that every Go binary keeps for its stack traces. */
+import { Cursor } from './cursor.ts';
+import { long, stringAt, type ElfFile, type FunctionRange } from './elf.ts';
+
+/** The first byte of the table, by the Go release that introduced the format. */
+const FORMAT = { go12: 0xfb, go116: 0xfa, go118: 0xf0, go120: 0xf1 } as const;
+/** The rest of the magic number, the padding, the instruction alignment and the pointer size. */
+const HEADER_TAIL = Buffer.from('ffffff00000108', 'hex');
+/** Offsets in `runtime.moduledata`. */
+const MODULE = { names: 8, lowestAddress: 160, functionData: 320 } as const;
+/** Offsets in `runtime._func`, after the entry address. */
+const RECORD = {
+  name: 0,
+  files: 16,
+  lines: 20,
+  tableCount: 24,
+  unit: 28,
+  dataCount: 39,
+  tables: 40,
+} as const;
+const [INLINE_INDEX_TABLE, INLINE_TREE_DATA] = [2, 3];
+const INLINED_CALL = { size: 16, name: 4, caller: 8 } as const;
+const NONE = 0xffffffff;
+
+export interface GoFunction extends FunctionRange {
+  readonly name: string;
+  /** The position of the function's record in the table, after the entry address. */
+  readonly record: number;
+}
+
+export interface SourcePosition {
+  readonly function: string;
+  readonly file: string;
+  readonly line: number;
+}
+
+export class GoTable {
+  readonly functions: readonly GoFunction[];
+  readonly #file: ElfFile;
+  readonly #bytes: Buffer;
+  readonly #format: number;
+  readonly #module: Buffer | undefined;
+  /** The positions of the table's parts. */
+  readonly #parts: Readonly<Record<'names' | 'units' | 'files' | 'values' | 'functions', number>>;
+
+  /** Returns undefined if the file contains no Go code. */
+  static of(file: ElfFile): GoTable | undefined {
+    const own = file.section('.gopclntab') ?? file.section('.data.rel.ro.gopclntab');
+    if (own !== undefined) return isHeader(file.bytesOf(own), 0) ? new GoTable(file, own.start) : undefined;
+    // An external linker merges the table of a position-independent binary into another section.
+    const merged = file.section('.go.buildinfo') && file.section('.data.rel.ro');
+    if (merged === undefined) return undefined;
+    const bytes = file.bytesOf(merged);
+    for (let at = 0; (at = bytes.indexOf(HEADER_TAIL, at + 1)) > 0;)
+      if (isHeader(bytes, at - 1)) return new GoTable(file, merged.start + at - 1);
+    return undefined;
+  }
+
+  constructor(file: ElfFile, address: number) {
+    const bytes = file.bytesAt(address);
+    const format = bytes[0]!;
+    const isRelative = format === FORMAT.go118 || format === FORMAT.go120;
+    const part = (index: number): number =>
+      format === FORMAT.go12 ? 0 : long(bytes, (isRelative ? 32 : 24) + index * 8);
+    [this.#file, this.#bytes, this.#format] = [file, bytes, format];
+    this.#parts = { names: part(0), units: part(1), files: part(2), values: part(3), functions: part(4) };
+    this.#module = isRelative ? moduleData(file, address, address + part(0)) : undefined;
+    const list = format === FORMAT.go12 ? 16 : part(4);
+    const size = isRelative ? 4 : 8;
+    const word = (at: number): number => (isRelative ? bytes.readUInt32LE(at) : long(bytes, at));
+    const base = isRelative ? this.#module && long(this.#module, MODULE.lowestAddress) - word(list) : 0;
+    const functions: GoFunction[] = [];
+    for (let [at, left] = [list, long(bytes, 8)]; base !== undefined && left > 0; at += 2 * size, left--) {
+      const record = this.#parts.functions + word(at + size) + size;
+      const name = stringAt(bytes, this.#parts.names + bytes.readInt32LE(record + RECORD.name));
+      functions.push({ name, record, start: base + word(at), end: base + word(at + 2 * size) });
+    }
+    this.functions = functions;
+  }
+
+  /** Returns the position of an instruction, followed by the calls through which it was inlined into `func`. */
+  positionsAt(func: GoFunction, address: number): SourcePosition[] {
+    const tree = this.#inlineTree(func);
+    const positions: SourcePosition[] = [];
+    for (let offset = address - func.start; positions.length < 100;) {
+      const [file, line] = [this.#value(func, RECORD.files, offset), this.#value(func, RECORD.lines, offset)];
+      if (file < 0 || line < 0) break;
+      const position = { file: this.#fileName(func, file), line };
+      const call =
+        tree && this.#value(func, RECORD.tables + INLINE_INDEX_TABLE * 4, offset) * INLINED_CALL.size;
+      if (tree === undefined || call === undefined || call < 0)
+        return [...positions, { function: func.name, ...position }];
+      const name = stringAt(this.#bytes, this.#parts.names + tree.readInt32LE(call + INLINED_CALL.name));
+      positions.push({ function: name, ...position });
+      offset = tree.readInt32LE(call + INLINED_CALL.caller);
+    }
+    return positions;
+  }
+
+  /** Returns undefined if nothing was inlined, and for binaries before Go 1.20. */
+  #inlineTree({ record }: GoFunction): Buffer | undefined {
+    if (this.#format !== FORMAT.go120 || this.#module === undefined) return undefined;
+    const tables = this.#bytes.readUInt32LE(record + RECORD.tableCount);
+    if (tables <= INLINE_INDEX_TABLE || this.#bytes[record + RECORD.dataCount]! <= INLINE_TREE_DATA)
+      return undefined;
+    const offset = this.#bytes.readUInt32LE(record + RECORD.tables + (tables + INLINE_TREE_DATA) * 4);
+    return offset === NONE ? undefined : this.#file.bytesAt(long(this.#module, MODULE.functionData) + offset);
+  }
+
+  /** Looks `offset` up in one of the function's tables, which hold pairs of a change in value and a length. */
+  #value({ record }: GoFunction, table: number, offset: number): number {
+    const start = this.#bytes.readUInt32LE(record + table);
+    if (start === 0) return -1;
+    const cursor = new Cursor(this.#bytes, this.#parts.values + start);
+    for (let [value, end] = [-1, 0]; ;) {
+      const change = cursor.varint();
+      if (change === 0 && end > 0) return -1;
+      value += change % 2 === 0 ? change / 2 : -(change + 1) / 2;
+      end += cursor.varint();
+      if (offset < end) return value;
+    }
+  }
+
+  #fileName({ record }: GoFunction, index: number): string {
+    const bytes = this.#bytes;
+    if (this.#format === FORMAT.go12) {
+      const files = bytes.readUInt32LE(16 + (long(bytes, 8) * 2 + 1) * 8);
+      return stringAt(bytes, bytes.readUInt32LE(files + index * 4));
+    }
+    const unit = bytes.readUInt32LE(record + RECORD.unit);
+    return stringAt(bytes, this.#parts.files + bytes.readUInt32LE(this.#parts.units + (unit + index) * 4));
+  }
+}
+
+function isHeader(bytes: Buffer, at: number): boolean {
+  const isKnown = Object.values(FORMAT).some((format) => format === bytes[at]);
+  return isKnown && bytes.subarray(at + 1, at + 8).equals(HEADER_TAIL);
+}
+
+/**
+ * Finds `runtime.moduledata`, which starts with the addresses of the table and of its names. It is the only record of
+ * where Go's code starts, which is not the start of `.text` if an external linker was used.
+ */
+function moduleData(file: ElfFile, table: number, names: number): Buffer | undefined {
+  const start = Buffer.alloc(16);
+  start.writeBigUInt64LE(BigInt(table));
+  start.writeBigUInt64LE(BigInt(names), MODULE.names);
+  for (const segment of file.segments.filter(({ isWritable }) => isWritable)) {
+    const bytes = file.bytesOf(segment);
+    const at = bytes.indexOf(start);
+    if (at >= 0) return bytes.subarray(at);
+  }
+  return undefined;
+}

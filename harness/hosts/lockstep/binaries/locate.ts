@@ -1,0 +1,72 @@
+/** Names the function and the source line of an address in a binary, as far as the file tells. */
+import { spawnSync } from 'node:child_process';
+import { idOf } from './binary.ts';
+import { ElfFile, indexAt } from './elf.ts';
+import { plainName } from './function-names.ts';
+import { functionsOf, isGoFunction } from './functions.ts';
+import { isStandard, packageOf } from './go-names.ts';
+import { GoTable, type SourcePosition } from './go-table.ts';
+
+export type Location = Partial<SourcePosition>;
+
+/** Programs that read DWARF, also from separate debug files. One comes with every C, C++ and Rust linker. */
+const LINE_READERS = ['addr2line', 'llvm-addr2line'];
+/** Sources of the standard libraries of C, C++ and Rust. */
+const LIBRARY_SOURCE = /^\/usr\/(?:include|lib)\/|\/include\/c\+\+\/|^\/rustc\/|\/rustlib\/src\//;
+
+/** Returns one location for each address. They are empty if the file is no longer the binary `id`. */
+export function locate(path: string, id: string, addresses: readonly number[]): Location[] {
+  const locations = ElfFile.read(path, (file) => {
+    if (idOf(file) !== id) return undefined;
+    const go = GoTable.of(file);
+    const functions = functionsOf(file, go);
+    const owners = addresses.map((address) => functions[indexAt(functions, address)]);
+    const native = addresses.filter((_, index) => !(owners[index] && isGoFunction(owners[index])));
+    const lines = debugPositions(path, native);
+    return addresses.map((address, index): Location => {
+      const func = owners[index];
+      // Of the functions that were inlined into each other, the innermost of the program's own tells the most.
+      if (go !== undefined && func !== undefined && isGoFunction(func)) {
+        const positions = go.positionsAt(func, address);
+        const own = positions.find((position) => !isStandard(packageOf(position.function)));
+        return own ?? positions.at(-1) ?? { function: func.name };
+      }
+      const positions = lines.get(address) ?? [];
+      const position = positions.find(({ file }) => !LIBRARY_SOURCE.test(file)) ?? positions.at(-1);
+      return position ?? (func?.name === undefined ? {} : { function: plainName(func.name) });
+    });
+  });
+  return locations ?? addresses.map(() => ({}));
+}
+
+/** Returns the position of each address, followed by the calls through which it was inlined. */
+function debugPositions(
+  path: string,
+  addresses: readonly number[],
+): ReadonlyMap<number, readonly SourcePosition[]> {
+  const positions = new Map<number, SourcePosition[]>();
+  for (const reader of addresses.length === 0 ? [] : LINE_READERS) {
+    const { status, stdout } = spawnSync(reader, ['-a', '-f', '-i', '-e', path], {
+      input: addresses.map((address) => `0x${address.toString(16)}\n`).join(''),
+      encoding: 'utf8',
+      maxBuffer: Infinity,
+    });
+    if (status !== 0) continue;
+    for (const block of stdout.split(/^(?=0x[\da-f]+$)/m)) {
+      // Without a line, the name is only that of the nearest symbol, which may be another function's.
+      const frames = [
+        ...block.matchAll(/^(?!\?\?$)(.+)\n(?!\?\?:)(.+):([1-9]\d*)(?: \(discriminator \d+\))?$/gm),
+      ];
+      positions.set(
+        parseInt(block, 16),
+        frames.map(([, name, file, line]) => ({
+          function: plainName(name!),
+          file: file!,
+          line: Number(line),
+        })),
+      );
+    }
+    break;
+  }
+  return positions;
+}

@@ -1,0 +1,123 @@
+/** Finds the *sites* of a binary: the instructions at which a thread can be stopped by a breakpoint. */
+import { BASE } from './decoder.ts';
+import { indexAt, type ElfFile, type FunctionRange } from './elf.ts';
+import { functionsOf, isGoFunction } from './functions.ts';
+import { goOrigins, isClosure, synchronizes } from './go-names.ts';
+import { GoTable } from './go-table.ts';
+import { instructionsOf, type Instruction } from './instructions.ts';
+
+/** The bits of a site's flags. */
+export const SITE = {
+  /** Passed once in each call of a function. */
+  entry: 1,
+  /** Before or after an atomic instruction, a call into a library, or an operation of Go's channels and locks. */
+  sync: 2,
+  /** Before an access to memory that other threads can see. */
+  memory: 4,
+  /** In Go's standard library. */
+  standard: 8,
+} as const;
+
+/** Three arrays with one element for each site, in order of address. */
+export interface Sites {
+  readonly addresses: Uint32Array;
+  readonly flags: Uint8Array;
+  /** The first byte of the instruction, which a breakpoint replaces. */
+  readonly bytes: Uint8Array;
+}
+
+/** `jmp *slot(%rip)`, possibly after `endbr64` and with the prefix `bnd`. */
+const LIBRARY_STUB = /^(?:f30f1efa)?(?:f2)?ff25/;
+/** `push %rbp; mov %rsp, %rbp`, possibly after `endbr64`. */
+const FRAME_POINTER_SETUP = /^(?:f30f1efa)?554889e5/;
+const MAX_ADDRESS = 2 ** 32;
+
+export function findSites(file: ElfFile): Sites {
+  const go = GoTable.of(file);
+  const functions = functionsOf(file, go);
+  const originOf = goOrigins(go?.functions.map(({ name }) => name) ?? []);
+  const isSyncCall = syncCallTest(file, functions);
+  const containsData = new Set<number>();
+  const found = functions.map((func): readonly (readonly [address: number, flags: number])[] => {
+    const origin = isGoFunction(func) ? originOf(func.name) : 'own';
+    const instructions =
+      origin === 'runtime' || func.end > MAX_ADDRESS ? undefined : instructionsOf(file, func);
+    if (instructions === undefined) return [];
+    for (const { operand, base, isReached } of instructions) {
+      const index = operand === undefined || !isReached ? -1 : indexAt(functions, operand);
+      // The address of a function's start is an ordinary function pointer.
+      if (index >= 0 && (base !== BASE.none || operand !== functions[index]!.start)) containsData.add(index);
+    }
+    const flags = flagsOf(file, func, instructions, isSyncCall);
+    const extra = origin === 'standard' ? SITE.standard : 0;
+    return instructions.flatMap(({ address, isReached, isSteppable }, index) =>
+      flags[index] !== 0 && isReached && isSteppable ? [[address, flags[index]! | extra] as const] : [],
+    );
+  });
+  const sites = found.filter((_, index) => !containsData.has(index)).flat();
+  return {
+    addresses: Uint32Array.from(sites, ([address]) => address),
+    flags: Uint8Array.from(sites, ([, flags]) => flags),
+    bytes: Uint8Array.from(sites, ([address]) => byteAt(file, address)),
+  };
+}
+
+function flagsOf(
+  file: ElfFile,
+  func: FunctionRange,
+  instructions: readonly Instruction[],
+  isSyncCall: (instruction: Instruction) => boolean,
+): Uint8Array {
+  const flags = new Uint8Array(instructions.length + 1);
+  const isGo = isGoFunction(func);
+  const hasFramePointer = FRAME_POINTER_SETUP.test(file.bytesAt(func.start).toString('hex', 0, 8));
+  // Go keeps the current goroutine in r14.
+  const privateBases: number[] = [
+    BASE.none,
+    BASE.rsp,
+    isGo ? BASE.r14 : hasFramePointer ? BASE.rbp : BASE.none,
+  ];
+  flags[isGo ? afterStackCheck(func, instructions) : 0] =
+    SITE.entry | (isGo && isClosure(func.name) ? SITE.sync : 0);
+  instructions.forEach((instruction, index) => {
+    const { flow, base, operand, isAtomic } = instruction;
+    if (isAtomic || (flow === 'call' && isSyncCall(instruction))) {
+      flags[index]! |= SITE.sync;
+      flags[index + 1]! |= SITE.sync;
+    } else if (flow === 'jump') {
+      if (instruction.target !== undefined && isSyncCall(instruction)) flags[index]! |= SITE.sync;
+    } else if (!privateBases.includes(base) && (operand === undefined || file.isVariable(operand)))
+      flags[index]! |= SITE.memory;
+  });
+  return flags;
+}
+
+/** A Go function starts again after its stack has grown, so its first instructions can run twice in one call. */
+function afterStackCheck(func: FunctionRange, instructions: readonly Instruction[]): number {
+  const restart = instructions.findLast(({ isReached }) => isReached);
+  if (restart?.flow !== 'jump' || restart.target !== func.start) return 0;
+  const check = instructions.slice(0, 6).findIndex(({ base }) => base >= 0);
+  return instructions[check + 1]?.flow === 'branch' && check >= 0 ? check + 2 : 0;
+}
+
+/** Returns a test for calls that leave the binary, or that enter Go's channels, locks, contexts and timers. */
+function syncCallTest(file: ElfFile, functions: readonly FunctionRange[]): (call: Instruction) => boolean {
+  const known = new Map<number, boolean>();
+  const isSyncTarget = (target: number): boolean => {
+    const callee = functions[indexAt(functions, target)];
+    if (callee !== undefined && isGoFunction(callee))
+      return callee.start === target && synchronizes(callee.name);
+    return LIBRARY_STUB.test(file.bytesAt(target).toString('hex', 0, 7));
+  };
+  return ({ target, base }) => {
+    if (target === undefined) return base === BASE.rip;
+    const isSync = known.get(target) ?? isSyncTarget(target);
+    known.set(target, isSync);
+    return isSync;
+  };
+}
+
+function byteAt(file: ElfFile, address: number): number {
+  const segment = file.segmentAt(address)!;
+  return file.bytesOf(segment)[address - segment.start]!;
+}

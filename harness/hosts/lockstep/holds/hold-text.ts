@@ -1,0 +1,68 @@
+/** Describes holds as the cause of a failure. */
+import { basename } from 'node:path';
+import { plural } from '../../../words/text.ts';
+import { MAX_MEANWHILE, type HeldThread } from './hold.ts';
+
+/** A busy machine often preempts a thread for less than this, in ms. */
+const LONG_HOLD = 10;
+const MAX_SHOWN = 5;
+
+/** Returns `thread 3 was held for 4 ms in walCheckpoint (wal.c:2190), while thread 1 ran`. */
+export function holdText(held: HeldThread): string {
+  const { hold, thread, lasted } = held;
+  const who = hold.node === undefined ? `thread ${thread}` : `thread ${thread} of ${hold.node}`;
+  return `${who} was held for ${duration(lasted)} ${placeText(held)}${meanwhileText(held)}`;
+}
+
+/**
+ * Lists the holds of a failing run, or its last few. `isMinimal` says that none can be removed or made much shorter, so
+ * that the failure needs them.
+ */
+export function holdLines(held: readonly HeldThread[], isMinimal: boolean): string[] {
+  if (held.length === 0) return [];
+  const shown = held.slice(-MAX_SHOWN);
+  const counted = plural(held.length, 'hold');
+  const head = isMinimal
+    ? `The failure needs ${counted}`
+    : `The run has ${counted}, which may not all matter`;
+  const longest = Math.max(...held.map(({ lasted }) => lasted));
+  const total = held.reduce((sum, { lasted }) => sum + lasted, 0);
+  const what =
+    longest >= LONG_HOLD ? `a long hold (${duration(longest)})` : `holds of ${duration(total)} in all`;
+  const warning = `It needs ${what}, so the cause may be a timeout or a sleep that is too short for a busy machine.`;
+  return [
+    `${head}${shown.length < held.length ? `. The last ${shown.length}` : ''}:`,
+    ...shown.map((each) => `  ${holdText(each)}`),
+    ...(isMinimal && total >= LONG_HOLD ? [warning] : []),
+  ];
+}
+
+function placeText({ hold: { at }, path, location = {} }: HeldThread): string {
+  if (typeof at !== 'number')
+    return at === 'start' ? 'as it started' : `just before ${basename(path)} exited`;
+  const address = `${basename(path)}+0x${at.toString(16)}`;
+  if (location.function === undefined) return `at ${address}`;
+  // A Go name starts with the path of its package.
+  const name = location.function.replace(/^[\w.~%/-]*\//, '');
+  return `in ${name} (${location.file === undefined ? address : `${basename(location.file)}:${location.line}`})`;
+}
+
+function meanwhileText({ pid, meanwhile }: HeldThread): string {
+  if (meanwhile.length === MAX_MEANWHILE) return `, while at least ${MAX_MEANWHILE} other threads ran`;
+  const threads = meanwhile.filter((other) => other.pid === pid).map(({ thread }) => thread);
+  const processes = [...new Set(meanwhile.map((other) => other.pid))].filter((other) => other !== pid);
+  const names = [
+    ...(threads.length === 0 ? [] : [`${threads.length === 1 ? 'thread' : 'threads'} ${listed(threads)}`]),
+    ...(processes.length === 0 ? [] : [processes.length === 1 ? 'another process' : 'other processes']),
+  ];
+  return names.length === 0 ? '' : `, while ${names.join(' and ')} ran`;
+}
+
+function listed(numbers: readonly number[]): string {
+  const sorted = numbers.toSorted((one, other) => one - other);
+  return sorted.length === 1 ? String(sorted[0]) : `${sorted.slice(0, -1).join(', ')} and ${sorted.at(-1)}`;
+}
+
+function duration(ms: number): string {
+  return `${ms >= 100 ? Math.round(ms) : Number(ms.toPrecision(2))} ms`;
+}

@@ -1,0 +1,83 @@
+/**
+ * A *hold* stops one thread at an instruction for a short virtual time, as a preemption would, while the other threads
+ * run. This file has the data that the harness and the tracer exchange about holds.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Location } from '../binaries/locate.ts';
+
+/** The tracer writes a `HoldRecord` to this file, beside its summary. */
+export const HOLDS_FILE = 'holds.json';
+export const MAX_MEANWHILE = 6;
+
+/** Identifies a hold without naming a thread, so that it still applies when other holds are removed. */
+export interface Hold {
+  /** The node whose thread is held. Absent for a command. */
+  readonly node?: string | undefined;
+  /** The id of the executable or library (`Binary.id`). */
+  readonly binary: string;
+  /** The address of the instruction in that file; or the start of a new thread, or the exit of the process. */
+  readonly at: number | 'start' | 'exit';
+  /** The virtual time from which passes are counted, in ms. */
+  readonly from: number;
+  /** The number of the pass at which the thread is held, starting at 1. */
+  readonly pass: number;
+  /** In ms. */
+  readonly for: number;
+}
+
+export interface HoldOptions {
+  /** The holds to repeat. By default, the seed draws them. */
+  readonly list?: readonly Hold[] | undefined;
+  /** Limits drawn holds to the executables, libraries and functions that match one of these patterns. */
+  readonly only?: readonly string[] | undefined;
+  /** Sets the breakpoints but holds no thread. The run then differs only if a program notices them. */
+  readonly isDry?: boolean | undefined;
+  /** Looks up the function and the source line of each hold. */
+  readonly locates?: boolean | undefined;
+}
+
+export interface ThreadName {
+  readonly pid: number;
+  /** The threads of a process are numbered from 1, in order of creation. */
+  readonly thread: number;
+}
+
+/** A hold that took place. */
+export interface HeldThread extends ThreadName {
+  readonly hold: Hold;
+  /** The path of the executable or library. */
+  readonly path: string;
+  readonly location?: Location | undefined;
+  /** The virtual time at which the hold began, in ms. */
+  readonly time: number;
+  /** How long it lasted, in ms. A timeout of the program or the end of the process can shorten it. */
+  readonly lasted: number;
+  /** The other threads of the same node or command that ran meanwhile, up to `MAX_MEANWHILE`. */
+  readonly meanwhile: readonly ThreadName[];
+}
+
+export interface HoldRecord {
+  /** What the seed drew, such as `dense, memory sites, up to 10 ms`. */
+  readonly policy: string;
+  readonly held: readonly HeldThread[];
+}
+
+/** The part of the tracer's summary that concerns holds. */
+export interface HoldSummary {
+  readonly count: number;
+  readonly hasBreakpoints: boolean;
+  /** The patterns of `only` that matched no code in which threads can be held. Absent if the seed has no holds. */
+  readonly unmatched?: readonly string[] | undefined;
+  /** The compilers and linkers that ran. */
+  readonly compilers: readonly string[];
+}
+
+/** Returns undefined if `folder` holds no run with holds. */
+export function readHolds(folder: string): HoldRecord | undefined {
+  try {
+    return JSON.parse(readFileSync(join(folder, HOLDS_FILE), 'utf8')) as HoldRecord;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,140 @@
+/** The executable and the libraries that a process has mapped, from its `exec` on. */
+import { readFileSync, readlinkSync } from 'node:fs';
+import type { Binaries, Binary } from '../../binaries/binary.ts';
+import type { Process } from '../world/thread.ts';
+import { LoadedFile } from './loaded-file.ts';
+
+const CODE_MAPPING = /^([\da-f]+)-([\da-f]+) r-xp ([\da-f]+) \S+ (\d+) +(\/.*)$/gm;
+/** Shared mappings, except for the virtual clock and the C library's tables of locales. */
+const SHARED_MAPPING = /^\S+ r.-s \S+ \S+ \d+ +(?! |\/usr\/)/m;
+const DELETED = ' (deleted)';
+const PAGE = 4096;
+/** How many sites are compared to confirm that a file is the one in memory. */
+const SAMPLES = 8;
+
+interface Mapping {
+  readonly start: number;
+  readonly end: number;
+  /** Undefined if the file cannot be read, or has not been asked for. */
+  file: LoadedFile | undefined;
+}
+
+export class AddressSpace {
+  /** The path of the executable, as the process sees it. */
+  readonly executable: string;
+  /** Identifies one `exec`. Forked children have their parent's value. */
+  readonly program: object;
+  /** Increases whenever the process maps code or shared memory. */
+  version = 0;
+  readonly #process: Process;
+  readonly #binaries: Binaries;
+  /** By the inode and the address at which the file starts. */
+  #mappings = new Map<string, Mapping>();
+  #sharesMemory: boolean | undefined = false;
+
+  constructor(process: Process, binaries: Binaries, parent?: AddressSpace) {
+    this.#process = process;
+    this.#binaries = binaries;
+    this.executable = parent?.executable ?? orEmpty(() => readlinkSync(`/proc/${process.pid}/exe`));
+    this.program = parent?.program ?? {};
+    if (parent === undefined) return;
+    this.#sharesMemory = parent.#sharesMemory;
+    for (const [key, { file, ...range }] of parent.#mappings)
+      this.#mappings.set(key, {
+        ...range,
+        file: file?.copy(file.source.replace(/^\/proc\/\d+/, `/proc/${process.pid}`)),
+      });
+  }
+
+  /** Whether the process has memory that another process may have mapped too. */
+  get sharesMemory(): boolean {
+    return (this.#sharesMemory ??= SHARED_MAPPING.test(this.#readMaps()));
+  }
+
+  /** Call after the process has mapped shared memory. */
+  mappedShared(): void {
+    if (this.#sharesMemory === true) return;
+    this.#sharesMemory = undefined;
+    this.version++;
+  }
+
+  /** Call after the process has mapped code, which may replace a library that was unloaded. */
+  mappedCode(start: number, end: number): void {
+    for (const [key, mapping] of this.#mappings)
+      if (mapping.start < end && start < mapping.end) this.#mappings.delete(key);
+    this.version++;
+  }
+
+  /**
+   * Returns the mapped files whose paths are wanted, by address. Unloading a library makes no traced call, so call this
+   * before each change of breakpoints.
+   */
+  scan(isWanted: (path: string) => boolean): LoadedFile[] {
+    const mappings = new Map<string, Mapping>();
+    const files: LoadedFile[] = [];
+    for (const [, from, to, position, inode, path] of this.#readMaps().matchAll(CODE_MAPPING)) {
+      const [start, end, offset] = [parseInt(from!, 16), parseInt(to!, 16), parseInt(position!, 16)];
+      const key = `${inode} ${start - offset}`;
+      // A change of protection splits a mapping.
+      const first = mappings.get(key);
+      let file = (first ?? this.#mappings.get(key))?.file;
+      if (first === undefined && isWanted(path!) && (file ??= this.#load(path!, start, offset)) !== undefined)
+        files.push(file);
+      mappings.set(key, { start: first?.start ?? start, end, file });
+    }
+    // Code that is writable for the moment keeps its breakpoints, so they must stay known.
+    for (const [key, mapping] of this.#mappings) if (!mappings.has(key)) mappings.set(key, mapping);
+    this.#mappings = mappings;
+    return files;
+  }
+
+  /** Returns the site at an address of the process. */
+  siteAt(address: number): { readonly file: LoadedFile; readonly site: number } | undefined {
+    for (const { file } of this.#mappings.values()) {
+      const site = file?.binary.siteAt(address - file.base);
+      if (site !== undefined) return { file: file!, site };
+    }
+    return undefined;
+  }
+
+  #load(path: string, start: number, offset: number): LoadedFile | undefined {
+    const own = `/proc/${this.#process.pid}`;
+    const isExecutable = path === this.executable || path === this.executable + DELETED;
+    for (const source of isExecutable ? [`${own}/exe`] : [`${own}/root${path}`, path]) {
+      const binary = this.#binaries.load(source);
+      const segment = binary?.segments.find(
+        (each) =>
+          each.isExecutable &&
+          each.offset - (each.offset % PAGE) <= offset &&
+          offset < each.offset + each.size,
+      );
+      if (binary === undefined || segment === undefined) continue;
+      const base = start - offset + segment.offset - segment.start;
+      if (this.#isInMemory(binary, base))
+        return new LoadedFile({ binary, path: isExecutable ? this.executable : path, source, base });
+    }
+    return undefined;
+  }
+
+  #isInMemory({ sites: { addresses, bytes } }: Binary, base: number): boolean {
+    return Array.from({ length: SAMPLES }, (_, index) =>
+      Math.floor((index * addresses.length) / SAMPLES),
+    ).every(
+      (site) =>
+        addresses.length === 0 || this.#process.memory.read(base + addresses[site]!, 1)[0] === bytes[site],
+    );
+  }
+
+  #readMaps(): string {
+    return orEmpty(() => readFileSync(`/proc/${this.#process.pid}/maps`, 'utf8'));
+  }
+}
+
+/** A process that has made itself not dumpable hides its files in `/proc`. It then gets no breakpoints. */
+function orEmpty(read: () => string): string {
+  try {
+    return read();
+  } catch {
+    return '';
+  }
+}

@@ -1,0 +1,129 @@
+/** Draws sites and durations according to the seed's policy. */
+import type { Random } from '../../../../../nemesis/random.ts';
+import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+import { MILLISECOND } from '../world/clock.ts';
+import type { Group } from '../world/thread.ts';
+import { fraction, logScale, policyText, shareOf, type HoldPolicy } from './hold-policy.ts';
+import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
+import type { Scope } from './scope.ts';
+
+/** Each pass costs two stops of the thread. These limit the passes of one site, and of one draw in one file. */
+const [MAX_SITE_PASSES, MAX_PASSES] = [64, 4000];
+const MAX_ARMED = 16_384;
+/** Each page with a breakpoint must be patched, so a periodic draw takes its sites from this many runs of neighbors. */
+const [MAX_RUNS, RUN_LENGTH] = [48, 128];
+/** A file in which no site was passed keeps its sites for this many periods. */
+const IDLE_PERIODS = 8;
+/** A draw lasts at least this share of the time so far, which limits the draws of a run that idles for hours. */
+const LEAST_SHARE_OF_RUN = 1 / 32;
+const MICROSECOND = 1000;
+
+export class DrawnHolds implements HoldSource {
+  readonly description: string;
+  readonly isFixed = false;
+  readonly pause: number | undefined;
+  readonly #policy: HoldPolicy;
+  readonly #scope: Scope;
+  readonly #random: Random;
+
+  constructor(policy: HoldPolicy, scope: Scope, random: Random) {
+    [this.#policy, this.#scope, this.#random] = [policy, scope, random];
+    this.description = policyText(policy);
+    this.pause = policy.pause;
+  }
+
+  wants(path: string): boolean {
+    return this.#scope.includes(path);
+  }
+
+  sitesOf(file: LoadedFile, _group: Group, now: number): ArmedSites {
+    return new DrawnSites(this.#scope.candidates(file, this.#policy.kind), this.#policy, this.#random, now);
+  }
+
+  delay(at: 'start' | 'exit', executable: LoadedFile): number | undefined {
+    // The threads of a Go program are not its goroutines.
+    if (!this.#policy.delaysThreads || executable.binary.isGo || this.#scope.isLimited) return undefined;
+    return at === 'exit' || this.#random.int(2) === 0 ? drawDuration(this.#policy, this.#random) : undefined;
+  }
+}
+
+interface Armed {
+  passes: number;
+  /** The first pass at which a thread may be held. */
+  readonly first: number;
+  duration: number | undefined;
+}
+
+class DrawnSites implements ArmedSites {
+  readonly sites = new Map<number, Armed>();
+  nextChange: number;
+  readonly #candidates: Uint32Array;
+  readonly #policy: HoldPolicy;
+  readonly #random: Random;
+  #from = 0;
+  #passes = 0;
+  /** The time until which the sites stay if none is passed. */
+  #idleUntil = 0;
+
+  constructor(candidates: Uint32Array, policy: HoldPolicy, random: Random, now: number) {
+    [this.#candidates, this.#policy, this.#random] = [candidates, policy, random];
+    this.nextChange = candidates.length === 0 ? Infinity : now - (now % MILLISECOND);
+  }
+
+  advance(now: number): void {
+    if (now < this.nextChange) return;
+    const period =
+      Math.ceil(Math.max(this.#policy.period, now * LEAST_SHARE_OF_RUN) / MILLISECOND) * MILLISECOND;
+    const due = this.nextChange;
+    this.nextChange = now - (now % MILLISECOND) + period;
+    if (this.#passes === 0 && now < this.#idleUntil) return;
+    // No thread has run in this file since `due`, so counting from then gives the same passes.
+    [this.#from, this.#passes, this.#idleUntil] = [due, 0, now + period * IDLE_PERIODS];
+    this.sites.clear();
+    this.#draw();
+  }
+
+  pass(site: number, hold: (request: HoldRequest) => boolean): void {
+    const armed = this.sites.get(site);
+    if (armed === undefined) return;
+    const [policy, random] = [this.#policy, this.#random];
+    const pass = ++armed.passes;
+    let isSpent = pass === MAX_SITE_PASSES || policy.name === 'periodic';
+    if (pass >= armed.first && (policy.firing !== 'half' || random.int(2) === 0)) {
+      const duration = armed.duration ?? drawDuration(policy, random);
+      if (policy.hasSiteDurations) armed.duration = duration;
+      const isHeld = hold({ from: this.#from, pass, duration });
+      isSpent ||= isHeld && policy.firing !== 'half' && policy.firing !== 'every';
+    }
+    if (isSpent) this.sites.delete(site);
+    if (++this.#passes === MAX_PASSES) this.sites.clear();
+  }
+
+  #draw(): void {
+    const [random, count] = [this.#random, this.#candidates.length];
+    const share = Math.min(shareOf(this.#policy, count), MAX_ARMED / count);
+    const covered = MAX_RUNS * RUN_LENGTH;
+    if (this.#policy.name !== 'periodic' || count <= covered) return this.#drawFrom(0, count, share);
+    for (let run = 0; run < MAX_RUNS; run++) {
+      const start = random.int(count + RUN_LENGTH) - RUN_LENGTH;
+      const denser = Math.min(1 / 2, (share * count) / covered);
+      this.#drawFrom(Math.max(0, start), Math.min(count, start + RUN_LENGTH), denser);
+    }
+  }
+
+  /** Arms each candidate in a range with probability `share`, by drawing the gaps between them. */
+  #drawFrom(start: number, end: number, share: number): void {
+    const [{ firing }, random] = [this.#policy, this.#random];
+    const gap = (): number =>
+      share >= 1 ? 0 : Math.floor(Math.log(1 - fraction(random)) / Math.log(1 - share));
+    for (let index = start + gap(); index < end; index += 1 + gap()) {
+      const late = (): number => Math.floor(logScale(1, MAX_SITE_PASSES, fraction(random)));
+      const first = firing === 'late' ? late() : firing === 'early' ? 1 + random.int(3) : 1;
+      this.sites.set(this.#candidates[index]!, { passes: 0, first, duration: undefined });
+    }
+  }
+}
+
+function drawDuration({ shortest, longest }: HoldPolicy, random: Random): number {
+  return Math.round(logScale(shortest, longest, fraction(random)) / MICROSECOND) * MICROSECOND;
+}

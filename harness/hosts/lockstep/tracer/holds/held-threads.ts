@@ -1,0 +1,106 @@
+/** Parks the threads of one group for their holds, within the limits, and records what ran meanwhile. */
+import { MAX_MEANWHILE, type Hold, type ThreadName } from '../../holds/hold.ts';
+import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+import { MILLISECOND, type Clock } from '../world/clock.ts';
+import type { Thread, Wait } from '../world/thread.ts';
+import { HeldTime, PROGRAM_LIMITS, Timeouts } from './hold-limits.ts';
+
+/** A hold that the limits would cut to less than this is left out, in ns. */
+const SHORTEST = 5000;
+
+export interface Held extends ThreadName {
+  readonly hold: Hold;
+  readonly file: LoadedFile;
+  /** In ns. */
+  readonly start: number;
+  end: number;
+  readonly meanwhile: ThreadName[];
+}
+
+/** What one program has used of `PROGRAM_LIMITS`. */
+export class Allowance {
+  readonly time = new HeldTime();
+  holds = 0;
+
+  isSpent(now: number): boolean {
+    return this.holds >= PROGRAM_LIMITS.holds || this.time.before(now) + SHORTEST > PROGRAM_LIMITS.heldTime;
+  }
+}
+
+interface Active {
+  readonly thread: Thread;
+  readonly wait: Wait;
+  readonly held: Held;
+  readonly allowance: Allowance | undefined;
+}
+
+export class HeldThreads {
+  readonly #clock: Clock;
+  readonly #time = new HeldTime();
+  readonly #timeouts = new Timeouts();
+  #active: Active[] = [];
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** The time at which the next held thread continues, or Infinity. */
+  get nextEnd(): number {
+    const { now } = this.#clock;
+    return this.#active.reduce(
+      (next, { held: { end } }) => (end > now ? Math.min(next, end) : next),
+      Infinity,
+    );
+  }
+
+  /** Returns undefined if the limits leave no time. */
+  hold(thread: Thread, hold: Hold, file: LoadedFile, allowance: Allowance | undefined): Held | undefined {
+    const { now } = this.#clock;
+    if (allowance?.isSpent(now) === true) return undefined;
+    const left = allowance === undefined ? Infinity : PROGRAM_LIMITS.heldTime - allowance.time.before(now);
+    const end = Math.min(now + Math.round(hold.for * MILLISECOND), now + left, this.#latestEnd());
+    if (end - now < SHORTEST) return undefined;
+    const wait = { until: end, ignoresSignals: true };
+    const held = { ...nameOf(thread), hold, file, start: now, end, meanwhile: [] };
+    thread.park(wait, end);
+    this.#active.push({ thread, wait, held, allowance });
+    for (const time of [this.#time, allowance?.time]) time?.setEnd(now, Math.max(time.until, end));
+    if (allowance !== undefined) allowance.holds++;
+    return held;
+  }
+
+  /** Call after each step of a thread of the group. */
+  afterStep(thread: Thread): void {
+    const { now } = this.#clock;
+    const until = thread.wait?.ignoresSignals === true ? undefined : thread.wait?.until;
+    if (until !== undefined) this.#timeouts.add(now, until, this.#time.before(now));
+    if (this.#active.length === 0) return;
+    for (const { thread: other, wait, held } of this.#active) {
+      if (other === thread || other.wait !== wait) continue;
+      const name = nameOf(thread);
+      const isListed = held.meanwhile.some((each) => each.pid === name.pid && each.thread === name.thread);
+      if (!isListed && held.meanwhile.length < MAX_MEANWHILE) held.meanwhile.push(name);
+      if (other.hasEnded) held.end = Math.min(held.end, now);
+    }
+    this.#active = this.#active.filter(({ thread: other, wait }) => other.wait === wait && !other.hasEnded);
+    if (until !== undefined) this.#shorten(this.#latestEnd());
+  }
+
+  #latestEnd(): number {
+    const { now } = this.#clock;
+    return now + Math.max(0, this.#timeouts.limit(now) - this.#time.before(now));
+  }
+
+  #shorten(end: number): void {
+    for (const { thread, wait, held, allowance } of this.#active) {
+      if (held.end <= end) continue;
+      held.end = end;
+      thread.park(wait, end);
+      for (const time of [this.#time, allowance?.time]) time?.setEnd(this.#clock.now, end);
+    }
+  }
+}
+
+function nameOf({ process, number }: Thread): ThreadName {
+  return { pid: process.pid, thread: number };
+}

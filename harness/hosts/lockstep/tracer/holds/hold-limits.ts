@@ -1,0 +1,54 @@
+/**
+ * Keeps holds from causing timeouts. *Held time* is the time during which at least one thread is held, so no chain of
+ * events is delayed by more than it. Times are in ns.
+ */
+import { MILLISECOND } from '../world/clock.ts';
+
+/** The limits for each program of a command, together with the processes that it forks. */
+export const PROGRAM_LIMITS = { heldTime: 500 * MILLISECOND, holds: 400 } as const;
+/** A timed wait may be a timeout if it is at least this long. Shorter ones are taken for pauses in a loop. */
+const SHORTEST_TIMEOUT = 25 * MILLISECOND;
+/** Holds use at most this share of a timeout. */
+const SHARE_OF_TIMEOUT = 1 / 4;
+
+export class HeldTime {
+  /** The end of the last hold. */
+  until = 0;
+  /** The held time up to `until`. */
+  #total = 0;
+
+  before(now: number): number {
+    return this.#total - Math.max(0, this.until - now);
+  }
+
+  /** Records that threads are held from `now` until `until`, and no longer. */
+  setEnd(now: number, until: number): void {
+    this.#total = this.before(now) + until - now;
+    this.until = until;
+  }
+}
+
+/** The timeouts that the threads of one group have started. */
+export class Timeouts {
+  /** Until each deadline, the group's held time may not exceed `limit`. */
+  #running: { readonly deadline: number; readonly limit: number }[] = [];
+
+  /** Records a timed wait. It counts until its deadline even if it ends early, because the program may wait again. */
+  add(now: number, deadline: number, heldTime: number): void {
+    if (deadline - now < SHORTEST_TIMEOUT || deadline === Infinity) return;
+    const limit = heldTime + Math.floor((deadline - now) * SHARE_OF_TIMEOUT);
+    if (this.#running.some((other) => other.deadline >= deadline && other.limit <= limit)) return;
+    this.#running = this.#running.filter(
+      (other) => other.deadline > now && (other.deadline > deadline || other.limit < limit),
+    );
+    this.#running.push({ deadline, limit });
+  }
+
+  /** Returns the held time that the group may reach. */
+  limit(now: number): number {
+    return this.#running.reduce(
+      (least, each) => (each.deadline > now ? Math.min(least, each.limit) : least),
+      Infinity,
+    );
+  }
+}

@@ -1,0 +1,126 @@
+/** The choices that each seed makes about holds. No single policy finds every kind of race. */
+import type { Random } from '../../../../../nemesis/random.ts';
+import { MILLISECOND } from '../world/clock.ts';
+
+/**
+ *  - `counted`: some sites each hold one thread, at one of their first passes. Finds what goes wrong in later rounds.
+ *  - `dense`: a large share of the sites holds threads. Finds races that need several orderings at once.
+ *  - `sparse`: a few sites hold every thread. Finds races that the next thread in the same code would repair.
+ *  - `periodic`: sites are drawn anew again and again, and one thread is held at a time. Reaches all of a long run.
+ */
+export type PolicyName = 'counted' | 'dense' | 'sparse' | 'periodic';
+
+/** The passes at which a site holds a thread. */
+export type Firing = 'first' | 'early' | 'late' | 'half' | 'every';
+
+export interface HoldPolicy {
+  readonly name: PolicyName;
+  /** `memory` includes the `sync` sites. */
+  readonly kind: 'sync' | 'memory';
+  /** In [0, 1): from the densest to the sparsest choice of sites that the policy makes. */
+  readonly sparseness: number;
+  readonly firing: Firing;
+  /** The range of durations, in ns. */
+  readonly shortest: number;
+  readonly longest: number;
+  /** Whether all holds at one site have the same duration, which orders the sites among each other. */
+  readonly hasSiteDurations: boolean;
+  /** Whether new threads and the exit of the process are delayed too. */
+  readonly delaysThreads: boolean;
+  /** The least time for which drawn sites stay, in ns. */
+  readonly period: number;
+  /** See `HoldSource.pause`. */
+  readonly pause: number | undefined;
+}
+
+const COMMAND_POLICIES = [
+  undefined,
+  'counted',
+  'counted',
+  'dense',
+  'dense',
+  'dense',
+  'sparse',
+  'sparse',
+  'periodic',
+  'periodic',
+] as const;
+/** A server runs for seconds, and must keep up with its clients and its peers. */
+const NODE_POLICIES = [undefined, 'periodic', 'periodic'] as const;
+/** A node is held for at most a tenth of the time. */
+const NODE_PAUSE = 9;
+const RESOLUTION = 1 << 20;
+
+export const fraction = (random: Random): number => random.int(RESOLUTION) / RESOLUTION;
+/** Maps a number in [0, 1) to [least, most), so that each order of magnitude is equally likely. */
+export const logScale = (least: number, most: number, at: number): number => least * (most / least) ** at;
+
+/** Returns undefined for a seed without holds. */
+export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | undefined {
+  const pick = <Choice>(choices: readonly Choice[]): Choice => choices[random.int(choices.length)] as Choice;
+  const name = pick<PolicyName | undefined>(isForNodes ? NODE_POLICIES : COMMAND_POLICIES);
+  if (name === undefined) return undefined;
+  const upTo = (choices: readonly number[], range: number): Pick<HoldPolicy, 'shortest' | 'longest'> => {
+    const longest = pick(choices) * MILLISECOND;
+    return { shortest: longest / range, longest };
+  };
+  const common = {
+    name,
+    kind: pick(['sync', 'memory'] as const),
+    sparseness: fraction(random),
+    hasSiteDurations: false,
+    delaysThreads: false,
+    period: 1000 * MILLISECOND,
+    pause: undefined,
+  };
+  switch (name) {
+    case 'counted':
+      return { ...common, firing: 'late', ...upTo([1, 10, 100], 100) };
+    case 'dense':
+      return {
+        ...common,
+        firing: pick(['first', 'early', 'half', 'every'] as const),
+        ...upTo([1, 10, 10, 100], 100),
+        hasSiteDurations: random.int(3) === 0,
+        delaysThreads: random.int(2) === 0,
+      };
+    case 'sparse':
+      return {
+        ...common,
+        kind: 'memory',
+        firing: 'every',
+        ...upTo([10], 100),
+        delaysThreads: random.int(2) === 0,
+      };
+    case 'periodic':
+      return isForNodes
+        ? {
+            ...common,
+            firing: 'first',
+            ...upTo([2, 10, 20], 10),
+            period: 250 * MILLISECOND,
+            pause: NODE_PAUSE,
+          }
+        : { ...common, firing: 'first', ...upTo([20], 10), period: 50 * MILLISECOND, pause: 0 };
+  }
+}
+
+/** Returns which share of a file's `count` sites is armed. */
+export function shareOf({ name, sparseness }: HoldPolicy, count: number): number {
+  switch (name) {
+    case 'counted':
+      return Math.min(1, logScale(4096, 16, sparseness) / count);
+    case 'dense':
+      return 1 / logScale(1, Math.max(8, count / 64), sparseness);
+    case 'sparse':
+      return 1 / logScale(3, Math.max(12, count / 64), sparseness);
+    case 'periodic':
+      return (
+        1 / logScale(Math.min(16, Math.max(1, count / 64)), Math.min(64, Math.max(4, count / 16)), sparseness)
+      );
+  }
+}
+
+export function policyText({ name, kind, longest }: HoldPolicy): string {
+  return `${name}, ${kind} sites, up to ${longest / MILLISECOND} ms`;
+}

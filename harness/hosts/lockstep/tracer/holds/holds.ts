@@ -1,0 +1,240 @@
+/** Holds threads between system calls, at the sites that a `HoldSource` arms. */
+import { writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { CLIENTS } from '../../../../../nemesis/host.ts';
+import {
+  HOLDS_FILE,
+  type Hold,
+  type HoldOptions,
+  type HoldRecord,
+  type HoldSummary,
+} from '../../holds/hold.ts';
+import { syscallNumber } from '../../syscall-names.ts';
+import type { AddressSpace } from '../breakpoints/address-space.ts';
+import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+import type { Hit, Probe } from '../breakpoints/probe.ts';
+import type { Observer, Step } from '../schedule/observer.ts';
+import { MILLISECOND, type Clock } from '../world/clock.ts';
+import type { Streams } from '../world/streams.ts';
+import type { Group, Thread } from '../world/thread.ts';
+import type { Threads } from '../world/threads.ts';
+import type { Timers } from '../world/timers.ts';
+import { DrawnHolds } from './drawn-holds.ts';
+import { Allowance, HeldThreads } from './held-threads.ts';
+import { HoldLog } from './hold-log.ts';
+import { drawPolicy } from './hold-policy.ts';
+import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
+import { ListedHolds } from './listed-holds.ts';
+import { isCompiler, Scope } from './scope.ts';
+
+const EXIT_GROUP = syscallNumber('exit_group');
+/** Noticing a thread that spins takes about as much real time as this many holds. */
+const HOLDS_PER_SPIN = 100;
+
+/** The parts of the world that holds depend on. */
+interface World {
+  readonly clock: Clock;
+  readonly threads: Threads;
+  readonly timers: Timers;
+  readonly streams: Streams;
+}
+
+interface GroupState {
+  readonly threads: HeldThreads;
+  /** By binary id. */
+  readonly armed: Map<string, ArmedSites>;
+  /** How many threads have started and how many processes have exited, by binary id. */
+  readonly events: Map<string, number>;
+  /** The end of the pause after the last hold. */
+  pausedUntil: number;
+}
+
+interface SpaceState {
+  readonly isIncluded: boolean;
+  /** The breakpoints are up to date while the space has this version, and until this time. */
+  version: number;
+  until: number;
+}
+
+export class Holds implements Probe, Observer {
+  readonly #world: World;
+  readonly #isForNodes: boolean;
+  readonly #isDry: boolean;
+  readonly #scope: Scope;
+  readonly #source: HoldSource | undefined;
+  readonly #log: HoldLog;
+  readonly #groups = new Map<Group, GroupState>();
+  readonly #spaces = new WeakMap<AddressSpace, SpaceState>();
+  /** By `AddressSpace.program`. Nodes have none, because the pause after each hold limits them. */
+  readonly #allowances = new WeakMap<object, Allowance>();
+  readonly #compilers = new Set<string>();
+  readonly #exiting = new WeakSet<Thread>();
+  #lastAllowance: Allowance | undefined;
+  #hasBreakpoints = false;
+
+  constructor(
+    world: World,
+    { list, only, isDry = false, locates = false }: HoldOptions,
+    isForNodes: boolean,
+  ) {
+    [this.#world, this.#isForNodes, this.#isDry] = [world, isForNodes, isDry];
+    const scope = (this.#scope = new Scope(only));
+    this.#log = new HoldLog(locates);
+    const policy = list === undefined ? drawPolicy(world.streams.holds, isForNodes) : undefined;
+    if (policy !== undefined) this.#source = new DrawnHolds(policy, scope, world.streams.holds);
+    else if (list !== undefined && list.length > 0)
+      this.#source = new ListedHolds(list, (path) => scope.includes(path));
+  }
+
+  prepare(thread: Thread, space: AddressSpace, owner: number): void {
+    const { now } = this.#world.clock;
+    const [state, source] = [this.#stateOf(space, thread), this.#source];
+    if (source === undefined || (state.version === space.version && now < state.until)) return;
+    if (!this.#isConcurrent(thread, space)) return;
+    [state.version, state.until] = [space.version, Infinity];
+    if (this.#allowanceOf(space)?.isSpent(now) === true) return;
+    const { group } = thread.process;
+    const { armed } = this.#groupOf(group);
+    for (const file of space.scan((path) => source.wants(path))) {
+      const sites = armed.get(file.binary.id) ?? source.sitesOf(file, group, now);
+      armed.set(file.binary.id, sites);
+      sites.advance(now);
+      file.set(thread.memory, owner, sites.sites);
+      state.until = Math.min(state.until, sites.nextChange);
+      this.#hasBreakpoints ||= sites.sites.size > 0;
+    }
+  }
+
+  onHit(thread: Thread, { space, file, site }: Hit): boolean {
+    if (this.#allowanceOf(space)?.isSpent(this.#world.clock.now) === true) return false;
+    if (!this.#isConcurrent(thread, space)) {
+      // The breakpoint is set again when the process has another thread.
+      this.#stateOf(space, thread).until = 0;
+      return false;
+    }
+    const armed = this.#groupOf(thread.process.group).armed.get(file.binary.id);
+    armed?.pass(site, (request) =>
+      this.#hold(thread, space, file, file.binary.sites.addresses[site]!, request),
+    );
+    return armed?.sites.has(site) === true;
+  }
+
+  beforeTurn(thread: Thread, space: AddressSpace): void {
+    const isNew = thread.turns === 1 && thread.number > 1;
+    const isExit =
+      thread.position === 'before' && thread.syscall === EXIT_GROUP && !this.#exiting.has(thread);
+    if ((!isNew && !isExit) || this.#source === undefined || !this.#isConcurrent(thread, space)) return;
+    if (isExit) this.#exiting.add(thread);
+    const [executable] = space.scan((path) => path === space.executable && this.#scope.includes(path));
+    if (executable === undefined) return;
+    const { group } = thread.process;
+    const { events } = this.#groupOf(group);
+    const at = isExit ? 'exit' : 'start';
+    const key = `${at} ${executable.binary.id}`;
+    const pass = (events.get(key) ?? 0) + 1;
+    events.set(key, pass);
+    const duration = this.#source.delay(at, executable, group, pass);
+    if (duration !== undefined) this.#hold(thread, space, executable, at, { from: 0, pass, duration });
+  }
+
+  onStep({ thread }: Step): void {
+    if (this.#source !== undefined) this.#groupOf(thread.process.group).threads.afterStep(thread);
+  }
+
+  /**
+   * Call for a thread that loops without blocking. It may be waiting for a held thread, so it should sleep until the
+   * returned time. Returns undefined if no thread of its group is held.
+   */
+  endOfBusyWait(thread: Thread, isSpinning: boolean): number | undefined {
+    const end = this.#groups.get(thread.process.group)?.threads.nextEnd ?? Infinity;
+    if (end === Infinity) return undefined;
+    if (isSpinning && this.#lastAllowance !== undefined) this.#lastAllowance.holds += HOLDS_PER_SPIN;
+    return end;
+  }
+
+  /** Call once, after all programs have ended. Writes `HOLDS_FILE` to `folder`. */
+  close(folder: string): HoldSummary {
+    const held = this.#log.close(this.#world.clock.now);
+    const record: HoldRecord = { policy: this.#source?.description ?? 'none', held };
+    writeFileSync(join(folder, HOLDS_FILE), `${JSON.stringify(record)}\n`);
+    const unmatched = this.#source?.isFixed === false ? this.#scope.unmatched : undefined;
+    const compilers = [...this.#compilers];
+    return { count: held.length, hasBreakpoints: this.#hasBreakpoints, unmatched, compilers };
+  }
+
+  /** Returns whether the request is settled. Otherwise the site may ask again at its next pass. */
+  #hold(
+    thread: Thread,
+    space: AddressSpace,
+    file: LoadedFile,
+    at: Hold['at'],
+    request: HoldRequest,
+  ): boolean {
+    const { now } = this.#world.clock;
+    const { isFixed, pause } = this.#source!;
+    const { group } = thread.process;
+    const state = this.#groupOf(group);
+    if (thread.wait !== undefined || now < state.pausedUntil) return false;
+    if (!isFixed && !this.#canAnotherRun(thread, now + request.duration)) return false;
+    if (this.#isDry) return true;
+    const hold: Hold = {
+      ...(this.#isForNodes && { node: group.name }),
+      binary: file.binary.id,
+      at,
+      from: request.from / MILLISECOND,
+      pass: request.pass,
+      for: request.duration / MILLISECOND,
+    };
+    this.#lastAllowance = this.#allowanceOf(space);
+    const held = state.threads.hold(thread, hold, file, this.#lastAllowance);
+    if (held === undefined) return false;
+    this.#log.add(held);
+    if (pause !== undefined) state.pausedUntil = held.end + (held.end - now) * pause;
+    return true;
+  }
+
+  /** A hold during which nothing else happens would only use up the limits. */
+  #canAnotherRun(thread: Thread, until: number): boolean {
+    const { threads, timers } = this.#world;
+    const others = threads.all.filter((other) => other !== thread && !other.process.isStopped);
+    return (
+      timers.next < until ||
+      others.some(({ wait, deadline, isUrgent }) => wait === undefined || deadline < until || isUrgent) ||
+      others.some(({ wait }) => wait?.descriptors?.some(([descriptor, events]) => descriptor.isReady(events)))
+    );
+  }
+
+  /** Without other threads or shared memory, a process is affected by others only at system calls. */
+  #isConcurrent(thread: Thread, space: AddressSpace): boolean {
+    return this.#stateOf(space, thread).isIncluded && (thread.process.threads.size > 1 || space.sharesMemory);
+  }
+
+  #stateOf(space: AddressSpace, { process }: Thread): SpaceState {
+    let state = this.#spaces.get(space);
+    if (state === undefined) {
+      const isIncluded = process.group.name !== CLIENTS && this.#scope.includesProgram(space.executable);
+      if (isCompiler(space.executable)) this.#compilers.add(basename(space.executable));
+      this.#spaces.set(space, (state = { isIncluded, version: -1, until: 0 }));
+    }
+    return state;
+  }
+
+  #allowanceOf({ program }: AddressSpace): Allowance | undefined {
+    if (!this.#isForNodes && !this.#allowances.has(program)) this.#allowances.set(program, new Allowance());
+    return this.#allowances.get(program);
+  }
+
+  #groupOf(group: Group): GroupState {
+    let state = this.#groups.get(group);
+    if (state === undefined) {
+      state = {
+        threads: new HeldThreads(this.#world.clock),
+        armed: new Map(),
+        events: new Map(),
+        pausedUntil: 0,
+      };
+      this.#groups.set(group, state);
+    }
+    return state;
+  }
+}

@@ -1,0 +1,77 @@
+/** Repeats a list of holds. With all holds of a run, the run repeats exactly. */
+import type { Binary } from '../../binaries/binary.ts';
+import type { Hold } from '../../holds/hold.ts';
+import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+import { MILLISECOND } from '../world/clock.ts';
+import type { Group } from '../world/thread.ts';
+import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
+
+const nanoseconds = (ms: number): number => Math.round(ms * MILLISECOND);
+
+export class ListedHolds implements HoldSource {
+  readonly description = 'listed';
+  readonly isFixed = true;
+  readonly pause = undefined;
+  readonly wants: (path: string) => boolean;
+  readonly #holds: readonly Hold[];
+
+  constructor(holds: readonly Hold[], wants: (path: string) => boolean) {
+    this.#holds = holds;
+    this.wants = wants;
+  }
+
+  sitesOf(file: LoadedFile, group: Group): ArmedSites {
+    return new ListedSites(file.binary, this.#of(file, group));
+  }
+
+  delay(at: 'start' | 'exit', executable: LoadedFile, group: Group, pass: number): number | undefined {
+    const hold = this.#of(executable, group).find((each) => each.at === at && each.pass === pass);
+    return hold && nanoseconds(hold.for);
+  }
+
+  #of({ binary }: LoadedFile, { name }: Group): Hold[] {
+    return this.#holds.filter((hold) => hold.binary === binary.id && (hold.node ?? name) === name);
+  }
+}
+
+interface Pending extends HoldRequest {
+  readonly site: number;
+  passes: number;
+}
+
+class ListedSites implements ArmedSites {
+  readonly sites = new Map<number, readonly Pending[]>();
+  /** Latest first. */
+  readonly #future: Pending[];
+
+  constructor(binary: Binary, holds: readonly Hold[]) {
+    this.#future = holds
+      .flatMap(({ at, from, pass, for: duration }) => {
+        const site = typeof at === 'number' ? binary.siteAt(at) : undefined;
+        const request = { from: nanoseconds(from), pass, duration: nanoseconds(duration) };
+        return site === undefined ? [] : [{ ...request, site, passes: 0 }];
+      })
+      .sort((one, other) => other.from - one.from);
+  }
+
+  get nextChange(): number {
+    return this.#future.at(-1)?.from ?? Infinity;
+  }
+
+  advance(now: number): void {
+    while (this.nextChange <= now) {
+      const hold = this.#future.pop()!;
+      this.sites.set(hold.site, [...(this.sites.get(hold.site) ?? []), hold]);
+    }
+  }
+
+  pass(site: number, hold: (request: HoldRequest) => boolean): void {
+    const pending = this.sites.get(site) ?? [];
+    for (const each of pending) each.passes++;
+    const due = pending.find(({ passes, pass }) => passes === pass);
+    const left = pending.filter(({ passes, pass }) => passes < pass);
+    if (left.length === 0) this.sites.delete(site);
+    else this.sites.set(site, left);
+    if (due !== undefined) hold(due);
+  }
+}

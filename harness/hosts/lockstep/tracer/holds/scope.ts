@@ -1,0 +1,82 @@
+/** Decides in which programs, files and functions threads are held. */
+import { basename } from 'node:path';
+import { readFunctions } from '../../binaries/binary.ts';
+import { functionMatcher } from '../../binaries/function-names.ts';
+import { SITE } from '../../binaries/sites.ts';
+import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+import type { HoldPolicy } from './hold-policy.ts';
+
+const COMPILERS =
+  /\/(?:cc1(?:plus)?|clang(?:\+\+)?(?:-\d+)?|rustc|(?:rust-|ld\.)?lld|ld(?:\.\w+)?|mold)$|\/pkg\/tool\/\w+\/(?:compile|link)$/;
+const BUILD_TOOLS =
+  /\/(?:go|cargo(?:-\w+)?|rustup|rustdoc|g?make|ninja|cmake|ctest|ccache|sccache|bazel)$|\/pkg\/tool\/\w+\/\w+$/;
+/** Language runtimes and system libraries. A hold before or after a call into them has nearly the same effect. */
+const RUNTIMES = new RegExp(
+  `^(?:ld-[\\w.-]+|lib(?:c|m|dl|rt|pthread|resolv|nss_\\w+|gcc_s|stdc\\+\\+|c\\+\\+(?:abi)?|unwind|[altm]san|ubsan|` +
+    `clang_rt[\\w.-]*|std-\\w+|LLVM[\\w.-]*|node|jvm|coreclr|clrjit)(?:-[\\d.]+)?)\\.so|^(?:node(?:js)?|deno|bun)$`,
+);
+
+export const isCompiler = (path: string): boolean => COMPILERS.test(path);
+
+export class Scope {
+  readonly #matched = new Set<string>();
+  readonly #patterns: readonly string[] | undefined;
+
+  constructor(patterns: readonly string[] | undefined) {
+    this.#patterns = patterns;
+  }
+
+  /** The patterns that have matched no code so far. */
+  get unmatched(): string[] | undefined {
+    return this.#patterns?.filter((pattern) => !this.#matched.has(pattern));
+  }
+
+  get isLimited(): boolean {
+    return this.#patterns !== undefined;
+  }
+
+  /** Returns whether a process that runs the executable `path` gets holds. */
+  includesProgram(path: string): boolean {
+    return this.#namesOf(path).length > 0 || !(isCompiler(path) || BUILD_TOOLS.test(path));
+  }
+
+  /** Returns whether the executable or library `path` gets holds. */
+  includes(path: string): boolean {
+    return this.#namesOf(path).length > 0 || !RUNTIMES.test(basename(path));
+  }
+
+  /** Returns the sites of a file from which to draw. */
+  candidates({ binary, path, source }: LoadedFile, kind: HoldPolicy['kind']): Uint32Array {
+    const { flags } = binary.sites;
+    const wanted = kind === 'sync' ? SITE.sync : SITE.sync | SITE.memory;
+    const names = this.#namesOf(path);
+    const isWhole = this.#patterns === undefined || names.length > 0;
+    const isNamed = new Uint8Array(flags.length);
+    for (const pattern of names) this.#matched.add(pattern);
+    const matchers = this.#patterns?.map((pattern) => ({ pattern, matches: functionMatcher(pattern) })) ?? [];
+    for (const { name, start, end } of matchers.length === 0 ? [] : readFunctions(source)) {
+      for (const { pattern, matches } of matchers) {
+        if (name === undefined || !matches(name)) continue;
+        const [first, after] = [binary.firstSiteFrom(start), binary.firstSiteFrom(end)];
+        isNamed.fill(1, first, after);
+        if (after > first) this.#matched.add(pattern);
+      }
+    }
+    const sites = new Uint32Array(flags.length);
+    let count = 0;
+    for (let site = 0; site < flags.length; site++) {
+      const isIncluded = isNamed[site] === 1 || (isWhole && (flags[site]! & SITE.standard) === 0);
+      if (isIncluded && (flags[site]! & wanted) !== 0) sites[count++] = site;
+    }
+    return sites.subarray(0, count);
+  }
+
+  /** Returns the patterns that name a file. `libsqlite3` and `libsqlite*` both name `libsqlite3.so.0.8.6`. */
+  #namesOf(path: string): string[] {
+    return (this.#patterns ?? []).filter((pattern) => {
+      const parts = pattern.replace(/^\.\//, '').split('*');
+      const source = parts.map((text) => text.replaceAll(/[^\w]/g, '\\$&')).join('[^/]*');
+      return new RegExp(`(?:^|/)${source}(?:\\.so)?(?:(?<=\\.so[.\\d]*)[.\\d]+)?$`).test(path);
+    });
+  }
+}

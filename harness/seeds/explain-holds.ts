@@ -1,0 +1,86 @@
+/** Shrinks the holds of a command's failing seed, and names those that remain. */
+import { readHolds, type HeldThread, type Hold } from '../hosts/lockstep/holds/hold.ts';
+import { fewestHolds } from '../shrink/fewest-holds.ts';
+import { lastLines } from './output-file.ts';
+import type { TracedRun, TracedRuns } from './traced-runs.ts';
+
+export interface HoldsExplained {
+  /** The number of holds in the seed. */
+  readonly before: number;
+  readonly held: readonly HeldThread[];
+  /** False if shrinking was stopped early. */
+  readonly isMinimal: boolean;
+  readonly runs: number;
+}
+
+export interface ExplainOptions {
+  /** In ms. */
+  readonly budget: number;
+  /** Stops shrinking, which keeps the fewest holds so far. */
+  readonly signal: AbortSignal;
+  readonly onProgress?: (holds: number, runs: number) => void;
+  /** Receives the run with the remaining holds. It may move the run's folder. */
+  readonly onShrunk?: (run: TracedRun) => void;
+}
+
+/** Lines that tell one failure of a command from another. */
+const FAILURE_LINE = /\b(?:fail(?:ed|ure)?|\w*error|panic(?:ked)?|assert\w*|fatal)\b/i;
+const MAX_LINES = 2000;
+
+class OutOfTime extends Error {}
+
+/** Resolves with undefined if the seed does not fail again, as when it has changed files that it reads. */
+export async function explainHolds(
+  runs: TracedRuns,
+  argv: readonly string[],
+  seed: number,
+  { budget, signal, onProgress, onShrunk }: ExplainOptions,
+): Promise<HoldsExplained | undefined> {
+  const deadline = performance.now() + budget;
+  const original = await runs
+    .run(argv, seed, signal, (run) => ({ failure: failureOf(run), holds: holdsOf(run) }))
+    .catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error as Error)));
+  const failure = original?.failure;
+  if (original === undefined || failure === undefined) return undefined;
+  const recurs = (run: TracedRun): boolean => {
+    const now = failureOf(run);
+    return now?.end === failure.end && failure.lines.every((line) => now.lines.includes(line));
+  };
+  let [best, count, isMinimal] = [original.holds, 0, true];
+  try {
+    best = await fewestHolds(best, async (list) => {
+      if (performance.now() > deadline) throw new OutOfTime();
+      onProgress?.(best.length, count++);
+      const held = await runs.runWith(argv, seed, { list }, signal, (run) =>
+        recurs(run) ? holdsOf(run) : undefined,
+      );
+      if (held !== undefined && held.length <= best.length) best = held;
+      return held;
+    });
+  } catch (error) {
+    if (!(error instanceof OutOfTime) && !signal.aborted) throw error;
+    isMinimal = false;
+  }
+  return runs.runWith(argv, seed, { list: best, locates: true }, undefined, (run) => {
+    if (!recurs(run)) return undefined;
+    const held = readHolds(run.folder)?.held ?? [];
+    onShrunk?.(run);
+    return { before: original.holds.length, held, isMinimal, runs: count };
+  });
+}
+
+function holdsOf({ folder }: TracedRun): readonly Hold[] {
+  return readHolds(folder)?.held.map(({ hold }) => hold) ?? [];
+}
+
+/** Returns undefined for a run that passed. Numbers are left out, because they vary with the schedule. */
+function failureOf({ end, outputFile }: TracedRun): { end: string; lines: readonly string[] } | undefined {
+  if (end.kind === 'exited' && end.code === 0) return undefined;
+  const lines = lastLines(outputFile, MAX_LINES).filter((line) => FAILURE_LINE.test(line));
+  return {
+    end: 'reason' in end ? end.kind : JSON.stringify(end),
+    lines: [
+      ...new Set(lines.map((line) => line.replaceAll(/0x[\da-f]+|\d+(?:\.\d+)?(?:[nµum]?s\b)?/g, '#'))),
+    ],
+  };
+}

@@ -1,0 +1,118 @@
+/**
+ * `go test` and `cargo test` compile before they test, and Go also skips tests whose results it has cached. So they run
+ * once, outside the tracer, with a recorder in place of each test program. The seeds then run only those programs.
+ */
+import { execa } from 'execa';
+import { createHash } from 'node:crypto';
+import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join, relative, resolve } from 'node:path';
+import { makeFolder } from '../store/make-folder.ts';
+import { shellWord } from '../words/shell-words.ts';
+
+/** A problem with the tests or the tool. The message includes the tool's output. */
+export class BuildError extends Error {
+  override readonly name = 'BuildError';
+}
+
+interface Runner {
+  /** Returns the command that makes the tool start `recorder` with each program and its arguments. */
+  withRecorder(argv: readonly string[], recorder: string): readonly string[];
+  /** The variables that the tool sets for its programs. */
+  readonly variables: RegExp;
+}
+
+const GO: Runner = {
+  withRecorder([go, verb, ...rest], recorder) {
+    // `-C` must come first.
+    const first = rest[0] === '-C' ? 2 : rest[0]?.startsWith('-C=') === true ? 1 : 0;
+    return [go!, verb!, ...rest.toSpliced(first, 0, '-exec', `sh '${recorder}'`)];
+  },
+  variables: /^(?:PATH|GODEBUG)$/,
+};
+const CARGO: Runner = {
+  withRecorder(argv, recorder) {
+    const setting = `target.'cfg(all())'.runner = ${JSON.stringify(['sh', recorder])}`;
+    return argv.toSpliced(verbIndex(argv) + 1, 0, '--config', setting);
+  },
+  variables: /^(?:CARGO(?:_(?:PKG|MANIFEST|BIN_EXE)_.*)?|LD_LIBRARY_PATH|OUT_DIR|RUSTUP_TOOLCHAIN)$/,
+};
+
+/** Saves the program, which the tool may delete, with its folder, arguments and environment. */
+const RECORDER = `set -e
+record=$(mktemp -d "$(dirname "$0")/record-XXXXXX")
+cp "$1" "$record/program"
+printf '%s\\0' "$PWD" "$@" > "$record/command"
+env -0 > "$record/environment"
+`;
+/** These arguments name files in Go's temporary folder, which is gone when the seeds run. */
+const TEMPORARY_ARGUMENT = /^-test\.(?:gocoverdir|coverprofile|testlogfile)=/;
+
+const verbIndex = (argv: readonly string[]): number => (argv[1]?.startsWith('+') === true ? 2 : 1);
+
+function runnerOf(argv: readonly string[]): Runner | undefined {
+  const [tool, verb] = [basename(argv[0]!), argv[verbIndex(argv)]];
+  if (verb !== 'test' && verb !== 'run') return undefined;
+  return tool === 'go' ? GO : tool === 'cargo' ? CARGO : undefined;
+}
+
+export const buildsFirst = (argv: readonly string[]): boolean => runnerOf(argv) !== undefined;
+
+/**
+ * Builds the programs into `folder`, at the same paths each time, because a path can affect the run. Returns a command
+ * that runs each program in turn, and fails if one does.
+ */
+export async function buildTests(
+  argv: readonly string[],
+  folder: string,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
+  const runner = runnerOf(argv)!;
+  makeFolder(folder);
+  const scratch = mkdtempSync(join(resolve(folder), '.building-'));
+  try {
+    const recorder = join(scratch, 'record.sh');
+    writeFileSync(recorder, RECORDER);
+    const [tool, ...args] = runner.withRecorder(argv, recorder);
+    const options = { all: true, reject: false, stdin: 'ignore', cancelSignal: signal } as const;
+    const { failed, all, shortMessage } = await execa(tool!, args, options);
+    signal.throwIfAborted();
+    if (failed) throw new BuildError(`the build failed:\n${all || shortMessage}`);
+    const records = readdirSync(scratch)
+      .filter((name) => name.startsWith('record-'))
+      .map((name) => readRecord(join(scratch, name), runner))
+      .sort((one, other) => (one.order < other.order ? -1 : 1));
+    if (records.length === 0) throw new BuildError(`the command has no tests to run:\n${all}`);
+    const lines = records.map(({ program, name, cwd, variables, args: given }, index) => {
+      const path = resolve(folder, String(index + 1), name);
+      makeFolder(resolve(path, '..'));
+      renameSync(program, path);
+      const command = `cd ${shellWord(cwd)} && exec ${['env', ...variables, path, ...given].map(shellWord).join(' ')}`;
+      const failure = shellWord(`FAIL ${name} in ${relative('.', cwd) || '.'}`);
+      return records.length === 1 ? command : `(${command}) || { status=$?; echo ${failure}; }`;
+    });
+    const script = resolve(folder, 'run.sh');
+    writeFileSync(recorder, ['status=0', ...lines, 'exit $status', ''].join('\n'));
+    renameSync(recorder, script);
+    return ['sh', script];
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+}
+
+function readRecord(folder: string, { variables }: Runner) {
+  const read = (name: string): string[] => readFileSync(join(folder, name), 'utf8').split('\0').slice(0, -1);
+  const [cwd = '', path = '', ...args] = read('command');
+  const program = join(folder, 'program');
+  const name = basename(path);
+  return {
+    program,
+    name,
+    cwd,
+    args: args.filter((arg) => !TEMPORARY_ARGUMENT.test(arg)),
+    variables: read('environment')
+      .filter((entry) => variables.test(entry.split('=', 1)[0]!))
+      .sort(),
+    // The tools start the programs in parallel, and all of Rust's documentation tests have the same name.
+    order: [cwd, name, createHash('sha1').update(readFileSync(program)).digest('hex')].join('\0'),
+  };
+}
