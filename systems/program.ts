@@ -230,6 +230,11 @@ export interface Program extends NodeProgram {
 /** A system whose nodes are processes of a program. */
 export interface ProgramSystem extends SystemTraits {
   readonly program: Program;
+  /**
+   * Set if one process may run the clients and hooks of several runs in turn. They must then keep state only through
+   * `perRun`, and take random values only from their `env`, as must their libraries. Applies only to built-in systems.
+   */
+  readonly isReusable?: boolean;
   /** Set if the client can use nodes that are already running (`system.at`). */
   readonly attach?: {
     /** The usual ports of the client's protocol, which the plan's `client.port` replaces. */

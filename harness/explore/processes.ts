@@ -4,6 +4,7 @@
  */
 import { rmSync } from 'node:fs';
 import pLimit from 'p-limit';
+import { keepTracers } from '../hosts/lockstep/index.ts';
 import type { Plan } from '../plan/index.ts';
 import { trialOf } from '../trial/index.ts';
 import { userErrorText } from '../user-error.ts';
@@ -27,6 +28,7 @@ export interface ProcessesOptions {
 export function seedProcesses({ jobs, limit, fallback, out, reproduce }: ProcessesOptions): Threads {
   const whenFree = pLimit(jobs);
   const running = new Map<AbortController, Promise<SeedOutcome>>();
+  const closeTracers = keepTracers();
   let isClosed = false;
   const runSeed =
     fallback === undefined
@@ -38,6 +40,7 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
       isClosed = true;
       for (const stop of running.keys()) stop.abort();
       await Promise.all(running.values());
+      await closeTracers();
     },
   };
 

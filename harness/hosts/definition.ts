@@ -2,9 +2,11 @@
  * The interface that every host implements in its `definition.ts`. Definitions are loaded at every start of the
  * command, so they import their implementation lazily.
  */
+import type { Readable } from 'node:stream';
 import type { Effect, FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import type { CutMode } from '../../nemesis/host.ts';
 import type { NodeId } from '../../systems/contract.ts';
+import type { Channel } from '../rpc.ts';
 import type { AttachOptions } from './attached/host.ts';
 import type { Host, HostOptions } from './host.ts';
 import type { NodeIdentities } from './netns/addresses.ts';
@@ -66,11 +68,22 @@ export type HostStart =
   | SandboxStart;
 
 /** The experiment runs in a child process, the sandbox. `backend` or `attach` is called there. */
-export type SandboxStart = {
-  readonly driver: 'sandbox';
-  /** Called in the harness. Returns the command that runs `argv`, the sandbox process; see `sandbox/enter.ts`. */
-  launch(argv: readonly string[], run: SandboxRun): Promise<SandboxLaunch>;
-} &
+export type SandboxStart = { readonly driver: 'sandbox' } & (
+  | {
+      /** Called in the harness. Returns the command that runs `argv`, the sandbox process; see `sandbox/enter.ts`. */
+      launch(argv: readonly string[], run: SandboxRun): Promise<SandboxLaunch>;
+    }
+  | {
+      /** Called in the harness. Starts the sandbox process, or hands over one that an earlier run has left. */
+      spawn(
+        argv: readonly string[],
+        run: SandboxRun,
+        env: { readonly [name: string]: string },
+      ): Promise<SandboxProcess>;
+      /** Called in the sandbox process after a run. Returns true if the process is kept, and false if it must exit. */
+      endRun(): Promise<boolean>;
+    }
+) &
   /** With `backend`, `hosts/program` starts the nodes. With `attach`, the host connects to running nodes. */
   (
     | { backend(run: SandboxRun, program: BackendOptions): Promise<Backend> }
@@ -85,8 +98,21 @@ export interface SandboxLaunch {
   readonly argv: readonly string[];
   /** Added to the environment of the sandbox process. */
   readonly env?: { readonly [name: string]: string };
-  /** Called once after the command has exited. Returns the reason if the host could not continue the run. */
-  finish?(): string | undefined;
+}
+
+export interface SandboxEnd {
+  /** The exit code or signal, for an error message. */
+  readonly how: string;
+  /** The reason, if the host could not continue the run. */
+  readonly abandoned: string | undefined;
+}
+
+export interface SandboxProcess {
+  readonly channel: Channel;
+  readonly output: readonly Readable[];
+  /** Resolves when all of the run's programs have ended. */
+  readonly ended: Promise<SandboxEnd>;
+  kill(): void;
 }
 
 /** The parts of a plan that a host needs to set up a sandbox. */
@@ -99,6 +125,8 @@ export interface SandboxRun {
   readonly seeds: { readonly nodes: number; readonly network: number };
   /** The number of processors that programs see, if the plan fixes it. */
   readonly cpus?: number | undefined;
+  /** Whether the sandbox process may serve other runs before and after this one. */
+  readonly isReusable?: boolean;
   /** Every fault that the plan or the replayed schedule may start. */
   readonly faults: readonly (Effect | NemesisEntry)[];
   /** Paths that a program or client may use, which the sandbox must not hide. */

@@ -11,6 +11,8 @@ import type { ProgramFields } from './fields.ts';
 const OWN_FOLDER = dirname(dirname(dirname(fileURLToPath(import.meta.url)))) + sep;
 const FRAME = /^\s+at (?:async )?(?:.*?\()?((?:file:\/\/)?\/[^\n]+?):(\d+):\d+\)?$/gm;
 
+let earlierReport: ((error: unknown) => void) | undefined;
+
 interface Frame {
   readonly file: string;
   readonly line: string;
@@ -54,10 +56,13 @@ export function attributed(subject: string | undefined, thrown: unknown): unknow
 
 /**
  * Reports the errors that nothing catches, such as a throw in a timer or an unhandled rejection, and calls of
- * `process.exit` in the user's code. Only for the sandbox process, which belongs to one run.
+ * `process.exit` in the user's code. Only for the sandbox process. Replaces the reporting of an earlier run.
  */
 export function catchUncaught(subject: string | undefined, onError: (error: unknown) => void): void {
   const report = (error: unknown): void => onError(attributed(subject, error));
+  if (earlierReport !== undefined)
+    process.off('uncaughtException', earlierReport).off('unhandledRejection', earlierReport);
+  earlierReport = report;
   process.on('uncaughtException', report);
   process.on('unhandledRejection', report);
   if (subject === undefined) return;

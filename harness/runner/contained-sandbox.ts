@@ -6,9 +6,10 @@ import { spawn } from 'node:child_process';
 import { EventEmitter } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../built.ts';
+import type { SandboxEnd, SandboxProcess } from '../hosts/definition.ts';
 import { inOuterContainer, nodeIn, type OuterContainer } from '../hosts/sandbox/outer-container.ts';
 import { StreamChannel } from '../stream-channel.ts';
-import type { SandboxEnd, SandboxProcess, SandboxStartRequest } from './sandbox-process.ts';
+import type { SandboxStartRequest } from './sandbox-process.ts';
 
 export type ToContainer =
   | { readonly start: SandboxStartRequest; readonly cwd: string }

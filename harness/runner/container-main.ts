@@ -2,12 +2,13 @@
 import { execFileSync, spawnSync, type ChildProcess } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { SandboxProcess } from '../hosts/definition.ts';
 import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { DATA_MOUNT } from '../hosts/sandbox/outer-container.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { StreamChannel } from '../stream-channel.ts';
 import type { FromContainer, ToContainer } from './contained-sandbox.ts';
-import { startSandbox, type SandboxProcess, type SandboxStartRequest } from './sandbox-process.ts';
+import { startSandbox, type SandboxStartRequest } from './sandbox-process.ts';
 
 const harness = new StreamChannel(process.stdin, process.stdout);
 const post = (message: FromContainer): void => harness.postMessage(message);

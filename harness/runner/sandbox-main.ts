@@ -1,11 +1,13 @@
 /** Entry point of the child process, usually sandboxed, that starts the program and runs and records the experiment. */
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
+import { resetRunState } from '../../systems/programs/kit/run-state.ts';
 import { securing } from '../hosts/attached/access.ts';
 import { redactorOf } from '../hosts/attached/secrets.ts';
 import { portResolver } from '../programs/client-ports.ts';
 import { diskPlanOf } from '../hosts/program/disk/disk-plan.ts';
 import { startProgramHost } from '../hosts/program/host.ts';
+import { restoreCertificates } from '../hosts/sandbox/certificates.ts';
 import type { SandboxRun } from '../hosts/definition.ts';
 import type { HostOptions } from '../hosts/host.ts';
 import { planTopology, type Plan } from '../plan/index.ts';
@@ -18,7 +20,8 @@ import { realRun } from './process-run.ts';
 import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { sandboxRunOf, sandboxStartOf, upgradesIn } from './sandbox-run-of.ts';
 
-const stop = new AbortController();
+restoreCertificates();
+let stop = new AbortController();
 let handle: RunHandle | undefined;
 
 const harness = connect<SandboxOwner, SandboxApi>(process, {
@@ -81,6 +84,8 @@ const onPrograms: Running = (plan, folder, options) => {
 };
 
 async function execute({ plan, folder, schedule, log, task, copy, isLive, asks }: RunRequest): Promise<void> {
+  resetRunState();
+  stop = new AbortController();
   const live: Live = {
     onHandle: (given) => {
       handle = given;
@@ -106,6 +111,8 @@ async function execute({ plan, folder, schedule, log, task, copy, isLive, asks }
   } catch (error) {
     await harness.emit('failed', serializeError(error));
   }
+  const start = sandboxStartOf(plan);
+  if ('endRun' in start && (await start.endRun())) return;
   // Exit explicitly, which also ends any remaining client programs and connections.
   process.exit();
 }

@@ -1,28 +1,11 @@
 /** Starts the sandbox process on this machine, with the command line that the plan's host returns. */
 import { spawn } from 'node:child_process';
-import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../built.ts';
-import type { SandboxRun } from '../hosts/definition.ts';
+import type { SandboxProcess, SandboxRun } from '../hosts/definition.ts';
 import { LIFELINE, SANDBOX_STDIO } from '../hosts/sandbox/enter.ts';
 import type { Plan } from '../plan/index.ts';
-import type { Channel } from '../rpc.ts';
 import { sandboxStartOf } from './sandbox-run-of.ts';
-
-export interface SandboxEnd {
-  /** The exit code or signal, for an error message. */
-  readonly how: string;
-  /** The reason, if the host could not continue the run. */
-  readonly abandoned: string | undefined;
-}
-
-export interface SandboxProcess {
-  readonly channel: Channel;
-  readonly output: readonly Readable[];
-  /** Resolves when all processes in the sandbox have ended. */
-  readonly ended: Promise<SandboxEnd>;
-  kill(): void;
-}
 
 export interface SandboxStartRequest {
   readonly plan: Plan;
@@ -32,7 +15,9 @@ export interface SandboxStartRequest {
 
 export async function startSandbox({ plan, run, env }: SandboxStartRequest): Promise<SandboxProcess> {
   const main = fileURLToPath(builtModule(import.meta.url, 'sandbox-main'));
-  const launch = await sandboxStartOf(plan).launch([process.execPath, main], run);
+  const start = sandboxStartOf(plan);
+  if ('spawn' in start) return start.spawn([process.execPath, main], run, env);
+  const launch = await start.launch([process.execPath, main], run);
   const [program = '', ...args] = launch.argv;
   const child = spawn(program, args, {
     // Use a separate session, so that Ctrl-C reaches only the harness, which ends the run gracefully.
@@ -49,7 +34,7 @@ export async function startSandbox({ plan, run, env }: SandboxStartRequest): Pro
   return {
     channel: child,
     output: [child.stdout, child.stderr].filter((stream) => stream !== null),
-    ended: exit.then((how) => ({ how, abandoned: launch.finish?.() })),
+    ended: exit.then((how) => ({ how, abandoned: undefined })),
     kill: () => void child.stdio[LIFELINE]?.destroy(),
   };
 }

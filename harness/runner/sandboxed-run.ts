@@ -4,6 +4,7 @@
  */
 import { appendFileSync } from 'node:fs';
 import { redactorOf, secretsInLogs, streamRedactorOf } from '../hosts/attached/secrets.ts';
+import type { SandboxProcess } from '../hosts/definition.ts';
 import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { withoutRedirections } from '../hosts/sandbox/environment.ts';
 import { MAX_OUTPUT } from '../hosts/os/output-limit.ts';
@@ -16,10 +17,11 @@ import { describeFailure } from '../words/failure-cause.ts';
 import type { RunHandle } from './live.ts';
 import { startContainedSandbox } from './contained-sandbox.ts';
 import { redactLogs } from './redact-logs.ts';
+import { isSandboxReusable } from './reusable-sandbox.ts';
 import type { Ending, Running, RunOptions } from './running.ts';
 import type { SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
-import { startSandbox, type SandboxProcess } from './sandbox-process.ts';
-import { sandboxRunOf } from './sandbox-run-of.ts';
+import { startSandbox } from './sandbox-process.ts';
+import { sandboxRunOf, sandboxStartOf } from './sandbox-run-of.ts';
 import { setUpSandbox } from './sandbox-setup.ts';
 
 /** How many characters of the sandbox's output are kept to explain a crash. */
@@ -112,7 +114,9 @@ async function start(
   const { plan, container } = setup;
   const isShipped = plan.system.described === undefined && !isSystemPath(plan.system.name);
   const env = withoutRedirections(sandboxEnvironment(), { isShipped });
-  const request = { plan, run: sandboxRunOf(plan, folder, options), env };
+  const isReusable =
+    'spawn' in sandboxStartOf(plan) && options.task === undefined && (await isSandboxReusable(plan));
+  const request = { plan, run: { ...sandboxRunOf(plan, folder, options), isReusable }, env };
   return { ...(container ? startContainedSandbox(container, request) : await startSandbox(request)), plan };
 }
 

@@ -1,9 +1,8 @@
 /** Runs commands under the tracer for `exec` and `go-test`. This is the only place that passes their settings to it. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { OUTPUT_FILE, runInLockstep } from '../hosts/lockstep/command.ts';
 import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
-import type { TracerSummary } from '../hosts/lockstep/protocol.ts';
+import { keepTracers, OUTPUT_FILE, runInLockstep, type TracerSummary } from '../hosts/lockstep/index.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import { describeFailure } from '../words/failure-cause.ts';
 import type { RunSettings } from './engine.ts';
@@ -103,6 +102,6 @@ export function tracedRuns(settings: RunSettings, { parent, cwd, onOutput }: Tra
       withRuns(argv, seed, signal, async (once) =>
         use(await once(holds && { ...holds, only: configured?.only }, false)),
       ),
-    close: () => Promise.resolve(),
+    close: keepTracers(),
   };
 }

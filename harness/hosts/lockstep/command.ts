@@ -1,22 +1,18 @@
 /** Runs one command under the tracer, without the harness's driver. */
-import { spawn } from 'node:child_process';
-import { closeSync, openSync } from 'node:fs';
-import { join } from 'node:path';
-import { LIFELINE, sandboxEnvironment } from '../sandbox/enter.ts';
-import { launchTracer, SPIN_LIMIT } from './launch.ts';
-import type { TracerOptions, TracerSummary } from './protocol.ts';
+import { appendFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { sandboxEnvironment } from '../sandbox/enter.ts';
+import { Lease } from './pool.ts';
+import { OUTPUT_FILE, SPIN_LIMIT, type TracerOptions, type TracerSummary } from './protocol.ts';
 
-export const OUTPUT_FILE = 'output.log';
+export { OUTPUT_FILE };
 
-export interface CommandOptions {
-  readonly seed: number;
-  /** An existing folder, which receives the command's output and the tracer's files. */
-  readonly folder: string;
-  /** The limit of virtual time, in ms. */
-  readonly timeout?: number;
+/** `folder` must exist. It also receives the command's output. */
+export interface CommandOptions extends Omit<
+  TracerOptions,
+  'argv' | 'isDriver' | 'visiblePaths' | 'spinLimit'
+> {
   readonly spinLimit?: number;
-  readonly cpus?: number | undefined;
-  readonly holds?: TracerOptions['holds'];
   /** The working directory. Defaults to that of the harness. */
   readonly cwd?: string;
   /** Kills the command. */
@@ -26,32 +22,20 @@ export interface CommandOptions {
 /** Resolves with undefined if the command was killed or the tracer failed, in which case the output says why. */
 export async function runInLockstep(
   argv: readonly string[],
-  { seed, cpus, holds, folder, timeout, spinLimit = SPIN_LIMIT, cwd = process.cwd(), signal }: CommandOptions,
+  { folder, spinLimit = SPIN_LIMIT, cwd = process.cwd(), signal, ...rest }: CommandOptions,
 ): Promise<TracerSummary | undefined> {
-  const tracer = await launchTracer({
-    argv,
-    seed,
-    cpus,
-    holds,
-    folder,
-    visiblePaths: [cwd],
-    spinLimit,
-    ...(timeout !== undefined && { timeout }),
-  });
-  // Always a file, because a program behaves differently on a terminal or a pipe.
-  const output = openSync(join(folder, OUTPUT_FILE), 'a');
-  const [program = '', ...args] = tracer.argv;
-  const sandbox = spawn(program, args, {
-    cwd,
-    detached: true,
-    env: sandboxEnvironment(),
-    stdio: ['ignore', output, output, 'pipe'],
-  });
-  closeSync(output);
-  const kill = (): void => void sandbox.stdio[LIFELINE]?.destroy();
+  const lease = await Lease.take({ cwd, env: sandboxEnvironment(), use: 'commands' });
+  const { tracer } = lease;
+  const report = (text: Buffer | string): void => appendFileSync(join(folder, OUTPUT_FILE), text);
+  const kill = (): void => tracer.kill();
+  report('');
+  for (const stream of tracer.output) stream.on('data', report);
   if (signal?.aborted === true) kill();
   signal?.addEventListener('abort', kill);
-  await new Promise((resolve) => sandbox.once('error', resolve).once('close', resolve));
+  const options = { ...rest, argv, isDriver: false, folder: resolve(folder), visiblePaths: [cwd], spinLimit };
+  const reply = await tracer.request('trace', options);
   signal?.removeEventListener('abort', kill);
-  return tracer.finish();
+  for (const stream of tracer.output) stream.off('data', report);
+  await lease.release();
+  return reply?.summary;
 }

@@ -1,8 +1,7 @@
 /** Compares two runs of the tracer that should be the same. */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readSummary } from './launch.ts';
-import { STEPS_FILE } from './protocol.ts';
+import { STEPS_FILE, SUMMARY_FILE, type TracerSummary } from './protocol.ts';
 import { firstDifferentStep, type StepDifference } from './step-log.ts';
 
 export interface Comparison {
@@ -29,4 +28,13 @@ export function compareRuns(recordedFolder: string, folder: string): Comparison 
   const names = Object.keys({ ...recorded.environment, ...now.environment });
   const variables = names.filter((name) => recorded.environment[name] !== now.environment[name]);
   return { isExact, steps: now.steps, hash: now.hash, difference: difference ?? null, variables };
+}
+
+/** Returns undefined if `folder` holds no complete run of the tracer. */
+export function readSummary(folder: string): TracerSummary | undefined {
+  try {
+    return JSON.parse(readFileSync(join(folder, SUMMARY_FILE), 'utf8')) as TracerSummary;
+  } catch {
+    return undefined;
+  }
 }

@@ -13,7 +13,8 @@ export const lockstep: HostDefinition = {
   diagnose: async () => (await import('./support.ts')).diagnose(),
   start: {
     driver: 'sandbox',
-    launch: async (argv, run) => (await import('./launch.ts')).launchDriver(argv, run),
+    spawn: async (argv, run, env) => (await import('./launch.ts')).startDriver(argv, run, env),
+    endRun: async () => (await import('./requests.ts')).request('endRun'),
     async backend({ nodes, identities, visiblePaths }) {
       const { LockstepBackend } = await import('./backend.ts');
       return new LockstepBackend({ nodes, identities, needed: visiblePaths });

@@ -3,8 +3,8 @@
  * `protocol.ts` instead, which has no dependencies.
  */
 export { OUTPUT_FILE, runInLockstep } from './command.ts';
-export { compareRuns, type Comparison } from './comparison.ts';
-export { readSummary } from './launch.ts';
-export type { TracerEnd } from './protocol.ts';
+export { compareRuns, readSummary, type Comparison } from './comparison.ts';
+export { keepTracers } from './pool.ts';
+export type { TracerEnd, TracerSummary } from './protocol.ts';
 export type { Step } from './step-log.ts';
 export { lockstepAvailability } from './support.ts';

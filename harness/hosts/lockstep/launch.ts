@@ -1,19 +1,9 @@
-/** Builds the command that runs a program under the tracer, in a sandbox. */
-import { existsSync, readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { builtModule } from '../../built.ts';
-import type { SandboxLaunch, SandboxRun } from '../definition.ts';
-import { setupScript } from '../netns/wiring.ts';
-import { intoSandbox, LIFELINE } from '../sandbox/enter.ts';
-import { claimProcessor } from './processor.ts';
-import { SUMMARY_FILE, type TracerOptions, type TracerSummary } from './protocol.ts';
-import { TUNING } from './tuning.ts';
-
-/** The default for how long a thread may run without a system call, in seconds of CPU time. */
-export const SPIN_LIMIT = 10;
-/** The file descriptor of the sandbox's IPC channel. */
-const CHANNEL = LIFELINE + 1;
+/** Starts the sandbox process of a run under the tracer. There it is called the driver. */
+import { resolve } from 'node:path';
+import { PassThrough } from 'node:stream';
+import type { SandboxEnd, SandboxProcess, SandboxRun } from '../definition.ts';
+import { Lease } from './pool.ts';
+import { SPIN_LIMIT, type TracerOptions } from './protocol.ts';
 
 /**
  * Node.js flags for the driver. V8's incremental marking paces itself by the clock, which stands still while the driver
@@ -22,61 +12,38 @@ const CHANNEL = LIFELINE + 1;
  */
 const DRIVER_FLAGS = ['--no-incremental-marking', '--single-threaded', '--no-opt'];
 
-export interface TracerLaunch {
-  /** Start with `SANDBOX_STDIO`. */
-  readonly argv: readonly string[];
-  /** Call once after the command has exited. Returns undefined if the tracer failed or was killed. */
-  finish(): TracerSummary | undefined;
-}
-
-export async function launchTracer(options: Omit<TracerOptions, 'cpu'>): Promise<TracerLaunch> {
-  const main = fileURLToPath(builtModule(import.meta.url, 'tracer/tracer-main'));
-  const { cpu, release } = await claimProcessor();
-  const folder = resolve(options.folder);
-  const given: TracerOptions = {
-    ...options,
-    folder,
-    cpu,
-    visiblePaths: [...options.visiblePaths, folder, main],
-  };
-  // The IPC channel belongs to the driver, so the tracer's Node.js must not open it.
-  const script = `${setupScript(TUNING)}unset NODE_CHANNEL_FD; exec "$@"`;
-  return {
-    argv: intoSandbox(['sh', '-c', script, 'faultline', process.execPath, main, JSON.stringify(given)]),
-    finish() {
-      release();
-      return readSummary(folder);
-    },
-  };
-}
-
-export async function launchDriver(argv: readonly string[], run: SandboxRun): Promise<SandboxLaunch> {
-  const { folder, visiblePaths, seeds, cpus } = run;
-  const [node = process.execPath, ...args] = argv;
-  const tracer = await launchTracer({
+export async function startDriver(
+  [node = process.execPath, ...args]: readonly string[],
+  run: SandboxRun,
+  env: Readonly<Record<string, string>>,
+): Promise<SandboxProcess> {
+  const { folder, visiblePaths, seeds, cpus, isReusable } = run;
+  const options: TracerOptions = {
     argv: [node, ...DRIVER_FLAGS, ...args],
+    isDriver: true,
     seed: seeds.network,
     cpus,
-    channel: CHANNEL,
-    folder,
+    folder: resolve(folder),
     visiblePaths,
     spinLimit: SPIN_LIMIT,
-  });
-  return {
-    argv: tracer.argv,
-    finish() {
-      const end = tracer.finish()?.end;
-      return end?.kind === 'unsupported' ? end.reason : undefined;
-    },
   };
-}
-
-/** Returns undefined if `folder` holds no complete run of the tracer. */
-export function readSummary(folder: string): TracerSummary | undefined {
-  const file = join(folder, SUMMARY_FILE);
-  try {
-    return existsSync(file) ? (JSON.parse(readFileSync(file, 'utf8')) as TracerSummary) : undefined;
-  } catch {
-    return undefined;
-  }
+  const lease = await Lease.take({ cwd: process.cwd(), env, use: isReusable ? 'one driver' : 'drivers' });
+  const { tracer } = lease;
+  const output = tracer.output.map((stream) => stream.pipe(new PassThrough()));
+  // A run that is alone takes the same two steps as one in a campaign, so that both have the same hash.
+  if (isReusable && !tracer.hasDriver) await tracer.request('start driver', options);
+  const ended = tracer.request('trace', options).then(async (reply): Promise<SandboxEnd> => {
+    const end = reply?.summary?.end;
+    tracer.output.forEach((stream, index) => stream.unpipe(output[index]).resume());
+    // A driver that has ended may have left messages unread, which must not reach the next one.
+    if (end?.kind !== 'exited' || end.code !== 0) tracer.isReusable = false;
+    await lease.release();
+    const how =
+      end?.kind === 'exited' ? `exit code ${end.code}` : end?.kind === 'killed' ? end.signal : undefined;
+    return {
+      how: how ?? (await tracer.exited),
+      abandoned: end?.kind === 'unsupported' ? end.reason : undefined,
+    };
+  });
+  return { channel: tracer.child, output, ended, kill: () => tracer.kill() };
 }

@@ -33,19 +33,43 @@ export const MAX_CPUS = 64;
 
 export const SUMMARY_FILE = 'lockstep.json';
 export const STEPS_FILE = 'lockstep.steps';
+export const CALLS_FILE = 'lockstep.calls';
+/** Holds the output of a command. */
+export const OUTPUT_FILE = 'output.log';
 
-/** The tracer's first argument, as JSON. */
+/** The default for how long a thread may run without a system call, in seconds of CPU time. */
+export const SPIN_LIMIT = 10;
+
+/** The tracer's descriptors for the driver's IPC channel, and for requests and replies, each a line of JSON. */
+export const [CHANNEL_FD, REQUEST_FD] = [4, 5];
+
+export interface TracerRequest {
+  /** After `start driver`, each `trace` uses that driver for as long as the replies say that it exists. */
+  readonly action: 'trace' | 'start driver';
+  readonly options: TracerOptions;
+  /** When the harness made the request, in ms since 1970. A new tracer reads it much later than a running one. */
+  readonly startedAt: number;
+  /** Whether to write `CALLS_FILE`. */
+  readonly logsCalls: boolean;
+}
+
+export interface TracerReply {
+  /** Absent after `start driver`. */
+  readonly summary: TracerSummary | undefined;
+  /** Whether the sandbox is as it was before the run, so that the tracer can serve another request. */
+  readonly isReusable: boolean;
+  readonly hasDriver: boolean;
+}
+
 export interface TracerOptions {
   readonly argv: readonly string[];
   readonly seed: number;
-  /** Set if `argv` is the driver: the descriptor of its IPC channel. */
-  readonly channel?: number;
+  /** Whether `argv` is the driver. */
+  readonly isDriver: boolean;
   /** The folder that receives the summary and the step log. */
   readonly folder: string;
   /** Paths that must stay visible. */
   readonly visiblePaths: readonly string[];
-  /** The processor to run on. */
-  readonly cpu: number;
   /** The number of processors that programs see. Defaults to one that the seed picks. */
   readonly cpus?: number | undefined;
   /** Without this, no thread is held. */
@@ -100,6 +124,8 @@ export interface DiskSettings {
 
 /** The driver's requests. They take effect at once, because nothing else runs meanwhile. */
 export interface TracerControl {
+  /** Ends the run without ending the driver, if the tracer can keep it for another run. Returns false otherwise. */
+  endRun(): boolean;
   setNetwork(layout: NetworkLayout): void;
   cut(links: readonly Link[], mode: CutMode): void;
   heal(links: readonly Link[]): void;

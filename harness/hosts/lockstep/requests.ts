@@ -27,12 +27,15 @@ export class MomentWatches {
   #next = 0;
 
   constructor() {
+    // An earlier run of this process has left its listener, because without one a late signal would end the process.
+    const earlier = process.listeners(MOMENT_SIGNAL);
     process.on(MOMENT_SIGNAL, () => {
       for (const [id, operation] of request('takeMoments')) {
         this.#pending.get(id)?.(operation);
         this.#pending.delete(id);
       }
     });
+    for (const listener of earlier) process.off(MOMENT_SIGNAL, listener);
   }
 
   watch(

@@ -1,5 +1,5 @@
 /** TCP settings under which no real-time timer or estimate decides when bytes arrive. */
-import type { Tuning } from '../netns/wiring.ts';
+import type { Tuning } from '../netns/setup-script.ts';
 
 /** Fixed, because the kernel would size buffers by the measured round-trip time. */
 const BUFFER = '4096 4194304 4194304';

@@ -8,7 +8,7 @@ import { addressOf } from './addresses.ts';
 import { Network } from './network.ts';
 import { NodeNamespaces, type NodeNamespacesOptions } from './node-namespaces.ts';
 import { Shaper } from './shaper.ts';
-import type { Tuning } from './wiring.ts';
+import type { Tuning } from './setup-script.ts';
 
 /**
  * Caps TCP's retransmission timeout, on kernels that support this. Otherwise exponential backoff can delay recovery by

@@ -20,7 +20,8 @@ import {
   type NodeIdentities,
 } from './addresses.ts';
 import { bind, nameNodes, ownFolder, ownSharedMemory } from './mounts.ts';
-import { namespaceFile, wire, type Tuning } from './wiring.ts';
+import type { Tuning } from './setup-script.ts';
+import { namespaceFile, wire } from './wiring.ts';
 
 export interface NodeNamespacesOptions extends Addressed {
   /** Paths that a program or client may use, which the sandbox must not hide. */

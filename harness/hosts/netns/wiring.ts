@@ -15,33 +15,14 @@ import {
   WATCH_ADDRESS,
   type Addressed,
 } from './addresses.ts';
+import { setupScript, type Tuning } from './setup-script.ts';
 
 /** If both ends of a veth pair have the same interface index, the kernel reports the link as up only after up to 1 s. */
 const FIRST_DEVICE_INDEX = 1000;
 
-/** How a host configures TCP in every namespace. */
-export interface Tuning {
-  /** Values by their path below `/proc/sys/net`. A setting that the kernel lacks is skipped. */
-  readonly settings: Readonly<Record<string, string>>;
-  /** Added to each `ip route` command. */
-  readonly routeOptions: string;
-}
-
 /** Returns the file of a node's network namespace, for `nsenter --net=FILE`. */
 export function namespaceFile(folder: string, node: NodeId): string {
   return join(folder, `${node}.net`);
-}
-
-/** Returns a shell script that applies `tuning` to the current namespace, starts its loopback device and runs `ip`. */
-export function setupScript({ settings, routeOptions }: Tuning, ipCommands: readonly string[] = []): string {
-  const writes = Object.entries(settings).map(
-    ([name, value]) => `echo '${value}' 2>/dev/null >/proc/sys/net/${name}`,
-  );
-  const loopback = ['127.0.0.1', '127.0.0.0/8'].map(
-    (prefix) => `route replace local ${prefix} dev lo table local src 127.0.0.1 ${routeOptions}`,
-  );
-  const batch = ['link set lo up', ...(routeOptions === '' ? [] : loopback), ...ipCommands];
-  return [...writes, `ip -batch - <<END || exit 1\n${batch.join('\n')}\nEND\n`].join('\n');
 }
 
 /** `folder` receives the namespace files. */

@@ -48,8 +48,13 @@ export class NodeLog {
       writeSync(this.#file, text);
     } catch {
       // A full disk must not crash the node through its log. Stop logging, so that only the tail is missing.
-      closeSync(this.#file);
-      this.#size = Infinity;
+      this.close();
     }
+  }
+
+  close(): void {
+    this.flush();
+    if (this.#size !== Infinity) closeSync(this.#file);
+    this.#size = Infinity;
   }
 }

@@ -89,7 +89,7 @@ export class OutputLog {
     this.#closed = true;
     clearTimeout(this.#timer);
     this.#watcher?.close();
-    this.#log.flush();
+    this.#log.close();
     closeSync(this.#fd);
   }
 

@@ -1,5 +1,5 @@
 /** One incarnation of a node that consists of several processes, which faults can also hit one by one. */
-import { randomUUID } from 'node:crypto';
+import { perRun } from '../../../systems/programs/kit/run-state.ts';
 import type { Ending } from '../../../nemesis/host.ts';
 import { ProcessTree } from '../os/process-tree.ts';
 import { Processes } from '../os/processes.ts';
@@ -8,6 +8,8 @@ import type { NodeProcesses } from './node-processes.ts';
 import type { NodeProcess } from './machine.ts';
 
 const PROCESS_MARK = 'FAULTLINE_PROCESS';
+/** A mark is unique without being random, because random bytes would depend on the earlier runs of this process. */
+const marks = perRun(() => ({ count: 0 }));
 
 /** The processes that a fault has killed or paused individually. They stay that way even if the whole node restarts. */
 export type ProcessHolds = Map<string, 'down' | 'paused'>;
@@ -120,7 +122,7 @@ export class ProcessSet {
   /** Returns what confines signals to one new process and its descendants. */
   #localPart(): Pick<NodeSandbox, 'processes' | 'env' | 'began'> {
     const { place } = this.#options;
-    const mark = randomUUID();
+    const mark = `${process.pid}-${process.hrtime.bigint()}-${++marks().count}`;
     const descendants = new ProcessTree(`${PROCESS_MARK}=${mark}`);
     const mains: number[] = [];
     return {

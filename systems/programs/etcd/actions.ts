@@ -3,6 +3,7 @@ import type { Json, NodeId } from '../../contract.ts';
 import { ActionSkipped, type Action, type ProgramEnv } from '../../program.ts';
 import { statusText } from '../kit/http.ts';
 import { isAtLeast } from '../kit/version.ts';
+import { perRun } from '../kit/run-state.ts';
 import { administer, hasAuth, sendAsRoot, USER } from './gateway.ts';
 import { compaction, encoded, fieldOf, revisionOf } from './requests.ts';
 
@@ -12,7 +13,7 @@ const call = (env: ProgramEnv, node: NodeId, name: string, body: Json = {}): Pro
 /** The learner never starts. Its address is a socket file that does not exist, so members connect to nothing. */
 const LEARNER = { peerURLs: ['unix://learner:2380'], isLearner: true };
 
-let grants = 0;
+const grants = perRun(() => ({ count: 0 }));
 
 /** Returns a handler for rejections that ignores errors whose message contains `text`. */
 const ignoring = (text: string) => (error: Error) => {
@@ -85,7 +86,7 @@ export const actions: { readonly [name: string]: Action } = {
     async run(env, node) {
       if (!hasAuth())
         await call(env, node, 'auth/role/add', { name: USER }).catch(ignoring('already exists'));
-      const perm = { permType: 'READ', key: encoded(`unused-${++grants}`) };
+      const perm = { permType: 'READ', key: encoded(`unused-${++grants().count}`) };
       await call(env, node, 'auth/role/grant', { name: USER, perm });
       return null;
     },

@@ -4,6 +4,7 @@ import type { Address, ProgramEnv } from '../../program.ts';
 import type { Attempt } from '../kit/attempt.ts';
 import { HttpSender, sendOnce, type HttpRequest, type HttpResponse } from '../kit/http.ts';
 import { decodeElement } from '../kit/store.ts';
+import { perRun } from '../kit/run-state.ts';
 import { sendAs } from './forms.ts';
 import { fieldOf, pathOn, type Request } from './requests.ts';
 
@@ -19,14 +20,13 @@ export const INVALID_TOKEN = 'etcdserver: invalid auth token';
 const NEEDS_LOGIN = /user name is empty|invalid auth token|revision (of auth store|in header) is old/;
 
 /**
- * The authentication token for each member. All clients share the tokens, because authenticating is slow. Module state
- * is safe here, because every run has its own process.
+ * The authentication token for each member. All clients share the tokens, because authenticating is slow.
  */
-export const tokens = new Map<NodeId, string>();
+export const tokens = perRun(() => new Map<NodeId, string>());
 /** The same for root, if the run has enabled authentication. */
-const rootTokens = new Map<NodeId, string>();
+const rootTokens = perRun(() => new Map<NodeId, string>());
 
-let isAuthEnabled = false;
+const auth = perRun(() => ({ isEnabled: false }));
 
 export function httpRequest(
   env: ProgramEnv,
@@ -82,10 +82,10 @@ export async function sendAsObserver(
   const send = (one: Request, token?: string): Promise<HttpResponse> =>
     sendOnce(addressOf(env, node), httpRequest(env, node, one, token), timeout);
   const given = planLogin(env, node);
-  const known = given === undefined ? rootTokens : tokens;
+  const known = given === undefined ? rootTokens() : tokens();
   if (given === undefined || known.has(node)) {
     const response = await send(request, known.get(node));
-    if (!NEEDS_LOGIN.test(response.body) || (given === undefined && !isAuthEnabled)) return response;
+    if (!NEEDS_LOGIN.test(response.body) || (given === undefined && !auth().isEnabled)) return response;
     known.delete(node);
   }
   known.set(node, tokenIn(await send(given ?? login('root'))));
@@ -116,14 +116,14 @@ export class Gateway {
       return await sendAs(this.drawForm(), request, send, () => this.#env.random('form'));
     } catch (error) {
       // A member forgets its tokens when it restarts.
-      if (error instanceof Error && /auth/.test(error.message)) tokens.delete(attempt.node!);
+      if (error instanceof Error && /auth/.test(error.message)) tokens().delete(attempt.node!);
       throw error;
     }
   }
 
   /** Like `post`, for a change that needs root in current releases. The plan's own login is never replaced. */
   async postAsRoot(request: Request, attempt: Attempt): Promise<Json> {
-    if (!isAuthEnabled) return this.post(request, attempt, true);
+    if (!auth().isEnabled) return this.post(request, attempt, true);
     const token = fieldOf(await this.#send(login('root'), attempt, false), 'token');
     return this.#send(request, attempt, true, String(token));
   }
@@ -136,12 +136,12 @@ export class Gateway {
   /** Returns the token for the attempt's member, or undefined without authentication. */
   async token(attempt: Attempt): Promise<string | undefined> {
     const node = attempt.node!;
-    if (this.#hasAuth && !tokens.has(node))
-      tokens.set(
+    if (this.#hasAuth && !tokens().has(node))
+      tokens().set(
         node,
         String(fieldOf(await this.#send(planLogin(this.#env, node) ?? login(USER), attempt, false), 'token')),
       );
-    return tokens.get(node);
+    return tokens().get(node);
   }
 
   close(): void {
@@ -159,7 +159,7 @@ export class Gateway {
 export async function sendAsRoot(env: ProgramEnv, node: NodeId, request: Request): Promise<HttpResponse> {
   const send = (one: Request, token?: string): Promise<HttpResponse> =>
     sendOnce(env.reach(node, CLIENT_PORT), httpRequest(env, node, one, token), ADMIN_TIMEOUT);
-  if (!isAuthEnabled) return send(request);
+  if (!auth().isEnabled) return send(request);
   return send(request, tokenIn(await send(login('root'))));
 }
 
@@ -183,7 +183,7 @@ export async function enableAuth(env: ProgramEnv): Promise<void> {
     ['enable', {}],
   ];
   for (const [call, body] of steps) await administer(env, env.nodes[0]!, { path: `/v3/auth/${call}`, body });
-  isAuthEnabled = true;
+  auth().isEnabled = true;
 }
 
-export const hasAuth = (): boolean => isAuthEnabled;
+export const hasAuth = (): boolean => auth().isEnabled;

@@ -86,6 +86,7 @@ export const system: ProgramSystem = {
     reads:
       !operations.some((f) => ['get', 'read', 'txn'].includes(f)) && 'this workload has no `get` or `read`',
   }),
+  isReusable: true,
   program: {
     needs: [{ name: 'etcd', package: 'etcd-server', version: ['--version'] }],
     ports: [CLIENT_PORT, PEER_PORT],

@@ -2,11 +2,12 @@
 import type { Invocation, Json } from '../../contract.ts';
 import type { Attempt } from '../kit/attempt.ts';
 import { DECLINED, type Outcome } from '../kit/outcome.ts';
+import { perRun } from '../kit/run-state.ts';
 import type { Gateway } from './gateway.ts';
 import { encoded, fieldOf, found, get, isUnchanged, revisionOf, succeeded, transaction } from './requests.ts';
 
 /** The lease ID of each lock holder. Module state is safe here, because every run has its own process. */
-const leases = new Map<Json, Json>();
+const leases = perRun(() => new Map<Json, Json>());
 
 const HELD: Outcome = { kind: 'declined', error: DECLINED.acquire };
 const NOT_HELD: Outcome = { kind: 'declined', error: DECLINED.release };
@@ -41,26 +42,26 @@ async function acquire(
   const grant = { path: '/v3/lease/grant', body: { TTL: Math.ceil(Number(fieldOf(value, 'ttl')) / 1000) } };
   // With authentication, the service fails to remove a waiter that gave up. A retry with a new lease would queue behind
   // its own earlier attempt, and never succeed.
-  const earlier = usesService ? leases.get(holder) : undefined;
+  const earlier = usesService ? leases().get(holder) : undefined;
   const isAlive = earlier !== undefined && (await keepAlive(earlier, gateway, attempt, false));
   const lease = isAlive ? earlier : fieldOf(await gateway.post(grant, attempt, false), 'ID');
-  leases.set(holder, lease);
+  leases().set(holder, lease);
   const attach = { requestPut: { key: encoded(name), value: encoded(String(holder)), lease } };
   const request = usesService
     ? { path: '/v3/lock/lock', body: { name: encoded(name), lease } }
     : transaction([isUnchanged(name, '0')], [attach]);
   const response = await gateway.post(request, attempt, true);
   if (usesService || succeeded(response)) return { kind: 'ok', value: Number(revisionOf(response)) };
-  leases.delete(holder);
+  leases().delete(holder);
   return HELD;
 }
 
 async function renewOrRevoke({ f, value }: Invocation, gateway: Gateway, attempt: Attempt): Promise<Outcome> {
   const holder = fieldOf(value, 'holder');
-  const body = { ID: leases.get(holder) ?? null };
+  const body = { ID: leases().get(holder) ?? null };
   if (body.ID === null) return NOT_HELD;
   if (f === 'renew') return (await keepAlive(body.ID, gateway, attempt, true)) ? { kind: 'ok' } : NOT_HELD;
-  if (f === 'release') leases.delete(holder);
+  if (f === 'release') leases().delete(holder);
   await gateway.post({ path: '/v3/kv/lease/revoke', body }, attempt, true);
   return { kind: 'ok' };
 }

@@ -2,6 +2,7 @@
 import type { Json, NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import { sendOnce, statusText } from '../kit/http.ts';
+import { perRun } from '../kit/run-state.ts';
 import { addressOf, sendAsObserver } from './gateway.ts';
 import { fieldOf } from './requests.ts';
 
@@ -17,7 +18,7 @@ interface Member {
  * Member ID → node, learned from each member's own status. A member reports its leader only by ID. The ID is a hash of
  * the member's peer URL, and every run has a sandbox process of its own.
  */
-const nodesById = new Map<string, NodeId>();
+const nodesById = perRun(() => new Map<string, NodeId>());
 
 export async function statusOf(env: ProgramEnv, node: NodeId): Promise<ProgramStatus> {
   return (await memberAt(env, node)).status;
@@ -43,12 +44,12 @@ function fromStatus(node: NodeId, status: Json): Member {
   const own = String(fieldOf(fieldOf(status, 'header'), 'member_id'));
   const leader = String(fieldOf(status, 'leader'));
   const applied = Number(fieldOf(status, 'raftAppliedIndex'));
-  nodesById.set(own, node);
+  nodesById().set(own, node);
   return {
     hasLeader: Number(leader) > 0,
     status: {
       role: leader === own ? 'leader' : 'follower',
-      leader: nodesById.get(leader) ?? null,
+      leader: nodesById().get(leader) ?? null,
       term: Number(fieldOf(status, 'raftTerm')),
       logEnd: Number(fieldOf(status, 'raftIndex')),
       ...(applied > 0 && { applied }),

@@ -6,6 +6,7 @@ import type { Attempt } from '../kit/attempt.ts';
 import type { Outcome } from '../kit/outcome.ts';
 import { decodeElement } from '../kit/store.ts';
 import { isAtLeast } from '../kit/version.ts';
+import { perRun } from '../kit/run-state.ts';
 import { PROGRESS_REQUEST } from './forms.ts';
 import { CLIENT_PORT, httpRequest, tokens, type Gateway } from './gateway.ts';
 import {
@@ -25,7 +26,7 @@ const PREFIX = 'watch/';
 const PREFIX_END = 'watch0';
 
 /** The open streams by name. They belong to no client, because a client is replaced after a timeout. */
-const streams = new Map<string, WatchStream>();
+const streams = perRun(() => new Map<string, WatchStream>());
 
 export async function performOnStream(
   { f, key = '', value = null }: Invocation,
@@ -35,7 +36,7 @@ export async function performOnStream(
 ): Promise<Outcome> {
   const ok = (result: Json): Outcome => ({ kind: 'ok', value: result });
   const position = (response: Json): Outcome => ok(Number(revisionOf(response)));
-  const stream = streams.get(key);
+  const stream = streams().get(key);
   switch (f) {
     case 'put':
       return position(await gateway.post(put(PREFIX + key, String(value)), attempt, true));
@@ -66,12 +67,12 @@ export async function performOnStream(
       attempt.onAbort(() => opened.close());
       await opened.created;
       attempt.connected();
-      streams.set(key, opened);
+      streams().set(key, opened);
       return { kind: 'ok' };
     }
     case 'close':
       stream?.close();
-      streams.delete(key);
+      streams().delete(key);
       return { kind: 'ok' };
     default:
       if (stream === undefined) return { kind: 'declined', error: 'the stream is not open' };
@@ -121,7 +122,7 @@ class WatchStream {
           response.off('readable', confirm);
           const result = fieldOf(first, 'result');
           if (fieldOf(result, 'created') === true && fieldOf(result, 'canceled') !== true) return resolve();
-          tokens.delete(node);
+          tokens().delete(node);
           reject(new Error(String(fieldOf(result, 'cancel_reason') ?? JSON.stringify(first))));
         };
         response.on('readable', confirm);

@@ -3,6 +3,7 @@
  * different things for different object types. Values are stored as text and are read back with their JSON type.
  */
 import type { Invocation, Json } from '../../contract.ts';
+import { perRun } from './run-state.ts';
 
 /** For each function that depends on the object type: object type → store operation. */
 const BY_OBJECT = {
@@ -23,11 +24,11 @@ export type StoreOperation = { readonly key: string } & (
   | { readonly name: 'transfer'; readonly from: string; readonly to: string; readonly amount: number }
 );
 
-let clients = 0;
+const clients = perRun(() => ({ count: 0 }));
 
 /** Returns a name that is unique in this run. The name holds a lock if the workload names no holder. */
 export function newClientName(): string {
-  return `c${++clients}`;
+  return `c${++clients().count}`;
 }
 
 /** Throws if a store has no such operation, or if the value has the wrong shape. */

@@ -78,6 +78,7 @@ const server: Server = {
     cancelAfter:
       Number(options['cancelAfter']) >= opTimeout && 'clients give up earlier, at `workload.opTimeout`',
   }),
+  isReusable: true,
   program: {
     needs: ['postgres', 'initdb', 'pg_basebackup', 'pg_ctl'].map((name) => ({
       name,

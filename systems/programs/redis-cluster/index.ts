@@ -58,6 +58,7 @@ export const system: ProgramSystem = {
   },
   ineffectiveOptions,
   marks: MARKS,
+  isReusable: true,
   program: {
     needs: [REDIS_SERVER, REDIS_CLI],
     ports: [REDIS_PORT, BUS_PORT],

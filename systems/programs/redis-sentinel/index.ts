@@ -57,6 +57,7 @@ export const system: ProgramSystem = {
   },
   ineffectiveOptions,
   marks: MARKS,
+  isReusable: true,
   program: {
     needs: [REDIS_SERVER],
     ports: [REDIS_PORT, SENTINEL_PORT],

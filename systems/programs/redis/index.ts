@@ -55,6 +55,7 @@ export const system: ProgramSystem = {
       (run.options['appendfsync'] === 'no' && 'with `appendfsync: no` the server never syncs'),
   }),
   marks: MARKS,
+  isReusable: true,
   program: {
     needs: [REDIS_SERVER],
     ports: [REDIS_PORT],

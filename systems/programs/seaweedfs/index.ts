@@ -43,6 +43,7 @@ export const system: ProgramSystem = {
     fsync: { about: 'whether writes ask the volume servers to sync', kind: 'flag', default: true },
   },
   marks: { vacuum: 'a volume server replaces a volume with its compacted copy' },
+  isReusable: true,
   program: {
     needs: [{ name: 'weed', version: ['version'] }],
     ports: [MASTER_PORT, VOLUME_PORT, FILER_PORT].flatMap((port) => [port, port + GRPC_OFFSET]),

@@ -11,8 +11,13 @@ import type { World } from './world/world.ts';
 /** While one operation is held at a moment, the node's other threads have this long to send their replies. */
 const REACTION_TIME = 5 * MILLISECOND;
 
-export function controlOf(world: World, memoryFolders: MemoryFolders): NonNullable<World['control']> {
-  const methods = methodsOf(world, memoryFolders);
+/** `isDriverKept` is true for a driver that outlives the run. */
+export function controlOf(
+  world: World,
+  memoryFolders: MemoryFolders,
+  isDriverKept: boolean,
+): NonNullable<World['control']> {
+  const methods = methodsOf(world, memoryFolders, isDriverKept);
   let unread: Buffer[] = [];
   return {
     request(bytes) {
@@ -34,10 +39,11 @@ export function controlOf(world: World, memoryFolders: MemoryFolders): NonNullab
   };
 }
 
-function methodsOf(world: World, memoryFolders: MemoryFolders): TracerControl {
+function methodsOf(world: World, memoryFolders: MemoryFolders, isDriverKept: boolean): TracerControl {
   const { network, disks, threads, clock } = world;
   const moments: [number, FileOperation | null][] = [];
   return {
+    endRun: () => (world.isOver = isDriverKept),
     setNetwork: (layout) => network.configure(layout),
     cut: (links, mode) => network.cut(links, mode),
     heal: (links) => network.heal(links),

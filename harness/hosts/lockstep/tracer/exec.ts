@@ -59,7 +59,7 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: Inject)
   memory.write(auxiliary.get(AT_RANDOM)!, process.randomBytes(16));
 }
 
-function mapClock(thread: Thread, inject: Inject, file: string): void {
+export function mapClock(thread: Thread, inject: Inject, file: string): void {
   const path = thread.register(REGISTER.rsp) - 512;
   thread.memory.write(path, Buffer.from(`${file}\0`));
   const fd = inject('open', path, constants.O_RDWR, 0);

@@ -9,9 +9,12 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { setupScript } from '../../netns/setup-script.ts';
 import { TRACER_FOLDER } from '../protocol.ts';
+import { TUNING } from '../tuning.ts';
 import { checked, sys } from './kernel/libc.ts';
 import { longs, readLong } from './kernel/memory.ts';
+import { spawnShell } from './kernel/spawn.ts';
 
 const TMP = '/tmp';
 const SHARED_MEMORY = '/dev/shm';
@@ -20,9 +23,12 @@ const RECURSIVE_BIND = 0x1000 | 0x4000;
 const MAX_TMP_ENTRIES = 1000;
 const ADDR_NO_RANDOMIZE = 0x40000;
 const PR_SET_CHILD_SUBREAPER = 36;
-const CLONE_NEWUTS = 0x04000000;
+/** The namespaces that each run has to itself: network, IPC and host name. Its mounts are removed instead. */
+export const RUN_NAMESPACES = 0x40000000 | 0x08000000 | 0x04000000;
 const LIMITS = { stack: 3, core: 4, files: 7 } as const;
-const FIRST_PID = 100;
+/** The first process id of a run. The threads of a driver that is kept between runs have the ids from `root` on. */
+export const FIRST_PID = { root: 100, besideDriver: 200 } as const;
+const LAST_PID = '/proc/sys/kernel/ns_last_pid';
 
 /** Variables that differ between two terminals or two CI jobs on one machine. */
 const VOLATILE =
@@ -30,8 +36,8 @@ const VOLATILE =
 /** Hides RDRAND and RDSEED from OpenSSL, also on processors where the tracer cannot intercept `cpuid`. */
 const OPENSSL_CAPABILITIES = '~0x4000000000000000:~0x40000';
 
-/** Returns a private folder. Call inside a sandbox, before the first program starts. */
-export function isolate(cpu: number, visiblePaths: readonly string[]): string {
+/** Call once, inside a sandbox. Returns false if process ids cannot be reset, so that only one run is repeatable. */
+export function isolateTracer(cpu: number): boolean {
   // On one processor, a switch between the tracer and a thread costs least.
   const mask = Buffer.alloc(128);
   mask[cpu >> 3] = 1 << (cpu & 7);
@@ -39,11 +45,17 @@ export function isolate(cpu: number, visiblePaths: readonly string[]): string {
   checked('personality', sys.personality(ADDR_NO_RANDOMIZE));
   // Adopt orphaned processes, which the sandbox's init process would otherwise reap at unpredictable times.
   checked('prctl', sys.prctl(PR_SET_CHILD_SUBREAPER, 1));
-  checked('unshare', sys.unshare(CLONE_NEWUTS));
-  sys.sethostname('localhost', 'localhost'.length);
   setLimit(LIMITS.stack, 8 * 1024 * 1024);
   setLimit(LIMITS.core, 0);
   setLimit(LIMITS.files, 65_536);
+  return existsSync(LAST_PID);
+}
+
+/** Call before the first program of each run starts. Returns a private folder. */
+export function isolateRun(visiblePaths: readonly string[], firstPid: number): string {
+  checked('unshare', sys.unshare(RUN_NAMESPACES));
+  sys.sethostname('localhost', 'localhost'.length);
+  startLoopback();
   if (!visiblePaths.some((path) => path.startsWith(`${SHARED_MEMORY}/`))) mountEmpty(SHARED_MEMORY);
   // Terminals are numbered from 0 in every run. Where this mount fails, they share the machine's numbers.
   sys.mount('devpts', '/dev/pts', 'devpts', 0, 'newinstance,ptmxmode=666,mode=620');
@@ -51,8 +63,7 @@ export function isolate(cpu: number, visiblePaths: readonly string[]): string {
   const folder = TRACER_FOLDER;
   mkdirSync(folder, { mode: 0o755, recursive: true });
   mountEmpty(folder);
-  const lastPid = '/proc/sys/kernel/ns_last_pid';
-  if (existsSync(lastPid)) writeFileSync(lastPid, String(FIRST_PID - 1));
+  if (existsSync(LAST_PID)) writeFileSync(LAST_PID, String(firstPid - 1));
   return folder;
 }
 
@@ -61,6 +72,13 @@ export function stableEnvironment(env: NodeJS.ProcessEnv): Record<string, string
     .filter(([name]) => !VOLATILE.test(name))
     .sort(([one], [other]) => (one < other ? -1 : 1));
   return Object.fromEntries(kept);
+}
+
+function startLoopback(): void {
+  const pid = spawnShell(setupScript(TUNING), [], process.env, [0, 1, 2]);
+  const status = new Int32Array(1);
+  while (sys.wait4(pid, status, 0, null) !== pid);
+  if (status[0] !== 0) throw new Error('the loopback device could not be set up');
 }
 
 /** Sets the soft limit, as far as the hard limit allows. */

@@ -1,9 +1,9 @@
 /** Starts the first traced process. Its filter and settings pass to all of its descendants. */
-import { spawn, type StdioOptions } from 'node:child_process';
 import { afterExec } from './exec.ts';
 import { seccompFilter } from './kernel/filter.ts';
 import { checked, signals, sys } from './kernel/libc.ts';
 import { ints, longs } from './kernel/memory.ts';
+import { spawnShell } from './kernel/spawn.ts';
 import { EVENT, isStop, stopEvent } from './kernel/stops.ts';
 import type { Group } from './world/thread.ts';
 import { REGISTER } from './kernel/tracee.ts';
@@ -21,17 +21,13 @@ const [SET_MODE_FILTER, SPEC_ALLOW] = [1, 4];
 export interface RootOptions {
   readonly argv: readonly string[];
   readonly env: NodeJS.ProcessEnv;
-  readonly stdio: StdioOptions;
+  /** The tracer's descriptors that become 0, 1, 2 and so on. */
+  readonly stdio: readonly number[];
   readonly group: Group;
 }
 
 export function startRoot(world: World, { argv, env, stdio, group }: RootOptions): void {
-  const shell = spawn('/bin/sh', ['-c', 'kill -STOP $$; exec "$@"', 'faultline', ...argv], {
-    env,
-    stdio,
-    detached: true,
-  });
-  const pid = shell.pid!;
+  const pid = spawnShell('kill -STOP $$; exec "$@"', argv, env, stdio);
   while (sys.wait4(pid, null, WUNTRACED, null) !== pid);
   checked('ptrace', sys.ptrace(PTRACE_SEIZE, pid, 0, TRACE_OPTIONS));
   const thread = world.threads.addProcess(pid, group);

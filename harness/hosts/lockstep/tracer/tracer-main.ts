@@ -1,107 +1,62 @@
 /**
- * The tracer's process. Runs a command and its descendants one thread at a time, in virtual time. Must run in a sandbox.
+ * The tracer's process. Serves one `TracerRequest` at a time, until the harness closes its end. Must run in a sandbox.
  *
- *   node tracer-main.js OPTIONS_AS_JSON
+ *   node tracer-main.js PROCESSOR
  */
-import { fstatSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { crc32 } from 'node:zlib';
+import { setImmediate } from 'node:timers/promises';
+import { restoreCertificates } from '../../sandbox/certificates.ts';
 import { isInSandbox } from '../../sandbox/enter.ts';
-import {
-  STEPS_FILE,
-  SUMMARY_FILE,
-  type TracerEnd,
-  type TracerOptions,
-  type TracerSummary,
-} from '../protocol.ts';
-import { StepLog } from '../step-log.ts';
-import { MILLISECOND } from './world/clock.ts';
-import { controlOf } from './control.ts';
+import { REQUEST_FD, type TracerReply, type TracerRequest } from '../protocol.ts';
+import { Baseline } from './baseline.ts';
+import type { IdleDriver } from './idle-driver.ts';
+import { isolateTracer } from './isolation.ts';
+import { errno, POLLIN, POLLOUT, signals, sys } from './kernel/libc.ts';
+import { installWatchdog } from './kernel/stops.ts';
+import { Run } from './run.ts';
 import { Descriptor } from './world/descriptors.ts';
-import { isolate, stableEnvironment } from './isolation.ts';
-import { POLLIN, signals, suspendHandler } from './kernel/libc.ts';
-import { MemoryFolders } from './world/memory-folders.ts';
-import { startRoot } from './root.ts';
-import { RandomWalk } from './schedule/policy.ts';
-import { RunQueue } from './schedule/run-queue.ts';
-import { Scheduler } from './schedule/scheduler.ts';
-import { statFields, Stops } from './kernel/stops.ts';
-import { Unsupported, World } from './world/world.ts';
+
+const WAIT_ALL = 0x40000000;
 
 if (!isInSandbox()) throw new Error('the tracer changes mounts, so it runs only in a sandbox');
-const { argv, seed, channel, folder, visiblePaths, cpu, cpus, holds, timeout, spinLimit } = JSON.parse(
-  process.argv[2]!,
-) as TracerOptions;
+restoreCertificates();
+const canReset = isolateTracer(Number(process.argv[2]));
+installWatchdog();
+const harness = new Descriptor(REQUEST_FD);
+const baseline = new Baseline();
+let driver: IdleDriver | undefined;
 
-const env = stableEnvironment(process.env);
-const inherited = channel === undefined ? [1, 2] : [1, 2, channel];
-const log = new StepLog(join(folder, STEPS_FILE));
-const queue = new RunQueue();
-const world = new World({
-  seed,
-  cpus,
-  queue,
-  log,
-  folder: isolate(cpu, [...visiblePaths, ...argv, ...Object.values(env)]),
-  external: new Set(inherited.filter((fd) => !fstatSync(fd).isFile()).map((fd) => new Descriptor(fd).inode)),
-  stops: new Stops(spinLimit),
-});
-const memoryFolders = new MemoryFolders();
-
-const observers = holds === undefined ? [] : [world.holdThreads(holds, channel !== undefined)];
-const end = run();
-for (const left of [...world.threads.processes.values()]) world.threads.kill(left);
-log.close();
-memoryFolders.writeBack();
-const summary: TracerSummary = {
-  end,
-  steps: log.steps,
-  hash: log.hash,
-  cpus: world.processors.count,
-  holds: world.holds?.close(folder),
-  virtualMs: world.clock.now / MILLISECOND,
-  cpuMs: cpuTime(),
-  groups: [...world.threads.groups.keys()],
-  environment: Object.fromEntries(Object.entries(env).map(([name, value]) => [name, crc32(value) & 0xffff])),
-};
-writeFileSync(join(folder, SUMMARY_FILE), `${JSON.stringify(summary, null, 2)}\n`);
+for (let request; (request = receive()) !== undefined; await setImmediate()) {
+  const { action } = request;
+  const run = new Run(request, driver);
+  const summary = action === 'trace' ? run.trace() : undefined;
+  driver = action === 'trace' ? run.keepDriver() : run.startDriver();
+  run.close(driver !== undefined);
+  const isClean = baseline.restore(driver?.pid);
+  send({ summary, isReusable: canReset && isClean, hasDriver: driver !== undefined });
+}
+// Collect the driver, so that its CPU time counts as that of the harness's descendants.
+if (driver !== undefined) sys.kill(driver.pid, signals.SIGKILL);
+while (driver !== undefined && sys.wait4(-1, null, WAIT_ALL, null) !== -errno.ECHILD);
 process.exit();
 
-function run(): TracerEnd {
-  try {
-    if (channel === undefined)
-      startRoot(world, { argv, env, stdio: ['ignore', 1, 2], group: world.threads.group('the command') });
-    else startDriver(channel);
-  } catch (error) {
-    if (error instanceof Unsupported) return { kind: 'unsupported', reason: `${argv[0]} ${error.message}` };
-    return { kind: 'unsupported', reason: `the tracer cannot start on this machine: ${String(error)}` };
+/** Reads one line. Returns undefined at the end of the input. */
+function receive(): TracerRequest | undefined {
+  const chunks: Buffer[] = [];
+  while (chunks.at(-1)?.includes('\n') !== true) {
+    while (!harness.isReady(POLLIN, -1));
+    const chunk = Buffer.allocUnsafe(4096);
+    const length = sys.read(REQUEST_FD, chunk, chunk.length);
+    if (length <= 0) return undefined;
+    chunks.push(chunk.subarray(0, length));
   }
-  // Every stop of a thread raises SIGCHLD, and Node.js would handle each one.
-  const restore = suspendHandler(signals.SIGCHLD);
-  const scheduler = new Scheduler(world, queue, new RandomWalk(world.streams));
-  scheduler.observers.push(...observers, {
-    onStep: ({ thread, tid, syscall }) => log.step(tid, thread.process.group.index, syscall, world.clock.now),
-  });
-  const end = scheduler.run((timeout ?? Infinity) * MILLISECOND);
-  restore();
-  return end;
+  return JSON.parse(Buffer.concat(chunks).toString()) as TracerRequest;
 }
 
-function startDriver(ipc: number): void {
-  // Wait until the harness has sent the plan. Otherwise virtual time would pass while the driver waits for the plan.
-  while (!new Descriptor(ipc).isReady(POLLIN, -1));
-  world.control = controlOf(world, memoryFolders);
-  startRoot(world, {
-    argv,
-    env: { ...env, NODE_CHANNEL_FD: '3', NODE_CHANNEL_SERIALIZATION_MODE: 'advanced' },
-    stdio: ['ignore', 1, 2, ipc],
-    group: world.threads.group('the harness', true),
-  });
-}
-
-/** Returns the user and system time of this process and its collected descendants, in ms. */
-function cpuTime(): number {
-  return statFields('/proc/self/stat')
-    .slice(11, 15)
-    .reduce((sum, ticks) => sum + Number(ticks) * 10, 0);
+function send(reply: TracerReply): void {
+  for (let rest = Buffer.from(`${JSON.stringify(reply)}\n`); rest.length > 0;) {
+    while (!harness.isReady(POLLOUT, -1));
+    const written = sys.write(REQUEST_FD, rest, rest.length);
+    if (written < 0) return;
+    rest = rest.subarray(written);
+  }
 }

@@ -45,6 +45,7 @@ export const sys = {
   mmap: bind('mmap', 'nnnnnn'),
   mount: bind('mount', 'sssns'),
   openat: bind('openat', 'npn'),
+  munmap: bind('munmap', 'nn'),
   personality: bind('personality', 'n'),
   pidfdGetfd: bind('pidfd_getfd', 'nnn'),
   pidfdOpen: bind('pidfd_open', 'nn'),
@@ -69,6 +70,7 @@ export const sys = {
   shutdown: bind('shutdown', 'nn'),
   tee: bind('tee', 'nnnn'),
   tgkill: bind('tgkill', 'nnn'),
+  umount: bind('umount2', 'sn'),
   unshare: bind('unshare', 'n'),
   wait4: bind('wait4', 'npnp'),
   write: bind('write', 'npn'),
@@ -81,12 +83,9 @@ export function interruptCallsWith(signal: number): void {
   libc.func('int siginterrupt(int, int)')(signal, 1);
 }
 
-/** Removes the handler that Node.js has installed for `signal`. Returns a function that restores it. */
-export function suspendHandler(signal: number): () => void {
-  const sigaction = libc.func('int sigaction(int, void *, void *)');
-  const saved = Buffer.alloc(256);
-  sigaction(signal, Buffer.alloc(256), saved);
-  return () => void sigaction(signal, saved, null);
+/** Returns a function of the C library that has an integer result, given its prototype. */
+export function libcFunction(prototype: string): (...args: unknown[]) => number {
+  return libc.func(prototype) as (...args: unknown[]) => number;
 }
 
 /** Returns a view of the tracer's own memory. */

@@ -27,6 +27,12 @@ export class Stalled extends Error {
   }
 }
 
+/** Call once, before the first `Stops`. The watchdog's signal only interrupts the wait for a thread. */
+export function installWatchdog(): void {
+  process.on('SIGALRM', () => undefined);
+  interruptCallsWith(signals.SIGALRM);
+}
+
 export class Stops {
   /** Statuses of threads other than the awaited one: new threads and those that were killed. */
   readonly early = new Map<number, number>();
@@ -36,9 +42,12 @@ export class Stops {
   /** `limit` is how long a thread may keep its turn, in seconds. */
   constructor(limit: number) {
     this.#limit = limit;
-    process.on('SIGALRM', () => undefined);
-    interruptCallsWith(signals.SIGALRM);
     checked('setitimer', sys.setitimer(0, longs(0, WATCH_INTERVAL, 0, WATCH_INTERVAL), null));
+  }
+
+  /** Stops the watchdog. */
+  close(): void {
+    sys.setitimer(0, longs(0, 0, 0, 0), null);
   }
 
   /**

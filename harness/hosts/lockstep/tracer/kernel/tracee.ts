@@ -87,12 +87,15 @@ export class Tracee {
     this.position = 'elsewhere';
     sys.ptrace(PTRACE.cont, this.tid, 0, signal);
     const status = this.#stops.next(this.tid, mayEnd, onBusy && (() => onBusy(this)));
-    if (stopEvent(status) === EVENT.seccomp) {
-      this.loadRegisters();
-      this.syscall = this.register(REGISTER.call);
-      this.position = 'before';
-    }
+    if (stopEvent(status) === EVENT.seccomp) this.loadCall();
     return status;
+  }
+
+  /** Call when the thread is stopped before a system call. */
+  loadCall(): void {
+    this.loadRegisters();
+    this.syscall = this.register(REGISTER.call);
+    this.position = 'before';
   }
 
   /** Waits for a stop of a thread that is already running. */

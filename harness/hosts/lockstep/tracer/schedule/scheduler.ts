@@ -15,6 +15,8 @@ const STEP = 5000;
 /** How long to wait for input from the harness when nothing else can happen, in real ms. */
 const IDLE_POLL = 100;
 const MAX_LISTED = 8;
+/** No step is possible: all threads wait, and no timer is pending. */
+const IDLE = 'idle';
 
 export class Scheduler implements TurnContext {
   readonly world: World;
@@ -33,12 +35,23 @@ export class Scheduler implements TurnContext {
   run(limit: number): TracerEnd {
     for (;;) {
       const end = this.step(limit);
-      if (end !== undefined) return end;
+      // A driver always waits for input from the harness, so that is no deadlock.
+      if (end === IDLE && this.world.control !== undefined) this.#queue.poll(IDLE_POLL);
+      else if (end === IDLE) return { kind: 'deadlock', reason: this.#describeWaits() };
+      else if (end !== undefined) return end;
+      else if (this.world.isOver) return { kind: 'exited', code: 0 };
     }
   }
 
+  /** Returns whether, within `steps` steps, all threads wait and no timer is pending. */
+  runUntilIdle(steps: number): boolean {
+    let end: ReturnType<Scheduler['step']>;
+    while (end === undefined && steps-- > 0) end = this.step();
+    return end === IDLE;
+  }
+
   /** Runs one step, after waiting for a runnable thread. Returns how the run has ended, if it has. */
-  step(limit = Infinity): TracerEnd | undefined {
+  step(limit = Infinity): TracerEnd | typeof IDLE | undefined {
     const { world } = this;
     const { clock, timers, threads } = world;
     const queue = this.#queue;
@@ -52,8 +65,7 @@ export class Scheduler implements TurnContext {
         queue.takePreferred() ?? (queue.ready.length > 0 ? this.policy.choose(queue.ready) : undefined);
       if (thread !== undefined) return this.#runThread(thread);
       if (next < Infinity) clock.now = Math.min(next, limit);
-      else if (world.control !== undefined) queue.poll(IDLE_POLL);
-      else if (world.rootStatus === undefined) return { kind: 'deadlock', reason: this.#describeWaits() };
+      else if (world.rootStatus === undefined) return IDLE;
     }
     return endOf(world.rootStatus);
   }

@@ -39,6 +39,7 @@ export class Clock {
   /** The file that processes map. */
   readonly file: string;
   readonly #page: Buffer;
+  readonly #address: number;
   #shownSkew = NaN;
   #scale = 1;
 
@@ -47,6 +48,7 @@ export class Clock {
     writeFileSync(file, Buffer.concat([Buffer.alloc(CODE_OFFSET), CODE], SHARED_SIZE));
     chmodSync(file, 0o666); // nodes may run as other users
     const address = checked('mmap', sys.mmap(0, SHARED_SIZE, 3, 1, openSync(file, 'r+'), 0));
+    this.#address = address;
     this.#page = Buffer.from(view(address, SHARED_SIZE));
     for (const id of UPTIME_CLOCKS) writeLong(this.#page, DATA.offsets + id * 8, UPTIME * SECOND);
     ints(...READINGS).copy(this.#page, DATA.durations);
@@ -71,6 +73,11 @@ export class Clock {
     this.#shownSkew = skew;
     const offset = BigInt(EPOCH) * BigInt(SECOND) + BigInt(skew);
     for (const id of WALL_CLOCKS) this.#page.writeBigInt64LE(offset, DATA.offsets + id * 8);
+  }
+
+  /** Unmaps the shared pages from the tracer. */
+  close(): void {
+    sys.munmap(this.#address, SHARED_SIZE);
   }
 
   /** Call after a thread has stopped. */

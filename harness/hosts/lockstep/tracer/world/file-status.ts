@@ -48,14 +48,16 @@ type Setting = 'now' | 'omitted' | 'given';
 
 export class FileStatus {
   readonly #clock: Clock;
-  readonly #started = performance.timeOrigin - CLOCK_LAG;
+  readonly #started: number;
   /** By inode. */
   readonly #times = new Map<string, Times>();
   readonly #devices = new Map<number, number>();
   readonly #endpoints = new Map<string, number>();
   readonly #ownIds = [process.getuid!(), process.getgid!()];
 
-  constructor(clock: Clock) {
+  /** Files that changed before the real time `startedAt` keep their real times. */
+  constructor(clock: Clock, startedAt: number) {
+    this.#started = startedAt - CLOCK_LAG;
     this.#clock = clock;
   }
 

@@ -48,6 +48,11 @@ export class Threads {
     return this.#add(pid, process);
   }
 
+  /** Registers a thread that `process` already has. */
+  addThread(tid: number, process: Process): Thread {
+    return this.#add(tid, process);
+  }
+
   /** Registers the thread or process that `parent` has just created. */
   addChild(parent: Thread): Thread {
     const tid = parent.newThread();

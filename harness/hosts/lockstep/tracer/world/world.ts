@@ -34,6 +34,8 @@ export interface WorldOptions {
   readonly seed: number;
   /** The number of processors. Defaults to one that the seed picks. */
   readonly cpus: number | undefined;
+  /** The real time at which the run began, in ms since 1970. */
+  readonly startedAt: number;
   readonly stops: Stops;
   readonly queue: ThreadQueue;
   readonly log: StepLog;
@@ -67,10 +69,12 @@ export class World {
   root: Process | undefined;
   /** The root's wait status, once it has ended. */
   rootStatus: number | undefined;
+  /** Whether the driver has ended the run, and lives on. */
+  isOver = false;
   /** Answers the driver's requests. */
   control: { request(bytes: Buffer): number; answer(): Buffer } | undefined;
 
-  constructor({ seed, cpus, stops, queue, log, folder, external }: WorldOptions) {
+  constructor({ seed, cpus, startedAt, stops, queue, log, folder, external }: WorldOptions) {
     this.log = log;
     this.folder = folder;
     this.external = external;
@@ -78,7 +82,7 @@ export class World {
     this.processors = new Processors(this.streams.processors, cpus);
     this.processors.mount();
     this.clock = new Clock(join(folder, 'clock'));
-    this.fileStatus = new FileStatus(this.clock);
+    this.fileStatus = new FileStatus(this.clock, startedAt);
     this.network = new Network(this.clock, this.timers, this.streams.links);
     this.threads = new Threads(stops, queue, seed, {
       onThreadEnd: ({ process }) => this.futexes.wakeChanged(process),

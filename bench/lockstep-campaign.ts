@@ -1,0 +1,65 @@
+/**
+ * Runs seeds of swarms on host `lockstep` as a campaign does, and then each seed alone. Exits with 1 if a hash or a
+ * history differs, and then keeps both run folders.
+ *
+ *   node dist/bench/lockstep-campaign.js [--seed FIRST] [--seeds COUNT] [--jobs COUNT] [--time DURATION] PLAN...
+ */
+import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import pLimit from 'p-limit';
+import { loadCampaign } from '../harness/cli/explore/campaign.ts';
+import type { ExploreCliOptions } from '../harness/cli/explore/options.ts';
+import { freshCandidate } from '../harness/explore/strategy.ts';
+import { compareRuns, keepTracers, readSummary } from '../harness/hosts/lockstep/index.ts';
+import type { Plan } from '../harness/plan/index.ts';
+import { runPlan } from '../harness/runner/run.ts';
+import { RunFolder } from '../harness/store/run-folder.ts';
+
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
+  options: {
+    seed: { type: 'string', default: '1' },
+    seeds: { type: 'string', default: '10' },
+    jobs: { type: 'string', default: '1' },
+    time: { type: 'string' },
+    set: { type: 'string', multiple: true },
+  },
+});
+const out = mkdtempSync(join(tmpdir(), 'faultline-campaign-'));
+chmodSync(out, 0o711);
+
+for (const name of positionals) {
+  const plans = await plansOf(name);
+  const closeTracers = keepTracers();
+  const together = await pLimit(Number(values.jobs)).map(plans, run).finally(closeTracers);
+  for (const [index, plan] of plans.entries())
+    compare(`${name}, seed ${plan.seed}`, together[index]!, await run(plan));
+}
+if (process.exitCode === undefined) rmSync(out, { recursive: true });
+
+async function plansOf(name: string): Promise<readonly Plan[]> {
+  const { seed, time, set } = values;
+  const campaign = await loadCampaign(name, { host: 'lockstep', seed, time, set, out } as ExploreCliOptions);
+  if (campaign === undefined) process.exit(1);
+  const seeds = Array.from({ length: Number(values.seeds) }, (_, index) => Number(seed) + index);
+  return seeds.map((each) => freshCandidate(campaign.space, each).plan);
+}
+
+async function run(plan: Plan): Promise<string> {
+  const { signal } = new AbortController();
+  return (await runPlan(plan, { out, signal, onEvent: () => undefined, reproduce: () => [] })).folder;
+}
+
+function compare(label: string, together: string, alone: string): void {
+  const [first, second] = [together, alone].map((folder) => readFileSync(new RunFolder(folder).history));
+  const comparison = compareRuns(together, alone);
+  const summary = readSummary(together);
+  if (comparison?.isExact === true && first!.equals(second!) && summary?.end.kind === 'exited') {
+    const cpu = `${summary.cpuMs} ms of CPU time in the campaign, ${readSummary(alone)!.cpuMs} alone`;
+    return console.log(`${label}: identical, ${comparison.steps} steps, hash ${comparison.hash}; ${cpu}`);
+  }
+  console.log(`${label}: DIFFERENT, see ${together} and ${alone}`, comparison?.difference, summary?.end);
+  process.exitCode = 1;
+}

@@ -1,0 +1,50 @@
+/** Keeps tracers between the runs of a campaign. Starting one, and compiling its code, costs more than a short run. */
+import { TracerProcess, type TracerSetup } from './tracer-process.ts';
+
+/** A tracer is replaced after this many runs, which bounds the effect of a leak in it or in its driver. */
+const MAX_RUNS = 500;
+
+const idle = new Set<Lease>();
+let campaigns = 0;
+
+/** Keeps tracers until the returned function is called. Outside such a span, each run has a tracer of its own. */
+export function keepTracers(): () => Promise<void> {
+  campaigns++;
+  let isEnded = false;
+  return async () => {
+    if (isEnded) return;
+    isEnded = true;
+    if (--campaigns > 0) return;
+    const leases = [...idle];
+    idle.clear();
+    await Promise.all(leases.map(({ tracer }) => tracer.close()));
+  };
+}
+
+/** The use of a tracer by one run. */
+export class Lease {
+  readonly tracer: TracerProcess;
+  readonly #key: string;
+  #runs = 0;
+
+  private constructor(tracer: TracerProcess, key: string) {
+    this.tracer = tracer;
+    this.#key = key;
+  }
+
+  static async take(setup: TracerSetup): Promise<Lease> {
+    const key = JSON.stringify(setup);
+    for (const lease of idle) {
+      if (lease.#key !== key) continue;
+      idle.delete(lease);
+      if (lease.tracer.isReusable) return lease;
+    }
+    return new Lease(await TracerProcess.start(setup), key);
+  }
+
+  /** Call after the run. If the tracer is not kept, resolves when its sandbox has ended. */
+  async release(): Promise<void> {
+    if (campaigns > 0 && this.tracer.isReusable && ++this.#runs < MAX_RUNS) idle.add(this);
+    else await this.tracer.close();
+  }
+}

@@ -1,0 +1,169 @@
+/** One run: a command or the driver, and its descendants, in a world of their own. */
+import { fstatSync, openSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import { deferringCertificates } from '../../sandbox/certificates.ts';
+import {
+  CALLS_FILE,
+  CHANNEL_FD,
+  OUTPUT_FILE,
+  STEPS_FILE,
+  SUMMARY_FILE,
+  type TracerEnd,
+  type TracerOptions,
+  type TracerRequest,
+  type TracerSummary,
+} from '../protocol.ts';
+import { StepLog } from '../step-log.ts';
+import { CallLog } from './call-log.ts';
+import { controlOf } from './control.ts';
+import { IdleDriver } from './idle-driver.ts';
+import { FIRST_PID, isolateRun, stableEnvironment } from './isolation.ts';
+import { POLLIN } from './kernel/libc.ts';
+import { statFields, Stops } from './kernel/stops.ts';
+import { startRoot } from './root.ts';
+import { RandomWalk } from './schedule/policy.ts';
+import { RunQueue } from './schedule/run-queue.ts';
+import { Scheduler } from './schedule/scheduler.ts';
+import { MILLISECOND } from './world/clock.ts';
+import { Descriptor } from './world/descriptors.ts';
+import { MemoryFolders } from './world/memory-folders.ts';
+import { Unsupported, World } from './world/world.ts';
+
+/** A reusable driver starts this long before time 0, in ns, because Node.js rejects times before its own start. */
+const DRIVER_HEAD_START = 10_000 * MILLISECOND;
+const DRIVER_GROUP = 'the harness';
+
+export class Run {
+  readonly #options: TracerOptions;
+  readonly #logsCalls: boolean;
+  readonly #driver: IdleDriver | undefined;
+  #env = stableEnvironment(process.env);
+  readonly #startCpu: number;
+  readonly #memoryFolders = new MemoryFolders();
+  readonly #stops: Stops;
+  readonly #world: World;
+  readonly #scheduler: Scheduler;
+  readonly #stdio: readonly number[];
+
+  /** With `driver`, the run uses that process instead of starting `options.argv`. */
+  constructor({ options, startedAt, logsCalls }: TracerRequest, driver?: IdleDriver) {
+    const { argv, seed, cpus, folder, visiblePaths, isDriver, spinLimit } = options;
+    this.#options = options;
+    this.#logsCalls = logsCalls;
+    this.#driver = driver;
+    this.#startCpu = cpuTime(driver);
+    // A command's output is always a file, because a program behaves differently on a terminal or a pipe.
+    const output = isDriver ? undefined : openSync(join(folder, OUTPUT_FILE), 'a');
+    const outputs = output === undefined ? [1, 2, CHANNEL_FD] : [output, output];
+    this.#stdio = [openSync('/dev/null', 'r'), ...outputs];
+    const queue = new RunQueue();
+    this.#stops = new Stops(spinLimit);
+    this.#world = new World({
+      seed,
+      cpus,
+      startedAt,
+      queue,
+      log: new StepLog(join(folder, STEPS_FILE)),
+      folder: isolateRun(
+        [...visiblePaths, ...argv, ...Object.values(this.#env)],
+        driver === undefined ? FIRST_PID.root : FIRST_PID.besideDriver,
+      ),
+      external: new Set(
+        outputs.filter((fd) => !fstatSync(fd).isFile()).map((fd) => new Descriptor(fd).inode),
+      ),
+      stops: this.#stops,
+    });
+    this.#scheduler = new Scheduler(this.#world, queue, new RandomWalk(this.#world.streams));
+  }
+
+  /** Runs to the end, kills the remaining programs, and writes the tracer's files. */
+  trace(): TracerSummary {
+    const world = this.#world;
+    const { log, threads, clock } = world;
+    const { folder, holds, isDriver, timeout = Infinity } = this.#options;
+    const { observers } = this.#scheduler;
+    const calls = this.#logsCalls ? new CallLog(join(folder, CALLS_FILE), log, clock) : undefined;
+    if (holds !== undefined) observers.push(world.holdThreads(holds, isDriver));
+    observers.push({
+      onStep: ({ thread, tid, syscall }) => log.step(tid, thread.process.group.index, syscall, clock.now),
+    });
+    if (calls !== undefined) observers.push(calls);
+    const end = this.#start() ?? this.#scheduler.run(timeout * MILLISECOND);
+    observers.length = 0;
+    this.#killAll(world.isOver);
+    log.close();
+    calls?.flush();
+    this.#memoryFolders.writeBack();
+    const summary: TracerSummary = {
+      end,
+      steps: log.steps,
+      hash: log.hash,
+      cpus: world.processors.count,
+      holds: world.holds?.close(folder),
+      virtualMs: clock.now / MILLISECOND,
+      cpuMs: cpuTime(this.#driver) - this.#startCpu,
+      groups: [...threads.groups.keys()],
+      environment: Object.fromEntries(
+        Object.entries(this.#env).map(([name, value]) => [name, crc32(value) & 0xffff]),
+      ),
+    };
+    writeFileSync(join(folder, SUMMARY_FILE), `${JSON.stringify(summary, null, 2)}\n`);
+    return summary;
+  }
+
+  /** Instead of `trace`: only starts the driver, for later runs. */
+  startDriver(): IdleDriver | undefined {
+    this.#world.clock.now = -DRIVER_HEAD_START;
+    this.#env = deferringCertificates(this.#env);
+    return this.#start(false) === undefined ? IdleDriver.start(this.#scheduler) : undefined;
+  }
+
+  /** After `trace`: returns the driver if it can serve another run. */
+  keepDriver(): IdleDriver | undefined {
+    return this.#world.isOver && this.#driver?.finishRun(this.#scheduler) === true ? this.#driver : undefined;
+  }
+
+  close(keepsDriver: boolean): void {
+    this.#killAll(keepsDriver);
+    this.#stops.close();
+    this.#world.clock.close();
+  }
+
+  /** Returns the end of the run if it could not start. */
+  #start(awaitsPlan = true): TracerEnd | undefined {
+    const world = this.#world;
+    const { argv, isDriver } = this.#options;
+    const group = world.threads.group(isDriver ? DRIVER_GROUP : 'the command', isDriver);
+    const channel = { NODE_CHANNEL_FD: '3', NODE_CHANNEL_SERIALIZATION_MODE: 'advanced' };
+    try {
+      // Otherwise virtual time would pass while the driver waits for the plan.
+      if (isDriver && awaitsPlan) while (!new Descriptor(CHANNEL_FD).isReady(POLLIN, -1));
+      if (isDriver) world.control = controlOf(world, this.#memoryFolders, this.#driver !== undefined);
+      if (this.#driver !== undefined) this.#driver.enter(world, group);
+      else
+        startRoot(world, {
+          argv,
+          env: { ...this.#env, ...(isDriver && channel) },
+          stdio: this.#stdio,
+          group,
+        });
+      return undefined;
+    } catch (error) {
+      if (error instanceof Unsupported) return { kind: 'unsupported', reason: `${argv[0]} ${error.message}` };
+      return { kind: 'unsupported', reason: `the tracer cannot start on this machine: ${String(error)}` };
+    }
+  }
+
+  #killAll(sparesRoot: boolean): void {
+    const { threads, root } = this.#world;
+    for (const left of [...threads.processes.values()]) if (!sparesRoot || left !== root) threads.kill(left);
+  }
+}
+
+/** Returns the user and system time of the tracer and of its descendants, in ms. */
+function cpuTime(driver?: IdleDriver): number {
+  return ['self', ...(driver === undefined ? [] : [driver.pid])]
+    .flatMap((pid) => statFields(`/proc/${pid}/stat`).slice(11, 15))
+    .reduce((sum, ticks) => sum + Number(ticks) * 10, 0);
+}
