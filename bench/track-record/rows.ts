@@ -79,7 +79,7 @@ const ETCD_14370 = {
 const ETCD_17780 = {
   ...etcdIssue(17_780),
   title: 'etcd: the revision decreases',
-  symptom: /position went back: /,
+  symptom: /position went back/,
   control: ETCD_3_5_16,
 };
 
