@@ -35,7 +35,12 @@ case_contained_faults() { contained case_faults && printed 'runs in a docker con
 case_contained_stale() { contained case_stale; }
 case_lockstep() { run etcd/stale.yaml --host lockstep --seed 1 && printed 'stale read'; }
 case_shop() { run shop/plan.yaml && grep -qx done "$scratch/out/$name/latest/jobs/prepare.log"; }
-case_lost_writes() { FSYNC=no run shop/plan.yaml --set expect=invalid --set require.faults=some && printed 'lost'; }
+# A run with a violation keeps its data folders, but not the user's files in the copy of the bind mount `conf`.
+case_lost_writes() {
+  FSYNC=no run shop/plan.yaml --set expect=invalid --set require.faults=some && printed 'lost' &&
+    [ -d "$scratch/out/$name/latest/nodes/store/data/volumes" ] && ! find "$scratch/out/$name" -name redis.conf | grep .
+}
+case_image() { run etcd/image.yaml; }
 
 # Prints the processes, containers, mounts and rules of all runs. The engine's namespaces contain nothing else of ours.
 traces() {

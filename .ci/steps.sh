@@ -87,7 +87,7 @@ lockstep() {
 compose() {
   command -v docker-compose >/dev/null ||
     micromamba create -q -y -p "$scratch/compose" --override-channels -c conda-forge docker-compose || return
-  PATH=$PATH:$scratch/compose/bin bash .ci/compose.sh faults contained_stale $(rotate shop lost_writes contained_faults killed)
+  PATH=$PATH:$scratch/compose/bin bash .ci/compose.sh faults contained_stale image $(rotate shop lost_writes contained_faults killed)
 }
 old_release() {
   micromamba create -q -y -p "$scratch/postgres" --override-channels -c conda-forge postgresql=9.5.4 &&
