@@ -2,8 +2,9 @@
  * Reads histories split across files. etcd's robustness tests write one file per client, such as
  * `client-1/operations.json`. A single file cannot be checked alone, because its reads see other clients' writes.
  */
-import { createReadStream, readdirSync, statSync } from 'node:fs';
+import { createReadStream, existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import type { Json } from './op.ts';
 
 const FILE = 'operations.json';
 const CLIENT = /^client-\d+$/;
@@ -30,4 +31,20 @@ export async function* allReports(folder: string): AsyncGenerator<Buffer> {
     for await (const chunk of createReadStream(file)) yield chunk as Buffer; // a Buffer, since no encoding is set
     yield Buffer.from('\n');
   }
+}
+
+/** Returns the watches of all clients, if `path` is a report folder. They only speed up a check, so damaged lines are skipped. */
+export function watchesIn(path: string): readonly Json[] {
+  if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [];
+  return readdirSync(path)
+    .map((name) => join(path, name, 'watch.json'))
+    .filter((file) => CLIENT.test(basename(dirname(file))) && existsSync(file))
+    .flatMap((file) => readFileSync(file, 'utf8').split('\n'))
+    .flatMap((line) => {
+      try {
+        return [JSON.parse(line) as Json];
+      } catch {
+        return [];
+      }
+    });
 }

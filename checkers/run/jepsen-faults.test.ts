@@ -72,3 +72,29 @@ test('a kill that threw is no fault, and an unknown action is named', () => {
   ).map((op, at) => (at === 1 ? { ...op, error: 'indeterminate: No implementation of method' } : op));
   expect(judge(new Availability(), history).summary).toMatch(/^0 ok[^:]*; not counted as faults: bitflip$/);
 });
+
+const actions = (...names: string[]): string =>
+  names.flatMap((name, at) => [10, 20].map((ms) => `${20 * at + ms} nemesis info ${name}`)).join('\n');
+
+test.each([
+  ['crash', 'restart', 'crash'],
+  ['crash', 'recover', 'crash'],
+  ['kill-node', 'restart-node', 'crash'],
+  ['stop-node', 'start-node', 'crash'],
+  ['killLeader', 'start', 'crash'],
+  ['freeze', 'thaw', 'pause'],
+  ['SIGSTOP', 'SIGCONT', 'pause'],
+  ['partition', 'heal', 'partition'],
+  ['isolate_leader', 'reconnect', 'partition'],
+  ['partition-start', 'partition-stop', 'partition'],
+  ['start_partition', 'stop_partition', 'partition'],
+  ['clock-skew', 'reset-clock', 'clock'],
+])('the nemesis actions %s and %s start and stop the fault %s', (start, stop, fault) => {
+  expect(windowsOf(actions(start, stop))).toEqual([[fault, [], 10, 40]]);
+});
+
+test('a restart that follows no crash is listed as not counted', () => {
+  expect(judge(new Availability(), ops(actions('restart'))).summary).toContain(
+    'not counted as faults: restart',
+  );
+});

@@ -11,22 +11,33 @@ type Step = readonly [fault: string, step: 'start' | 'stop'];
 /** The name for a fault in older Jepsen tests, whose single nemesis records only `start` and `stop`. */
 const UNNAMED = 'nemesis';
 
-const STEPS: { readonly [f: string]: Step } = {
-  kill: ['crash', 'start'],
-  pause: ['pause', 'start'],
-  resume: ['pause', 'stop'],
-  heal: ['partition', 'stop'],
-  'bump-clock': ['clock', 'start'],
-  'strobe-clock': ['clock', 'start'],
-  'reset-clock': ['clock', 'stop'],
-  leave: ['membership', 'start'],
-  shrink: ['membership', 'start'],
-  'remove-node': ['membership', 'start'],
-  join: ['membership', 'stop'],
-  grow: ['membership', 'stop'],
-  'add-node': ['membership', 'stop'],
-  stop: [UNNAMED, 'stop'],
-};
+/** Each fault with the names that start it and that stop it, in lower case with hyphens. The first match applies. */
+const NAMES: readonly (readonly [fault: string, start: RegExp, stop: RegExp])[] = [
+  [
+    'clock',
+    /^(?:bump|strobe|skew|scramble)-clocks?$|^clock-(?:skew|bump|jump|drift)$/,
+    /^(?:reset|restore)-clocks?$|^clock-reset$/,
+  ],
+  [
+    'membership',
+    /^(?:leave|shrink|(?:remove|decommission)-(?:node|member)s?)$/,
+    /^(?:join|grow|add-(?:node|member)s?)$/,
+  ],
+  [
+    'crash',
+    /^(?:(?:sig)?kill|crash|terminate|shutdown|power-off)(?:-|$)|^stop-(?:node|server|process|db)(?:e?s)?$|-(?:kill|crash)$/,
+    /^(?:restart|revive|respawn|reboot|power-on)(?:-|$)|^start-(?:node|server|process|db)(?:e?s)?$|-restart$/,
+  ],
+  ['pause', /^(?:pause|freeze|suspend|sigstop)(?:-|$)/, /^(?:resume|unpause|thaw|unfreeze|sigcont)(?:-|$)/],
+  [
+    'partition',
+    /^(?:partition|isolate|split|netsplit|disconnect|block|network-partition)(?:-|$)/,
+    /^(?:heal|reconnect|unblock|unpartition|rejoin)(?:-|$)/,
+  ],
+];
+
+/** Names that end whichever fault is active. */
+const STOP_ANY = /^(?:stop|recover|restore|heal)$/;
 
 /** Nemesis actions that only inspect the system and inject no fault. */
 const HARMLESS = /^(?:check|log|sleep|status|wait)\b/;
@@ -71,13 +82,27 @@ export class JepsenNemesis {
     this.#on.set(fault, way === 'start' ? before + 1 : Math.max(0, before - 1));
   }
 
-  #stepOf(f: string): Step | undefined {
-    this.#hasKills ||= f === 'kill';
+  #stepOf(name: string): Step | undefined {
+    const f = name
+      .replaceAll(/(?<=[a-z])(?=[A-Z])|[_\s.]+/g, '-')
+      .replace(/!$/, '')
+      .toLowerCase();
     // `start` restarts killed nodes or, in older tests, starts an unnamed fault.
     if (f === 'start') return this.#hasKills ? ['crash', 'stop'] : [UNNAMED, 'start'];
-    if (Object.hasOwn(STEPS, f)) return STEPS[f];
-    const [, way, fault] = /^(start|stop)-(.+)$/.exec(f) ?? [];
-    return fault === undefined ? undefined : [fault, way as Step[1]];
+    const active = [...this.#on].filter(([, count]) => count > 0);
+    if (STOP_ANY.test(f) && active.length === 1) return [active[0]![0], 'stop'];
+    if (f === 'stop') return [UNNAMED, 'stop'];
+    const isNode = /^(?:start|stop)-(?:node|server|process|db)(?:e?s)?$/.test(f);
+    const paired = isNode
+      ? undefined
+      : (/^(?<way>start|stop)-(?<fault>.+)$/.exec(f) ?? /^(?<fault>.+)-(?<way>start|stop)$/.exec(f))?.groups;
+    if (paired !== undefined) return [paired['fault']!, paired['way'] as Step[1]];
+    const [fault, start] = NAMES.find(([, starts, stops]) => starts.test(f) || stops.test(f)) ?? [];
+    if (fault === undefined) return undefined;
+    const way = start!.test(f) ? 'start' : 'stop';
+    this.#hasKills ||= fault === 'crash' && way === 'start';
+    // A restart that follows no crash stops and starts nodes in one action, at unknown times.
+    return fault === 'crash' && !this.#hasKills ? undefined : [fault, way];
   }
 }
 

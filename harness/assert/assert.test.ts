@@ -66,8 +66,6 @@ describe('a history in a test', () => {
       After only these operations, when op 2 completed, the register could only have been:
         1 (after op 0)
 
-      with --nil-reads unknown it is valid: if reads of nil are ignored; by default they mean that the object held nil
-
       to reproduce:  faultline check FILE --model register --checker linearizable"
     `);
     await expect(assertLinearizable(wroteThenRead(null), 'register', options)).rejects.toMatchObject({

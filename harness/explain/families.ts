@@ -4,6 +4,7 @@ import type { Json } from '../../history/op.ts';
 import type { Subject } from './about.ts';
 import type { Act } from './act.ts';
 import { counterIn } from './counters.ts';
+import { etcdIn, etcdResult } from './etcd.ts';
 import { idIn } from './ids.ts';
 import { fencedIn, mutexIn, ownedIn, permitsIn } from './locks.ts';
 import { logIn } from './logs.ts';
@@ -121,6 +122,7 @@ const FAMILIES: { readonly [model: string]: Family } = {
   kv: register,
   'string-append': text,
   'multi-register': transactions,
+  etcd: { did: etcdResult, find: etcdIn },
   log,
   set,
   counter,

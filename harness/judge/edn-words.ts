@@ -34,6 +34,13 @@ export function asAddition(op: Op): Op {
   return { ...op, f: 'add', value: op.f === 'dec' && typeof amount === 'number' ? -amount : amount };
 }
 
+/** Many stores return nil for a counter to which nothing has been added. */
+export const nilAsZero: Conversion = ofResults('read', (value) => value ?? 0);
+
+export function withoutNilReads(op: Op): Op {
+  return op.f === 'read' && op.type === 'ok' && (op.value ?? null) === null ? { ...op, type: 'fail' } : op;
+}
+
 function ofResults(f: string, convert: (value: Json) => Json): Conversion {
   return (op) =>
     op.f === f && op.type === 'ok' && op.value !== undefined ? { ...op, value: convert(op.value) } : op;

@@ -7,7 +7,7 @@ import { KEY_MEMBER } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import type { Plan } from '../plan/index.ts';
-import { asAddition, conversionFor } from './edn-words.ts';
+import { asAddition, conversionFor, nilAsZero, withoutNilReads, type Conversion } from './edn-words.ts';
 import type { JudgeOptions } from './judge.ts';
 import { goalsOf, requirementsOf } from './plan-options.ts';
 import type { FailedCas, Interpretation } from './interpretation.ts';
@@ -70,6 +70,8 @@ function wordingOf(
     hasLateArguments,
     readsHaveValues,
     hasAmounts,
+    isNilZero,
+    nilReads,
   }: Interpretation,
   isOwn: boolean,
 ): Wording {
@@ -78,15 +80,24 @@ function wordingOf(
   const words = isAddition
     ? asAddition
     : (conversionFor(name) ?? (readsHaveValues ? withoutArgument : undefined));
-  const cas = failedCasOf(failedCas.value);
+  // Models ignore reads of nil themselves.
+  const nil = isNilZero
+    ? nilAsZero
+    : model === undefined && nilReads.value === 'unknown'
+      ? withoutNilReads
+      : undefined;
   return {
     functions: functions.value.size > 0 ? functions.value : undefined,
     keys:
       keys.value.from === 'value' ? 'in values' : keys.value.from === 'steps' ? 'in steps' : 'as they are',
     hasLateArguments,
-    words: words && cas ? (op) => words(cas(op)) : (words ?? cas),
+    words: [failedCasOf(failedCas.value), nil, words].reduce(chained),
     problemOf: !isOwn && model !== undefined && Object.hasOwn(MODELS, name) ? unfit(name) : undefined,
   };
+}
+
+function chained(first: Conversion | undefined, second: Conversion | undefined): Conversion | undefined {
+  return first && second ? (op) => second(first(op)) : (first ?? second);
 }
 
 /** Removes the value from a register read's invocation, where it is the result filled in afterwards. */

@@ -1,4 +1,5 @@
 /** Profiles the operations of a history, as input to its interpretation. */
+import { isOurs } from '../../checkers/run/faults.ts';
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { asksForArgument, wordFor } from '../interpret/function-names.ts';
@@ -10,6 +11,8 @@ export interface Use {
   readonly asked: ReadonlySet<Shape>;
   /** The shapes of `ok` values that differ from the invocation's value. */
   readonly answered: ReadonlySet<Shape>;
+  /** The shapes of the second elements of those values that are pairs. */
+  readonly answeredInPairs?: ReadonlySet<Shape>;
 }
 
 export interface HistoryProfile {
@@ -22,6 +25,12 @@ export interface HistoryProfile {
   readonly keysInValues: 'yes' | 'perhaps' | 'no';
   /** Whether any operation without an argument returned nil. */
   readonly hasNilAnswers: boolean;
+  /** Whether any read returned nil or `[key nil]`. */
+  readonly hasNilReads: boolean;
+  /** Whether any read is recorded as `fail` or `info`. */
+  readonly hasUnansweredReads: boolean;
+  /** Whether the history has ops of Faultline's own processes. */
+  readonly isFaultlineRun: boolean;
   /** `single` means that every transaction is one read or one write. */
   readonly transactions: 'none' | 'single' | 'many';
   /** Whether any transaction appends to a list. */
@@ -30,8 +39,10 @@ export interface HistoryProfile {
   readonly hasOtherSteps: boolean;
 }
 
+type Shapes = { readonly [name in keyof Use]-?: Set<Shape> };
+
 export class HistoryProfiler {
-  readonly #functions = new Map<string, { asked: Set<Shape>; answered: Set<Shape> }>();
+  readonly #functions = new Map<string, Shapes>();
   readonly #open = new Map<ProcessId, Op>();
   readonly #returnNumbers = new Set<string>();
   #hasKeys = false;
@@ -48,11 +59,17 @@ export class HistoryProfiler {
   #hasOtherSteps = false;
   #hasSelects = false;
   #hasNilAnswers = false;
+  #hasNilReads = false;
+  #hasUnansweredReads = false;
+  #isFaultlineRun = false;
   /** The number of client ops so far. */
   ops = 0;
 
   push(op: Op): void {
-    if (!isClientOp(op)) return;
+    if (!isClientOp(op)) {
+      this.#isFaultlineRun ||= isOurs(op);
+      return;
+    }
     this.ops++;
     this.#hasKeys ||= op.key !== undefined;
     const { type, process, value } = op;
@@ -70,13 +87,21 @@ export class HistoryProfiler {
       return;
     }
     const asked = this.#open.get(process)?.value;
-    if (type !== 'ok') return;
+    if (type !== 'ok') {
+      this.#hasUnansweredReads ||= wordFor(op.f, ['read']) !== undefined;
+      return;
+    }
     this.#hasNilAnswers ||= value === null && (asked ?? null) === null;
+    if (!this.#hasNilReads && (pairOf(value) ?? [null, value])[1] === null)
+      this.#hasNilReads = wordFor(op.f, ['read']) !== undefined;
     if (isSame(asked, value)) return;
     if (typeof (pairOf(value)?.[1] ?? value) === 'number') this.#returnNumbers.add(op.f);
     use.answered.add(shapeOf(value));
-    if (pairOf(value) !== undefined) this.#odd = true;
-    else if (value !== undefined && value !== null) this.#pairs = false;
+    const pair = pairOf(value);
+    if (pair !== undefined) {
+      use.answeredInPairs.add(shapeOf(pair[1]));
+      this.#odd = true;
+    } else if (value !== undefined && value !== null) this.#pairs = false;
   }
 
   finish(): HistoryProfile {
@@ -89,6 +114,9 @@ export class HistoryProfiler {
       hasAppends: this.#hasAppends,
       hasOtherSteps: this.#hasOtherSteps && !this.#hasSelects,
       hasNilAnswers: this.#hasNilAnswers,
+      hasNilReads: this.#hasNilReads,
+      hasUnansweredReads: this.#hasUnansweredReads,
+      isFaultlineRun: this.#isFaultlineRun,
     };
   }
 
@@ -98,9 +126,10 @@ export class HistoryProfiler {
     return this.#odd || this.#telling ? 'perhaps' : 'no';
   }
 
-  #use(f: string): { readonly asked: Set<Shape>; readonly answered: Set<Shape> } {
+  #use(f: string): Shapes {
     let use = this.#functions.get(f);
-    if (use === undefined) this.#functions.set(f, (use = { asked: new Set(), answered: new Set() }));
+    if (use === undefined)
+      this.#functions.set(f, (use = { asked: new Set(), answered: new Set(), answeredInPairs: new Set() }));
     return use;
   }
 

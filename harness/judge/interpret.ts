@@ -7,6 +7,7 @@ import { refuseUnusedOptions } from './unused-options.ts';
 import { codesAdvice, fittingOptions } from './suggestions.ts';
 import { OUTCOME_ALIASES } from '../../history/formats/outcome-names.ts';
 import { entriesOf, nameOf } from '../../history/edn-json.ts';
+import { ETCD_MODEL, isEtcdFunction } from '../../history/etcd.ts';
 import type { Json } from '../../history/op.ts';
 import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
 import { DEFAULT_LEVEL } from '../../checkers/transactions/transactions.ts';
@@ -113,6 +114,14 @@ function interpret(
       [...profile.functions].some(
         ([f, { asked }]) => !asksForArgument(names.get(f) ?? f) && [...asked].some(isSomething),
       ),
+    isFaultlineRun: plan !== undefined || profile.isFaultlineRun,
+    mayNilBeUnknown: (format === 'edn' || format === 'jepsen-log') && !profile.hasUnansweredReads,
+    hasNilReads: profile.hasNilReads,
+    isNilZero:
+      plan === undefined &&
+      userOptions.nilReads !== 'unknown' &&
+      (userOptions.init ?? 0) === 0 &&
+      /counter$|^final-sum$/.test(model?.value ?? checks[0]!),
     hasAmounts:
       model?.value.endsWith('counter') === true &&
       [...profile.functions].some(
@@ -220,6 +229,12 @@ function withResults(
 function modelOf(profile: HistoryProfile, plan: Plan | undefined, userOptions: UserOptions): Decided<string> {
   if (userOptions.ownModel !== undefined) return { value: userOptions.ownModel.name, from: 'option' };
   const option = userOptions.model ?? userOptions.workload;
+  if (profile.functions.size > 0 && [...profile.functions.keys()].every(isEtcdFunction)) {
+    if (option === undefined) return { value: ETCD_MODEL, from: 'history' };
+    throw new AmbiguousHistoryError(
+      'this etcd report has conditions, ranges or leases, which only the model for etcd can check; omit --model and --workload',
+    );
+  }
   if (option !== undefined) {
     if (profile.transactions === 'many' && option !== 'multi-register' && Object.hasOwn(MODELS, option))
       throw new AmbiguousHistoryError(TRANSACTIONS);

@@ -16,6 +16,7 @@ export function aboutOf(meaning: Interpretation): string {
     held,
     keysOf(meaning),
     ...(nilReads.value === 'unknown' ? ['nil reads ignored'] : []),
+    ...(meaning.isNilZero && meaning.hasNilReads ? ['nil read as 0'] : []),
     ...(failedCas.from === 'option' ? [`failed cas ${failedCas.value}`] : []),
     ...[...functions.value].map(([theirs, ours]) => `${theirs} is ${ours}`),
   ].join(', ');

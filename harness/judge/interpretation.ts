@@ -53,6 +53,13 @@ export interface Interpretation {
   /** The entries of `--map`, for the reader. */
   readonly aliases: FunctionNames | undefined;
   readonly hasLateArguments: boolean;
+  /** Whether Faultline recorded the history, which leaves no doubt about nil or the initial value. */
+  readonly isFaultlineRun: boolean;
+  /** Whether the history may follow Knossos, in which a read that failed is `ok` with nil. */
+  readonly mayNilBeUnknown: boolean;
+  /** For a counter that starts at 0: whether a read of nil, for a key that does not exist yet, counts as 0. */
+  readonly isNilZero: boolean;
+  readonly hasNilReads: boolean;
   /** For a counter: whether `inc` or `dec` takes an amount as its argument. */
   readonly hasAmounts: boolean;
   /** For registers: whether the invocation of a read already holds its result. */

@@ -60,9 +60,11 @@ function ofValid({ nilReads }: Interpretation): readonly Choice[] {
 }
 
 function ofInvalid(
-  { model, initial, nilReads, failedCas }: Interpretation,
+  { model, initial, nilReads, failedCas, isFaultlineRun, mayNilBeUnknown }: Interpretation,
   { operations, blocked }: CounterexampleDetails,
 ): readonly Choice[] {
+  // In a run of Faultline, an option that makes the history valid only hides the violation.
+  if (isFaultlineRun) return [];
   const known = operations.filter(({ outcome }) => outcome === 'known');
   const choices: Choice[] = [];
   const last = operations.find(({ invoke }) => invoke === blocked);
@@ -75,24 +77,25 @@ function ofInvalid(
     choices.push({
       checkRequest: { init: held },
       option: `--init ${shellWord(formatValue(held))}`,
-      why: `if the object held ${formatValue(held)} before the first operation`,
+      why: `use it only if the object held ${formatValue(held)} before the first operation`,
     });
   }
   if (
+    mayNilBeUnknown &&
     nilReads.value === 'initial' &&
     known.some(({ f, result }) => (f === 'read' || f === 'get') && result === null)
   ) {
     choices.push({
       checkRequest: { nilReads: 'unknown' },
       option: '--nil-reads unknown',
-      why: 'if reads of nil are ignored; by default they mean that the object held nil',
+      why: 'use it only if the client recorded failed reads as nil, as Knossos allows; otherwise the violation is real',
     });
   }
   if (failedCas.value === 'observed' && known.some(({ f, result }) => f === 'cas' && result === false)) {
     choices.push({
       checkRequest: { failedCas: 'dropped' },
       option: '--failed-cas dropped',
-      why: 'if a failed cas is ignored; by default it means that the object held another value',
+      why: 'use it only if a cas can fail without having found another value',
     });
   }
   return choices;

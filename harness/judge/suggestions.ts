@@ -22,7 +22,8 @@ export function fittingOptions(profile: HistoryProfile, map: FunctionNames = new
   const names = [...profile.functions.keys()].map((f) => map.get(f) ?? f);
   const read = [...profile.functions]
     .filter(([f]) => wordFor(map.get(f) ?? f, ['read']) !== undefined)
-    .flatMap(([, { answered }]) => [...answered].filter((shape) => shape !== 'nothing'));
+    .flatMap(([, use]) => [...(profile.keysInValues === 'yes' ? (use.answeredInPairs ?? []) : use.answered)])
+    .filter((shape) => shape !== 'nothing');
   const fitsReads = (name: string): boolean =>
     !Object.hasOwn(READ_SHAPES, name) || read.every((shape) => shape === READ_SHAPES[name]);
   const hasKeys = profile.hasKeys || profile.keysInValues === 'yes';

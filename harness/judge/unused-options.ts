@@ -48,8 +48,8 @@ export function refuseUnusedOptions(
   }
   if (userOptions.level !== undefined && !isTransactional)
     refuse('--level', `it applies to the check transactions, not to ${subject}`);
-  if (userOptions.nilReads === 'unknown' && name === undefined)
-    refuse('--nil-reads', `it applies to the checks linearizable and sequential, not to ${subject}`);
+  if (userOptions.nilReads === 'unknown' && name === undefined && !checks.includes('counter'))
+    refuse('--nil-reads', `it applies to the checks linearizable, sequential and counter, not to ${subject}`);
   if (
     userOptions.failedCas !== undefined &&
     userOptions.ownModel === undefined &&

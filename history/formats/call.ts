@@ -2,7 +2,6 @@
 import { isObject } from '../json.ts';
 import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
-import { etcdCall, isEtcdRequest, type EtcdCall } from './etcd-call.ts';
 import { FieldError } from './field-error.ts';
 import { functionKind, type FunctionKind } from './function-kind.ts';
 import { isBookkeeping, Members, type Field } from './members.ts';
@@ -25,9 +24,9 @@ export interface Call {
 const FUNCTIONS = ['f', 'op', 'function', 'operation', 'func', 'fn', 'method', 'command', 'cmd', 'action'];
 /** These hold the function only if none of `FUNCTIONS` is present. Otherwise they may hold the outcome. */
 const FUNCTION_FALLBACKS = ['optype', 'type', 'kind'];
-const VALUES = ['value', 'val', 'v'];
+export const VALUES = ['value', 'val', 'v'];
 const ARGUMENTS = [...VALUES, 'arg', 'args', 'argument', 'arg1', 'delta', 'element'];
-const RESULTS = [
+export const RESULTS = [
   'result',
   'output',
   'answer',
@@ -52,11 +51,10 @@ const CAS_ARGUMENTS = [
   ['old', 'value'],
 ] as const;
 
-/** Returns undefined for a request that neither changes nor reads a key. Throws `FieldError`. */
-export function callOf(record: Members, { key, aliases }: ParserOptions): Call | undefined {
+/** Throws `FieldError`. */
+export function callOf(record: Members, { key, aliases }: ParserOptions): Call {
   const outer = new UnreadFields(record);
   const input = outer.take(['input', 'request'])?.value;
-  if (isEtcdRequest(input)) return fromEtcd(etcdCall(input, record.named('output')));
   const request = isObject(input) ? new UnreadFields(new Members(input)) : outer;
   const f = functionName(request, outer, input);
   const kind = functionKind(aliases?.get(f) ?? f);
@@ -80,13 +78,6 @@ export function callOf(record: Members, { key, aliases }: ParserOptions): Call |
       ({ name, plain }) => name !== keyName && !isBookkeeping(plain),
     ),
   };
-}
-
-function fromEtcd(call: EtcdCall | undefined): Call | undefined {
-  if (call === undefined) return undefined;
-  const { f, key, value, answer, error } = call;
-  const others = error === undefined ? [] : [{ name: 'Error', plain: 'error', value: error }];
-  return { f, kind: functionKind(f), key, argument: value, result: undefined, value: answer, others };
 }
 
 function functionName(request: UnreadFields, outer: UnreadFields, input: Json | undefined): string {

@@ -109,7 +109,9 @@ function processOf(process: Json | undefined): ProcessId {
 function typeOf(type: Json | undefined): OpType {
   const name = nameOf(type)?.trim().toLowerCase();
   if (name === 'invoke' || name === 'ok' || name === 'fail' || name === 'info') return name;
-  throw new FieldError(`expected a type: invoke, ok, fail or info, but found ${excerpt(type)}`);
+  throw new FieldError(
+    `expected a type: invoke, ok, fail or info, but found ${excerpt(type)}; events may also be named call and return, with an id that pairs them`,
+  );
 }
 
 /** Returns the name in a string or keyword. Strips the colon from a keyword that was converted to a string. */

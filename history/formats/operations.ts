@@ -2,11 +2,14 @@
  * Converts whole operations (one record with a start and an end, as in Porcupine) to invocations and completions.
  * Intervals are closed: an operation that returns at the time of another's call overlaps with it.
  */
+import { isEtcdFunction } from '../etcd.ts';
 import { isList } from '../json.ts';
 import { HistoryFormatError } from '../malformed.ts';
 import type { Json, Op, ProcessId } from '../op.ts';
 import { stepsOf } from '../steps.ts';
 import { callOf, type Call } from './call.ts';
+import { etcdCalls, startProblem } from './etcd/calls.ts';
+import { exchangeOf, isEtcdRequest, type Exchange } from './etcd/records.ts';
 import { FieldError } from './field-error.ts';
 import type { Members } from './members.ts';
 import { Clock, momentOf, type Moment } from './moment.ts';
@@ -41,6 +44,8 @@ export class Operations {
   readonly #options: ParserOptions;
   readonly #outcomes: Outcomes;
   readonly #rows: Row[] = [];
+  /** The requests of an etcd report. They become calls at the end, because their form depends on all of them. */
+  readonly #etcd: (Omit<Row, 'call'> & { readonly exchange: Exchange })[] = [];
   #hasEnds = false;
   /** The field of the first record that holds a duration. */
   #duration: string | undefined;
@@ -53,8 +58,9 @@ export class Operations {
 
   /** Throws `FieldError`. */
   push(members: Members, [from, until]: readonly [Json, Json | undefined], line: number): void {
-    const call = callOf(members, this.#options);
-    if (call === undefined) return;
+    const input = members.named('input') ?? members.named('request');
+    const isEtcd = isEtcdRequest(input);
+    const call = isEtcd ? undefined : callOf(members, this.#options);
     const started = momentOf(from);
     if (started === undefined) throw this.#error(line, 'expected the time of this call');
     this.#hasEnds ||= until !== undefined;
@@ -63,12 +69,37 @@ export class Operations {
     const ended = end === undefined || end === NEVER || (end <= 0 && started > 0) ? undefined : end;
     if (ended !== undefined && ended < started)
       throw this.#error(line, `expected a return after the call at ${started}, but found ${ended}`);
-    this.#outcomes.observe(call);
-    const process = members.get('process') ?? 0;
-    this.#rows.push({ call, process, node: members.get('node'), started, ended, line });
+    const [process, node] = [members.get('process') ?? 0, members.get('node')];
+    if (call !== undefined) return this.#add({ call, process, node, started, ended, line });
+    const exchange = exchangeOf(input, ended === undefined ? undefined : members.named('output'));
+    if (exchange !== undefined) this.#etcd.push({ exchange, process, node, started, ended, line });
+  }
+
+  #add(row: Row): void {
+    this.#outcomes.observe(row.call);
+    this.#rows.push(row);
+  }
+
+  #addEtcd(): void {
+    const rows = this.#etcd
+      .splice(0)
+      .sort((a, b) => (a.started < b.started ? -1 : a.started > b.started ? 1 : 0));
+    const calls = etcdCalls(
+      rows.map(({ exchange }) => exchange),
+      this.#options.file,
+    );
+    for (const [at, call] of calls.entries()) if (call !== undefined) this.#add({ ...rows[at]!, call });
+    const first = rows.find(({ exchange }) => (exchange.response?.revision ?? 0) > 0);
+    if (first === undefined || !isEtcdFunction(calls[0]?.f ?? '')) return;
+    const problem = startProblem(
+      first.exchange,
+      rows.filter(({ started }) => started <= first.ended!).length,
+    );
+    if (problem !== undefined) throw this.#error(first.line, problem);
   }
 
   end(): void {
+    if (this.#etcd.length > 0) this.#addEtcd();
     const unused = this.#outcomes.unusedAlias();
     if (unused !== undefined) throw this.#error(1, unused);
     if (!this.#hasEnds && this.#duration !== undefined)

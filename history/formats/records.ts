@@ -1,10 +1,12 @@
 /**
- * Converts JSON objects or CSV rows with varying field names to ops. A record is either one op or a whole operation
- * with a call time and a return time.
+ * Converts JSON objects or CSV rows with varying field names to ops. A record is one op, a whole operation with a
+ * call time and a return time, or the call or return of an operation.
  */
 import { excerpt } from '../notation.ts';
 import { isObject } from '../json.ts';
 import type { Json, Op } from '../op.ts';
+import { HistoryFormatError } from '../malformed.ts';
+import { CallEvents, isCallEvent, isInvocationWithId } from './call-events.ts';
 import { ABSENT } from './fast-line.ts';
 import { FieldError } from './field-error.ts';
 import type { KeyNames } from './key-names.ts';
@@ -24,6 +26,9 @@ export class Records {
   readonly #maker: OpMaker;
   readonly #ignoresKeys: boolean;
   readonly #operations: Operations;
+  readonly #calls: CallEvents;
+  /** Leading invocations with IDs. The first completion shows whether they are ops or calls. */
+  readonly #undecided: (readonly [Members, line: number])[] = [];
   /** Whether a record was an invocation or a completion, as opposed to a whole operation. */
   #hasEvents = false;
 
@@ -33,6 +38,7 @@ export class Records {
     this.#maker = new OpMaker(options.key);
     this.order = new Order(options);
     this.#operations = new Operations(this.#maker, options);
+    this.#calls = new CallEvents(options);
   }
 
   get keyNames(): KeyNames {
@@ -42,7 +48,8 @@ export class Records {
   /** Accepts an op from `FastLine`. Returns false if the line must go through `push` instead. */
   takes(op: Op, line: number): boolean {
     const isKeyDropped = this.#ignoresKeys || (typeof op.process !== 'number' && op.type !== 'invoke');
-    if (isKeyDropped && op.key !== undefined) return false;
+    if ((isKeyDropped && op.key !== undefined) || this.#calls.hasBegun || this.#undecided.length > 0)
+      return false;
     this.#hasEvents = true;
     if (this.order.takes(op, line)) return true;
     const { index, time } = op;
@@ -56,11 +63,39 @@ export class Records {
       throw new FieldError(`expected an op: an object, but found ${excerpt(record)}`);
     const members = new Members(record as { readonly [name: string]: Json });
     const { times } = members;
-    if (times !== undefined && (times[1] !== undefined || this.#isUnfinished(members))) {
+    if (
+      times !== undefined &&
+      !this.#calls.hasBegun &&
+      (times[1] !== undefined || this.#isUnfinished(members))
+    ) {
       if (this.order.hasBegun) throw new FieldError('expected an op as before, but found a whole operation');
       this.#operations.push(members, times, line);
       return;
     }
+    if (this.#hasEvents) return this.#pushOp(members, line);
+    if (this.#calls.hasBegun || isCallEvent(members)) {
+      for (const earlier of this.#undecided.splice(0)) this.#calls.push(...earlier);
+      this.#calls.push(members, line);
+    } else if (isInvocationWithId(members)) this.#undecided.push([members, line]);
+    else {
+      this.#pushUndecided();
+      this.#pushOp(members, line);
+    }
+  }
+
+  #pushUndecided(): void {
+    for (const [members, line] of this.#undecided.splice(0)) {
+      try {
+        this.#pushOp(members, line);
+      } catch (error) {
+        throw error instanceof FieldError
+          ? new HistoryFormatError(this.#options.file, line, 1, error.message)
+          : error;
+      }
+    }
+  }
+
+  #pushOp(members: Members, line: number): void {
     this.#hasEvents = true;
     const source = this.#options.key;
     const key = source.from === 'member' ? members.key(source.name) : undefined;
@@ -85,7 +120,9 @@ export class Records {
   }
 
   end(): void {
+    this.#pushUndecided();
     this.order.end();
+    this.#calls.end(this.#operations);
     this.#operations.end();
   }
 }

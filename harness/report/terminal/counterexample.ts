@@ -23,6 +23,7 @@ const OBJECTS: { readonly [model: string]: string } = {
   'cas-register': 'register',
   'multi-register': 'registers',
   'string-append': 'text',
+  etcd: 'store',
   log: 'log',
   'fifo-queue': 'queue',
   'unordered-queue': 'queue',

@@ -1,0 +1,181 @@
+/**
+ * Joins events such as `call` and `return` into whole operations. An `id` pairs them, or else the client does. A call
+ * without a return has an unknown outcome, and its client may continue.
+ */
+import { isObject } from '../json.ts';
+import { HistoryFormatError } from '../malformed.ts';
+import { excerpt } from '../notation.ts';
+import type { Json } from '../op.ts';
+import { callOf, RESULTS, VALUES } from './call.ts';
+import { FieldError } from './field-error.ts';
+import { Members, type Field } from './members.ts';
+import type { Operations } from './operations.ts';
+import { isOutcomeName } from './outcome-names.ts';
+import type { ParserOptions } from './parser.ts';
+
+const KIND_FIELDS = ['type', 'event', 'kind', 'phase', 'eventtype'];
+const ID_FIELDS = ['opid', 'operationid', 'requestid', 'reqid', 'callid', 'id'];
+const TIME_FIELD = /^(?:time|timestamp|ts)(?:ns|us|ms)?$/;
+const CALL = /^(?:call|start|begin|request|invocation)(?:event)?$/i;
+const RETURN = /^(?:return|ret|end|finish|response|reply|complete|completion)(?:event)?$/i;
+const INVOKE = /^:?invoke$/i;
+const OUTCOME = /^:?(?:ok|fail|info)$/i;
+
+interface Event {
+  readonly isCall: boolean;
+  readonly id: Json | undefined;
+  readonly process: Json | undefined;
+  readonly time: Json | undefined;
+  /** The other fields. */
+  readonly fields: readonly Field[];
+  readonly line: number;
+}
+
+/** Whether the record is a call or a return, under a name that Jepsen's format does not have. */
+export function isCallEvent(members: Members): boolean {
+  const type = String(members.get('type'));
+  return !INVOKE.test(type) && !OUTCOME.test(type) && kindField(members) !== undefined;
+}
+
+/** Whether the record is an `invoke` with an ID, which a `return` may follow. */
+export function isInvocationWithId(members: Members): boolean {
+  return (
+    INVOKE.test(String(members.get('type'))) && ID_FIELDS.some((name) => members.named(name) !== undefined)
+  );
+}
+
+function kindField(members: Members): string | undefined {
+  return KIND_FIELDS.find((name) => {
+    const value = members.named(name);
+    // Porcupine's `Event` has `Kind: false` for a call and `true` for a return.
+    if (typeof value === 'boolean') return name === 'kind' && members.named('id') !== undefined;
+    return typeof value === 'string' && (CALL.test(value.trim()) || RETURN.test(value.trim()));
+  });
+}
+
+export class CallEvents {
+  readonly #options: ParserOptions;
+  readonly #events: Event[] = [];
+
+  constructor(options: ParserOptions) {
+    this.#options = options;
+  }
+
+  get hasBegun(): boolean {
+    return this.#events.length > 0;
+  }
+
+  /** Throws `FieldError`. */
+  push(members: Members, line: number): void {
+    const named = kindField(members) ?? KIND_FIELDS.find((name) => members.named(name) !== undefined);
+    const kind = named === undefined ? undefined : members.named(named);
+    const word = String(kind).trim();
+    const isCall = kind === false || CALL.test(word) || INVOKE.test(word);
+    if (!isCall && kind !== true && !RETURN.test(word) && !OUTCOME.test(word))
+      throw new FieldError(`expected a call or a return as before, but found ${excerpt(kind)}`);
+    const id = ID_FIELDS.find((name) => members.named(name) !== undefined);
+    const all = members.fields();
+    const fields = all
+      .filter(({ plain }) => plain !== named && plain !== id && !TIME_FIELD.test(plain))
+      // In Porcupine's events, `Value` holds the input of a call and the output of a return.
+      .map((field) =>
+        field.plain === 'value' && typeof kind === 'boolean'
+          ? renamed(field, isCall ? 'input' : 'output')
+          : field,
+      );
+    if (OUTCOME.test(word)) fields.push({ name: 'type', plain: 'type', value: word.replace(':', '') });
+    this.#events.push({
+      isCall,
+      id: id === undefined ? undefined : members.named(id),
+      process: members.get('process'),
+      time: all.find(({ plain, value }) => TIME_FIELD.test(plain) && !isBlank(value))?.value,
+      fields,
+      line,
+    });
+  }
+
+  /** Passes the operations on. Throws `HistoryFormatError`. */
+  end(operations: Operations): void {
+    const events = this.#events.splice(0);
+    const untimed = events.find(({ time }) => time === undefined);
+    if (untimed !== undefined && events.some(({ time }) => time !== undefined))
+      throw this.#error(untimed, 'expected a time on every event of this history, or on none');
+    const positions = new Map(events.map((event, at) => [event, at + 1]));
+    const timeOf = (event: Event): Json => event.time ?? positions.get(event)!;
+    for (const [call, answer] of this.#pairs(events)) {
+      try {
+        operations.push(
+          this.#joined(call, answer),
+          [timeOf(call), answer && timeOf(answer)],
+          (answer ?? call).line,
+        );
+      } catch (error) {
+        throw error instanceof FieldError ? this.#error(call, error.message) : error;
+      }
+    }
+  }
+
+  #pairs(events: readonly Event[]): ReadonlyMap<Event, Event | undefined> {
+    const pairs = new Map<Event, Event | undefined>();
+    // Clients may number their calls separately, so the client is part of the key if returns name it.
+    const byClient = events.every(({ process }) => !isBlank(process));
+    const unpaired = new Map<string, Event>();
+    for (const event of events) {
+      const key = JSON.stringify([event.id, byClient && event.process]);
+      const other = unpaired.get(key);
+      if (other?.isCall === event.isCall) {
+        const what = event.isCall ? 'call' : 'return';
+        throw this.#error(
+          event,
+          event.id === undefined
+            ? `cannot tell which call a return belongs to, because line ${other.line} has another ${what} of this client; add a field id to each event`
+            : `expected one ${what} with the id ${excerpt(event.id)}, but line ${other.line} has another`,
+        );
+      }
+      if (event.isCall) pairs.set(event, other);
+      else if (other !== undefined) pairs.set(other, event);
+      if (other === undefined) unpaired.set(key, event);
+      else unpaired.delete(key);
+    }
+    const orphan = [...unpaired.values()].find(({ isCall }) => !isCall);
+    if (orphan !== undefined) throw this.#error(orphan, 'expected a call for this return, but found none');
+    return pairs;
+  }
+
+  /** Returns the record of the whole operation. The result and the outcome in a call are only placeholders. */
+  #joined(call: Event, answer: Event | undefined): Members {
+    const asked = call.fields.filter(({ plain }) => !isOutcomeName(plain) && !RESULTS.includes(plain));
+    const isRead = callOf(membersOf(asked), this.#options).kind === 'read';
+    const argument = asked.find(({ plain }) => VALUES.includes(plain));
+    const kept = asked.filter((field) => !isRead || field !== argument);
+    const hasResult = answer?.fields.some(({ plain, value }) => RESULTS.includes(plain) && !isBlank(value));
+    const answered = (answer?.fields ?? []).flatMap((field): Field[] => {
+      const { plain, value } = field;
+      const earlier = kept.find((other) => other.plain === plain && !isBlank(other.value));
+      if (earlier === undefined) return RESULTS.includes(plain) && !hasResult && !isRead ? [] : [field];
+      if (earlier !== argument || hasResult || isBlank(value) || value === 0) return [];
+      return JSON.stringify(value) === JSON.stringify(earlier.value) ? [] : [renamed(field, 'result')];
+    });
+    return membersOf([
+      ...kept.filter(({ plain }) => !answered.some((field) => field.plain === plain)),
+      ...answered,
+    ]);
+  }
+
+  #error({ line }: Event, expected: string): HistoryFormatError {
+    return new HistoryFormatError(this.#options.file, line, 1, expected);
+  }
+}
+
+const renamed = ({ value }: Field, name: string): Field => ({ name, plain: name, value });
+const membersOf = (fields: readonly Field[]): Members =>
+  new Members(Object.fromEntries(fields.map(({ name, value }) => [name, value])));
+
+function isBlank(value: Json | undefined): boolean {
+  return (
+    value === undefined ||
+    value === null ||
+    value === '' ||
+    (isObject(value) && Object.keys(value).length === 0)
+  );
+}

@@ -1,0 +1,109 @@
+/**
+ * Works out which revisions each write can have created. Under faults most writes of a report may time out, and a search
+ * that tried each of them at each revision would not end. But responses and watches show what changed at a revision, so
+ * a write can be ruled out wherever it would contradict them. etcd's own checker relies on the same evidence.
+ */
+import type { EtcdStep, EtcdTransaction } from '../../etcd.ts';
+import type { Change, Exchange } from './records.ts';
+
+/** A longer list of possible revisions costs more than it saves. */
+const MAX_REVISIONS = 1000;
+
+/** Identifies a put of a value, or a deletion. */
+const idOf = (key: string, value: string | undefined): string => JSON.stringify([key, value]);
+
+/** Returns the exchanges with `revisions` on their transactions. They must be in the order of their calls. */
+export function withRevisions(
+  exchanges: readonly Exchange[],
+  watched: readonly Change[],
+): readonly Exchange[] {
+  const { changesAt, acknowledged, last } = evidenceOf(exchanges, watched);
+  const revisionsOf = new Map<string, number[]>();
+  for (const [revision, ids] of changesAt) for (const id of ids) add(revisionsOf, id, revision);
+  const writers = new Map<string, Exchange[]>();
+  for (const exchange of exchanges) for (const id of changesOf(exchange)) add(writers, id, exchange);
+  const unseen: number[] = [];
+  for (let revision = 2; revision <= last && unseen.length <= MAX_REVISIONS; revision++)
+    if (!changesAt.has(revision) && !acknowledged.has(revision)) unseen.push(revision);
+
+  const possible = (exchange: Exchange): readonly number[] | undefined => {
+    const own = changesOf(exchange);
+    if (exchange.response !== undefined) return isWrite(exchange) ? [exchange.response.revision] : [];
+    const seen = [...new Set([...own].flatMap((id) => revisionsOf.get(id) ?? []))].filter(
+      (revision) => !acknowledged.has(revision) && [...changesAt.get(revision)!].every((id) => own.has(id)),
+    );
+    // If only this request writes a value that was seen, it took effect exactly there.
+    const isSeen = [...own].some(
+      (id) => !id.endsWith(',null]') && writers.get(id)!.length === 1 && revisionsOf.has(id),
+    );
+    if (isSeen || own.size === 0) return seen;
+    return unseen.length > MAX_REVISIONS ? undefined : [...seen, ...unseen].sort((a, b) => a - b);
+  };
+
+  // A revision is created once, so of equal requests only as many as there are revisions are needed: the earliest.
+  const repetitions = new Map<string, number>();
+  return exchanges.map((exchange) => {
+    const { request } = exchange;
+    if (request.f !== 'etcd.txn') return exchange;
+    let revisions = possible(exchange);
+    if (revisions === undefined) return exchange;
+    if (exchange.response === undefined) {
+      const text = JSON.stringify(request.value);
+      repetitions.set(text, (repetitions.get(text) ?? 0) + 1);
+      if (repetitions.get(text)! > revisions.length) revisions = [];
+    }
+    return { ...exchange, request: { f: request.f, value: { ...request.value, revisions } } };
+  });
+}
+
+/** `acknowledged` holds the revisions that answered writes created, and `last` is the highest one that matters. */
+function evidenceOf(exchanges: readonly Exchange[], watched: readonly Change[]) {
+  const changesAt = new Map<number, Set<string>>();
+  const acknowledged = new Set<number>();
+  const note = ({ key, value, revision }: Change): void => {
+    changesAt.set(revision, (changesAt.get(revision) ?? new Set<string>()).add(idOf(key, value)));
+  };
+  watched.forEach(note);
+  let last = 1;
+  for (const exchange of exchanges) {
+    const { request, response } = exchange;
+    if (response === undefined) continue;
+    last = Math.max(
+      last,
+      request.f === 'etcd.compact' && !response.refused ? request.value.revision : response.revision,
+    );
+    if (isWrite(exchange)) acknowledged.add(response.revision);
+    const steps = request.f === 'etcd.range' ? [{ get: request.value }] : stepsOf(exchange);
+    for (const [at, step] of steps.entries())
+      if ('get' in step && !step.get.keysOnly) response.results[at]?.entries.forEach(note);
+  }
+  return { changesAt, acknowledged, last };
+}
+
+/** Returns the steps that ran, or those of both branches if the outcome is unknown. */
+function stepsOf({ request, response }: Exchange): readonly EtcdStep[] {
+  if (request.f !== 'etcd.txn') return [];
+  const { then, else: otherwise }: EtcdTransaction = request.value;
+  return response === undefined ? [...then, ...otherwise] : response.failed ? otherwise : then;
+}
+
+function changesOf(exchange: Exchange): ReadonlySet<string> {
+  return new Set(
+    stepsOf(exchange).flatMap((step) =>
+      'put' in step ? idOf(step.put, step.value) : 'delete' in step ? idOf(step.delete, undefined) : [],
+    ),
+  );
+}
+
+/** Whether the response shows that the request changed a key. */
+function isWrite(exchange: Exchange): boolean {
+  const results = exchange.response?.results;
+  return stepsOf(exchange).some(
+    (step, at) => 'put' in step || ('delete' in step && (results?.[at]?.count ?? 0) > 0),
+  );
+}
+
+function add<T>(lists: Map<string, T[]>, key: string, item: T): void {
+  if (lists.has(key)) lists.get(key)!.push(item);
+  else lists.set(key, [item]);
+}
