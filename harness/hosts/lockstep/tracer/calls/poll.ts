@@ -1,4 +1,5 @@
 /** Waiting for descriptors. The tracer waits; the kernel then runs the call with a timeout of zero. */
+import { readFileSync } from 'node:fs';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { CallError, errno, POLLIN, POLLOUT, POLLPRI } from '../kernel/libc.ts';
@@ -12,6 +13,7 @@ import { remainingOf } from './time.ts';
 type Watched = [Descriptor, number][];
 
 const MAX_DESCRIPTORS = 65_536;
+const FD_SETSIZE = 1024;
 const MASK_SIZE = 8;
 /** The kernel's results for a call that a signal has ended. Both become EINTR if a handler runs, and else repeat the call. */
 const [ERESTARTNOHAND, ERESTART_RESTARTBLOCK] = [514, 516];
@@ -120,15 +122,20 @@ function polled(thread: Thread): Watched | undefined {
 }
 
 function selected(thread: Thread): Watched | undefined {
-  const count = Math.min(thread.int(0), MAX_DESCRIPTORS);
+  const count = thread.int(0) > FD_SETSIZE ? Math.min(thread.int(0), tableSizeOf(thread)) : thread.int(0);
   if (count < 0) return undefined;
   const wanted: [number, number][] = [];
   [POLLIN, POLLOUT, POLLPRI].forEach((events, index) => {
     if (thread.arg(index + 1) === 0) return;
-    const set = thread.memory.struct(thread.arg(index + 1), Math.ceil(count / 8));
+    const set = thread.memory.load(thread.arg(index + 1), Math.ceil(count / 8));
     for (let fd = 0; fd < count; fd++) if ((set[fd >> 3]! & (1 << (fd & 7))) !== 0) wanted.push([fd, events]);
   });
   return copiesOf(thread, wanted);
+}
+
+/** Programs pass the limit of open files to `select`, which ignores the numbers beyond the table of descriptors. */
+function tableSizeOf({ tid }: Thread): number {
+  return Number(/^FDSize:\s*(\d+)/m.exec(readFileSync(`/proc/${tid}/status`, 'latin1'))?.[1]);
 }
 
 function copiesOf({ process }: Thread, wanted: readonly [number, number][]): Watched | undefined {

@@ -34,7 +34,7 @@ export const processCalls: Family = {
 function waitForStatus(thread: Thread, world: World): number | Task {
   const [pid, options] = [thread.int(0), thread.int(2)];
   const result = thread.execute({ 2: options | WAIT.noHang });
-  if (result !== 0) return collected(thread, result, thread.arg(3));
+  if (result !== 0) return collected(thread, result, thread.arg(3), result);
   const change = takeChange(thread, world, pid, options);
   if (change === undefined)
     return (options & WAIT.noHang) === 0 ? retry(world, { channel: PROCESS_CHANGED }) : 0;
@@ -47,8 +47,9 @@ function waitForInfo(thread: Thread, world: World): number | Task {
   const [{ memory }, type, id, options] = [thread, thread.int(0), thread.int(1), thread.int(3)];
   const info = thread.arg(2) === 0 ? world.clock.lend(Buffer.alloc(CHILD.size)) : thread.arg(2);
   const result = thread.execute({ 2: info, 3: options | WAIT.noHang });
-  if (result < 0 || memory.load(info + CHILD.pid, 4).readInt32LE() !== 0)
-    return collected(thread, result, thread.arg(4));
+  if (result < 0) return result;
+  const ended = memory.load(info + CHILD.pid, 4).readInt32LE();
+  if (ended !== 0) return collected(thread, 0, thread.arg(4), ended);
   const pidfd = type === ID_TYPE.pidfd ? thread.descriptor(1) : undefined;
   const pid =
     { [ID_TYPE.all]: -1, [ID_TYPE.pid]: id, [ID_TYPE.group]: -id }[type] ?? Number(pidfd?.info('Pid'));
@@ -73,8 +74,11 @@ function takeChange(
   return jobs.takeChange(process, isWanted, (options & WAIT.keep) !== 0);
 }
 
-/** Replaces the child's real use of resources. */
-function collected({ memory }: Thread, result: number, usage: number): number {
-  if (result >= 0 && usage !== 0) memory.store(usage, usageOf(0));
+/** Replaces the real use of resources by child `pid`, which is 0 unless a child has ended. */
+function collected({ memory, process }: Thread, result: number, usage: number, pid = 0): number {
+  const time = process.endedChildren.get(pid) ?? 0;
+  process.endedChildren.delete(pid);
+  process.childrenTime += time;
+  if (result >= 0 && usage !== 0) memory.store(usage, usageOf(time));
   return result;
 }

@@ -98,7 +98,7 @@ function send(thread: Thread, world: World, message: Message): Outcome | Task {
 }
 
 function bytesOf({ memory }: Thread, vectors: Vectors): Buffer {
-  const parts = vectors.map(([address, length]) => memory.read(address, length));
+  const parts = vectors.map(([address, length]) => memory.loadSome(address, length));
   const end = parts.findIndex((part, index) => part.length < vectors[index]![1]);
   return parts.length === 1 ? parts[0]! : Buffer.concat(end < 0 ? parts : parts.slice(0, end + 1));
 }
@@ -133,14 +133,15 @@ function writeRegular(
   // While a lock that the whole machine shares is held, the kernel restarts a write to a network setting. The thread
   // would then take an extra step, so the tracer writes for it.
   if (file.isInProc && file.path.startsWith('/proc/sys/net/')) return sys.write(file.fd, bytes, bytes.length);
-  if (isDirect(file) && file.isWritable) {
+  if (bytes.length === 0 || !file.isWritable) return PASS;
+  if (isDirect(file)) {
     const offset =
       (file.flags & constants.O_APPEND) === 0
         ? (message.offset ?? positionOf(file))
         : fstatSync(file.fd).size;
     if (isMisaligned(message.vectors, offset)) return -errno.EINVAL;
   }
-  return bytes.length === 0 ? PASS : writeFile(thread, world, file, bytes.length, message);
+  return writeFile(thread, world, file, bytes.length, message);
 }
 
 function writeSocket(

@@ -81,18 +81,28 @@ export class Memory {
   }
 
   load(address: number, length: number): Buffer {
-    const bytes = Buffer.allocUnsafe(length);
-    for (let at = 0; at < length; at += WINDOW_SIZE) {
-      const size = Math.min(WINDOW_SIZE, length - at);
-      this.#transfer(sys.readMemory, address + at, size);
-      window.copy(bytes, at, 0, size);
+    const bytes = this.loadSome(address, length);
+    if (bytes.length < length) throw new CallError(errno.EFAULT);
+    return bytes;
+  }
+
+  /** Returns the bytes before the first one that the program cannot read. */
+  loadSome(address: number, length: number): Buffer {
+    const bytes = Buffer.allocUnsafe(Math.min(length, MAX_TRANSFER));
+    for (let at = 0; at < bytes.length; at += WINDOW_SIZE) {
+      const size = Math.min(WINDOW_SIZE, bytes.length - at);
+      const read = Math.max(0, this.#transfer(sys.readMemory, address + at, size));
+      window.copy(bytes, at, 0, read);
+      if (read < size) return bytes.subarray(0, at + read);
     }
     return bytes;
   }
 
   store(address: number, bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; at += WINDOW_SIZE)
-      this.#transfer(sys.writeMemory, address + at, bytes.copy(window, 0, at));
+    for (let at = 0; at < bytes.length; at += WINDOW_SIZE) {
+      const size = bytes.copy(window, 0, at);
+      if (this.#transfer(sys.writeMemory, address + at, size) < size) throw new CallError(errno.EFAULT);
+    }
   }
 
   /** Stores bytes in several buffers, and returns how many fitted. */
@@ -142,11 +152,11 @@ export class Memory {
     this.#fd = undefined;
   }
 
-  #transfer(call: typeof sys.readMemory, address: number, length: number): void {
+  #transfer(call: typeof sys.readMemory, address: number, length: number): number {
     writeLong(localVector, 8, length);
     writeLong(remoteVector, 0, address);
     writeLong(remoteVector, 8, length);
-    if (call(this.tid, localVector, 1, remoteVector, 1, 0) !== length) throw new CallError(errno.EFAULT);
+    return call(this.tid, localVector, 1, remoteVector, 1, 0);
   }
 
   get #file(): number {

@@ -78,7 +78,9 @@ export class Process {
   /** The parent thread that waits for `exec` or exit after `vfork`. */
   vforkParent: Thread | undefined;
   readonly cpu = new CpuUsage();
-  /** The CPU time of the children that have ended, in ns. */
+  /** The CPU time of each child that has ended and was not waited for, in ns. */
+  readonly endedChildren = new Map<number, number>();
+  /** The CPU time of the children that were waited for. */
   childrenTime = 0;
   /** What `PR_SET_DUMPABLE` has set. The kernel is not told, because it would hide the process from the tracer. */
   dumpable: number;

@@ -115,7 +115,7 @@ export class World {
   #processEnded(process: Process, status: number): void {
     if (process === this.root) this.rootStatus = status;
     const parent = this.threads.processes.get(process.parentPid);
-    if (parent !== undefined) parent.childrenTime += process.cpu.time + process.childrenTime;
+    parent?.endedChildren.set(process.pid, process.cpu.time + process.childrenTime);
     this.refusals.processEnded(process, status, process === this.root ? 'root' : parent);
     this.futexes.wakeChanged(process);
     for (const descriptor of process.descriptors.known.values()) this.network.beforeClose(descriptor);
