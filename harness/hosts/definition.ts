@@ -127,6 +127,8 @@ export interface SandboxRun {
   readonly cpus?: number | undefined;
   /** Whether the sandbox process may serve other runs before and after this one. */
   readonly isReusable?: boolean;
+  /** Where the programs of a replay see a project that has moved since the recording. */
+  readonly alias?: { readonly path: string; readonly shownAs: string } | undefined;
   /** Every fault that the plan or the replayed schedule may start. */
   readonly faults: readonly (Effect | NemesisEntry)[];
   /** Paths that a program or client may use, which the sandbox must not hide. */

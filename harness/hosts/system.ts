@@ -43,7 +43,7 @@ export function absoluteSystem(name: string, folder: string): string {
 export function writtenSystem(name: string, folder: string): string {
   if (!isSystemPath(name)) return name;
   const [here, from] = [real('.') + sep, real(folder)];
-  if (!name.startsWith(here) || !`${from}${sep}`.startsWith(here)) return name;
+  if (!`${name}${sep}`.startsWith(here) || !`${from}${sep}`.startsWith(here)) return name;
   const path = relative(from, name).replaceAll(sep, '/');
   return path.startsWith('../') ? path : `./${path}`;
 }

@@ -6,6 +6,7 @@ import { absoluteSystem, isSystemPath } from '../hosts/system.ts';
 import { applyBases } from './extends.ts';
 import { applyOverrides, type Overrides } from './overrides.ts';
 import { readText } from './read-text.ts';
+import { withCurrentPaths } from './recorded-paths.ts';
 import { resolvePlan, type Resolved } from './resolve.ts';
 import { parseYaml, toData, type Source } from './source.ts';
 
@@ -15,7 +16,9 @@ export type PlanSource = string | { readonly text: string; readonly file: string
 /** Reads a plan, applies overrides and validates it. A missing or invalid file is returned as problems, not thrown. */
 export function loadPlan(file: string, overrides: Overrides, catalogue: Catalogue): Resolved {
   const read = readText(file);
-  return 'text' in read ? resolvePlan(read.text, file, overrides, catalogue) : { problems: [read.problem] };
+  return 'text' in read
+    ? resolvePlan(withCurrentPaths(read.text, file), file, overrides, catalogue)
+    : { problems: [read.problem] };
 }
 
 /** The unvalidated sections that decide what a plan needs loaded. They are undefined if the plan cannot be parsed. */
@@ -46,8 +49,9 @@ export function basesOf(file: string): readonly string[] {
 function parsed(source: PlanSource): Source | undefined {
   const read = typeof source === 'string' ? { ...readText(source), file: source } : source;
   if (!('text' in read)) return undefined;
-  const { doc } = parseYaml(read.text);
-  return doc === undefined || doc.contents === null ? undefined : { ...read, doc };
+  const text = withCurrentPaths(read.text, read.file);
+  const { doc } = parseYaml(text);
+  return doc === undefined || doc.contents === null ? undefined : { ...read, text, doc };
 }
 
 /** Returns the absolute path of the custom module that the section names, if any. */

@@ -64,7 +64,11 @@ export function fromCopy(running: Running): Running {
   };
 }
 
-function preparationFor(running: Running, plan: Plan, { out, signal, onEvent }: RunOptions): Preparation {
+function preparationFor(
+  running: Running,
+  plan: Plan,
+  { out, signal, onEvent, recording }: RunOptions,
+): Preparation {
   const key = JSON.stringify([resolve(out), plan.host, plan.system]);
   if (latest?.key !== key || !existsSync(latest.folder.path)) {
     if (latest?.users === 0) remove(latest);
@@ -78,6 +82,7 @@ function preparationFor(running: Running, plan: Plan, { out, signal, onEvent }: 
       signal,
       onEvent: (event) => event.kind === 'notice' && onEvent(event),
       reproduce: () => [],
+      recording,
       copy: { kind: 'save' },
     });
     latest = { key, folder, ending, users: 0 };

@@ -18,6 +18,8 @@ export interface RunOptions {
   readonly onEvent: (event: RunEvent) => void;
   /** Faults recorded in another run, replayed instead of the plan's faults. */
   readonly schedule?: readonly RecordedFault[];
+  /** The folder of the run that this one repeats exactly. Programs get its environment and paths. */
+  readonly recording?: string | undefined;
   /** Also writes every event and random value of a simulation to the run folder. */
   readonly trace?: boolean;
   /**

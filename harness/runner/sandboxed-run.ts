@@ -23,6 +23,7 @@ import type { SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { startSandbox } from './sandbox-process.ts';
 import { sandboxRunOf, sandboxStartOf } from './sandbox-run-of.ts';
 import { setUpSandbox } from './sandbox-setup.ts';
+import { surround } from './surroundings.ts';
 
 /** How many characters of the sandbox's output are kept to explain a crash. */
 const OUTPUT_TAIL = 20_000;
@@ -111,12 +112,15 @@ async function start(
     if (!options.signal.aborted) throw error;
   });
   if (setup === undefined) return undefined;
-  const { plan, container } = setup;
-  const isShipped = plan.system.described === undefined && !isSystemPath(plan.system.name);
-  const env = withoutRedirections(sandboxEnvironment(), { isShipped });
-  const isReusable =
-    'spawn' in sandboxStartOf(plan) && options.task === undefined && (await isSandboxReusable(plan));
-  const request = { plan, run: { ...sandboxRunOf(plan, folder, options), isReusable }, env };
+  const { container } = setup;
+  const isShipped = given.system.described === undefined && !isSystemPath(given.system.name);
+  const isTraced = 'spawn' in sandboxStartOf(given);
+  const { plan, env, alias } = surround(
+    { plan: setup.plan, env: withoutRedirections(sandboxEnvironment(), { isShipped }) },
+    { folder, isTraced, recording: options.recording },
+  );
+  const isReusable = isTraced && options.task === undefined && (await isSandboxReusable(setup.plan));
+  const request = { plan, run: { ...sandboxRunOf(plan, folder, options), isReusable, alias }, env };
   return { ...(container ? startContainedSandbox(container, request) : await startSandbox(request)), plan };
 }
 

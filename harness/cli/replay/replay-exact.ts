@@ -42,6 +42,7 @@ export async function replayExactly(run: RunFolder, plan: Plan, options: ExactOp
   const { folder, verdict } = await runPlan(plan, {
     out,
     signal,
+    recording: recorded.path,
     onEvent: rememberingFolder(plainPrinter(write, options)),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });

@@ -17,7 +17,7 @@ export async function startDriver(
   run: SandboxRun,
   env: Readonly<Record<string, string>>,
 ): Promise<SandboxProcess> {
-  const { folder, visiblePaths, seeds, cpus, isReusable } = run;
+  const { folder, visiblePaths, seeds, cpus, alias, isReusable } = run;
   const options: TracerOptions = {
     argv: [node, ...DRIVER_FLAGS, ...args],
     isDriver: true,
@@ -27,7 +27,12 @@ export async function startDriver(
     visiblePaths,
     spinLimit: SPIN_LIMIT,
   };
-  const lease = await Lease.take({ cwd: process.cwd(), env, use: isReusable ? 'one driver' : 'drivers' });
+  const lease = await Lease.take({
+    cwd: process.cwd(),
+    env,
+    alias,
+    use: isReusable ? 'one driver' : 'drivers',
+  });
   const { tracer } = lease;
   const output = tracer.output.map((stream) => stream.pipe(new PassThrough()));
   // A run that is alone takes the same two steps as one in a campaign, so that both have the same hash.

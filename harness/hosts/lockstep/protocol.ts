@@ -43,6 +43,12 @@ export const SPIN_LIMIT = 10;
 /** The tracer's descriptors for the driver's IPC channel, and for requests and replies, each a line of JSON. */
 export const [CHANNEL_FD, REQUEST_FD] = [4, 5];
 
+/** A folder that programs see at a second path. */
+export interface FolderAlias {
+  readonly path: string;
+  readonly shownAs: string;
+}
+
 export interface TracerRequest {
   /** After `start driver`, each `trace` uses that driver for as long as the replies say that it exists. */
   readonly action: 'trace' | 'start driver';

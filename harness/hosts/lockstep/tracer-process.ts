@@ -8,7 +8,13 @@ import { builtModule } from '../../built.ts';
 import { deferringCertificates } from '../sandbox/certificates.ts';
 import { intoSandbox, LIFELINE, SANDBOX_STDIO } from '../sandbox/enter.ts';
 import { claimProcessor, type Claim } from './processor.ts';
-import { REQUEST_FD, type TracerOptions, type TracerReply, type TracerRequest } from './protocol.ts';
+import {
+  REQUEST_FD,
+  type FolderAlias,
+  type TracerOptions,
+  type TracerReply,
+  type TracerRequest,
+} from './protocol.ts';
 
 /** If set to 1, each run gets the file `CALLS_FILE`. */
 const CALL_LOG_VARIABLE = 'FAULTLINE_CALL_LOG';
@@ -17,6 +23,7 @@ const CALL_LOG_VARIABLE = 'FAULTLINE_CALL_LOG';
 export interface TracerSetup {
   readonly cwd: string;
   readonly env: Readonly<Record<string, string>>;
+  readonly alias?: FolderAlias | undefined;
   /** What the tracer runs: commands, a new driver each time, or one driver for all runs. */
   readonly use: 'commands' | 'drivers' | 'one driver';
 }
@@ -39,11 +46,11 @@ export class TracerProcess {
     return new TracerProcess(setup, await claimProcessor());
   }
 
-  private constructor({ cwd, env, use }: TracerSetup, { cpu, release }: Claim) {
+  private constructor({ cwd, env, alias, use }: TracerSetup, { cpu, release }: Claim) {
     this.#main = fileURLToPath(builtModule(import.meta.url, 'tracer/tracer-main'));
     // The IPC channel belongs to the driver, so the tracer's Node.js must not open it.
     const script = `unset NODE_CHANNEL_FD ${CALL_LOG_VARIABLE}; exec "$@"`;
-    const tracer = [process.execPath, this.#main, String(cpu)];
+    const tracer = [process.execPath, this.#main, String(cpu), ...(alias ? [alias.path, alias.shownAs] : [])];
     const [program = '', ...args] = intoSandbox(['sh', '-c', script, 'faultline', ...tracer]);
     const child = spawn(program, args, {
       cwd,

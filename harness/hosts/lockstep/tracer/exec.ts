@@ -10,7 +10,7 @@ import { NODE_VARIABLE } from '../protocol.ts';
 import { syscallNumber } from '../syscall-names.ts';
 import { jumps, SHARED_ADDRESS, SHARED_SIZE } from './kernel/clock-code.ts';
 import { trapCpuid } from './instructions.ts';
-import { readLong } from './kernel/memory.ts';
+import { ints, readLong } from './kernel/memory.ts';
 import type { Thread } from './world/thread.ts';
 import { REGISTER } from './kernel/tracee.ts';
 import { Unsupported, type World } from './world/world.ts';
@@ -18,6 +18,9 @@ import { Unsupported, type World } from './world/world.ts';
 const AT_BASE = 7;
 const AT_RANDOM = 25;
 const AT_SYSINFO_EHDR = 33;
+const CAPABILITY_VERSION = 0x20080522;
+/** The capabilities that override the owners and permissions of files. */
+const FILE_CAPABILITIES = 0x1f;
 const CODE_SEGMENT_64 = 0x33;
 const READ_WRITE_EXECUTE = 7;
 const MAP_SHARED_FIXED_NOREPLACE = 0x100001;
@@ -39,6 +42,7 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: Inject)
   thread.toSyscallStop();
   thread.loadRegisters();
   if (thread.register(REGISTER.cs) !== CODE_SEGMENT_64) throw new Unsupported('is a 32-bit program');
+  const wasDriver = thread.isDriver;
   if (process !== world.root) joinGroup(thread, world);
   const auxiliary = auxiliaryVector(process.pid);
   const vdso = auxiliary.get(AT_SYSINFO_EHDR);
@@ -54,6 +58,9 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: Inject)
     process.awaitsCpuidTrap = !thread.isDriver && auxiliary.get(AT_BASE) !== 0;
     if (!thread.isDriver && !process.awaitsCpuidTrap) trapCpuid(inject);
     setUp?.(inject);
+    if (thread.isDriver) return;
+    if (wasDriver) limitCapabilities(inject, world, ~FILE_CAPABILITIES);
+    else if (setUp !== undefined) limitCapabilities(inject, world, 0);
   });
   for (const [offset, jump] of patches) memory.write(vdso + offset, jump);
   memory.write(auxiliary.get(AT_RANDOM)!, process.randomBytes(16));
@@ -73,6 +80,17 @@ export function mapClock(thread: Thread, inject: Inject, file: string): void {
   );
   inject('close', fd);
   if (address !== SHARED_ADDRESS) throw new Unsupported(`cannot map the virtual clock (${file})`);
+}
+
+/**
+ * An ordinary user has every capability in the sandbox. A command keeps none. The driver's children need most of them to
+ * enter a node's namespaces.
+ */
+function limitCapabilities(inject: Inject, { clock }: World, kept: number): void {
+  if (process.getuid!() === 0) return;
+  const high = kept === 0 ? 0 : -1;
+  const header = clock.lend(ints(CAPABILITY_VERSION, 0, kept, kept, kept, high, high, high));
+  inject('capset', header, header + 8);
 }
 
 function joinGroup({ process }: Thread, { threads }: World): void {

@@ -1,4 +1,4 @@
-/** Removes the machine's influence on traced programs: addresses, limits, process ids, `/tmp` and the environment. */
+/** Removes the machine's influence on traced programs: addresses, limits, process ids and `/tmp`. */
 import {
   existsSync,
   mkdirSync,
@@ -30,12 +30,6 @@ const LIMITS = { stack: 3, core: 4, files: 7 } as const;
 export const FIRST_PID = { root: 100, besideDriver: 200 } as const;
 const LAST_PID = '/proc/sys/kernel/ns_last_pid';
 
-/** Variables that differ between two terminals or two CI jobs on one machine. */
-const VOLATILE =
-  /^(_|PWD|OLDPWD|SHLVL|INIT_CWD|COLUMNS|LINES|WINDOWID|DISPLAY|STY|TMUX.*|COLORTERM|TERM_.*|LS_COLORS|(SSH|XDG_SESSION|DBUS|VSCODE|ITERM|KITTY|GNOME|npm|GITHUB|RUNNER|ACTIONS|CI|VITEST)_.*|COLOR|NODE|EDITOR|INVOCATION_ID|JOURNAL_STREAM|NODE_CHANNEL_.*)$/;
-/** Hides RDRAND and RDSEED from OpenSSL, also on processors where the tracer cannot intercept `cpuid`. */
-const OPENSSL_CAPABILITIES = '~0x4000000000000000:~0x40000';
-
 /** Call once, inside a sandbox. Returns false if process ids cannot be reset, so that only one run is repeatable. */
 export function isolateTracer(cpu: number): boolean {
   // On one processor, a switch between the tracer and a thread costs least.
@@ -65,13 +59,6 @@ export function isolateRun(visiblePaths: readonly string[], firstPid: number): s
   mountEmpty(folder);
   if (existsSync(LAST_PID)) writeFileSync(LAST_PID, String(firstPid - 1));
   return folder;
-}
-
-export function stableEnvironment(env: NodeJS.ProcessEnv): Record<string, string> {
-  const kept = Object.entries({ ...env, OPENSSL_ia32cap: OPENSSL_CAPABILITIES })
-    .filter(([name]) => !VOLATILE.test(name))
-    .sort(([one], [other]) => (one < other ? -1 : 1));
-  return Object.fromEntries(kept);
 }
 
 function startLoopback(): void {

@@ -2,7 +2,7 @@
 import { afterExec } from './exec.ts';
 import { seccompFilter } from './kernel/filter.ts';
 import { checked, signals, sys } from './kernel/libc.ts';
-import { ints, longs } from './kernel/memory.ts';
+import { longs } from './kernel/memory.ts';
 import { spawnShell } from './kernel/spawn.ts';
 import { EVENT, isStop, stopEvent } from './kernel/stops.ts';
 import type { Group } from './world/thread.ts';
@@ -13,7 +13,6 @@ const PTRACE_SEIZE = 0x4206;
 /** System call stops are marked; fork, vfork, clone, exec and seccomp are reported; tracees die with the tracer. */
 const TRACE_OPTIONS = 0x1 | 0x2 | 0x4 | 0x8 | 0x10 | 0x80 | 0x100000;
 const WUNTRACED = 2;
-const CAPABILITY_VERSION = 0x20080522;
 const [PR_SET_TSC, PR_TSC_SIGSEGV, PR_SET_NO_NEW_PRIVS] = [26, 2, 38];
 /** SPEC_ALLOW avoids the speculation barriers that older kernels turn on with a filter. */
 const [SET_MODE_FILTER, SPEC_ALLOW] = [1, 4];
@@ -44,9 +43,5 @@ export function startRoot(world: World, { argv, env, stdio, group }: RootOptions
     checked('prctl', inject('prctl', PR_SET_TSC, PR_TSC_SIGSEGV, 0));
     checked('prctl', inject('prctl', PR_SET_NO_NEW_PRIVS, 1, 0));
     checked('seccomp', inject('seccomp', SET_MODE_FILTER, SPEC_ALLOW, address));
-    // An ordinary user has every capability in the sandbox. Only the driver needs them, to set up the nodes.
-    if (group.isDriver || process.getuid!() === 0) return;
-    const header = world.clock.lend(Buffer.concat([ints(CAPABILITY_VERSION, 0)], 32));
-    checked('capset', inject('capset', header, header + 8));
   });
 }

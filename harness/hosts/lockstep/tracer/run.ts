@@ -14,11 +14,12 @@ import {
   type TracerRequest,
   type TracerSummary,
 } from '../protocol.ts';
+import { stableEnvironment } from '../environment.ts';
 import { StepLog } from '../step-log.ts';
 import { CallLog } from './call-log.ts';
 import { controlOf } from './control.ts';
 import { IdleDriver } from './idle-driver.ts';
-import { FIRST_PID, isolateRun, stableEnvironment } from './isolation.ts';
+import { FIRST_PID, isolateRun } from './isolation.ts';
 import { POLLIN } from './kernel/libc.ts';
 import { statFields, Stops } from './kernel/stops.ts';
 import { startRoot } from './root.ts';

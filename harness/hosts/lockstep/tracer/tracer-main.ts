@@ -1,12 +1,13 @@
 /**
  * The tracer's process. Serves one `TracerRequest` at a time, until the harness closes its end. Must run in a sandbox.
  *
- *   node tracer-main.js PROCESSOR
+ *   node tracer-main.js PROCESSOR [FOLDER ALIAS]
  */
 import { setImmediate } from 'node:timers/promises';
 import { restoreCertificates } from '../../sandbox/certificates.ts';
 import { isInSandbox } from '../../sandbox/enter.ts';
 import { REQUEST_FD, type TracerReply, type TracerRequest } from '../protocol.ts';
+import { showAt } from './alias.ts';
 import { Baseline } from './baseline.ts';
 import type { IdleDriver } from './idle-driver.ts';
 import { isolateTracer } from './isolation.ts';
@@ -20,6 +21,8 @@ const WAIT_ALL = 0x40000000;
 if (!isInSandbox()) throw new Error('the tracer changes mounts, so it runs only in a sandbox');
 restoreCertificates();
 const canReset = isolateTracer(Number(process.argv[2]));
+const [path, shownAs] = process.argv.slice(3);
+if (path !== undefined && shownAs !== undefined) showAt({ path, shownAs });
 installWatchdog();
 const harness = new Descriptor(REQUEST_FD);
 const baseline = new Baseline();

@@ -27,6 +27,7 @@ function bind<Shape extends string>(name: string, shape: Shape): (...args: Argum
 
 export const sys = {
   bind: bind('bind', 'npn'),
+  chroot: bind('chroot', 's'),
   close: bind('close', 'n'),
   connect: bind('connect', 'npn'),
   dup2: bind('dup2', 'nn'),

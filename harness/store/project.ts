@@ -1,0 +1,68 @@
+/** Finds the project that a run belongs to, when it is recorded and after it has moved. */
+import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { dirname, join, relative, resolve } from 'node:path';
+import type { RecordedProject } from './surroundings.ts';
+
+const MAX_FILES = 30;
+
+export function isWithin(path: string, folder: string): boolean {
+  return path === folder || path.startsWith(`${folder}/`);
+}
+
+/**
+ * Returns the project of a plan whose files are in `planFolder`: the enclosing Git work tree, or else the working
+ * directory, or else that folder itself.
+ */
+export function projectOf(
+  planFolder: string,
+  runFolder: string,
+  root = rootOf(planFolder),
+): RecordedProject | undefined {
+  if (root === '/' || !isWithin(planFolder, root)) return undefined;
+  const files = entriesOf(planFolder)
+    .map((name) => join(planFolder, name))
+    .filter((path) => !isWithin(runFolder, path))
+    .slice(0, MAX_FILES);
+  return { path: root, shownAs: root, runFolder, files: files.map((path) => relative(root, path)) };
+}
+
+/**
+ * Returns where a recorded project is now: around the run folder, at its old path, or around the working directory.
+ * Returns the old path if it is in none of these places.
+ */
+export function locateProject({ path, runFolder, files }: RecordedProject, runFolderNow: string): string {
+  const around = isWithin(runFolder, path)
+    ? [resolve(realpathSync(runFolderNow), relative(runFolder, path))]
+    : [];
+  const places = [...around, path, ...ancestorsOf(process.cwd())];
+  const counts = places.map((place) => files.filter((file) => existsSync(join(place, file))).length);
+  // Another checkout lacks the files that were never committed.
+  const enough = Math.min(Math.floor(files.length / 2) + 1, Math.max(1, ...counts));
+  return places[counts.findIndex((count) => count >= enough)] ?? path;
+}
+
+/** Replaces the folder `from` with `to` wherever it is the start of a path in `text`. */
+export function withFolderReplaced(text: string, from: string, to: string): string {
+  const escaped = from.replace(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`);
+  return text.replace(new RegExp(String.raw`(?<![\w.~}-])${escaped}(?![\w.+@~-])`, 'g'), () => to);
+}
+
+function rootOf(planFolder: string): string {
+  const workTree = ancestorsOf(planFolder).find((folder) => existsSync(join(folder, '.git')));
+  return workTree ?? (isWithin(planFolder, process.cwd()) ? process.cwd() : planFolder);
+}
+
+/** Returns a folder and those above it, without the root. */
+function ancestorsOf(folder: string): string[] {
+  return folder === dirname(folder) ? [] : [folder, ...ancestorsOf(dirname(folder))];
+}
+
+function entriesOf(folder: string): string[] {
+  try {
+    return readdirSync(folder)
+      .filter((name) => !name.startsWith('.') && name !== 'node_modules')
+      .sort();
+  } catch {
+    return [];
+  }
+}

@@ -1,0 +1,49 @@
+/**
+ * `surroundings.json` records what a run of programs took from its machine: the place of the project, and the names of
+ * the environment variables. With it, a run folder replays in another checkout. It holds no secret.
+ */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { isSafeFile } from './run-files.ts';
+
+export const SURROUNDINGS = 'surroundings.json';
+
+const absolute = z.string().regex(/^\/[^/]/);
+
+const schema = z.object({
+  project: z
+    .object({
+      /** The root of the project, and the run folder. */
+      path: absolute,
+      runFolder: absolute,
+      /** The path at which programs saw the project. It differs from `path` in the replay of a moved project. */
+      shownAs: absolute,
+      /** Some paths relative to the root, by which another copy of the project is recognized. */
+      files: z.array(z.string()),
+    })
+    .optional(),
+  /** Present for runs under the tracer. */
+  environment: z
+    .object({
+      /** The length of each variable's value, in bytes. */
+      lengths: z.record(z.string(), z.int().min(0).max(131_072)),
+      timeZone: z.string(),
+    })
+    .optional(),
+});
+
+export type Surroundings = z.infer<typeof schema>;
+export type RecordedProject = NonNullable<Surroundings['project']>;
+
+/** Returns undefined if the run folder has no such file, as one of an earlier release, or if it is unreadable. */
+export function readSurroundings(folder: string): Surroundings | undefined {
+  const file = join(folder, SURROUNDINGS);
+  try {
+    return isSafeFile(folder, file)
+      ? schema.safeParse(JSON.parse(readFileSync(file, 'utf8'))).data
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}
