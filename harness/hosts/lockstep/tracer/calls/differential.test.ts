@@ -36,23 +36,34 @@ async function expectSameBehavior({ build, run }: Program, user: readonly string
   cpSync(FIXTURES, folder, { recursive: true });
   chmodSync(folder, 0o777);
   if (build !== undefined) await execute(build[0]!, build.slice(1), { cwd: folder });
-    const start = async (...wrapper: string[]): Promise<{ output: string; report: string }> => {
-      rmSync(join(folder, 'output'), { force: true });
-      const [program, ...args] = [...user, ...wrapper, 'sh', '-c', '"$@" >output 2>&1 </dev/null', 'sh', ...run, work];
-      const { stdout } = await execute(program!, args, { cwd: folder }).catch((error: unknown) => error as { stdout: string });
-      clean(work, join(folder, 'results'));
-      return { output: readFileSync(join(folder, 'output'), 'utf8'), report: stdout };
-    };
-    const traced = async (): Promise<{ output: string; failures: unknown; hashes: unknown }> => {
-      const { output, report } = await start(process.execPath, MAIN, 'exec', '--seed', '1', '--json', '--');
-      const { failures, hashes } = JSON.parse(report) as { failures: unknown; hashes: unknown };
-      return { output, failures, hashes };
-    };
-    const { output } = await start();
-    expect(output, 'natively').toMatch(/^done\n$/m);
-    const first = await traced();
-    expect(first).toEqual({ output, failures: [], hashes: { 1: expect.any(String) } });
-    expect(await traced(), 'the second run').toEqual(first);
+  const start = async (...wrapper: string[]): Promise<{ output: string; report: string }> => {
+    rmSync(join(folder, 'output'), { force: true });
+    const [program, ...args] = [
+      ...user,
+      ...wrapper,
+      'sh',
+      '-c',
+      '"$@" >output 2>&1 </dev/null',
+      'sh',
+      ...run,
+      work,
+    ];
+    const { stdout } = await execute(program!, args, { cwd: folder }).catch(
+      (error: unknown) => error as { stdout: string },
+    );
+    clean(work, join(folder, 'results'));
+    return { output: readFileSync(join(folder, 'output'), 'utf8'), report: stdout };
+  };
+  const traced = async (): Promise<{ output: string; failures: unknown; hashes: unknown }> => {
+    const { output, report } = await start(process.execPath, MAIN, 'exec', '--seed', '1', '--json', '--');
+    const { failures, hashes } = JSON.parse(report) as { failures: unknown; hashes: unknown };
+    return { output, failures, hashes };
+  };
+  const { output } = await start();
+  expect(output, 'natively').toMatch(/^done\n$/m);
+  const first = await traced();
+  expect(first).toEqual({ output, failures: [], hashes: { 1: expect.any(String) } });
+  expect(await traced(), 'the second run').toEqual(first);
 }
 
 describe.runIf(available)('a traced program behaves as on Linux, and repeats', { tags: ['deep'] }, () => {
