@@ -9,7 +9,7 @@ import { runCommand } from '../sandbox/run-command.ts';
  * the machine's services from the program under test.
  */
 const PLACES = ['/run', '/media', '/srv', '/mnt'];
-const SHARED_MEMORY = '/dev/shm';
+export const SHARED_MEMORY = '/dev/shm';
 
 /** Creates the sandbox's private folder. `needed` lists paths that must stay visible. */
 export async function ownFolder(needed: readonly string[]): Promise<string> {
@@ -27,7 +27,7 @@ export async function ownSharedMemory(needed: readonly string[]): Promise<void> 
   await runCommand(['mount', '-t', 'tmpfs', '-o', 'mode=1777,nosuid,nodev', 'faultline', SHARED_MEMORY]);
 }
 
-function mayHide(folder: string, needed: readonly string[]): boolean {
+export function mayHide(folder: string, needed: readonly string[]): boolean {
   return existsSync(folder) && !needed.some((path) => `${path}${sep}`.startsWith(`${folder}${sep}`));
 }
 

@@ -9,7 +9,7 @@ import type { Address } from '../../../systems/program.ts';
 import type { ContainerSupport } from '../containers/containers.ts';
 import { locate } from '../executables.ts';
 import { Processes, processesIn } from '../os/processes.ts';
-import type { Backend, NodeSandbox } from '../program/backend.ts';
+import type { Backend, NodeBoot, NodeSandbox } from '../program/backend.ts';
 import { isInSandbox, sandboxEnvironment } from '../sandbox/enter.ts';
 import {
   addressOf,
@@ -19,9 +19,10 @@ import {
   type Addressed,
   type NodeIdentities,
 } from './addresses.ts';
-import { bind, nameNodes, ownFolder, ownSharedMemory } from './mounts.ts';
 import type { Tuning } from './setup-script.ts';
 import { namespaceFile, wire } from './wiring.ts';
+import { bind, mayHide, nameNodes, ownFolder, ownSharedMemory, SHARED_MEMORY } from './mounts.ts';
+import { bootNode } from './node-boot.ts';
 
 export interface NodeNamespacesOptions extends Addressed {
   /** Paths that a program or client may use, which the sandbox must not hide. */
@@ -73,6 +74,10 @@ export class NodeNamespaces {
       env: {},
       began: () => undefined,
     };
+  }
+
+  boot(node: NodeId): Promise<NodeBoot> {
+    return bootNode(node, join(this.#folder, '.boot', node), mayHide(SHARED_MEMORY, this.#needed));
   }
 
   containerSupport(): ContainerSupport {

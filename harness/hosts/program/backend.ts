@@ -19,6 +19,14 @@ export interface NodeClock {
 /** The public members of the FUSE disk, which a backend may implement in another way. */
 export type NodeDisk = Pick<Disk, keyof Disk>;
 
+/** The state of a node's machine that lasts until the machine loses power. */
+export interface NodeBoot {
+  /** Returns the arguments to put before each of the node's commands. `root` is the root folder of its container. */
+  wrapper(root: string | undefined): readonly string[];
+  /** Call after a power loss, while the node is down. */
+  restart(): Promise<void>;
+}
+
 /** Execution environment of one node's processes. */
 export interface NodeSandbox {
   readonly processes: NodeProcesses;
@@ -48,6 +56,8 @@ export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'c
   shown(folder: string, node: NodeId): Promise<string>;
   /** Mounts a disk that supports fault injection over `folder`. */
   disk(folder: string, options: DiskOptions, node: NodeId): Promise<NodeDisk>;
+  /** Defined if a power loss can restart the node's machine. Called for nodes that have a disk. */
+  boot?(node: NodeId): Promise<NodeBoot>;
   place(node: NodeId): NodeSandbox;
   /** Defined if nodes can run from images. Call after `up`. */
   containerSupport?(): ContainerSupport;

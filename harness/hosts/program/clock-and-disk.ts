@@ -1,12 +1,13 @@
 /** Injects clock and disk faults into a program, and tracks whether they justify the program exiting. */
 import type { DataLoss, DiskCounters, DiskFault, Losses, Skew } from '../../../nemesis/host.ts';
-import type { NodeClock, NodeDisk } from './backend.ts';
+import type { NodeBoot, NodeClock, NodeDisk } from './backend.ts';
 import { ProgramClock } from './clock.ts';
 import type { Flipped } from './disk/flip.ts';
 
 export interface ClockAndDiskOptions {
   /** The node's disk. Defined only in runs with disk faults. */
   readonly disk: NodeDisk | undefined;
+  readonly boot: NodeBoot | undefined;
   /** The node's clock, if the backend supplies its own. */
   readonly clock: NodeClock | undefined;
   readonly processes: () => readonly number[];
@@ -16,15 +17,18 @@ export interface ClockAndDiskOptions {
 
 export class ClockAndDisk {
   readonly #disk: NodeDisk | undefined;
+  readonly #boot: NodeBoot | undefined;
   readonly #clock: NodeClock;
+  #hasLostPower = false;
   #isFailing = false;
   /** The disk's failure count when the program was last started. */
   #toldBefore = 0;
   #wasTold = false;
   #isDamaged = false;
 
-  constructor({ disk, clock, processes, exclusively }: ClockAndDiskOptions) {
+  constructor({ disk, boot, clock, processes, exclusively }: ClockAndDiskOptions) {
     this.#disk = disk;
+    this.#boot = boot;
     this.#clock = clock ?? new ProgramClock(processes, exclusively);
   }
 
@@ -33,9 +37,11 @@ export class ClockAndDisk {
     return this.#isFailing || this.#wasTold || this.#isDamaged;
   }
 
-  /** Restores the disk's power. Call before each start of the program. */
+  /** Restores the power. Call before each start of the program. */
   async beforeStart(): Promise<void> {
     if (this.#disk === undefined) return;
+    if (this.#hasLostPower) await this.#boot?.restart();
+    this.#hasLostPower = false;
     await this.#disk.powerOn();
     this.#toldBefore = (await this.#disk.counters()).failed;
     this.#wasTold = false;
@@ -48,6 +54,7 @@ export class ClockAndDisk {
 
   /** Simulates a power loss on the disk. Call after the program was sent SIGKILL. */
   powerOff(loses: Losses, seed: number): Promise<DataLoss> {
+    this.#hasLostPower = true;
     return this.#needDisk().powerOff(loses, seed);
   }
 

@@ -48,6 +48,7 @@ export async function createNodes(
     if (copy?.kind === 'restore') copyTree(join(copy.nodes, id, 'data'), data);
     await user?.own([data]);
     const disk = disks.areMounted ? await prepared(backend.disk(data, disks, id)) : undefined;
+    const boot = disk && backend.boot && (await prepared(backend.boot(id)));
     const node = new ProgramNode({
       program: own,
       about: { id, nodes, kind, kinds, ...backend.addresses(id), data, options },
@@ -55,6 +56,7 @@ export async function createNodes(
       place,
       user,
       disk,
+      boot,
       backingFolder: resolve(logs, 'data'),
       isRestored: copy?.kind === 'restore',
       logs,

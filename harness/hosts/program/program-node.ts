@@ -14,7 +14,7 @@ import { thisMachine, type NodeMachine, type NodeProcess } from './machine.ts';
 import { ProcessSet, type ProcessHolds } from './process-set.ts';
 import type { ProgramProcessOptions } from './program-process.ts';
 import { versionIn, VERSION_TIMEOUT, type Release } from './release.ts';
-import type { NodeDisk, NodeSandbox } from './backend.ts';
+import type { NodeBoot, NodeDisk, NodeSandbox } from './backend.ts';
 import { SdkOutput } from './sdk-output.ts';
 import type { User } from './user.ts';
 
@@ -36,6 +36,7 @@ export interface ProgramNodeOptions {
   readonly user: User | undefined;
   /** Disk mounted over the data folder, in runs with disk faults. */
   readonly disk: NodeDisk | undefined;
+  readonly boot: NodeBoot | undefined;
   /** The absolute path of the data folder, bypassing `disk`. */
   readonly backingFolder: string;
   /** Whether the data folder is a copy from an earlier run. The first start then counts as a restart. */
@@ -79,6 +80,7 @@ export class ProgramNode {
     });
     this.clockAndDisk = new ClockAndDisk({
       disk: options.disk,
+      boot: options.boot,
       clock: options.place.clock,
       processes: () => options.place.processes.list(),
       exclusively: (work) => this.#life.change(work),
@@ -321,10 +323,11 @@ export class ProgramNode {
 
   #inNode(command: Command, place = this.#options.place): Required<Omit<Command, 'timeout'>> {
     const { argv, env = {} } = this.container?.wrap(command) ?? command;
-    const { user } = this.#options;
+    const { user, boot } = this.#options;
     const [program = '', ...args] = argv;
     return {
       argv: [
+        ...(boot?.wrapper(this.container?.files.root) ?? []),
         ...place.within,
         ...(user?.prefix ?? []),
         this.release.executables.get(program) ?? program,

@@ -1,6 +1,6 @@
 /**
- * Compares the disk's files with a simple model that tracks each file's current content and its content at the last
- * sync.
+ * Compares the disk's files with a simple model that tracks each file's current content, its content at the last
+ * sync, and the resizes since then.
  *
  * @module-tag drawn
  */
@@ -22,7 +22,9 @@ const owner = { uid: process.getuid!(), gid: process.getgid!() };
 /** The model of one file, shared by all its hard links. */
 interface Modelled {
   now: Buffer;
-  durable: Buffer;
+  synced: Buffer;
+  /** The resizes since the last sync was requested, with their positions among those of all files. */
+  resizes: { readonly position: number; readonly size: number }[];
   /** The number of syncs requested, followed by the number of the latest sync that succeeded. */
   asked: number;
   succeeded: number;
@@ -55,13 +57,15 @@ function follow(steps: readonly Step[], root: string): void {
   const model = new Map<string, Modelled>();
   let pending: (() => void)[] = [];
   let fill = 0;
+  let [next, committed] = [0, 0];
 
-  const idOf = (of: string): number => files.lookup(ROOT, of).id;
+  const idOf = (of: string): number => files.folders.lookup(ROOT, of).id;
   const fileOf = (of: string): Modelled => {
     const known = model.get(of);
     if (known !== undefined) return known;
     files.close(files.create(ROOT, of, 0o600, true, owner).handle);
-    const made = { now: Buffer.alloc(0), durable: Buffer.alloc(0), asked: 0, succeeded: 0 };
+    committed = next;
+    const made = { now: Buffer.alloc(0), synced: Buffer.alloc(0), resizes: [], asked: 0, succeeded: 0 };
     model.set(of, made);
     return made;
   };
@@ -76,7 +80,10 @@ function follow(steps: readonly Step[], root: string): void {
     files.lose();
     files.refresh();
     pending = [];
-    for (const file of model.values()) file.now = file.durable;
+    for (const file of new Set(model.values())) {
+      const kept = file.resizes.splice(0).filter(({ position }) => position < committed);
+      file.now = file.synced = kept.reduce((bytes, { size }) => resized(bytes, size), file.synced);
+    }
     expect(readdirSync(root).sort()).toEqual([...model.keys()].sort());
     for (const [of, { now }] of model) expect(readFileSync(`${root}/${of}`).equals(now), of).toBe(true);
   };
@@ -91,16 +98,20 @@ function follow(steps: readonly Step[], root: string): void {
       bytes.copy(file.now, taken.at);
     } else if (taken.do === 'truncate') {
       const file = fileOf(taken.name);
+      if (file.resizes.filter(({ position }) => position >= committed).length >= 7) continue; // stay below the log's limit
       files.change(idOf(taken.name), { size: taken.size });
+      if (taken.size !== file.now.length) file.resizes.push({ position: next++, size: taken.size });
       file.now = resized(file.now, taken.size);
     } else if (taken.do === 'ask') {
       const file = fileOf(taken.name);
-      const [now, number] = [file.now, ++file.asked];
+      const [now, number, position] = [file.now, ++file.asked, next];
       withHandle(taken.name, (handle) => {
         const succeed = files.sync(handle);
         pending.push(() => {
           succeed();
-          if (number > file.succeeded) [file.durable, file.succeeded] = [now, number];
+          committed = Math.max(committed, position);
+          file.resizes = file.resizes.filter((resize) => resize.position >= position);
+          if (number > file.succeeded) [file.synced, file.succeeded] = [now, number];
         });
       });
     } else if (taken.do === 'answer') {
@@ -109,22 +120,27 @@ function follow(steps: readonly Step[], root: string): void {
     } else if (taken.do === 'rename' || taken.do === 'link') {
       const file = fileOf(taken.name);
       if (taken.do === 'link' && model.has(taken.to)) continue;
-      if (taken.do === 'link') files.link(idOf(taken.name), ROOT, taken.to);
-      else files.rename(ROOT, taken.name, ROOT, taken.to, true);
+      if (taken.do === 'link') files.folders.link(idOf(taken.name), ROOT, taken.to);
+      else files.folders.rename(ROOT, taken.name, ROOT, taken.to, true);
+      if (model.get(taken.to) !== file) committed = next;
       if (taken.do === 'rename' && model.get(taken.to) !== file) model.delete(taken.name);
       model.set(taken.to, file);
     } else if (taken.do === 'unlink') {
-      if (model.delete(taken.name)) files.unlink(ROOT, taken.name);
+      if (!model.delete(taken.name)) continue;
+      files.folders.unlink(ROOT, taken.name);
+      committed = next;
     } else if (taken.do === 'settle') {
       files.settle();
-      for (const file of model.values()) [file.durable, file.succeeded] = [file.now, file.asked];
+      for (const file of model.values())
+        [file.synced, file.succeeded, file.resizes] = [file.now, file.asked, []];
+      committed = next;
     } else lose();
   }
   lose();
 }
 
 describe('after a power loss', () => {
-  test('every file holds what it held at its last sync, and every name is there', () => {
+  test('every name is there, and every file is as at its last sync, except for resizes before a later sync or name', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const folder = mkdtempSync(`${root}/`);
@@ -149,14 +165,14 @@ describe('a file', () => {
     files.close(handle);
     expect(files.lose().files).toHaveLength(1);
     expect(readFileSync(`${root}/cookie`, 'utf8')).toBe('');
-    expect(files.lookup(ROOT, 'cookie').stat.mode & 0o777n).toBe(0o400n);
+    expect(files.folders.lookup(ROOT, 'cookie').stat.mode & 0o777n).toBe(0o400n);
   });
 
   test('that was deleted can be read, written and synced while it is open', () => {
     const files = new Files(root);
     const handle = make(files, 'temporary', 'one');
-    const { id } = files.lookup(ROOT, 'temporary');
-    files.unlink(ROOT, 'temporary');
+    const { id } = files.folders.lookup(ROOT, 'temporary');
+    files.folders.unlink(ROOT, 'temporary');
     files.write(handle, 3, Buffer.from(' two'));
     files.sync(handle)();
     expect(files.read(handle, 0, 100).toString()).toBe('one two');
@@ -169,12 +185,12 @@ describe('a file', () => {
 
   test('keeps its unsynced data when its folder is renamed', () => {
     const files = new Files(root);
-    const folder = files.mkdir(ROOT, 'tmp', 0o700, owner).id;
+    const folder = files.folders.mkdir(ROOT, 'tmp', 0o700, owner).id;
     const { handle } = files.create(folder, 'log', 0o600, true, owner);
     files.write(handle, 0, Buffer.from('synced'));
     files.sync(handle)();
     files.write(handle, 6, Buffer.from(', not this'));
-    files.rename(ROOT, 'tmp', ROOT, 'data', true);
+    files.folders.rename(ROOT, 'tmp', ROOT, 'data', true);
     files.close(handle);
     expect(files.lose().files).toHaveLength(1);
     expect(readFileSync(`${root}/data/log`, 'utf8')).toBe('synced');
@@ -183,7 +199,7 @@ describe('a file', () => {
   test('is not replaced where that is not wanted', () => {
     const files = new Files(root);
     for (const of of ['a', 'b']) files.close(make(files, of, of));
-    expect(() => files.rename(ROOT, 'a', ROOT, 'b', false)).toThrow('EEXIST');
+    expect(() => files.folders.rename(ROOT, 'a', ROOT, 'b', false)).toThrow('EEXIST');
     expect(readFileSync(`${root}/b`, 'utf8')).toBe('b');
   });
 });

@@ -1,9 +1,10 @@
 /**
  * Maps FUSE inode ids to paths in the backing folder. A file can have several names (hard links), or none if it was
- * removed while still open.
+ * removed while still open or comes from `O_TMPFILE`.
  */
-import { lstatSync, type BigIntStats } from 'node:fs';
+import { chmodSync, closeSync, lstatSync, openSync, statSync, type BigIntStats } from 'node:fs';
 import { failure } from './errno.ts';
+import type { Journal } from './journal.ts';
 import { UndoLog } from './undo-log.ts';
 
 export const ROOT = 1;
@@ -13,6 +14,8 @@ export interface Inode {
   /** Inode number in the backing file system. */
   backing: bigint;
   readonly names: { readonly folder: Inode; readonly name: string }[];
+  /** Whether the file has lost its last name. */
+  isRemoved: boolean;
   /** Open descriptors of the backing file. */
   readonly open: Set<number>;
   readonly undo: UndoLog;
@@ -24,15 +27,41 @@ export class Inodes {
   readonly #root: string;
   readonly #byId = new Map<number, Inode>();
   readonly #byBacking = new Map<bigint, Inode>();
+  readonly #journal: Journal;
   #next = ROOT;
 
-  constructor(root: string) {
+  constructor(root: string, journal: Journal) {
     this.#root = root;
-    this.#add(lstatSync(root, { bigint: true }).ino);
+    this.#journal = journal;
+    this.add(lstatSync(root, { bigint: true }).ino);
   }
 
   get(id: number): Inode {
     return this.#byId.get(id) ?? failure('ESTALE');
+  }
+
+  withBacking(number: bigint): Inode | undefined {
+    return this.#byBacking.get(number);
+  }
+
+  /** Whether `path` can return a path. */
+  isReachable({ id, names, open }: Inode): boolean {
+    return id === ROOT || names.length > 0 || open.size > 0;
+  }
+
+  /** Calls `use` with a new writable descriptor, even if the file is read-only. */
+  withFile<T>(inode: Inode, use: (file: number) => T): T {
+    const path = this.path(inode);
+    const { mode } = statSync(path);
+    const isLocked = (mode & 0o200) === 0;
+    if (isLocked) chmodSync(path, mode | 0o200);
+    const file = openSync(path, 'r+');
+    try {
+      return use(file);
+    } finally {
+      closeSync(file);
+      if (isLocked) chmodSync(path, mode);
+    }
   }
 
   /** Returns an inode's backing path. An unlinked file is reached through an open descriptor. */
@@ -58,6 +87,7 @@ export class Inodes {
     if (this.#byBacking.get(inode.backing) === inode) this.#byBacking.delete(inode.backing);
     inode.backing = lstatSync(this.pathOf(folder, name), { bigint: true }).ino;
     inode.names.push({ folder, name });
+    inode.isRemoved = false;
     this.#byBacking.set(inode.backing, inode);
     this.#byId.set(inode.id, inode);
   }
@@ -65,7 +95,7 @@ export class Inodes {
   /** Looks up a name. Throws ENOENT if it does not exist. */
   named(folder: Inode, name: string): { readonly inode: Inode; readonly stat: BigIntStats } {
     const stat = lstatSync(this.pathOf(folder, name), { bigint: true });
-    const inode = this.#byBacking.get(stat.ino) ?? this.#add(stat.ino);
+    const inode = this.#byBacking.get(stat.ino) ?? this.add(stat.ino);
     if (!inode.names.some((link) => link.folder === folder && link.name === name)) {
       inode.names.push({ folder, name });
     }
@@ -77,8 +107,12 @@ export class Inodes {
   unname(inode: Inode, folder: Inode, name: string, isLast: boolean): void {
     const index = inode.names.findIndex((link) => link.folder === folder && link.name === name);
     if (index >= 0) inode.names.splice(index, 1);
-    if (!isLast) return;
-    this.#byBacking.delete(inode.backing);
+    if (isLast) this.markRemoved(inode);
+  }
+
+  markRemoved(inode: Inode): void {
+    if (this.#byBacking.get(inode.backing) === inode) this.#byBacking.delete(inode.backing);
+    inode.isRemoved = true;
     inode.names.length = 0;
   }
 
@@ -99,8 +133,15 @@ export class Inodes {
     }
   }
 
-  #add(backing: bigint): Inode {
-    const inode: Inode = { id: this.#next++, backing, names: [], open: new Set(), undo: new UndoLog() };
+  add(backing: bigint): Inode {
+    const inode: Inode = {
+      id: this.#next++,
+      backing,
+      names: [],
+      isRemoved: false,
+      open: new Set(),
+      undo: new UndoLog(this.#journal),
+    };
     this.#byId.set(inode.id, inode);
     this.#byBacking.set(backing, inode);
     return inode;

@@ -1,13 +1,14 @@
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Losses } from '../../../../nemesis/host.ts';
-import { Files } from './files.ts';
+import { Files, type Opened } from './files.ts';
 import { ROOT } from './inodes.ts';
+import { PAGE } from './pages.ts';
 
 const owner = { uid: process.getuid!(), gid: process.getgid!() };
 
@@ -21,13 +22,16 @@ function write(files: Files, name: string, letters: string): number {
 /** Returns every state that a power loss leaves after `act`, starting from a durable file `a` that holds `o`. */
 function states(loses: Losses, act: (files: Files) => void): string[] {
   const seen = new Set<string>();
-  for (let seed = 0; seed < 60; seed++) {
+  for (let seed = 0; seed < (loses === 'unsynced' ? 1 : 60); seed++) {
     const root = mkdtempSync(join(tmpdir(), 'faultline-losses-'));
     const files = new Files(root, { logsNames: true });
-    files.close(write(files, 'a', 'o'));
+    const [opened, created] = [vi.spyOn(files, 'open'), vi.spyOn(files, 'create')];
+    write(files, 'a', 'o');
     files.settle();
     act(files);
     files.lose(loses, seed);
+    for (const { value } of opened.mock.results) files.close(value as number);
+    for (const { value } of created.mock.results) files.close((value as Opened).handle);
     const pages = (name: string): string =>
       readFileSync(join(root, name), 'latin1')
         .replaceAll('\0', '_')
@@ -61,11 +65,116 @@ test.each<[Losses, boolean, string[]]>([
     const handle = write(files, 'b', 'n');
     files.sync(handle)();
     files.close(handle);
-    files.rename(ROOT, 'b', ROOT, 'a', true);
+    files.folders.rename(ROOT, 'b', ROOT, 'a', true);
     if (isSynced) files.syncFolder(ROOT)();
   };
   expect(states(loses, replace)).toEqual(expected);
 });
+
+const open = (files: Files, name: string): number => files.open(files.folders.lookup(ROOT, name).id, true);
+const pages = (from: number, to: number) => ({ from: from * PAGE, to: to * PAGE });
+
+test.each<Losses>(['torn', 'pages', 'names'])('loses: %s keeps or undoes a resize as a whole', (loses) => {
+  expect(states(loses, (files) => files.resize(open(files, 'a'), 4 * PAGE))).toEqual(['a=o', 'a=o___']);
+});
+
+test('a page that was written into a grown file survives only with the whole new size', () => {
+  const act = (files: Files): void => {
+    files.resize(open(files, 'a'), 3 * PAGE);
+    write(files, 'a', 'xy');
+  };
+  expect(states('torn', act)).toEqual(['a=o', 'a=o__', 'a=x__', 'a=xy_']);
+});
+
+test.each<[string, (files: Files) => void, string]>([
+  ['a new name', (files) => write(files, 'b', ''), 'a= b='],
+  ['a sync of another file', (files) => files.syncFolder(ROOT)(), 'a='],
+  ['nothing', () => undefined, 'a=o'],
+])('a truncation that is followed by %s leaves one state', (_, later, expected) => {
+  const act = (files: Files): void => {
+    files.resize(open(files, 'a'), 0);
+    later(files);
+  };
+  expect(states('unsynced', act)).toEqual([expected]);
+});
+
+test('loses: names keeps a prefix of truncations, names and appends', () => {
+  const act = (files: Files): void => {
+    files.resize(open(files, 'a'), 0);
+    files.folders.rename(ROOT, 'a', ROOT, 'b', true);
+    write(files, 'c', '');
+    write(files, 'b', 'x');
+  };
+  expect(states('names', act)).toEqual(['a=', 'a=o', 'b=']);
+});
+
+test('a punched hole is kept or undone as a whole, and is durable after a later sync', () => {
+  const punch = (files: Files): void => {
+    const handle = write(files, 'a', 'xyz');
+    files.sync(handle)();
+    files.punch(handle, pages(0, 2));
+  };
+  expect(states('pages', punch)).toEqual(['a=__z', 'a=xyz']);
+  expect(states('pages', (files) => (punch(files), files.syncFolder(ROOT)()))).toEqual(['a=__z']);
+});
+
+test('a resize that fails is not applied by a power loss', () => {
+  const act = (files: Files): void => {
+    const refuse = (): never => expect.fail('EPERM');
+    expect(() => files.resize(open(files, 'a'), 0, refuse)).toThrow('EPERM');
+    files.syncFolder(ROOT)();
+  };
+  expect(states('unsynced', act)).toEqual(['a=o']);
+});
+
+test('a sync of a range makes only its pages durable, and the size that they need', () => {
+  const act = (files: Files): void => files.sync(write(files, 'a', 'xyz'), pages(1, 2))();
+  expect(states('unsynced', act)).toEqual(['a=oy']);
+  expect(states('pages', act)).toEqual(['a=oy', 'a=oyz', 'a=xy', 'a=xyz']);
+});
+
+test('a file that is rewritten many times without a sync is left as one of its versions, or empty', () => {
+  const act = (files: Files): void => {
+    for (const letter of 'bcdefghijklm') {
+      files.resize(open(files, 'a'), 0);
+      write(files, 'a', letter + letter);
+    }
+  };
+  for (const state of states('torn', act)) expect(state).toMatch(/^a=(|([b-m])\2?)$/);
+});
+
+test.runIf(process.platform === 'linux')(
+  'the unsynced data of an unnamed file is undone after it gets a name',
+  () => {
+    const act = (files: Files): void => {
+      const { id, handle } = files.createUnnamed(ROOT, 0o600, owner);
+      files.write(handle, 0, Buffer.alloc(PAGE, 'x'));
+      files.folders.link(id, ROOT, 'b');
+      files.close(handle);
+    };
+    expect(states('unsynced', act)).toEqual(['a=o b=']);
+  },
+);
+
+// Reading the hole would take hours.
+test.runIf(process.platform === 'linux')(
+  'truncating a sparse file of 1 TiB saves and restores only its data',
+  () => {
+    const root = mkdtempSync(join(tmpdir(), 'faultline-losses-'));
+    onTestFinished(() => rmSync(root, { recursive: true }));
+    const files = new Files(root);
+    const handle = write(files, 'a', '');
+    files.write(handle, 2 ** 40, Buffer.from('end'));
+    files.settle();
+
+    files.resize(handle, 0);
+    files.lose();
+
+    expect(files.read(handle, 2 ** 40, 10).toString()).toBe('end');
+    expect(statSync(join(root, 'a')).blocks).toBeLessThan(100);
+    files.close(handle);
+  },
+);
 
 test('a socket and a FIFO can be removed', async () => {
   const root = mkdtempSync(join(tmpdir(), 'faultline-losses-'));
@@ -77,9 +186,9 @@ test('a socket and a FIFO can be removed', async () => {
   await once(server, 'listening');
   execFileSync('mkfifo', [join(root, 'fifo')]);
   const files = new Files(root, { logsNames: true });
-  files.created(ROOT, 'fifo');
+  files.folders.created(ROOT, 'fifo');
 
-  for (const name of ['socket', 'fifo']) files.unlink(ROOT, name);
+  for (const name of ['socket', 'fifo']) files.folders.unlink(ROOT, name);
 
   expect(files.lose('folders').names).toEqual([]);
   expect(readdirSync(root)).toEqual([]);

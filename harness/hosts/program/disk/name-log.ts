@@ -17,8 +17,10 @@ import {
   symlinkSync,
   unlinkSync,
 } from 'node:fs';
+import type { Losses } from '../../../../nemesis/host.ts';
 import type { Random } from '../../../../nemesis/random.ts';
 import type { Inode, Inodes } from './inodes.ts';
+import type { Journal } from './journal.ts';
 
 /**
  * The maximum length of the log, because each removed file in it holds a descriptor. Older changes count as durable.
@@ -40,7 +42,9 @@ export interface Removal {
 }
 
 interface Change {
-  readonly number: number;
+  readonly position: number;
+  /** The position after the previous change to a name. */
+  readonly afterPrevious: number;
   readonly description: string;
   /** A sync of any of these folders makes the change durable. */
   readonly folders: readonly Inode[];
@@ -48,18 +52,32 @@ interface Change {
   undo(): void;
 }
 
+/** The names that one power loss undoes. */
+interface NameLoss {
+  /** The positions between which the journal must be cut, so that sizes agree with the names. */
+  readonly earliest: number;
+  readonly latest: number;
+  /** Returns the descriptions of the changes, newest first. */
+  undo(): readonly string[];
+}
+
 export class NameLog {
+  readonly #journal: Journal;
+  readonly #isEnabled: boolean;
   readonly #inodes: Inodes;
   readonly #onGone: (inode: Inode) => void;
   /** The pending changes, oldest first. */
   #changes: Change[] = [];
-  #next = 0;
-  /** Changes with a lower number came before a successful sync of some file or folder. */
-  #committed = 0;
+  #afterLast = 0;
 
-  /** `onGone` is called for a file that has no name left and cannot get one back. */
-  constructor(inodes: Inodes, onGone: (inode: Inode) => void) {
+  /**
+   * Unless the log is enabled, every change is durable at once. `onGone` is called for a file that has no name left and
+   * cannot get one back.
+   */
+  constructor(inodes: Inodes, journal: Journal, isEnabled: boolean, onGone: (inode: Inode) => void) {
     this.#inodes = inodes;
+    this.#journal = journal;
+    this.#isEnabled = isEnabled;
     this.#onGone = onGone;
   }
 
@@ -68,8 +86,14 @@ export class NameLog {
     return this.#changes.some(({ removal }) => removal?.inode === inode);
   }
 
+  /** Returns the removed file with this backing inode number, if a power loss may bring it back. */
+  restorable(backing: bigint): Inode | undefined {
+    return this.#changes.findLast(({ removal }) => removal?.inode.backing === backing)?.removal?.inode;
+  }
+
   /** Call before `place` is removed or replaced, and pass the result to `removed` or `renamed`. */
   beforeRemoval(place: Name): Removal | undefined {
+    if (!this.#isEnabled) return undefined;
     const { inode, stat } = this.#inodes.named(place.folder, place.name);
     // A socket or FIFO cannot be restored, so its removal is durable, and so are the changes before it.
     if (stat.isSocket() || stat.isFIFO()) return void this.clear();
@@ -93,7 +117,7 @@ export class NameLog {
       },
       release: () => {
         if (file !== undefined && inode.open.delete(file)) closeSync(file);
-        if (inode.names.length === 0 && !this.mayRestore(inode)) this.#onGone(inode);
+        if (inode.isRemoved && !this.mayRestore(inode)) this.#onGone(inode);
       },
     };
   }
@@ -102,8 +126,9 @@ export class NameLog {
     this.#add(`create ${this.#shown(place)}`, [place.folder], undefined, () => this.#removeTree(place));
   }
 
-  removed(place: Name, removal: Removal): void {
-    this.#add(`remove ${this.#shown(place)}`, [place.folder], removal, () => removal.restore());
+  removed(place: Name, removal: Removal | undefined): void {
+    if (removal === undefined) this.clear();
+    else this.#add(`remove ${this.#shown(place)}`, [place.folder], removal, () => removal.restore());
   }
 
   renamed(from: Name, to: Name, replaced: Removal | undefined): void {
@@ -116,18 +141,16 @@ export class NameLog {
     });
   }
 
-  /** Call when a sync of a file, a folder or everything is requested, and call the result if the sync succeeds. */
-  sync(scope: 'file' | Inode | 'all'): () => void {
-    const limit = this.#next;
+  /** Call when a sync of a folder or everything is requested, and call the result if the sync succeeds. */
+  sync(scope: Inode | 'all'): () => void {
+    const limit = this.#journal.next;
     return () => {
-      this.#committed = Math.max(this.#committed, limit);
-      if (scope === 'file') return;
       const synced = new Set([scope]);
       const durable = new Set<Change>();
       // Making a change durable also makes durable the earlier changes in every folder that the change touches or
       // removes.
       for (const change of this.#changes.toReversed()) {
-        if (change.number >= limit) continue;
+        if (change.position >= limit) continue;
         if (scope !== 'all' && !change.folders.some((folder) => synced.has(folder))) continue;
         durable.add(change);
         for (const folder of change.folders) synced.add(folder);
@@ -137,22 +160,41 @@ export class NameLog {
     };
   }
 
-  /** Undoes a random number of the last pending changes, at least one. Returns their descriptions, newest first. */
-  undo(loses: 'names' | 'folders', random: Random): readonly string[] {
-    const pending = this.#changes.filter(({ number }) => loses === 'folders' || number >= this.#committed);
-    const undone = pending.length === 0 ? [] : pending.slice(random.int(pending.length)).reverse();
-    for (const change of undone) change.undo();
-    return undone.map(({ description }) => description);
+  /** If `loses` concerns names, chooses a random number of the last pending changes, at least one. */
+  chooseLoss(loses: Losses, random: Random): NameLoss {
+    const { committed, next } = this.#journal;
+    const pending = this.#changes.filter(
+      ({ position }) => loses === 'folders' || (loses === 'names' && position >= committed),
+    );
+    const lost = pending.length === 0 ? [] : pending.slice(random.int(pending.length));
+    const [first] = lost;
+    return {
+      earliest: Math.max(committed, first?.afterPrevious ?? this.#afterLast),
+      // With `folders`, names are not ordered with other changes.
+      latest: loses === 'names' ? (first?.position ?? next) : next,
+      undo: () =>
+        lost.toReversed().map((change) => {
+          change.undo();
+          return change.description;
+        }),
+    };
   }
 
-  /** Makes all names durable. */
+  /** Makes all names durable, and with them everything before them in the journal. */
   clear(): void {
+    this.#journal.commit();
     this.#drop(() => true);
   }
 
   #add(description: string, folders: readonly Inode[], removal: Removal | undefined, undo: () => void): void {
-    this.#changes.push({ number: this.#next++, description, folders, removal, undo });
-    if (this.#changes.length > MAX_CHANGES) this.#changes.shift()?.removal?.release();
+    if (!this.#isEnabled) return this.#journal.commit();
+    const position = this.#journal.add();
+    this.#changes.push({ position, afterPrevious: this.#afterLast, description, folders, removal, undo });
+    this.#afterLast = position + 1;
+    if (this.#changes.length <= MAX_CHANGES) return;
+    const oldest = this.#changes.shift()!;
+    this.#journal.commit(oldest.position + 1);
+    oldest.removal?.release();
   }
 
   #drop(isDurable: (change: Change) => boolean): void {

@@ -10,12 +10,12 @@ const WRITE_BACK = 1;
 /** Returns undefined for a request that changes neither data nor names, or that concerns a removed file. */
 export function operationOf({ op, node, body }: Request, files: Files): FileOperation | undefined {
   const on = (operation: FileOperation['operation'], name?: string): FileOperation | undefined => {
-    const file = files.pathOf(node, name);
+    const file = files.folders.pathOf(node, name);
     return file === undefined ? undefined : { operation, file };
   };
   const rename = (offset: number): FileOperation | undefined => {
     const [from, name] = body.texts(offset);
-    const [source, to] = [on('rename', from), files.pathOf(body.u64(0), name)];
+    const [source, to] = [on('rename', from), files.folders.pathOf(body.u64(0), name)];
     return source && to !== undefined ? { ...source, to } : undefined;
   };
   switch (op) {

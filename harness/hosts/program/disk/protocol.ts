@@ -35,6 +35,7 @@ export const OP = {
   batchForget: 42,
   fallocate: 43,
   rename2: 45,
+  tmpfile: 51,
 } as const;
 
 /** Flags that mark the valid fields of a `setattr` request. */

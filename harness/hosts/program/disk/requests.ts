@@ -1,9 +1,11 @@
 /** Decodes the kernel's FUSE requests, executes them on `Files` and sends the replies. */
 import { constants, statfsSync } from 'node:fs';
 import { SystemError, errnoOf, failure } from './errno.ts';
-import type { Changes, Entry, Files } from './files.ts';
+import type { Changes, Files } from './files.ts';
+import type { Entry } from './folders.ts';
 import type { Gate } from './gate.ts';
 import type { Health } from './health.ts';
+import { canLinkOpenFiles } from './native.ts';
 import { operationOf } from './operations.ts';
 import {
   Body,
@@ -106,43 +108,49 @@ export class Requests {
   #do(request: Request): Answer {
     const { op, node, body, uid, gid } = request;
     const disk = this.#files;
+    const { folders } = disk;
     const owner = { uid, gid };
     if (GROWING.has(op)) this.#health.grow();
     switch (op) {
       case OP.init:
         return initReply(body);
       case OP.lookup:
-        return entry(disk.lookup(node, body.text(0)));
+        return entry(folders.lookup(node, body.text(0)));
       case OP.getattr:
         return attributesReply(node, disk.stat(node));
       case OP.setattr:
         disk.change(node, changesOf(request));
         return attributesReply(node, disk.stat(node));
       case OP.readlink:
-        return Buffer.from(disk.readlink(node));
+        return Buffer.from(folders.readlink(node));
       case OP.symlink: {
         const [name, target] = body.texts(0);
-        return entry(disk.symlink(node, name, target, owner));
+        return entry(folders.symlink(node, name, target, owner));
       }
       case OP.mknod:
-        return entry(disk.mknod(node, body.text(16), body.u32(0), owner));
+        return entry(folders.mknod(node, body.text(16), body.u32(0), owner));
       case OP.mkdir:
-        return entry(disk.mkdir(node, body.text(8), body.u32(0) & 0o7777, owner));
+        return entry(folders.mkdir(node, body.text(8), body.u32(0) & 0o7777, owner));
       case OP.unlink:
-        return void disk.unlink(node, body.text(0));
+        return void folders.unlink(node, body.text(0));
       case OP.rmdir:
-        return void disk.rmdir(node, body.text(0));
+        return void folders.rmdir(node, body.text(0));
       case OP.rename:
         return this.#rename(request, 8, 0);
       case OP.rename2:
         return this.#rename(request, 16, body.u32(8));
       case OP.link:
-        return entry(disk.link(body.u64(0), node, body.text(8)));
+        return entry(folders.link(body.u64(0), node, body.text(8)));
       case OP.open:
         return openReply(disk.open(node, (body.u32(0) & ACCESS) !== constants.O_RDONLY));
       case OP.create: {
         const isNew = (body.u32(0) & constants.O_EXCL) !== 0;
         const made = disk.create(node, body.text(16), body.u32(4) & 0o7777, isNew, owner);
+        return Buffer.concat([entry(made), openReply(made.handle)]);
+      }
+      case OP.tmpfile: {
+        if (!canLinkOpenFiles()) failure('ENOSYS');
+        const made = disk.createUnnamed(node, body.u32(4) & 0o7777, owner);
         return Buffer.concat([entry(made), openReply(made.handle)]);
       }
       case OP.read:
@@ -159,7 +167,7 @@ export class Requests {
         return openReply(this.#nextFolder++);
       case OP.readdir: {
         const [handle, offset] = [body.u64(0), body.u64(8)];
-        if (offset === 0) this.#folders.set(handle, disk.list(node));
+        if (offset === 0) this.#folders.set(handle, folders.list(node));
         return direntsReply(this.#folders.get(handle) ?? [], offset, body.u32(16));
       }
       case OP.releasedir:
@@ -185,14 +193,14 @@ export class Requests {
   #rename({ node, body }: Request, names: number, flags: number): Answer {
     if ((flags & ~NO_REPLACE) !== 0) failure('EINVAL');
     const [from, to] = body.texts(names);
-    return void this.#files.rename(node, from, body.u64(0), to, flags !== NO_REPLACE);
+    return void this.#files.folders.rename(node, from, body.u64(0), to, flags !== NO_REPLACE);
   }
 
   #allocate({ body }: Request): void {
     const [handle, from, mode] = [body.u64(0), body.u64(8), body.u32(24)];
     const to = from + body.u64(16);
     if (mode === 0) this.#files.extend(handle, to);
-    else if (mode === (PUNCH_HOLE | KEEP_SIZE)) this.#files.clear(handle, from, to);
+    else if (mode === (PUNCH_HOLE | KEEP_SIZE)) this.#files.punch(handle, { from, to });
     else if (mode !== KEEP_SIZE) failure('EOPNOTSUPP');
   }
 
@@ -205,6 +213,7 @@ export class Requests {
 const GROWING: ReadonlySet<number> = new Set([
   OP.write,
   OP.create,
+  OP.tmpfile,
   OP.mknod,
   OP.mkdir,
   OP.symlink,

@@ -1,116 +1,226 @@
 /**
  * Undo log of a file: the old contents of everything changed since its last sync. A power loss restores them.
  *
- * Each page is saved at most once between two syncs, so the log never outgrows the file. A sync covers the changes made
- * before it was requested, not those made while it is pending.
+ * Written pages reach the disk one by one, and an append grows the file on the disk only as far as its pages have. A
+ * resize or a punched hole is a change in the journal, so it is kept or undone as a whole. A sync covers the changes
+ * made before it was requested, not those made while it is pending.
  */
-import { ftruncateSync, fstatSync, readSync, writeSync } from 'node:fs';
+import { ftruncateSync, fstatSync, writeSync } from 'node:fs';
+import type { Journal } from './journal.ts';
+import {
+  dataPages,
+  erase,
+  PAGE,
+  pagesIn,
+  readPage,
+  touches,
+  ZERO_PAGE,
+  type Pages,
+  type Range,
+} from './pages.ts';
 
-const PAGE = 4096;
+/** Each pending change holds the data that it removed, so older ones are committed. */
+const MAX_PENDING_CHANGES = 8;
 
 /** Given the numbers of a file's unsynced pages in ascending order, returns those that reached the disk anyway. */
 export type Survivors = (pages: readonly number[]) => readonly number[];
 
-/** The changes between two syncs. */
+/** The resize or punched hole that began an epoch. */
+interface Change {
+  readonly position: number;
+  /** The data that it removed. */
+  readonly removed: Pages;
+}
+
+/** The writes up to the next sync or change. */
 interface Epoch {
-  /** The file's size when the epoch began. */
-  readonly size: number;
-  /** The smallest size that the file had during the epoch. */
-  shortest: number;
-  /** The contents of changed pages when the epoch began, by page number. */
-  readonly pages: Map<number, Buffer>;
+  readonly number: number;
+  readonly sizeBefore: number;
+  readonly change: Change | undefined;
+  /** The file's size if the epoch's changes are kept and its writes are undone. Undefined if none set the size. */
+  newSize: number | undefined;
+  /** The ranges that its changes removed, which also discards earlier writes to them. */
+  erased: readonly Range[];
+  /** The contents of the written pages if they are undone. */
+  readonly pages: Pages;
+  /** The size before the first append at each position of the journal. A new size follows all earlier changes. */
+  appends: { readonly position: number; readonly size: number }[];
+  /** Whether a sync was requested at its end. */
+  isClosed: boolean;
 }
 
 export class UndoLog {
-  /** The unsynced changes, oldest first. The last epoch takes new changes, unless a sync has closed it. */
-  readonly #epochs: Epoch[] = [];
-  #closed = false;
+  readonly #journal: Journal;
+  /** Oldest first. */
+  #epochs: Epoch[] = [];
+  #nextEpoch = 0;
+
+  constructor(journal: Journal) {
+    this.#journal = journal;
+  }
 
   /** Whether the whole file is durable. */
   get isEmpty(): boolean {
     return this.#epochs.length === 0;
   }
 
-  /** Call before the bytes in [from, to) are written. */
-  beforeWrite(file: number, from: number, to: number): void {
-    const { size, pages } = this.#current(file);
-    if (from >= size) return;
-    const end = Math.min(to, size);
-    for (let page = Math.floor(from / PAGE); page * PAGE < end; page++) {
-      if (!pages.has(page)) pages.set(page, readPage(file, page));
-    }
+  beforeWrite(file: number, range: Range): void {
+    const { size } = fstatSync(file);
+    const last = this.#epochs.at(-1);
+    const epoch = last === undefined || last.isClosed ? this.#begin(size) : last;
+    for (const page of pagesIn(range))
+      if (!epoch.pages.has(page))
+        epoch.pages.set(page, page * PAGE < size ? readPage(file, page) : ZERO_PAGE);
+    const { next: position, committed } = this.#journal;
+    if (range.to <= size || epoch.appends.at(-1)?.position === position) return;
+    while (epoch.appends.length > 0 && epoch.appends[0]!.position <= committed) epoch.appends.shift();
+    epoch.appends.push({ position, size });
   }
 
-  beforeResize(file: number, size: number): void {
-    this.beforeWrite(file, size, fstatSync(file).size);
-    const epoch = this.#current(file);
-    epoch.shortest = Math.min(epoch.shortest, size);
+  /** Call before the file is resized, and call the result if that succeeds. */
+  beforeResize(file: number, size: number): () => void {
+    if (size === fstatSync(file).size) return () => undefined;
+    return this.#beforeChange(file, { from: size, to: Infinity }, size);
+  }
+
+  /** Call before a hole is punched, and call the result if that succeeds. */
+  beforePunch(file: number, hole: Range): () => void {
+    return this.#beforeChange(file, hole, undefined);
   }
 
   /** Call when a sync is requested, and call the result if the sync succeeds. */
   sync(): () => void {
-    const last = this.#epochs.at(-1);
-    this.#closed = true;
+    const limit = this.#close();
+    return () => void (this.#epochs = this.#epochs.filter(({ number }) => number >= limit));
+  }
+
+  /** Like `sync`, for the pages of one range, as `msync` and `O_DSYNC` sync them. */
+  syncRange(file: number, range: Range): () => void {
+    const limit = this.#close();
+    const { size } = fstatSync(file);
     return () => {
-      if (last !== undefined) this.#epochs.splice(0, this.#epochs.indexOf(last) + 1);
+      const epoch = merged(this.#epochs.filter(({ number }) => number < limit));
+      if (epoch === undefined) return;
+      for (const page of epoch.pages.keys()) {
+        if (!touches(page, range)) continue;
+        epoch.pages.delete(page);
+        epoch.newSize = Math.max(durableSize(epoch), Math.min(size, (page + 1) * PAGE));
+      }
+      const later = this.#epochs.filter(({ number }) => number >= limit);
+      this.#epochs = epoch.pages.size === 0 && durableSize(epoch) === size ? later : [epoch, ...later];
     };
   }
 
-  /** Restores all unsynced pages except the survivors. Returns the number of bytes that changed. */
-  undo(file: number, survivors: Survivors = () => []): number {
-    const [first] = this.#epochs;
-    if (first === undefined) return 0;
-    const { size } = fstatSync(file);
-    const shortest = Math.min(...this.#epochs.map((epoch) => epoch.shortest));
-    const old = new Map(this.#epochs.toReversed().flatMap(({ pages }) => [...pages]));
-    const changed = new Set(old.keys());
-    if (size > shortest)
-      for (let page = Math.floor(shortest / PAGE); page * PAGE < size; page++) changed.add(page);
-    const pages = [...changed].sort((a, b) => a - b);
-    const kept = survivors(pages.filter((page) => page * PAGE < size));
-    // Data that was written after a truncation cannot reach the disk before the truncation does.
-    const oldSize = kept.length === 0 ? first.size : shortest;
-    const newSize = Math.max(oldSize, Math.min(size, ((kept.at(-1) ?? -1) + 1) * PAGE));
-    const isKept = new Set(kept);
-    let undone = Math.abs(size - newSize);
-    for (const page of pages.filter((page) => !isKept.has(page) && page * PAGE < newSize)) {
-      const start = page * PAGE;
-      const current = readPage(file, page);
-      const restored = Buffer.alloc(Math.min(PAGE, newSize - start));
-      (old.get(page) ?? current).copy(restored, 0, 0, Math.max(0, oldSize - start));
-      undone += countDifferences(restored, current, size - start);
-      writeSync(file, restored, 0, restored.length, start);
-    }
-    ftruncateSync(file, newSize);
+  /**
+   * Undoes the changes from position `cut` of the journal on, and all unsynced pages except the survivors. Returns the
+   * number of bytes that changed.
+   */
+  undo(file: number, cut: number, survivors: Survivors): number {
+    const epochs = this.#epochs;
     this.clear();
-    return undone;
+    const firstLost = epochs.findIndex(({ change }) => change !== undefined && change.position >= cut);
+    const lost = firstLost < 0 ? [] : epochs.splice(firstLost);
+    const restored: Pages = new Map(
+      lost.toReversed().flatMap(({ pages, change }) => [...pages, ...(change?.removed ?? [])]),
+    );
+    const sizeAtCut = lost[0]?.sizeBefore ?? fstatSync(file).size;
+    const epoch = merged(epochs);
+    if (epoch === undefined) return restore(file, restored, sizeAtCut);
+
+    const firstLateAppend = epoch.appends.find(({ position }) => position > cut);
+    const maxSize = Math.max(durableSize(epoch), firstLateAppend?.size ?? sizeAtCut);
+    const written = [...epoch.pages.keys()].filter((page) => page * PAGE < maxSize).sort((a, b) => a - b);
+    const kept = survivors(written);
+    for (const page of kept) epoch.pages.delete(page);
+    for (const [page, bytes] of epoch.pages) restored.set(page, bytes);
+    const endOfKept = ((kept.at(-1) ?? -1) + 1) * PAGE;
+    return restore(file, restored, Math.max(durableSize(epoch), Math.min(maxSize, endOfKept)));
   }
 
   /** Makes the file's current contents durable. */
   clear(): void {
-    this.#epochs.length = 0;
+    this.#epochs = [];
   }
 
-  #current(file: number): Epoch {
-    const last = this.#epochs.at(-1);
-    if (last !== undefined && !this.#closed) return last;
-    const { size } = fstatSync(file);
-    const epoch = { size, shortest: size, pages: new Map<number, Buffer>() };
+  #beforeChange(file: number, erased: Range, size: number | undefined): () => void {
+    const before = fstatSync(file).size;
+    const removed = dataPages(file, { from: erased.from, to: Math.min(erased.to, before) });
+    return () => {
+      const epoch = this.#begin(before, { position: this.#journal.add(), removed });
+      [epoch.newSize, epoch.erased] = [size, [erased]];
+      this.#compact();
+    };
+  }
+
+  /** Joins the epochs that only a committed change separates, so that the log stays near the size of the file. */
+  #compact(): void {
+    const journal = this.#journal;
+    const oldest = this.#epochs.flatMap(({ change }) => change ?? []).at(-MAX_PENDING_CHANGES);
+    if (oldest !== undefined) journal.commit(oldest.position);
+    const epochs: Epoch[] = [];
+    for (const epoch of this.#epochs) {
+      const previous = epochs.at(-1);
+      const isCommitted = epoch.change !== undefined && epoch.change.position < journal.committed;
+      if (isCommitted) epoch.change.removed.clear();
+      if (isCommitted && previous?.isClosed === false) merged([previous, epoch]);
+      else epochs.push(epoch);
+    }
+    this.#epochs = epochs;
+    epochs[0]!.erased = [];
+  }
+
+  #begin(size: number, change?: Change): Epoch {
+    const epoch: Epoch = {
+      number: this.#nextEpoch++,
+      sizeBefore: size,
+      change,
+      newSize: undefined,
+      erased: [],
+      pages: new Map(),
+      appends: [],
+      isClosed: false,
+    };
     this.#epochs.push(epoch);
-    this.#closed = false;
     return epoch;
   }
+
+  /** Returns the number of the next epoch. */
+  #close(): number {
+    const last = this.#epochs.at(-1);
+    if (last !== undefined) last.isClosed = true;
+    return this.#nextEpoch;
+  }
 }
 
-/** Bytes beyond the end of the file read as zeros. */
-function readPage(file: number, page: number): Buffer {
-  const bytes = Buffer.alloc(PAGE);
-  readSync(file, bytes, 0, PAGE, page * PAGE);
-  return bytes;
+const durableSize = ({ newSize, sizeBefore }: Epoch): number => newSize ?? sizeBefore;
+
+/** Joins epochs into the first one. All their changes count as durable. */
+function merged([first, ...rest]: readonly Epoch[]): Epoch | undefined {
+  if (first === undefined) return undefined;
+  for (const { newSize, erased, pages, appends, isClosed } of rest) {
+    for (const range of erased) erase(first.pages, range);
+    first.erased = [...first.erased, ...erased];
+    first.newSize = newSize ?? first.newSize;
+    for (const [page, bytes] of pages) if (!first.pages.has(page)) first.pages.set(page, bytes);
+    first.appends = erased.length === 0 ? [...first.appends, ...appends] : appends;
+    first.isClosed = isClosed;
+  }
+  return first;
 }
 
-function countDifferences(a: Buffer, b: Buffer, limit: number): number {
-  let count = 0;
-  for (let at = Math.min(a.length, limit) - 1; at >= 0; at--) if (a[at] !== b[at]) count++;
-  return count;
+/** Gives the file a size and writes pages back. Returns the number of bytes that changed. */
+function restore(file: number, pages: Pages, size: number): number {
+  const before = fstatSync(file).size;
+  let changed = Math.abs(before - size);
+  ftruncateSync(file, size);
+  for (const [page, bytes] of pages) {
+    const start = page * PAGE;
+    if (start >= size) continue;
+    const current = readPage(file, page);
+    if (current.equals(bytes)) continue;
+    for (let at = Math.min(PAGE, size - start, before - start) - 1; at >= 0; at--)
+      if (bytes[at] !== current[at]) changed++;
+    writeSync(file, bytes, 0, Math.min(PAGE, size - start), start);
+  }
+  return changed;
 }

@@ -1,11 +1,12 @@
 /** Changing and syncing the contents of files. A sync takes virtual time and never reaches the machine's disk. */
-import { constants, fstatSync, ftruncateSync } from 'node:fs';
+import { constants, fstatSync } from 'node:fs';
 import type { FileOperation } from '../../../../../nemesis/moments/moment.ts';
+import type { Range } from '../../../program/disk/pages.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import type { OpenFile } from '../world/disk.ts';
 import type { Place } from '../world/disks.ts';
-import { sharedMappingAt } from '../world/futexes.ts';
+import { sharedMappingsIn } from '../world/mappings.ts';
 import { errno, sys } from '../kernel/libc.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
@@ -15,7 +16,9 @@ import { placeOf } from './paths.ts';
 /** The maximum duration of a sync. Syncs take time so that a premature reply can arrive before the sync ends. */
 const MAX_SYNC = 2 * MILLISECOND;
 const SEEK_CUR = 1;
-const MS_SYNC = 4;
+const [MS_ASYNC, MS_SYNC] = [1, 4];
+/** The flags of `sync_file_range`. Without them, the call only checks its arguments. */
+const WRITEBACK_FLAGS = 7;
 const MAP_SHARED = 1;
 const PROT_WRITE = 2;
 const FALLOCATE = { keepSize: 1, punchHole: 2 } as const;
@@ -31,19 +34,8 @@ export const durabilityCalls: Family = {
     return disk?.operate({ operation: 'sync', file: '.' }, () => disk.sync(undefined, syncEnd(world))) ?? 0;
   }),
   // Starts writeback, but makes nothing durable.
-  sync_file_range: step(() => 0),
-  msync: step(function* (thread, world) {
-    const mapping =
-      (thread.int(2) & MS_SYNC) === 0 ? undefined : sharedMappingAt(thread.process, thread.arg(0));
-    if (mapping === undefined) return 0;
-    const place = world.disks.at(mapping.path);
-    const file = place?.disk.open(place.file);
-    try {
-      return yield* sync(world, file);
-    } finally {
-      file?.disk.close(file);
-    }
-  }),
+  sync_file_range: step((thread) => thread.execute({ 3: thread.int(3) & ~WRITEBACK_FLAGS })),
+  msync: step(syncMappings),
   // The seccomp filter stops `mmap` only for shared mappings and for code.
   mmap: quiet((thread, { disks }) => {
     const descriptor =
@@ -80,16 +72,17 @@ export function writeFile(
   const { disk } = file;
   return (function* (): Task {
     const { flags } = descriptor;
+    let from = 0;
     const written = yield* disk.operate(operationOn(file, 'write'), () => {
       const { size } = fstatSync(handle);
-      const from =
-        (flags & constants.O_APPEND) === 0 ? (offset ?? sys.lseek(descriptor.fd, 0, SEEK_CUR)) : size;
+      from = (flags & constants.O_APPEND) === 0 ? (offset ?? sys.lseek(descriptor.fd, 0, SEEK_CUR)) : size;
       if (from + length > size) disk.health.grow();
       disk.files.beforeWrite(handle, from, from + length);
       return thread.execute();
     });
     if (written < 0 || !(isSynced || (flags & constants.O_DSYNC) !== 0)) return written;
-    return (yield* sync(world, file)) || written;
+    // A synchronous write makes only its own pages durable.
+    return (yield* sync(world, file, { from, to: from + written })) || written;
   })();
 }
 
@@ -104,10 +97,7 @@ export function* resize({ disk, file }: Place, size: number, execute: () => numb
 }
 
 function resizeOpen(file: OpenFile, size: number, execute: () => number): Task<number> {
-  return file.disk.operate(operationOn(file, 'write'), () => {
-    if (file.handle !== undefined && size >= 0) file.disk.files.beforeResize(file.handle, size);
-    return execute();
-  });
+  return file.disk.operate(operationOn(file, 'write'), () => file.disk.resize(file, size, execute));
 }
 
 /** Leaves a hole where the kernel would reserve space, because data folders are in memory. */
@@ -115,27 +105,44 @@ function allocate(thread: Thread, { disks }: World): Outcome | Task {
   const descriptor = thread.descriptor(0);
   const [mode, from, to] = [thread.int(1), thread.arg(2), thread.arg(2) + thread.arg(3)];
   const isWritable = ((descriptor?.flags ?? 0) & (constants.O_WRONLY | constants.O_RDWR)) !== 0;
-  if (descriptor?.kind !== 'file' || !isWritable || to <= from || thread.isDriver) return PASS;
+  if (descriptor?.kind !== 'file' || !isWritable || from < 0 || to <= from || thread.isDriver) return PASS;
   if ((mode & ~(FALLOCATE.keepSize | FALLOCATE.punchHole)) !== 0) return -errno.EOPNOTSUPP;
   const file = disks.opened(descriptor);
-  const handle = file?.handle;
   const perform = (): number => {
-    if ((mode & FALLOCATE.punchHole) !== 0) {
-      if (handle !== undefined) file?.disk.files.beforeWrite(handle, from, to);
-      return thread.execute();
-    }
+    if ((mode & FALLOCATE.punchHole) !== 0)
+      return file?.disk.punch(file, { from, to }, () => thread.execute()) ?? thread.execute();
     file?.disk.health.grow();
     if ((mode & FALLOCATE.keepSize) !== 0 || fstatSync(descriptor.fd).size >= to) return 0;
-    if (handle !== undefined) file?.disk.files.beforeResize(handle, to);
-    ftruncateSync(descriptor.fd, to);
-    return 0;
+    const grow = (): number => sys.ftruncate(descriptor.fd, to);
+    return file?.disk.resize(file, to, grow) ?? grow();
   };
   return file === undefined ? perform() : file.disk.operate(operationOn(file, 'write'), perform);
 }
 
-function* sync(world: World, file: OpenFile | undefined): Task<number> {
+/** Syncs the mapped range of each file, whichever names the file has now. */
+function* syncMappings(thread: Thread, world: World): Task {
+  const [from, flags] = [thread.arg(0), thread.int(2)];
+  if ((flags & MS_SYNC) === 0 || (flags & MS_ASYNC) !== 0) return PASS;
+  // Without the flag, the kernel only checks the arguments. It syncs the mapped parts of a range that has gaps.
+  const result = thread.execute({ 2: flags & ~MS_SYNC });
+  if (result < 0 && result !== -errno.ENOMEM) return result;
+  for (const mapping of sharedMappingsIn(thread.tid, { from, to: from + thread.arg(1) })) {
+    const file = world.disks.openInode(mapping.device, mapping.inode);
+    try {
+      const error = yield* sync(world, file, mapping);
+      if (error < 0) return error;
+    } finally {
+      file?.disk.close(file);
+    }
+  }
+  return result;
+}
+
+function* sync(world: World, file: OpenFile | undefined, range?: Range): Task<number> {
   if (file !== undefined)
-    return yield* file.disk.operate(operationOn(file, 'sync'), () => file.disk.sync(file, syncEnd(world)));
+    return yield* file.disk.operate(operationOn(file, 'sync'), () =>
+      file.disk.sync(file, syncEnd(world), range),
+    );
   yield { until: syncEnd(world), ignoresSignals: true };
   return 0;
 }
@@ -145,6 +152,6 @@ function syncEnd({ clock, streams }: World): number {
 }
 
 function operationOn({ disk, id }: OpenFile, operation: 'write' | 'sync'): FileOperation | undefined {
-  const file = disk.files.pathOf(id);
+  const file = disk.files.folders.pathOf(id);
   return file === undefined ? undefined : { operation, file };
 }

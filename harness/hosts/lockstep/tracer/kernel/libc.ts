@@ -35,6 +35,7 @@ export const sys = {
   fcntl: bind('fcntl', 'nnn'),
   flock: bind('flock', 'nn'),
   fstatat: bind('newfstatat', 'nppn'),
+  ftruncate: bind('ftruncate', 'nn'),
   getpeername: bind('getpeername', 'npp'),
   getpgid: bind('getpgid', 'n'),
   getsid: bind('getsid', 'n'),

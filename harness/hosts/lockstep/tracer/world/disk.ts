@@ -2,7 +2,7 @@
  * One node's disk. The kernel executes the file operations; this class records what is not yet durable, injects disk
  * faults and holds operations at moments, with the same parts as the FUSE disk of other hosts.
  */
-import { lstatSync } from 'node:fs';
+import { lstatSync, openSync, type Stats } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { DataLoss, Losses } from '../../../../../nemesis/host.ts';
 import type { FileOperation } from '../../../../../nemesis/moments/moment.ts';
@@ -12,6 +12,7 @@ import { Gate } from '../../../program/disk/gate.ts';
 import { Health } from '../../../program/disk/health.ts';
 import { ROOT } from '../../../program/disk/inodes.ts';
 import { dataLoss } from '../../../program/disk/losses.ts';
+import type { Range } from '../../../program/disk/pages.ts';
 import type { DiskTime } from '../../../program/disk/time.ts';
 import type { DiskSettings } from '../../protocol.ts';
 import { errno } from '../kernel/libc.ts';
@@ -38,6 +39,8 @@ class Failed extends Error {
 
 export class TracedDisk {
   readonly folder: string;
+  /** Each disk is a file system of its own. */
+  readonly device: number;
   readonly files: Files;
   readonly health: Health;
   readonly gate: Gate;
@@ -46,6 +49,7 @@ export class TracedDisk {
 
   constructor(folder: string, { logsNames, syncLatency }: DiskSettings, threads: Threads, time: DiskTime) {
     this.folder = folder;
+    this.device = lstatSync(folder).dev;
     this.files = new Files(folder, { logsNames });
     this.health = new Health(syncLatency, time);
     this.gate = new Gate(time);
@@ -80,12 +84,29 @@ export class TracedDisk {
     return { disk: this, id, handle: stat.isFile() ? this.files.open(id, true) : undefined };
   }
 
+  /** Opens a regular file by its inode number. Returns undefined if no power loss can affect the file. */
+  openInode(number: bigint): OpenFile | undefined {
+    const id = this.files.idOfBacking(number);
+    return id === undefined ? undefined : { disk: this, id, handle: this.files.open(id, true) };
+  }
+
+  /** Opens the regular file behind one of the tracer's descriptors, without knowing a name of it. */
+  openUnnamed(fd: number): OpenFile {
+    const { id, handle } = this.files.adopt(openSync(`/proc/self/fd/${fd}`, 'r+'));
+    return { disk: this, id, handle };
+  }
+
   close({ handle }: OpenFile): void {
     if (handle !== undefined) this.files.close(handle);
   }
 
-  stat(file: string): ReturnType<typeof lstatSync> {
-    return lstatSync(join(this.folder, file), { throwIfNoEntry: false });
+  /** Returns undefined if the path leads nowhere, for any reason. The program's own call then gets the error. */
+  stat(file: string): Stats | undefined {
+    try {
+      return lstatSync(join(this.folder, file), { throwIfNoEntry: false });
+    } catch {
+      return undefined;
+    }
   }
 
   /**
@@ -115,8 +136,11 @@ export class TracedDisk {
     return result;
   }
 
-  /** Makes a file, a folder or everything durable once the virtual time `until` and the disk's delay have passed. */
-  *sync(file: OpenFile | undefined, until: number): Task<number> {
+  /**
+   * Makes a file, a range of it, a folder or everything durable once the virtual time `until` and the disk's delay have
+   * passed.
+   */
+  *sync(file: OpenFile | undefined, until: number, range?: Range): Task<number> {
     const { files } = this;
     const handle = file?.handle;
     const isSynced = (file !== undefined && handle === undefined) || files.isSynced(handle);
@@ -125,35 +149,53 @@ export class TracedDisk {
         ? files.syncAll()
         : handle === undefined
           ? files.syncFolder(file.id)
-          : files.sync(handle);
+          : files.sync(handle, range);
     yield { until, ignoresSignals: true };
     const error = yield* this.#until<unknown>((done) => this.health.sync(isSynced, () => done(null), done));
     if (error !== null) throw error;
     commit();
-    this.mapped.synced(file?.id);
+    this.mapped.synced(file?.id, range);
     return 0;
+  }
+
+  resize({ id, handle }: OpenFile, size: number, execute: () => number): number {
+    if (handle === undefined || size < 0) return execute();
+    return this.#erase(id, { from: size, to: Infinity }, execute, (perform) =>
+      this.files.resize(handle, size, perform),
+    );
+  }
+
+  punch({ id, handle }: OpenFile, hole: Range, execute: () => number): number {
+    if (handle === undefined) return execute();
+    return this.#erase(id, hole, execute, (perform) => this.files.punch(handle, hole, perform));
   }
 
   create(file: string, execute: () => number): number {
     this.health.grow();
     const result = execute();
-    if (result >= 0) this.files.created(this.#idOf(dirname(file)), basename(file));
+    if (result >= 0) this.files.folders.created(this.#idOf(dirname(file)), basename(file));
     return result;
   }
 
   remove(file: string, execute: () => number): number {
-    this.files.unlink(this.#idOf(dirname(file)), basename(file), () => succeed(execute));
+    this.files.folders.unlink(this.#idOf(dirname(file)), basename(file), () => succeed(execute));
     return 0;
   }
 
   rename(file: string, to: string, execute: () => number): number {
     const [source, target] = [this.#idOf(dirname(file)), this.#idOf(dirname(to))];
-    this.files.rename(source, basename(file), target, basename(to), true, () => succeed(execute));
+    this.files.folders.rename(source, basename(file), target, basename(to), true, () => succeed(execute));
     return 0;
   }
 
+  #erase(id: number, range: Range, execute: () => number, change: (perform: () => void) => void): number {
+    let result = 0;
+    this.mapped.erasing(id, range, () => change(() => void (result = succeed(execute))));
+    return result;
+  }
+
   #idOf(file: string): number {
-    return file === '.' ? ROOT : this.files.lookup(this.#idOf(dirname(file)), basename(file)).id;
+    return file === '.' ? ROOT : this.files.folders.lookup(this.#idOf(dirname(file)), basename(file)).id;
   }
 
   /** Parks the thread until `start` has called its callback, and returns the callback's argument. */
@@ -168,7 +210,8 @@ export class TracedDisk {
   }
 }
 
-function succeed(execute: () => number): void {
+function succeed(execute: () => number): number {
   const result = execute();
   if (result < 0) throw new Failed(result);
+  return result;
 }

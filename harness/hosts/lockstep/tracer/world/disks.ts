@@ -1,5 +1,5 @@
 /** Finds the node's disk that a path or descriptor belongs to. Only runs with disk faults or moments have disks. */
-import { realpathSync } from 'node:fs';
+import { fstatSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { DiskSettings } from '../../protocol.ts';
 import { MILLISECOND, type Clock } from './clock.ts';
@@ -14,6 +14,9 @@ export interface Place {
   readonly disk: TracedDisk;
   readonly file: string;
 }
+
+/** How the kernel shows the path of a file from `O_TMPFILE`. */
+const UNNAMED = /\/#\d+ \(deleted\)$/;
 
 export class Disks {
   readonly containers = new ContainerPaths();
@@ -64,16 +67,37 @@ export class Disks {
     return undefined;
   }
 
-  /** Returns undefined for a file that is on no disk, or that was removed before the first call. */
+  /** Returns undefined for a file that is on no disk, or that was removed for good before the first call. */
   opened(descriptor: Descriptor): OpenFile | undefined {
     if (this.#disks.size === 0 || (descriptor.kind !== 'file' && descriptor.kind !== 'folder'))
       return undefined;
     const known = this.#open.get(descriptor);
     if (known !== undefined) return known ?? undefined;
-    const place = this.at(descriptor.path);
-    const file = place?.disk.open(place.file);
+    const file = this.#openDescriptor(descriptor);
     this.#open.set(descriptor, file ?? null);
     descriptor.onClose = () => file?.disk.close(file);
     return file;
+  }
+
+  /** Returns undefined unless a power loss can affect the file. Close the result after use. */
+  openInode(device: number, inode: bigint): OpenFile | undefined {
+    return this.#onDevice(device)?.openInode(inode);
+  }
+
+  /** A descriptor's path is only the name by which the file was opened, and that name may be gone. */
+  #openDescriptor(descriptor: Descriptor): OpenFile | undefined {
+    const stat = fstatSync(descriptor.fd);
+    const disk = this.#onDevice(stat.dev);
+    if (disk === undefined) return undefined;
+    const { path } = descriptor;
+    const place = this.at(path);
+    if (place?.disk === disk && disk.stat(place.file)?.ino === stat.ino) return disk.open(place.file);
+    if (!stat.isFile()) return undefined;
+    const mayHaveName = stat.nlink > 0 || UNNAMED.test(path);
+    return disk.openInode(BigInt(stat.ino)) ?? (mayHaveName ? disk.openUnnamed(descriptor.fd) : undefined);
+  }
+
+  #onDevice(device: number): TracedDisk | undefined {
+    return [...this.#disks.values()].find((disk) => disk.device === device);
   }
 }

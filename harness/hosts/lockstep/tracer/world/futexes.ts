@@ -1,5 +1,5 @@
 /** The queue of threads that wait on futexes. */
-import { readFileSync } from 'node:fs';
+import { sharedMappingsIn } from './mappings.ts';
 import type { Process, Thread } from './thread.ts';
 
 export const ANY_BITS = -1;
@@ -68,27 +68,8 @@ const PAGE = 4096;
 function isSame(one: Futex, other: Futex): boolean {
   if (one.process === other.process) return one.address === other.address;
   if (one.isPrivate || other.isPrivate || one.address % PAGE !== other.address % PAGE) return false;
-  const [a, b] = [one, other].map(({ process, address }) => sharedMappingAt(process, address));
-  return a !== undefined && a.file === b?.file && a.offset === b.offset;
-}
-
-export interface SharedMapping {
-  /** Device and inode. */
-  readonly file: string;
-  /** The offset of the address in the file. */
-  readonly offset: number;
-  readonly path: string;
-}
-
-/** Returns undefined if `address` is private memory. */
-export function sharedMappingAt({ memory }: Process, address: number): SharedMapping | undefined {
-  const shared = /^(\w+)-(\w+) ...s (\w+) (\S+ \d+) *(.*)$/gm;
-  for (const [, from, to, offset, file, path] of readFileSync(`/proc/${memory.tid}/maps`, 'utf8').matchAll(
-    shared,
-  )) {
-    const start = parseInt(from!, 16);
-    if (address >= start && address < parseInt(to!, 16))
-      return { file: file!, offset: parseInt(offset!, 16) + address - start, path: path! };
-  }
-  return undefined;
+  const [a, b] = [one, other].map(
+    ({ process, address }) => sharedMappingsIn(process.memory.tid, { from: address, to: address + 1 })[0],
+  );
+  return a !== undefined && a.device === b?.device && a.inode === b.inode && a.from === b.from;
 }

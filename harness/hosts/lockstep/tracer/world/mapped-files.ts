@@ -2,20 +2,18 @@
  * Lets a power loss undo stores to shared mappings, which make no system call. Keeps a copy of each mapped file as it
  * was at its last sync, and finds the changed pages by comparison.
  */
-import { fstatSync, readSync, writeSync } from 'node:fs';
+import { fstatSync, writeSync } from 'node:fs';
 import type { Files } from '../../../program/disk/files.ts';
-import { sys } from '../kernel/libc.ts';
+import { dataPages, PAGE, touches, ZERO_PAGE, type Pages, type Range } from '../../../program/disk/pages.ts';
 
-const PAGE = 4096;
-const [SEEK_DATA, SEEK_HOLE] = [3, 4];
 /** Stores to a file with more data count as written back at once, which the kernel may do at any time. */
 const MAX_COPY = 16 * 1024 * 1024;
-const ZEROS = Buffer.alloc(PAGE);
+const WHOLE_FILE: Range = { from: 0, to: Infinity };
 
 interface Mapped {
   readonly handle: number;
-  /** The pages that hold data, by offset. Undefined if the file is too large. */
-  pages: ReadonlyMap<number, Buffer> | undefined;
+  /** Undefined if the file is too large. */
+  pages: Pages | undefined;
 }
 
 export class MappedFiles {
@@ -31,40 +29,54 @@ export class MappedFiles {
   add(id: number): void {
     if (this.#mapped.has(id)) return;
     const handle = this.#files.open(id, true);
-    this.#mapped.set(id, { handle, pages: pagesOf(handle) });
+    this.#mapped.set(id, { handle, pages: copyOf(handle, WHOLE_FILE) });
   }
 
-  /** Call after a sync of one file, or of all. */
-  synced(id?: number): void {
-    for (const [each, mapped] of this.#mapped)
-      if ((id ?? each) === each) mapped.pages = pagesOf(mapped.handle);
+  /** Call after a sync of one file or a part of it, or of all files. */
+  synced(id?: number, range = WHOLE_FILE): void {
+    for (const [each, mapped] of this.#mapped) if ((id ?? each) === each) refresh(mapped, range);
   }
 
-  /** Enters the unsynced stores into the files' undo logs. Call at a power loss, which ends all mappings. */
+  /** Runs `change`, which removes a range of a file, after the stores that came before it are in the undo log. */
+  erasing(id: number, range: Range, change: () => void): void {
+    const mapped = this.#mapped.get(id);
+    if (mapped !== undefined) this.#recordStores(mapped, range);
+    change();
+    if (mapped !== undefined) refresh(mapped, range);
+  }
+
+  /** Enters all unsynced stores into the undo logs. Call at a power loss, which ends all mappings. */
   recordChanges(): void {
-    for (const { handle, pages } of this.#mapped.values()) {
-      for (const [offset, current] of (pages && pagesOf(handle)) ?? []) {
-        const old = pages?.get(offset) ?? ZEROS;
-        const length = Math.min(old.length, current.length);
-        if (old.compare(current, 0, length, 0, length) === 0) continue;
-        writeSync(handle, old, 0, length, offset);
-        this.#files.write(handle, offset, current);
-      }
-      this.#files.close(handle);
+    for (const mapped of this.#mapped.values()) {
+      this.#recordStores(mapped, WHOLE_FILE);
+      this.#files.close(mapped.handle);
     }
     this.#mapped.clear();
   }
+
+  #recordStores({ handle, pages }: Mapped, range: Range): void {
+    const now = pages && copyOf(handle, range);
+    if (pages === undefined || now === undefined) return;
+    const { size } = fstatSync(handle);
+    for (const page of new Set([...now.keys(), ...pages.keys()])) {
+      const [old, current] = [pages.get(page) ?? ZERO_PAGE, now.get(page) ?? ZERO_PAGE];
+      const length = Math.min(PAGE, size - page * PAGE);
+      if (!touches(page, range) || length <= 0 || old.equals(current)) continue;
+      writeSync(handle, old, 0, length, page * PAGE);
+      this.#files.write(handle, page * PAGE, current.subarray(0, length));
+    }
+  }
 }
 
-function pagesOf(handle: number): Map<number, Buffer> | undefined {
-  if (fstatSync(handle).blocks * 512 > MAX_COPY) return undefined;
-  const pages = new Map<number, Buffer>();
-  for (let from = sys.lseek(handle, 0, SEEK_DATA); from >= 0;) {
-    const to = sys.lseek(handle, from, SEEK_HOLE);
-    const data = Buffer.allocUnsafe(to - from);
-    readSync(handle, data, 0, data.length, from);
-    for (let at = 0; at < data.length; at += PAGE) pages.set(from + at, data.subarray(at, at + PAGE));
-    from = sys.lseek(handle, to, SEEK_DATA);
-  }
-  return pages;
+function refresh(mapped: Mapped, range: Range): void {
+  const { handle, pages } = mapped;
+  const fresh = copyOf(handle, pages === undefined ? WHOLE_FILE : range);
+  if (fresh !== undefined)
+    for (const [page, bytes] of pages ?? []) if (!touches(page, range)) fresh.set(page, bytes);
+  mapped.pages = fresh;
+}
+
+function copyOf(handle: number, { from, to }: Range): Pages | undefined {
+  const { blocks, size } = fstatSync(handle);
+  return blocks * 512 > MAX_COPY ? undefined : dataPages(handle, { from, to: Math.min(to, size) });
 }

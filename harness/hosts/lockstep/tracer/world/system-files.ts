@@ -51,7 +51,11 @@ const FILES: readonly (readonly [pattern: string, contents: Contents | ((request
     ['/proc/(vmstat|sys/fs/(file-nr|inode-nr|dentry-state))', withoutCounts],
     ['/proc/(diskstats|swaps|interrupts|softirqs)', ''],
     ['/proc/sys/kernel/random/uuid', ({ thread }) => uuid(thread.process.randomBytes(16))],
-    ['/proc/sys/kernel/random/boot_id', uuid(Buffer.alloc(16, 1))],
+    // A node that can lose power has its own file mounted there.
+    [
+      '/proc/sys/kernel/random/boot_id',
+      ({ thread, world }) => (world.disks.find(thread.process.group.name) ? REAL : uuid(Buffer.alloc(16, 1))),
+    ],
     ['/proc/sys/kernel/random/entropy_avail', '256\n'],
     ['/proc(/(sys|net)(/.*)?|/(version|filesystems|cmdline|devices|misc))?', REAL],
     // A program from an image has its own /sys, so it gets a copy of the file.

@@ -1,0 +1,92 @@
+/**
+ * Tracks what is not yet durable on a disk, and undoes it at a power loss: each file's changes since its last sync and,
+ * optionally, recent creates, removes and renames. Without that option names are durable immediately, so a new file
+ * that was never synced is empty after a power loss.
+ */
+import type { Losses } from '../../../../nemesis/host.ts';
+import { stream } from '../../../../nemesis/random.ts';
+import type { Inode, Inodes } from './inodes.ts';
+import type { Journal } from './journal.ts';
+import { survivorsOf, type Undone } from './losses.ts';
+import { NameLog } from './name-log.ts';
+import type { UndoLog } from './undo-log.ts';
+
+/** Call it when the sync has succeeded. It makes durable what was written before the sync started. */
+export type Commit = () => void;
+
+export class Durability {
+  readonly names: NameLog;
+  readonly #inodes: Inodes;
+  readonly #journal: Journal;
+  readonly #unsynced = new Set<Inode>();
+
+  constructor(inodes: Inodes, journal: Journal, logsNames: boolean) {
+    this.#inodes = inodes;
+    this.#journal = journal;
+    this.names = new NameLog(inodes, journal, logsNames, (inode) => this.discard(inode));
+  }
+
+  get isSynced(): boolean {
+    return this.#unsynced.size === 0;
+  }
+
+  /** Marks a file as unsynced and returns its undo log. Returns undefined for a file that is removed for good. */
+  changing(inode: Inode): UndoLog | undefined {
+    if (inode.isRemoved && !this.names.mayRestore(inode)) return undefined;
+    this.#unsynced.add(inode);
+    return inode.undo;
+  }
+
+  /** Drops the undo log of a file that no power loss can bring back. */
+  discard(inode: Inode): void {
+    inode.undo.clear();
+    this.#unsynced.delete(inode);
+  }
+
+  /** `data` is the result of starting the sync in the file's undo log. */
+  syncFile(inode: Inode, data: Commit): Commit {
+    return this.#sync([inode], [data]);
+  }
+
+  syncFolder(folder: Inode): Commit {
+    return this.#sync([], [this.names.sync(folder)]);
+  }
+
+  syncAll(): Commit {
+    const inodes = [...this.#unsynced];
+    return this.#sync(inodes, [...inodes.map(({ undo }) => undo.sync()), this.names.sync('all')]);
+  }
+
+  /** Simulates a power loss, and returns what it undid. */
+  lose(loses: Losses, seed: number): Undone {
+    const inodes = this.#inodes;
+    const random = stream(seed, 'power-loss');
+    const survivors = survivorsOf(loses, random);
+    const { earliest, latest, undo } = this.names.chooseLoss(loses, random);
+    const cut =
+      loses === 'unsynced' || earliest === latest ? earliest : earliest + random.int(latest - earliest + 1);
+    const lost = [...this.#unsynced]
+      .filter((inode) => inodes.isReachable(inode))
+      .map((inode) => ({
+        inode,
+        bytes: inodes.withFile(inode, (file) => inode.undo.undo(file, cut, survivors)),
+      }));
+    for (const inode of this.#unsynced) this.discard(inode);
+    const names = undo();
+    this.names.clear();
+    const files = lost
+      .filter(({ inode, bytes }) => bytes > 0 && inode.names.length > 0)
+      .map(({ inode, bytes }) => ({ file: inodes.relative(inodes.path(inode)), bytes }));
+    return { files, names };
+  }
+
+  /** Every sync commits the journal. */
+  #sync(inodes: readonly Inode[], commits: readonly Commit[]): Commit {
+    const position = this.#journal.next;
+    return () => {
+      this.#journal.commit(position);
+      for (const commit of commits) commit();
+      for (const inode of inodes) if (inode.undo.isEmpty) this.#unsynced.delete(inode);
+    };
+  }
+}

@@ -1,0 +1,161 @@
+/** Looks up, creates, removes and renames the entries of a disk's folders, and logs those changes. */
+import {
+  closeSync,
+  constants,
+  linkSync,
+  lstatSync,
+  mkdirSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  renameSync,
+  rmdirSync,
+  symlinkSync,
+  unlinkSync,
+  type BigIntStats,
+} from 'node:fs';
+import { own, type Owner } from './attributes.ts';
+import type { Durability } from './durability.ts';
+import { failure } from './errno.ts';
+import { ROOT, type Inode, type Inodes } from './inodes.ts';
+import type { Name, Removal } from './name-log.ts';
+import { linkOpenFile } from './native.ts';
+import { DIRECTORY, typeOf, type DirectoryEntry } from './protocol.ts';
+
+export interface Entry {
+  readonly id: number;
+  readonly stat: BigIntStats;
+}
+
+export class Folders {
+  readonly #inodes: Inodes;
+  readonly #durability: Durability;
+
+  constructor(inodes: Inodes, durability: Durability) {
+    this.#inodes = inodes;
+    this.#durability = durability;
+  }
+
+  lookup(folder: number, name: string): Entry {
+    const { inode, stat } = this.#inodes.named(this.#inodes.get(folder), name);
+    return { id: inode.id, stat };
+  }
+
+  has(folder: number, name: string): boolean {
+    return lstatSync(this.#path(folder, name), { throwIfNoEntry: false }) !== undefined;
+  }
+
+  /** Returns the path of an inode, or of the entry `name` in it, relative to the root. Undefined if it has no name. */
+  pathOf(id: number, name?: string): string | undefined {
+    const inode = this.#inodes.get(id);
+    if (id !== ROOT && inode.names.length === 0) return undefined;
+    return this.#inodes.relative(name === undefined ? this.#inodes.path(inode) : this.#path(id, name)) || '.';
+  }
+
+  list(id: number): readonly DirectoryEntry[] {
+    const found = readdirSync(this.#inodes.path(this.#inodes.get(id)), { withFileTypes: true });
+    const dots = ['.', '..'].map((name) => ({ name, type: DIRECTORY }));
+    return [...dots, ...found.map((entry) => ({ name: entry.name, type: typeOf(entry) }))];
+  }
+
+  readlink(id: number): string {
+    return readlinkSync(this.#inodes.path(this.#inodes.get(id)));
+  }
+
+  symlink(folder: number, name: string, target: string, owner: Owner): Entry {
+    return this.make(folder, name, owner, (path) => symlinkSync(target, path));
+  }
+
+  mkdir(folder: number, name: string, mode: number, owner: Owner): Entry {
+    return this.make(folder, name, owner, (path) => mkdirSync(path, { mode }));
+  }
+
+  /** Creates a regular file, socket or FIFO, depending on the type bits of `mode`. */
+  mknod(folder: number, name: string, mode: number, owner: Owner): Entry {
+    const type = mode & constants.S_IFMT;
+    const isSpecial = type === constants.S_IFSOCK || type === constants.S_IFIFO;
+    if (!isSpecial && type !== constants.S_IFREG) failure('EPERM');
+    const made = this.make(folder, name, owner, (path) => closeSync(openSync(path, 'wx', mode & 0o7777)));
+    if (!isSpecial) return made;
+    this.#inodes.get(made.id).type = BigInt(type);
+    return this.lookup(folder, name);
+  }
+
+  link(id: number, folder: number, name: string): Entry {
+    const inode = this.#inodes.get(id);
+    (inode.names.length === 0 ? linkOpenFile : linkSync)(this.#inodes.path(inode), this.#path(folder, name));
+    return this.created(folder, name);
+  }
+
+  /** Calls `create` with the backing path of a new entry. */
+  make(folder: number, name: string, owner: Owner, create: (path: string) => void): Entry {
+    const path = this.#path(folder, name);
+    create(path);
+    own(path, owner);
+    return this.created(folder, name);
+  }
+
+  /** Records a name that has just been created. */
+  created(folder: number, name: string): Entry {
+    this.#durability.names.created({ folder: this.#inodes.get(folder), name });
+    return this.lookup(folder, name);
+  }
+
+  rmdir(folder: number, name: string): void {
+    this.unlink(folder, name, rmdirSync);
+  }
+
+  unlink(folder: number, name: string, remove: (path: string) => void = unlinkSync): void {
+    const place = { folder: this.#inodes.get(folder), name };
+    const { inode, stat } = this.#inodes.named(place.folder, name);
+    const removal = this.#removing(place, () => remove(this.#path(folder, name)));
+    this.#durability.names.removed(place, removal);
+    this.#unname(inode, place, stat);
+  }
+
+  rename(
+    folder: number,
+    name: string,
+    toFolder: number,
+    toName: string,
+    mayReplace: boolean,
+    move = renameSync,
+  ): void {
+    const source = { folder: this.#inodes.get(folder), name };
+    const target = { folder: this.#inodes.get(toFolder), name: toName };
+    const { inode } = this.#inodes.named(source.folder, name);
+    const replaced = this.has(toFolder, toName) ? this.#inodes.named(target.folder, toName) : undefined;
+    if (replaced !== undefined && !mayReplace) failure('EEXIST');
+    if (replaced?.inode === inode) return; // both names are hard links to the same file, so the rename changes nothing
+    const removal = this.#removing(replaced && target, () =>
+      move(this.#path(folder, name), this.#path(toFolder, toName)),
+    );
+    this.#durability.names.renamed(source, target, removal);
+    if (replaced !== undefined) this.#unname(replaced.inode, target, replaced.stat);
+    this.#inodes.unname(inode, source.folder, name, false);
+    inode.names.push(target);
+  }
+
+  #path(folder: number, name: string): string {
+    return this.#inodes.pathOf(this.#inodes.get(folder), name);
+  }
+
+  /** Calls `remove`, which unlinks or replaces the entry `place`. Returns the data needed to undo the removal. */
+  #removing(place: Name | undefined, remove: () => void): Removal | undefined {
+    const removal = place && this.#durability.names.beforeRemoval(place);
+    try {
+      remove();
+    } catch (error) {
+      removal?.release();
+      throw error;
+    }
+    return removal;
+  }
+
+  /** Drops a name, and the undo log if the file is gone for good. `stat` must predate the removal. */
+  #unname(inode: Inode, { folder, name }: Name, stat: BigIntStats): void {
+    const isLast = stat.nlink === 1n || stat.isDirectory();
+    this.#inodes.unname(inode, folder, name, isLast);
+    if (isLast && !this.#durability.names.mayRestore(inode)) this.#durability.discard(inode);
+  }
+}

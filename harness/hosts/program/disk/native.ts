@@ -1,0 +1,61 @@
+/** System calls that Node.js lacks. They need the optional dependency `koffi`, which is loaded on first use. */
+import { createRequire } from 'node:module';
+import { constants } from 'node:os';
+import type Koffi from 'koffi';
+import { failure } from './errno.ts';
+
+const [SEEK_DATA, SEEK_HOLE] = [3, 4];
+const [AT_FDCWD, AT_SYMLINK_FOLLOW] = [-100, 0x400];
+
+interface Calls {
+  lseek(file: number, offset: number, whence: number): number;
+  linkat(fromFolder: number, from: string, toFolder: number, to: string, flags: number): number;
+  errno(): number;
+}
+
+let loaded: Calls | null | undefined;
+
+function calls(): Calls | null {
+  if (loaded !== undefined) return loaded;
+  try {
+    if (process.platform !== 'linux') return (loaded = null);
+    const koffi = createRequire(import.meta.url)('koffi') as typeof Koffi;
+    const libc = koffi.load(null);
+    return (loaded = {
+      lseek: libc.func('long lseek(int, long, int)'),
+      linkat: libc.func('int linkat(int, const char *, int, const char *, int)'),
+      errno: () => koffi.errno(),
+    });
+  } catch {
+    return (loaded = null);
+  }
+}
+
+/** Yields the parts of [from, to) that may hold data, skipping holes where possible. Moves the file's offset. */
+export function* dataRanges(file: number, from: number, to: number): Generator<readonly [number, number]> {
+  const native = calls();
+  for (let at = from; at < to;) {
+    const start = native?.lseek(file, at, SEEK_DATA) ?? -1;
+    if (start < 0) {
+      // ENXIO means that only a hole follows.
+      if (native?.errno() !== constants.errno.ENXIO) yield [at, to];
+      return;
+    }
+    if (start >= to) return;
+    at = Math.min(to, native!.lseek(file, start, SEEK_HOLE));
+    yield [start, at];
+  }
+}
+
+export function canLinkOpenFiles(): boolean {
+  return calls() !== null;
+}
+
+/** Gives a name to a file that was opened with `O_TMPFILE`. `from` is its path in `/proc/self/fd`. */
+export function linkOpenFile(from: string, to: string): void {
+  const native = calls() ?? failure('EPERM');
+  if (native.linkat(AT_FDCWD, from, AT_FDCWD, to, AT_SYMLINK_FOLLOW) === 0) return;
+  const code = native.errno();
+  const [name = 'EIO'] = Object.entries(constants.errno).find(([, number]) => number === code) ?? [];
+  failure(name as keyof typeof constants.errno);
+}

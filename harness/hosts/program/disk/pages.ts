@@ -1,0 +1,55 @@
+/** Saved copies of a file's pages. */
+import { readSync } from 'node:fs';
+import { dataRanges } from './native.ts';
+
+export const PAGE = 4096;
+export const ZERO_PAGE = Buffer.alloc(PAGE);
+/** Reading a range up to this size costs less than searching it for holes. */
+const SMALL_RANGE = 16 * PAGE;
+
+/** Contents by page number. All pages of zeros share `ZERO_PAGE`, and no buffer is ever changed. */
+export type Pages = Map<number, Buffer>;
+
+/** The bytes from `from` up to, but not including, `to`. */
+export interface Range {
+  readonly from: number;
+  readonly to: number;
+}
+
+/** Yields the numbers of the pages that a range touches. */
+export function* pagesIn({ from, to }: Range): Generator<number> {
+  if (from < to) for (let page = Math.floor(from / PAGE); page * PAGE < to; page++) yield page;
+}
+
+export function touches(page: number, { from, to }: Range): boolean {
+  return page * PAGE < to && (page + 1) * PAGE > from;
+}
+
+/** Bytes beyond the end of the file read as zeros. */
+export function readPage(file: number, page: number): Buffer {
+  const bytes = Buffer.alloc(PAGE);
+  readSync(file, bytes, 0, PAGE, page * PAGE);
+  return bytes.equals(ZERO_PAGE) ? ZERO_PAGE : bytes;
+}
+
+/** Returns the pages of a range that are not all zeros. A large hole costs neither time nor memory. */
+export function dataPages(file: number, { from, to }: Range): Pages {
+  const pages: Pages = new Map();
+  for (const [start, end] of to - from > SMALL_RANGE ? dataRanges(file, from, to) : [[from, to] as const]) {
+    for (const page of pagesIn({ from: start, to: end })) {
+      const bytes = readPage(file, page);
+      if (bytes !== ZERO_PAGE) pages.set(page, bytes);
+    }
+  }
+  return pages;
+}
+
+/** Drops the pages that lie inside a range, and zeroes the covered part of those at its ends. */
+export function erase(pages: Pages, range: Range): void {
+  for (const [page, bytes] of pages) {
+    if (!touches(page, range)) continue;
+    const [start, end] = [Math.max(0, range.from - page * PAGE), Math.min(PAGE, range.to - page * PAGE)];
+    if (end - start === PAGE) pages.delete(page);
+    else pages.set(page, Buffer.from(bytes).fill(0, start, end));
+  }
+}
