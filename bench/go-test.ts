@@ -25,6 +25,8 @@ try {
     seeds: Number(seeds),
     jobs: 1,
     failFast: false,
+    known: new Set(),
+    maxUnknown: 0,
     signal,
     onRun() {},
   });

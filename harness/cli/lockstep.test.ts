@@ -25,6 +25,17 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
     expect(again.exitCode).toBe(0);
   });
 
+  test('does not call a replay identical if the recording has lost its hash', async () => {
+    const out = mkdtempSync(join(tmpdir(), 'faultline-out-'));
+    onTestFinished(() => rmSync(out, { recursive: true }));
+    const faultline = smallStore({ plan: { time: '200ms', require: { okOps: 1 } } });
+    await faultline(...RUN, '--out', out);
+    writeFileSync(join(out, 'latest/lockstep.json'), '');
+    const { stdout, all, exitCode } = await faultline('replay', join(out, 'latest'));
+    expect(stdout, all).toMatch(/the histories are the same\nOnly the histories were compared/);
+    expect(exitCode).toBe(2);
+  });
+
   test('does not call a replay exact in which only the output of a setup command differs', async () => {
     const input = join(mkdtempSync(join(tmpdir(), 'faultline-input-')), 'input');
     onTestFinished(() => rmSync(dirname(input), { recursive: true }));

@@ -3,7 +3,7 @@
  * terminal or be interpreted as a command by a CI server.
  */
 import { typeable } from '../words/own-name.ts';
-import { printableJson, printableLine, styledLine } from '../words/printable.ts';
+import { printableJson, printableLine, programLine, styledLine } from '../words/printable.ts';
 
 export interface Output {
   readonly isTerminal: boolean;
@@ -13,6 +13,8 @@ export interface Output {
   lines(texts: readonly string[]): void;
   /** Prints multi-line text, such as a plan, a script or a list of errors. */
   block(text: string): void;
+  /** Prints another program's output. Tabs are kept, and commands are not rewritten. */
+  program(text: string): void;
   /** Prints help text. Unlike the other methods, it never rewrites `faultline` to `npx faultline` or similar. */
   help(text: string): void;
   /** Prints JSON. Escaping does not change the parsed value. */
@@ -71,6 +73,7 @@ export function outputTo(stream: Stream): Output {
     line: (text) => write([shown(text)]),
     lines: (texts) => write(texts.map(shown)),
     block: (text) => write(text.replace(/\n$/, '').split('\n').map(shown)),
+    program: (text) => write(text.replace(/\n$/, '').split('\n').map(programLine)),
     help: (text) => write(text.replace(/\n$/, '').split('\n').map(styledLine)),
     json: (value) => write([printableJson(JSON.stringify(value, null, 2))]),
     jsonLines: (values) => write(values.map((value) => printableJson(JSON.stringify(value)))),

@@ -1,9 +1,20 @@
 /** What the two ways of running a Go test have in common: WebAssembly, and natively under the tracer. */
-import type { Engine, RunSettings, SeedRun } from '../seeds/engine.ts';
+import type { Engine, RunSettings, SeedFinding, SeedRun } from '../seeds/engine.ts';
+
+export interface GoFinding extends SeedFinding {
+  /** The test or subtest. */
+  readonly test: string;
+}
+
+export interface Skip {
+  /** The test or subtest. */
+  readonly test: string;
+  readonly reason: string;
+}
 
 export interface TestRun extends SeedRun {
-  /** `hung` means that a goroutine used up the CPU time limit without blocking. */
-  readonly status: 'passed' | 'failed' | 'hung';
+  readonly findings: readonly GoFinding[];
+  readonly skips: readonly Skip[];
   /** Interleaved stdout and stderr. */
   readonly output: string;
   /** A fingerprint of the run's goroutine schedule. Undefined if the engine cannot compute one. */
@@ -41,5 +52,10 @@ export const listedTests = (output: string): string[] =>
   output.match(/^(Test|Example|Fuzz)[\p{L}\p{N}_]*$/gmu) ?? [];
 
 export function testArguments(test: string, { pattern, settings }: EngineOptions): string[] {
-  return [`-test.run=^${test}$${splitPattern(pattern)[1]}`, '-test.v', `-test.timeout=${settings.timeout}ms`];
+  return [
+    `-test.run=^${test}$${splitPattern(pattern)[1]}`,
+    '-test.v',
+    '-test.paniconexit0',
+    `-test.timeout=${settings.timeout}ms`,
+  ];
 }

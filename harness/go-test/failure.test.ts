@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { splitPattern, type TestRun } from './engine.ts';
-import { failureOf, messagePattern } from './failure.ts';
-import { FailureGroups } from './failure-groups.ts';
+import { messagePattern } from '../seeds/message-pattern.ts';
+import { splitPattern } from './engine.ts';
+import { failureOf } from './failure.ts';
 
 const STACK =
   '\n\ngoroutine 7 [running]:\npanic({0x1, 0x2})\n\t/go/src/runtime/panic.go:9 +0x1\n' +
@@ -34,29 +34,6 @@ test('messages that differ only in values have one pattern', () => {
     messagePattern('one(4096) got [], "bc" and x 0 1 yx 0 2 y'),
   );
   expect(messagePattern('expected 1 leader')).not.toBe(messagePattern('expected 1 term'));
-});
-
-test('groups do not depend on the order in which runs finish', () => {
-  const groupsOf = (seeds: number[]) => {
-    const groups = new FailureGroups();
-    for (const seed of seeds) {
-      const output = seed === 5 ? 'other' : `value ${seed}`;
-      groups.add({
-        test: 'TestA',
-        seed,
-        status: 'failed',
-        output,
-        virtualMs: 0,
-        files: new Map(),
-      } satisfies TestRun);
-    }
-    return groups.sorted;
-  };
-  expect(groupsOf([9, 5, 2, 4])).toEqual([
-    { test: 'TestA', message: 'value 2', seeds: [2, 4, 9] },
-    { test: 'TestA', message: 'other', seeds: [5] },
-  ]);
-  expect(groupsOf([2, 4, 5, 9])).toEqual(groupsOf([9, 5, 2, 4]));
 });
 
 test('a pattern is split at its first slash outside brackets', () => {

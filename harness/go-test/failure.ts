@@ -26,6 +26,11 @@ export function failureOf({ status, output }: Pick<TestRun, 'status' | 'output'>
   return { message: elided(message.trim(), LONGEST_MESSAGE), ...(place !== undefined && { place }) };
 }
 
+/** Whether the output shows a panic, a fatal error of the runtime or a timeout. */
+export function hasCrashed(output: string): boolean {
+  return CRASH.test(output);
+}
+
 interface Found {
   readonly message: string;
   readonly place?: string | undefined;
@@ -58,7 +63,7 @@ function reported(output: string): Found {
     const message = crash[0].replace(/ \[recovered.*\]$/, '');
     return { message, place: firstOwnFrame(output.slice(crash.index)) };
   }
-  const hasVerdict = /^--- FAIL/m.test(output);
+  const hasVerdict = /--- FAIL/.test(output);
   if (hasVerdict && logged !== undefined) return { message: logged[2]!, place: logged[1] };
   if (hasVerdict) return { message: fatal?.[1] ?? 'failed without a message' };
   // `log.Fatalf` and `os.Exit` end the program without printing a test result, so use the last line of output.
@@ -69,14 +74,4 @@ function reported(output: string): Found {
 function firstOwnFrame(trace: string): string | undefined {
   for (const [, name = '', place] of trace.matchAll(FRAME)) if (!STANDARD_FUNCTION.test(name)) return place;
   return undefined;
-}
-
-/** Returns the message without the values that differ between seeds. */
-export function messagePattern(message: string): string {
-  const masked = message
-    .replace(/\[[^\]]*(\]|$)|\{[^}]*(\}|$)|"[^"]*("|$)/g, '#')
-    .replace(/-?[\w-]*\d[\w.-]*/g, '#');
-  // The values of the key-value tests repeat a unit such as "x # # y", which itself contains a repetition.
-  const collapse = (text: string): string => text.replace(/(.{2,24}?)\1+/g, '$1');
-  return collapse(collapse(masked));
 }

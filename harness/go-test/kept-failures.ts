@@ -3,14 +3,16 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { z } from 'zod';
 import type { TestCase } from '../seeds/engine.ts';
+import { messagePattern } from '../seeds/message-pattern.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import type { TestRun } from './engine.ts';
-import { failureOf, messagePattern } from './failure.ts';
 
 const recordSchema = z.object({ build: z.string(), pattern: z.string(), schedule: z.string().optional() });
 
 /** The result of running a previously failing seed again after the code changed. */
 export type Recurrence = 'same schedule' | 'same message' | 'other message' | 'passes';
+
+const patternOf = ({ findings }: TestRun): string => messagePattern(findings[0]?.summary ?? '');
 
 export class KeptFailures {
   readonly #folder: string;
@@ -30,9 +32,10 @@ export class KeptFailures {
     const stem = this.#stem(run);
     makeFolder(join(this.#folder, run.test));
     writeFileSync(this.outputFile(run), run.output);
+    if (run.findings.length === 0) return;
     const record = {
       build: this.#build,
-      pattern: messagePattern(failureOf(run).message),
+      pattern: patternOf(run),
       schedule: run.schedule,
     };
     writeFileSync(`${stem}.json`, `${JSON.stringify(record)}\n`);
@@ -48,7 +51,8 @@ export class KeptFailures {
     const earlier = this.#read(run);
     if (earlier === undefined || earlier.build === this.#build) return undefined;
     if (run.status === 'passed') return 'passes';
-    if (messagePattern(failureOf(run).message) !== earlier.pattern) return 'other message';
+    if (run.findings.length === 0) return undefined;
+    if (patternOf(run) !== earlier.pattern) return 'other message';
     return run.schedule !== undefined && run.schedule === earlier.schedule ? 'same schedule' : 'same message';
   }
 

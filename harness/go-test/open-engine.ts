@@ -1,31 +1,63 @@
 /** Compiles a package's tests for the engine that can run them. */
 import { hosts } from '../hosts/registry.ts';
 import { holdsThreads } from '../seeds/hold-settings.ts';
-import type { GoEngine, EngineOptions } from './engine.ts';
+import type { EngineOptions, GoEngine } from './engine.ts';
 import { processUse, type GoPackage } from './go-package.ts';
+import { testFilesOf } from './test-files.ts';
 import { GoTestError } from './toolchain.ts';
+import { WASM_TARGET } from './wasm/compile.ts';
 import { wasmEngine } from './wasm/engine.ts';
 
-/** If the tests need the slower native engine, `onNote` is called with the reason. */
+export interface OpenEngine extends GoEngine {
+  /** The files whose tests build constraints exclude. */
+  readonly leftOut: readonly string[];
+}
+
+/**
+ * If the tests need the slower native engine, `onNote` is called with the reason. The choice does not depend on the
+ * selected tests, so that the command for one test repeats its seed.
+ */
 export async function openEngine(
   goPackage: GoPackage,
   options: EngineOptions,
   onNote: (note: string) => void,
-): Promise<GoEngine> {
-  const isNative = holdsThreads(options.settings);
-  const use = isNative ? undefined : await processUse(goPackage);
-  if (!isNative && use === undefined) {
-    if (options.settings.cpus !== undefined) onNote('--cpus has no effect on tests that run as WebAssembly');
-    return wasmEngine(goPackage, options);
+): Promise<OpenEngine> {
+  const need = await nativeNeed(goPackage, options);
+  const wasm = await testFilesOf(goPackage, WASM_TARGET);
+  const native = wasm.leftOut.length === 0 && need === undefined ? wasm : await testFilesOf(goPackage);
+  const nativeOnly = wasm.leftOut.filter((name) => !native.leftOut.includes(name));
+  if (need !== undefined || nativeOnly.length > 0) {
+    const reason = need ?? `the tests in ${nativeOnly.join(', ')} cannot be built for WebAssembly`;
+    const availability = await hosts.lockstep.available?.();
+    if (availability?.available !== false) {
+      onNote(`${reason}, so they run as in "faultline exec"`);
+      const { execEngine } = await import('./exec/engine.ts');
+      return {
+        ...(native.isAnyBuilt ? await execEngine(goPackage, options) : NO_TESTS),
+        leftOut: native.leftOut,
+      };
+    }
+    if (need !== undefined)
+      throw new GoTestError(
+        `${need}, so they need "faultline exec", which is not available here: ${availability.why}`,
+      );
   }
-  const reason = isNative ? 'the threads of these tests are held' : `these tests start processes (${use})`;
-  const availability = await hosts.lockstep.available?.();
-  if (availability?.available === false) {
-    throw new GoTestError(
-      `${reason}, so they need "faultline exec", which is not available here: ${availability.why}`,
-    );
-  }
-  onNote(`${reason}, so they run as in "faultline exec"`);
-  const { execEngine } = await import('./exec/engine.ts');
-  return execEngine(goPackage, options);
+  if (options.settings.cpus !== undefined) onNote('--cpus has no effect on tests that run as WebAssembly');
+  return { ...(wasm.isAnyBuilt ? await wasmEngine(goPackage, options) : NO_TESTS), leftOut: wasm.leftOut };
 }
+
+/** Returns why no test of the package can run as WebAssembly. */
+async function nativeNeed(goPackage: GoPackage, { settings }: EngineOptions): Promise<string | undefined> {
+  if (holdsThreads(settings)) return 'the threads of these tests are held';
+  const use = await processUse(goPackage);
+  return use && `these tests start processes (${use})`;
+}
+
+/** Go builds no program for a package whose test files are all excluded. */
+const NO_TESTS: GoEngine = {
+  name: 'wasm',
+  build: '',
+  tests: [],
+  run: () => Promise.reject(new Error('there are no tests')),
+  close: () => Promise.resolve(),
+};

@@ -37,7 +37,8 @@ export function sdkOutputsBeside(history: string): readonly LogLines[] {
   });
 }
 
-function* linesOf(run: string, path: string): Generator<string> {
+/** Reads a file inside the folder `run`. */
+export function* linesOf(run: string, path: string): Generator<string> {
   const unsafe = whyUnsafe(run, path);
   if (unsafe !== undefined) throw new Error(`it ${unsafe}`);
   const fd = openSync(path, 'r');

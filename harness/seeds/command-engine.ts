@@ -4,17 +4,13 @@ import { renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { OUTPUT_FILE } from '../hosts/lockstep/command.ts';
 import { compareRuns, type Comparison } from '../hosts/lockstep/comparison.ts';
-import type { TracerEnd } from '../hosts/lockstep/protocol.ts';
-import { milliseconds } from '../words/text.ts';
+import { outcomeOf, type CommandOutcome } from './command-findings.ts';
 import type { Engine, RunSettings, SeedRun } from './engine.ts';
 import { saveCommand } from './saved-command.ts';
 import type { HoldsDropped } from './sound-run.ts';
 import { tracedRuns, type TracedOptions, type TracedRuns } from './traced-runs.ts';
 
-export interface CommandRun extends SeedRun {
-  readonly status: 'passed' | 'failed' | 'unknown';
-  /** How the command ended. */
-  readonly reason: string;
+export interface CommandRun extends Omit<SeedRun, keyof CommandOutcome>, CommandOutcome {
   readonly steps: number;
   readonly hash: string;
   /** The file with the command's output. Absent for a seed that passed. */
@@ -40,17 +36,22 @@ export function commandFolder(argv: readonly string[], out: string): string {
 export function commandEngine(
   argv: readonly string[],
   settings: RunSettings,
-  { parent, onOutput }: Pick<TracedOptions, 'parent' | 'onOutput'>,
+  {
+    parent,
+    onOutput,
+    failOnCrash,
+  }: Pick<TracedOptions, 'parent' | 'onOutput'> & { readonly failOnCrash: boolean },
 ): CommandEngine {
   const runs = tracedRuns(settings, { parent, onOutput });
   return {
     runs,
     tests: [basename(argv[0]!)],
     run: ({ test, seed }, signal) =>
-      runs.run(argv, seed, signal, ({ end, virtualMs, steps, hash, folder, holds, dropped }) => {
+      runs.run(argv, seed, signal, (traced) => {
+        const { virtualMs, steps, hash, folder, holds, dropped } = traced;
         const kept = join(parent, `seed-${seed}${settings.holdsFrom === undefined ? '' : '-listed'}`);
         const earlier = compareRuns(kept, folder);
-        const outcome = outcomeOf(end, settings.timeout);
+        const outcome = outcomeOf(traced, settings.timeout, failOnCrash);
         const run = {
           test,
           seed,
@@ -70,19 +71,4 @@ export function commandEngine(
       }),
     close: runs.close,
   };
-}
-
-function outcomeOf(end: TracerEnd, timeout: number): Pick<CommandRun, 'status' | 'reason'> {
-  switch (end.kind) {
-    case 'exited':
-      return { status: end.code === 0 ? 'passed' : 'failed', reason: `exit code ${end.code}` };
-    case 'killed':
-      return { status: 'failed', reason: `killed by ${end.signal}` };
-    case 'deadlock':
-      return { status: 'failed', reason: `deadlock: ${end.reason}` };
-    case 'timeout':
-      return { status: 'failed', reason: `still running after ${milliseconds(timeout)} of virtual time` };
-    case 'unsupported':
-      return { status: 'unknown', reason: end.reason };
-  }
 }

@@ -1,4 +1,5 @@
 /** The interface between the seed loop and a way of running tests. */
+import type { Finding } from '../findings/finding.ts';
 
 export interface TestCase {
   /** A top-level Go test, or the name of a command. */
@@ -6,9 +7,18 @@ export interface TestCase {
   readonly seed: number;
 }
 
+export interface SeedFinding extends Finding {
+  /** The source location, such as `config.go:601`. */
+  readonly place?: string;
+}
+
 export interface SeedRun extends TestCase {
   /** `hung` is a failure in which the test used up its CPU time without blocking. */
-  readonly status: 'passed' | 'failed' | 'hung' | 'unknown';
+  readonly status: 'passed' | 'failed' | 'hung' | 'unknown' | 'skipped';
+  /** A failed run has at least one. An unknown run has those that it showed before it ended. */
+  readonly findings: readonly SeedFinding[];
+  /** Why the run is unknown. */
+  readonly reason?: string;
   readonly virtualMs: number;
 }
 

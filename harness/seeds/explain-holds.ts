@@ -1,7 +1,8 @@
 /** Shrinks the holds of a command's failing seed, and names those that remain. */
+import { signatureOf } from '../findings/finding.ts';
 import { readHolds, type HeldThread, type Hold } from '../hosts/lockstep/holds/hold.ts';
 import { fewestHolds } from '../shrink/fewest-holds.ts';
-import { lastLines } from './output-file.ts';
+import { outcomeOf } from './command-findings.ts';
 import type { TracedRun, TracedRuns } from './traced-runs.ts';
 
 export interface HoldsExplained {
@@ -23,10 +24,6 @@ export interface ExplainOptions {
   readonly onShrunk?: (run: TracedRun) => void;
 }
 
-/** Lines that tell one failure of a command from another. */
-const FAILURE_LINE = /\b(?:fail(?:ed|ure)?|\w*error|panic(?:ked)?|assert\w*|fatal)\b/i;
-const MAX_LINES = 2000;
-
 class OutOfTime extends Error {}
 
 /** Resolves with undefined if the seed does not fail again, as when it has changed files that it reads. */
@@ -38,13 +35,12 @@ export async function explainHolds(
 ): Promise<HoldsExplained | undefined> {
   const deadline = performance.now() + budget;
   const original = await runs
-    .run(argv, seed, signal, (run) => ({ failure: failureOf(run), holds: holdsOf(run) }))
+    .run(argv, seed, signal, (run) => ({ signatures: signaturesOf(run), holds: holdsOf(run) }))
     .catch((error: unknown) => (signal.aborted ? undefined : Promise.reject(error as Error)));
-  const failure = original?.failure;
-  if (original === undefined || failure === undefined) return undefined;
+  if (original === undefined || original.signatures.length === 0) return undefined;
   const recurs = (run: TracedRun): boolean => {
-    const now = failureOf(run);
-    return now?.end === failure.end && failure.lines.every((line) => now.lines.includes(line));
+    const now = signaturesOf(run);
+    return original.signatures.every((signature) => now.includes(signature));
   };
   let [best, count, isMinimal] = [original.holds, 0, true];
   try {
@@ -73,14 +69,7 @@ function holdsOf({ folder }: TracedRun): readonly Hold[] {
   return readHolds(folder)?.held.map(({ hold }) => hold) ?? [];
 }
 
-/** Returns undefined for a run that passed. Numbers are left out, because they vary with the schedule. */
-function failureOf({ end, outputFile }: TracedRun): { end: string; lines: readonly string[] } | undefined {
-  if (end.kind === 'exited' && end.code === 0) return undefined;
-  const lines = lastLines(outputFile, MAX_LINES).filter((line) => FAILURE_LINE.test(line));
-  return {
-    end: 'reason' in end ? end.kind : JSON.stringify(end),
-    lines: [
-      ...new Set(lines.map((line) => line.replaceAll(/0x[\da-f]+|\d+(?:\.\d+)?(?:[nµum]?s\b)?/g, '#'))),
-    ],
-  };
+/** Includes crashes in a run that exits with 0, which may be what made the seed fail. No signature has the timeout. */
+function signaturesOf(run: TracedRun): readonly string[] {
+  return outcomeOf(run, 0, true).findings.map(signatureOf);
 }

@@ -1,6 +1,8 @@
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { verdictOfSeeds } from '../findings/gate.ts';
 import type { Engine, SeedRun, TestCase } from './engine.ts';
-import { runSeeds, type LoopOptions } from './seed-loop.ts';
+import { gateCounts, runSeeds, type LoopOptions } from './seed-loop.ts';
 
 async function loop(
   statusOf: (testCase: TestCase) => SeedRun['status'],
@@ -8,7 +10,16 @@ async function loop(
 ) {
   const engine: Engine<SeedRun> = {
     tests: ['a', 'b'],
-    run: async (testCase) => ({ ...testCase, status: statusOf(testCase), virtualMs: 10 }),
+    async run(testCase) {
+      const status = statusOf(testCase);
+      const finding = { checker: 'test', kind: testCase.test, summary: 'it failed' };
+      return {
+        ...testCase,
+        status,
+        findings: status === 'failed' || status === 'hung' ? [finding] : [],
+        virtualMs: 10,
+      };
+    },
     close: () => Promise.resolve(),
   };
   const order: string[] = [];
@@ -17,6 +28,8 @@ async function loop(
     seeds: 3,
     jobs: 1,
     failFast: false,
+    known: new Set(),
+    maxUnknown: 0.2,
     signal: new AbortController().signal,
     onRun: (run) => order.push(`${run.test}${run.seed}`),
     ...options,
@@ -44,6 +57,56 @@ test('a test that hangs is omitted from later seeds, and the others continue', a
     failed: 1,
     omitted: 2,
   });
+});
+
+test('a known finding stops neither the campaign nor its test', async () => {
+  const options = { failFast: true, known: new Set(['test: a']) };
+  expect(await loop(({ test }) => (test === 'a' ? 'hung' : 'passed'), options)).toMatchObject({
+    runs: 6,
+    known: 3,
+    failed: 0,
+  });
+});
+
+test('unknown runs stop the loop only when no verdict is possible any more', async () => {
+  const firstSeeds =
+    (count: number) =>
+    ({ seed }: TestCase) =>
+      seed < 5 + count ? 'unknown' : 'passed';
+  expect(await loop(firstSeeds(2), { seeds: 10 })).toMatchObject({ runs: 20, unknown: 4 });
+  expect(await loop(firstSeeds(3), { seeds: 10 })).toMatchObject({ runs: 5, unknown: 5 });
+  expect(await loop(firstSeeds(1000), { seeds: 1000 })).toMatchObject({ runs: 10 });
+});
+
+test('for any mix of results, a valid verdict means that every finding is known and enough runs were conclusive', async () => {
+  const status = fc.constantFrom<SeedRun['status']>(
+    'passed',
+    'passed',
+    'passed',
+    'failed',
+    'unknown',
+    'skipped',
+  );
+  const known = fc.subarray(['test: a', 'test: b']);
+  const share = fc.constantFrom(0, 0.2, 0.5, 1);
+  await fc.assert(
+    fc.asyncProperty(
+      fc.array(status, { minLength: 6, maxLength: 6 }),
+      known,
+      share,
+      async (statuses, known, maxUnknown) => {
+        const statusOf = ({ test, seed }: TestCase) => statuses[2 * (seed - 5) + Number(test === 'b')]!;
+        const counts = await loop(statusOf, { known: new Set(known), maxUnknown });
+        const having = (wanted: string): number => statuses.filter((one) => one === wanted).length;
+        const tested = statuses.length - having('skipped');
+        const isNew = statuses.some(
+          (one, at) => one === 'failed' && !known.includes(`test: ${'ab'[at % 2]}`),
+        );
+        const isEnough = having('unknown') < tested && having('unknown') / tested <= maxUnknown;
+        expect(verdictOfSeeds(gateCounts(counts), maxUnknown) === 'valid').toBe(!isNew && isEnough);
+      },
+    ),
+  );
 });
 
 test('an error of the engine rejects the loop', async () => {

@@ -1,10 +1,14 @@
 /** Runs every test of an engine with every seed, in parallel. */
+import { isListed } from '../findings/finding.ts';
+import type { SeedCounts } from '../findings/gate.ts';
+import type { Known } from '../findings/known.ts';
 import type { Engine, SeedRun, TestCase } from './engine.ts';
 
-export interface Counts {
+/** A run is `failed` if it has a finding that is not known, and `known` if it is conclusive and has only known ones. */
+export type Result = 'passed' | 'failed' | 'known' | 'unknown' | 'skipped';
+
+export interface Counts extends Record<Result, number> {
   runs: number;
-  failed: number;
-  unknown: number;
   /** Runs that were not started because the test hung with an earlier seed. */
   omitted: number;
   virtualMs: number;
@@ -15,23 +19,43 @@ export interface LoopOptions<Run> {
   readonly seeds: number;
   readonly jobs: number;
   readonly failFast: boolean;
+  readonly known: Known;
+  /** The tolerated share of unknown runs. The loop stops when the remaining runs cannot bring the share below it. */
+  readonly maxUnknown: number;
   /** Stops the runs. Unfinished runs are not counted. */
   readonly signal: AbortSignal;
   /** Called in the order in which runs finish. `counts` includes the run. */
-  readonly onRun: (run: Run, counts: Readonly<Counts>) => void;
+  readonly onRun: (run: Run, result: Result, counts: Readonly<Counts>) => void;
 }
 
-export const NO_RUNS: Readonly<Counts> = { runs: 0, failed: 0, unknown: 0, omitted: 0, virtualMs: 0 };
+export const NO_RUNS: Readonly<Counts> = {
+  runs: 0,
+  passed: 0,
+  failed: 0,
+  known: 0,
+  unknown: 0,
+  skipped: 0,
+  omitted: 0,
+  virtualMs: 0,
+};
+
+/** If this many seeds are unknown before any is conclusive, the cause does not depend on the seed. */
+const HOPELESS_SEEDS = 5;
 
 export async function runSeeds<Run extends SeedRun>(
   engine: Engine<Run>,
   options: LoopOptions<Run>,
 ): Promise<Counts> {
+  const { tests } = engine;
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
-  const pending = testCases(engine.tests, options.firstSeed, options.seeds);
+  const pending = testCases(tests, options.firstSeed, options.seeds);
   const counts = { ...NO_RUNS };
   const hung = new Set<string>();
+  const isHopeless = (): boolean =>
+    options.maxUnknown < 1 &&
+    (counts.unknown / (tests.length * options.seeds) > options.maxUnknown ||
+      (counts.unknown === counts.runs && counts.runs >= HOPELESS_SEEDS * tests.length));
 
   async function work(): Promise<void> {
     for (const testCase of pending) {
@@ -41,14 +65,14 @@ export async function runSeeds<Run extends SeedRun>(
         continue;
       }
       const run = await engine.run(testCase, signal);
+      const result = resultOf(run, options.known);
       counts.runs++;
+      counts[result]++;
       counts.virtualMs += run.virtualMs;
-      if (run.status === 'unknown') counts.unknown++;
-      else if (run.status !== 'passed') counts.failed++;
-      if (run.status === 'hung') hung.add(run.test);
-      options.onRun(run, counts);
-      // The cause of an `unknown` result, such as an unsupported system call, affects most seeds.
-      if (run.status === 'unknown' || (options.failFast && run.status !== 'passed')) stop.abort();
+      // A known hang must not keep the other seeds from showing something new.
+      if (run.status === 'hung' && result === 'failed') hung.add(run.test);
+      options.onRun(run, result, counts);
+      if (isHopeless() || (options.failFast && result === 'failed')) stop.abort();
     }
   }
 
@@ -62,6 +86,19 @@ export async function runSeeds<Run extends SeedRun>(
   await Promise.all(workers);
   if (errors.length > 0) throw errors[0];
   return counts;
+}
+
+/** A skipped run tested nothing, so it counts neither for nor against the campaign. */
+export function gateCounts({ runs, skipped, failed, unknown }: Readonly<Counts>): SeedCounts {
+  return { seeds: runs - skipped, invalid: failed, unknown };
+}
+
+function resultOf({ status, findings }: SeedRun, known: Known): Result {
+  if (findings.some((finding) => !isListed(finding, known))) return 'failed';
+  if (status === 'unknown' || status === 'skipped') return status;
+  if (findings.length > 0) return 'known';
+  if (status !== 'passed') throw new Error('a failed run has no finding');
+  return 'passed';
 }
 
 function* testCases(tests: readonly string[], firstSeed: number, seeds: number): Generator<TestCase> {

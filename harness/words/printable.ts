@@ -31,6 +31,11 @@ export function styledLine(line: string): string {
   );
 }
 
+/** Like `styledLine`, but keeps tabs too. */
+export function programLine(line: string): string {
+  return withoutCommands(line.split('\t').map(styledLine).join('\t'));
+}
+
 /**
  * Replaces the control and bidirectional characters that `JSON.stringify` leaves with `\u` escapes. The result parses
  * to the same value.

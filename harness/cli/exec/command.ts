@@ -20,13 +20,17 @@ export function execCommand(): Command {
     holds: 'hold threads for a moment at instructions that the seed picks, to find races',
   })
     .option('--no-shrink', 'do not search for the holds that the first failure needs')
+    .option(
+      '--fail-on-crash',
+      'fail a seed that prints a panic, an uncaught exception or a sanitizer report, even if it exits with 0',
+    )
     .addHelpText(
       'after',
       `
 The command and its child processes run one thread at a time. The seed determines that order and all random
-bytes, and idle time is skipped. A seed fails if the command exits with an error, is killed, deadlocks or
-exceeds --timeout. The command has its own loopback network and /tmp, no other network, and no input.
-Requires Linux on x86-64.
+bytes, and idle time is skipped. A seed fails if the command exits with an error, is killed, deadlocks,
+exceeds --timeout, or reports a failed assertion through an Antithesis SDK. The command has its own loopback
+network and /tmp, no other network, and no input. Requires Linux on x86-64.
 
 Most seeds also hold threads between system calls, in executables and libraries from C, C++, Rust and Go.
 For the first failure, the holds that it needs are named with their functions and lines. "go test" and
@@ -38,10 +42,11 @@ Examples:
   faultline exec --seeds 100 -- go test ./...
   faultline exec --seeds 500 --holds-in libsqlite3 -- ./store_test  # hold threads only there
   faultline exec --seeds 50 --jobs 4 -- python3 -m unittest
+  faultline exec --seeds 50 --known known.yaml --reporter junit=junit.xml -- ./server.test
 
-Exit codes: 0 all seeds passed, 1 a seed failed, 2 the command used an unsupported system call or a thread
-ran longer than --limit without a system call, 130 interrupted, 254 invalid arguments or not supported on
-this machine, 255 internal error.`,
+Exit codes: 0 no finding, or only known ones; 1 a new finding; 2 too many seeds were unknown, because the
+command used an unsupported system call or a thread ran longer than --limit without one; 130 interrupted;
+254 invalid arguments or not supported on this machine; 255 internal error.`,
     )
     .action(async (argv: string[], options: ExecOptions) => {
       const { exec } = await import('./exec.ts');

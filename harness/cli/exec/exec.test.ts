@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -41,9 +41,60 @@ describe.runIf(available)('faultline exec', () => {
     expect([exitCode, existsSync(join(folder, 'made'))]).toEqual([0, true]);
   });
 
+  test('keeps the tabs in the output, and still escapes control characters', async () => {
+    expect((await exec('--', 'printf', String.raw`a\tb\033c\n`)).stdout).toMatch(/^a\tb\\x1bc\n/);
+  });
+
+  test('fails on a failed assertion, even if a later process truncates the file of the SDK', async () => {
+    const line = (message: string, condition: boolean): string =>
+      JSON.stringify({ antithesis_assert: { hit: true, assert_type: 'always', message, condition } });
+    const script = 'for line; do echo "$line" >"$ANTITHESIS_SDK_LOCAL_OUTPUT"; done';
+    const holding = await exec('--', 'sh', '-c', script, 'sh', line('sorted', true));
+    const failing = await exec('--', 'sh', '-c', script, 'sh', line('solvent', false), line('sorted', true));
+    expect([holding.exitCode, failing.exitCode]).toEqual([0, 1]);
+    expect(failing.stdout).toContain("signature: 'assertions: an assertion failed: solvent'");
+  });
+
+  test(
+    'a known finding passes and is skipped in JUnit, and does not hide another one',
+    { tags: ['deep'] },
+    async () => {
+      const args = ['--seeds', '2', '--known', 'known.yaml', '--reporter', 'junit=junit.xml'];
+      const suite = (...failing: string[]) => [
+        '--',
+        'sh',
+        '-c',
+        'for t; do echo "not ok - $t"; done; exit 1',
+        'sh',
+        ...failing,
+      ];
+      expect((await exec(...args, ...suite('old'))).exitCode, 'the file is missing').toBe(254);
+      expect((await exec(...args, '--update-known', ...suite('old'))).exitCode).toBe(1);
+      expect((await exec(...args, ...suite('old'))).exitCode).toBe(0);
+      const both = await exec(...args, '--reporter', 'github', ...suite('old', 'new'));
+      expect(both.exitCode).toBe(1);
+      expect(both.stdout.match(/^::error .*?::/gm)).toEqual([expect.stringContaining('new failed')]);
+      const junit = readFileSync(join(folder, 'junit.xml'), 'utf8');
+      expect(junit).toMatch(/name="test: old"[^>]*><skipped/);
+      expect(junit).toMatch(/name="test: new"[^>]*>\s*<failure/);
+    },
+  );
+
+  test('tolerates the share of unknown seeds that --max-unknown states', { tags: ['deep'] }, async () => {
+    const once = ['--', 'perl', '-e', 'unlink "marker" and msgget 0, 0600'];
+    const codes: number[] = [];
+    for (const option of [[], ['--max-unknown', '10%']]) {
+      writeFileSync(join(folder, 'marker'), '');
+      const { exitCode, stdout } = await exec('--seeds', '5', ...option, ...once);
+      expect(stdout).toMatch(/1 seed was unknown, such as seed 1: .*msgget/);
+      codes.push(exitCode);
+    }
+    expect(codes).toEqual([0, 2]);
+  });
+
   test('does not report a command as failed if it cannot run it', async () => {
     const unsupported = await exec('--seeds', '50', '--', 'perl', '-e', 'msgget 0, 0600');
-    expect(unsupported.stdout).toContain('UNKNOWN 1 of 1 seed');
+    expect(unsupported.stdout).toContain('UNKNOWN 5 of 5 seeds');
     const missing = await exec('--', './missing');
     expect(missing.stderr).toContain('./missing does not exist or is not executable');
     expect([unsupported.exitCode, missing.exitCode]).toEqual([2, 254]);

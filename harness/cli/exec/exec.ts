@@ -1,6 +1,6 @@
 /** Implements `faultline exec`. */
-import chalk from 'chalk';
 import { basename, dirname, join } from 'node:path';
+import type { Known } from '../../findings/known.ts';
 import { findExecutable } from '../../hosts/executables.ts';
 import { holdLines } from '../../hosts/lockstep/holds/hold-text.ts';
 import { readHolds } from '../../hosts/lockstep/holds/hold.ts';
@@ -13,46 +13,53 @@ import {
   type CommandRun,
 } from '../../seeds/command-engine.ts';
 import { HoldSettingsError } from '../../seeds/hold-settings.ts';
-import { lastLines } from '../../seeds/output-file.ts';
 import { BuildError, buildsFirst, buildTests } from '../../seeds/test-runners.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { count, elided, milliseconds, plural } from '../../words/text.ts';
+import { elided } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
 import { besideJson, complain, stderr, stdout } from '../output.ts';
-import { comparisonLines } from '../shared/comparison-lines.ts';
-import { runCampaign, type Campaign } from '../shared/seed-campaign.ts';
+import { runCampaign } from '../shared/seed-campaign.ts';
 import { repeatCommand, type SeedOptions } from '../shared/seed-options.ts';
+import { conclude, listedFindings, prepareVerdict, type Subject } from '../shared/seed-verdict.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
 import { shrinkSeed, shrunkLines, type ShrunkSeed } from './shrink-holds.ts';
+import {
+  campaignLines,
+  crashNotes,
+  decisiveSeeds,
+  MAX_LISTED_SEEDS,
+  singleLines,
+  type SeedResult,
+} from './summary.ts';
 
-const MAX_LISTED_SEEDS = 30;
-const SHOWN_LINES = 15;
 /** For how long the holds of the first failure are shrunk, in ms. */
 const SHRINK_BUDGET = 60_000;
 
 export interface ExecOptions extends SeedOptions {
   readonly shrink: boolean;
+  readonly failOnCrash?: boolean;
 }
 
 export async function exec(argv: readonly string[], options: ExecOptions): Promise<ExitCode> {
-  const problem = await obstacle(argv[0]!);
-  if (problem !== undefined) {
-    complain(problem);
+  const prepared = (await obstacle(argv[0]!)) ?? prepareVerdict(options);
+  if ('problem' in prepared) {
+    complain(prepared.problem);
     return EXIT.usage;
   }
   const interrupt = interruption((line) => stderr.line(line));
+  const { signal } = interrupt;
   const output = besideJson(options.json);
   const parent = commandFolder(argv, options.out);
   let engine: CommandEngine | undefined;
   try {
     if (buildsFirst(argv)) output.line('building once, outside the seeds');
-    const traced = buildsFirst(argv) ? await buildTests(argv, join(parent, 'build'), interrupt.signal) : argv;
-    const onOutput = options.seeds === undefined ? (text: string) => output.block(text) : undefined;
-    engine = commandEngine(traced, options, { parent, onOutput });
-    return await runAndReport(engine, { argv, traced }, options, interrupt.signal);
+    const traced = buildsFirst(argv) ? await buildTests(argv, join(parent, 'build'), signal) : argv;
+    const onOutput = options.seeds === undefined ? output.program : undefined;
+    engine = commandEngine(traced, options, { parent, onOutput, failOnCrash: options.failOnCrash === true });
+    return await runAndReport({ engine, argv, traced, known: prepared.known, signal }, options);
   } catch (error) {
-    if (interrupt.signal.aborted) return EXIT.interrupted;
+    if (signal.aborted) return EXIT.interrupted;
     if (!(error instanceof BuildError || error instanceof HoldSettingsError)) throw error;
     stderr.block(`faultline: ${error.message}`);
     return EXIT.usage;
@@ -62,109 +69,125 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
   }
 }
 
-/** `argv` is the command as the user gave it, and `traced` what each seed runs. */
-async function runAndReport(
-  engine: CommandEngine,
-  { argv, traced }: Readonly<Record<'argv' | 'traced', readonly string[]>>,
-  options: ExecOptions,
-  signal: AbortSignal,
-): Promise<ExitCode> {
+interface Context {
+  readonly engine: CommandEngine;
+  /** The command as the user gave it. */
+  readonly argv: readonly string[];
+  /** What each seed runs. */
+  readonly traced: readonly string[];
+  readonly known: Known;
+  readonly signal: AbortSignal;
+}
+
+async function runAndReport(context: Context, options: ExecOptions): Promise<ExitCode> {
+  const { engine, argv, known, signal } = context;
   const output = besideJson(options.json);
   const isCampaign = options.seeds !== undefined;
-  const results: CommandRun[] = [];
+  const results: SeedResult[] = [];
   const campaign = await runCampaign(engine, options, {
     unit: 'seed',
+    known,
     signal,
-    onRun(run, { failed, unknown }, print) {
-      results.push(run);
-      if (isCampaign && run.status !== 'passed' && failed + unknown <= MAX_LISTED_SEEDS)
-        print(`seed ${run.seed}: ${elided(run.reason)}`);
+    onRun(run, { result, counts, print }) {
+      results.push({ ...run, result });
+      if (
+        isCampaign &&
+        (result === 'failed' || result === 'unknown') &&
+        counts.failed + counts.unknown <= MAX_LISTED_SEEDS
+      )
+        print().line(`seed ${run.seed}: ${elided(run.reason)}`);
     },
   });
   results.sort((a, b) => a.seed - b.seed);
-  const { elapsedMs, interrupted } = campaign;
-  const problems = results.filter(({ status }) => status !== 'passed');
-  const first = problems.find(({ status }) => status === 'failed') ?? problems[0];
-  output.lines(isCampaign ? campaignLines(results, first, campaign) : results.flatMap(singleLines));
+
+  const head = ['exec', ...(options.failOnCrash === true ? ['--fail-on-crash'] : [])];
+  const subject: Subject = {
+    name: argv.map(shellWord).join(' '),
+    notes: crashNotes(results),
+    outputOf: ({ seed }) => results.find((run) => run.seed === seed)!.output!,
+    repeatOf: ({ seed }) => repeatCommand(head, seed, options, EXEC_DEFAULTS, ['--', ...argv]),
+  };
+  output.lines((isCampaign ? campaignLines : singleLines)(results, campaign, subject));
+  const [first] = decisiveSeeds(results, campaign);
+  const shrunk = first && (await explain(first, subject, context, options));
   const { mistake, lines: notes } = engine.runs.notes;
-  const repeat = ({ seed }: CommandRun): string =>
-    repeatCommand(['exec'], seed, options, EXEC_DEFAULTS, ['--', ...argv]);
-  let shrunk: ShrunkSeed | undefined;
-  if (first !== undefined) {
-    const folder = dirname(first.output!);
-    const hasHolds = first.status === 'failed' && first.holds > 0;
-    if (hasHolds && isCampaign && options.shrink)
-      shrunk = await shrinkSeed(
-        engine.runs,
-        { argv: traced, seed: first.seed, folder },
-        SHRINK_BUDGET,
-        signal,
-      );
-    // Only a single seed's holds have their functions and lines without shrinking.
-    const unshrunk = isCampaign ? [] : holdLines(readHolds(folder)?.held ?? [], false);
-    const canShrink = hasHolds && shrunk?.isMinimal !== true && options.holdsFrom === undefined;
-    output.lines([
-      ...(shrunk === undefined ? unshrunk : shrunkLines(shrunk)),
-      `output:        ${first.output}`,
-      `to reproduce:  ${repeat(first)}`,
-      ...(canShrink ? [`to shrink:     faultline shrink ${shellWord(folder)}`] : []),
-    ]);
-  }
   output.lines(notes);
   if (mistake !== undefined) complain(mistake);
   if (options.json === true) {
-    const failures = problems.map((run) => ({
-      ...run,
-      test: undefined,
-      repeat: repeat(run),
-      ...(run === first && { shrunk }),
-    }));
+    const { verdict, interrupted, elapsedMs } = campaign;
+    const failures = results
+      .filter(({ status }) => status !== 'passed')
+      .map((run) => ({ ...failureJson(run, subject), ...(run === first && { shrunk }) }));
     const hashes = Object.fromEntries(results.map(({ seed, hash }) => [seed, hash]));
-    stdout.json({ command: argv, runs: results.length, interrupted, elapsedMs, failures, hashes, notes });
+    const findings = listedFindings(campaign, subject);
+    stdout.json({
+      command: argv,
+      verdict,
+      runs: results.length,
+      interrupted,
+      elapsedMs,
+      findings,
+      failures,
+      hashes,
+      notes,
+    });
   }
-  if (first?.status === 'failed') return EXIT.violated;
-  if (interrupted) return EXIT.interrupted;
-  return first !== undefined ? EXIT.unknown : mistake === undefined ? EXIT.met : EXIT.usage;
+  const code = conclude(campaign, subject, options);
+  return code === EXIT.met && mistake !== undefined ? EXIT.usage : code;
 }
 
-async function obstacle(program: string): Promise<string | undefined> {
+/** Prints the holds of a seed, after shrinking them in a campaign, and how to look into the seed. */
+async function explain(
+  run: CommandRun,
+  subject: Subject,
+  { engine, traced, signal }: Context,
+  options: ExecOptions,
+): Promise<ShrunkSeed | undefined> {
+  const isCampaign = options.seeds !== undefined;
+  const folder = dirname(run.output!);
+  const hasHolds = run.status === 'failed' && run.holds > 0;
+  const shrunk =
+    hasHolds && isCampaign && options.shrink
+      ? await shrinkSeed(engine.runs, { argv: traced, seed: run.seed, folder }, SHRINK_BUDGET, signal)
+      : undefined;
+  // Only a single seed's holds have their functions and lines without shrinking.
+  const unshrunk = isCampaign ? [] : holdLines(readHolds(folder)?.held ?? [], false);
+  const canShrink = hasHolds && shrunk?.isMinimal !== true && options.holdsFrom === undefined;
+  besideJson(options.json).lines([
+    ...(shrunk === undefined ? unshrunk : shrunkLines(shrunk)),
+    `output:        ${run.output}`,
+    `to reproduce:  ${subject.repeatOf(run)}`,
+    ...(canShrink ? [`to shrink:     faultline shrink ${shellWord(folder)}`] : []),
+  ]);
+  return shrunk;
+}
+
+function failureJson(run: CommandRun, subject: Subject): object {
+  const { seed, status, reason, virtualMs, steps, hash, output, earlier, holds, holdsDropped } = run;
+  return {
+    seed,
+    status,
+    reason,
+    virtualMs,
+    steps,
+    hash,
+    output,
+    earlier,
+    holds,
+    holdsDropped,
+    repeat: subject.repeatOf(run),
+  };
+}
+
+async function obstacle(program: string): Promise<{ readonly problem: string } | undefined> {
   const availability = await lockstepAvailability();
-  if (!availability.available) return `exec is not available: ${availability.why}`;
+  if (!availability.available) return { problem: `exec is not available: ${availability.why}` };
   const found = program.includes('/')
     ? findExecutable(basename(program), dirname(program))
     : findExecutable(program, sandboxEnvironment()['PATH'] ?? '');
   if (found !== undefined) return undefined;
-  return program.includes('/')
+  const problem = program.includes('/')
     ? `${program} does not exist or is not executable`
     : `${program} was not found on PATH; for a program in this directory, write ./${program}`;
-}
-
-const HEADS = {
-  passed: chalk.green('PASSED'),
-  failed: chalk.red('FAILED'),
-  unknown: chalk.yellow('UNKNOWN'),
-};
-
-function singleLines({ seed, status, reason, virtualMs, steps, earlier }: CommandRun): readonly string[] {
-  const facts = `${milliseconds(virtualMs)} of virtual time, ${plural(steps, 'step')}`;
-  const comparison = earlier === undefined ? [] : comparisonLines(earlier, "this seed's last failure");
-  return ['', `${HEADS[status]} seed ${seed} · ${reason} · ${facts}`, ...comparison];
-}
-
-function campaignLines(
-  results: readonly CommandRun[],
-  first: CommandRun | undefined,
-  { virtualMs, elapsedMs }: Campaign,
-): readonly string[] {
-  const times = `${milliseconds(virtualMs)} of virtual time in ${milliseconds(elapsedMs)}`;
-  if (first === undefined) return [`${HEADS.passed} ${plural(results.length, 'seed')} · ${times}`];
-  const seeds = results.filter(({ status }) => status === first.status).map(({ seed }) => seed);
-  const listed = seeds.slice(0, MAX_LISTED_SEEDS).join(', ') + (seeds.length > MAX_LISTED_SEEDS ? ', …' : '');
-  const tail = lastLines(first.output!, SHOWN_LINES).map((line) => `  ${chalk.dim('│')} ${elided(line)}`);
-  return [
-    '',
-    `${HEADS[first.status]} ${count(seeds.length)} of ${plural(results.length, 'seed')}: ${listed} · ${times}`,
-    `seed ${first.seed}: ${first.reason}`,
-    ...tail,
-  ];
+  return { problem };
 }

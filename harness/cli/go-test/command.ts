@@ -37,9 +37,11 @@ Examples:
   faultline go-test ./cache --holds                                       # find races between threads
   faultline go-test src/raft1 --run 3C --seeds 1000
   faultline go-test src/raft1 --run TestFigure8Unreliable3C --seed 417    # repeat one seed
+  faultline go-test src/raft --known known.yaml --reporter junit=junit.xml
 
-Exit codes: 0 all runs passed, 1 a test failed, 130 interrupted, 254 invalid arguments or the package does
-not compile, 255 internal error.`,
+Exit codes: 0 no finding, or only known ones; 1 a new finding; 2 every test was skipped or left out of the
+build, or too many runs were unknown; 130 interrupted; 254 invalid arguments or the package does not
+compile; 255 internal error.`,
     )
     .action(async (path: string, options: Omit<GoTestOptions, 'seeds'> & { seeds?: number }) => {
       const { goTest } = await import('./go-test.ts');

@@ -165,6 +165,53 @@ describe('with Go', { tags: ['deep'] }, () => {
     },
   );
 
+  /** Returns a package with the given files, each of which holds only imports and functions. */
+  function packageWith(files: Record<string, string>): string {
+    const folder = folderWith();
+    writeFileSync(join(folder, 'go.mod'), 'module lab\n');
+    for (const [name, text] of Object.entries(files))
+      writeFileSync(
+        join(folder, name),
+        text.replace(/^(\/\/go:build .*\n\n)?/, '$1package lab\nimport "testing"\n'),
+      );
+    return folder;
+  }
+
+  test('tests that skip themselves or end the process do not pass', async () => {
+    const folder = packageWith({
+      'a_test.go': `import "os"
+        func TestSkips(t *testing.T) { t.Skip("later") }
+        func TestExits(t *testing.T) { t.Error("lost"); os.Exit(0) }
+        func TestParent(t *testing.T) { t.Run("child", func(*testing.T) {}) }`,
+      'slow_test.go': '//go:build slow\n\nfunc TestSlow(t *testing.T) { t.Fail() }',
+    });
+    const run = (pattern: string) => goTest(folder, '.', '--seeds', '2', '--run', pattern);
+    expect(await run('')).toMatchObject({
+      exitCode: 1,
+      passed: 2,
+      failures: [{ test: 'TestExits' }],
+      skippedTests: [{ test: 'TestSkips', runs: 2, reason: 'later' }],
+      leftOut: ['slow_test.go'],
+    });
+    for (const pattern of ['Skips', 'Parent/other', 'Slow'])
+      expect(await run(pattern), pattern).toMatchObject({
+        exitCode: 2,
+        text: expect.stringContaining('UNKNOWN'),
+      });
+  });
+
+  test.runIf(process.platform === 'linux' && process.arch === 'x64')(
+    'a test in a file for Linux runs natively',
+    async () => {
+      const folder = packageWith({ 'a_linux_test.go': 'func TestLinux(t *testing.T) { t.Fatal("lost") }' });
+      expect(await goTest(folder, '.', '--seeds', '1')).toMatchObject({
+        exitCode: 1,
+        engine: 'exec',
+        failures: [{ message: 'lost' }],
+      });
+    },
+  );
+
   test('the correct Raft passes', async () => {
     expect(await goTest(folderWith('lab'), 'lab/raft', '--seeds', '10')).toMatchObject({
       runs: 30,

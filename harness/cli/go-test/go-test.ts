@@ -2,20 +2,27 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
-import { splitPattern, type GoEngine } from '../../go-test/engine.ts';
+import type { Known } from '../../findings/known.ts';
+import { splitPattern, type Skip } from '../../go-test/engine.ts';
 import { openPackage } from '../../go-test/go-package.ts';
 import { KeptFailures, type Recurrence } from '../../go-test/kept-failures.ts';
-import { openEngine } from '../../go-test/open-engine.ts';
-import { FailureGroups } from '../../go-test/failure-groups.ts';
+import { openEngine, type OpenEngine } from '../../go-test/open-engine.ts';
 import { GoTestError } from '../../go-test/toolchain.ts';
 import type { TestCase } from '../../seeds/engine.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
-import { besideJson, stderr, stdout } from '../output.ts';
+import { besideJson, complain, stderr, stdout } from '../output.ts';
 import { runCampaign } from '../shared/seed-campaign.ts';
 import { repeatCommand, type SeedDefaults, type SeedOptions } from '../shared/seed-options.ts';
-import { failureText, summaryLines, type Summary } from './summary.ts';
+import {
+  conclude,
+  findingText,
+  listedFindings,
+  prepareVerdict,
+  type Subject,
+} from '../shared/seed-verdict.ts';
+import { summaryLines, untestedNotes, type Summary } from './summary.ts';
 
 export interface GoTestOptions extends SeedOptions {
   readonly run?: string;
@@ -29,16 +36,21 @@ export async function goTest(
   options: GoTestOptions,
   defaults: SeedDefaults,
 ): Promise<ExitCode> {
+  const prepared = prepareVerdict(options);
+  if ('problem' in prepared) {
+    complain(prepared.problem);
+    return EXIT.usage;
+  }
   const output = besideJson(options.json);
   const scratch = mkdtempSync(join(tmpdir(), 'faultline-go-test-'));
   const interrupt = interruption((line) => stderr.line(line));
-  let engine: GoEngine | undefined;
+  let engine: OpenEngine | undefined;
   try {
     const goPackage = await openPackage(path, scratch, interrupt.signal);
     output.line(`compiling ${path} with ${goPackage.toolchain.version}`);
     const { run: pattern = '', jobs } = options;
     engine = await openEngine(goPackage, { pattern, jobs, settings: options, scratch }, output.line);
-    if (engine.tests.length === 0)
+    if (engine.tests.length === 0 && engine.leftOut.length === 0)
       throw new GoTestError(
         pattern === '' ? `${path} has no tests` : `no test in ${path} matches ${pattern}`,
       );
@@ -51,10 +63,11 @@ export async function goTest(
         options,
         defaults,
       );
-    const summary = { package: path, ...(await runAll(engine, kept, repeat, options, interrupt.signal)) };
-    output.lines(summaryLines(summary));
-    if (options.json === true) stdout.json(summary);
-    return summary.failed > 0 ? EXIT.violated : summary.interrupted ? EXIT.interrupted : EXIT.met;
+    return await runAll(
+      engine,
+      { path, kept, repeat, known: prepared.known, signal: interrupt.signal },
+      options,
+    );
   } catch (error) {
     if (interrupt.signal.aborted) return EXIT.interrupted;
     if (!(error instanceof GoTestError)) throw error;
@@ -67,51 +80,85 @@ export async function goTest(
   }
 }
 
+interface Context {
+  readonly path: string;
+  readonly kept: KeptFailures;
+  readonly known: Known;
+  readonly signal: AbortSignal;
+  repeat(testCase: TestCase): string;
+}
+
 async function runAll(
-  engine: GoEngine,
-  kept: KeptFailures,
-  repeat: (testCase: TestCase) => string,
+  engine: OpenEngine,
+  { path, kept, known, signal, repeat }: Context,
   options: GoTestOptions,
-  signal: AbortSignal,
-): Promise<Omit<Summary, 'package'>> {
+): Promise<ExitCode> {
   const { seed: firstSeed = 1, seeds, jobs } = options;
+  const { tests, leftOut } = engine;
   const output = besideJson(options.json);
-  const groups = new FailureGroups();
   const earlierFailures: (TestCase & { now: Recurrence })[] = [];
-  output.line(
-    `running ${plural(engine.tests.length, 'test')} with ${plural(seeds, 'seed')}, ${jobs} at a time`,
-  );
+  const skips = new Map<string, Skip & { runs: number }>();
+  output.line(`running ${plural(tests.length, 'test')} with ${plural(seeds, 'seed')}, ${jobs} at a time`);
   const campaign = await runCampaign(engine, options, {
     unit: 'run',
+    known,
     signal,
-    onRun(run, _counts, print) {
-      const newFailure = groups.add(run);
-      const { test, seed } = run;
+    onRun(run, { fresh, print }) {
+      const { test, seed, status } = run;
       const now = kept.recurrence(run);
       if (now !== undefined) earlierFailures.push({ test, seed, now });
-      if (run.status !== 'passed') kept.keep(run);
-      if (options.showsOutput) print(run.output);
-      else if (newFailure !== undefined) print(`seed ${seed} fails ${test}: ${failureText(newFailure)}`);
+      if (status !== 'passed' && status !== 'skipped') kept.keep(run);
+      for (const skip of run.skips)
+        skips.set(skip.test, { ...skip, runs: (skips.get(skip.test)?.runs ?? 0) + 1 });
+      if (options.showsOutput) print().program(run.output);
+      else
+        for (const finding of fresh)
+          print().line(`seed ${seed} fails ${finding.test}: ${findingText(finding)}`);
     },
   });
 
-  const { runs, failed, omitted, interrupted, virtualMs, elapsedMs } = campaign;
-  const failures = groups.sorted.map((group) => {
-    const first = { test: group.test, seed: group.seeds[0]! };
-    return { ...group, output: kept.outputFile(first), repeat: repeat(first) };
-  });
-  return {
+  const skippedTests = [...skips.values()].sort((a, b) => a.test.localeCompare(b.test));
+  const subject: Subject = {
+    name: path,
+    notes: untestedNotes(skippedTests, leftOut),
+    outputOf: (testCase) => kept.outputFile(testCase),
+    repeatOf: repeat,
+  };
+  const { verdict, runs, passed, failed, unknown, omitted, interrupted, virtualMs, elapsedMs, groups } =
+    campaign;
+  const failures = groups
+    .filter(({ isKnown }) => !isKnown)
+    .map(({ finding, first, seeds }) => ({
+      test: first.test,
+      ...(finding.test !== first.test && { subtest: finding.test }),
+      message: finding.summary,
+      ...(finding.place !== undefined && { place: finding.place }),
+      seeds,
+      output: subject.outputOf(first),
+      repeat: repeat(first),
+    }));
+  const summary: Summary = {
+    package: path,
     engine: engine.name,
-    tests: engine.tests,
+    verdict,
+    tests,
     firstSeed,
     seeds,
     runs,
+    passed,
     failed,
+    unknown,
     skipped: omitted,
+    skippedTests,
+    leftOut,
     interrupted,
     virtualMs: Math.round(virtualMs),
     elapsedMs,
+    findings: listedFindings(campaign, subject),
     failures,
     earlierFailures,
   };
+  output.lines(summaryLines(summary, campaign, subject));
+  if (options.json === true) stdout.json(summary);
+  return conclude(campaign, subject, options);
 }

@@ -1,32 +1,60 @@
 /** The result of `faultline go-test`, as JSON and as text. */
 import chalk from 'chalk';
-import type { GoEngine } from '../../go-test/engine.ts';
+import type { Verdict } from '../../../checkers/types.ts';
+import { quotedSignature } from '../../findings/finding.ts';
+import type { GoEngine, Skip, TestRun } from '../../go-test/engine.ts';
 import type { Failure } from '../../go-test/failure.ts';
 import type { Recurrence } from '../../go-test/kept-failures.ts';
-import type { FailureGroup } from '../../go-test/failure-groups.ts';
 import type { TestCase } from '../../seeds/engine.ts';
-import { count, plural } from '../../words/text.ts';
-import { roughDuration } from '../shared/seed-campaign.ts';
+import type { FindingGroup } from '../../seeds/finding-groups.ts';
+import { count, elided, plural } from '../../words/text.ts';
+import { roughDuration, type Campaign } from '../shared/seed-campaign.ts';
+import {
+  caveatLines,
+  findingText,
+  seedList,
+  type ListedFinding,
+  type Subject,
+} from '../shared/seed-verdict.ts';
+
+/** The failures of one test with the same message and place. `message`, `output` and `repeat` are of the lowest seed. */
+interface FailureGroup extends Failure {
+  readonly test: string;
+  readonly subtest?: string;
+  readonly seeds: readonly number[];
+  readonly output: string;
+  readonly repeat: string;
+}
 
 export interface Summary {
   readonly package: string;
   readonly engine: GoEngine['name'];
+  readonly verdict: Verdict;
   readonly tests: readonly string[];
   readonly firstSeed: number;
   readonly seeds: number;
   readonly runs: number;
+  readonly passed: number;
   readonly failed: number;
+  readonly unknown: number;
+  /** Runs that were not started because the test hung with an earlier seed. */
   readonly skipped: number;
+  /** The tests and subtests that skipped themselves. */
+  readonly skippedTests: readonly (Skip & { readonly runs: number })[];
+  /** The files whose tests build constraints exclude. */
+  readonly leftOut: readonly string[];
   readonly interrupted: boolean;
   readonly virtualMs: number;
   readonly elapsedMs: number;
-  /** `output` and `repeat` are the file and the command for the group's first seed. */
-  readonly failures: readonly (FailureGroup & { readonly output: string; readonly repeat: string })[];
+  readonly findings: readonly ListedFinding[];
+  /** The findings that are not known. */
+  readonly failures: readonly FailureGroup[];
   /** The tests and seeds that failed before the Go code last changed, and whether each still fails. */
   readonly earlierFailures: readonly (TestCase & { readonly now: Recurrence })[];
 }
 
 const SHOWN_SEEDS = 8;
+const SHOWN_SKIPS = 10;
 
 const RECURRENCES: { readonly [kind in Recurrence]: string } = {
   'same schedule': 'still fails, with the same message and the same schedule',
@@ -35,37 +63,67 @@ const RECURRENCES: { readonly [kind in Recurrence]: string } = {
   passes: 'no longer fails. The change may only have altered the schedule, so confirm a fix with many seeds',
 };
 
-export function summaryLines(summary: Summary): readonly string[] {
-  const { runs, failed, skipped, interrupted, virtualMs, elapsedMs } = summary;
-  const time = `${roughDuration(virtualMs)} of virtual time in ${roughDuration(elapsedMs)}`;
-  const verdict =
-    failed > 0
-      ? `${chalk.bold.red('FAILED')}  ${count(failed)} of ${plural(runs, 'run')}`
-      : `${interrupted ? chalk.bold.yellow('INTERRUPTED') : chalk.bold.green('PASSED')}  ${plural(runs, 'run')}`;
+export function summaryLines(
+  summary: Summary,
+  campaign: Campaign<TestRun>,
+  subject: Subject,
+): readonly string[] {
+  const { verdict, omitted, interrupted, virtualMs, elapsedMs, groups } = campaign;
   return [
     '',
-    ...summary.failures.flatMap(groupLines),
+    ...groups.filter(({ isKnown }) => !isKnown).flatMap((group) => groupLines(group, subject)),
     ...recurrenceLines(summary),
-    ...(skipped > 0
-      ? [`Skipped ${plural(skipped, 'run')} of tests in which a goroutine never blocked.`]
+    ...(omitted > 0
+      ? [`Skipped ${plural(omitted, 'run')} of tests in which a goroutine never blocked.`]
       : []),
-    `${verdict}, ${time}`,
-    ...(failed === 0 && !interrupted ? ['Data races are not detected; also run "go test -race".'] : []),
+    ...caveatLines(campaign, subject),
+    `${verdictText(campaign)}, ${roughDuration(virtualMs)} of virtual time in ${roughDuration(elapsedMs)}`,
+    ...(verdict === 'valid' && !interrupted
+      ? ['Data races are not detected; also run "go test -race".']
+      : []),
   ];
 }
 
-export function failureText({ message, place }: Failure): string {
-  return place === undefined ? message : `${place}: ${message}`;
+export function untestedNotes(skips: Summary['skippedTests'], leftOut: readonly string[]): readonly string[] {
+  const more = skips.length - SHOWN_SKIPS;
+  return [
+    ...skips
+      .slice(0, SHOWN_SKIPS)
+      .map(({ test, runs, reason }) => `${test} was skipped in ${plural(runs, 'run')}: ${elided(reason)}`),
+    ...(more > 0 ? [`${count(more)} more were skipped; --json lists all`] : []),
+    ...(leftOut.length > 0
+      ? [`Build constraints left out the tests in ${leftOut.join(', ')}; GOFLAGS=-tags=TAG sets a build tag`]
+      : []),
+  ];
 }
 
-function groupLines(group: Summary['failures'][number]): readonly string[] {
-  const { test, seeds, output, repeat } = group;
-  const listed = [...seeds.slice(0, SHOWN_SEEDS), ...(seeds.length > SHOWN_SEEDS ? ['…'] : [])].join(', ');
+function verdictText({
+  verdict,
+  runs,
+  passed,
+  failed,
+  known,
+  unknown,
+  skipped,
+  interrupted,
+}: Campaign<TestRun>): string {
+  const others = Object.entries({ known, unknown, skipped }).filter(([, number]) => number > 0);
+  const rest =
+    others.length === 0 ? '' : ` (${others.map(([name, number]) => `${count(number)} ${name}`).join(', ')})`;
+  const share = (number: number): string => `${count(number)} of ${plural(runs, 'run')}`;
+  if (verdict === 'invalid') return `${chalk.bold.red('FAILED')}  ${share(failed)}${rest}`;
+  if (interrupted) return `${chalk.bold.yellow('INTERRUPTED')}  ${plural(runs, 'run')}${rest}`;
+  if (verdict === 'unknown') return `${chalk.bold.yellow('UNKNOWN')}  ${plural(runs, 'run')}${rest}`;
+  return `${chalk.bold.green('PASSED')}  ${passed === runs ? plural(runs, 'run') : share(passed)}${rest}`;
+}
+
+function groupLines({ finding, first, seeds }: FindingGroup<TestRun>, subject: Subject): readonly string[] {
   return [
-    `${chalk.red('✗')} ${chalk.bold(test)} failed with ${plural(seeds.length, 'seed')}: ${listed}`,
-    `    ${failureText(group)}`,
-    `    output: ${output}`,
-    `    repeat: ${repeat}`,
+    `${chalk.red('✗')} ${chalk.bold(finding.test)} failed with ${plural(seeds.length, 'seed')}: ${seedList(seeds, SHOWN_SEEDS)}`,
+    `    ${findingText(finding)}`,
+    `    signature: ${quotedSignature(finding)}`,
+    `    output: ${subject.outputOf(first)}`,
+    `    repeat: ${subject.repeatOf(first)}`,
     '',
   ];
 }

@@ -46,7 +46,7 @@ Exit codes (the first row that applies):
   --host                0 the violation occurred at least once, 1 it never occurred
   simulation            0 identical, 255 different, 2 different and recorded by another Faultline version
   --times               the same as for --host
-  lockstep              0 identical, 2 diverged
+  lockstep              0 identical, 2 diverged or the recording has no hash
   otherwise             the same as for "run"
   any replay            254 run not found, or the host does not support the plan
 

@@ -5,6 +5,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import { compareRuns, readSummary } from '../../hosts/lockstep/index.ts';
+import { SUMMARY_FILE } from '../../hosts/lockstep/protocol.ts';
 import type { Plan } from '../../plan/index.ts';
 import { firstDivergence } from '../../runner/divergence.ts';
 import { version } from '../../runner/environment.ts';
@@ -49,7 +50,9 @@ export async function replayExactly(run: RunFolder, plan: Plan, options: ExactOp
   if (signal.aborted) return EXIT.interrupted;
   const difference = await firstDifference(recorded.history, new RunFolder(folder).history);
   const schedule = compareRuns(recorded.path, folder);
-  const identical = difference === null && schedule?.isExact !== false;
+  // A full disk can leave the recording without the tracer's summary.
+  const isPartial = schedule === undefined && readSummary(folder) !== undefined;
+  const identical = difference === null && !isPartial && schedule?.isExact !== false;
   const [made, now] = [madeBy(recorded), version()];
   if (json) {
     stdout.json({ folder, identical, difference, ...(schedule && { schedule }), madeBy: made, verdict });
@@ -60,6 +63,10 @@ export async function replayExactly(run: RunFolder, plan: Plan, options: ExactOp
     return EXIT.met;
   }
   for (const line of differenceLines(difference)) write(line);
+  if (isPartial)
+    write(
+      `Only the histories were compared, not the schedule or the bytes written: the recording's ${SUMMARY_FILE} is missing or damaged.`,
+    );
   if (made !== undefined && made !== now) {
     write(
       `The run was recorded by Faultline ${made} and this is ${now}. Only the same version repeats a run exactly.`,

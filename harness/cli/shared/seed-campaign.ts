@@ -1,22 +1,45 @@
 /** Runs the seeds of `exec` or `go-test`, and shows their progress. */
+import type { Verdict } from '../../../checkers/types.ts';
+import { MAX_UNKNOWN, verdictOfSeeds, whyInconclusive } from '../../findings/gate.ts';
+import type { Known } from '../../findings/known.ts';
 import type { Engine, SeedRun } from '../../seeds/engine.ts';
-import { NO_RUNS, runSeeds, type Counts } from '../../seeds/seed-loop.ts';
+import { FindingGroups, type FindingGroup } from '../../seeds/finding-groups.ts';
+import { gateCounts, NO_RUNS, runSeeds, type Counts, type Result } from '../../seeds/seed-loop.ts';
 import { statusLine } from '../../words/status-line.ts';
 import { count, plural } from '../../words/text.ts';
-import { besideJson, stderr } from '../output.ts';
+import { besideJson, stderr, type Output } from '../output.ts';
 import type { SeedOptions } from './seed-options.ts';
 
-export interface Campaign extends Readonly<Counts> {
+export interface Campaign<Run extends SeedRun> extends Readonly<Counts> {
+  readonly verdict: Verdict;
+  /** Why the runs tested too little. */
+  readonly inconclusive: string | undefined;
+  readonly groups: readonly FindingGroup<Run>[];
+  /** The unknown run with the lowest seed, and its cause. */
+  readonly firstUnknown: string | undefined;
+  readonly maxUnknown: number;
+  /** The number of runs that were asked for. */
+  readonly total: number;
+  /** What the command calls one run. */
+  readonly unit: 'seed' | 'run';
   readonly interrupted: boolean;
+  readonly started: Date;
   readonly elapsedMs: number;
 }
 
-interface CampaignHooks<Run> {
-  /** What the command calls one run. */
-  readonly unit: 'seed' | 'run';
+interface RunEvent<Run extends SeedRun> {
+  readonly result: Result;
+  /** The run's findings that are not known and appear for the first time. */
+  readonly fresh: readonly Run['findings'][number][];
+  readonly counts: Readonly<Counts>;
+  /** Erases the status line, and returns the stream for text. */
+  print(): Output;
+}
+
+interface CampaignHooks<Run extends SeedRun> extends Pick<Campaign<Run>, 'unit'> {
+  readonly known: Known;
   readonly signal: AbortSignal;
-  /** `print` writes text above the status line. */
-  readonly onRun: (run: Run, counts: Readonly<Counts>, print: (text: string) => void) => void;
+  readonly onRun: (run: Run, event: RunEvent<Run>) => void;
 }
 
 const LOG_EVERY_MS = 10_000;
@@ -24,18 +47,20 @@ const LOG_EVERY_MS = 10_000;
 export async function runCampaign<Run extends SeedRun>(
   engine: Engine<Run>,
   options: SeedOptions,
-  { unit, signal, onRun }: CampaignHooks<Run>,
-): Promise<Campaign> {
-  const { seed: firstSeed = 1, seeds = 1, jobs, failFast = false } = options;
+  { unit, known, signal, onRun }: CampaignHooks<Run>,
+): Promise<Campaign<Run>> {
+  const { seed: firstSeed = 1, seeds = 1, jobs, failFast = false, maxUnknown = MAX_UNKNOWN } = options;
   const total = engine.tests.length * seeds;
-  const started = performance.now();
+  const [started, start] = [new Date(), performance.now()];
+  const groups = new FindingGroups<Run>(known);
+  let unknown: Run | undefined;
   const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
   // A single run may print its output as it appears, which a status line would garble.
   const show = (counts: Readonly<Counts>): void =>
     total > 1 ? status.show((elapsedMs) => progressText(counts, total, unit, elapsedMs)) : undefined;
-  const print = (text: string): void => {
+  const print = (): Output => {
     status.clear();
-    besideJson(options.json).block(text);
+    return besideJson(options.json);
   };
   show(NO_RUNS);
   const counts = await runSeeds(engine, {
@@ -43,13 +68,34 @@ export async function runCampaign<Run extends SeedRun>(
     seeds,
     jobs,
     failFast,
+    known,
+    maxUnknown,
     signal,
-    onRun(run, counts) {
-      onRun(run, counts, print);
+    onRun(run, result, counts) {
+      if (result === 'unknown' && run.seed < (unknown?.seed ?? Infinity)) unknown = run;
+      onRun(run, { result, fresh: groups.add(run), counts, print });
       show(counts);
     },
   }).finally(status.clear);
-  return { ...counts, interrupted: signal.aborted, elapsedMs: Math.round(performance.now() - started) };
+  const tested = gateCounts(counts);
+  const why =
+    tested.seeds === 0 && !signal.aborted
+      ? 'no test ran, so nothing was tested'
+      : whyInconclusive(tested, maxUnknown);
+  return {
+    ...counts,
+    verdict: verdictOfSeeds(tested, maxUnknown),
+    inconclusive: why?.replace(/\bseed/, unit),
+    groups: groups.sorted,
+    firstUnknown:
+      unknown && `seed ${unknown.seed}${unit === 'run' ? ` of ${unknown.test}` : ''}: ${unknown.reason}`,
+    maxUnknown,
+    total,
+    unit,
+    interrupted: signal.aborted,
+    started,
+    elapsedMs: Math.round(performance.now() - start),
+  };
 }
 
 function progressText(counts: Readonly<Counts>, total: number, unit: string, elapsedMs: number): string {

@@ -5,7 +5,9 @@ import type { RunSettings } from '../../seeds/engine.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { cpusOption } from '../options/cpus-option.ts';
 import { holdsFromOption, holdsInOption } from '../options/holds-options.ts';
+import { maxUnknownOption } from '../options/max-unknown-option.ts';
 import { toCount, toDuration, toSeed } from '../options/parsers.ts';
+import { reporterOption, type Reporter } from '../options/reporter-option.ts';
 
 export interface SeedOptions extends RunSettings {
   readonly seed?: number;
@@ -13,6 +15,11 @@ export interface SeedOptions extends RunSettings {
   readonly failFast?: boolean;
   readonly jobs: number;
   readonly out: string;
+  readonly known?: string;
+  readonly updateKnown?: boolean;
+  /** A share between 0 and 1. */
+  readonly maxUnknown?: number;
+  readonly reporter: readonly Reporter[];
   readonly json?: boolean;
 }
 
@@ -57,6 +64,13 @@ export function addSeedOptions(command: Command, defaults: SeedDefaults, help: H
   }
   return command
     .option('--no-holds', 'switch threads only at system calls')
+    .option(
+      '--known <file>',
+      'YAML file with the signatures of known findings, which do not fail the command',
+    )
+    .option('--update-known', 'append the signatures of new findings to the --known file')
+    .addOption(maxUnknownOption())
+    .addOption(reporterOption('also report each finding as a test case: junit=FILE or github'))
     .option('--out <dir>', 'directory for the output of failing seeds', DEFAULT_OUT)
     .option('--json', 'print the summary as JSON; other output goes to stderr');
 }
@@ -65,7 +79,7 @@ export function addSeedOptions(command: Command, defaults: SeedDefaults, help: H
 export function repeatCommand(
   head: readonly string[],
   seed: number,
-  options: SeedOptions,
+  options: RunSettings & Pick<SeedOptions, 'out'>,
   defaults: SeedDefaults,
   tail: readonly string[] = [],
 ): string {

@@ -3,10 +3,13 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { relative } from 'node:path';
 import type { TracerEnd } from '../../hosts/lockstep/protocol.ts';
+import { assertionFindingsIn } from '../../seeds/assertion-findings.ts';
+import { describeEnd } from '../../seeds/command-findings.ts';
 import { tracedRuns } from '../../seeds/traced-runs.ts';
 import { listArguments, listedTests, testArguments, type GoEngine, type EngineOptions } from '../engine.ts';
 import type { GoPackage } from '../go-package.ts';
 import { OutputBuffer } from '../output-buffer.ts';
+import { testResult, type Ending } from '../test-result.ts';
 import { GoTestError } from '../toolchain.ts';
 import { stageTests } from './stage.ts';
 
@@ -47,12 +50,14 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
     runs.run([...command, ...args], seed, signal, async (run) => {
       const output = new OutputBuffer();
       for await (const chunk of createReadStream(run.outputFile)) output.append(chunk as Buffer);
-      return { ...run, output: output.toString() };
+      return { ...run, output: output.toString(), assertions: assertionFindingsIn(run.folder) };
     });
 
   async function listTests(): Promise<readonly string[]> {
     const { end, output } = await execute(listArguments(options), 1, goPackage.context.signal);
-    if (statusOf(end) !== 'passed') throw new GoTestError(`cannot list the tests:\n${output.trim()}`);
+    if (end.kind === 'unsupported')
+      throw new GoTestError(`these tests cannot run in virtual time: ${end.reason}`);
+    if (statusOf(end) !== 'exited') throw new GoTestError(`cannot list the tests:\n${output.trim()}`);
     return listedTests(output);
   }
 
@@ -64,18 +69,27 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
     ),
     async run({ test, seed }, signal) {
       const mixed = createHash('sha256').update(`${test} ${seed}`).digest().readUInt32LE();
-      const { end, output, virtualMs } = await execute(testArguments(test, options), mixed, signal);
-      const note = end.kind === 'exited' ? '' : `\nfatal error: ${'reason' in end ? end.reason : end.kind}\n`;
-      return { test, seed, status: statusOf(end), output: output + note, virtualMs, files: new Map() };
+      const { end, virtualMs, assertions, ...run } = await execute(
+        testArguments(test, options),
+        mixed,
+        signal,
+      );
+      const common = { test, seed, virtualMs, files: new Map() };
+      if (end.kind === 'unsupported' && !SPINNING.test(end.reason)) {
+        const findings = assertions.map((finding) => ({ ...finding, test }));
+        return { ...common, status: 'unknown', reason: end.reason, output: run.output, findings, skips: [] };
+      }
+      const output =
+        run.output + (end.kind === 'exited' ? '' : `\nfatal error: ${describeEnd(end, timeout)}\n`);
+      return { ...common, output, ...testResult(test, { status: statusOf(end), output, assertions }) };
     },
     close: runs.close,
   };
 }
 
-function statusOf(end: TracerEnd): 'passed' | 'failed' | 'hung' {
-  if (end.kind !== 'unsupported') return end.kind === 'exited' && end.code === 0 ? 'passed' : 'failed';
-  if (SPINNING.test(end.reason)) return 'hung';
-  throw new GoTestError(`these tests cannot run in virtual time: ${end.reason}`);
+function statusOf(end: TracerEnd): Ending['status'] {
+  if (end.kind === 'unsupported') return 'hung';
+  return end.kind === 'exited' && end.code === 0 ? 'exited' : 'failed';
 }
 
 const SPINNING = / spins: /;

@@ -7,6 +7,8 @@ import { writeOverlay, type PatchSet } from './overlay.ts';
 import { RUNTIME_PATCHES } from './runtime-patches.ts';
 import { SPEED_PATCHES } from './speed-patches.ts';
 
+export const WASM_TARGET = { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' };
+
 export async function compileTests(goPackage: GoPackage, scratch: string): Promise<Buffer> {
   const root = patchableRoot(goPackage.toolchain, scratch);
   try {
@@ -36,9 +38,7 @@ async function compile(
       env: {
         ...context.env,
         ...(linked && { GOROOT: root, GOTOOLCHAIN: 'local' }),
-        GOOS: 'wasip1',
-        GOARCH: 'wasm',
-        CGO_ENABLED: '0',
+        ...WASM_TARGET,
       },
     },
   );

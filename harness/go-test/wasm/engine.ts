@@ -1,9 +1,11 @@
 /** Runs tests as WebAssembly in worker threads, in virtual time. Works on every operating system. */
 import { createHash } from 'node:crypto';
 import { builtModule } from '../../built.ts';
+import { assertionFindings } from '../../seeds/assertion-findings.ts';
 import { threadPool } from '../../thread-pool.ts';
 import { listArguments, listedTests, testArguments, type GoEngine, type EngineOptions } from '../engine.ts';
 import type { GoPackage } from '../go-package.ts';
+import { testResult } from '../test-result.ts';
 import { GoTestError } from '../toolchain.ts';
 import { compileTests } from './compile.ts';
 import type { InstanceResult, InstanceTask } from './instance-worker.ts';
@@ -85,11 +87,12 @@ export async function wasmEngine(goPackage: GoPackage, options: EngineOptions): 
           signal,
         );
         const { exitCode, isHung, output, virtualNs, steps, files } = outcome;
-        const status = isHung ? 'hung' : exitCode === 0 ? 'passed' : 'failed';
+        const status = isHung ? 'hung' : exitCode === 0 ? 'exited' : 'failed';
+        const assertions = assertionFindings(outcome.assertions.split('\n'));
         return {
           test,
           seed,
-          status,
+          ...testResult(test, { status, output, assertions }),
           output,
           virtualMs: virtualNs / 1e6,
           schedule: `${steps}:${virtualNs}`,

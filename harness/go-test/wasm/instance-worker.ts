@@ -26,11 +26,14 @@ export interface InstanceResult {
   readonly exitCode: number;
   readonly output: string;
   readonly virtualNs: number;
+  /** The output of an Antithesis SDK. */
+  readonly assertions: string;
   /** The files that the test wrote. Empty if the exit code is 0. */
   readonly files: ReadonlyMap<string, Uint8Array>;
 }
 
 const ENOSYS = 52;
+const SDK_OUTPUT = '/tmp/assertions.jsonl';
 
 class Exit extends Error {
   readonly code: number;
@@ -53,7 +56,12 @@ export default function runInstance(task: InstanceTask): InstanceResult {
     Buffer.alloc(16),
   );
   const random = (length: number): Buffer => keystream.update(Buffer.alloc(length));
-  const variables = { ...env, PWD: `/${relative(root, folder).replaceAll(sep, '/')}`, TMPDIR: '/tmp' };
+  const variables = {
+    ...env,
+    PWD: `/${relative(root, folder).replaceAll(sep, '/')}`,
+    TMPDIR: '/tmp',
+    ANTITHESIS_SDK_LOCAL_OUTPUT: SDK_OUTPUT,
+  };
   let virtualNs = 0;
 
   const calls: WasiCalls = {
@@ -92,11 +100,13 @@ export default function runInstance(task: InstanceTask): InstanceResult {
     if (!(error instanceof Exit)) output.append(Buffer.from(`fatal error: ${trapText(error)}\n`));
     exitCode = error instanceof Exit ? error.code : 2;
   }
+  const written = files.written();
   return {
     exitCode,
+    assertions: Buffer.from(written.get(SDK_OUTPUT) ?? []).toString(),
     output: output.toString(),
     virtualNs,
-    files: exitCode === 0 ? new Map() : files.written(),
+    files: exitCode === 0 ? new Map() : written,
   };
 }
 

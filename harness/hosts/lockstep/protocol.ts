@@ -32,6 +32,8 @@ export const TRACER_FOLDER = '/tmp/.faultline';
 export const MAX_CPUS = 64;
 
 export const SUMMARY_FILE = 'lockstep.json';
+/** What a command reported through an Antithesis SDK. Absent if it reported nothing. */
+export const ASSERTIONS_FILE = 'assertions.jsonl';
 export const STEPS_FILE = 'lockstep.steps';
 export const CALLS_FILE = 'lockstep.calls';
 /** Holds the output of a command. */

@@ -26,6 +26,7 @@ import { startRoot } from './root.ts';
 import { RandomWalk } from './schedule/policy.ts';
 import { RunQueue } from './schedule/run-queue.ts';
 import { Scheduler } from './schedule/scheduler.ts';
+import { saveSdkOutput, SDK_VARIABLES } from './sdk-output.ts';
 import { MILLISECOND } from './world/clock.ts';
 import { Descriptor } from './world/descriptors.ts';
 import { MemoryFolders } from './world/memory-folders.ts';
@@ -96,6 +97,7 @@ export class Run {
     log.close();
     calls?.flush();
     this.#memoryFolders.writeBack();
+    if (!isDriver) saveSdkOutput(folder);
     const summary: TracerSummary = {
       end,
       steps: log.steps,
@@ -145,7 +147,7 @@ export class Run {
       else
         startRoot(world, {
           argv,
-          env: { ...this.#env, ...(isDriver && channel) },
+          env: { ...this.#env, ...(isDriver ? channel : SDK_VARIABLES) },
           stdio: this.#stdio,
           group,
         });

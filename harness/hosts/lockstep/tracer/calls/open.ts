@@ -5,6 +5,7 @@ import { syscallNumber } from '../../syscall-names.ts';
 import { trapCpuid } from '../instructions.ts';
 import { errno } from '../kernel/libc.ts';
 import type { Changes } from '../kernel/tracee.ts';
+import { SDK_OUTPUT, setSdkOutputAside } from '../sdk-output.ts';
 import { kindOfDevice } from '../world/descriptors.ts';
 import { MISSING, REAL, systemFile } from '../world/system-files.ts';
 import { PASS, RESTART, type Outcome, type Task, type Thread } from '../world/thread.ts';
@@ -29,6 +30,7 @@ function opening(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handler {
       if (thread.process.awaitsCpuidTrap) return trapCpuidFirst(thread);
       const flags = flagsOf(thread);
       const path = pathOf(thread, argument);
+      if (path === SDK_OUTPUT && (flags & O_CREAT) !== 0) setSdkOutputAside();
       const contents =
         (flags & (O_WRONLY | O_RDWR)) === 0 ? systemFile(normalized(path, thread), thread, world) : REAL;
       if (contents !== REAL)

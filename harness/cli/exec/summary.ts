@@ -1,0 +1,110 @@
+/** The result of `faultline exec`, as text. */
+import chalk from 'chalk';
+import { quotedSignature } from '../../findings/finding.ts';
+import type { CommandRun } from '../../seeds/command-engine.ts';
+import { lastLines } from '../../seeds/output-file.ts';
+import type { Result } from '../../seeds/seed-loop.ts';
+import { count, elided, elidedSummary, milliseconds, plural } from '../../words/text.ts';
+import { comparisonLines } from '../shared/comparison-lines.ts';
+import type { Campaign } from '../shared/seed-campaign.ts';
+import { caveatLines, findingText, seedList, type Subject } from '../shared/seed-verdict.ts';
+
+export interface SeedResult extends CommandRun {
+  readonly result: Result;
+}
+
+export const MAX_LISTED_SEEDS = 30;
+const MAX_LISTED_FINDINGS = 10;
+const SHOWN_LINES = 15;
+
+/** Returns the seeds that keep the campaign from passing. `results` is in order of seeds, here and below. */
+export function decisiveSeeds(
+  results: readonly SeedResult[],
+  { verdict }: Campaign<CommandRun>,
+): readonly SeedResult[] {
+  return verdict === 'valid'
+    ? []
+    : results.filter(({ result }) => result === (verdict === 'invalid' ? 'failed' : 'unknown'));
+}
+
+export function singleLines(
+  results: readonly SeedResult[],
+  campaign: Campaign<CommandRun>,
+  subject: Subject,
+): readonly string[] {
+  return results.flatMap((run) => {
+    const { seed, reason, virtualMs, steps, earlier } = run;
+    const facts = `${milliseconds(virtualMs)} of virtual time, ${plural(steps, 'step')}`;
+    return [
+      '',
+      `${headOf(campaign)} seed ${seed} · ${reason} · ${facts}`,
+      ...(earlier === undefined ? [] : comparisonLines(earlier, "this seed's last failure")),
+      ...findingLines(campaign),
+      ...caveatLines(campaign, subject),
+    ];
+  });
+}
+
+export function campaignLines(
+  results: readonly SeedResult[],
+  campaign: Campaign<CommandRun>,
+  subject: Subject,
+): readonly string[] {
+  const { runs, unknown, virtualMs, elapsedMs } = campaign;
+  const times = `${milliseconds(virtualMs)} of virtual time in ${milliseconds(elapsedMs)}`;
+  const shown = decisiveSeeds(results, campaign);
+  const [first] = shown;
+  if (first === undefined) {
+    const seeds =
+      unknown === 0 ? plural(runs, 'seed') : `${count(runs - unknown)} of ${plural(runs, 'seed')}`;
+    return [...caveatLines(campaign, subject), `${headOf(campaign)} ${seeds} · ${times}`];
+  }
+  const seeds = seedList(
+    shown.map(({ seed }) => seed),
+    MAX_LISTED_SEEDS,
+  );
+  return [
+    '',
+    `${headOf(campaign)} ${count(shown.length)} of ${plural(runs, 'seed')}: ${seeds} · ${times}`,
+    ...findingLines(campaign),
+    ...caveatLines(campaign, subject),
+    `seed ${first.seed}: ${first.reason}`,
+    ...lastLines(first.output!, SHOWN_LINES).map(
+      (line) => `  ${chalk.dim('│')} ${elided(line.replaceAll('\t', '    '))}`,
+    ),
+  ];
+}
+
+/** A test suite may crash a thread or a child process on purpose, so a crash in a passing seed is only mentioned. */
+export function crashNotes(results: readonly SeedResult[]): readonly string[] {
+  const crashed = results.filter(({ ignoredCrash }) => ignoredCrash !== undefined);
+  const [first] = crashed;
+  if (first === undefined) return [];
+  return [
+    `${plural(crashed.length, 'seed')} exited with 0 but printed a crash, which --fail-on-crash makes a finding. Seed ${first.seed}: ${first.ignoredCrash}`,
+  ];
+}
+
+function headOf({ verdict, interrupted }: Campaign<CommandRun>): string {
+  if (verdict === 'invalid') return chalk.red('FAILED');
+  return interrupted
+    ? chalk.yellow('INTERRUPTED')
+    : verdict === 'valid'
+      ? chalk.green('PASSED')
+      : chalk.yellow('UNKNOWN');
+}
+
+function findingLines({ groups, total }: Campaign<CommandRun>): readonly string[] {
+  const found = groups.filter(({ isKnown }) => !isKnown);
+  const more = found.length - MAX_LISTED_FINDINGS;
+  return [
+    ...found
+      .slice(0, MAX_LISTED_FINDINGS)
+      .flatMap(({ finding, seeds }) => [
+        `${chalk.red('✗')} ${elidedSummary(findingText(finding))}`,
+        ...(total === 1 ? [] : [`    ${plural(seeds.length, 'seed')}: ${seedList(seeds, 8)}`]),
+        `    signature: ${quotedSignature(finding)}`,
+      ]),
+    ...(more > 0 ? [`and ${plural(more, 'more finding')}; --json lists all`] : []),
+  ];
+}

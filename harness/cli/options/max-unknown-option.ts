@@ -1,0 +1,16 @@
+/** The option `--max-unknown`. */
+import { InvalidArgumentError, Option } from 'commander';
+import { MAX_UNKNOWN } from '../../findings/gate.ts';
+
+export function maxUnknownOption(): Option {
+  return new Option('--max-unknown <share>', 'share of unknown runs that is tolerated, such as 5% or 0.05')
+    .argParser(toShare)
+    .default(MAX_UNKNOWN, `${100 * MAX_UNKNOWN}%`);
+}
+
+function toShare(text: string): number {
+  const [, number, percent] = /^(\d+\.?\d*|\.\d+)(%?)$/.exec(text) ?? [];
+  const share = Number(number) / (percent === '%' ? 100 : 1);
+  if (!(share <= 1)) throw new InvalidArgumentError('expected a share from 0 to 1, or from 0% to 100%');
+  return share;
+}

@@ -1,0 +1,140 @@
+/** The verdict of `exec` or `go-test`: its exit code, its reports, and what both say about findings. */
+import chalk from 'chalk';
+import { signatureOf } from '../../findings/finding.ts';
+import { addKnown, readKnown, type Known } from '../../findings/known.ts';
+import { findingCase, NO_FAILURE, type TestCase as ReportedCase } from '../../report/test-case.ts';
+import type { SeedFinding, SeedRun, TestCase } from '../../seeds/engine.ts';
+import { lastLines } from '../../seeds/output-file.ts';
+import { count, plural } from '../../words/text.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { besideJson } from '../output.ts';
+import { report, whyUnwritable } from './reporters.ts';
+import type { Campaign } from './seed-campaign.ts';
+import type { SeedOptions } from './seed-options.ts';
+import { existsSync } from 'node:fs';
+
+/** What was tested, and where its runs can be found. */
+export interface Subject {
+  /** The command or package. */
+  readonly name: string;
+  /** Sentences about what was not tested. */
+  readonly notes: readonly string[];
+  outputOf(testCase: TestCase): string;
+  repeatOf(testCase: TestCase): string;
+}
+
+/** A finding in the JSON output. `output` and `repeat` are those of the first seed. */
+export interface ListedFinding {
+  readonly signature: string;
+  readonly summary: string;
+  readonly known: boolean;
+  readonly seeds: readonly number[];
+  readonly output: string;
+  readonly repeat: string;
+}
+
+const PROOF_LINES = 30;
+
+/** Reads the known findings and checks the report files, so that a mistake is found before the first run. */
+export function prepareVerdict(
+  options: SeedOptions,
+): { readonly known: Known } | { readonly problem: string } {
+  const { known: file, updateKnown = false, reporter } = options;
+  if (updateKnown && file === undefined) return { problem: '--update-known requires --known FILE' };
+  const problem = whyUnwritable(reporter);
+  if (problem !== undefined) return { problem };
+  return file === undefined || (updateKnown && !existsSync(file)) ? { known: new Set() } : readKnown(file);
+}
+
+export function findingText({ summary, place }: SeedFinding): string {
+  return place === undefined ? summary : `${place}: ${summary}`;
+}
+
+export function seedList(seeds: readonly number[], most: number): string {
+  return [...seeds.slice(0, most), ...(seeds.length > most ? ['…'] : [])].join(', ');
+}
+
+export function listedFindings({ groups }: Campaign<SeedRun>, subject: Subject): readonly ListedFinding[] {
+  return groups.map(({ finding, first, seeds, isKnown }) => ({
+    signature: signatureOf(finding),
+    summary: findingText(finding),
+    known: isKnown,
+    seeds,
+    output: subject.outputOf(first),
+    repeat: subject.repeatOf(first),
+  }));
+}
+
+/** Returns the lines about known findings, unknown runs and what was not tested. */
+export function caveatLines(campaign: Campaign<SeedRun>, { notes }: Subject): readonly string[] {
+  const { groups, unknown, unit, firstUnknown, inconclusive, maxUnknown } = campaign;
+  const tolerance = `${Number((100 * maxUnknown).toFixed(2))}% of the ${unit}s may be unknown (--max-unknown)`;
+  return [
+    ...groups
+      .filter(({ isKnown }) => isKnown)
+      .map(({ finding, seeds }) =>
+        chalk.dim(`known, in ${plural(seeds.length, 'seed')}: ${signatureOf(finding)}`),
+      ),
+    ...notes,
+    ...(firstUnknown === undefined || campaign.total === 1
+      ? []
+      : [
+          `${plural(unknown, unit)} ${unknown === 1 ? 'was' : 'were'} unknown, such as ${firstUnknown}`,
+          `At most ${tolerance}.`,
+        ]),
+    ...(inconclusive === undefined || campaign.total === 1 ? [] : [`No verdict: ${inconclusive}.`]),
+  ];
+}
+
+/** Writes the reports and the file of known findings, and returns the exit code. */
+export function conclude(campaign: Campaign<SeedRun>, subject: Subject, options: SeedOptions): ExitCode {
+  const output = besideJson(options.json);
+  if (options.updateKnown === true && options.known !== undefined) {
+    const findings = distinct(campaign).filter(({ isKnown }) => !isKnown);
+    const added = addKnown(
+      options.known,
+      findings.map(({ finding }) => finding),
+    );
+    output.line(`added ${plural(added, 'finding')} to ${options.known}`);
+  }
+  if (options.reporter.length > 0)
+    report(options.reporter, reportedCases(campaign, subject), campaign.started, output);
+  if (campaign.verdict === 'invalid') return EXIT.violated;
+  return campaign.interrupted ? EXIT.interrupted : campaign.verdict === 'valid' ? EXIT.met : EXIT.unknown;
+}
+
+/** Returns one group for each signature. */
+function distinct({ groups }: Campaign<SeedRun>): Campaign<SeedRun>['groups'] {
+  const seen = new Set<string>();
+  return groups.filter(({ finding }) => !seen.has(signatureOf(finding)) && seen.add(signatureOf(finding)));
+}
+
+/** One test case for each finding, and one that says whether enough was tested. */
+function reportedCases(campaign: Campaign<SeedRun>, subject: Subject): readonly ReportedCase[] {
+  const { runs, passed, unit, interrupted, inconclusive, elapsedMs } = campaign;
+  const place = { file: subject.name, suite: subject.name };
+  const findings = distinct(campaign).map(({ finding, first, seeds, isKnown }) => {
+    const file = subject.outputOf(first);
+    const failure = {
+      reasons: [findingText(finding), `in ${plural(seeds.length, 'seed')}: ${seedList(seeds, 10)}`],
+      proof: lastLines(file, PROOF_LINES),
+      commands: [subject.repeatOf(first)],
+      folder: file,
+    };
+    return findingCase(finding, { ...place, seed: first.seed, isKnown, failure });
+  });
+  const problem = interrupted ? 'interrupted' : inconclusive;
+  const reasons = [...(problem === undefined ? [] : [problem]), ...subject.notes];
+  const whole: ReportedCase = {
+    ...place,
+    name: `enough ${unit}s are conclusive`,
+    standing: problem === undefined ? 'met' : 'unknown',
+    headline: problem ?? [`${count(passed)} of ${plural(runs, unit)} passed`, ...subject.notes].join('. '),
+    failure: {
+      ...NO_FAILURE,
+      reasons: [...reasons, ...(campaign.firstUnknown ? [campaign.firstUnknown] : [])],
+    },
+    seconds: elapsedMs / 1000,
+  };
+  return [...findings, whole];
+}

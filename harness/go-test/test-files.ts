@@ -1,0 +1,30 @@
+/** Finds the test files that build constraints leave out of a package. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { GoPackage } from './go-package.ts';
+import { go } from './toolchain.ts';
+
+export interface TestFiles {
+  readonly isAnyBuilt: boolean;
+  /** The files that declare tests and are not built. */
+  readonly leftOut: readonly string[];
+}
+
+const DECLARES_TEST = /^func (?:Test(?!Main\b)|Example|Fuzz)\w*\(/m;
+
+/** `env` selects the target. By default, it is the machine. */
+export async function testFilesOf(
+  { folder, context, buildFlags }: GoPackage,
+  env: Readonly<Record<string, string>> = {},
+): Promise<TestFiles> {
+  const format = '{{range .TestGoFiles}}{{println .}}{{end}}{{range .XTestGoFiles}}{{println .}}{{end}}';
+  const listed = await go(['list', ...buildFlags, '-e', '-f', format, '.'], {
+    ...context,
+    env: { ...context.env, ...env },
+  });
+  const built = listed.split(/\r?\n/).filter((name) => name !== '');
+  const leftOut = readdirSync(folder)
+    .filter((name) => /^[^._].*_test\.go$/.test(name) && !built.includes(name))
+    .filter((name) => DECLARES_TEST.test(readFileSync(join(folder, name), 'utf8')));
+  return { isAnyBuilt: built.length > 0, leftOut: leftOut.sort() };
+}

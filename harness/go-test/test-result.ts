@@ -1,0 +1,78 @@
+/**
+ * Decides the result of one Go test from its output. The exit code is not enough, because it is also 0 if the test was
+ * skipped, if no subtest matched, or if the code under test ended the process.
+ */
+import type { SeedFinding } from '../seeds/engine.ts';
+import { kindOfMessage } from '../seeds/message-pattern.ts';
+import type { GoFinding, TestRun } from './engine.ts';
+import { failureOf, hasCrashed, type Failure } from './failure.ts';
+
+export interface Ending {
+  readonly status: 'exited' | 'failed' | 'hung';
+  readonly output: string;
+  readonly assertions: readonly SeedFinding[];
+}
+
+/** A test that prints without a final newline leaves its text before the result. */
+const RESULT = /--- (PASS|FAIL|SKIP): (\S+) \([\d.]+s\)$/gm;
+const SECTION = /^=== (?:RUN|CONT|NAME) +(\S+)$/m;
+const NOTHING_MATCHED = /^testing: warning: no tests to run$/m;
+
+/** `status` is `exited` for exit code 0. */
+export function testResult(
+  test: string,
+  { status, output, assertions }: Ending,
+): Pick<TestRun, 'status' | 'findings' | 'skips'> {
+  const results = new Map(
+    [...output.matchAll(RESULT)]
+      .filter(([, , name]) => name === test || name!.startsWith(`${test}/`))
+      .map(([, result, name]) => [name!, result!]),
+  );
+  const parents = new Set(
+    [...results.keys()].flatMap((name) => [...name.matchAll(/\//g)].map(({ index }) => name.slice(0, index))),
+  );
+  const leaves = [...results.keys()].filter((name) => !parents.has(name));
+  const having = (result: string): string[] => leaves.filter((name) => results.get(name) === result);
+  const skips = having('SKIP').map((name) => ({ test: name, reason: skipReason(logOf(name, output)) }));
+  const asserted = assertions.map((finding) => ({ ...finding, test }));
+  const own = results.get(test);
+  const hasStarted = own !== undefined || output.includes('=== RUN');
+
+  if (status !== 'exited' || own === 'FAIL' || (own === undefined && hasStarted)) {
+    const failed = status === 'hung' ? 'hung' : 'failed';
+    const subtests = having('FAIL').filter((name) => name !== test);
+    const isFatal = failed === 'hung' || subtests.length === 0 || hasCrashed(output);
+    const ofSubtests = subtests
+      .map((name) =>
+        findingOf(name, failureOf({ status: 'failed', output: `${logOf(name, output)}\n--- FAIL` })),
+      )
+      // A subtest that panics is reported by the finding of the whole test.
+      .filter(({ place }) => !isFatal || place !== undefined);
+    const whole = isFatal ? [findingOf(test, failureOf({ status: failed, output }))] : [];
+    return { status: failed, findings: [...whole, ...ofSubtests, ...asserted], skips };
+  }
+  if (asserted.length > 0) return { status: 'failed', findings: asserted, skips };
+  if (!hasStarted || NOTHING_MATCHED.test(output)) {
+    const reason = hasStarted ? 'no subtest matches --run' : 'TestMain did not run it';
+    return { status: 'skipped', findings: [], skips: [{ test, reason }] };
+  }
+  if (own === 'SKIP')
+    return { status: 'skipped', findings: [], skips: [{ test, reason: skipReason(logOf(test, output)) }] };
+  return { status: skips.length === leaves.length ? 'skipped' : 'passed', findings: [], skips };
+}
+
+/** The signature has no line number, so that it survives edits. */
+function findingOf(test: string, { message, place }: Failure): GoFinding {
+  const kind = `${test.replace(/(?<=\/.*)\d+/g, '#')}: ${kindOfMessage(message)}`;
+  return { checker: 'test', kind, summary: message, test, ...(place !== undefined && { place }) };
+}
+
+/** Returns the output of one test or subtest. */
+function logOf(name: string, output: string): string {
+  const parts = output.split(SECTION);
+  return parts.filter((_, at) => at % 2 === 0 && parts[at - 1] === name).join('');
+}
+
+function skipReason(log: string): string {
+  return [...log.matchAll(/^ +[\w.-]+\.go:\d+: (.+)/gm)].at(-1)?.[1] ?? 'no reason given';
+}

@@ -1,0 +1,25 @@
+/** The failed assertions that a program reported through an Antithesis SDK. */
+import { Assertions, type AssertionsDetails } from '../../checkers/run/assertions.ts';
+import { kindOfQuote } from '../../checkers/run/log-template.ts';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { ASSERTIONS_FILE } from '../hosts/lockstep/protocol.ts';
+import { linesOf } from '../judge/logs.ts';
+import type { SeedFinding } from './engine.ts';
+
+/** `lines` is the SDK's output. */
+export function assertionFindings(lines: Iterable<string>): readonly SeedFinding[] {
+  const { details } = new Assertions([{ node: '', file: ASSERTIONS_FILE, lines }]).finish();
+  return (details as AssertionsDetails).failed.map(({ message, location }) => ({
+    checker: 'assertions',
+    kind: kindOfQuote(`an assertion failed: ${message}`),
+    summary: `an assertion failed: ${message}`,
+    ...(location !== null && { place: location }),
+  }));
+}
+
+/** `folder` is that of a run under the tracer. */
+export function assertionFindingsIn(folder: string): readonly SeedFinding[] {
+  const file = join(folder, ASSERTIONS_FILE);
+  return existsSync(file) ? assertionFindings(linesOf(folder, file)) : [];
+}

@@ -1,0 +1,89 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { signatureOf } from '../findings/finding.ts';
+import type { TracerEnd } from '../hosts/lockstep/protocol.ts';
+import { outcomeOf } from './command-findings.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'faultline-findings-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function signatures(end: TracerEnd | number, output: string, failOnCrash = false): string[] {
+  const outputFile = join(folder, 'output.log');
+  writeFileSync(outputFile, output);
+  const run = {
+    end: typeof end === 'number' ? ({ kind: 'exited', code: end } as const) : end,
+    folder,
+    outputFile,
+  };
+  return outcomeOf(run, 1000, failOnCrash).findings.map(signatureOf);
+}
+
+const PANIC =
+  'panic: index out of range [5]\n\ngoroutine 1 [running]:\npanic({0x1, 0x2})\n\t/src/main.go:9 +0x1\n';
+const TRACEBACK =
+  'Traceback (most recent call last):\n  File "a.py", line 3, in run\n    check()\nAssertionError: 8 != 9\n';
+
+test.each<[string, TracerEnd | number, string, string[]]>([
+  ['a traceback', 1, TRACEBACK, ['exit: exit code 1: AssertionError: # != #']],
+  ['a panic', 2, PANIC, ['exit: exit code 2: panic: index out of range [#]']],
+  ['no output', 3, '', ['exit: exit code 3']],
+  [
+    'a signal after unrelated output',
+    { kind: 'killed', signal: 'SIGSEGV' },
+    'started\n',
+    ['exit: killed by SIGSEGV'],
+  ],
+  [
+    'an error long after the panic of a child',
+    1,
+    `${PANIC}error: the sum is 7\n`,
+    ['exit: exit code 1: error: the sum is #', 'crash: panic: index out of range [#]'],
+  ],
+  [
+    'a deadlock',
+    { kind: 'deadlock', reason: 'a (thread 101) in read, a (thread 102) in futex, a (thread 103) in futex' },
+    '',
+    ['stall: deadlock in futex, read'],
+  ],
+  [
+    'failed subtests of Go',
+    1,
+    '--- FAIL: TestA (0.00s)\n    --- FAIL: TestA/x (0.00s)\n        a_test.go:7: got 3\n    --- FAIL: TestA/y (0.00s)\n        a_test.go:9: too slow\nFAIL\n',
+    ['test: TestA/x: got #', 'test: TestA/y: too slow'],
+  ],
+  [
+    'failed tests of Go with -v',
+    1,
+    '=== RUN   TestA\n    a_test.go:3: fine\n--- PASS: TestA (0.00s)\n=== RUN   TestB\n    a_test.go:7: lost\n--- FAIL: TestB (0.00s)\n',
+    ['test: TestB: lost'],
+  ],
+  [
+    'unittest',
+    1,
+    `FAIL: test_add (a.T.test_add)\n-----\n${TRACEBACK}\nFAILED (failures=1)\n`,
+    ['test: test_add (a.T.test_add): AssertionError: # != #'],
+  ],
+  [
+    'pytest',
+    1,
+    'FAILED a.py::test_x - assert 1 == 2\nFAILED a.py::test_y\n',
+    ['test: a.py::test_x: assert # == #', 'test: a.py::test_y'],
+  ],
+  ['TAP', 1, "ok 1 - a\nnot ok 2 - b # TODO\nnot ok 3 - c\n  error: 'lost'\n", ["test: c: 'lost'"]],
+  [
+    'a signal after a failed test',
+    { kind: 'killed', signal: 'SIGBUS' },
+    'test a::b ... FAILED\nrunning\n',
+    ['test: a::b', 'exit: killed by SIGBUS'],
+  ],
+])('a command that fails with %s has one finding for each cause', (_, end, output, expected) => {
+  expect(signatures(end, output)).toEqual(expected);
+});
+
+test('a command that passes has no finding, whatever it prints, unless crashes are asked to fail it', () => {
+  const output = `${TRACEBACK}${PANIC}--- FAIL: TestExpected (0.00s)\nok\n`;
+  expect(signatures(0, output)).toEqual([]);
+  expect(signatures(0, output, true)).toEqual(['crash: panic: index out of range [#]']);
+});

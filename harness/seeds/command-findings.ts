@@ -1,0 +1,153 @@
+/** Derives the findings of a command from how it ended and what it printed. */
+import { stripVTControlCharacters } from 'node:util';
+import { crashReportsIn, type CrashReport } from '../../checkers/run/crash-reports.ts';
+import { shownLine } from '../../checkers/run/log-lines.ts';
+import { kindOfQuote } from '../../checkers/run/log-template.ts';
+import type { TracerEnd } from '../hosts/lockstep/protocol.ts';
+import { linesOf } from '../judge/logs.ts';
+import { milliseconds } from '../words/text.ts';
+import { assertionFindingsIn } from './assertion-findings.ts';
+import type { SeedFinding } from './engine.ts';
+import { failedTestsIn, type FailedTest } from './failed-tests.ts';
+import { kindOfMessage } from './message-pattern.ts';
+import type { TracedRun } from './traced-runs.ts';
+
+export interface CommandOutcome {
+  readonly status: 'passed' | 'failed' | 'unknown';
+  /** How the command ended. */
+  readonly reason: string;
+  readonly findings: readonly SeedFinding[];
+  /** The first crash that a command printed although it passed. */
+  readonly ignoredCrash?: string;
+}
+
+/** Returns the lines of the output. It is called for each pass. */
+type Output = () => Iterable<string>;
+
+/** Matches a line that may say why a program exits with an error, but not a frame of a stack trace. */
+const COMPLAINT = /^(?!\s|\S+\(.*\)$|SUMMARY: |==\d+==).*(?:error|exception|fatal|fail|assert|panic|abort)/i;
+/** A complaint that is further from the end of the output does not explain the exit. */
+const LAST_LINES = 30;
+/** Runtimes print long reports, such as the stacks of all threads, between the cause and their exit. */
+const REPORT_LINES = 2000;
+
+/** With `failOnCrash`, a crash in the output is a finding even if the command exits with 0. */
+export function outcomeOf(
+  { end, folder, outputFile }: Pick<TracedRun, 'end' | 'folder' | 'outputFile'>,
+  timeout: number,
+  failOnCrash: boolean,
+): CommandOutcome {
+  const output = (): Iterable<string> => linesOf(folder, outputFile);
+  const reason = describeEnd(end, timeout);
+  const assertions = assertionFindingsIn(folder);
+  // A crash in this output may be the result of a refused system call.
+  if (end.kind === 'unsupported') return { status: 'unknown', reason, findings: assertions };
+  if (end.kind !== 'exited' || end.code !== 0)
+    return { status: 'failed', reason, findings: [...failureFindings(end, timeout, output), ...assertions] };
+  const crashes = crashReportsIn(output());
+  const findings = [...assertions, ...(failOnCrash ? crashes.map(crashFinding) : [])];
+  const [first] = findings;
+  if (first !== undefined) return { status: 'failed', reason: `${reason}, but ${first.summary}`, findings };
+  return { status: 'passed', reason, findings, ...(crashes[0] && { ignoredCrash: crashes[0].text }) };
+}
+
+export function describeEnd(end: TracerEnd, timeout: number): string {
+  switch (end.kind) {
+    case 'exited':
+      return `exit code ${end.code}`;
+    case 'killed':
+      return `killed by ${end.signal}`;
+    case 'deadlock':
+      return `deadlock: ${end.reason}`;
+    case 'timeout':
+      return `still running after ${milliseconds(timeout)} of virtual time`;
+    case 'unsupported':
+      return end.reason;
+  }
+}
+
+function crashFinding({ text, template }: CrashReport): SeedFinding {
+  return { checker: 'crash', kind: template, summary: text };
+}
+
+/** Returns at least one finding for a command that has failed. */
+function failureFindings(end: TracerEnd, timeout: number, output: Output): readonly SeedFinding[] {
+  const tests = failedTestsIn(plain(output())).map(testFinding);
+  const crashes = crashReportsIn(output());
+  const summary = describeEnd(end, timeout);
+  if (end.kind === 'deadlock' || end.kind === 'timeout') {
+    const kind = end.kind === 'timeout' ? 'timeout' : `deadlock in ${callsIn(end.reason)}`;
+    return [...tests, ...crashes.map(crashFinding), { checker: 'stall', kind, summary }];
+  }
+  // Failed tests explain an exit code, but not a signal.
+  if (end.kind === 'exited' && end.code < 128 && tests.length > 0)
+    return [...tests, ...crashes.map(crashFinding)];
+  const { last, complaint, count } = endOf(plain(output()));
+  const crash = crashes.at(-1);
+  const isFatal =
+    crash !== undefined &&
+    count - crash.line < REPORT_LINES &&
+    (complaint === undefined || belongsTo(complaint, crash));
+  // A program that a signal kills has had no chance to say why, so only a complaint in its last line is a cause.
+  const cause = isFatal
+    ? crash.text
+    : end.kind === 'exited' && tests.length === 0
+      ? (complaint?.text ?? last)
+      : complaint?.text === last
+        ? last
+        : undefined;
+  const exit = {
+    checker: 'exit',
+    kind: cause === undefined ? summary : `${summary}: ${isFatal ? crash.template : kindOfQuote(cause)}`,
+    summary: cause === undefined ? summary : `${summary}: ${cause}`,
+  };
+  return [...tests, exit, ...crashes.slice(0, isFatal ? -1 : undefined).map(crashFinding)];
+}
+
+function testFinding({ name, cause }: FailedTest): SeedFinding {
+  if (cause === undefined) return { checker: 'test', kind: name, summary: `${name} failed` };
+  const message = cause.replace(/^[\w.-]+\.go:\d+: /, '');
+  return { checker: 'test', kind: `${name}: ${kindOfMessage(message)}`, summary: `${name} failed: ${cause}` };
+}
+
+/** Returns the system calls that the threads of a deadlock wait in. Their number and order vary between seeds. */
+function callsIn(reason: string): string {
+  const calls = [...reason.matchAll(/ in (\w+)(?:,|$)/g)].map(([, call]) => call!);
+  return calls.length === 0 ? kindOfQuote(reason) : [...new Set(calls)].sort().join(', ');
+}
+
+interface Line {
+  readonly text: string;
+  readonly number: number;
+}
+
+/** Whether a complaint precedes a crash report or is a part of it. */
+function belongsTo({ text, number }: Line, crash: CrashReport): boolean {
+  return number <= crash.line + 1 || crash.text.includes(text);
+}
+
+function endOf(lines: Iterable<string>): {
+  last: string | undefined;
+  complaint: Line | undefined;
+  count: number;
+} {
+  const tail: Line[] = [];
+  let count = 0;
+  for (const text of lines) {
+    count++;
+    if (text.trim() !== '' && tail.push({ text, number: count }) > LAST_LINES) tail.shift();
+  }
+  const shown = tail.map(({ text, number }) => ({
+    text: shownLine(text.replaceAll('\t', ' ').trimEnd()),
+    number,
+  }));
+  return {
+    last: shown.at(-1)?.text.trim(),
+    complaint: shown.findLast(({ text }) => COMPLAINT.test(text)),
+    count,
+  };
+}
+
+function* plain(lines: Iterable<string>): Generator<string> {
+  for (const line of lines) yield line.includes('\u001b') ? stripVTControlCharacters(line) : line;
+}

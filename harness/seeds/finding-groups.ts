@@ -1,0 +1,46 @@
+/** Groups the findings of many runs. The result does not depend on the order in which the runs finish. */
+import { isListed, signatureOf } from '../findings/finding.ts';
+import type { Known } from '../findings/known.ts';
+import type { SeedRun, TestCase } from './engine.ts';
+
+export interface FindingGroup<Run extends SeedRun> {
+  /** As the lowest seed showed it. */
+  readonly finding: Run['findings'][number];
+  readonly first: TestCase;
+  /** In ascending order. */
+  readonly seeds: readonly number[];
+  readonly isKnown: boolean;
+}
+
+export class FindingGroups<Run extends SeedRun> {
+  readonly #known: Known;
+  readonly #groups = new Map<string, FindingGroup<Run> & { readonly seeds: number[] }>();
+
+  constructor(known: Known) {
+    this.#known = known;
+  }
+
+  /** The most frequent comes first. */
+  get sorted(): readonly FindingGroup<Run>[] {
+    return [...this.#groups]
+      .sort(
+        ([one, a], [other, b]) =>
+          b.seeds.length - a.seeds.length || a.first.seed - b.first.seed || one.localeCompare(other),
+      )
+      .map(([, group]) => ({ ...group, seeds: group.seeds.toSorted((a, b) => a - b) }));
+  }
+
+  /** Returns the findings that no earlier run has shown, except the known ones. */
+  add({ test, seed, findings }: Run): readonly Run['findings'][number][] {
+    return findings.filter((finding) => {
+      const key = [test, signatureOf(finding), finding.place].join('\n');
+      const group = this.#groups.get(key);
+      const isKnown = isListed(finding, this.#known);
+      const seeds = group?.seeds ?? [];
+      if (seeds.at(-1) !== seed) seeds.push(seed);
+      if (group === undefined || seed < group.first.seed)
+        this.#groups.set(key, { finding, first: { test, seed }, seeds, isKnown });
+      return group === undefined && !isKnown;
+    });
+  }
+}
