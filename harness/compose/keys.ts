@@ -15,12 +15,24 @@ const IGNORED = setOf(`
   ports restart tty stdin_open init read_only stop_grace_period cap_add cap_drop security_opt dns dns_opt dns_search
   mac_address ulimits shm_size pids_limit blkio_config storage_opt cgroup_parent oom_kill_disable oom_score_adj mem_limit
   mem_reservation mem_swappiness memswap_limit cpus cpuset cpu_count cpu_percent cpu_shares cpu_quota cpu_period
-  cpu_rt_period cpu_rt_runtime`);
+  cpu_rt_period cpu_rt_runtime cgroup userns_mode isolation runtime external_links`);
+
+/** Keys that are ignored with these values. Their other values share a namespace with the machine or another service. */
+const IGNORED_VALUES: { readonly [key: string]: RegExp } = {
+  network_mode: /^(none|bridge|default)$/,
+  ipc: /^(none|private|shareable)$/,
+  // All nodes share one PID namespace in any case.
+  pid: /^service:/,
+};
+
+/** Limits of a container's own IPC namespace. The sandbox's defaults apply instead. */
+const IPC_SYSCTL = /^(kernel\.(shm|msg|sem)|fs\.mqueue\.)/;
 
 const REASONS: { readonly [key: string]: string } = {
   network_mode: 'each node needs a network of its own',
   privileged: 'a service must not change the machine',
   volumes_from: 'mount the same named volumes instead',
+  post_start: 'use `prepare` in the plan instead',
 };
 
 export interface SortedKeys {
@@ -34,27 +46,34 @@ export function sortKeys(service: ServiceModel): SortedKeys {
   const deploy = Object.entries(service.deploy ?? {}).filter(
     ([key, value]) => isSet(value) && !['replicas', 'labels', 'mode'].includes(key),
   );
-  const isRefused = (key: string): boolean =>
-    key === 'network_mode'
-      ? !['bridge', 'default'].includes(service.network_mode!)
-      : ![HONOURED, DESCRIPTIVE, IGNORED].some((known) => known.has(key));
+  const isIgnored = (key: string): boolean =>
+    IGNORED.has(key) ||
+    (Object.hasOwn(IGNORED_VALUES, key) && IGNORED_VALUES[key]!.test(String(service[key])));
+  const isDefault = (key: string): boolean =>
+    (key === 'restart' && service.restart === 'no') ||
+    (key === 'network_mode' && service.network_mode !== 'none');
+  const sysctls = Object.keys(service.sysctls).filter((name) => !isNodeSysctl(name));
+  const hasIpv6 = Object.values(service.networks).some((network) => network?.['ipv6_address'] !== undefined);
   return {
     ignored: [
-      ...keys.filter((key) => IGNORED.has(key) && !(key === 'restart' && service.restart === 'no')),
+      ...keys.filter((key) => isIgnored(key) && !isDefault(key)),
       ...deploy.map(([key]) => `deploy.${key}`),
+      ...sysctls.filter((name) => IPC_SYSCTL.test(name)),
+      ...(hasIpv6 ? ['ipv6_address'] : []),
     ],
     refused: [
       ...keys
-        .filter(isRefused)
+        .filter((key) => !HONOURED.has(key) && !DESCRIPTIVE.has(key) && !isIgnored(key))
         .map((key) => `\`${key}\`${Object.hasOwn(REASONS, key) ? ` (${REASONS[key]})` : ''}`),
-      ...Object.keys(service.sysctls)
-        .filter((name) => !/^net(\.[\w-]+)+$/.test(name))
+      ...sysctls
+        .filter((name) => !IPC_SYSCTL.test(name))
         .map((name) => `\`sysctls: ${name}\` (only \`net.*\` belongs to one node)`),
-      ...(Object.values(service.networks).some((network) => network?.['ipv6_address'] !== undefined)
-        ? ['`ipv6_address` (nodes have only IPv4)']
-        : []),
     ],
   };
+}
+
+export function isNodeSysctl(name: string): boolean {
+  return /^net(\.[\w-]+)+$/.test(name);
 }
 
 function isSet(value: unknown): boolean {

@@ -7,6 +7,7 @@ import type { Command, NodesByKind, StopSignal } from '../../systems/program.ts'
 import type { Image } from '../hosts/containers/images.ts';
 import { CLIENTS_ADDRESS, type NodeIdentities, type NodeIdentity } from '../hosts/netns/addresses.ts';
 import { SetupError } from '../hosts/prepare.ts';
+import { isNodeSysctl } from './keys.ts';
 import type { ServiceModel } from './model.ts';
 import { addressesOf, kindOf, type Project, type Service } from './project.ts';
 
@@ -97,7 +98,7 @@ export function launchOfService(service: Service, image: Image, kinds: NodesByKi
       workingDir: model.working_dir || container.workingDir,
       hostname: model.hostname,
       hosts: hostsOf(model, kinds),
-      sysctls: model.sysctls,
+      sysctls: Object.fromEntries(Object.entries(model.sysctls).filter(([name]) => isNodeSysctl(name))),
       mounts: withMounts(mounts, container.mounts),
     },
     entrypoint: model.entrypoint ?? base.entrypoint,

@@ -18,6 +18,15 @@ const reference = z.object({ source: z.string(), target: z.string().optional() }
 
 const service = z.looseObject({
   image: z.string().optional(),
+  build: z
+    .looseObject({
+      context: z.string(),
+      dockerfile: z.string().optional(),
+      dockerfile_inline: z.string().optional(),
+    })
+    .partial()
+    .optional(),
+  profiles: words.default([]),
   command: words.nullish(),
   entrypoint: words.nullish(),
   environment: named(scalar.nullable()).default({}),

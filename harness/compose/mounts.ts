@@ -10,20 +10,30 @@ const MACHINE = /^\/$|^\/(proc|sys|dev)(\/|$)|\/(docker|podman|containerd)\.sock
 /** A mount, or the description of a volume or option that is not supported. */
 type Translated = Mount | string;
 
-export function mountsOf(service: ServiceModel, model: Model): readonly Translated[] {
+/** The values of the variables from which configs and secrets come. */
+export type Variables = { readonly [name: string]: string | undefined };
+
+export function mountsOf(service: ServiceModel, model: Model, variables: Variables): readonly Translated[] {
   return [
-    ...service.volumes.map((volume) => volumeOf(volume, model)),
+    ...service.volumes.filter((volume) => !isProvided(volume)).map((volume) => volumeOf(volume, model)),
     ...service.tmpfs.map((entry): Mount => {
       const [target = '', options = ''] = entry.split(':');
       return { type: 'tmpfs', target, options: options.split(',').filter((option) => option !== '') };
     }),
-    ...service.configs.map(({ source, target = source }) => fileOf('configs', source, target, model)),
+    ...service.configs.map(({ source, target = source }) =>
+      fileOf('configs', source, target, model, variables),
+    ),
     ...service.secrets.map(({ source, target = source }) =>
-      fileOf('secrets', source, posix.resolve('/run/secrets', target), model),
+      fileOf('secrets', source, posix.resolve('/run/secrets', target), model, variables),
     ),
   ].map((mount) =>
     typeof mount === 'string' ? mount : { ...mount, target: posix.resolve('/', mount.target) },
   );
+}
+
+/** Returns whether a bind mount only gives the container a device that it has already, such as /dev/urandom. */
+function isProvided({ type, source = '', target }: ServiceModel['volumes'][number]): boolean {
+  return type === 'bind' && /^\/dev\/(u?random|shm)$/.test(source) && /^\/dev\/(u?random|shm)$/.test(target);
 }
 
 function volumeOf(given: ServiceModel['volumes'][number], { volumes }: Model): Translated {
@@ -36,7 +46,6 @@ function volumeOf(given: ServiceModel['volumes'][number], { volumes }: Model): T
   if (type !== 'volume') return `a volume of \`type: ${type}\``;
   if (given.volume?.subpath !== undefined) return `\`subpath\` of volume ${source}`;
   const declared = source === undefined ? undefined : volumes[source];
-  if (declared?.external) return `the \`external\` volume ${source} (each run starts with new volumes)`;
   const { device, o = '', type: fileSystem } = declared?.driver_opts ?? {};
   if (device !== undefined && o.split(',').includes('bind')) return bindOf(device, target, isReadOnly);
   if (fileSystem === 'tmpfs') return { type: 'tmpfs', target, options: o === '' ? [] : o.split(',') };
@@ -48,22 +57,30 @@ function volumeOf(given: ServiceModel['volumes'][number], { volumes }: Model): T
 function bindOf(path: string, target: string, isReadOnly: boolean): Translated {
   const source = resolve(path);
   const refusal = `the bind mount of ${source} (a service must not control the machine)`;
+  // Mounting /dev/null is the usual way to hide a file of the image.
+  if (source === '/dev/null') return { type: 'text', target, text: '' };
   if (MACHINE.test(source)) return refusal;
   const stat = statSync(source, { throwIfNoEntry: false });
   if (stat !== undefined && !stat.isFile() && !stat.isDirectory()) return refusal;
   return { type: 'bind', source, target, isReadOnly };
 }
 
-function fileOf(section: 'configs' | 'secrets', name: string, target: string, model: Model): Translated {
+function fileOf(
+  section: 'configs' | 'secrets',
+  name: string,
+  target: string,
+  model: Model,
+  variables: Variables,
+): Translated {
   const { file, content, environment } = model[section][name] ?? {};
   const what = `\`${section}: ${name}\``;
   if (file !== undefined)
     return statSync(file, { throwIfNoEntry: false }) === undefined
       ? `${what} (${file} does not exist)`
       : bindOf(file, target, true);
-  const text = content ?? (environment === undefined ? undefined : process.env[environment]);
+  const text = content ?? (environment === undefined ? undefined : variables[environment]);
   if (text !== undefined) return { type: 'text', target, text };
   return environment === undefined
     ? `the \`external\` entry ${what}`
-    : `${what} (export the variable ${environment})`;
+    : `${what} (set the variable ${environment} in the environment or in .env)`;
 }

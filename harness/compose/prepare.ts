@@ -46,7 +46,7 @@ async function imagesOf(
   compose: readonly string[],
   source: ImageSource,
 ): Promise<ReadonlyMap<Service, Image>> {
-  const built = services.filter(({ model }) => model['build'] !== undefined).map(({ name }) => name);
+  const built = services.filter(({ model }) => model.build !== undefined).map(({ name }) => name);
   if (built.length > 0) await source.run(`building ${built.join(', ')}`, [...compose, 'build', ...built]);
   const images = new Map<Service, Image>();
   for (const service of services) {

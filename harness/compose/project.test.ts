@@ -49,11 +49,25 @@ test.each([
     { volumes: [{ type: 'bind', source: '/missing/docker.sock', target: '/s' }] },
     'the bind mount of /missing/docker.sock',
   ],
-  [{ volumes: [{ type: 'volume', source: 'old', target: '/s' }] }, 'the `external` volume old'],
+  [{ network_mode: 'service:other' }, '`network_mode`'],
+  [{ ipc: 'host' }, '`ipc`'],
+  [{ volumes: [{ type: 'bind', source: '/dev/sda', target: '/dev/random' }] }, 'the bind mount of /dev/sda'],
   [{ secrets: [{ source: 'key' }] }, '`secrets: key` (/missing/key does not exist)'],
 ])('refuses %j by name', (service, words) => {
-  const rest = { volumes: { old: { external: true } }, secrets: { key: { file: '/missing/key' } } };
+  const rest = { secrets: { key: { file: '/missing/key' } } };
   expect(() => project({ db: service }, rest)).toThrow(`service db: ${words}`);
+});
+
+test.each([
+  [{ network_mode: 'none' }, 'network_mode'],
+  [{ ipc: 'shareable', userns_mode: 'host' }, 'ipc, userns_mode'],
+  [{ sysctls: { 'kernel.shmmax': '1' } }, 'kernel.shmmax'],
+  [{ networks: { default: { ipv6_address: 'fd00::1' } } }, 'ipv6_address'],
+  [{ volumes: [{ type: 'volume', source: 'old', target: '/s' }] }, 'replaced by new ones: old'],
+])('the harmless setting %j is accepted with a note', (service, words) => {
+  const rest = { volumes: { old: { external: true } } };
+  expect(project({ db: service }, rest).notes.join()).toContain(words);
+  expect(launch(service, rest).container.sysctls).toEqual({});
 });
 
 test('a service is awaited only if another waits for its completion', () => {

@@ -1,14 +1,15 @@
 /** Translates a compose project into services, each of which becomes a kind of node or a one-time job. */
-import { existsSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { NAMED_TARGETS } from '../../nemesis/entry.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import type { Mount } from '../../systems/container.ts';
 import { SetupError } from '../hosts/prepare.ts';
-import { readConfig } from './config.ts';
+import { readConfig, variablesOf, type Selection } from './config.ts';
+import { overrideOf } from './files.ts';
 import { sortKeys } from './keys.ts';
 import { modelSchema, type Model, type ServiceModel } from './model.ts';
-import { mountsOf } from './mounts.ts';
+import { mountsOf, type Variables } from './mounts.ts';
 
 /** Names that have another meaning in a plan or in a history. */
 const RESERVED = new RegExp(`^(${[...NAMED_TARGETS, CLIENTS, 'others', 'localhost', 'c\\d*'].join('|')})$`);
@@ -22,6 +23,8 @@ export interface Service {
   /** Whether another service waits for this one to complete. */
   readonly isAwaited: boolean;
   readonly mounts: readonly Mount[];
+  /** The settings that keep the service from running. */
+  readonly refused: readonly string[];
   readonly model: ServiceModel;
 }
 
@@ -35,20 +38,6 @@ export interface Project {
   readonly notes: readonly string[];
 }
 
-export class RefusedServicesError extends SetupError {
-  readonly reasons: readonly string[];
-  /** The services that are supported. */
-  readonly others: readonly string[];
-
-  constructor(reasons: readonly string[], others: readonly string[]) {
-    super(
-      `not supported in ${reasons.join('; ')}. Remove this in an override file, or list only the other services in \`services\``,
-    );
-    this.reasons = reasons;
-    this.others = others;
-  }
-}
-
 /** The fields of a plan that select a project. */
 export interface ProjectChoice {
   readonly compose: string | readonly string[];
@@ -58,12 +47,22 @@ export interface ProjectChoice {
 /** Throws `SetupError` if Compose cannot read the files, or if they use a key that is refused. */
 export function readProject({ compose, services = [] }: ProjectChoice): Project {
   const files = [compose].flat();
-  const { model, warnings } = readConfig(files, { services: [services].flat() });
-  const project = projectOf(model);
-  const override = overrideOf(files[0]!);
-  const isForgotten = override !== undefined && files.length === 1;
-  const forgotten = isForgotten ? [`${basename(override)} applies only if \`compose\` lists it`] : [];
-  return { ...project, notes: [...project.notes, ...warnings, ...forgotten] };
+  const project = checked(surveyProject(files, { services: [services].flat() }));
+  const override = files.length === 1 ? overrideOf(files[0]!) : undefined;
+  const forgotten =
+    override === undefined ? [] : [`${basename(override)} applies only if \`compose\` lists it`];
+  return { ...project, notes: [...project.notes, ...forgotten] };
+}
+
+/** Like `readProject`, but the project may have no services, or services with refused keys. */
+export function surveyProject(files: readonly string[], selection: Selection): Project {
+  const { model: config, warnings } = readConfig(files, selection);
+  const model = parsed(config);
+  const names = [...Object.values(model.configs), ...Object.values(model.secrets)].flatMap(
+    ({ environment }) => environment ?? [],
+  );
+  const project = translated(model, variablesOf(files, names));
+  return { ...project, notes: [...project.notes, ...warnings] };
 }
 
 const projects = new Map<string, Project>();
@@ -76,50 +75,68 @@ export function cachedProject(choice: ProjectChoice): Project {
   return projects.get(key)!;
 }
 
-/** Returns the file that `docker compose up` would apply on top of `file`, if there is one. */
-export function overrideOf(file: string): string | undefined {
-  if (!/^(docker-)?compose\.ya?ml$/.test(basename(file))) return undefined;
-  return ['yaml', 'yml'].map((type) => file.replace(/ya?ml$/, `override.${type}`)).find(existsSync);
+/** `config` is the output of `docker compose config`. */
+export function projectOf(config: unknown, variables: Variables = {}): Project {
+  return checked(translated(parsed(config), variables));
 }
 
-/** `config` is the output of `docker compose config`. */
-export function projectOf(config: unknown): Project {
-  const parsed = modelSchema.safeParse(config);
-  if (!parsed.success) {
-    const { path, message } = parsed.error.issues[0]!;
-    throw new SetupError(`unexpected output of \`docker compose config\` at ${path.join('.')}: ${message}`);
-  }
-  const model = parsed.data;
-  const entries = Object.entries(model.services).filter(([, service]) => replicasOf(service) > 0);
-  if (entries.length === 0)
+/** Describes the refused keys of the services, as in "service db: `privileged`". */
+export function refusalsOf(services: readonly Service[]): string {
+  const refusing = services.filter(({ refused }) => refused.length > 0);
+  const reasons = new Set(refusing.map(({ refused }) => refused.join(', ')));
+  const lines = [...reasons].map((reason) => {
+    const names = refusing.filter(({ refused }) => refused.join(', ') === reason).map(({ name }) => name);
+    return `${names.length === 1 ? 'service' : 'services'} ${names.join(', ')}: ${reason}`;
+  });
+  return lines.join('; ');
+}
+
+function checked(project: Project): Project {
+  const { services } = project;
+  if (services.length === 0)
     throw new SetupError(
       'the compose file has no active service; select services of a profile with `services`',
     );
-  const read = entries.map(([name, service]) => serviceOf(name, service, model));
-  const refusals = read.filter(({ refused }) => refused.length > 0);
-  if (refusals.length > 0) {
-    const list = refusals.map(({ service, refused }) => `service ${service.name}: ${refused.join(', ')}`);
-    const others = read.filter((one) => !refusals.includes(one)).map(({ service }) => service.name);
-    throw new RefusedServicesError(list, others);
-  }
-  const services = read.map(({ service }) => service);
+  const refusals = refusalsOf(services);
+  if (refusals !== '')
+    throw new SetupError(
+      `not supported in ${refusals}. Remove this in an override file, or list only the other services in \`services\``,
+    );
   const clash = services.find(({ kind }, index) => services.findIndex((one) => one.kind === kind) < index);
   if (clash !== undefined) throw new SetupError(`two services would both be named ${clash.kind}`);
-  const networks = new Set(entries.flatMap(([, service]) => Object.keys(service.networks)));
-  const ignored = [...new Set(read.flatMap((one) => one.ignored))].sort();
+  return project;
+}
+
+function parsed(config: unknown): Model {
+  const result = modelSchema.safeParse(config);
+  if (result.success) return result.data;
+  const { path, message } = result.error.issues[0]!;
+  throw new SetupError(`unexpected output of \`docker compose config\` at ${path.join('.')}: ${message}`);
+}
+
+function translated(model: Model, variables: Variables): Project {
+  const services = Object.entries(model.services)
+    .filter(([, service]) => replicasOf(service) > 0)
+    .map(([name, service]) => serviceOf(name, service, model, variables));
+  const networks = new Set(services.flatMap((service) => Object.keys(service.model.networks)));
+  const ignored = [...new Set(services.flatMap((service) => sortKeys(service.model).ignored))].sort();
   if (networks.size > 1) ignored.push('the separation of networks');
+  const volumes = services.flatMap((service) => service.model.volumes.flatMap(({ source }) => source ?? []));
+  const external = [...new Set(volumes)].filter((name) => model.volumes[name]?.external);
   return {
     name: model.name,
     services,
     networks: Object.fromEntries([...networks].map((key) => [key, model.networks[key]?.name ?? key])),
-    notes: ignored.length === 0 ? [] : [`ignored in the compose file: ${ignored.join(', ')}`],
+    notes: [
+      ...(ignored.length === 0 ? [] : [`ignored in the compose file: ${ignored.join(', ')}`]),
+      ...(external.length === 0 ? [] : [`external volumes are replaced by new ones: ${external.join(', ')}`]),
+    ],
   };
 }
 
-function serviceOf(name: string, given: ServiceModel, model: Model) {
-  const { ignored, refused } = sortKeys(given);
-  const mounts = mountsOf(given, model);
-  const service: Service = {
+function serviceOf(name: string, given: ServiceModel, model: Model, variables: Variables): Service {
+  const mounts = mountsOf(given, model, variables);
+  return {
     name,
     kind: kindOf(name),
     image: given.image ?? `${model.name}-${name}`,
@@ -128,11 +145,13 @@ function serviceOf(name: string, given: ServiceModel, model: Model) {
       (other) => other.depends_on[name]?.condition === 'service_completed_successfully',
     ),
     mounts: mounts.filter((mount) => typeof mount !== 'string'),
+    refused: [
+      ...sortKeys(given).refused,
+      ...(addressesOf(given).length > 1 ? ['more than one `ipv4_address`'] : []),
+      ...mounts.filter((mount) => typeof mount === 'string'),
+    ],
     model: given,
   };
-  const addresses = addressesOf(given).length > 1 ? ['more than one `ipv4_address`'] : [];
-  const refusedMounts = mounts.filter((mount) => typeof mount === 'string');
-  return { service, ignored, refused: [...refused, ...addresses, ...refusedMounts] };
 }
 
 /** Returns the name that a service has in plans. The service's own name still resolves as a host name. */

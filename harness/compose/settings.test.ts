@@ -10,6 +10,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 writeFileSync(join(folder, 'a.conf'), '# port 1\r\nport 7001\r\nrequirepass "two words"\r\n');
 writeFileSync(join(folder, 'b.cnf'), '[mysqld]\nport = 7002\nread-only\n');
 writeFileSync(join(folder, 'key'), 'from-file\n');
+writeFileSync(join(folder, 'c.yml'), 'net:\n  port: 7003\n');
 const volumes = [{ type: 'bind', source: folder, target: '/conf' }];
 
 test.each([
@@ -27,6 +28,7 @@ test.each([
   [{ command: ['server', '/conf/a.conf', '--port', '6'], volumes }, 'port', '6'],
   [{ command: ['--defaults-file=/conf/b.cnf'], volumes }, 'port', '7002'],
   [{ command: ['--defaults-file=/conf/b.cnf'], volumes }, 'read_only', ''],
+  [{ command: ['--config', '/conf/c.yml'], volumes }, 'net.port', '7003'],
   [{ environment: { PASSWORD_FILE: '/conf/key' }, volumes }, 'PASSWORD', 'from-file'],
   [{ command: ['--port-range', '7'] }, 'port', undefined],
 ])('in %j, the setting %s is %j', (service, name, value) => {

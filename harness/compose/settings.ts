@@ -1,18 +1,20 @@
 /** Looks up how a service is configured: by a variable, a command-line option or a line of a mounted file. */
 import { readdirSync, statSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { parseDocument } from 'yaml';
 import { readTextFile } from '../text-file.ts';
 import type { Service } from './project.ts';
 
 /** A larger file is data, not configuration. */
 const MAX_FILE = 256 * 1024;
-const SHELL = /^(ba|da|a|z)?sh$/;
+export const SHELL = /^(ba|da|a|z)?sh$/;
 const CONFIGURATION = /\.(conf|cnf|cfg|ini|ya?ml|toml|properties)$/;
 const WORD = /(?:[^\s"'\\;&|<>()]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')+/gs;
 
 /**
  * Returns the value of a setting. A name in capitals is a variable, which `NAME_FILE` may replace. Any other name is an
  * option, as in `--port 1` or `--port=1`, or else starts a line of a configuration file, as in `port 1` or `port = 1`.
+ * A name with dots can also be a path in a YAML file.
  */
 export function settingOf(service: Service, name: string): string | undefined {
   const { environment } = service.model;
@@ -30,9 +32,16 @@ export function settingOf(service: Service, name: string): string | undefined {
     const next = words[index + 1] ?? '';
     return attached ?? assigned ?? (next.startsWith('--') ? '' : next);
   }
+  const nested = name.includes('.') ? configurationOf(service).map((text) => valueAt(text, name)) : [];
   const line = new RegExp(`^[ \\t]*${pattern}(?:[ \\t]*[=:][ \\t]*|[ \\t]+|$)(.*?)[ \\t]*$`, 'gim');
-  const value = [...configurationOf(service).matchAll(line)].at(-1)?.[1];
-  return value?.replace(/^(["'])(.*)\1$/, '$2');
+  const value = [...configurationOf(service).join('\n').matchAll(line)].at(-1)?.[1];
+  return value?.replace(/^(["'])(.*)\1$/, '$2') ?? nested.findLast((one) => one !== undefined);
+}
+
+/** Returns the scalar at a path such as `net.port`, if `text` is YAML. */
+function valueAt(text: string, path: string): string | undefined {
+  const value = orNothing(() => parseDocument(text, { schema: 'failsafe' }).getIn(path.split('.')));
+  return typeof value === 'string' ? value : undefined;
 }
 
 /**
@@ -54,19 +63,21 @@ export function textOf(service: Service): string {
   const named = wordsOf(service).flatMap((word) => mountedText(service, word) ?? []);
   const scripts = filesIn(service, (target) => target.startsWith('/docker-entrypoint-initdb.d'));
   const values = Object.values(service.model.environment);
-  return [wordsOf(service).join(' '), ...values, ...named, ...scripts, configurationOf(service)].join('\n');
+  return [wordsOf(service).join(' '), ...values, ...named, ...scripts, ...configurationOf(service)].join(
+    '\n',
+  );
 }
 
 /** Returns the configuration files that the command names or, if it names none, those that are mounted. */
-function configurationOf(service: Service): string {
+function configurationOf(service: Service): readonly string[] {
   const paths = wordsOf(service).map((word) => word.replace(/^--?[\w.-]+=/, ''));
   const named = [...new Set(paths.filter((path) => CONFIGURATION.test(path)))];
   const texts = named.flatMap((path) => mountedText(service, path) ?? []);
-  if (texts.length > 0) return texts.join('\n');
+  if (texts.length > 0) return texts;
   // The official images of Redis read no file unless the command names it.
   const isUnread = (target: string): boolean =>
-    /^(\/usr\/local)?\/etc\/(redis|valkey)/.test(target) && service.model['build'] === undefined;
-  return filesIn(service, (target) => CONFIGURATION.test(target) && !isUnread(target)).join('\n');
+    /^(\/usr\/local)?\/etc\/(redis|valkey)/.test(target) && service.model.build === undefined;
+  return filesIn(service, (target) => CONFIGURATION.test(target) && !isUnread(target));
 }
 
 /** Returns the contents of the mounted files, and of the files directly in mounted folders, whose paths are wanted. */
@@ -79,7 +90,7 @@ function filesIn(service: Service, isWanted: (target: string) => boolean): reado
 }
 
 /** Returns the text of a file in the container, if a bind mount, config or secret supplies it. */
-function mountedText({ mounts, model }: Service, path: string): string | undefined {
+export function mountedText({ mounts, model }: Service, path: string): string | undefined {
   const target = posix.resolve(model.working_dir ?? '/', path);
   const [mount] = mounts
     .filter((one) => target === one.target || target.startsWith(`${one.target}/`))
@@ -113,7 +124,7 @@ function shellWords(script: string, service: Service): readonly string[] {
 }
 
 /** A mounted path may be missing, unreadable or binary. */
-function orNothing<T>(read: () => T): T | undefined {
+export function orNothing<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch {

@@ -1,6 +1,4 @@
 import { expect, test } from 'vitest';
-import { projectOf } from '../compose/project.ts';
-import { firstPlan } from '../cli/init/compose/first-plan.ts';
 import { loadCatalogue, nodeNames, resolvePlan, stringifyPlan } from './index.ts';
 
 // A recorded plan lists its kinds, so it is read without Compose.
@@ -36,34 +34,13 @@ test.each([
   ['name: etcd, image: etcd, bin: ./etcd', '', '`bin` does not apply to images'],
   ['name: etcd, image: etcd', 'host: proxies', 'its nodes run from images'],
   ['name: etcd, image: etcd', 'nemesis: [{ fault: upgrade, to: ./new, every: 5s }]', 'cannot be upgraded'],
+  [`name: etcd, ${KINDS}, client: { port: { dbs: 1 } }`, '', 'unknown node or kind `dbs`'],
+  [`name: etcd, ${KINDS}, client: { sentinels: { port: 1 } }`, '', '`sentinels` applies only to'],
+  [`name: redis-sentinel, ${KINDS}, client: { sentinels: { services: x } }`, '', 'unknown service `x`'],
+  ["name: etcd, login: { password: '${db:PASSWORD}' }", '', 'the plan has no `compose`'],
+  [`name: etcd, ${KINDS}, login: { password: literal }`, '', 'an environment variable such as'],
   [`name: redis, ${KINDS}`, '', 'clients would talk to 3 nodes'],
   [`name: etcd, ${KINDS}, options: { auth: true }`, '', 'option `auth` configures the servers'],
 ])('%s %s is refused', (system, rest, message) => {
   expect(errorsOf(planOf(system, rest))).toContain(message);
-});
-
-test.each([
-  [{ e1: { image: 'quay.io/coreos/etcd:v3' }, e2: { image: 'bitnami/etcd' } }, 'client of etcd, to e1, e2'],
-  [
-    { copy: { image: 'redis:7', command: ['--replicaof', 'main'] }, main: { image: 'redis:7' } },
-    'client of redis, to main',
-  ],
-  [
-    { db: { image: 'postgres:16', environment: { POSTGRES_PASSWORD: 'secret' } } },
-    'client of postgres, to db',
-  ],
-  [
-    {
-      db: { image: 'redis' },
-      api: { ports: [{ target: 3000 }], depends_on: { db: { condition: 'service_started' } } },
-    },
-    'HTTP, to port 3000 of api',
-  ],
-])('the first plan for %j is valid', (given, client) => {
-  const { services } = projectOf({ name: 'shop', services: given });
-  const { text, summary } = firstPlan({ name: 'shop', files: ['compose.yaml'], services, isSubset: false });
-  expect(summary.at(-1)).toContain(client);
-  expect(text).not.toContain('secret');
-  const kinds = JSON.stringify(Object.fromEntries(services.map(({ kind }) => [kind, { names: [kind] }])));
-  expect(errorsOf(text.replace('system:\n', `system:\n  kinds: ${kinds}\n`))).toBe('');
 });

@@ -6,8 +6,13 @@ const LAB_NAME = 'faultline-lab';
 interface InitOptions {
   readonly program?: boolean;
   readonly for?: 'go-lab';
-  readonly from?: string;
+  readonly from?: readonly string[];
+  readonly service?: readonly string[];
+  readonly profile?: readonly string[];
+  readonly json?: boolean;
 }
+
+const collect = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
 
 export function initCommand(): Command {
   return new Command('init')
@@ -26,17 +31,33 @@ export function initCommand(): Command {
     .addOption(
       new Option(
         '--from <path>',
-        'a compose file to write a plan for, or a directory with a Go lab solution to copy into the project',
-      ).conflicts('program'),
+        'a compose file to write a plan for (repeat it for override files), or a directory with a Go lab solution to copy into the project',
+      )
+        .argParser(collect)
+        .conflicts('program'),
     )
+    .option(
+      '--service <name>',
+      'with a compose file: test this service, and run only it and its dependencies (repeatable)',
+      collect,
+    )
+    .option(
+      '--profile <name>',
+      'with a compose file: also run the services of this profile (repeatable)',
+      collect,
+    )
+    .option('--json', 'with a compose file: print the choices and guesses as JSON')
     .addHelpText(
       'after',
       `
 Creates NAME/ with a system in plain JavaScript (NAME/system), a passing plan, a plan with a seeded bug, a
 plan for "faultline explore" and a README. The project has no dependencies to install.
 
-With --from and a compose file, only a plan is written. With --from and a Go lab, your directory is not
-changed. Repeat the command to update the project's copy of the code.
+With --from and a compose file, it finds the system under test, writes a plan for it, and prints which of
+its choices are guesses. If no built-in client fits, it also writes a client module to fill in.
+
+With --from and a Go lab, your directory is not changed.
+Repeat the command to update the project's copy of the code.
 
 Exit codes: 0 created, 254 the name is invalid or already exists (nothing is written), the compose file
 is not supported, or the solution is not found or does not build.
@@ -47,28 +68,32 @@ Examples:
   faultline init systems/ledger
   faultline init mine --program && cd mine && faultline run plan.yaml
   faultline init --from compose.yaml && faultline run
+  faultline init --from compose.yaml --from compose.ci.yaml --profile cluster
   faultline init mylab --for go-lab && cd mylab && go build -o server . && faultline run plan.yaml
   faultline init --for go-lab --from ~/6.5840`,
     )
-    .action(
-      async (given: string | undefined, { program, for: what, from }: InitOptions, command: Command) => {
-        if (from !== undefined && what === undefined && /\.(ya?ml|json)$/i.test(from)) {
-          const { initFromCompose } = await import('./compose/from-compose.ts');
-          process.exitCode = initFromCompose(given, from);
-          return;
-        }
-        const name =
-          given ??
-          (what === 'go-lab' || from !== undefined
-            ? LAB_NAME
-            : command.error("error: missing required argument 'name'"));
-        if (from !== undefined) {
-          const { initFromLab } = await import('./go-lab/from-lab.ts');
-          process.exitCode = await initFromLab(name, from);
-          return;
-        }
-        const { init } = await import('./init.ts');
-        process.exitCode = await init(name, what ?? (program === true ? 'program' : 'system'));
-      },
-    );
+    .action(async (given: string | undefined, options: InitOptions, command: Command) => {
+      const { program, for: what, from: paths = [] } = options;
+      const [from] = paths;
+      if (from !== undefined && what === undefined && (await import('./source.ts')).isComposeSource(from)) {
+        const { initFromCompose } = await import('./compose/from-compose.ts');
+        process.exitCode = initFromCompose(given, { ...options, from: paths });
+        return;
+      }
+      const misplaced = (['service', 'profile', 'json'] as const).find((name) => options[name] !== undefined);
+      if (misplaced !== undefined) command.error(`error: --${misplaced} needs --from with a compose file`);
+      if (paths.length > 1) command.error('error: only compose files can be combined with a repeated --from');
+      const name =
+        given ??
+        (what === 'go-lab' || from !== undefined
+          ? LAB_NAME
+          : command.error("error: missing required argument 'name'"));
+      if (from !== undefined) {
+        const { initFromLab } = await import('./go-lab/from-lab.ts');
+        process.exitCode = await initFromLab(name, from);
+        return;
+      }
+      const { init } = await import('./init.ts');
+      process.exitCode = await init(name, what ?? (program === true ? 'program' : 'system'));
+    });
 }

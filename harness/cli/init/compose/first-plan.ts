@@ -1,164 +1,97 @@
-/** Writes the text of a first plan for a compose project, with a client guessed from its images and ports. */
+/** Writes the text of a first plan for a compose project. */
 import { stringify } from 'yaml';
 import type { Service } from '../../../compose/project.ts';
-
-/** Images for which Faultline has a client. */
-const SERVERS = {
-  etcd: /(^|\/)etcd([:@-]|$)/,
-  redis: /(^|\/)(redis|valkey)([:@]|$)/,
-  postgres: /(^|\/)postgres(ql)?([:@]|$)/,
-  mysql: /(^|\/)(mysql|mariadb)([:@]|$)/,
-};
-type Server = keyof typeof SERVERS;
-
-/** The usual names of services that run once. */
-const JOB_NAME = /(^|[-_.])(init|setup|migrat\w+|seed|bootstrap|create\w*)($|[-_.])/;
+import { printableLine } from '../../../words/printable.ts';
+import type { ClientChoice } from './clients/choice.ts';
+import type { Design } from './design.ts';
+import { sizeOf } from './system-under-test.ts';
 
 export interface FirstPlanOptions {
   readonly name: string;
   /** Relative to the plan. */
   readonly files: readonly string[];
-  readonly services: readonly Service[];
-  /** Whether the plan must list `services`, because others are left out. */
-  readonly isSubset: boolean;
+  /** The path of the client module, relative to the plan, if the design needs one. */
+  readonly module?: string | undefined;
+  /** Whether the user has selected services, so that the plan must list them. */
+  readonly isSelection?: boolean;
 }
 
-export interface FirstPlan {
-  readonly text: string;
-  /** What the user must do before the first run. */
-  readonly todo: string | undefined;
-  /** Describes the nodes, the jobs and the client. */
-  readonly summary: readonly string[];
-}
-
-interface Client {
-  readonly about: string;
-  readonly lines: readonly string[];
-  readonly todo?: string;
-}
-
-export function firstPlan({ name, files, services, isSubset }: FirstPlanOptions): FirstPlan {
-  const guessed = services.filter((service) => !service.isAwaited && looksLikeJob(service));
-  const nodes = services.filter((service) => !service.isAwaited && !guessed.includes(service));
-  const jobs = services.filter((service) => !nodes.includes(service));
-  const client = clientFor(nodes.length > 0 ? nodes : services);
-  const count = nodes.reduce((sum, { replicas }) => sum + replicas, 0);
+export function firstPlan(design: Design, { name, files, module, isSelection }: FirstPlanOptions): string {
+  const { client: choice, targets, others, jobs, omitted, edits, guesses, notes } = design;
+  const services = [...targets, ...others, ...jobs];
+  const isSubset =
+    omitted.length > 0 || isSelection || services.some(({ model }) => model.profiles.length > 0);
+  const listedJobs = jobs.filter(({ isAwaited }) => !isAwaited);
+  const client = Object.entries({ to: clientNodesOf(choice), module, ...choice.client });
   const system = [
     `compose: ${flow(files.length === 1 ? files[0] : files)}`,
-    ...(isSubset ? [`services: ${flow(services.map((service) => service.name))}`] : []),
+    isSubset && `services: ${flow(services.map((service) => service.name))}`,
     '# Services that run once and exit. A service whose completion another one awaits need not be listed.',
-    guessed.length > 0 ? `jobs: ${flow(guessed.map((service) => service.name))}` : '# jobs: [setup]',
-    ...client.lines,
+    listedJobs.length > 0 ? `jobs: ${flow(listedJobs.map((service) => service.name))}` : '# jobs: [setup]',
+    choice.name && `name: ${choice.name} # supplies the client and the probes`,
+    choice.options && `options: ${flow(choice.options)}`,
+    module && '# For an HTTP API, a mapping of requests can replace the module. See docs/clients.md.',
+    'client:',
+    ...client.map(([field, value]) => value !== undefined && `  ${field}: ${flow(value)}`),
+    choice.login && `login: ${flow(choice.login)}`,
+    module && '# Unless the services have health checks, add `ready` so that clients wait for them, as in',
+    module && `# kinds: ${flow({ [choice.to[0]!.kind]: { ready: choice.client?.['options'] } })}`,
   ];
   const lines = [
-    '# Tests the services of a compose file under faults. See docs/compose.md in the faultline package.',
+    `# Tests ${printableLine(design.title)} under faults. See docs/compose.md in the faultline package.`,
+    ...[...edits, ...guesses].map((text) => `# TODO: ${printableLine(text)}`),
+    ...notes.map((text) => `# Note: ${text}`),
     `name: ${flow(name)}`,
     'system:',
-    ...system.map((line) => `  ${line}`),
-    'workload: { name: kv, clients: 6, rate: 50/s, keys: 5 }',
-    '# `target` can also name a service, and `among` restricts a fault to some services.',
+    ...system.flatMap((line) => (line ? `  ${line}` : [])),
+    choice.workload === 'queue'
+      ? 'workload: { name: queue, clients: 6, rate: 50/s }'
+      : 'workload: { name: kv, clients: 6, rate: 50/s, keys: 5 }',
+    '# `among` restricts a fault to some services. `target` can also name one.',
     'nemesis:',
-    `  - { fault: partition, shape: ${count > 1 ? 'one' : 'clients'}, after: 2s, every: 8s, for: 2s }`,
-    '  - { fault: pause, target: one, after: 5s, every: 8s, for: 1s }',
-    '  - { fault: crash, target: one, after: 7s, every: 8s, for: 500ms }',
-    '  # - { fault: power-loss, target: one, every: 8s, for: 500ms } # also loses unsynced data in volumes',
+    ...faultsOf(design),
     'time: 20s',
+    'settle: 60s',
     'require: { faults: some }',
   ];
-  const counted = nodes.map(({ kind, replicas }) =>
-    replicas === 1 ? kind : `${kind} (${replicas} replicas)`,
-  );
-  return {
-    text: `${lines.join('\n')}\n`,
-    todo: client.todo,
-    summary: [
-      `nodes:   ${counted.join(', ')}`,
-      ...(jobs.length > 0 ? [`jobs:    ${jobs.map(({ kind }) => kind).join(', ')}`] : []),
-      `client:  ${client.about}`,
-    ],
-  };
+  return `${lines.join('\n')}\n`;
 }
 
-function looksLikeJob(service: Service): boolean {
-  const { healthcheck, restart = 'no' } = service.model;
-  const mayExit = restart === 'no' || restart.startsWith('on-failure');
-  return JOB_NAME.test(service.name) && mayExit && healthcheck === undefined && portOf(service) === undefined;
+export function clientNodesOf({ to, isSingle }: ClientChoice): readonly string[] {
+  return to.map(({ kind, replicas }) => (isSingle && replicas > 1 ? `${kind}-1` : kind));
 }
 
-/** Prefers an application with a port that depends on other services, then a known server, then any service with a port. */
-function clientFor(services: readonly Service[]): Client {
-  const unknown = services.filter((service) => serverOf(service) === undefined);
-  const isOutermost = ({ name }: Service): boolean =>
-    !services.some(({ model }) => Object.hasOwn(model.depends_on, name));
-  const withPort = unknown.filter((service) => portOf(service) !== undefined);
-  const application = withPort.find(
-    (one) => isOutermost(one) && Object.keys(one.model.depends_on).length > 0,
-  );
-  const server = services.map(serverOf).find((found) => found !== undefined);
-  if (application === undefined && server !== undefined)
-    return builtInClient(
-      server,
-      services.filter((service) => serverOf(service) === server),
-    );
-  const first = application ?? withPort[0] ?? services[0]!;
-  const peers = services.filter(
-    (one) =>
-      one === first ||
-      (application === undefined && one.image === first.image && portOf(one) === portOf(first)),
-  );
-  return httpClient(peers, portOf(first) ?? 8080);
+/** The first crash always hits a node that clients talk to, so that a short run cannot miss all of them. */
+function faultsOf({ targets, client }: Design): readonly string[] {
+  const among = (services: readonly Service[]): string => `among: ${flow(services.map(({ kind }) => kind))}`;
+  const nodes = clientNodesOf(client);
+  const served = client.isSingle ? 1 : sizeOf({ services: client.to });
+  const size = sizeOf({ services: targets });
+  const crashed =
+    served === 1
+      ? `target: ${flow(nodes[0])}`
+      : `target: ${client.hasLeader ? 'leader' : 'one'}, ${among(client.to)}`;
+  return [
+    `  - { fault: partition, shape: ${size > 1 ? 'one' : 'clients'}, ${among(targets)}, after: 2s, every: 10s, for: 2s }`,
+    `  - { fault: pause, target: one, ${among(targets)}, after: 5s, every: 10s, for: 1s }`,
+    `  - { fault: crash, ${crashed}, after: 7s, every: 10s, for: 500ms }`,
+    ...(size > served
+      ? [`  - { fault: crash, target: one, ${among(targets)}, after: 10s, every: 10s, for: 500ms }`]
+      : []),
+    `  # - { fault: power-loss, ${crashed}, every: 10s, for: 500ms } # also loses unsynced data in volumes`,
+  ];
 }
 
-function builtInClient(server: Server, all: readonly Service[]): Client {
-  const isPrimary = ({ model }: Service): boolean =>
-    !/replicaof|slaveof|sentinel/i.test(String([model.entrypoint, model.command]));
-  const services = server === 'etcd' ? all : [all.find(isPrimary) ?? all[0]!];
-  const { kind, replicas, model } = services[0]!;
-  const to = server !== 'etcd' && replicas > 1 ? [`${kind}-1`] : services.map((service) => service.kind);
-  const { environment } = model;
-  const user = server === 'mysql' ? 'root' : (environment['POSTGRES_USER'] ?? 'postgres');
-  const hasPassword = Object.keys(environment).some((name) =>
-    /^(POSTGRES|(MYSQL|MARIADB)_ROOT)_PASSWORD/.test(name),
-  );
-  const login = { user, ...(hasPassword && { password: '${DB_PASSWORD}' }) };
-  const password = hasPassword ? ` and export DB_PASSWORD with the password of ${user}` : '';
-  const isSql = server === 'postgres' || server === 'mysql';
-  return {
-    about: `the built-in client of ${server}, to ${to.join(', ')}`,
-    lines: [
-      `name: ${server} # supplies the client and the status probe`,
-      `client: { to: ${flow(to)} }`,
-      ...(isSql ? [`login: ${flow(login)}`] : []),
-    ],
-    ...(isSql && { todo: `run "npm install ${server === 'mysql' ? 'mysql2' : 'pg'}"${password}` }),
-  };
-}
-
-function httpClient(services: readonly Service[], port: number): Client {
-  const to = services.map(({ kind }) => kind);
-  return {
-    about: `HTTP, to port ${port} of ${to.join(', ')}`,
-    todo: 'edit `client`: its requests are only an example',
-    lines: [
-      '# Replace these requests with those of your service. For other protocols, see docs/clients.md.',
-      'client:',
-      `  to: ${flow(to)}`,
-      `  http: ${port}`,
-      "  get: { do: 'GET /kv/{key}', ok: { 200: text, 404: null } }",
-      "  put: { do: 'PUT /kv/{key}', body: '{value}', ok: [200, 201, 204] }",
-    ],
-  };
-}
-
-function serverOf({ image }: Service): Server | undefined {
-  return (Object.keys(SERVERS) as Server[]).find((server) => SERVERS[server].test(image));
-}
-
-function portOf({ model: { ports, expose } }: Service): number | undefined {
-  return ports[0]?.target ?? (Number.parseInt(expose[0] ?? '') || undefined);
-}
-
+/** Formats a value as it must be written inside a flow collection. */
 function flow(value: unknown): string {
-  const text = stringify(value, { collectionStyle: 'flow', lineWidth: 0, singleQuote: true }).trim();
-  return text.replace(/^\[ (.*) \]$/, '[$1]');
+  const text = stringify([value], {
+    collectionStyle: 'flow',
+    flowCollectionPadding: false,
+    lineWidth: 0,
+    singleQuote: true,
+  });
+  return text
+    .trim()
+    .slice(1, -1)
+    .replaceAll(/('[^']*')|\{|\}/g, (match, quoted?: string) => quoted ?? (match === '{' ? '{ ' : ' }'));
 }

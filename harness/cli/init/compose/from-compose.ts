@@ -1,48 +1,42 @@
-/** Implements `faultline init --from compose.yaml`: writes one plan and nothing else. */
-import { existsSync, writeFileSync } from 'node:fs';
-import { dirname, join, relative, resolve } from 'node:path';
-import { overrideOf, readProject, RefusedServicesError, type Project } from '../../../compose/project.ts';
+/** Implements `faultline init --from compose.yaml`: writes a plan and, if no built-in client fits, a client module. */
+import { existsSync, statSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { profilesOf } from '../../../compose/config.ts';
+import { defaultFilesFor, mainFileIn } from '../../../compose/files.ts';
+import { readProject, surveyProject, type Project } from '../../../compose/project.ts';
 import { SetupError } from '../../../hosts/prepare.ts';
 import { isPlanName } from '../../../plan/index.ts';
 import { makeFolder } from '../../../store/make-folder.ts';
-import { printableLine } from '../../../words/printable.ts';
 import { shellWord } from '../../../words/shell-words.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
 import { complain, stdout } from '../../output.ts';
+import { moduleText } from './clients/module.ts';
+import { designOf } from './design.ts';
 import { firstPlan } from './first-plan.ts';
+import { summaryLines, summaryOf } from './summary.ts';
 
 /** `faultline run` finds this file without an argument. */
 const DEFAULT_FILE = 'faultline.yaml';
 
+export interface ComposeOptions {
+  /** Compose files, or one folder that has one. */
+  readonly from: readonly string[];
+  readonly service?: readonly string[];
+  readonly profile?: readonly string[];
+  readonly json?: boolean;
+}
+
 /** `name` is the plan's file, or a folder for `plan.yaml`. */
-export function initFromCompose(name: string | undefined, from: string): ExitCode {
-  const file = name === undefined ? DEFAULT_FILE : /\.ya?ml$/.test(name) ? name : join(name, 'plan.yaml');
-  if (existsSync(file)) {
-    complain(
-      `${file}: already exists; name another file, as in "faultline init other.yaml --from ${shellWord(from)}"`,
-    );
-    return EXIT.usage;
-  }
-  const override = overrideOf(resolve(from));
-  const files = [resolve(from), ...(override === undefined ? [] : [override])];
+export function initFromCompose(name: string | undefined, options: ComposeOptions): ExitCode {
+  const plan = name === undefined ? DEFAULT_FILE : /\.ya?ml$/.test(name) ? name : join(name, 'plan.yaml');
   try {
-    const { project, omitted } = supportedPart(files);
-    const { text, todo, summary } = firstPlan({
-      name: isPlanName(project.name) ? project.name : 'compose',
-      files: files.map((one) => relative(dirname(resolve(file)), one)),
-      services: project.services,
-      isSubset: omitted.length > 0,
-    });
-    makeFolder(dirname(resolve(file)));
-    writeFileSync(file, text, { flag: 'wx' });
-    const notes = [...omitted.map((reason) => `left out ${reason}`), ...project.notes];
-    stdout.lines([
-      `created ${file}`,
-      ...[...summary, ...notes].map((line) => `  ${printableLine(line)}`),
-      '',
-      todo === undefined ? 'Next:' : `Next, ${todo}. Then:`,
-      `  faultline run ${shellWord(file)}`,
-    ]);
+    if (existsSync(plan)) {
+      const from = options.from.map((file) => `--from ${shellWord(file)}`).join(' ');
+      throw new SetupError(
+        `${plan}: already exists; name another file, as in "faultline init other.yaml ${from}"`,
+      );
+    }
+    write(plan, options);
     return EXIT.met;
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
@@ -51,15 +45,78 @@ export function initFromCompose(name: string | undefined, from: string): ExitCod
   }
 }
 
-/** Leaves out the services that Faultline refuses. Throws if the other services depend on them. */
-function supportedPart(compose: readonly string[]): {
-  readonly project: Project;
-  readonly omitted: readonly string[];
-} {
-  try {
-    return { project: readProject({ compose }), omitted: [] };
-  } catch (error) {
-    if (!(error instanceof RefusedServicesError) || error.others.length === 0) throw error;
-    return { project: readProject({ compose, services: error.others }), omitted: error.reasons };
-  }
+function write(plan: string, options: ComposeOptions): void {
+  const { service: selected = [] } = options;
+  const files = filesOf(options.from);
+  const { project, notes } = activeProject(files, options);
+  const design = designOf(project.services, selected);
+  const services = [...design.targets, ...design.others, ...design.jobs].map(({ name }) => name);
+  // Read the files as the plan will, for the notes on the services that remain.
+  const remaining = readProject({ compose: files, services });
+  const needsModule = design.client.name === undefined && design.client.client?.['sql'] === undefined;
+  const module = needsModule ? plan.replace(/\.ya?ml$/, '-client.mjs') : undefined;
+  if (module !== undefined && existsSync(module))
+    throw new SetupError(`${module}: already exists; remove it, or give the plan another name`);
+  const folder = dirname(resolve(plan));
+  const text = firstPlan(design, {
+    name: isPlanName(project.name) ? project.name : 'compose',
+    files: files.map((file) => relative(folder, file)),
+    module: module && `./${basename(module)}`,
+    isSelection: selected.length > 0,
+  });
+  makeFolder(folder);
+  writeFileSync(plan, text, { flag: 'wx' });
+  if (module !== undefined)
+    writeFileSync(module, moduleText(basename(module), design.title, design.client.workload ?? 'kv'), {
+      flag: 'wx',
+    });
+  const written = {
+    plan,
+    module,
+    files: files.map((file) => relative('.', file)),
+    notes: [...notes, ...remaining.notes],
+  };
+  stdout.lines(
+    options.json ? [JSON.stringify(summaryOf(design, written), null, 2)] : summaryLines(design, written),
+  );
+}
+
+/** Several files are used as given, as with `docker compose -f`. One file gets the overrides that Compose would apply. */
+function filesOf(from: readonly string[]): readonly string[] {
+  const files = from.map((path) => {
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return resolve(path);
+    const file = mainFileIn(resolve(path));
+    if (file === undefined) throw new SetupError(`there is no compose file in ${path}`);
+    return file;
+  });
+  return files.length === 1 ? defaultFilesFor(files[0]!) : files;
+}
+
+/** If every service has a profile and there is only one, selects it. */
+function activeProject(
+  files: readonly string[],
+  { service: services = [], profile: profiles = [] }: ComposeOptions,
+): { readonly project: Project; readonly notes: readonly string[] } {
+  const known = profilesOf(files);
+  const unknown = profiles.find((name) => name !== '*' && !known.includes(name));
+  if (unknown !== undefined)
+    throw new SetupError(
+      `there is no profile ${unknown}; the compose file has ${known.join(', ') || 'none'}`,
+    );
+  let project = surveyProject(files, { services, profiles });
+  if (project.services.length === 0 && known.length === 1)
+    project = surveyProject(files, { profiles: known });
+  if (project.services.length === 0)
+    throw new SetupError(
+      `the compose file has no active service${known.length > 0 ? `; choose with --profile (${known.join(', ')}) or --service` : ''}`,
+    );
+  const inactive = known.filter(
+    (name) => !project.services.some(({ model }) => model.profiles.includes(name)),
+  );
+  const isChosen = services.length + profiles.length > 0;
+  const notes =
+    inactive.length > 0 && !isChosen
+      ? [`inactive profiles, which --profile selects: ${inactive.join(', ')}`]
+      : [];
+  return { project, notes };
 }

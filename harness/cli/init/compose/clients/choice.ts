@@ -1,0 +1,139 @@
+/** The client that `init` chooses for a system, and the steps that the choices for all products share. */
+import type { Service } from '../../../../compose/project.ts';
+import { settingOf, textOf } from '../../../../compose/settings.ts';
+import { dockerfileOf } from '../commands.ts';
+import { portsOf, uses } from '../roles.ts';
+
+export interface ClientChoice {
+  /** The built-in system that supplies the client. */
+  readonly name?: string;
+  readonly title?: string;
+  /** The services that clients talk to. */
+  readonly to: readonly Service[];
+  /** Whether clients may talk to only one replica of the service. */
+  readonly isSingle?: boolean;
+  /** Whether the client finds a leader among `to`, so that faults can target it. */
+  readonly hasLeader?: boolean;
+  /** Further fields of `system.client`. Undefined values are omitted. */
+  readonly client?: { readonly [field: string]: unknown };
+  readonly options?: { readonly [name: string]: string | boolean };
+  readonly login?: Login | undefined;
+  readonly workload?: 'queue';
+  /** The npm package that the client needs. */
+  readonly driver?: string;
+  /** Choices that may be wrong. Each names the field to check. */
+  readonly guesses?: readonly Remark[];
+  /** What must be changed before the plan can work. */
+  readonly edits?: readonly Remark[];
+  /** What the user should know to interpret the verdict. */
+  readonly notes?: readonly Remark[];
+}
+
+/** False or undefined if the remark does not apply. */
+export type Remark = string | false | undefined;
+
+export interface Login {
+  readonly user?: string | undefined;
+  /** A reference, never the password itself. */
+  readonly password?: string | undefined;
+}
+
+/** `members` are the services that run the product, and `all` those of the whole project. */
+export type Chooser = (members: readonly Service[], all: readonly Service[]) => ClientChoice;
+
+const REPLICA_NAME = /replica(?!tion)|slave|standby|secondary|follower|read(er|only)?($|[^a-z])/i;
+const PRIMARY_NAME = /master|primary|source|leader|main|writer?($|[^a-z])/i;
+
+/** Returns the value of the first of the settings that the service has. */
+export function firstSetting(service: Service, ...names: readonly string[]): string | undefined {
+  return names.map((name) => settingOf(service, name)).find((value) => value !== undefined);
+}
+
+export function isEnabled(service: Service, ...names: readonly string[]): boolean {
+  return /^(|1|on|yes|true)$/i.test(firstSetting(service, ...names) ?? 'no');
+}
+
+/** Returns a reference to the first of the settings that has a value, for `login.password`. */
+export function referenceTo(service: Service, ...names: readonly string[]): string | undefined {
+  const name = names.find((one) => settingOf(service, one));
+  return name && `\${${service.name}:${name}}`;
+}
+
+/** Returns whether any of the services' commands, variables, scripts, health checks or Dockerfiles matches. */
+export function mentions(services: readonly Service[], pattern: RegExp): boolean {
+  return services.some((service) =>
+    pattern.test(
+      [textOf(service), service.model.healthcheck?.test?.join(' '), dockerfileOf(service)].join('\n'),
+    ),
+  );
+}
+
+export function namesOf(services: readonly Service[]): string {
+  return services.map(({ kind }) => kind).join(', ');
+}
+
+export interface Ports {
+  /** The value of `client.port`: undefined if all servers use the usual port. */
+  readonly port: number | { readonly [kind: string]: number } | undefined;
+  readonly guess: Remark;
+}
+
+/** `settings` hold a port, or an address that ends with one. Without them, a service's only published port is a guess. */
+export function portsFor(services: readonly Service[], usual: number, ...settings: readonly string[]): Ports {
+  const guessed: Service[] = [];
+  const entries = services.map((service) => {
+    const given = /(?:^|:)(\d+)\/?(?:,|$)/.exec(firstSetting(service, ...settings) ?? '')?.[1];
+    if (given !== undefined) return [service.kind, Number(given)] as const;
+    const published = portsOf(service);
+    // Without a configuration that is not visible here, a published port that nothing listens on is only a mistake.
+    const mayBeHidden =
+      service.model.build !== undefined && !published.includes(usual) && published.length === 1;
+    if (mayBeHidden) guessed.push(service);
+    return [service.kind, mayBeHidden ? published[0]! : usual] as const;
+  });
+  const ports = [...new Set(entries.map(([, port]) => port))];
+  return {
+    port: ports.length > 1 ? Object.fromEntries(entries) : ports[0] === usual ? undefined : ports[0],
+    guess:
+      guessed.length > 0 && `check \`client.port\`: it is only the port that ${namesOf(guessed)} publishes`,
+  };
+}
+
+/** Chooses the server that takes writes: by configuration, or else by name and dependencies, which is a guess. */
+export function primaryOf(
+  members: readonly Service[],
+  isReplica: (service: Service) => boolean,
+): { readonly primary: Service; readonly guess: Remark } {
+  const narrowed = (services: readonly Service[], keep: (service: Service) => boolean): readonly Service[] =>
+    services.some(keep) ? services.filter(keep) : services;
+  const writable = narrowed(members, (service) => !isReplica(service));
+  if (writable.length === 1) return { primary: writable[0]!, guess: undefined };
+  const named = narrowed(
+    narrowed(writable, ({ name }) => !REPLICA_NAME.test(name)),
+    ({ name }) => PRIMARY_NAME.test(name),
+  );
+  const first = narrowed(named, (service) => !writable.some((other) => uses(service, other)));
+  const primary = first[0]!;
+  const reason =
+    named.length === 1
+      ? `only the names suggest that ${primary.kind} takes writes`
+      : first.length === 1
+        ? `only the dependencies suggest that ${primary.kind} takes writes`
+        : `cannot tell which of ${namesOf(first)} takes writes`;
+  return { primary, guess: `check \`client.to\`: ${reason}` };
+}
+
+export function tlsEdit(isUsed: boolean): Remark {
+  return (
+    isUsed &&
+    'edit `system`: the service requires TLS, so add `tls: { ca: FILE }` and, if needed, `cert` and `key`'
+  );
+}
+
+/** Asks for a job if nothing in the project forms the cluster. */
+export function formingEdit(isFormed: boolean, what: string, command: string): Remark {
+  return (
+    !isFormed &&
+    `edit the compose file or an override: no service visibly ${what}; add one that runs \`${command}\`, and list it in \`jobs\``
+  );
+}

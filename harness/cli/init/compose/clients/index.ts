@@ -1,0 +1,179 @@
+/** Chooses the client for the system under test: a built-in one where the protocol fits, or else a module to fill in. */
+import type { Service } from '../../../../compose/project.ts';
+import { wordsOf } from '../../../../compose/settings.ts';
+import { commandsOf } from '../commands.ts';
+import type { ProductName } from '../products.ts';
+import { sizeOf, type Group } from '../system-under-test.ts';
+import {
+  firstSetting,
+  formingEdit,
+  mentions,
+  namesOf,
+  portsFor,
+  primaryOf,
+  referenceTo,
+  tlsEdit,
+  type Chooser,
+  type ClientChoice,
+} from './choice.ts';
+import { moduleClient } from './module.ts';
+import { redisClient } from './redis.ts';
+import { cockroachClient, mysqlClient, postgresClient, tidbClient, yugabyteClient } from './sql.ts';
+
+const etcdClient: Chooser = (members) => {
+  const urls = [
+    'listen-client-urls',
+    'ETCD_LISTEN_CLIENT_URLS',
+    'advertise-client-urls',
+    'ETCD_ADVERTISE_CLIENT_URLS',
+  ];
+  const { port, guess } = portsFor(members, 2379, ...urls);
+  const password = referenceTo(members[0]!, 'ETCD_ROOT_PASSWORD');
+  const peers = [
+    'initial-cluster',
+    'ETCD_INITIAL_CLUSTER',
+    'discovery',
+    'ETCD_DISCOVERY',
+    'ETCD_DISCOVERY_SRV',
+  ];
+  const tokens = new Set(
+    members.map((one) => firstSetting(one, 'initial-cluster-token', 'ETCD_INITIAL_CLUSTER_TOKEN')),
+  );
+  const isOneCluster = tokens.size === 1 && members.every((one) => firstSetting(one, ...peers) !== undefined);
+  return {
+    name: 'etcd',
+    to: members,
+    hasLeader: true,
+    client: { port },
+    login: password === undefined ? undefined : { user: 'root', password },
+    guesses: [
+      guess,
+      members.length > 1 &&
+        !isOneCluster &&
+        `check \`client.to\`: the file does not show that ${namesOf(members)} form one cluster`,
+    ],
+    edits: [tlsEdit(firstSetting(members[0]!, ...urls)?.startsWith('https:') === true)],
+  };
+};
+
+const mongodbClient: Chooser = (members, all) => {
+  const routers = members.filter(
+    (one) =>
+      commandsOf(one).some((command) => command.startsWith('mongos')) ||
+      firstSetting(one, 'MONGODB_SHARDING_MODE') === 'mongos',
+  );
+  const setOf = (one: Service) =>
+    firstSetting(one, 'replSet', 'replication.replSetName', 'MONGODB_REPLICA_SET_NAME') ??
+    (firstSetting(one, 'MONGODB_REPLICA_SET_MODE') && 'replicaset');
+  const set = members.map(setOf).find((name) => name !== undefined);
+  const ofSet = members.filter(
+    (one) => setOf(one) === set && firstSetting(one, 'MONGODB_REPLICA_SET_MODE') !== 'arbiter',
+  );
+  const alone = primaryOf(members, () => false);
+  const to = routers.length > 0 ? routers : set === undefined ? [alone.primary] : ofSet;
+  const { port, guess } = portsFor(to, 27_017, 'port', 'net.port', 'MONGODB_PORT_NUMBER');
+  const passwords = ['MONGO_INITDB_ROOT_PASSWORD', 'MONGODB_INITDB_ROOT_PASSWORD', 'MONGODB_ROOT_PASSWORD'];
+  const owner = [...to, ...members].find((one) => referenceTo(one, ...passwords));
+  const user =
+    owner &&
+    firstSetting(owner, 'MONGO_INITDB_ROOT_USERNAME', 'MONGODB_INITDB_ROOT_USERNAME', 'MONGODB_ROOT_USER');
+  const isSetUpByImage = members.some((one) =>
+    firstSetting(one, 'MONGODB_REPLICA_SET_MODE', 'MONGODB_SHARDING_MODE'),
+  );
+  const isFormed = set === undefined || isSetUpByImage || mentions(all, /rs\.initiate|replSetInitiate/);
+  const needsLogin = firstSetting(to[0]!, 'keyFile', 'auth', 'security.keyFile') !== undefined;
+  return {
+    name: 'mongodb',
+    to,
+    isSingle: routers.length === 0 && set === undefined,
+    hasLeader: routers.length === 0,
+    client: { port },
+    // Weaker concerns allow stale reads and lost writes.
+    ...(set !== undefined && { options: { readConcern: 'linearizable', writeConcern: 'majority' } }),
+    login: owner && { user: user ?? 'root', password: referenceTo(owner, ...passwords) },
+    driver: 'mongodb@6',
+    guesses: [
+      guess,
+      routers.length === 0 && set === undefined && alone.guess,
+      routers.length === 0 &&
+        new Set(members.map(setOf)).size > 1 &&
+        `check \`client.to\`: it has only the members of the replica set ${set}`,
+      owner === undefined &&
+        needsLogin &&
+        'check `login`: the service requires a user, but the compose file shows none',
+    ],
+    edits: [
+      formingEdit(
+        isFormed,
+        'initiates the replica set',
+        routers.length > 0 ? 'rs.initiate() and sh.addShard()' : 'rs.initiate()',
+      ),
+      tlsEdit(/^require/.test(firstSetting(to[0]!, 'tlsMode', 'sslMode', 'net.tls.mode') ?? '')),
+    ],
+  };
+};
+
+const rabbitmqClient: Chooser = (members, all) => {
+  const first = members[0]!;
+  const { port, guess } = portsFor(
+    members,
+    5672,
+    'listeners.tcp.default',
+    'RABBITMQ_NODE_PORT',
+    'RABBITMQ_NODE_PORT_NUMBER',
+  );
+  const password = referenceTo(first, 'RABBITMQ_DEFAULT_PASS', 'RABBITMQ_PASSWORD', 'default_pass');
+  const user = firstSetting(first, 'RABBITMQ_DEFAULT_USER', 'RABBITMQ_USERNAME', 'default_user') ?? 'guest';
+  const isCluster =
+    mentions(all, /join_cluster|cluster_formation|cluster_nodes/) ||
+    members.some((one) => firstSetting(one, 'RABBITMQ_CLUSTER_NODE_NAME', 'CLUSTER_WITH'));
+  const host = firstSetting(first, 'RABBITMQ_DEFAULT_VHOST', 'default_vhost') ?? '/';
+  return {
+    name: 'rabbitmq',
+    to: members,
+    client: { port },
+    login: password === undefined ? undefined : { user, password },
+    workload: 'queue',
+    driver: 'amqplib',
+    guesses: [
+      guess,
+      sizeOf({ services: members }) > 1 &&
+        !isCluster &&
+        `check \`client.to\`: the file does not show that ${namesOf(members)} form one cluster`,
+    ],
+    edits: [
+      host !== '/' &&
+        `edit the service in an override file: the client uses the virtual host "/", not "${host}"`,
+    ],
+  };
+};
+
+const seaweedfsClient: Chooser = (members) => {
+  const to = members.filter(
+    (one) =>
+      wordsOf(one).some((word) => /^(filer|-filer(=true)?|-s3)$/.test(word)) &&
+      !wordsOf(one).some((word) => /^(s3|webdav|mount)$/.test(word)),
+  );
+  if (to.length === 0) return moduleClient(members, undefined);
+  const isFiler = wordsOf(to[0]!).includes('filer');
+  const { port, guess } = portsFor(to.slice(0, 1), 8888, isFiler ? 'port' : 'filer.port');
+  // Filers with separate stores exchange their changes asynchronously.
+  return { name: 'seaweedfs', to: to.slice(0, 1), isSingle: true, client: { port }, guesses: [guess] };
+};
+
+const CHOOSERS: { readonly [product in ProductName]?: Chooser } = {
+  cockroach: cockroachClient,
+  etcd: etcdClient,
+  mongodb: mongodbClient,
+  mysql: mysqlClient,
+  postgres: postgresClient,
+  rabbitmq: rabbitmqClient,
+  redis: redisClient,
+  seaweedfs: seaweedfsClient,
+  tidb: tidbClient,
+  yugabyte: yugabyteClient,
+};
+
+export function clientFor({ product, services }: Group, all: readonly Service[]): ClientChoice {
+  return (product && CHOOSERS[product]?.(services, all)) ?? moduleClient(services, product);
+}

@@ -1,0 +1,122 @@
+/** Chooses among the clients for one Redis server, for Sentinel and for Redis Cluster. */
+import type { Service } from '../../../../compose/project.ts';
+import { textOf } from '../../../../compose/settings.ts';
+import { commandsOf, imageNamesOf } from '../commands.ts';
+import { portsOf } from '../roles.ts';
+import {
+  firstSetting,
+  formingEdit,
+  isEnabled,
+  mentions,
+  portsFor,
+  primaryOf,
+  referenceTo,
+  tlsEdit,
+  type Chooser,
+  type ClientChoice,
+} from './choice.ts';
+
+const FAILOVER =
+  'Redis replicates asynchronously, so a failover can lose acknowledged writes; the run reports that as a violation';
+
+/** Bitnami's images of Redis and Valkey have the same variables, with different prefixes. */
+const variables = (...names: readonly string[]): readonly string[] =>
+  names.flatMap((name) => [`REDIS_${name}`, `VALKEY_${name}`]);
+
+export const redisClient: Chooser = (members, all) => {
+  const sentinels = members.filter(isSentinel);
+  const servers = members.length > sentinels.length ? members.filter((one) => !isSentinel(one)) : members;
+  const clustered = servers.filter(isClustered);
+  if (clustered.length > 0) {
+    const isFormed =
+      mentions(all, /--cluster\s+create|redis-trib\S*\s+create|cluster\s+meet/i) ||
+      all.some((one) => isEnabled(one, ...variables('CLUSTER_CREATOR')));
+    const base = connectionTo(clustered);
+    return {
+      ...base,
+      name: 'redis-cluster',
+      title: 'Redis Cluster',
+      edits: [...base.edits, formingEdit(isFormed, 'creates the cluster', 'redis-cli --cluster create')],
+      notes: [FAILOVER],
+    };
+  }
+  if (sentinels.length > 0) return sentinelClient(servers, sentinels);
+  const { primary, guess } = primaryOf(servers, isReplica);
+  const base = connectionTo([primary]);
+  return { ...base, name: 'redis', isSingle: true, guesses: [guess, ...base.guesses] };
+};
+
+function sentinelClient(servers: readonly Service[], sentinels: readonly Service[]): ClientChoice {
+  const base = connectionTo(servers);
+  const { port, guess } = portsFor(sentinels, 26_379, 'port', ...variables('SENTINEL_PORT_NUMBER'));
+  const group =
+    /sentinel\s+monitor\s+([\w.-]+)\s/i.exec(sentinels.map(textOf).join('\n'))?.[1] ??
+    firstSetting(sentinels[0]!, 'REDIS_MASTER_SET', 'VALKEY_PRIMARY_SET', 'MASTER_NAME');
+  return {
+    ...base,
+    name: 'redis-sentinel',
+    title: 'Redis with Sentinel',
+    hasLeader: true,
+    client: { ...base.client, sentinels: { services: sentinels.map(({ kind }) => kind), port } },
+    options: { group: group ?? 'mymaster' },
+    guesses: [
+      ...base.guesses,
+      guess && guess.replace('client.port', 'client.sentinels.port'),
+      group === undefined &&
+        "check `options.group`: the client needs the master's name in the Sentinels' configuration",
+    ],
+    notes: [FAILOVER],
+  };
+}
+
+function connectionTo(servers: readonly Service[]) {
+  const first = servers[0]!;
+  const isTls = firstSetting(first, 'port') === '0' || isEnabled(first, ...variables('TLS_ENABLED'));
+  const { port, guess } = portsFor(
+    servers,
+    6379,
+    ...(isTls ? ['tls-port'] : ['port', ...variables('PORT_NUMBER')]),
+  );
+  // The official image ignores REDIS_PASSWORD, and a server without a password refuses a login.
+  const readsVariables = !/^((docker\.io\/)?(library|valkey)\/)?(redis|valkey)([:@]|$)/.test(first.image);
+  const password = referenceTo(first, 'requirepass', ...(readsVariables ? variables('PASSWORD') : []));
+  const isHidden =
+    password === undefined && (firstSetting(first, 'aclfile') !== undefined || hasHiddenConfiguration(first));
+  return {
+    to: servers,
+    client: { port },
+    login: password === undefined ? undefined : { password },
+    guesses: [
+      guess,
+      isHidden &&
+        `check \`client.port\` and \`login\`: the configuration of ${first.kind} is not visible in the compose file`,
+    ],
+    edits: [tlsEdit(isTls)],
+  };
+}
+
+/** Returns whether the server reads a file that is in its image, or that a script writes. */
+function hasHiddenConfiguration(service: Service): boolean {
+  const namesFile = commandsOf(service).some((command) => /\.(conf|sh)\b/.test(command));
+  return namesFile && firstSetting(service, 'port', 'bind', 'appendonly', 'dir') === undefined;
+}
+
+function isSentinel(service: Service): boolean {
+  const commands = commandsOf(service);
+  if (commands.some((command) => /^\w+-sentinel\b|--sentinel\b/.test(command))) return true;
+  if (imageNamesOf(service).some((image) => image.endsWith('-sentinel'))) return true;
+  // Server names often include the project's, as in redis-sentinel-master.
+  const isNamed = /sentinel[-_.]?\d*$/i.test(service.name) || portsOf(service).includes(26_379);
+  return isNamed && !commands.some((command) => /^\w+-server\b/.test(command));
+}
+
+function isClustered(service: Service): boolean {
+  return (
+    isEnabled(service, 'cluster-enabled') || imageNamesOf(service).some((image) => image.endsWith('-cluster'))
+  );
+}
+
+function isReplica(service: Service): boolean {
+  const mode = firstSetting(service, ...variables('REPLICATION_MODE')) ?? '';
+  return firstSetting(service, 'replicaof', 'slaveof') !== undefined || /slave|replica/.test(mode);
+}

@@ -1,0 +1,64 @@
+/** Determines which programs a service runs, as far as its compose file, its Dockerfile and its mounted scripts show. */
+import { posix, resolve } from 'node:path';
+import type { Service } from '../../../compose/project.ts';
+import { mountedText, orNothing, SHELL } from '../../../compose/settings.ts';
+import { readTextFile } from '../../../text-file.ts';
+
+/** Matches what can precede the program in a shell command: keywords, assignments and wrappers. */
+const PREFIX =
+  /^(?:[\s({!"']+|(?:if|then|else|do|while|until|exec|env|nohup|sudo|time)\s|\w+=(?:"[^"]*"|'[^']*'|\S*)\s|(?:gosu|su-exec|timeout)\s+\S+\s|\S*(?:tini|dumb-init)\s(?:--\s)?|\S*entrypoint(?:\.sh)?\s+(?=[a-z/]))+/;
+
+/** Returns each simple command, starting with the program's base name. Empty if the image's default command runs. */
+export function commandsOf(service: Service): readonly string[] {
+  const { entrypoint, command } = service.model;
+  const built = entrypoint ? [] : [instructionOf(service, 'ENTRYPOINT')];
+  const rest = command ?? (entrypoint ? [] : instructionOf(service, 'CMD'));
+  // An entrypoint usually ends by running the command.
+  const lines = [[...(entrypoint ?? built.flat()), ...rest], ...(entrypoint?.length ? [rest] : [])];
+  const commands = lines.flatMap((argv) => {
+    const shell = argv.findIndex((word, index) => index < 3 && SHELL.test(posix.basename(word)));
+    if (shell < 0) return argv.join(' ');
+    return argv
+      .slice(shell + 1)
+      .filter((word) => !/^-\w+$/.test(word))
+      .flatMap(splitScript);
+  });
+  const scripts = commands.flatMap((one) => splitScript(mountedText(service, one.split(' ')[0]!) ?? ''));
+  return [...commands, ...scripts]
+    .map((one) =>
+      one
+        .replace(PREFIX, '')
+        .replace(/^\S*\//, '')
+        .trim(),
+    )
+    .filter((one) => one !== '');
+}
+
+/** Returns the last part of the name of the service's image, and of the image that its Dockerfile starts from. */
+export function imageNamesOf(service: Service): readonly string[] {
+  const base = [...dockerfileOf(service).matchAll(/^\s*FROM\s+(?:--\S+\s+)*(\S+)/gim)].at(-1)?.[1];
+  return [service.model.image, base].flatMap((image) =>
+    image === undefined ? [] : posix.basename(image.replace(/@.*/, '')).replace(/:.*/, '').toLowerCase(),
+  );
+}
+
+export function dockerfileOf({ model: { build } }: Service): string {
+  if (build === undefined) return '';
+  const { context = '.', dockerfile = 'Dockerfile', dockerfile_inline: inline } = build;
+  return (inline ?? orNothing(() => readTextFile(resolve(context, dockerfile))) ?? '').replaceAll(
+    '\\\n',
+    ' ',
+  );
+}
+
+function instructionOf(service: Service, name: string): readonly string[] {
+  const text = [...dockerfileOf(service).matchAll(new RegExp(`^\\s*${name}\\s+(.*)`, 'gim'))].at(-1)?.[1];
+  if (text === undefined) return [];
+  const argv = orNothing((): unknown => JSON.parse(text));
+  return Array.isArray(argv) ? argv.map(String) : ['sh', '-c', text];
+}
+
+function splitScript(script: string): readonly string[] {
+  const code = script.replaceAll('\\\n', ' ').replaceAll(/^\s*#.*$/gm, '');
+  return code.split(/[;&|\n]+|\$\(/).map((part) => part.trim());
+}

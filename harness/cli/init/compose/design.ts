@@ -1,0 +1,114 @@
+/** Decides what a first plan runs, which services its faults hit, and which of these decisions are guesses. */
+import { refusalsOf, type Service } from '../../../compose/project.ts';
+import { SetupError } from '../../../hosts/prepare.ts';
+import { namesOf, type ClientChoice, type Remark } from './clients/choice.ts';
+import { clientFor } from './clients/index.ts';
+import { productNamed } from './products.ts';
+import { partOf, uses, type Part } from './roles.ts';
+import { systemUnderTest, type Group } from './system-under-test.ts';
+
+export interface Design {
+  /** The name of the product, or the image if the product is unknown. */
+  readonly title: string;
+  /** What identified the product. Empty if it is unknown. */
+  readonly signs: readonly string[];
+  /** The services that faults hit. */
+  readonly targets: readonly Service[];
+  /** The services that run without being part of the system. */
+  readonly others: readonly Service[];
+  readonly jobs: readonly Service[];
+  readonly omitted: readonly { readonly service: Service; readonly reason: string }[];
+  readonly client: ClientChoice;
+  readonly guesses: readonly string[];
+  readonly edits: readonly string[];
+  readonly notes: readonly string[];
+}
+
+/** `preferred` are the services that the user has named. Throws `SetupError` if the system under test cannot run. */
+export function designOf(services: readonly Service[], preferred: readonly string[] = []): Design {
+  const parts = services.map(partOf);
+  const system = systemUnderTest(parts, preferred);
+  if (system === undefined)
+    throw new SetupError(`nothing keeps running: ${namesOf(services)} seem to be one-time jobs`);
+  const targets = [...system.services, ...system.supporting];
+  const refusals = refusalsOf(withDependencies(targets, services));
+  if (refusals !== '')
+    throw new SetupError(
+      `the system under test (${namesOf(targets)}) cannot run. Not supported in ${refusals}. Change this in an override file, where \`KEY: !reset null\` removes a key, and pass both files with --from; or choose another system with --service`,
+    );
+  const named = services.filter(({ name }) => preferred.includes(name));
+  const omitted = omittedOf(parts, [...targets, ...named]);
+  const kept = parts.filter(({ service }) => !omitted.some((one) => one.service === service));
+  const jobs = kept.filter(({ role }) => role === 'job');
+  const client = clientFor(
+    system,
+    kept.map(({ service }) => service),
+  );
+  const guessed = (list: readonly Part[]): string =>
+    namesOf(list.filter(({ isGuess }) => isGuess).map(({ service }) => service));
+  const [guessedJobs, guessedOut] = [guessed(jobs), guessed(parts.filter((part) => !kept.includes(part)))];
+  const needed = parts
+    .filter((part) => !kept.includes(part) && !isBystander(part))
+    .map(({ service }) => service);
+  const rivals = system.rivals.map((group) => namesOf(group.services)).join('; ');
+  return {
+    title: client.title ?? titleOf(system),
+    signs: system.signs,
+    targets,
+    others: kept
+      .filter((part) => !jobs.includes(part) && !targets.includes(part.service))
+      .map(({ service }) => service),
+    jobs: jobs.map(({ service }) => service),
+    omitted,
+    client,
+    guesses: applying([
+      rivals !== '' &&
+        `check the targets: the system under test could also be ${rivals}; to choose, run init again with --service`,
+      ...(client.guesses ?? []),
+      guessedJobs !== '' && `check \`jobs\`: only the name suggests that the service exits: ${guessedJobs}`,
+      guessedOut !== '' &&
+        `check \`services\`: only the name suggests that the system does not need ${guessedOut}`,
+      needed.length > 0 && `check \`services\`: the system may need ${namesOf(needed)}, which cannot run`,
+    ]),
+    edits: applying(client.edits ?? []),
+    notes: applying(client.notes ?? []),
+  };
+}
+
+function titleOf({ product, services }: Group): string {
+  return product === undefined ? (services[0]!.model.image ?? 'a built image') : productNamed(product).title;
+}
+
+/** Returns the services that cannot run, and the bystanders that no remaining service uses. */
+function omittedOf(parts: readonly Part[], required: readonly Service[]): Design['omitted'] {
+  const all = parts.map(({ service }) => service);
+  const blockerOf = (service: Service) =>
+    withDependencies([service], all).find(({ refused }) => refused.length > 0);
+  const runnable = parts.filter(({ service }) => blockerOf(service) === undefined);
+  const kept = new Set(runnable.filter((part) => !isBystander(part) || required.includes(part.service)));
+  for (const { service } of kept)
+    for (const other of runnable) if (uses(service, other.service)) kept.add(other);
+  return parts
+    .filter((part) => !kept.has(part))
+    .map(({ service, role }) => {
+      const blocker = blockerOf(service);
+      if (blocker === service) return { service, reason: `not supported: ${service.refused.join(', ')}` };
+      if (blocker !== undefined) return { service, reason: `depends on ${blocker.name}` };
+      return { service, reason: role === 'observer' ? 'monitoring or administration' : 'a client' };
+    });
+}
+
+function isBystander({ role }: Part): boolean {
+  return role === 'observer' || role === 'client';
+}
+
+function withDependencies(services: readonly Service[], all: readonly Service[]): readonly Service[] {
+  const found = new Set(services);
+  for (const { model } of found)
+    for (const other of all) if (Object.hasOwn(model.depends_on, other.name)) found.add(other);
+  return [...found];
+}
+
+function applying(remarks: readonly Remark[]): readonly string[] {
+  return remarks.filter((remark) => typeof remark === 'string');
+}

@@ -1,0 +1,98 @@
+/** Groups the servers of a compose project into systems, and chooses the one to test. */
+import type { Service } from '../../../compose/project.ts';
+import { productNamed, type ProductName } from './products.ts';
+import { portsOf, uses, type Part } from './roles.ts';
+
+/** The services that run one product or, if the product is unknown, one image. */
+export interface Group {
+  readonly product: ProductName | undefined;
+  readonly signs: readonly string[];
+  readonly services: readonly Service[];
+}
+
+export interface SystemUnderTest extends Group {
+  /** The servers of other groups that the system needs, such as ZooKeeper for Kafka. */
+  readonly supporting: readonly Service[];
+  /** Other groups that could as well be meant. */
+  readonly rivals: readonly Group[];
+}
+
+/** `preferred` are the services that the user has named. Returns undefined if no service keeps running. */
+export function systemUnderTest(
+  parts: readonly Part[],
+  preferred: readonly string[],
+): SystemUnderTest | undefined {
+  const running = parts.filter(({ role }) => role !== 'job');
+  const isNamed = ({ name }: Service): boolean => preferred.includes(name);
+  const candidates = [
+    running.filter(({ role }) => role === 'server'),
+    running.filter(({ service }) => isNamed(service)),
+    running,
+  ].find((list) => list.length > 0);
+  const groups = groupsOf(candidates ?? []);
+  const needs = (group: Group, other: Group): boolean =>
+    group !== other && group.services.some((one) => other.services.some((used) => uses(one, used)));
+  const isCoordinating = (group: Group): boolean =>
+    group.product !== undefined &&
+    productNamed(group.product).isCoordinator === true &&
+    groups.some((other) => needs(other, group) && (other.product !== undefined || sizeOf(other) > 1));
+  const isApplication = (group: Group): boolean =>
+    group.product === undefined &&
+    group.services.some((service) => portsOf(service).length > 0) &&
+    groups.some((other) => needs(group, other));
+  // Earlier criteria decide first.
+  const rankOf = (group: Group): readonly number[] =>
+    [
+      group.services.some(isNamed),
+      !isCoordinating(group),
+      sizeOf(group),
+      isApplication(group),
+      group.product !== undefined,
+      group.services.some((service) => portsOf(service).length > 0),
+    ].map(Number);
+  const ranks = new Map(groups.map((group) => [group, rankOf(group)]));
+  const [chosen, ...others] = groups.toSorted(
+    (a, b) =>
+      ranks
+        .get(b)!
+        .map((rank, at) => rank - ranks.get(a)![at]!)
+        .find((difference) => difference !== 0) ?? 0,
+  );
+  if (chosen === undefined) return undefined;
+  const supporting = others.filter(
+    (other) => needs(chosen, other) && (chosen.product === undefined || isCoordinating(other)),
+  );
+  const isReplicatedProduct = chosen.product !== undefined && sizeOf(chosen) > 1;
+  const isRival = (other: Group): boolean =>
+    (other.services.some(isNamed) || !chosen.services.some(isNamed)) &&
+    !(isCoordinating(other) && chosen.product !== undefined) &&
+    !(isReplicatedProduct && sizeOf(other) === 1);
+  return {
+    ...chosen,
+    supporting: supporting.flatMap(({ services }) => services),
+    rivals: others.filter(isRival),
+  };
+}
+
+export function sizeOf({ services }: Pick<Group, 'services'>): number {
+  return services.reduce((sum, { replicas }) => sum + replicas, 0);
+}
+
+function groupsOf(parts: readonly Part[]): readonly Group[] {
+  const keyOf = ({ product, service: { model, image } }: Part): string =>
+    product ?? (model.image === undefined ? `${model.build?.context} ${model.build?.dockerfile}` : image);
+  // A service without `build` may use the image that another one builds.
+  const productOf = (part: Part): Part =>
+    part.product === undefined
+      ? (parts.find((other) => other.product && other.service.image === part.service.image) ?? part)
+      : part;
+  const keys = parts.map((part) => keyOf(part.service.model.command ? part : productOf(part)));
+  return [...new Set(keys)].map((key) => {
+    const members = parts.filter((_, index) => keys[index] === key);
+    return {
+      product: members.find(({ product }) => product !== undefined)?.product,
+      signs: [...new Set(members.flatMap(({ sign }) => sign ?? []))],
+      services: members.map(({ service }) => service),
+    };
+  });
+}
