@@ -20,7 +20,11 @@ export function settingOf(service: Service, name: string): string | undefined {
   const { environment } = service.model;
   if (name === name.toUpperCase()) {
     const file = environment[`${name}_FILE`];
-    return environment[name] || (file ? mountedText(service, file)?.replace(/\n+$/, '') : undefined);
+    const assigned = wordsOf(service)
+      .findLast((word) => word.startsWith(`${name}=`))
+      ?.slice(name.length + 1);
+    const value = file ? mountedText(service, file)?.replace(/\n+$/, '') : undefined;
+    return environment[name] || value || (assigned?.includes('$') ? undefined : assigned);
   }
   // MySQL and others treat `-` and `_` in names alike.
   const pattern = name.replaceAll(/[^\w -]/g, '\\$&').replaceAll(/[-_]/g, '[-_]');
@@ -45,8 +49,8 @@ function valueAt(text: string, path: string): string | undefined {
 }
 
 /**
- * Returns the words of the entrypoint and the command. Shell scripts among them are split, with the service's variables
- * expanded. So are variables that hold options, such as `REDIS_ARGS`.
+ * Returns the words of the entrypoint and the command. Shell scripts, inline or mounted, are split, with the service's
+ * variables expanded. So are variables that hold options, such as `REDIS_ARGS`.
  */
 export function wordsOf(service: Service): readonly string[] {
   const { entrypoint, command, environment } = service.model;
@@ -55,7 +59,14 @@ export function wordsOf(service: Service): readonly string[] {
   const options = Object.entries(environment).flatMap(([name, value]) =>
     /_(ARGS|FLAGS)$/.test(name) && value ? shellWords(value, service) : [],
   );
-  return [...argv.flatMap((word) => (hasShell ? shellWords(word, service) : word)), ...options];
+  const words = argv.flatMap((word) => (hasShell ? shellWords(word, service) : word));
+  const scripts = words.flatMap((word) => {
+    const text = mountedText(service, word) ?? '';
+    return word.endsWith('.sh') || /^#!.*sh\b/.test(text)
+      ? shellWords(text.replaceAll(/^\s*#.*$/gm, ''), service)
+      : [];
+  });
+  return [...scripts, ...words, ...options];
 }
 
 /** Returns the command, the variables' values, and the mounted scripts and configuration files that the service uses. */

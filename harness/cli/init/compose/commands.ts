@@ -23,8 +23,14 @@ export function commandsOf(service: Service): readonly string[] {
       .filter((word) => !/^-\w+$/.test(word))
       .flatMap(splitScript);
   });
-  const scripts = commands.flatMap((one) => splitScript(mountedText(service, one.split(' ')[0]!) ?? ''));
-  return [...commands, ...scripts]
+  const inlined = commands.flatMap((one) => {
+    const [program = '', ...args] = one.split(' ');
+    const script = mountedText(service, program);
+    return script === undefined
+      ? one
+      : splitScript(script.replaceAll(/"?\$\{?@\}?"?/g, () => args.join(' ')));
+  });
+  return inlined
     .map((one) =>
       one
         .replace(PREFIX, '')

@@ -64,6 +64,8 @@ export function designOf(services: readonly Service[], preferred: readonly strin
     guesses: applying([
       rivals !== '' &&
         `check the targets: the system under test could also be ${rivals}; to choose, run init again with --service`,
+      String(system.signs) === 'name' &&
+        `check the client: only the names of the services suggest ${titleOf(system)}`,
       ...(client.guesses ?? []),
       guessedJobs !== '' && `check \`jobs\`: only the name suggests that the service exits: ${guessedJobs}`,
       guessedOut !== '' &&

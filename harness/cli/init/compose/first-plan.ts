@@ -62,21 +62,24 @@ export function clientNodesOf({ to, isSingle }: ClientChoice): readonly string[]
 }
 
 /** The first crash always hits a node that clients talk to, so that a short run cannot miss all of them. */
-function faultsOf({ targets, client }: Design): readonly string[] {
-  const among = (services: readonly Service[]): string => `among: ${flow(services.map(({ kind }) => kind))}`;
+function faultsOf({ targets, others, client }: Design): readonly string[] {
+  const among = (services: readonly Service[]): string =>
+    services.length === targets.length + others.length
+      ? ''
+      : `, among: ${flow(services.map(({ kind }) => kind))}`;
   const nodes = clientNodesOf(client);
   const served = client.isSingle ? 1 : sizeOf({ services: client.to });
   const size = sizeOf({ services: targets });
   const crashed =
     served === 1
       ? `target: ${flow(nodes[0])}`
-      : `target: ${client.hasLeader ? 'leader' : 'one'}, ${among(client.to)}`;
+      : `target: ${client.hasLeader ? 'leader' : 'one'}${among(client.to)}`;
   return [
-    `  - { fault: partition, shape: ${size > 1 ? 'one' : 'clients'}, ${among(targets)}, after: 2s, every: 10s, for: 2s }`,
-    `  - { fault: pause, target: one, ${among(targets)}, after: 5s, every: 10s, for: 1s }`,
+    `  - { fault: partition, shape: ${size > 1 ? 'one' : 'clients'}${among(targets)}, after: 2s, every: 10s, for: 2s }`,
+    `  - { fault: pause, target: one${among(targets)}, after: 5s, every: 10s, for: 1s }`,
     `  - { fault: crash, ${crashed}, after: 7s, every: 10s, for: 500ms }`,
     ...(size > served
-      ? [`  - { fault: crash, target: one, ${among(targets)}, after: 10s, every: 10s, for: 500ms }`]
+      ? [`  - { fault: crash, target: one${among(targets)}, after: 10s, every: 10s, for: 500ms }`]
       : []),
     `  # - { fault: power-loss, ${crashed}, every: 10s, for: 500ms } # also loses unsynced data in volumes`,
   ];

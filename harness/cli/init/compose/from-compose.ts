@@ -77,7 +77,9 @@ function write(plan: string, options: ComposeOptions): void {
     notes: [...notes, ...remaining.notes],
   };
   stdout.lines(
-    options.json ? [JSON.stringify(summaryOf(design, written), null, 2)] : summaryLines(design, written),
+    options.json
+      ? JSON.stringify(summaryOf(design, written), null, 2).split('\n')
+      : summaryLines(design, written),
   );
 }
 

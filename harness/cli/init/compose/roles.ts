@@ -10,6 +10,9 @@ const JOB_NAME =
 /** The usual names of services and images that send requests to the system. */
 const CLIENT_NAME =
   /(^|[-_.])(client|cli|tests?|tester|driver|bench(mark)?|workload|loadgen|k6|locust)[-_.]?\d*$/i;
+/** What follows a product's name in the name of one of its servers. */
+const MEMBER_SUFFIX =
+  /([-_.]?(\d+|master|primary|source|slave|replica|standby|secondary|node|member|server))+$/;
 /** Commands that administer a server, or prepare its files, and then exit. */
 const TOOL =
   /^((redis|valkey)-(cli|trib\S*)|etcdctl|mongo(sh|import|restore)?|psql|pg_restore|mysql(sh)?|mariadb|rabbitmq(ctl|admin)|cqlsh|kafka-topics\S*|rpk topic|mc|curl|chown|chmod|openssl|flyway|liquibase|(cockroach(\.sh)? )?(init|sql|cert))( |$)/;
@@ -55,17 +58,23 @@ export function partOf(service: Service): Part {
   if (images.some((image) => PROXY.test(image))) return { service, role: 'proxy' };
   const isSilent = portsOf(service).length === 0 && service.model.healthcheck === undefined;
   const mayExit = !/^(always|unless-stopped)/.test(service.model.restart ?? '');
-  const hasOwnCommand = byImage === undefined || commands.some((command) => !command.startsWith('-'));
-  if (JOB_NAME.test(service.name) && isSilent && mayExit && hasOwnCommand)
+  // A seed or bootstrap node is a member of its cluster.
+  const isMember =
+    byImage !== undefined &&
+    /seed|bootstrap|config/i.test(service.name) &&
+    commands.every((command) => command.startsWith('-'));
+  if (JOB_NAME.test(service.name) && isSilent && mayExit && !isMember)
     return { service, role: isIdle ? 'helper' : 'job', isGuess: true };
   if (byImage !== undefined) return { service, role: 'server', product: byImage, sign: 'image' };
+  const byVariable = productBy('variable', Object.keys(service.model.environment));
+  if (byVariable !== undefined) return { service, role: 'server', product: byVariable, sign: 'variables' };
   if (OBSERVER.test(service.name)) return { service, role: 'observer', isGuess: true };
   if ([service.name, ...images].some((name) => CLIENT_NAME.test(name)))
     return { service, role: 'client', isGuess: true };
-  const byVariable = productBy('variable', Object.keys(service.model.environment));
-  if (byVariable !== undefined) return { service, role: 'server', product: byVariable, sign: 'variables' };
   const byHealth = productBy('health', [service.model.healthcheck?.test?.join(' ') ?? '']);
   if (byHealth !== undefined) return { service, role: 'server', product: byHealth, sign: 'health check' };
+  const byName = productBy('image', [service.name.toLowerCase().replace(MEMBER_SUFFIX, '')]);
+  if (byName !== undefined) return { service, role: 'server', product: byName, sign: 'name' };
   return { service, role: PROXY.test(service.name) ? 'proxy' : 'server' };
 }
 

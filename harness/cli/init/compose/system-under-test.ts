@@ -80,7 +80,8 @@ export function sizeOf({ services }: Pick<Group, 'services'>): number {
 
 function groupsOf(parts: readonly Part[]): readonly Group[] {
   const keyOf = ({ product, service: { model, image } }: Part): string =>
-    product ?? (model.image === undefined ? `${model.build?.context} ${model.build?.dockerfile}` : image);
+    product ??
+    (model.build && model.image === undefined ? `${model.build.context} ${model.build.dockerfile}` : image);
   // A service without `build` may use the image that another one builds.
   const productOf = (part: Part): Part =>
     part.product === undefined

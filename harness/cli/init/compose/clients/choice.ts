@@ -1,7 +1,7 @@
 /** The client that `init` chooses for a system, and the steps that the choices for all products share. */
 import type { Service } from '../../../../compose/project.ts';
-import { settingOf, textOf } from '../../../../compose/settings.ts';
-import { dockerfileOf } from '../commands.ts';
+import { mountedText, settingOf, textOf, wordsOf } from '../../../../compose/settings.ts';
+import { commandsOf, dockerfileOf } from '../commands.ts';
 import { portsOf, uses } from '../roles.ts';
 
 export interface ClientChoice {
@@ -68,6 +68,17 @@ export function mentions(services: readonly Service[], pattern: RegExp): boolean
   );
 }
 
+/** Returns whether the command names a script or a configuration file that no mount supplies. */
+export function hasHiddenConfiguration(service: Service): boolean {
+  const words = commandsOf(service).flatMap((command) => command.split(' '));
+  const paths = [...wordsOf(service), ...words].map((word) => word.replace(/^--?[\w.-]+=/, ''));
+  const isVisible = (name: string): boolean =>
+    paths.some((path) => path.endsWith(name) && mountedText(service, path) !== undefined);
+  return paths.some(
+    (path) => /\.(conf|cnf|ya?ml|sh)$/.test(path) && !path.endsWith('entrypoint.sh') && !isVisible(path),
+  );
+}
+
 export function namesOf(services: readonly Service[]): string {
   return services.map(({ kind }) => kind).join(', ');
 }
@@ -82,12 +93,16 @@ export interface Ports {
 export function portsFor(services: readonly Service[], usual: number, ...settings: readonly string[]): Ports {
   const guessed: Service[] = [];
   const entries = services.map((service) => {
-    const given = /(?:^|:)(\d+)\/?(?:,|$)/.exec(firstSetting(service, ...settings) ?? '')?.[1];
+    const given = settings
+      .map((name) => /(?:^|:)(\d+)\/?(?:,|$)/.exec(settingOf(service, name) ?? '')?.[1])
+      .find(Boolean);
     if (given !== undefined) return [service.kind, Number(given)] as const;
     const published = portsOf(service);
     // Without a configuration that is not visible here, a published port that nothing listens on is only a mistake.
     const mayBeHidden =
-      service.model.build !== undefined && !published.includes(usual) && published.length === 1;
+      (service.model.build !== undefined || hasHiddenConfiguration(service)) &&
+      !published.includes(usual) &&
+      published.length === 1;
     if (mayBeHidden) guessed.push(service);
     return [service.kind, mayBeHidden ? published[0]! : usual] as const;
   });

@@ -59,7 +59,7 @@ const etcdClient: Chooser = (members) => {
 const mongodbClient: Chooser = (members, all) => {
   const routers = members.filter(
     (one) =>
-      commandsOf(one).some((command) => command.startsWith('mongos')) ||
+      commandsOf(one).some((command) => /^mongos\b/.test(command)) ||
       firstSetting(one, 'MONGODB_SHARDING_MODE') === 'mongos',
   );
   const setOf = (one: Service) =>

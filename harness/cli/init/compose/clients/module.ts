@@ -24,16 +24,16 @@ export function moduleClient(members: readonly Service[], name: ProductName | un
   );
   // Often only one of several equal services publishes its port.
   const stemOf = ({ name }: Service): string => name.replace(/\d+/g, '');
-  const peers = members.filter(
-    (one) => serving.includes(one) || (!product && serving.some((other) => stemOf(other) === stemOf(one))),
-  );
+  const families = serving.map((one) => members.filter((other) => stemOf(other) === stemOf(one)));
+  const [largest = []] = families.toSorted((a, b) => b.length - a.length);
+  const peers = !product && largest.length > 1 ? largest : serving;
   const to = peers.length > 0 ? peers : members;
   const ports = [...new Set(to.flatMap((one) => product?.port ?? portOf(one) ?? []))];
   const workload = product?.isBroker ? 'queue' : 'kv';
   const source = product
     ? `the usual port of ${product.title}`
-    : ports.length === 1
-      ? 'the port that the file mentions'
+    : ports.length > 0
+      ? 'the first port that the file mentions'
       : 'a placeholder';
   return {
     to,

@@ -6,6 +6,7 @@ import { portsOf } from '../roles.ts';
 import {
   firstSetting,
   formingEdit,
+  hasHiddenConfiguration,
   isEnabled,
   mentions,
   portsFor,
@@ -26,11 +27,11 @@ const variables = (...names: readonly string[]): readonly string[] =>
 export const redisClient: Chooser = (members, all) => {
   const sentinels = members.filter(isSentinel);
   const servers = members.length > sentinels.length ? members.filter((one) => !isSentinel(one)) : members;
-  const clustered = servers.filter(isClustered);
+  const isFormed =
+    mentions(all, /--cluster\s+create|redis-trib\S*\s+create|cluster\s+meet/i) ||
+    all.some((one) => isEnabled(one, ...variables('CLUSTER_CREATOR')));
+  const clustered = isFormed && !servers.some(isClustered) ? servers : servers.filter(isClustered);
   if (clustered.length > 0) {
-    const isFormed =
-      mentions(all, /--cluster\s+create|redis-trib\S*\s+create|cluster\s+meet/i) ||
-      all.some((one) => isEnabled(one, ...variables('CLUSTER_CREATOR')));
     const base = connectionTo(clustered);
     return {
       ...base,
@@ -71,14 +72,15 @@ function sentinelClient(servers: readonly Service[], sentinels: readonly Service
 
 function connectionTo(servers: readonly Service[]) {
   const first = servers[0]!;
+  // The official image ignores REDIS_PASSWORD, and a server without a password refuses a login.
+  const readsVariables = !/^((docker\.io\/)?(library|valkey)\/)?(redis|valkey)([:@]|$)/.test(first.image);
   const isTls = firstSetting(first, 'port') === '0' || isEnabled(first, ...variables('TLS_ENABLED'));
   const { port, guess } = portsFor(
     servers,
     6379,
-    ...(isTls ? ['tls-port'] : ['port', ...variables('PORT_NUMBER')]),
+    ...(isTls ? ['tls-port'] : ['port', ...(readsVariables ? variables('PORT_NUMBER', 'PORT') : [])]),
   );
-  // The official image ignores REDIS_PASSWORD, and a server without a password refuses a login.
-  const readsVariables = !/^((docker\.io\/)?(library|valkey)\/)?(redis|valkey)([:@]|$)/.test(first.image);
+
   const password = referenceTo(first, 'requirepass', ...(readsVariables ? variables('PASSWORD') : []));
   const isHidden =
     password === undefined && (firstSetting(first, 'aclfile') !== undefined || hasHiddenConfiguration(first));
@@ -93,12 +95,6 @@ function connectionTo(servers: readonly Service[]) {
     ],
     edits: [tlsEdit(isTls)],
   };
-}
-
-/** Returns whether the server reads a file that is in its image, or that a script writes. */
-function hasHiddenConfiguration(service: Service): boolean {
-  const namesFile = commandsOf(service).some((command) => /\.(conf|sh)\b/.test(command));
-  return namesFile && firstSetting(service, 'port', 'bind', 'appendonly', 'dir') === undefined;
 }
 
 function isSentinel(service: Service): boolean {

@@ -166,7 +166,7 @@ function searching(dialect: 'postgres' | 'mysql', to: readonly Service[]): Clien
   const size = sizeOf({ services: to });
   return size > MAX_SERVERS
     ? { to, client: { sql: dialect, readsOn: 'primary' } }
-    : { to, name: dialect, hasLeader: to.length > 1 };
+    : { to, name: dialect, hasLeader: size > 1 };
 }
 
 export const cockroachClient: Chooser = (members, all) => {

@@ -1,0 +1,266 @@
+import { expect, test } from 'vitest';
+import { parse } from 'yaml';
+import { projectOf } from '../../../compose/project.ts';
+import { loadCatalogue, resolvePlan } from '../../../plan/index.ts';
+import { designOf } from './design.ts';
+import { firstPlan } from './first-plan.ts';
+
+type Services = { readonly [name: string]: object };
+
+// With `isToRead`, a plan that lists its kinds is read without Compose.
+const catalogue = { ...(await loadCatalogue()), isToRead: true };
+const run = (image: string, command: string, rest: object = {}) => ({
+  image,
+  command: command.split(' '),
+  ...rest,
+});
+const shell = (image: string, script: string) => ({ image, command: ['sh', '-c', script] });
+const needs = (...names: readonly string[]) => ({
+  depends_on: Object.fromEntries(names.map((name) => [name, { condition: 'service_started' }])),
+});
+const three = (stem: string, service: object): Services => ({
+  [`${stem}1`]: service,
+  [`${stem}2`]: service,
+  [`${stem}3`]: service,
+});
+const published = (target: number) => ({ ports: [{ target }] });
+const ETCD = { image: 'quay.io/coreos/etcd:v3', environment: { ETCD_INITIAL_CLUSTER: 'e1=http://e1:2380' } };
+
+/** Returns the design and its plan, after checking that the plan is valid and has no password. */
+function planned(given: Services, preferred?: readonly string[]) {
+  const design = designOf(projectOf({ name: 'shop', services: given }).services, preferred);
+  const isModule = (design.client.name ?? design.client.client?.['sql']) === undefined;
+  const text = firstPlan(design, {
+    name: 'shop',
+    files: ['compose.yaml'],
+    module: isModule ? './client.mjs' : undefined,
+  });
+  const kinds = [...design.targets, ...design.others].map(({ kind, replicas }) => [
+    kind,
+    {
+      names: replicas === 1 ? [kind] : Array.from({ length: replicas }, (_, index) => `${kind}-${index + 1}`),
+    },
+  ]);
+  const complete = text.replace(
+    'system:\n',
+    `system:\n  kinds: ${JSON.stringify(Object.fromEntries(kinds))}\n`,
+  );
+  const result = resolvePlan(complete, '/project/plan.yaml', {}, catalogue);
+  expect('problems' in result && result.problems.map(({ message }) => message)).toBe(false);
+  expect(text).not.toContain('s3cret');
+  const plan = parse(text) as { system: object; nemesis: readonly { fault: string }[] };
+  return { ...design, ...plan, targets: design.targets.map(({ kind }) => kind).join(' ') };
+}
+
+test.each<[string, Services, string, object]>([
+  [
+    'Redis with dashboards',
+    {
+      grafana: { image: 'grafana/grafana' },
+      store: { image: 'redis:7' },
+      stats: { image: 'oliver006/redis_exporter' },
+    },
+    'store',
+    { name: 'redis', services: ['store'], client: { to: ['store'] } },
+  ],
+  [
+    'Redis with a replica, a port and a password',
+    {
+      a: run('redis', '--replicaof b 6380'),
+      b: run('redis', 'redis-server --port 6380 --requirepass s3cret'),
+    },
+    'a b',
+    { name: 'redis', client: { to: ['b'], port: 6380 }, login: { password: '${b:requirepass}' } },
+  ],
+  [
+    'Sentinel',
+    {
+      copy: run('redis', '--replicaof main 6379'),
+      main: { image: 'redis' },
+      watch: shell(
+        'redis',
+        'echo "sentinel monitor shop main 6379 1" >/s.conf; exec redis-sentinel /s.conf --port 5000',
+      ),
+    },
+    'copy main watch',
+    {
+      name: 'redis-sentinel',
+      options: { group: 'shop' },
+      client: { to: ['copy', 'main'], sentinels: { services: ['watch'], port: 5000 } },
+    },
+  ],
+  [
+    'Redis Cluster with a port for each server',
+    {
+      form: shell('redis', 'sleep 3 && echo yes | redis-cli --cluster create r1:7001 r2:7002'),
+      r1: run('redis', '--cluster-enabled yes --port 7001'),
+      r2: run('redis', '--cluster-enabled yes --port 7002'),
+    },
+    'r1 r2',
+    { name: 'redis-cluster', jobs: ['form'], client: { to: ['r1', 'r2'], port: { r1: 7001, r2: 7002 } } },
+  ],
+  [
+    'etcd behind an application',
+    { api: { image: 'api', ...published(80), ...needs('e1') }, ...three('e', ETCD) },
+    'e1 e2 e3',
+    { name: 'etcd', client: { to: ['e1', 'e2', 'e3'] } },
+  ],
+  [
+    'Patroni on etcd',
+    {
+      ...three('e', ETCD),
+      lb: { image: 'haproxy', ...published(5000) },
+      ...three('p', {
+        image: 'own',
+        environment: {
+          PATRONI_SCOPE: 'a',
+          PATRONI_ETCD3_HOSTS: 'e1:2379',
+          PATRONI_SUPERUSER_PASSWORD: 's3cret',
+        },
+      }),
+    },
+    'p1 p2 p3 e1 e2 e3',
+    {
+      name: 'postgres',
+      client: { to: ['p1', 'p2', 'p3'] },
+      login: { user: 'postgres', password: '${p1:PATRONI_SUPERUSER_PASSWORD}' },
+    },
+  ],
+  [
+    'PostgreSQL with a standby',
+    {
+      a: shell('postgres', 'until pg_basebackup -h b -R; do sleep 1; done; exec postgres'),
+      b: {
+        image: 'postgres:17',
+        environment: { POSTGRES_USER: 'shop', POSTGRES_PASSWORD: 's3cret', PGPORT: '5440' },
+      },
+    },
+    'a b',
+    { name: 'postgres', client: { to: ['b'], port: 5440 }, login: { user: 'shop' } },
+  ],
+  [
+    'MySQL without remote root',
+    {
+      a: run('mysql', '--super_read_only=ON'),
+      b: {
+        image: 'mysql',
+        environment: { MYSQL_USER: 'u', MYSQL_PASSWORD: 's3cret', MYSQL_DATABASE: 'shop' },
+      },
+    },
+    'a b',
+    {
+      name: 'mysql',
+      client: { to: ['b'], database: 'shop' },
+      login: { user: 'u', password: '${b:MYSQL_PASSWORD}' },
+    },
+  ],
+  [
+    'Galera',
+    three('g', run('mariadb', '--wsrep-on=ON', { environment: { MARIADB_ROOT_PASSWORD: 's3cret' } })),
+    'g1 g2 g3',
+    { name: 'galera', client: { to: ['g1', 'g2', 'g3'] } },
+  ],
+  [
+    'CockroachDB',
+    {
+      ...three('r', run('cockroachdb/cockroach', 'start --insecure --join=r1')),
+      up: run('cockroachdb/cockroach', 'init --insecure'),
+    },
+    'r1 r2 r3',
+    { jobs: ['up'], client: { sql: 'postgres', port: 26_257, to: ['r1', 'r2', 'r3'] } },
+  ],
+  [
+    'TiDB',
+    {
+      pd: { image: 'pingcap/pd' },
+      sql: { image: 'pingcap/tidb' },
+      ...three('kv', { image: 'pingcap/tikv' }),
+    },
+    'pd sql kv1 kv2 kv3',
+    { client: { sql: 'mysql', port: 4000, to: ['sql'] } },
+  ],
+  [
+    'sharded MongoDB',
+    {
+      entry: run('mongo', 'mongos --port 27020'),
+      shard: shell('mongo', 'mongod --replSet a & mongosh --eval "rs.initiate()"; wait'),
+    },
+    'entry shard',
+    { name: 'mongodb', client: { to: ['entry'], port: 27_020 } },
+  ],
+])(
+  'the first plan for %s has the right targets and client, without a guess',
+  (_, services, targets, system) => {
+    expect(planned(services)).toMatchObject({ targets, system, guesses: [], edits: [] });
+  },
+);
+
+test.each<[string, Services, string]>([
+  [
+    'two servers that look alike',
+    { a: { image: 'redis' }, b: { image: 'redis' } },
+    'cannot tell which of a, b',
+  ],
+  [
+    'a primary known only by name',
+    { 'a-replica': { image: 'redis' }, b: { image: 'redis' } },
+    'only the names suggest that b',
+  ],
+  ['two stores', { a: { image: 'redis' }, b: { image: 'mongo' } }, 'could also be b'],
+  [
+    'an unknown image with a known name',
+    { redis1: { image: 'own' } },
+    'only the names of the services suggest Redis',
+  ],
+  ['a replica set that nothing initiates', three('m', run('mongo', '--replSet a')), 'rs.initiate()'],
+  ['a server with TLS', { e: run('etcd', 'etcd --listen-client-urls https://0.0.0.0:2379') }, 'requires TLS'],
+  ['a hidden password', { db: { image: 'postgres' } }, 'DB_PASSWORD'],
+  ['RabbitMQ nodes that may not be joined', three('q', { image: 'rabbitmq' }), 'form one cluster'],
+])('the first plan for %s says what to check', (_, services, words) => {
+  const { guesses, edits } = planned(services);
+  expect([...guesses, ...edits].join('\n')).toContain(words);
+});
+
+test('a protocol without a built-in client gets a module, and faults also hit its coordinator', () => {
+  const services = { zk: { image: 'zookeeper' }, ...three('k', { image: 'apache/kafka', ...needs('zk') }) };
+  expect(planned(services)).toMatchObject({
+    targets: 'k1 k2 k3 zk',
+    system: { client: { to: ['k1', 'k2', 'k3'], module: './client.mjs', options: { port: 9092 } } },
+  });
+});
+
+test('the first crash hits the server that takes writes, and no fault hits another service', () => {
+  const { nemesis } = planned({
+    app: { image: 'app' },
+    copy: run('redis', '--replicaof main 6379'),
+    main: { image: 'redis' },
+  });
+  expect(nemesis).toMatchObject([
+    { fault: 'partition', among: ['copy', 'main'] },
+    { fault: 'pause', among: ['copy', 'main'] },
+    { fault: 'crash', target: 'main' },
+    { fault: 'crash', among: ['copy', 'main'] },
+  ]);
+});
+
+test('a service that the user names is tested, even beside a larger system', () => {
+  const services = { api: { image: 'api', ...published(3000), ...needs('e1') }, ...three('e', ETCD) };
+  expect(planned(services, ['api'])).toMatchObject({
+    targets: 'api e1 e2 e3',
+    system: { client: { to: ['api'], options: { port: 3000 } } },
+  });
+});
+
+test('a refused bystander is left out with its dependents, but a refused system gets no plan', () => {
+  const { services } = projectOf({
+    name: 'shop',
+    services: { agent: {}, db: { image: 'redis' }, web: needs('agent') },
+  });
+  const refusing = (name: string) =>
+    services.map((one) => (one.name === name ? { ...one, refused: ['`privileged`'] } : one));
+  expect(designOf(refusing('agent')).omitted.map(({ reason }) => reason)).toEqual([
+    'not supported: `privileged`',
+    'depends on agent',
+  ]);
+  expect(() => designOf(refusing('db'))).toThrow('the system under test (db) cannot run');
+});

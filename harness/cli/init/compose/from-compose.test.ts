@@ -1,0 +1,99 @@
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, expect, onTestFinished, test } from 'vitest';
+import { composeProgram } from '../../../compose/config.ts';
+import { resolvedLogin } from '../../../compose/login.ts';
+import { readProject } from '../../../compose/project.ts';
+import { orNothing } from '../../../compose/settings.ts';
+import { faultlineIn } from '../../testing/in-process.ts';
+
+const services = (text: string): string => `services: { ${text} }\n`;
+
+function projectWith(files: { readonly [name: string]: string | Buffer }): string {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-init-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  return folder;
+}
+
+async function targetsOf(folder: string, ...args: readonly string[]): Promise<unknown> {
+  const { stdout, stderr } = await faultlineIn(folder, 'init', '--json', ...args);
+  return stderr || (JSON.parse(stdout) as { readonly targets: unknown }).targets;
+}
+
+describe.skipIf(orNothing(composeProgram) === undefined)('with Compose', { tags: ['deep'] }, () => {
+  const [A, B] = [services('a: { image: etcd }'), services('b: { image: etcd }')];
+  const PROFILES = services('a: { image: etcd, profiles: [one] }, b: { image: etcd, profiles: [two] }');
+
+  test.each<[string, Record<string, string>, string, unknown]>([
+    [
+      'an override of another name',
+      { 'docker-compose.yml': A, 'compose.override.yaml': B },
+      '--from .',
+      ['a', 'b'],
+    ],
+    ['two files', { 'x.yaml': A, 'y.tmpl': B }, '--from x.yaml --from y.tmpl', ['a', 'b']],
+    [
+      'COMPOSE_FILE',
+      { 'x.yaml': A, 'y.yaml': B, '.env': 'COMPOSE_FILE=x.yaml:y.yaml' },
+      '--from x.yaml',
+      ['a', 'b'],
+    ],
+    ['a profile', { 'x.yaml': PROFILES }, '--from x.yaml --profile two', ['b']],
+    ['a service', { 'x.yaml': PROFILES }, '--from x.yaml --service a', ['a']],
+    [
+      'only profiles',
+      { 'x.yaml': PROFILES },
+      '--from x.yaml',
+      expect.stringContaining('--profile (one, two)'),
+    ],
+    [
+      'an unset variable',
+      { 'x.yaml': services("a: { image: '${NONE}' }") },
+      '--from x.yaml',
+      expect.stringContaining('NONE is not set'),
+    ],
+  ])(
+    'init with %s finds the services that Compose would run, or says why not',
+    async (_, files, args, targets) => {
+      expect(await targetsOf(projectWith(files), ...args.split(' '))).toEqual(targets);
+    },
+  );
+
+  const ENV = '# a comment\nPART=b\nexport PASSWORD="a ${PART} \\$c" # another\n';
+  test.each([
+    ['UTF-8', Buffer.from(ENV)],
+    ['UTF-16', Buffer.from(`\ufeff${ENV.replaceAll('\n', '\r\n')}`, 'utf16le')],
+    ['CR line ends', Buffer.from(ENV.replaceAll('\n', '\r'))],
+    ['a Latin-1 comment', Buffer.from(`# caf\xe9\n${ENV}`, 'latin1')],
+  ])('a .env file with %s supplies secrets and logins', (_, bytes) => {
+    const db =
+      'db: { image: postgres, environment: { POSTGRES_PASSWORD_FILE: /run/secrets/key }, secrets: [key] }';
+    const folder = projectWith({
+      '.env': bytes,
+      'x.yaml': `${services(db)}secrets: { key: { environment: PASSWORD } }`,
+    });
+    const choice = { compose: join(folder, 'x.yaml') };
+    expect(readProject(choice).services[0]!.mounts).toMatchObject([{ text: 'a b $c' }]);
+    const login = { password: '${db:POSTGRES_PASSWORD}', token: '${PASSWORD}' };
+    expect(resolvedLogin(login, choice)).toEqual({ password: 'a b $c', token: 'a b $c' });
+  });
+
+  test('an unknown server gets a valid plan and a module that cannot run until it is filled in', async () => {
+    const folder = projectWith({ 'x.yaml': services('a: { image: own, expose: [7000] }') });
+    expect((await faultlineIn(folder, 'init', '--from', 'x.yaml')).stdout).toContain(
+      'edit the client module',
+    );
+    expect((await faultlineIn(folder, 'validate', 'faultline.yaml')).exitCode).toBe(0);
+    expect(readFileSync(join(folder, 'faultline-client.mjs'), 'utf8')).toMatch(/^throw new Error\("fill in/m);
+  });
+
+  test('init writes nothing if the system under test is refused', async () => {
+    const folder = projectWith({
+      'x.yaml': services('a: { image: etcd, privileged: true }, b: { image: nginx }'),
+    });
+    expect(await targetsOf(folder, '--from', 'x.yaml')).toContain('the system under test (a) cannot run');
+    expect(readdirSync(folder)).toEqual(['x.yaml']);
+  });
+});
