@@ -58,7 +58,7 @@ export function bounded(host: NemesisHost, clock: Clock): NemesisHost {
     state: (node) => host.state(node),
     status: (node, timeout) => host.status(node, timeout),
     reached: (mark, signal) => host.reached(mark, signal),
-    ...(host.holdAt && { holdAt: (moment, signal) => host.holdAt!(moment, signal) }),
+    ...(host.holdAt && { holdAt: (...given) => host.holdAt!(...given) }),
     ...(host.fileTraces && { fileTraces: () => within('reading file operations', host.fileTraces!()) }),
     ...(host.skew && {
       skew: (node, skew) => within(`setting the clock of ${node}`, host.skew!(node, skew)),

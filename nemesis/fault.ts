@@ -10,6 +10,7 @@ import type { Clock } from './clock.ts';
 import type { Timing } from './entry.ts';
 import type { NemesisHost } from './host.ts';
 import type { Holds } from './holds.ts';
+import type { HeldNode } from './moments/moment.ts';
 import type { TargetOptions } from './targets.ts';
 
 /** One entry of a plan's `nemesis` list, as resolved: names checked, defaults filled in, every time in ms. */
@@ -49,6 +50,8 @@ export interface StartOptions {
   readonly clock: Clock;
   /** How long the fault will be active, in ms. */
   readonly duration: number;
+  /** The node that waits at the fault's moment. */
+  readonly waiting?: HeldNode | undefined;
 }
 
 /** An active fault. */
@@ -92,6 +95,8 @@ export interface Fault<Entry extends AnyEntry, Effect extends AnyEffect> {
    * released first.
    */
   readonly needsRunningNode?: true;
+  /** The node keeps waiting at the fault's moment until the fault stops. */
+  readonly prolongsWait?: true;
   /** The fault can hit a single process of a node. */
   readonly canHitProcess?: true;
   /** The fault acts on the clients, so `among` does not apply. */

@@ -12,6 +12,7 @@ import { disk } from './disk.ts';
 import { doing } from './do.ts';
 import type { Active, Aimed, AimOptions, Fault, StartOptions } from './fault.ts';
 import { flip } from './flip.ts';
+import { hold } from './hold.ts';
 import { packet } from './packet.ts';
 import { partition } from './partition.ts';
 import { pause } from './pause.ts';
@@ -36,6 +37,7 @@ const catalogue = {
   do: doing,
   quiet,
   stall,
+  hold,
 };
 
 export type FaultName = keyof typeof catalogue;

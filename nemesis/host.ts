@@ -146,12 +146,13 @@ export interface NemesisHost {
   /** Resolves with the next node to reach `mark`, or with undefined if `signal` aborts first. */
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined>;
   /**
-   * Resolves with the first node that reaches a *moment* (the point just before or after a given file operation), or
+   * Resolves with the first node that reaches a *moment* (the point just before or after a given file operation, or the entry of a function), or
    * with undefined if `signal` aborts first. The node is suspended there until it is released. If the node is killed
    * while suspended before an operation, the operation does not happen. All other host methods except `shutdown` and
-   * `act` must also work on a suspended node.
+   * `act` must also work on a suspended node. The node's other threads may run for a short time before the promise
+   * resolves, unless `isUrgent` is set.
    */
-  holdAt?(moment: Moment, signal: AbortSignal): Promise<HeldNode | undefined>;
+  holdAt?(moment: Moment, signal: AbortSignal, isUrgent?: boolean): Promise<HeldNode | undefined>;
   /** Returns the file operations of each node since all nodes became ready. Empty if the run does not trace them. */
   fileTraces?(): Promise<FileTraces>;
   /** Skews a node's clock; `null` restores the true time immediately. Survives restarts. Timers are not affected. */

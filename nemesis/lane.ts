@@ -10,7 +10,7 @@ import type { Active } from './fault.ts';
 import { aim, faults, parametersOf, start, type Effect, type NemesisEntry } from './faults.ts';
 import { linkText } from './grudge.ts';
 import { errorText, type Holds } from './holds.ts';
-import { operationText, type HeldNode, type Moment } from './moments/moment.ts';
+import { pointText, type HeldNode, type Moment } from './moments/moment.ts';
 import { neverCame, releasingIfSilent, waitFor, type MomentSources } from './moments/waiting.ts';
 import { lengthOf, stream, type Random } from './random.ts';
 import type { LaneName, RecordedFault } from './recorded.ts';
@@ -92,7 +92,7 @@ export class Lane {
         await this.#during(effect, () => until);
         continue;
       }
-      const held = await waitFor(moment, this.#context, this.#signal);
+      const held = await waitFor(moment, this.#context, this.#signal, faults[effect.fault].prolongsWait);
       if (held === undefined)
         return this.#skip(f, { replay: effect.about }, await neverCame(moment, this.#context));
       const reached = { moment, held, since: at };
@@ -165,7 +165,12 @@ export class Lane {
       let trigger: NodeId | undefined;
       if (timing.kind === 'mark') trigger = await host.reached(timing.mark, this.#signal);
       else {
-        const held = await waitFor(timing.moment, this.#context, this.#signal);
+        const held = await waitFor(
+          timing.moment,
+          this.#context,
+          this.#signal,
+          faults[entry.fault].prolongsWait,
+        );
         reached = held && { moment: timing.moment, held, since };
         trigger = held?.node;
       }
@@ -210,7 +215,7 @@ export class Lane {
     else if (reached) holds.atMoment.add(reached.held.node);
     let active: Active;
     try {
-      active = await start(effect, { host, holds, clients, clock, duration });
+      active = await start(effect, { host, holds, clients, clock, duration, waiting: reached?.held });
     } catch (error) {
       this.#record('info', `${effect.fault}.start`, { about: effect.about }, errorText(error));
       return;
@@ -228,7 +233,7 @@ export class Lane {
       ...(active.mayHalt !== undefined && { mayHalt: active.mayHalt }),
       ...(reached !== undefined && { moment: reachedText(reached) }),
     });
-    if (reached) await reached.held.release();
+    if (reached && !faults[effect.fault].prolongsWait) await reached.held.release();
     const end = Math.min(until(clock.now() - (isLate ? onset.age : 0)), time);
     await clock.sleepUntil(end, healed ? AbortSignal.any([this.#signal, healed]) : this.#signal);
     const stop = `${effect.fault}.stop`;
@@ -279,6 +284,6 @@ export class Lane {
 }
 
 /** Formats the exact operation: `before sync wal/0.wal on n1`. */
-function reachedText({ moment: { when, operation }, held: { node, at } }: Reached): string {
-  return `${when} ${operationText(at ?? { operation })} on ${node}`;
+function reachedText({ moment, held: { node, at } }: Reached): string {
+  return `${pointText(moment, at)} on ${node}`;
 }

@@ -39,6 +39,7 @@ const PERMANENT = ['flip'];
 const STATES: { readonly [fault: string]: readonly [one: string, several: string] } = {
   partition: ['was cut off', 'were cut off'],
   pause: ['was paused', 'were paused'],
+  hold: ['had a thread held', 'had a thread held'],
   disk: ['had a disk fault', 'had a disk fault'],
   clock: ['had a wrong clock', 'had wrong clocks'],
 };

@@ -22,7 +22,8 @@ export function withFallback(run: Run, host: Plan['host'], discard: (outcome: Se
       why = reason;
       discard(outcome);
     }
-    const outcome = await run({ ...plan, host }, signal);
+    const { holds: _, ...unheld } = plan;
+    const outcome = await run({ ...unheld, host }, signal);
     return outcome.kind === 'judged' ? { ...outcome, fallback: { host, why } } : outcome;
   };
 }

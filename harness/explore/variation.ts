@@ -7,6 +7,7 @@ import type { Span } from '../../nemesis/entry.ts';
 import { stream } from '../../nemesis/random.ts';
 import type { OptionValues } from '../../systems/contract.ts';
 import type { SimSettings } from '../hosts/sim/settings.ts';
+import { canHoldThreads } from '../plan/holds-field.ts';
 import type { Choice, Plan } from '../plan/index.ts';
 import { chance, choose, clamp, isRange, magnitude, pick, threeDigits } from '../faults/draw.ts';
 import type { Scene } from '../faults/drawing.ts';
@@ -100,6 +101,7 @@ export function planOf(
     sim: isProgram ? base.sim : sim,
     workload: { ...base.workload, ...workload, ops },
     nemesis: [...nemesis, ...extra],
+    ...(canHoldThreads(base.host) && { holds: base.holds ?? true }),
     time,
     seed,
     require: { ...base.require, okOps, ...(mayMiss && { faults: 'some' as const }) },

@@ -8,6 +8,7 @@ import { disk } from './disk.ts';
 import { doing } from './do.ts';
 import type { FaultDefinition } from './definition.ts';
 import { flip } from './flip.ts';
+import { hold } from './hold.ts';
 import { packet } from './packet.ts';
 import { partition } from './partition.ts';
 import { pause } from './pause.ts';
@@ -32,6 +33,7 @@ const catalogue = {
   do: doing,
   quiet,
   stall,
+  hold,
 };
 
 type Written<N extends FaultName> = z.output<(typeof catalogue)[N]['written']>;

@@ -18,6 +18,11 @@ export const momentFields = fields({
     .enum([...FILE_OPERATIONS, 'reply'])
     .optional()
     .describe('Holds a node just after this file operation. `reply`: a node has acknowledged a write.'),
+  enter: text('the name of a function, such as WAL.Save')
+    .optional()
+    .describe(
+      'Holds the thread that enters this function, in lockstep. Any leading qualifiers can be left out.',
+    ),
   file: text(PATTERN)
     .optional()
     .describe(
@@ -40,11 +45,19 @@ export const momentFields = fields({
 
 export type WrittenMoment = z.output<typeof momentFields>;
 
-/** Converts a validated moment, which has either `before` or `after`. */
-export function momentOf({ before, after, ...rest }: WrittenMoment): Moment {
+/** Converts a validated moment, which has one of `before`, `after` and `enter`. */
+export function momentOf({ before, after, enter, ...rest }: WrittenMoment): Moment {
+  if (enter !== undefined) return { when: 'before', operation: 'enter', function: enter, ...rest };
   return { when: before === undefined ? 'after' : 'before', operation: before ?? after!, ...rest };
 }
 
-export function writtenMoment({ when, operation, following, ...rest }: Moment): WrittenMoment {
+export function writtenMoment({
+  when,
+  operation,
+  following,
+  function: enter,
+  ...rest
+}: Moment): WrittenMoment {
+  if (operation === 'enter') return { enter, ...rest };
   return { [when]: operation, ...rest, ...(following && { following: [...following] }) };
 }

@@ -9,6 +9,7 @@ import type { NodeId } from '../../systems/contract.ts';
 import type { Channel } from '../rpc.ts';
 import type { AttachOptions } from './attached/host.ts';
 import type { Host, HostOptions } from './host.ts';
+import type { HoldOptions } from './lockstep/holds/hold.ts';
 import type { NodeIdentities } from './netns/addresses.ts';
 import type { Backend } from './program/backend.ts';
 import type { SshSettings } from './ssh/settings.ts';
@@ -129,6 +130,8 @@ export interface SandboxRun {
   readonly isReusable?: boolean;
   /** Where the programs of a replay see a project that has moved since the recording. */
   readonly alias?: { readonly path: string; readonly shownAs: string } | undefined;
+  /** Set if threads of the nodes are to be held. */
+  readonly holds?: HoldOptions | undefined;
   /** Every fault that the plan or the replayed schedule may start. */
   readonly faults: readonly (Effect | NemesisEntry)[];
   /** Paths that a program or client may use, which the sandbox must not hide. */

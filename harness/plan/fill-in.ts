@@ -6,7 +6,7 @@ import type { OptionSpec, OptionValues } from '../../systems/contract.ts';
 import { ownWorkload } from '../../workloads/own.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { exploredFrom } from './exploration.ts';
-import { usualHost } from './host-of.ts';
+import { hostOf } from './host-of.ts';
 import { layoutOf } from './node-names.ts';
 import { entryOfSystem, programOf } from './program.ts';
 import { fieldsToEntry } from './fault-fields.ts';
@@ -40,7 +40,7 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
   return {
     ...rest,
     name,
-    host: plan.host ?? usualHost(known, hosts),
+    host: hostOf(wellFormed, known, hosts) as Plan['host'],
     system: {
       name: plan.system.name ?? name,
       nodes: plan.system.nodes ?? system.nodes.default,

@@ -3,6 +3,7 @@ import type { Catalogue, SystemEntry } from '../fields/catalogue.ts';
 import { own } from '../fields/diagnostic.ts';
 import type { SystemKind } from '../hosts/definition.ts';
 import { hostNamed, HOSTS, hosts as definitions, type HostName } from '../hosts/registry.ts';
+import { holdingHost, needsHoldingHost } from './holds-field.ts';
 
 type Traits =
   | Pick<SystemEntry, 'isProgram' | 'hasPorts' | 'protocol' | 'isRunning' | 'hasMachines' | 'hasImages'>
@@ -22,7 +23,8 @@ export function usualHost(system: Traits, hosts: Catalogue['hosts']): HostName {
 
 /** Returns the plan's unvalidated `host` field, or the default host. */
 export function hostOf(data: unknown, system: Traits, hosts: Catalogue['hosts']): unknown {
-  return own(data, 'host') ?? usualHost(system, hosts);
+  const holds = needsHoldingHost(data) && runsOn(system, holdingHost);
+  return own(data, 'host') ?? (holds ? holdingHost : usualHost(system, hosts));
 }
 
 export function runsOn(system: Traits, name: string): boolean {

@@ -12,6 +12,7 @@ import type { Span } from '../../nemesis/entry.ts';
 import type { ScheduledFault } from '../../nemesis/index.ts';
 import type { OptionValue, OptionValues } from '../../systems/contract.ts';
 import type { OwnWorkload } from '../../workloads/own.ts';
+import type { PlanHolds } from './holds-field.ts';
 import type { Launches } from '../compose/launches.ts';
 import type { ProgramSpec } from '../programs/described.ts';
 import type { Extension } from '../programs/extended.ts';
@@ -63,6 +64,7 @@ export interface Plan {
   readonly fromCopy?: boolean | undefined;
   /** The number of processors that programs see in lockstep. Defaults to one that the seed picks. */
   readonly cpus?: number | undefined;
+  readonly holds?: PlanHolds | undefined;
   /** Whether to record each node's status every second. */
   readonly traceStatus?: boolean | undefined;
   /** The set checks allow losing an element that is younger than this at a crash or power loss, in ms. */

@@ -2,6 +2,7 @@
 import { dirname } from 'node:path';
 import type { Catalogue } from '../fields/catalogue.ts';
 import { applyBases } from './extends.ts';
+import { canHoldThreads, holdingHost } from './holds-field.ts';
 import { fillIn } from './fill-in.ts';
 import { targetingTriggers } from './validate/moments.ts';
 import { checkSemantics } from './validate/index.ts';
@@ -70,7 +71,6 @@ export function resolvePlan(
   const shape = checkShape(data);
   const meaning = given.mistakes.length > 0 ? given.mistakes : checkSemantics(data, catalogue);
   const mistakes = firstOfEach([...shape.mistakes, ...meaning]);
-  const remark = [...given.notes, ...(moved === undefined ? [] : [moved])].join('; ');
   const problems = [
     ...bounded(syntax, inText),
     ...misfits.map(({ path, ...words }) => ({ ...noPlace(file, path), ...words })),
@@ -78,6 +78,11 @@ export function resolvePlan(
   ];
   if (problems.length > 0 || shape.plan === undefined) return { problems: inOrder(problems) };
   const plan = fillIn(shape.plan, file, catalogue);
+  const isIdle = Boolean(plan.holds) && !canHoldThreads(plan.host);
+  const idle = isIdle
+    ? `\`holds\` has no effect on host ${plan.host}, only for programs on ${holdingHost}`
+    : undefined;
+  const remark = [...given.notes, moved, idle].filter((note) => note !== undefined).join('; ');
   const length = text.length > SURELY_FITS ? stringifyPlan(plan).length : 0;
   if (length > MAX_CHARS) {
     const message = `with defaults applied, as saved in the run folder, this plan has ${length} characters; the limit is ${MAX_CHARS}`;

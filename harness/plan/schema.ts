@@ -9,6 +9,7 @@ import { REQUESTABLE_LEVELS } from '../../checkers/transactions/levels.ts';
 import { commandLine } from '../programs/command-line.ts';
 import { scheduledSchema, writtenSchema } from '../faults/index.ts';
 import { programFields } from '../programs/fields.ts';
+import { holdsSchema } from './holds-field.ts';
 import { exploreSchema } from './explore-fields.ts';
 import {
   MAX_CLIENTS,
@@ -217,6 +218,7 @@ export const planSchema = fields({
     .describe(
       'The number of processors that programs see in lockstep. By default, the seed picks 1, 2 or 4.',
     ),
+  holds: holdsSchema.optional(),
   durableAfter: duration({ positive: true })
     .optional()
     .describe(

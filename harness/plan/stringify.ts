@@ -9,6 +9,7 @@ import { writtenSystem } from '../hosts/system.ts';
 import { hasImages } from '../programs/container-fields.ts';
 import { exploredAsWritten } from './exploration.ts';
 import { entryToFields } from './fault-fields.ts';
+import { writtenHolds } from './holds-field.ts';
 import type { Plan } from './plan.ts';
 import { writtenFault } from './schedule-fields.ts';
 import { planSchema, type WellFormed } from './schema.ts';
@@ -64,6 +65,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.traceStatus !== undefined && { traceStatus: plan.traceStatus }),
     ...(plan.fromCopy !== undefined && { fromCopy: plan.fromCopy }),
     ...(plan.cpus !== undefined && { cpus: plan.cpus }),
+    ...(plan.holds !== undefined && { holds: writtenHolds(plan.holds) }),
     ...(plan.traceFiles !== undefined && { traceFiles: plan.traceFiles }),
     ...(plan.durableAfter !== undefined && { durableAfter: plan.durableAfter }),
     ...(plan.delivery !== undefined && { delivery: plan.delivery }),

@@ -75,7 +75,7 @@ function preparationFor(
     const folder = new RunFolder(mkdtempSync(join(out, '.prepared-')));
     // A program that runs as another user needs permission to reach its data folder.
     chmodSync(folder.path, 0o711);
-    const { schedule: _, cpus: __, ...rest } = plan;
+    const { schedule: _, cpus: __, holds: ___, ...rest } = plan;
     const plain: Plan = { ...rest, seed: SEED, seeds: {}, nemesis: [], traceFiles: false };
     const ending = running(plain, folder, {
       out,

@@ -5,7 +5,7 @@ import { resetRunState } from '../../systems/programs/kit/run-state.ts';
 import { securing } from '../hosts/attached/access.ts';
 import { redactorOf } from '../hosts/attached/secrets.ts';
 import { portResolver } from '../programs/client-ports.ts';
-import { diskPlanOf } from '../hosts/program/disk/disk-plan.ts';
+import { diskPlanOf, momentsIn } from '../hosts/program/disk/disk-plan.ts';
 import { startProgramHost } from '../hosts/program/host.ts';
 import { restoreCertificates } from '../hosts/sandbox/certificates.ts';
 import type { SandboxRun } from '../hosts/definition.ts';
@@ -74,6 +74,7 @@ async function startHost(
     copy,
     planFolder: (described ?? extension)?.folder,
     secure: securing({ folder: '/', ...(described ?? extension) }),
+    moments: momentsIn([...plan.nemesis, ...(plan.schedule ?? [])]),
     disks: diskPlanOf([...plan.nemesis, ...(plan.schedule ?? []), ...schedule], plan.traceFiles),
   });
 }

@@ -3,6 +3,7 @@ import { codeFolder } from '../built.ts';
 import { pathsOf } from '../compose/launches.ts';
 import type { SandboxRun, SandboxStart } from '../hosts/definition.ts';
 import { hosts } from '../hosts/registry.ts';
+import { canHoldThreads, holdOptionsOf } from '../plan/holds-field.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
 import type { RunOptions } from './running.ts';
 import { seedOf } from './seeds.ts';
@@ -37,6 +38,7 @@ export function sandboxRunOf(
     folder,
     seeds: { nodes: seedOf(plan, 'nodes', 'nodes'), network: seedOf(plan, 'network', 'network') },
     cpus: plan.cpus,
+    holds: canHoldThreads(plan.host) ? holdOptionsOf(plan.holds) : undefined,
     faults,
     visiblePaths: [
       ...own,

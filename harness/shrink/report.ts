@@ -1,4 +1,5 @@
 /** Summary of shrinking, saved as `shrink.json` in the run folder. */
+import type { HeldThread } from '../hosts/lockstep/holds/hold.ts';
 import type { Confirmation } from './confirm.ts';
 import { sizeOf, type Size } from './failing.ts';
 import type { Step } from './search.ts';
@@ -19,6 +20,8 @@ export interface ShrinkReport {
   readonly elapsed: number;
   /** The passes that made progress, in order. */
   readonly steps: readonly Step[];
+  /** The threads that are held in the shrunk run. */
+  readonly held?: readonly HeldThread[];
   /** For a program, how often the shrunk plan failed in real time. */
   readonly confirmation?: Confirmation;
 }
@@ -41,5 +44,6 @@ export function reportOf({
     tried,
     elapsed: Math.round(elapsed),
     steps,
+    ...(smallest.run.held && { held: smallest.run.held }),
   };
 }

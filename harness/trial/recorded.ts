@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readHistory } from '../../history/reader.ts';
 import { parseSchedule, type RecordedFault } from '../../nemesis/index.ts';
+import { readHolds } from '../hosts/lockstep/holds/hold.ts';
 import type { Plan } from '../plan/index.ts';
 import { runPlan } from '../runner/run.ts';
 import { RunFolder } from '../store/run-folder.ts';
@@ -54,6 +55,7 @@ async function record(
     checks,
     history,
     schedule: scheduleIn(folder),
+    held: readHolds(folder.path)?.held,
     marks: await marksIn(folder, plan, checks),
     virtual: (history.at(-1)?.time ?? 0) / 1e6,
     events: 0,

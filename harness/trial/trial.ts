@@ -1,6 +1,7 @@
 /** One way to run a plan and get its result. `explore`, `shrink` and the queue run plans only through this interface. */
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { Op } from '../../history/op.ts';
+import type { HeldThread } from '../hosts/lockstep/holds/hold.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunOutcome } from '../runner/run.ts';
 import type { RunOptions } from '../runner/running.ts';
@@ -31,6 +32,8 @@ export interface TrialRun extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>
   readonly history: readonly Op[];
   /** The faults that were injected. */
   readonly schedule: readonly RecordedFault[];
+  /** The threads that were held, if the plan has `holds`. */
+  readonly held?: readonly HeldThread[] | undefined;
   /** How often each mark was reached, by any node. */
   readonly marks: { readonly [mark: string]: number };
   /** Duration of the run on the host's clock, in ms. */

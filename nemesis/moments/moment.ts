@@ -13,8 +13,9 @@ export interface FileOperation {
 
 export interface Moment {
   readonly when: 'before' | 'after';
-  /** `reply`: a client has received the acknowledgement of a write. */
-  readonly operation: FileOperation['operation'] | 'reply';
+  /** `reply`: a client has received the acknowledgement of a write. `enter`: a thread has called `function`. */
+  readonly operation: FileOperation['operation'] | 'reply' | 'enter';
+  readonly function?: string | undefined;
   /** A file pattern (`file-pattern.ts`). Without `to`, it matches either name of a rename. */
   readonly file?: string | undefined;
   readonly to?: string | undefined;
@@ -26,12 +27,13 @@ export interface Moment {
   readonly node?: string | undefined;
 }
 
-export const isFileMoment = ({ operation }: Moment): boolean => operation !== 'reply';
+export const isFileMoment = ({ operation }: Moment): boolean =>
+  operation !== 'reply' && operation !== 'enter';
 
 /** A node that has reached a moment and waits there. */
 export interface HeldNode {
   readonly node: NodeId;
-  /** The operation that matched. Undefined for a reply. */
+  /** The operation that matched. Undefined for a reply and for a function. */
   readonly at?: FileOperation;
   /** Lets the node continue. Idempotent, harmless if the node has ended, and never rejects. */
   release(): Promise<void>;
@@ -51,11 +53,18 @@ export function parseOperation(text: string): FileOperation | undefined {
   return file === undefined || to === undefined ? { operation, file: rest } : { operation, file, to };
 }
 
+/** Formats what a node is doing at a moment: `before sync wal/0.wal` or `enter WAL.Save`. */
+export function pointText(moment: Moment, at?: FileOperation): string {
+  return moment.operation === 'enter'
+    ? `enter ${moment.function}`
+    : `${moment.when} ${operationText(at ?? moment)}`;
+}
+
 /** Formats a moment as `before sync *.wal (occurrence 3) on n1`. */
 export function momentText(moment: Moment): string {
-  const { when, nth = 1, node, following = [] } = moment;
+  const { nth = 1, node, following = [] } = moment;
   return [
-    `${when} ${operationText(moment)}`,
+    pointText(moment),
     nth > 1 ? ` (occurrence ${nth})` : '',
     node === undefined ? '' : ` on ${node}`,
     following.length > 0 ? ` following [${following.join(', ')}]` : '',

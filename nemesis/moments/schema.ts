@@ -8,7 +8,8 @@ import { FILE_OPERATIONS, type Moment } from './moment.ts';
 export const momentSchema = z
   .strictObject({
     when: z.enum(['before', 'after']),
-    operation: z.enum([...FILE_OPERATIONS, 'reply']),
+    operation: z.enum([...FILE_OPERATIONS, 'reply', 'enter']),
+    function: z.string().optional(),
     file: z.string().optional(),
     to: z.string().optional(),
     following: z.array(z.string()).readonly().optional(),

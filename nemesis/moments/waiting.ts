@@ -3,7 +3,7 @@
  */
 import type { NemesisHost } from '../host.ts';
 import { kindsOf } from './file-trace.ts';
-import { isFileMoment, momentText, operationText, type HeldNode, type Moment } from './moment.ts';
+import { momentText, operationText, type HeldNode, type Moment } from './moment.ts';
 import type { Replies } from './replies.ts';
 
 /** The maximum number of operation kinds listed in the message about a moment that no node reached. */
@@ -19,12 +19,17 @@ export async function waitFor(
   moment: Moment,
   { host, replies }: MomentSources,
   signal: AbortSignal,
+  isUrgent = false,
 ): Promise<HeldNode | undefined> {
-  return isFileMoment(moment) ? host.holdAt?.(moment, signal) : replies?.next(moment, signal);
+  return moment.operation === 'reply'
+    ? replies?.next(moment, signal)
+    : host.holdAt?.(moment, signal, isUrgent);
 }
 
 /** Returns the message for a fault whose moment no node reached. The message lists the moments that did occur. */
 export async function neverCame(moment: Moment, { host, replies }: MomentSources): Promise<string> {
+  if (moment.operation === 'enter')
+    return `the moment "${momentText(moment)}" never came; calls that the compiler has inlined do not count`;
   const isCounted = (node: string): boolean => (moment.node ?? node) === node;
   const traces = (await host.fileTraces?.().catch(() => undefined)) ?? {};
   const acknowledged = [...(replies?.counts ?? [])].flatMap(([node, count]) =>

@@ -2,6 +2,7 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { shellWord } from '../../words/shell-words.ts';
 import { cpusOption } from './cpus-option.ts';
+import { holdsInOption } from './holds-options.ts';
 
 export interface OverrideOptions {
   readonly set?: readonly string[];
@@ -10,6 +11,8 @@ export interface OverrideOptions {
   readonly host?: string;
   readonly bin?: string;
   readonly cpus?: number;
+  readonly holds?: boolean;
+  readonly holdsIn?: readonly string[];
 }
 
 export function addOverrideOptions(command: Command): Command {
@@ -26,7 +29,13 @@ export function addOptionsOfAnyHost(command: Command, seed: string): Command {
     .option('--seed <number>', seed)
     .option('--time <duration>', "override the plan's duration, such as 10s")
     .addOption(binOption())
-    .addOption(cpusOption());
+    .addOption(cpusOption())
+    .option(
+      '--holds',
+      'in lockstep, hold threads at instructions that the seed picks; the default in explore',
+    )
+    .option('--no-holds', 'switch threads only at system calls')
+    .addOption(holdsInOption());
 }
 
 export function setOption(): Option {
@@ -47,15 +56,20 @@ function collect(value: string, previous: readonly string[] = []): readonly stri
 }
 
 /** Converts the options to the `overrides` argument of `loadPlan`. */
-export function overridesOf({ set, seed, time, host, bin, cpus }: OverrideOptions): {
+export function overridesOf({ set, seed, time, host, bin, cpus, holds, holdsIn }: OverrideOptions): {
   set: readonly string[];
   seed?: string;
   time?: string;
   host?: string;
   bin?: string;
 } {
+  const held = holdsIn === undefined || holds === false ? holds : { in: holdsIn };
   return {
-    set: [...(set ?? []), ...(cpus === undefined ? [] : [`cpus=${cpus}`])],
+    set: [
+      ...(set ?? []),
+      ...(cpus === undefined ? [] : [`cpus=${cpus}`]),
+      ...(held === undefined ? [] : [`holds=${JSON.stringify(held)}`]),
+    ],
     ...(seed !== undefined && { seed }),
     ...(time !== undefined && { time }),
     ...(host !== undefined && { host }),
@@ -70,5 +84,7 @@ export function overrideWords(options: OverrideOptions): string {
   if (options.host !== undefined) words.push(` --host ${options.host}`);
   if (options.bin !== undefined) words.push(` --bin ${shellWord(options.bin)}`);
   if (options.cpus !== undefined) words.push(` --cpus ${options.cpus}`);
+  if (options.holds !== undefined) words.push(options.holds ? ' --holds' : ' --no-holds');
+  if (options.holdsIn !== undefined) words.push(` --holds-in ${shellWord(options.holdsIn.join(','))}`);
   return words.join('');
 }

@@ -1,6 +1,7 @@
 /** Formats the result of shrinking: the sizes before and after, and the remaining operations and faults. */
 import chalk from 'chalk';
 import { momentText } from '../../../nemesis/moments/moment.ts';
+import { holdLines } from '../../hosts/lockstep/holds/hold-text.ts';
 import { formatDuration, type Plan } from '../../plan/index.ts';
 import type { Size } from '../../shrink/failing.ts';
 import type { ShrinkReport } from '../../shrink/report.ts';
@@ -49,6 +50,7 @@ export function shrinkLines(
       : [chalk.yellow('stopped early, so this case may not be minimal; try shrink with a larger --budget')]),
     ...(verbose ? [effort, '', ...stepTable(report), ''] : []),
     ...planLines(plan, minimal),
+    ...holdLines(report.held ?? [], minimal).map((line) => printableLine(line)),
     ...beyondCourseLines(plan, minimal).map((line) => chalk.yellow(line)),
     ...confirmationLines(report),
     '',

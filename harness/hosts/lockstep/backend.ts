@@ -12,6 +12,10 @@ import { TUNING } from './tuning.ts';
 
 export class LockstepBackend extends NodeNamespaces implements Backend {
   readonly #moments = new MomentWatches();
+  readonly functions: Backend['functions'] = {
+    watch: (node, moment, isUrgent) => this.#moments.watch(node, moment, isUrgent),
+    problemWith: (name, nodes) => request('problemWithFunction', name, nodes) ?? undefined,
+  };
 
   constructor(options: NodeNamespacesOptions) {
     super(options, TUNING);
@@ -67,7 +71,7 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
       failWaitingSyncs: async () => request('failWaitingSyncs', node),
       powerOn: async () => request('powerOn', node),
       flip: async (where) => request('flip', node, where) ?? undefined,
-      watch: (moment) => this.#moments.watch(node, moment),
+      watch: (moment, isUrgent) => this.#moments.watch(node, moment, isUrgent),
       releaseHolds: async () => request('release', node, null),
       trace: async () => request('fileTrace', node),
       stop: async () => request('failWaitingSyncs', node),

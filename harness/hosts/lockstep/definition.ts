@@ -5,7 +5,7 @@ import { netns } from '../netns/definition.ts';
 export const lockstep: HostDefinition = {
   runs: 'programs',
   runsImages: true,
-  faults: netns.faults,
+  faults: [...netns.faults, 'hold'],
   cutModes: netns.cutModes,
   isVirtual: true,
   isDeterministic: true,

@@ -17,12 +17,13 @@ export async function startDriver(
   run: SandboxRun,
   env: Readonly<Record<string, string>>,
 ): Promise<SandboxProcess> {
-  const { folder, visiblePaths, seeds, cpus, alias, isReusable } = run;
+  const { folder, visiblePaths, seeds, cpus, holds, alias, isReusable } = run;
   const options: TracerOptions = {
     argv: [node, ...DRIVER_FLAGS, ...args],
     isDriver: true,
     seed: seeds.network,
     cpus,
+    holds,
     folder: resolve(folder),
     visiblePaths,
     spinLimit: SPIN_LIMIT,

@@ -154,7 +154,13 @@ export interface TracerControl {
   powerOn(node: string): void;
   failWaitingSyncs(node: string): void;
   flip(node: string, where: number): Flipped | null;
-  watch(node: string, id: number, moment: Moment): void;
+  /** With `isUrgent`, the driver is told at once, before the node's other threads have run. */
+  watch(node: string, id: number, moment: Moment, isUrgent: boolean): void;
+  /** Like `watch`, for the entry of a function. `takeMoments` reports it without an operation. */
+  watchFunction(node: string, id: number, moment: Moment, isUrgent: boolean): void;
+  releaseFunction(id: number): void;
+  /** Returns null if one of the nodes has the function. */
+  problemWithFunction(name: string, nodes: readonly string[]): string | null;
   /** Ends the watch `id` and releases the operation it holds. With null, releases all of the node's holds. */
   release(node: string, id: number | null): void;
   /** Returns the watches that have ended since the last call. */

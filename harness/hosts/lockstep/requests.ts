@@ -21,7 +21,7 @@ export function request<Name extends keyof TracerControl>(
   return result;
 }
 
-/** Watches for moments on all disks of a run. */
+/** Watches for moments on all nodes of a run. */
 export class MomentWatches {
   readonly #pending = new Map<number, (operation: FileOperation | null) => void>();
   #next = 0;
@@ -41,10 +41,15 @@ export class MomentWatches {
   watch(
     node: string,
     moment: Moment,
+    isUrgent = false,
   ): { reached: Promise<FileOperation | null>; release: () => Promise<void> } {
     const id = this.#next++;
     const reached = new Promise<FileOperation | null>((resolve) => this.#pending.set(id, resolve));
-    request('watch', node, id, moment);
-    return { reached, release: async () => request('release', node, id) };
+    const isFunction = moment.operation === 'enter';
+    request(isFunction ? 'watchFunction' : 'watch', node, id, moment, isUrgent);
+    return {
+      reached,
+      release: async () => (isFunction ? request('releaseFunction', id) : request('release', node, id)),
+    };
   }
 }

@@ -56,8 +56,8 @@ describe('every fault', { tags: ['deep'] }, () => {
   );
 });
 
-/** An upgrade needs two releases of a program; its own tests provide them. */
-const TESTED_ELSEWHERE: readonly string[] = ['upgrade'];
+/** An upgrade needs two releases of a program, and a hold needs a compiled one; their own tests provide them. */
+const TESTED_ELSEWHERE: readonly string[] = ['upgrade', 'hold'];
 
 test.each(PROBED)('the table has a row for every fault of host %s', (host) => {
   const expected = hosts[host].faults.filter((fault) => !TESTED_ELSEWHERE.includes(fault));

@@ -1,5 +1,6 @@
 /** Backend interface for running programs. The backend is the only difference between the hosts that run them. */
 import type { NemesisHost, Skew } from '../../../nemesis/host.ts';
+import type { Moment } from '../../../nemesis/moments/moment.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, Executable, ProgramNode } from '../../../systems/program.ts';
 import type { ContainerSupport } from '../containers/containers.ts';
@@ -17,7 +18,20 @@ export interface NodeClock {
 }
 
 /** The public members of the FUSE disk, which a backend may implement in another way. */
-export type NodeDisk = Pick<Disk, keyof Disk>;
+export interface NodeDisk extends Pick<Disk, Exclude<keyof Disk, 'watch'>> {
+  /** See `NemesisHost.holdAt` for `isUrgent`. */
+  watch(moment: Moment, isUrgent?: boolean): MomentWatch;
+}
+
+export type MomentWatch = ReturnType<Disk['watch']>;
+
+/** Stops threads where they enter a function. */
+export interface NodeFunctions {
+  /** `reached` resolves only if a thread enters the function, and then with null. */
+  watch(node: NodeId, moment: Moment, isUrgent?: boolean): MomentWatch;
+  /** Returns why the function cannot be watched on any of the running nodes, or undefined if it can. */
+  problemWith(name: string, nodes: readonly NodeId[]): string | undefined;
+}
 
 /** The state of a node's machine that lasts until the machine loses power. */
 export interface NodeBoot {
@@ -59,6 +73,7 @@ export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'c
   /** Defined if a power loss can restart the node's machine. Called for nodes that have a disk. */
   boot?(node: NodeId): Promise<NodeBoot>;
   place(node: NodeId): NodeSandbox;
+  readonly functions?: NodeFunctions | undefined;
   /** Defined if nodes can run from images. Call after `up`. */
   containerSupport?(): ContainerSupport;
   /** Returns the addresses that a node is given for itself and for its peers. */

@@ -1,4 +1,5 @@
 /** Options of the host for external programs. */
+import type { Moment } from '../../../nemesis/moments/moment.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, ProgramSystem } from '../../../systems/program.ts';
 import type { Topology } from '../../fields/topology.ts';
@@ -19,6 +20,8 @@ export interface ProgramHostOptions extends Omit<HostOptions, 'system' | 'bugs'>
   /** Replaces the user that the system names. */
   readonly user?: string | undefined;
   readonly disks: DiskPlan;
+  /** The moments that faults wait for. The functions that they name must exist once the nodes are ready. */
+  readonly moments?: readonly Moment[];
   /** The folder whose files the plan's commands may name. */
   readonly planFolder?: string | undefined;
   /** Adds credentials and certificates to the address of a node. */

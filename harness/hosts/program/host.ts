@@ -115,6 +115,11 @@ class ProgramHost implements Host {
     await prepared(this.#containers.create(this.#backend, nodes));
     await untilAborted(this.#startNodes(nodes), this.#signal);
     await Promise.all(nodes.map(({ clockAndDisk }) => clockAndDisk.settle()));
+    for (const { function: name, node } of this.#options.moments ?? []) {
+      const problem =
+        name && this.#backend.functions?.problemWith(name, node === undefined ? this.nodes : [node]);
+      if (problem) throw new SetupError(`on.enter: ${problem}`);
+    }
     this.#isUp = true;
   }
 
@@ -276,8 +281,17 @@ class ProgramHost implements Host {
     return this.#marks.next(mark, signal);
   }
 
-  holdAt(moment: Moment, signal: AbortSignal): Promise<HeldNode | undefined> {
-    return holdFirstAt(this.#disks, moment, signal);
+  holdAt(moment: Moment, signal: AbortSignal, isUrgent?: boolean): Promise<HeldNode | undefined> {
+    const [{ functions }, disks] = [this.#backend, this.#disks];
+    if (moment.operation !== 'enter')
+      return holdFirstAt(
+        [...disks.keys()],
+        (node) => disks.get(node)!.watch(moment, isUrgent),
+        moment,
+        signal,
+      );
+    if (functions === undefined) throw new Error('this host cannot stop a thread in a function');
+    return holdFirstAt(this.nodes, (node) => functions.watch(node, moment, isUrgent), moment, signal);
   }
 
   async fileTraces(): Promise<FileTraces> {

@@ -1,21 +1,22 @@
 /**
- * Watches the nodes' disks until one node reaches a *moment*: a point in its execution that triggers a fault, such as
+ * Watches the nodes until one node reaches a *moment*: a point in its execution that triggers a fault, such as
  * just before it syncs a given file.
  */
 import type { HeldNode, Moment } from '../../../nemesis/moments/moment.ts';
 import type { NodeId } from '../../../systems/contract.ts';
-import type { NodeDisk } from './backend.ts';
+import type { MomentWatch } from './backend.ts';
 
 /** Resolves with the first node to reach `moment`, or with undefined if `signal` aborts first. */
 export function holdFirstAt(
-  disks: ReadonlyMap<NodeId, NodeDisk>,
+  nodes: readonly NodeId[],
+  watch: (node: NodeId) => MomentWatch,
   moment: Moment,
   signal: AbortSignal,
 ): Promise<HeldNode | undefined> {
   if (signal.aborted) return Promise.resolve(undefined);
-  const watches = [...disks]
-    .filter(([node]) => (moment.node ?? node) === node)
-    .map(([node, disk]) => ({ node, ...disk.watch(moment) }));
+  const watches = nodes
+    .filter((node) => (moment.node ?? node) === node)
+    .map((node) => ({ node, ...watch(node) }));
   return new Promise((resolve) => {
     let isDecided = false;
     const finish = (held?: HeldNode): void => {
@@ -28,7 +29,10 @@ export function holdFirstAt(
     const abort = (): void => finish();
     signal.addEventListener('abort', abort);
     for (const { node, reached, release } of watches) {
-      void reached.then((at) => at && finish({ node, at, release }));
+      void reached.then((at) => {
+        if (at !== null) finish({ node, at, release });
+        else if (moment.operation === 'enter') finish({ node, release });
+      });
     }
   });
 }

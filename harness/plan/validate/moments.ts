@@ -1,11 +1,12 @@
 /**
- * Validates the `on` field of faults that start at a *moment* (a file operation or a reply), and applies the default
+ * Validates the `on` field of faults that start at a *moment* (a file operation, a reply or a function's entry), and applies the default
  * target of such faults.
  */
 import { faults } from '../../../nemesis/faults.ts';
 import type { Catalogue } from '../../fields/catalogue.ts';
 import type { Topology } from '../../fields/topology.ts';
 import { lookup, own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { canHoldThreads, holdingHost } from '../holds-field.ts';
 import { nodeRange } from '../node-names.ts';
 
 interface Setting {
@@ -28,15 +29,19 @@ export function checkMoment(path: Path, entry: object, setting: Setting): Diagno
     message,
     hint,
   });
-  if (has('before') && has('after'))
-    return [wrong('after', '`before` and `after` are mutually exclusive', 'keep one of them')];
-  const operation = own(moment, 'before') ?? own(moment, 'after');
+  const [first, second] = ['before', 'after', 'enter'].filter(has);
+  if (second !== undefined)
+    return [wrong(second, `\`${first}\` and \`${second}\` are mutually exclusive`, 'keep one of them')];
+  const isEntry = first === 'enter';
+  const operation = isEntry ? first : first && own(moment, first);
   if (operation === undefined) {
     const hint = "for example, on: { before: sync, file: '*.wal' }";
-    return [{ path: [...path, 'on'], at: 'value', message: 'a moment needs `before` or `after`', hint }];
+    return [
+      { path: [...path, 'on'], at: 'value', message: 'a moment needs `before`, `after` or `enter`', hint },
+    ];
   }
   const isReply = operation === 'reply';
-  const unused = isReply ? ['file', 'to', 'following'] : operation === 'rename' ? [] : ['to'];
+  const unused = isReply || isEntry ? ['file', 'to', 'following'] : operation === 'rename' ? [] : ['to'];
   const mistakes = unused
     .filter(has)
     .map((field) => wrong(field, `${quoted(String(operation))} takes no \`${field}\``, 'remove this field'));
@@ -55,7 +60,11 @@ export function checkMoment(path: Path, entry: object, setting: Setting): Diagno
       expected,
     });
   }
-  return isReply ? mistakes : [...mistakes, ...checkHasDisks([...path, 'on'], setting)];
+  if (isEntry && !canHoldThreads(setting.host)) {
+    const message = `host ${quoted(setting.host)} cannot stop a thread in a function`;
+    mistakes.push(wrong('enter', message, `this works for programs on: ${holdingHost}`));
+  }
+  return isReply || isEntry ? mistakes : [...mistakes, ...checkHasDisks([...path, 'on'], setting)];
 }
 
 /** Reports a host that does not manage the nodes' disks, which only hosts with power losses do. `purpose` needs them. */

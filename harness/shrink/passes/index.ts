@@ -4,6 +4,7 @@ import type { Trial } from '../../trial/trial.ts';
 import type { Pass } from '../failing.ts';
 import { fewerLanes, lessLoad, listedOneByOne, sooner } from './drawn.ts';
 import { fewerFaults, movedFault, shorterFaults, simplerFaults, singleFault } from './faults.ts';
+import { fewerHolds, noHolds } from './holds.ts';
 import { fewerNodes } from './nodes.ts';
 import {
   counterexample,
@@ -83,6 +84,7 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
 function programPasses(leastNodes: number, isDeterministic: boolean): readonly Pass[] {
   const patiently = (pass: Pass): Pass => ({ ...pass, retries: 2 });
   return [
+    patiently(noHolds),
     // An explicit schedule names nodes instead of roles. Try it first only if the roles repeat in the next run.
     ...(isDeterministic ? [listedOneByOne] : []),
     // First remove faults with one run per candidate. Then spend retries only on the faults that remain.
@@ -94,6 +96,7 @@ function programPasses(leastNodes: number, isDeterministic: boolean): readonly P
     fewerFaults,
     movedFault,
     patiently(fewerFaults),
+    fewerHolds,
     shorterRun,
     counterexample,
     fewerNodes(leastNodes),

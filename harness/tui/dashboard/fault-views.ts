@@ -31,6 +31,7 @@ const LETTERS: Readonly<Record<string, string>> = {
   'power-loss': 'W',
   quiet: 'Q',
   stall: 'X',
+  hold: 'H',
 };
 
 /** The legend for the fault letters, split to fit a small terminal. */

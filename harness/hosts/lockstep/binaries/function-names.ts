@@ -28,6 +28,9 @@ export function plainName(symbol: string): string {
   return parts === undefined || parts.length === 0 ? name : parts.join('::');
 }
 
+/** Removes the folders of a Go function's package: `go.etcd.io/etcd/wal.Open` becomes `wal.Open`. */
+export const shortName = (name: string): string => name.replace(/^[\w.~%/-]*\//, '');
+
 /** Returns whether `symbol` is the part of a function that the compiler has moved out of the way. */
 export const isFragment = (symbol: string): boolean =>
   /\.(?:cold|part)\b/.test(CLONE_SUFFIX.exec(symbol)?.[0] ?? '');

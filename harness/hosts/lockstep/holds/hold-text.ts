@@ -1,6 +1,7 @@
 /** Describes holds as the cause of a failure. */
 import { basename } from 'node:path';
 import { plural } from '../../../words/text.ts';
+import { shortName } from '../binaries/function-names.ts';
 import { MAX_MEANWHILE, type HeldThread } from './hold.ts';
 
 /** A busy machine often preempts a thread for less than this, in ms. */
@@ -42,8 +43,7 @@ function placeText({ hold: { at }, path, location = {} }: HeldThread): string {
     return at === 'start' ? 'as it started' : `just before ${basename(path)} exited`;
   const address = `${basename(path)}+0x${at.toString(16)}`;
   if (location.function === undefined) return `at ${address}`;
-  // A Go name starts with the path of its package.
-  const name = location.function.replace(/^[\w.~%/-]*\//, '');
+  const name = shortName(location.function);
   return `in ${name} (${location.file === undefined ? address : `${basename(location.file)}:${location.line}`})`;
 }
 

@@ -2,6 +2,7 @@
 import type { FileOperation } from '../../../../nemesis/moments/moment.ts';
 import { flipStored } from '../../program/disk/flip.ts';
 import { MOMENT_SIGNAL, type TracerControl } from '../protocol.ts';
+import { Failpoints } from './failpoints/failpoints.ts';
 import { MILLISECOND } from './world/clock.ts';
 import { signals, sys } from './kernel/libc.ts';
 import type { MemoryFolders } from './world/memory-folders.ts';
@@ -42,6 +43,13 @@ export function controlOf(
 function methodsOf(world: World, memoryFolders: MemoryFolders, isDriverKept: boolean): TracerControl {
   const { network, disks, threads, clock } = world;
   const moments: [number, FileOperation | null][] = [];
+  let failpoints: Failpoints | undefined;
+  const report = (id: number, operation: FileOperation | null, isUrgent: boolean): void =>
+    void world.timers.set(clock.after(isUrgent ? 0 : REACTION_TIME), () => {
+      moments.push([id, operation]);
+      sys.kill(world.root!.pid, signals[MOMENT_SIGNAL]);
+      signalSent(world.root!);
+    });
   return {
     endRun: () => (world.isOver = isDriverKept),
     setNetwork: (layout) => network.configure(layout),
@@ -67,14 +75,18 @@ function methodsOf(world: World, memoryFolders: MemoryFolders, isDriverKept: boo
     powerOn: (node) => disks.of(node).health.power(true),
     failWaitingSyncs: (node) => disks.of(node).abortRequests(),
     flip: (node, where) => flipStored(disks.of(node).folder, where) ?? null,
-    watch: (node, id, moment) =>
-      disks.of(node).gate.observe(id, moment, (operation) =>
-        world.timers.set(clock.after(REACTION_TIME), () => {
-          moments.push([id, operation]);
-          sys.kill(world.root!.pid, signals[MOMENT_SIGNAL]);
-          signalSent(world.root!);
-        }),
-      ),
+    watch: (node, id, moment, isUrgent) =>
+      disks.of(node).gate.observe(id, moment, (operation) => report(id, operation, isUrgent)),
+    watchFunction(node, id, { function: name = '', nth = 1 }, isUrgent) {
+      failpoints ??= new Failpoints(world.breakpoints);
+      failpoints.watch(id, threads.group(node), name, nth, () => report(id, null, isUrgent));
+    },
+    releaseFunction: (id) => failpoints?.release(id),
+    problemWithFunction(name, nodes) {
+      failpoints ??= new Failpoints(world.breakpoints);
+      const processes = [...threads.processes.values()].filter(({ group }) => nodes.includes(group.name));
+      return failpoints.problemWith(name, processes) ?? null;
+    },
     release: (node, id) => (id === null ? disks.of(node).gate.open(false) : disks.of(node).gate.release(id)),
     takeMoments: () => moments.splice(0),
     fileTrace: (node) => disks.of(node).gate.trace,

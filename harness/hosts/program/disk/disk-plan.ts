@@ -1,6 +1,6 @@
 /** Decides from a run's plan what its disks must be able to do. */
 import type { NemesisEntry } from '../../../../nemesis/faults.ts';
-import { isFileMoment } from '../../../../nemesis/moments/moment.ts';
+import { isFileMoment, type Moment } from '../../../../nemesis/moments/moment.ts';
 import type { ScheduledFault } from '../../../../nemesis/recorded.ts';
 
 /**
@@ -19,6 +19,13 @@ export interface DiskPlan {
   readonly isCrashPowerLoss: boolean;
 }
 
+export function momentsIn(planned: readonly (NemesisEntry | ScheduledFault)[]): Moment[] {
+  return planned.flatMap((each) => {
+    if ('effect' in each) return each.on ?? [];
+    return each.timing.kind === 'moment' ? each.timing.moment : [];
+  });
+}
+
 /**
  * Returns the disk settings for a run. `planned` holds the entries of the plan's `nemesis` and the faults of its
  * schedules.
@@ -28,16 +35,13 @@ export function diskPlanOf(
   traceFiles = false,
 ): DiskPlan {
   const faults = planned.map((each) => ('effect' in each ? each.effect : each));
-  const moments = planned.flatMap((each) => {
-    if ('effect' in each) return each.on ?? [];
-    return each.timing.kind === 'moment' ? each.timing.moment : [];
-  });
+  const moments = momentsIn(planned);
   const hasDiskFaults = faults.some(({ fault }) => fault === 'disk' || fault === 'flip');
   const losses = faults.flatMap((each) => (each.fault === 'power-loss' ? [each.loses] : []));
   return {
     areMounted: traceFiles || hasDiskFaults || losses.length > 0 || moments.some(isFileMoment),
     logsNames: losses.includes('names') || losses.includes('folders'),
-    syncLatency: moments.every(isFileMoment) ? 0 : SYNC_LATENCY,
+    syncLatency: moments.some(({ operation }) => operation === 'reply') ? SYNC_LATENCY : 0,
     isCrashPowerLoss: hasDiskFaults && losses.length === 0,
   };
 }

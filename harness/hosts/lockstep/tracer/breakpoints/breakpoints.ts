@@ -22,7 +22,6 @@ export class Breakpoints {
     this.#binaries = binaries;
   }
 
-  /** Call before the first program starts. */
   add(probe: Probe): void {
     this.#probes.push(probe);
   }
@@ -31,14 +30,14 @@ export class Breakpoints {
   beforeTurn(thread: Thread): boolean {
     if (!this.#isProbed(thread)) return true;
     for (const probe of this.#probes)
-      if (thread.wait === undefined) probe.beforeTurn?.(thread, this.#spaceOf(thread));
+      if (thread.wait === undefined) probe.beforeTurn?.(thread, this.spaceOf(thread.process));
     return thread.wait === undefined;
   }
 
   /** Call before a thread is resumed. */
   beforeRun(thread: Thread): void {
     if (!this.#isProbed(thread)) return;
-    const space = this.#spaceOf(thread);
+    const space = this.spaceOf(thread.process);
     if (thread.position !== 'elsewhere' && (thread.syscall === MMAP || thread.syscall === SHMAT))
       map(thread, space);
     for (let index = 0; index < this.#probes.length; index++)
@@ -106,7 +105,7 @@ export class Breakpoints {
     return this.#probes.length > 0 && !thread.isDriver && thread.process.vforkParent === undefined;
   }
 
-  #spaceOf({ process }: Thread): AddressSpace {
+  spaceOf(process: Process): AddressSpace {
     let space = this.#spaces.get(process);
     if (space === undefined) this.#spaces.set(process, (space = new AddressSpace(process, this.#binaries)));
     return space;

@@ -1,0 +1,43 @@
+import { z } from 'zod';
+import { own, type Diagnostic } from '../fields/diagnostic.ts';
+import { fields } from '../fields/fields.ts';
+import type { FaultDefinition, ValidationContext } from './definition.ts';
+import { faultField, nodes, timing, when } from './fields.ts';
+import { struck } from './struck.ts';
+
+const written = fields({
+  fault: faultField('hold'),
+  target: z.literal('trigger').prefault('trigger').describe('The node that reached the moment of `on`.'),
+  ...timing('hold'),
+});
+
+const scheduled = fields({ ...when('hold'), nodes });
+
+function mistakes(entry: object, { path }: ValidationContext): readonly Diagnostic[] {
+  const on = own(entry, 'on');
+  if (typeof on !== 'object' || own(on, 'after') === 'reply') {
+    const message =
+      '`hold` delays the thread that enters a function or changes a file, so it needs such a moment';
+    const field = on === undefined ? 'fault' : 'on';
+    return [{ path: [...path, field], at: 'value', message, hint: 'for example, on: { enter: WAL.Save }' }];
+  }
+  if (own(entry, 'after') === undefined) return [];
+  const message = '`hold` takes no `after`: the thread would have moved on';
+  return [{ path: [...path, 'after'], at: 'name', message, hint: 'choose a later occurrence with `nth`' }];
+}
+
+export const hold: FaultDefinition<'hold', z.output<typeof written>, z.output<typeof scheduled>> = {
+  ...struck,
+  written,
+  toWritten: ({ fault }) => ({ fault, target: 'trigger' }),
+  mistakes,
+
+  scheduled,
+  scheduledMistakes: mistakes,
+
+  describe: () => 'hold a thread',
+  evidence: () => '',
+
+  exploration: { isAtOnce: true, isNeverDrawn: true, draw: () => ({}) },
+  byHand: () => [],
+};

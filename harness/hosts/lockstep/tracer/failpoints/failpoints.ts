@@ -1,0 +1,139 @@
+/** Stops the thread that enters a named function, for the moment `on: { enter: FUNCTION }`. */
+import type { FunctionRange } from '../../binaries/elf.ts';
+import { readFunctions } from '../../binaries/binary.ts';
+import { functionMatcher, isFragment } from '../../binaries/function-names.ts';
+import type { AddressSpace } from '../breakpoints/address-space.ts';
+import type { Breakpoints } from '../breakpoints/breakpoints.ts';
+import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+import type { Hit, Probe } from '../breakpoints/probe.ts';
+import type { Group, Process, Thread } from '../world/thread.ts';
+import { similarNames } from './similar-names.ts';
+
+interface Watch {
+  readonly group: Group;
+  readonly name: string;
+  /** How many more calls it takes to reach the moment. */
+  left: number;
+  readonly onReached: () => void;
+  /** The thread that has reached the moment and waits there. */
+  thread?: Thread;
+}
+
+export class Failpoints implements Probe {
+  readonly #breakpoints: Breakpoints;
+  readonly #watches = new Map<number, Watch>();
+  /** Increases when a watch begins. */
+  #version = 0;
+  /** The versions of each space and of the watches for which its breakpoints were set. */
+  readonly #prepared = new WeakMap<AddressSpace, readonly [space: number, watches: number]>();
+  /** By the path at which the node sees the file. */
+  readonly #named = new Map<string, readonly FunctionRange[]>();
+  /** The entry sites of a function, by binary id and name. */
+  readonly #entries = new Map<string, readonly number[]>();
+
+  constructor(breakpoints: Breakpoints) {
+    this.#breakpoints = breakpoints;
+    breakpoints.add(this);
+  }
+
+  watch(id: number, group: Group, name: string, nth: number, onReached: () => void): void {
+    this.#watches.set(id, { group, name, left: nth, onReached });
+    this.#version++;
+  }
+
+  /** Ends a watch. Its thread continues unless it also waits for another one. */
+  release(id: number): void {
+    const thread = this.#watches.get(id)?.thread;
+    this.#watches.delete(id);
+    const isKept = [...this.#watches.values()].some((watch) => watch.thread === thread);
+    if (thread?.wait?.channel === this && !isKept) thread.wake('ready');
+  }
+
+  /** Returns why no thread of these processes can be stopped in the function, or undefined if one can. */
+  problemWith(name: string, processes: readonly Process[]): string | undefined {
+    const names = new Set<string>();
+    let isFound = false;
+    for (const process of processes) {
+      const files = this.#breakpoints.spaceOf(process).scan((path) => {
+        const functions = this.#functionsOf(process, path);
+        for (const func of functions) names.add(func.name!);
+        return matching(functions, name).length > 0;
+      });
+      if (files.some((file) => this.#entriesOf(file, name).length > 0)) return undefined;
+      isFound ||= files.length > 0;
+    }
+    if (isFound)
+      return `the function "${name}" cannot have a breakpoint: it is part of Go's runtime, or may contain data`;
+    const similar = similarNames(name, names);
+    const hint =
+      similar.length > 0
+        ? `did you mean ${similar.join(', ')}?`
+        : 'a function has no name if it was inlined, or if it is not exported and its file is stripped';
+    return `no function "${name}" in the executables and libraries of the nodes; ${hint}`;
+  }
+
+  prepare({ process, memory }: Thread, space: AddressSpace, owner: number): void {
+    const [spaceVersion, version] = this.#prepared.get(space) ?? [];
+    if (spaceVersion === space.version && version === this.#version) return;
+    this.#prepared.set(space, [space.version, this.#version]);
+    const names = this.#waiting(process.group).map(({ name }) => name);
+    if (names.length === 0) return;
+    const isWanted = (path: string): boolean =>
+      names.some((name) => matching(this.#functionsOf(process, path), name).length > 0);
+    for (const file of space.scan(isWanted))
+      file.set(memory, owner, new Set(names.flatMap((name) => this.#entriesOf(file, name))));
+  }
+
+  onHit(thread: Thread, { file, site }: Hit): boolean {
+    const watches = this.#waiting(thread.process.group).filter(({ name }) =>
+      this.#entriesOf(file, name).includes(site),
+    );
+    for (const watch of watches) {
+      if (--watch.left > 0) continue;
+      watch.thread = thread;
+      thread.park({ channel: this, ignoresSignals: true }, Infinity);
+      watch.onReached();
+    }
+    return watches.some(({ left }) => left > 0);
+  }
+
+  #waiting(group: Group): Watch[] {
+    return [...this.#watches.values()].filter((watch) => watch.group === group && watch.left > 0);
+  }
+
+  #functionsOf({ pid }: Process, path: string): readonly FunctionRange[] {
+    let functions = this.#named.get(path);
+    if (functions === undefined) {
+      const inRoot = readFunctions(`/proc/${pid}/root${path}`);
+      functions = (inRoot.length > 0 ? inRoot : readFunctions(path)).filter(({ name }) => name !== undefined);
+      this.#named.set(path, functions);
+    }
+    return functions;
+  }
+
+  #entriesOf({ binary, source }: LoadedFile, name: string): readonly number[] {
+    const key = `${binary.id} ${name}`;
+    let entries = this.#entries.get(key);
+    if (entries === undefined) {
+      entries = matching(readFunctions(source), name).flatMap((func) => binary.entryOf(func) ?? []);
+      this.#entries.set(key, entries);
+    }
+    return entries;
+  }
+}
+
+/** Matching takes long in a large binary, and each new process and each new watch asks again. */
+const matches = new WeakMap<readonly FunctionRange[], Map<string, readonly FunctionRange[]>>();
+
+function matching(functions: readonly FunctionRange[], name: string): readonly FunctionRange[] {
+  const known = matches.get(functions) ?? new Map<string, readonly FunctionRange[]>();
+  matches.set(functions, known);
+  if (!known.has(name)) {
+    const isMatch = functionMatcher(name);
+    known.set(
+      name,
+      functions.filter((func) => func.name !== undefined && !isFragment(func.name) && isMatch(func.name)),
+    );
+  }
+  return known.get(name)!;
+}

@@ -1,0 +1,27 @@
+/** Suggests functions for a name that matches none. */
+import { nearest } from '../../../../fields/nearest.ts';
+import { comparable, plainName, shortName } from '../../binaries/function-names.ts';
+
+const MAX_SUGGESTIONS = 5;
+
+export function similarNames(name: string, symbols: Iterable<string>): string[] {
+  const wanted = comparable(name).split(/[./]/);
+  const names = [...symbols].map((symbol) => shortName(plainName(symbol)));
+  const suggestions = new Set<string>();
+  // First compare as many qualifiers as the name has, and then none, in case the qualifiers are wrong.
+  for (const length of new Set([wanted.length, 1])) {
+    const byEnding = new Map<string, string[]>();
+    for (const each of names) {
+      const ending = comparable(each).split('.').slice(-length).join('.');
+      byEnding.set(ending, [...(byEnding.get(ending) ?? []).slice(0, MAX_SUGGESTIONS), each]);
+    }
+    while (suggestions.size < MAX_SUGGESTIONS) {
+      const found = nearest(wanted.slice(-length).join('.'), [...byEnding.keys()]);
+      if (found === undefined) break;
+      for (const each of byEnding.get(found)!) suggestions.add(each);
+      byEnding.delete(found);
+    }
+    if (suggestions.size > 0) break;
+  }
+  return [...suggestions].slice(0, MAX_SUGGESTIONS);
+}

@@ -1,0 +1,66 @@
+/** The plan's `holds`, and the host that thread holds and failpoints need. */
+import { z } from 'zod';
+import { own } from '../fields/diagnostic.ts';
+import { fields, oneOrMore } from '../fields/fields.ts';
+import { holdSchema } from '../hosts/lockstep/holds/hold-schema.ts';
+import type { Hold, HoldOptions } from '../hosts/lockstep/holds/hold.ts';
+import { hostNamed, HOSTS } from '../hosts/registry.ts';
+
+export type PlanHolds =
+  | boolean
+  | { readonly in?: string | readonly string[] | undefined; readonly list?: readonly Hold[] | undefined };
+
+/** Looking up source lines takes time, and a longer list is not shown. */
+const MAX_LOCATED = 50;
+
+export const holdsSchema = z
+  .union(
+    [
+      z.boolean(),
+      fields({
+        in: oneOrMore('an executable, a library or a function')
+          .optional()
+          .describe('Holds threads only in these executables, libraries or functions. `*` is any text.'),
+        list: z
+          .array(holdSchema, { error: 'a list of holds' })
+          .optional()
+          .describe('The holds to repeat instead of drawing them, as `shrink` writes them.'),
+      }),
+    ],
+    { error: 'true, false, or a mapping such as { in: [libsqlite3] }' },
+  )
+  .describe(
+    'Holds threads of the nodes for a moment at instructions that the seed picks, in lockstep. Defaults to true in `explore`, and otherwise to false.',
+  );
+
+export const canHoldThreads = (host: string): boolean => hostNamed(host)?.faults.includes('hold') === true;
+
+/** The host that can hold threads. */
+export const holdingHost = HOSTS.find(canHoldThreads)!;
+
+/** Returns whether a raw plan has `holds`, a failpoint or the fault `hold`. */
+export function needsHoldingHost(data: unknown): boolean {
+  const entries: unknown[] = ['nemesis', 'schedule'].flatMap((field) => own(data, field) ?? []);
+  return (
+    Boolean(own(data, 'holds')) ||
+    entries.some((entry) => own(entry, 'fault') === 'hold' || own(own(entry, 'on'), 'enter') !== undefined)
+  );
+}
+
+export function writtenHolds(holds: PlanHolds): z.input<typeof holdsSchema> {
+  if (typeof holds === 'boolean') return holds;
+  return {
+    ...(holds.in && { in: [holds.in].flat() }),
+    ...(holds.list && { list: holds.list.map((hold) => ({ ...hold })) }),
+  };
+}
+
+export function holdOptionsOf(holds: PlanHolds | undefined): HoldOptions | undefined {
+  if (typeof holds !== 'object') return holds === true ? {} : undefined;
+  const { in: only, list } = holds;
+  return {
+    only: only === undefined ? undefined : [only].flat(),
+    list,
+    locates: list !== undefined && list.length <= MAX_LOCATED,
+  };
+}

@@ -1,0 +1,41 @@
+/** Removes the holds of threads. */
+import type { Hold } from '../../hosts/lockstep/holds/hold.ts';
+import type { Plan } from '../../plan/index.ts';
+import type { Failing, Pass } from '../failing.ts';
+import { fewestHolds } from '../fewest-holds.ts';
+
+const holdsOf = ({ run }: Failing): readonly Hold[] => run.held?.map(({ hold }) => hold) ?? [];
+
+function withHolds({ holds, ...plan }: Plan, list: readonly Hold[]): Plan {
+  return list.length === 0 ? plan : { ...plan, holds: { ...(typeof holds === 'object' && holds), list } };
+}
+
+/** Most failures do not need holds, and all later runs are faster without them. */
+export const noHolds: Pass = {
+  name: 'no holds',
+  async shrink(from, attempt) {
+    return (from.plan.holds ? await attempt(withHolds(from.plan, [])) : undefined) ?? from;
+  },
+};
+
+export const fewerHolds: Pass = {
+  name: 'fewer holds',
+  async shrink(from, attempt) {
+    const holds = holdsOf(from);
+    if (holds.length === 0) return from;
+    const isListed = typeof from.plan.holds === 'object' && from.plan.holds.list?.length === holds.length;
+    let best = isListed ? from : await attempt(withHolds(from.plan, holds));
+    if (best === undefined) return from;
+    const { plan } = best;
+    let latest = best;
+    await fewestHolds(holds, async (list) => {
+      const failing = await attempt(withHolds(plan, list));
+      if (failing === undefined) return undefined;
+      latest = failing;
+      if (list.length <= holdsOf(best!).length) best = failing;
+      return holdsOf(failing);
+    });
+    // The search keeps the last candidate that failed, which may have been a longer list that led nowhere.
+    return latest === best ? best : ((await attempt(best.plan)) ?? latest);
+  },
+};
