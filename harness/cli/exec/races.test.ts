@@ -1,0 +1,175 @@
+/** Races between threads, from the command to the sentence that names their cause. */
+import { writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { built, isInstalled } from '../../hosts/lockstep/holds/testing/compile.ts';
+import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
+import { faultlineIn } from '../testing/in-process.ts';
+
+const canRun = (await lockstepAvailability()).available && isInstalled('cc');
+const SEARCH = ['--seeds', '300', '--fail-fast'];
+const WORKERS = 'cc -O2 -pthread -o workers workers.c counter.c';
+
+describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
+  test('names the line of a lost update, and the shrunk holds repeat the failure', async () => {
+    const cwd = await built(`${WORKERS} -g`);
+    const found = await faultlineIn(cwd, 'exec', ...SEARCH, '--json', '--', './workers', 'threads');
+    expect(found.stderr).toMatch(
+      /The failure needs 1 hold:\n {2}thread [23] was held for [\d.]+ ms in increment \(counter\.c:7\), while thread/,
+    );
+    const [{ seed, output, shrunk }] = JSON.parse(found.stdout).failures;
+
+    const again = ['exec', '--seed', String(seed), '--holds-from', shrunk.file, '--', './workers', 'threads'];
+    expect((await faultlineIn(cwd, ...again)).stdout).toMatch(/FAILED[^]*The run has 1 hold[^]*counter\.c:7/);
+    const later = await faultlineIn(cwd, 'shrink', dirname(output));
+    expect([later.exitCode, later.stdout]).toEqual([0, expect.stringContaining('counter.c:7')]);
+  });
+
+  test('names the file and address in a stripped program, and finds nothing with --no-holds', async () => {
+    const cwd = await built(`${WORKERS} -s`);
+    const found = await faultlineIn(cwd, 'exec', ...SEARCH, '--', './workers', 'forks');
+    expect(found.stdout).toMatch(/ms at workers\+0x[\da-f]+, while (another process|other processes) ran/);
+    const plain = await faultlineIn(cwd, 'exec', '--seeds', '30', '--no-holds', '--', './workers', 'forks');
+    expect([found.exitCode, plain.exitCode]).toEqual([1, 0]);
+  });
+
+  test('passes the corrected program', async () => {
+    const cwd = await built(`${WORKERS} -DFIXED`);
+    const { stdout } = await faultlineIn(cwd, 'exec', '--seeds', '60', '--', './workers', 'threads');
+    expect(stdout).toMatch(/^PASSED 60 seeds[^\n]*$/);
+  });
+
+  test('holds threads only where --holds-in says, and rejects a name that matches nothing', async () => {
+    const cwd = await built(WORKERS);
+    const exec = (name: string) =>
+      faultlineIn(
+        cwd,
+        'exec',
+        '--seeds',
+        '40',
+        '--no-shrink',
+        '--holds-in',
+        name,
+        '--',
+        './workers',
+        'threads',
+      );
+    const [inside, outside, unknown] = [await exec('incr*'), await exec('main'), await exec('decrement')];
+    expect([inside.exitCode, outside.exitCode, unknown.exitCode]).toEqual([1, 0, 254]);
+    expect(inside.stdout).toContain("--holds-in 'incr*'");
+    expect(unknown.stderr).toContain('no executable, library or function matches decrement');
+  });
+
+  test.each([
+    ['own-code', 'the program notices breakpoints'],
+    ['counting-spin-lock', 'a thread waited for a held thread in a loop'],
+  ])('passes the correct program "%s" without holds, and says why', async (name, reason) => {
+    const cwd = await built('cc -O2 -pthread -o correct correct.c');
+    const { stdout, exitCode } = await faultlineIn(
+      cwd,
+      'exec',
+      '--seeds',
+      '8',
+      '--limit',
+      '200ms',
+      '--',
+      './correct',
+      name,
+    );
+    expect([exitCode, stdout]).toEqual([0, expect.stringContaining(`ran without holds, because ${reason}`)]);
+  });
+
+  test.runIf(isInstalled('go'))('builds Go tests once, and runs each package in its folder', async () => {
+    const cwd = join(await built(), 'go');
+    const { stdout, exitCode } = await faultlineIn(cwd, 'exec', ...SEARCH, '--', 'go', 'test', './...');
+    expect(stdout).toMatch(
+      /sold twice[^]*FAIL ticket.test in ticket[^]* ms in ticket\..*\(ticket_test\.go:\d+\)/,
+    );
+    expect([exitCode, stdout.includes('FAIL other')]).toEqual([1, false]);
+
+    writeFileSync(join(cwd, 'other', 'broken.go'), 'package other\nfunc {');
+    const broken = await faultlineIn(cwd, 'exec', '--', 'go', 'test', './...');
+    expect([broken.exitCode, broken.stderr]).toEqual([254, expect.stringContaining('broken.go:2')]);
+  });
+
+  test.runIf(isInstalled('go'))('lets go-test find a race with --holds', async () => {
+    const cwd = join(await built(), 'go');
+    const { stdout, exitCode } = await faultlineIn(
+      cwd,
+      'go-test',
+      'ticket',
+      '--holds',
+      '--jobs',
+      '1',
+      ...SEARCH,
+    );
+    expect(stdout).toMatch(/sold twice[^]* ms in ticket\..*\(ticket_test\.go:\d+\)[^]*repeat: .* --holds/);
+    expect(exitCode).toBe(1);
+  });
+
+  test.runIf(isInstalled('cargo'))('builds Rust tests once, and names the line', async () => {
+    const cwd = join(await built(), 'rust');
+    const { stdout } = await faultlineIn(cwd, 'exec', ...SEARCH, '--', 'cargo', 'test', '--offline', '--lib');
+    expect(stdout).toMatch(/The failure needs[^]* ms in /);
+  });
+});
+
+describe.runIf(canRun)('plans with holds and failpoints', { tags: ['deep'] }, () => {
+  async function planned(
+    flags: string,
+    plan: object,
+  ): Promise<(...args: string[]) => ReturnType<typeof faultlineIn>> {
+    const cwd = await built(`chmod 755 . && cc -O2 -g -pthread ${flags} -o server server.c`);
+    const client = {
+      http: 8080,
+      get: { do: 'GET /', ok: { 200: 'text', 404: null } },
+      put: { do: 'PUT /', body: '{value}', ok: 200 },
+    };
+    const system = { nodes: 1, command: './server {data}', client };
+    const workload = { name: 'kv', clients: 4, keys: 1, rate: '200/s' };
+    writeFileSync(join(cwd, 'plan.yaml'), JSON.stringify({ system, workload, time: '1s', seed: 1, ...plan }));
+    return (...args) => faultlineIn(cwd, ...args);
+  }
+
+  test('explore finds a race in a server by default, and shrinks it to the line', async () => {
+    const faultline = await planned('', { explore: { faults: [], rate: [200], keys: [1], clients: [4] } });
+    const { stdout, stderr, exitCode } = await faultline(
+      'explore',
+      'plan.yaml',
+      '--seeds',
+      '60',
+      '--jobs',
+      '1',
+    );
+    expect(stdout, stderr).toMatch(/thread \d+ of n1 was held for [\d.]+ ms in put \(server\.c:2\d\)/);
+    expect(exitCode).toBe(1);
+    expect((await faultline('replay')).stdout).toContain('identical, byte for byte');
+  });
+
+  test('a power loss at the entry of a function loses the write that it would have synced', async () => {
+    const nemesis = [{ fault: 'power-loss', on: { enter: 'persist', nth: 1 }, for: '10ms', every: '100ms' }];
+    const faultline = await planned('-DFIXED', {
+      nemesis,
+      workload: { name: 'kv', clients: 1, keys: 1, rate: '50/s' },
+    });
+    const { stdout, exitCode } = await faultline('run', 'plan.yaml');
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining('on host lockstep')]);
+  });
+
+  test('the fault hold delays one thread for its duration, and the run replays', async () => {
+    const nemesis = [{ fault: 'hold', on: { enter: 'persist', nth: 3 }, for: '300ms', every: '1h' }];
+    const faultline = await planned('-DFIXED', { nemesis });
+    const { stdout, exitCode } = await faultline('run', 'plan.yaml');
+    expect([exitCode, stdout]).toEqual([0, expect.stringContaining('1 fault observed')]);
+    expect((await faultline('replay')).stdout).toContain('identical, byte for byte');
+  });
+
+  test('an unknown function is an error that suggests similar names', async () => {
+    const faultline = await planned('', { nemesis: [{ fault: 'hold', on: { enter: 'presist' } }] });
+    const { stderr, exitCode } = await faultline('run', 'plan.yaml');
+    expect([exitCode, stderr]).toEqual([
+      254,
+      expect.stringMatching(/no function "presist".*did you mean persist/),
+    ]);
+  });
+});

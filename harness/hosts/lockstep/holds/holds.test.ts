@@ -1,0 +1,72 @@
+/** Holds in the tracer, on programs that are compiled here. */
+import { describe, expect, test } from 'vitest';
+import { lockstepAvailability } from '../support.ts';
+import { keepTracers } from '../index.ts';
+import { trace } from '../testing/trace.ts';
+import { readHolds } from './hold.ts';
+import { built, isInstalled } from './testing/compile.ts';
+
+const canRun = (await lockstepAvailability()).available && isInstalled('cc');
+const SEEDS = Array.from({ length: 25 }, (_, index) => index + 1);
+const PASSED = { kind: 'exited', code: 0 };
+
+function withWarmTracer(work: () => Promise<void>): Promise<void> {
+  const close = keepTracers();
+  return work().finally(close);
+}
+
+describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
+  test.each([
+    ['threads', 'cc -O2 -s -pthread -o workers workers.c counter.c'],
+    ['threads', 'cc -O2 -s -static -pthread -o workers workers.c counter.c 2>&1'],
+    ['forks', 'cc -O2 -s -no-pie -pthread -o workers workers.c counter.c'],
+    ['programs', 'cc -O0 -pthread -o workers workers.c counter.c'],
+    [
+      'dlopen',
+      'cc -O2 -s -pthread -o workers workers.c -ldl && cc -O2 -s -shared -fPIC -o libcounter.so counter.c',
+    ],
+  ])('expose a lost update between %s, and their list repeats the run (%s)', (mode, command) =>
+    withWarmTracer(async () => {
+      const cwd = await built(command);
+      const run = (seed: number, holds?: object) => trace(['./workers', mode], { cwd, seed, holds });
+      for (let seed = 1; ; seed++) {
+        expect(seed, 'a seed fails').toBeLessThan(200);
+        const drawn = await run(seed, {});
+        if (drawn.output === '') continue;
+        const list = readHolds(drawn.folder)!.held.map(({ hold }) => hold);
+        expect(drawn.output).toMatch(/^error: the counter is \d\n$/);
+        expect((await run(seed, { list })).hash).toBe(drawn.hash);
+        expect((await run(seed)).end).toEqual(PASSED);
+        return;
+      }
+    }),
+  );
+
+  test.each(['mutex', 'spin-lock', 'timeout', 'signals'])(
+    'leave the correct program "%s" working, repeat from their list, and stay within the limits',
+    (name) =>
+      withWarmTracer(async () => {
+        const cwd = await built('cc -O2 -pthread -o correct correct.c');
+        let count = 0;
+        for (const seed of name === 'spin-lock' ? SEEDS.slice(0, 8) : SEEDS) {
+          const drawn = await trace(['./correct', name], { cwd, seed, holds: {} });
+          const list = readHolds(drawn.folder)!.held.map(({ hold }) => hold);
+          const listed = await trace(['./correct', name], { cwd, seed, holds: { list } });
+          expect([seed, drawn.end, listed.hash], drawn.output).toEqual([seed, PASSED, drawn.hash]);
+          expect(list.length).toBeLessThanOrEqual(400);
+          expect(drawn.virtualMs).toBeLessThan(550);
+          count += list.length;
+        }
+        expect(count).toBeGreaterThan(10);
+      }),
+  );
+
+  test('do not change a run in which breakpoints are set but no thread is held', () =>
+    withWarmTracer(async () => {
+      const cwd = await built('cc -O2 -pthread -o correct correct.c');
+      for (const seed of SEEDS.slice(0, 10)) {
+        const dry = await trace(['./correct', 'signals'], { cwd, seed, holds: { isDry: true } });
+        expect(dry.hash).toBe((await trace(['./correct', 'signals'], { cwd, seed })).hash);
+      }
+    }));
+});
