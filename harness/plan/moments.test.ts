@@ -27,7 +27,7 @@ test.each([
 });
 
 test.each([
-  ['{ file: a }', 'needs `before` or `after`'],
+  ['{ file: a }', 'needs `before`, `after` or `enter`'],
   ['{ before: sync, after: sync }', 'mutually exclusive'],
   ['{ before: fsync }', 'fsync'],
   ['{ before: reply }', 'reply'],

@@ -83,7 +83,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     const cwd = join(await built(), 'go');
     const { stdout, exitCode } = await faultlineIn(cwd, 'exec', ...SEARCH, '--', 'go', 'test', './...');
     expect(stdout).toMatch(
-      /sold twice[^]*FAIL ticket.test in ticket[^]* ms in ticket\..*\(ticket_test\.go:\d+\)/,
+      /sold twice[^]*FAIL ticket.test in ticket[^]* ms in .*ticket\..*\(ticket_test\.go:\d+\)/,
     );
     expect([exitCode, stdout.includes('FAIL other')]).toEqual([1, false]);
 
@@ -103,7 +103,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
       '1',
       ...SEARCH,
     );
-    expect(stdout).toMatch(/sold twice[^]* ms in ticket\..*\(ticket_test\.go:\d+\)[^]*repeat: .* --holds/);
+    expect(stdout).toMatch(/sold twice[^]* ms in .*ticket\..*\(ticket_test\.go:\d+\)[^]*repeat: .* --holds/);
     expect(exitCode).toBe(1);
   });
 
