@@ -90,7 +90,7 @@ test.each([
   ['start_partition', 'stop_partition', 'partition'],
   ['clock-skew', 'reset-clock', 'clock'],
 ])('the nemesis actions %s and %s start and stop the fault %s', (start, stop, fault) => {
-  expect(windowsOf(actions(start, stop))).toEqual([[fault, [], 10, 40]]);
+  expect(windowsOf(actions(start, stop))).toEqual([[fault, null, 10, 40]]);
 });
 
 test('a restart that follows no crash is listed as not counted', () => {
