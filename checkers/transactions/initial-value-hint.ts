@@ -4,6 +4,7 @@ import type { Json } from '../../history/op.ts';
 import { counted } from '../listed.ts';
 import { isPerKey } from './initial-values.ts';
 import type { Recording } from './recording.ts';
+import { shellWord } from '../../history/shell-word.ts';
 
 /** A longer option is described instead of quoted. */
 const MOST_CHARACTERS = 200;
@@ -21,8 +22,7 @@ export function initialValueHint(recording: Recording): string | undefined {
   );
   if (text.length > MOST_CHARACTERS)
     return `If ${counted(needed.length, 'key')} had values before the first transaction, pass them as --init '{"KEY": VALUE, …}'.`;
-  const quoted = /^[\w.-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
-  return `If ${isUniform ? 'every key had that value' : 'these keys had values'} before the first transaction, pass --init ${quoted}.`;
+  return `If ${isUniform ? 'every key had that value' : 'these keys had values'} before the first transaction, pass --init ${shellWord(text)}.`;
 }
 
 /** By key: the one value that was read but never written. Undefined if a key has several. */

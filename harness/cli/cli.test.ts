@@ -359,7 +359,7 @@ describe('check', () => {
     const unclear = await faultline('check', write('x.edn', op(0, 'invoke', 'enqueue', '[]')));
     expect(unclear.exitCode).toBe(254);
     expect(unclear.stderr).toMatch(
-      /cannot tell which model .*enqueue.*--model fifo-queue\|unordered-queue\|priority-queue or --checker total-queue$/m,
+      /cannot tell which model .*enqueue.*--model fifo-queue, --model unordered-queue, --model priority-queue or --checker total-queue$/m,
     );
   });
 

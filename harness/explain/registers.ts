@@ -13,6 +13,7 @@ import { lostWriteSentence } from './lost-write.ts';
 import { invokedAt, refused, since, typeHint, who, whose, type Finding } from './say.ts';
 import { isSame, shown, textOf } from './value.ts';
 import { makersOf, seenBy, type Change, type ValueObservation, type Versions } from './versions.ts';
+import { shellWord } from '../words/shell-words.ts';
 
 export function sightIn(last: ValueObservation, versions: Versions, about: About): Finding | undefined {
   return (
@@ -48,7 +49,9 @@ function outOfNowhere(
         elsewhere === undefined ? `${never}.` : `${never}; it was written to key ${shown(elsewhere)}.`,
         ...hints,
         ...(mayBeFirst && hints.length === 0 && elsewhere === undefined
-          ? [`If its initial value was ${saw === null ? 'null' : shown(saw)}, pass --init ${argument(saw)}.`]
+          ? [
+              `If its initial value was ${saw === null ? 'null' : shown(saw)}, pass --init ${shellWord(formatValue(saw))}.`,
+            ]
           : []),
       ],
     };
@@ -69,11 +72,6 @@ function outOfNowhere(
 }
 
 /** Formats a value as a shell argument. */
-function argument(value: Json): string {
-  const text = formatValue(value);
-  return /^[\w.-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
-}
-
 /** Detects that a later write, acknowledged before `last` began, had overwritten the observed value. */
 function replaced(last: ValueObservation, versions: Versions, about: About): Finding | undefined {
   const { act, saw } = last;

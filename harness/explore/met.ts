@@ -8,6 +8,7 @@ import { formatDuration, type Choice, type Plan } from '../plan/index.ts';
 import { formatRate } from '../fields/units.ts';
 import { isRange, threeDigits } from '../faults/draw.ts';
 import type { Space } from './space.ts';
+import { shellWord } from '../words/shell-words.ts';
 
 export interface Met {
   readonly kind: 'fault' | 'faults' | 'value';
@@ -81,7 +82,7 @@ export class Meetings {
 function variantsOf({ allVariants = [] }: Space): readonly Part[] {
   return allVariants.map((variant) => ({
     name: `variant ${variant}`,
-    reach: `--variant ${variant}`,
+    reach: `--variant ${shellWord(variant)}`,
     has: (_, variants) => variants.includes(variant),
   }));
 }
@@ -131,7 +132,7 @@ function values({ name, of, show = String }: Field, choice: readonly OptionValue
   if (all.length === 1) return []; // every seed has the same value
   return all.map((value) => ({
     name: `${name} ${show(value)}`,
-    reach: `--set explore.${name}=${show(value)}`,
+    reach: `--set ${shellWord(`explore.${name}=${show(value)}`)}`,
     has: (plan) => of(plan) === value,
   }));
 }

@@ -8,6 +8,7 @@ import { formatDuration, type Catalogue, type Plan } from '../plan/index.ts';
 import type { SeedRunner } from './explore.ts';
 import { spaceOf, systemEntryOf } from './space.ts';
 import { freshCandidate } from './strategy.ts';
+import { shellWord } from '../words/shell-words.ts';
 
 export interface Reach {
   readonly mark: string;
@@ -78,7 +79,7 @@ function changesOf(plan: Plan, catalogue: Catalogue): readonly Change[] {
           ...plan,
           explore: { ...explore, options: { ...explore.options, [name]: [value] } },
         };
-        return { words: `--set explore.options.${name}=${written}`, plan: changed };
+        return { words: `--set ${shellWord(`explore.options.${name}=${written}`)}`, plan: changed };
       }),
     );
 }

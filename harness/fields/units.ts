@@ -29,10 +29,13 @@ const UNIT_WORDS: readonly (readonly [RegExp, Unit])[] = [
 
 /** The duration syntax as a JSON Schema, for editors. */
 export const DURATION_SCHEMA = {
-  anyOf: [{ type: 'string', pattern: '^\\s*(0|\\d+(\\.\\d+)?\\s*(h|m|s|ms|us))\\s*$' }, { const: 0 }],
+  anyOf: [{ type: 'string', pattern: '^\\s*(0\\s*|(\\d+(\\.\\d+)?\\s*(h|m|s|ms|us)\\s*)+)$' }, { const: 0 }],
 };
 export const OFFSET_SCHEMA = {
-  anyOf: [{ type: 'string', pattern: '^\\s*(0|-?\\d+(\\.\\d+)?\\s*(h|m|s|ms|us))\\s*$' }, { const: 0 }],
+  anyOf: [
+    { type: 'string', pattern: '^\\s*(0\\s*|-?(\\d+(\\.\\d+)?\\s*(h|m|s|ms|us)\\s*)+)$' },
+    { const: 0 },
+  ],
 };
 export const RATE_SCHEMA = { type: 'string', pattern: '^\\s*(max|\\d+(\\.\\d+)?\\s*/\\s*(s|m))\\s*$' };
 
@@ -54,7 +57,7 @@ export interface ShareLimits {
   readonly such: string;
 }
 
-/** Parses a duration (`1s`, `1.5s`, `150ms`, `2m`, `0`) to ms, rounded to nanoseconds. */
+/** Parses a duration (`1s`, `1.5s`, `150ms`, `1m30s`, `0`) to ms, rounded to nanoseconds. */
 export function parseDuration(input: unknown, limits: DurationLimits = {}): Parsed {
   const { min = 0, max = MAX_DURATION, positive = false, negative = false } = limits;
   const wrong = (expected: string, hint?: string): Parsed => refusal(input, expected, hint);
@@ -63,20 +66,31 @@ export function parseDuration(input: unknown, limits: DurationLimits = {}): Pars
     if (input !== 0) return wrong(such, unitHint(input, negative));
   } else if (typeof input !== 'string') return wrong(such);
 
-  const [, sign, digits, unit] = /^\s*([+-]?)(\d+(?:\.\d+)?)\s*([a-zµμ]*)\s*$/i.exec(String(input)) ?? [];
-  if (digits === undefined || sign === undefined || unit === undefined) return wrong(such);
+  const [, sign, rest] = /^\s*([+-]?)(\d[^]*?)\s*$/.exec(String(input)) ?? [];
+  // Several parts add up, as in Go and Compose.
+  const parts = [...(rest ?? '').matchAll(/(\d+(?:\.\d+)?)\s*([a-zµμ]*)\s*/giy)];
+  if (rest === undefined || parts.map(([part]) => part).join('') !== rest) return wrong(such);
   if (sign === '-' && !negative) return wrong(such, 'a duration cannot be negative');
   if (sign === '+') return wrong(such, 'remove the +');
-  const bare = unit === '' && Number(digits) === 0;
-  if (!bare && !isUnit(unit)) {
-    if (unit === '') return wrong(such, unitHint(Number(sign + digits), negative));
-    const meant = UNIT_WORDS.find(([words]) => words.test(unit))?.[1];
+  const bare = /^[\d.]+$/.test(rest) ? Number(sign + rest) : undefined;
+  if (bare !== undefined && bare !== 0) return wrong(such, unitHint(bare, negative));
+  if (bare === undefined && !parts.every(([, , unit]) => isUnit(unit!))) {
+    if (/^[\d.]+e\d/i.test(rest)) return wrong(such);
+    const meant = parts.map(([, digits, unit]) => [
+      digits,
+      UNIT_WORDS.find(([words]) => words.test(unit!))?.[1],
+    ]);
+    if (meant.every(([, unit]) => unit !== undefined))
+      return wrong(such, `did you mean \`${sign}${meant.flat().join('')}\`?`);
+    const hasBarePart = parts.some(([, , unit]) => unit === '');
     return wrong(
       such,
-      meant ? `did you mean \`${digits}${meant}\`?` : `units are ${Object.keys(MS).join(', ')}`,
+      hasBarePart ? 'each number needs a unit, as in `1m30s`' : `units are ${Object.keys(MS).join(', ')}`,
     );
   }
-  const size = nanoseconds(Number(digits) * (isUnit(unit) ? MS[unit] : 0));
+  const size = nanoseconds(
+    bare ?? parts.reduce((sum, [, digits, unit]) => sum + Number(digits) * MS[unit as Unit], 0),
+  );
   const value = sign === '-' && size > 0 ? -size : size;
   if (value > max || value < min) {
     const from = min !== 0 ? `from ${formatDuration(min)} to` : 'of at most';

@@ -67,7 +67,7 @@ describe('the model', () => {
       /^valid .*register/,
     ],
     ['r and w', 'edn', [...done(0, 'w', '1'), ...done(1, 'r', 'nil', '2')], {}, /^invalid .*register/],
-    ['locks', 'edn', done(0, 'acquire'), {}, /refused.*--model mutex\|owned-mutex/],
+    ['locks', 'edn', done(0, 'acquire'), {}, /refused.*--model mutex, --model owned-mutex/],
     [
       'locks of another name',
       'log',
@@ -81,7 +81,7 @@ describe('the model', () => {
       'edn',
       [...done(0, 'add', '1'), ...done(1, 'read', 'nil', '[1]')],
       {},
-      /refused.*--model set or --checker set\|/,
+      /refused.*--model set, --checker set\b/,
     ],
     [
       'rows written one by one',
@@ -408,7 +408,7 @@ test('detects properties that appear only at the end of a long history', async (
   const writes = Array.from({ length: 600 }, (_, n) => done(0, 'add', String(n))).flat();
   const all = `[${Array.from({ length: 599 }, (_, n) => n).join(',')}]`;
   const lines = [...writes, ...done(1, 'read', undefined, all)];
-  expect(await verdictOf('json', lines)).toMatch(/refused.*--model set or --checker set\|/);
+  expect(await verdictOf('json', lines)).toMatch(/refused.*--model set, --checker set\b/);
   expect(await verdictOf('json', lines, { model: 'set' })).toMatch(/^invalid/);
 });
 

@@ -26,6 +26,7 @@ import { MODELS, modelsFor } from './models.ts';
 import type { Shape } from '../interpret/shapes.ts';
 import type { HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
+import { shellWord } from '../words/shell-words.ts';
 
 /** Returns the interpretation of a history. Throws `AmbiguousHistoryError` if an option is needed to decide. */
 export function interpretationOf(
@@ -209,7 +210,7 @@ function refuseUnknown(
   const subject = model === undefined ? `check ${checker}` : `model ${model}`;
   const free = known.find((name) => ![...names.values()].includes(name)) ?? known[0];
   throw new AmbiguousHistoryError(
-    `the ${subject} has the functions ${known.join(', ')}, but this history has ${unknown.join(', ')}; ${advice ?? `map them with --map ${free}=${unknown[0]}`}`,
+    `the ${subject} has the functions ${known.join(', ')}, but this history has ${unknown.join(', ')}; ${advice ?? `map them with --map ${free}=${shellWord(unknown[0]!)}`}`,
   );
 }
 
@@ -272,18 +273,18 @@ function guessed(profile: HistoryProfile, { map = new Map(), init }: UserOptions
     names.some((f) => wordFor(f, ['write']) === 'write')
   ) {
     throw new AmbiguousHistoryError(
-      `${UNSURE} (${listed}, with maps as values); choose one with --model register|multi-register`,
+      `${UNSURE} (${listed}, with maps as values); choose one with --model register or --model multi-register`,
     );
   }
   if (isRegister && isOtherThanWritten(functions, map)) {
     throw new AmbiguousHistoryError(
-      `${UNSURE} (${listed}): the values read do not resemble the values written; choose a model, such as --model set --map add=${[...functions.keys()].find(asksForArgument) ?? 'write'} for rows that are read together, or --model register`,
+      `${UNSURE} (${listed}): the values read do not resemble the values written; choose a model, such as --model set --map add=${shellWord([...functions.keys()].find(asksForArgument) ?? 'write')} for rows that are read together, or --model register`,
     );
   }
   if (fits.length === 1) return fits[0]!;
   const options =
     fittingOptions(profile, map) ??
-    `--model ${Object.keys(MODELS).join('|')}, and map the function names with --map`;
+    `--model (${Object.keys(MODELS).join(', ')}), and map the function names with --map`;
   throw new AmbiguousHistoryError(
     codesAdvice(profile, map) ?? `${UNSURE} (${listed}); choose one with ${options}`,
   );

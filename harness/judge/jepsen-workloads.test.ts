@@ -233,9 +233,13 @@ describe('an error suggests an option that fits', () => {
     [
       'sets',
       ['0 broadcast 1', '0 read nil -> [1]'],
-      /with --model set or --checker set\|set-full\|everywhere$/,
+      /with --model set, --checker set, --checker set-full or --checker everywhere$/,
     ],
-    ['counters', ['0 add 1', '0 read nil -> 1'], /with --model counter or --checker counter\|final-sum$/],
+    [
+      'counters',
+      ['0 add 1', '0 read nil -> 1'],
+      /with --model counter, --checker counter or --checker final-sum$/,
+    ],
   ]);
 });
 

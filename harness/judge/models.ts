@@ -9,6 +9,7 @@ import { OperationReader } from '../../checkers/linearizable/operations.ts';
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
 import { wordFor } from '../interpret/function-names.ts';
+import { shellWord } from '../words/shell-words.ts';
 
 /** The required type of an invocation's value. With `any`, the model validates the value. */
 type Argument = 'none' | 'value' | 'text' | 'pair' | 'any';
@@ -79,7 +80,7 @@ export function unfit(name: string): (op: Op) => string | undefined {
     const argument = argumentOf.of(op.f);
     if (argument === undefined) {
       const names = [...known.keys()];
-      return `expected a function of the model ${name} (${names.join(', ')}), but found ${op.f}; to map it to one of them, use --map ${names[0]}=${op.f}`;
+      return `expected a function of the model ${name} (${names.join(', ')}), but found ${op.f}; to map it to one of them, use --map ${names[0]}=${shellWord(op.f)}`;
     }
     if (argument === 'any') return probe?.(op);
     if (op.type !== 'invoke' || argument === 'none') return undefined;

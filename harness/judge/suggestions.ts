@@ -17,7 +17,7 @@ const READ_SHAPES: { readonly [name: string]: Shape } = {
 /** Checks of a single replicated object, which do not split a history by key. */
 export const WITHOUT_KEYS: readonly CheckerName[] = ['everywhere', 'final-sum'];
 
-/** For example `--model set or --checker set|set-full|everywhere`. Returns undefined if nothing fits. */
+/** For example `--model set, --checker set or --checker set-full`. Returns undefined if nothing fits. */
 export function fittingOptions(profile: HistoryProfile, map: FunctionNames = new Map()): string | undefined {
   const names = [...profile.functions.keys()].map((f) => map.get(f) ?? f);
   const read = [...profile.functions]
@@ -39,11 +39,9 @@ export function fittingOptions(profile: HistoryProfile, map: FunctionNames = new
     );
   });
   const models = modelsFor(names).filter(fitsReads);
-  const options = [
-    ...(models.length > 0 ? [`--model ${models.join('|')}`] : []),
-    ...(checks.length > 0 ? [`--checker ${checks.join('|')}`] : []),
-  ];
-  return options.length === 0 ? undefined : options.join(' or ');
+  const options = [...models.map((name) => `--model ${name}`), ...checks.map((name) => `--checker ${name}`)];
+  const last = options.pop();
+  return options.length === 0 ? last : `${options.join(', ')} or ${last}`;
 }
 
 /** Returns the advice for a history whose functions are numeric codes, or undefined if they have names. */

@@ -15,6 +15,7 @@ import { runPlan } from '../runner/run.ts';
 import { subSeed } from '../../nemesis/random.ts';
 import { BadPlan, type Aim } from './agenda.ts';
 import type { Row, SearchMethod } from './rows.ts';
+import { shellWord } from '../words/shell-words.ts';
 
 export interface SearchOptions {
   readonly catalogue: Catalogue;
@@ -156,7 +157,7 @@ async function onProcesses(plan: Plan, first: number, options: SearchOptions): P
       out,
       signal,
       onEvent: () => undefined,
-      reproduce: (folder) => [`faultline replay ${relative(process.cwd(), folder)}`],
+      reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder))}`],
     });
     onSeeds(runs);
     if (verdict.verdict !== 'invalid') continue;

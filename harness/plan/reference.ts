@@ -11,7 +11,7 @@ This page lists every field of a plan. It is generated from the schema that vali
 
 | type | examples |
 | --- | --- |
-| duration | \`150ms\`, \`2s\`, \`1.5m\`, \`1h\`, \`0\`; a signed duration can also be \`-2s\` |
+| duration | \`150ms\`, \`2s\`, \`1.5m\`, \`1m30s\`, \`1h\`, \`0\`; a signed duration can also be \`-2s\` |
 | rate | \`500/s\`, \`10/m\`, \`max\` |
 | fraction | \`5%\`, \`0.05\` |
 | range | \`{ min: 1s, max: 5s }\` |

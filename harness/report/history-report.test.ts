@@ -14,7 +14,7 @@ test('a foreign history is reported with the given options and without invented 
   );
   writeFileSync(file, lines.join('\n'));
   const checkRequest = { timeout: 60_000, memory: 2 ** 28 };
-  await expect(reportOfHistory(file, checkRequest, [], silent)).rejects.toThrow('--model mutex|');
+  await expect(reportOfHistory(file, checkRequest, [], silent)).rejects.toThrow('--model mutex, ');
   const { html } = await reportOfHistory(
     file,
     { ...checkRequest, model: 'mutex' },

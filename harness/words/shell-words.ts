@@ -1,9 +1,6 @@
 /** Shell quoting for commands that users copy and paste. */
 
-/** Quotes `text` if it contains characters that a shell would interpret. */
-export function shellWord(text: string): string {
-  return /^[\w./:=@%+,-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
-}
+export { shellWord } from '../../history/shell-word.ts';
 
 const WORD = /(?:[\w./:=@%+,-]|'[^']*'|\\')+/g;
 

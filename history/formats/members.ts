@@ -4,6 +4,7 @@
  */
 import type { Json } from '../op.ts';
 import { FieldError } from './field-error.ts';
+import { shellWord } from '../shell-word.ts';
 
 export interface Field {
   /** The name as it is written in the file. */
@@ -110,7 +111,7 @@ export class Members {
     if (name !== 'key') return undefined;
     const key = this.get('key');
     return key === undefined
-      ? this.#unlessLike(LIKE_A_KEY, 'key', (found) => `use --key ${found}, or --key none`)
+      ? this.#unlessLike(LIKE_A_KEY, 'key', (found) => `use --key ${shellWord(found)}, or --key none`)
       : key;
   }
 

@@ -17,6 +17,7 @@ import type { OpMaker, Unplaced } from './op-maker.ts';
 import { isOutcomeName } from './outcome-names.ts';
 import { Outcomes } from './outcomes.ts';
 import type { ParserOptions } from './parser.ts';
+import { shellWord } from '../shell-word.ts';
 
 /** Go's largest time, used for an operation that never returned. */
 const NEVER = 2n ** 63n - 1n;
@@ -160,7 +161,7 @@ export class Operations {
       if (unread === undefined) continue;
       throw this.#error(
         line,
-        `expected the result of ${call.f} in a field named value or result, but found ${unread.name}: rename it, or use --map ignore=${unread.name}`,
+        `expected the result of ${call.f} in a field named value or result, but found ${unread.name}: rename it, or use --map ignore=${shellWord(unread.name)}`,
       );
     }
   }

@@ -24,6 +24,7 @@ import {
   type FlagRole,
   type Status,
 } from './outcome-names.ts';
+import { shellWord } from '../shell-word.ts';
 
 export interface Outcome {
   readonly type: 'ok' | 'fail' | 'info';
@@ -164,11 +165,11 @@ export class Outcomes {
     if (usage.isHttp && !isCount) return this.#requiredStatus(field);
     if (looksLikeError(value))
       throw new FieldError(
-        `the field ${name} has ${excerpt(value)}, which may be an error. Use --map info=${name} if an operation with a text there may or may not have taken effect, fail=${name} if it did not, or --map ignore=${name}`,
+        `the field ${name} has ${excerpt(value)}, which may be an error. Use --map info=${shellWord(name)} if an operation with a text there may or may not have taken effect, fail=${shellWord(name)} if it did not, or --map ignore=${shellWord(name)}`,
       );
     if ((value === true || (flag === true && usage.isFlag && !isCount)) && usage.trues < this.#calls)
       throw new FieldError(
-        `the field ${name} is ${String(value)} for some operations only, so it may be their outcome. Say what ${String(value)} means with --map ok=${name}, fail=${name} or info=${name}, or use --map ignore=${name}`,
+        `the field ${name} is ${String(value)} for some operations only, so it may be their outcome. Say what ${String(value)} means with --map ok=${shellWord(name)}, fail=${shellWord(name)} or info=${shellWord(name)}, or use --map ignore=${shellWord(name)}`,
       );
     return undefined;
   }
@@ -183,10 +184,9 @@ export class Outcomes {
     if (code === 0 && ![...this.#aliases.values()].includes('ok')) return 'ok';
     if (looksLikeError(value)) return 'error';
     const word = typeof value === 'string' ? value : excerpt(value);
-    const option = (outcome: string): string =>
-      /^[\w.-]+$/.test(word) ? `${outcome}=${word}` : `'${outcome}=${word}'`;
+    const option = (outcome: string): string => shellWord(`${outcome}=${word}`);
     throw new FieldError(
-      `unknown outcome ${excerpt(value)} in the field ${name}. Use --map ${option('ok')} if the operation took effect, ${option('fail')} if it did not, ${option('info')} if that is unknown, or --map ignore=${name}`,
+      `unknown outcome ${excerpt(value)} in the field ${name}. Use --map ${option('ok')} if the operation took effect, ${option('fail')} if it did not, ${option('info')} if that is unknown, or --map ignore=${shellWord(name)}`,
     );
   }
 
@@ -214,7 +214,7 @@ export class Outcomes {
     if (trueOnWrites > 0) {
       if (!isQuery || role !== 'ok' || falseOnWrites > 0 || this.#hasFoundFlag) return 'unsuccessful';
       throw new FieldError(
-        `${name} is false for this read. Use --map ok=${name} if the read failed, or --map found=${name} if it found nothing`,
+        `${name} is false for this read. Use --map ok=${shellWord(name)} if the read failed, or --map found=${shellWord(name)} if it found nothing`,
       );
     }
     if (this.#hasFoundFlag && falseOnWrites > 0) return undefined;
@@ -222,7 +222,7 @@ export class Outcomes {
     if (falseOnWrites >= UNSET_AFTER) return undefined;
     if (role !== 'ok') return 'unsuccessful';
     throw new FieldError(
-      `${name} is false for every write. Use --map ok=${name} if the writes failed, or --map found=${name} if only reads set it`,
+      `${name} is false for every write. Use --map ok=${shellWord(name)} if the writes failed, or --map found=${shellWord(name)} if only reads set it`,
     );
   }
 

@@ -3,7 +3,7 @@
 # Simulates many seeds, each with a different cluster, load, network and faults:
 #
 #   faultline explore explore.yaml --seeds 500
-#   faultline explore explore.yaml --set system.bugs=[ack-before-sync]
+#   faultline explore explore.yaml --set 'system.bugs=[ack-before-sync]'
 name: NAME-explore
 system: { name: ./system, nodes: 3 }
 host: sim

@@ -112,7 +112,7 @@ Examples:
   faultline explore my-server.yaml --moments --loses names
   faultline explore plans/explore/raft-kv.yaml --for 10m
   faultline explore plans/raft-kv.yaml --seeds 10000 --seed 1 --keep-going
-  faultline explore plans/raft-kv.yaml --set system.bugs=[no-dedup] --set expect=invalid
+  faultline explore plans/raft-kv.yaml --set 'system.bugs=[no-dedup]' --set expect=invalid
   faultline explore plans/raft-kv.yaml --seeds 10000 --seed 1 --shard 3/8
   faultline explore plans/raft-kv.yaml --for 8h --queue redis://HOST:6379   # run by "faultline worker"
   faultline explore plans/explore/raft-kv.yaml --seeds 5000 --reach --trend coverage.jsonl

@@ -1,5 +1,6 @@
 /** `faultline maelstrom [test] -w WORKLOAD --bin NODE`: accepts the command line of Maelstrom. */
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { parseDuration } from '../../fields/units.ts';
 import { SPREADS } from '../../hosts/stdio/settings.ts';
 import { TOPOLOGIES } from '../../hosts/stdio/topologies.ts';
 import { CHALLENGES } from './challenges.ts';
@@ -41,10 +42,10 @@ export function maelstromCommand(): Command {
     )
     .option('--node-count <n>', 'number of nodes, named n0, n1, …', whole(1))
     .option('--nodes <names>', 'comma-separated node names, such as a,b,c; defaults to n1 to n5')
-    .option('--time-limit <seconds>', 'duration of the workload', amount, 60)
+    .option('--time-limit <seconds>', 'duration of the workload', seconds, 60)
     .option('--rate <n>', 'total requests per second across all clients', amount, 5)
     .option('--concurrency <n>', 'number of clients; 4n means four per node', clients, '1n')
-    .option('--latency <ms>', 'mean latency of messages between nodes', notNegative, 0)
+    .option('--latency <ms>', 'mean latency of messages between nodes', milliseconds, 0)
     .addOption(
       new Option('--latency-dist <name>', 'latency distribution').choices(SPREADS).default('constant'),
     )
@@ -52,7 +53,7 @@ export function maelstromCommand(): Command {
     .option(
       '--nemesis-interval <seconds>',
       'duration of each fault and of the gap between faults; defaults to 10, or to a quarter of --time-limit if that is under 40 seconds',
-      amount,
+      seconds,
     )
     .addOption(
       new Option('--topology <name>', 'topology that the broadcast workload sends to the nodes').choices(
@@ -68,7 +69,12 @@ export function maelstromCommand(): Command {
       'fraction of requests that must succeed: total, or a number from 0 to 1',
       availability,
     )
-    .option('--settle <seconds>', 'maximum time for the nodes to converge at the end of the test', amount, 15)
+    .option(
+      '--settle <seconds>',
+      'maximum time for the nodes to converge at the end of the test',
+      seconds,
+      15,
+    )
     .option('--lockstep', 'run in virtual time, one thread at a time, so that a seed repeats exactly')
     .option('--test-count <n>', 'number of runs, with consecutive seeds', whole(1), 1)
     .option('--log-stderr', 'print the stderr of the nodes')
@@ -143,6 +149,17 @@ function amount(text: string): number {
   const value = notNegative(text);
   if (value > 0) return value;
   throw new InvalidArgumentError('expected a number greater than 0');
+}
+
+/** Maelstrom's options are bare numbers. A duration with units, such as `1m30s`, is accepted too. */
+function milliseconds(text: string): number {
+  const parsed = parseDuration(text);
+  return 'value' in parsed ? parsed.value : notNegative(text);
+}
+
+function seconds(text: string): number {
+  const parsed = parseDuration(text, { positive: true });
+  return 'value' in parsed ? parsed.value / 1000 : amount(text);
 }
 
 function availability(text: string): number {

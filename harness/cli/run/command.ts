@@ -51,7 +51,7 @@ Examples:
   faultline run                                 # faultline.yaml, plan.yaml, or all plans in plans/
   faultline run raft-kv                         # a built-in plan (faultline list plans)
   faultline run plans/raft-kv.yaml --seed 7 --time 20s
-  faultline run plans/raft-kv.yaml --set workload.rate=2000/s --set system.bugs=[stale-read]
+  faultline run plans/raft-kv.yaml --set workload.rate=2000/s --set 'system.bugs=[stale-read]'
   faultline run plans/bugs/*/*.yaml             # passes if each verdict matches the plan's "expect"
   faultline run plans/raft-kv.yaml --host sim   # simulate in virtual time
   faultline run plan.yaml --watch

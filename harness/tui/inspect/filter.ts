@@ -126,7 +126,7 @@ export function momentOf(
   const parsed = parseDuration(written);
   if ('problem' in parsed) return { problem: `expected a time such as 12.5s or 300ms` };
   const [, digits = '', unit = 's'] = /\.?(\d*)\s*([a-z]+)$/i.exec(written.trim()) ?? [];
-  const isFraction = written.includes('.');
+  const isFraction = /\.\d+\s*[a-z]+$/i.test(written.trim());
   const one = parseDuration(`1${unit}`);
   const size = 'problem' in one ? 1000 : one.value;
   return {
