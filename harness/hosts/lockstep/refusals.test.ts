@@ -1,0 +1,29 @@
+/** A failure that a refused system call has caused is not a failure of the program. */
+import { describe, expect, test } from 'vitest';
+import { lockstepAvailability } from './support.ts';
+import { trace } from './testing/trace.ts';
+
+const { available } = await lockstepAvailability();
+const RING = 'syscall(425, 1, 0)';
+const WORK = 'select(undef, undef, undef, 0.01)';
+
+describe.runIf(available)('a program whose call is refused', () => {
+  test.for([
+    ['aborts at once', `${RING}; kill ABRT => $$`],
+    ['names the error after further work', `${RING}; $error = "$!"; ${WORK}; die "no ring: $error"`],
+    ['fails in a child, and its parent fails too', `if (fork == 0) { ${RING}; exit 1 } wait; exit 2`],
+  ])('ends as unsupported if it %s', async ([, script]) => {
+    expect((await trace(['perl', '-e', script!])).end).toEqual({
+      kind: 'unsupported',
+      reason: expect.stringMatching(/\(perl, thread \d+\) failed after the tracer refused the system call io_uring_setup$/),
+    });
+  });
+
+  test.for([
+    ['carries on and fails later', `${RING}; ${WORK}; exit 3`, 3],
+    ['reports the error and succeeds', `${RING}; warn "no ring: $!"`, 0],
+    ['ignores the failure of its child', `if (fork == 0) { ${RING}; exit 1 } wait; ${WORK}; exit 3`, 3],
+  ] as const)('keeps its exit code if it %s', async ([, script, code]) => {
+    expect((await trace(['perl', '-e', script])).end).toEqual({ kind: 'exited', code });
+  });
+});
