@@ -8,11 +8,17 @@ import type { Descriptor } from '../world/descriptors.ts';
 import { PASS, type Outcome, type Process, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { quiet, stateOf, type Family } from './handler.ts';
-import { FCNTL } from './lists.ts';
+import { FCNTL, SET_OWNER } from './lists.ts';
 import { waitForRecordLock } from './locks.ts';
 
 const CLOSE_RANGE_CLOEXEC = 4;
 const EPOLL_CTL_DEL = 2;
+const ASKING_FOR_SIGNALS: readonly number[] = [
+  FCNTL.setOwner,
+  FCNTL.setOwnerExtended,
+  FCNTL.setLease,
+  FCNTL.notify,
+];
 const SECCOMP = syscallNumber('seccomp');
 /** The flags apply the filter to all threads, without speculation barriers. */
 const [SET_MODE_FILTER, FILTER_FLAGS] = [1, 1 | 4];
@@ -43,10 +49,11 @@ export const descriptorCalls: Family = {
     handle(thread, world) {
       if (waitsForLock(thread)) return waitForRecordLock(thread, world);
       const duplicates = thread.int(1) === FCNTL.duplicate || thread.int(1) === FCNTL.duplicateCloseOnExec;
-      return duplicates ? duplicate(thread, world) : askForSignals(thread, world);
+      if (duplicates) return duplicate(thread, world);
+      return ASKING_FOR_SIGNALS.includes(thread.int(1)) ? askForSignals(thread, world) : PASS;
     },
   },
-  ioctl: quiet(askForSignals),
+  ioctl: quiet((thread, world) => (SET_OWNER.includes(thread.int(1)) ? askForSignals(thread, world) : PASS)),
 };
 
 function askForSignals(thread: Thread, { kernelSignals, threads }: World): Outcome {

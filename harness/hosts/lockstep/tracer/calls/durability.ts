@@ -2,6 +2,7 @@
 import { constants, fstatSync } from 'node:fs';
 import type { FileOperation } from '../../../../../nemesis/moments/moment.ts';
 import type { Range } from '../../../program/disk/pages.ts';
+import { syscallNumber } from '../../syscall-names.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import type { OpenFile } from '../world/disk.ts';
@@ -10,12 +11,14 @@ import { sharedMappingsIn } from '../world/mappings.ts';
 import { errno, sys } from '../kernel/libc.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { quiet, step, type Family } from './handler.ts';
-import { placeOf } from './paths.ts';
+import { quiet, step, subCall, type Family, type Handle, type Handler } from './handler.ts';
+import { locate, placeOf, statusAt } from './paths.ts';
 
 /** The maximum duration of a sync. Syncs take time so that a premature reply can arrive before the sync ends. */
 const MAX_SYNC = 2 * MILLISECOND;
 const SEEK_CUR = 1;
+const O_PATH = 0x200000;
+const SYNCFS = syscallNumber('syncfs');
 const [MS_ASYNC, MS_SYNC] = [1, 4];
 /** The flags of `sync_file_range`. Without them, the call only checks its arguments. */
 const WRITEBACK_FLAGS = 7;
@@ -23,13 +26,26 @@ const MAP_SHARED = 1;
 const PROT_WRITE = 2;
 const FALLOCATE = { keepSize: 1, punchHole: 2 } as const;
 
+/** Adds the virtual modification time to a call that changes the size of a file. */
+const resizing = (inodeOf: (thread: Thread) => string | undefined, handle: Handle): Handler =>
+  step(function* (thread, world): Task {
+    const inode = thread.isDriver ? undefined : inodeOf(thread);
+    const result = yield* subCall(thread, thread.syscall, {}, () => handle(thread, world));
+    if (result === 0) world.fileStatus.written(inode);
+    return result;
+  });
+const namedFile = (thread: Thread): string | undefined => statusAt(locate(thread, { path: 0 }))?.inode;
+const openFile = (thread: Thread): string | undefined => thread.descriptor(0)?.inode;
+
 export const durabilityCalls: Family = {
   'fsync fdatasync': step((thread, world) => {
     const descriptor = thread.descriptor(0);
     if (thread.isDriver || (descriptor?.kind !== 'file' && descriptor?.kind !== 'folder')) return PASS;
+    if ((descriptor.flags & O_PATH) !== 0) return PASS;
     return sync(world, world.disks.opened(descriptor));
   }),
   'sync syncfs': step((thread, world) => {
+    if (thread.syscall === SYNCFS && thread.descriptor(0) === undefined) return -errno.EBADF;
     const disk = world.disks.find(thread.process.group.name);
     return disk?.operate({ operation: 'sync', file: '.' }, () => disk.sync(undefined, syncEnd(world))) ?? 0;
   }),
@@ -46,16 +62,16 @@ export const durabilityCalls: Family = {
     if (file?.handle !== undefined) file.disk.mapped.add(file.id);
     return PASS;
   }),
-  truncate: step((thread, world) => {
+  truncate: resizing(namedFile, (thread, world) => {
     const place = placeOf(thread, world, { path: 0 });
     return place === undefined ? PASS : resize(place, thread.arg(1), () => thread.execute());
   }),
-  ftruncate: step((thread, { disks }) => {
+  ftruncate: resizing(openFile, (thread, { disks }) => {
     const descriptor = thread.isDriver ? undefined : thread.descriptor(0);
     const file = descriptor && disks.opened(descriptor);
     return file === undefined ? PASS : resizeOpen(file, thread.arg(1), () => thread.execute());
   }),
-  fallocate: step(allocate),
+  fallocate: resizing(openFile, allocate),
 };
 
 export function writeFile(

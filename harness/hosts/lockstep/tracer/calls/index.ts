@@ -1,12 +1,14 @@
 /** The handlers of all system calls that stop a thread. */
 import { isKnownSyscall, syscallNumber, words } from '../../syscall-names.ts';
+import { PASS } from '../world/thread.ts';
 import { affinityCalls } from './affinity.ts';
 import { aioCalls } from './aio.ts';
 import { attributeCalls } from './attributes.ts';
 import { descriptorCalls } from './descriptors.ts';
 import { durabilityCalls } from './durability.ts';
 import { futexCalls } from './futex.ts';
-import type { Handler } from './handler.ts';
+import { quiet, type Handler } from './handler.ts';
+import { POLLED } from './lists.ts';
 import { lockCalls } from './locks.ts';
 import { machineCalls } from './machine.ts';
 import { nameCalls } from './names.ts';
@@ -49,6 +51,7 @@ const FAMILIES = [
   timeCalls,
   timerCalls,
   writeCalls,
+  { [POLLED]: quiet(() => PASS) },
 ];
 
 const HANDLERS = new Map(

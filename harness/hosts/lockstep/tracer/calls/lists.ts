@@ -1,20 +1,19 @@
 /** Which system calls stop a thread. A call that stops it and has no handler ends the run. */
-import { signals } from '../kernel/libc.ts';
 
 /** Calls that run unchanged: they cannot wait for another thread, and their results do not depend on time or chance. */
 export const PASSED = `
 munmap mprotect mremap madvise brk mincore mlock mlock2 munlock mlockall munlockall membarrier pkey_alloc pkey_free
 pkey_mprotect memfd_create map_shadow_stack mseal remap_file_pages process_vm_readv process_vm_writev process_madvise
 
-rt_sigprocmask rt_sigreturn rt_sigpending sigaltstack restart_syscall
+rt_sigprocmask rt_sigreturn sigaltstack restart_syscall
 
 clone3 fork vfork execve execveat set_tid_address set_robust_list get_robust_list arch_prctl personality modify_ldt
-seccomp getpid gettid getppid getpgid getpgrp getsid setpgid setsid pidfd_open pidfd_getfd kcmp getrlimit setrlimit
+seccomp getpid gettid getpgid getpgrp getsid setpgid setsid pidfd_open pidfd_getfd kcmp getrlimit setrlimit
 prlimit64 umask uname sched_get_priority_max sched_get_priority_min clock_getres
 
 getuid geteuid getgid getegid getresuid getresgid getgroups setgroups setfsuid setfsgid capget capset
 
-pread64 preadv lseek pipe pipe2 access faccessat faccessat2 readlink readlinkat getdents getdents64 getcwd chdir fchdir
+pread64 preadv lseek pipe pipe2 readlink readlinkat getdents getdents64 getcwd chdir fchdir
 fadvise64 readahead getxattr lgetxattr fgetxattr listxattr llistxattr flistxattr setxattr lsetxattr fsetxattr
 removexattr lremovexattr fremovexattr inotify_init inotify_init1 inotify_add_watch inotify_rm_watch
 
@@ -25,11 +24,17 @@ shmget shmdt shmctl semget semctl
 chroot pivot_root mount umount2 unshare setns sethostname setdomainname open_tree move_mount fsopen fsconfig fsmount
 fspick mount_setattr`;
 
+/** Calls that also run unchanged, but stop the thread, because loops wait for other threads by repeating them. */
+export const POLLED = 'access faccessat faccessat2 getppid rt_sigpending';
+
 /** `clone` stops only with this flag. */
 export const CLONE_UNTRACED = 0x800000;
 export const FCNTL = {
   duplicate: 0,
   duplicateCloseOnExec: 1030,
+  testLock: 5,
+  tryLock: 6,
+  tryFileLock: 37,
   waitForLock: 7,
   waitForFileLock: 38,
   setOwner: 8,
@@ -40,14 +45,14 @@ export const FCNTL = {
 export const PRCTL = { getDumpable: 3, setDumpable: 4 } as const;
 export const TCP_OPTION = { noDelay: 1, cork: 3 } as const;
 /** FIOSETOWN and SIOCSPGRP. */
-const SET_OWNER = [0x8901, 0x8902];
+export const SET_OWNER = [0x8901, 0x8902];
+export const FIONREAD = 0x541b;
 
 /** Calls that stop a thread only if one argument has one of a few values. */
 export const STOPPED_FOR: readonly (readonly [name: string, argument: number, values: readonly number[]])[] =
   [
     ['fcntl', 1, Object.values(FCNTL)],
-    ['ioctl', 1, SET_OWNER],
+    ['ioctl', 1, [...SET_OWNER, FIONREAD]],
     ['prctl', 0, Object.values(PRCTL)],
-    ['rt_sigaction', 0, [signals.SIGCHLD]],
     ['setsockopt', 2, Object.values(TCP_OPTION)],
   ];

@@ -8,7 +8,6 @@ import { interrupted, retry, stateOf, step, type Family } from './handler.ts';
 import { FCNTL } from './lists.ts';
 
 const LOCK_NB = 4;
-const [F_GETLK, F_SETLK, F_OFD_SETLK] = [5, 6, 37];
 /** The size of `flock`, and the offset of the holder's process id. */
 const LOCK = { size: 32, holder: 24 } as const;
 const SEMOP = syscallNumber('semop');
@@ -50,11 +49,11 @@ export function* waitForRecordLock(thread: Thread, world: World): Task {
   ];
   try {
     for (;;) {
-      const result = thread.execute({ 1: belongsToProcess ? F_SETLK : F_OFD_SETLK });
+      const result = thread.execute({ 1: belongsToProcess ? FCNTL.tryLock : FCNTL.tryFileLock });
       if (result !== -errno.EAGAIN && result !== -errno.EACCES) return result;
       if (belongsToProcess) {
         const query = clock.lend(memory.load(thread.arg(2), LOCK.size));
-        thread.execute({ 1: F_GETLK, 2: query });
+        thread.execute({ 1: FCNTL.testLock, 2: query });
         waits.set(process.pid, {
           since,
           holder: memory.load(query + LOCK.holder, 4).readInt32LE(),

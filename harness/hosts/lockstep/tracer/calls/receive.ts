@@ -8,6 +8,7 @@ import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { receiveSubstitutes } from './descriptors.ts';
 import { holding, interrupted, step, subCall, untilReady, type Family } from './handler.ts';
+import { FIONREAD } from './lists.ts';
 import {
   BATCH,
   controlMessages,
@@ -24,7 +25,6 @@ import {
 const MSG = { outOfBand: 1, peek: 2, waitAll: 0x100, errorQueue: 0x2000, waitForOne: 0x10000 } as const;
 const NEVER_WAITS = MSG_DONTWAIT | MSG.outOfBand | MSG.errorQueue;
 const POLLRDHUP = 0x2000;
-const FIONREAD = 0x541b;
 const ACCEPT_FLAGS = 0x80800;
 /** The ns per unit of the fraction in each kind of timestamp: SO_TIMESTAMP, SO_TIMESTAMPNS and SO_TIMESTAMPING, old and new. */
 const TIMESTAMP_UNITS: Readonly<Record<number, number>> = { 29: 1000, 35: 1, 37: 1, 63: 1000, 64: 1, 65: 1 };

@@ -38,9 +38,9 @@ export const signalCalls: Family = {
       all.filter((each) => (pid > 0 ? each === named : sys.getpgid(each.pid) === group)),
     );
   }),
-  // The seccomp filter stops this call only for SIGCHLD.
+  // The seccomp filter stops this call only if it sets an action.
   rt_sigaction: quiet((thread, { jobs }) => {
-    if (thread.arg(1) === 0) return PASS;
+    if (thread.int(0) !== signals.SIGCHLD) return PASS;
     const flags = readLong(thread.memory.load(thread.arg(1), 16), 8);
     if ((flags & SA_NOCLDSTOP) === 0) jobs.uninterested.delete(thread.process);
     else jobs.uninterested.add(thread.process);

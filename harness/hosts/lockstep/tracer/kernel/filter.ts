@@ -53,6 +53,7 @@ export function seccompFilter(): Buffer {
     ...words('futex read write nanosleep epoll_pwait').flatMap((name) => ifCall(name, result(TRACE))),
     ...ifCall('mmap', ...SHARED_OR_CODE),
     ...ifCall('clone', ...ifSet(0, CLONE_UNTRACED)),
+    ...ifCall('rt_sigaction', ...ifSet(1, 0xffffffff)),
     ...STOPPED_FOR.flatMap(([name, argument, values]) => ifCall(name, ...ifOneOf(argument, values))),
     ...words(PASSED).flatMap((name) => ifCall(name, result(ALLOW))),
     // The C library tries this call in every thread, and never depends on it.

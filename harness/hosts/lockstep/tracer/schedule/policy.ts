@@ -23,8 +23,6 @@ export interface Policy {
  * continues with the same thread.
  */
 const SWITCH_ODDS = [2, 8, 8, 32];
-/** A thread that makes only quiet calls (`handler.ts`), as when polling for a file, is preempted after this many. */
-const MAX_QUIET_CALLS = 10_000;
 /** In ns. The variation gives each seed its own order of timers. */
 const SLACK = { least: 50_000, spread: 200_000 } as const;
 
@@ -45,8 +43,8 @@ export class RandomWalk implements Policy {
     return (this.#last = ready[random.int(ready.length)]!);
   }
 
-  preempts(thread: Thread, calls: number): boolean {
-    return calls === MAX_QUIET_CALLS || handlerOf(thread.syscall)?.isQuiet(thread) !== true;
+  preempts(thread: Thread): boolean {
+    return handlerOf(thread.syscall)?.isQuiet(thread) !== true;
   }
 
   slack(): number {

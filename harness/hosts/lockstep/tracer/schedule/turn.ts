@@ -20,8 +20,13 @@ const EXIT_GROUP = syscallNumber('exit_group');
 const MAX_DRIVER_CALLS = 200_000;
 /** A thread is also preempted after this many reads of the processor's cycle counter. */
 const MAX_COUNTER_READS = 1000;
-/** A spinning thread is put to sleep for 1 ms up to this many times. If it still spins, the run ends. */
-const MAX_SPINS = 10;
+/**
+ * A spinning thread is put to sleep for 1 ms the first few times, and then for twice as long each time. If it still spins
+ * after 4 s in all, the run ends.
+ */
+const SPINS = { short: 10, most: 21 } as const;
+/** A long series of quiet calls may be a loop that polls for a file, so the thread then sleeps for 1 ms at intervals. */
+const QUIET_SERIES = { from: 10_000, interval: 100 } as const;
 
 /** What a turn needs from the scheduler. */
 export interface TurnContext {
@@ -42,6 +47,7 @@ export function takeTurn(thread: Thread, context: TurnContext): void {
       if (thread.process.isStopped) return;
       if (thread.isDriver && calls < MAX_DRIVER_CALLS) continue;
       if (thread.isDriver) return park(thread, { until: world.clock.after(MILLISECOND) }, context);
+      if (isPolling(thread)) return park(thread, { until: world.clock.after(MILLISECOND) }, context);
       if (policy.preempts(thread, calls)) return;
     }
   } catch (error) {
@@ -49,6 +55,12 @@ export function takeTurn(thread: Thread, context: TurnContext): void {
     thread.task = undefined;
     world.threads.processEnded(thread, error.status);
   }
+}
+
+/** Counts the call that the thread has reached. */
+function isPolling(thread: Thread): boolean {
+  thread.quietCalls = handlerOf(thread.syscall)?.isQuiet(thread) === true ? thread.quietCalls + 1 : 0;
+  return thread.quietCalls >= QUIET_SERIES.from && thread.quietCalls % QUIET_SERIES.interval === 0;
 }
 
 /** Handles the thread's pending system call. Returns false if the thread has to wait. */
@@ -108,9 +120,13 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
     }
     if (status === IN_CYCLE) {
       const holdEnd = world.holds?.endOfBusyWait(thread, true);
-      if (holdEnd === undefined && ++thread.spins > MAX_SPINS) throw new Stalled(true);
+      if (holdEnd === undefined && ++thread.spins > SPINS.most) throw new Stalled(true);
       world.cpu.spun(thread);
-      park(thread, { until: holdEnd ?? clock.after(MILLISECOND) }, context);
+      park(
+        thread,
+        { until: holdEnd ?? clock.after(MILLISECOND * 2 ** Math.max(0, thread.spins - SPINS.short)) },
+        context,
+      );
       return false;
     }
     signal = 0;

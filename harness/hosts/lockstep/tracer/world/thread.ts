@@ -147,6 +147,8 @@ export class Thread extends Tracee {
   mayHaveSignal = false;
   /** How many times the thread was found spinning since its last system call. */
   spins = 0;
+  /** How many quiet calls the thread has made in a row. */
+  quietCalls = 0;
   /** Whether the thread has stopped because it read the clock many times without another system call. */
   isBusy = false;
   /** How many turns the thread has begun. */
