@@ -15,7 +15,9 @@ describe.runIf(available)('a program whose call is refused', () => {
   ])('ends as unsupported if it %s', async ([, script]) => {
     expect((await trace(['perl', '-e', script!])).end).toEqual({
       kind: 'unsupported',
-      reason: expect.stringMatching(/\(perl, thread \d+\) failed after the tracer refused the system call io_uring_setup$/),
+      reason: expect.stringMatching(
+        /\(perl, thread \d+\) failed after the tracer refused the system call io_uring_setup$/,
+      ),
     });
   });
 

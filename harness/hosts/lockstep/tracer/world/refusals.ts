@@ -66,7 +66,9 @@ export class Refusals {
     const isEnding =
       ENDING.has(syscall) ||
       (WRITES.has(syscall) && [1, 2].includes(thread.int(0))) ||
-      (refusal.isInherited && COLLECTING.has(syscall) && (thread.task === undefined || thread.wakeup !== 'timeout'));
+      (refusal.isInherited &&
+        COLLECTING.has(syscall) &&
+        (thread.task === undefined || thread.wakeup !== 'timeout'));
     refusal.stepsLeft = refusal.isNamed || isEnding ? refusal.stepsLeft - 1 : 0;
   }
 
