@@ -6,6 +6,7 @@ import { addressOf, BLACKHOLE_ADDRESS, WATCH_ADDRESS } from '../netns/addresses.
 import { NodeNamespaces, type NodeNamespacesOptions } from '../netns/node-namespaces.ts';
 import type { Backend, NodeDisk, NodeSandbox } from '../program/backend.ts';
 import type { DiskOptions } from '../program/disk/disk.ts';
+import { delegateSetup } from '../sandbox/setup-command.ts';
 import { NODE_VARIABLE, TRACER_FOLDER } from './protocol.ts';
 import { MomentWatches, request } from './requests.ts';
 import { TUNING } from './tuning.ts';
@@ -19,6 +20,7 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
 
   constructor(options: NodeNamespacesOptions) {
     super(options, TUNING);
+    delegateSetup((argv, input) => request('runSetup', argv, input));
   }
 
   override async up(): Promise<void> {

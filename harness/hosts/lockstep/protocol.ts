@@ -15,6 +15,7 @@ import type { FileOperation, Moment } from '../../../nemesis/moments/moment.ts';
 import type { MountPoint } from '../containers/container-files.ts';
 import type { HoldOptions, HoldSummary } from './holds/hold.ts';
 import type { Flipped } from '../program/disk/flip.ts';
+import type { SetupResult } from '../sandbox/setup-command.ts';
 
 /** The wall clock at the start of every run, in seconds since 1970: 2030-01-01T00:00:00Z. */
 export const EPOCH = 1_893_456_000;
@@ -134,6 +135,8 @@ export interface DiskSettings {
 export interface TracerControl {
   /** Ends the run without ending the driver, if the tracer can keep it for another run. Returns false otherwise. */
   endRun(): boolean;
+  /** Runs a command that sets up the sandbox, in the driver's namespaces. */
+  runSetup(argv: readonly string[], input: string): SetupResult;
   setNetwork(layout: NetworkLayout): void;
   cut(links: readonly Link[], mode: CutMode): void;
   heal(links: readonly Link[]): void;

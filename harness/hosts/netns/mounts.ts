@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { addressOf, CLIENTS_ADDRESS, type Addressed } from './addresses.ts';
-import { runCommand } from '../sandbox/run-command.ts';
+import { runSetup } from '../sandbox/setup-command.ts';
 
 /**
  * Folders that the sandbox may cover with an empty tmpfs. `/run` is preferred, because that also hides the sockets of
@@ -15,7 +15,7 @@ export const SHARED_MEMORY = '/dev/shm';
 export async function ownFolder(needed: readonly string[]): Promise<string> {
   const place = PLACES.find((folder) => mayHide(folder, needed));
   if (place === undefined) throw new Error(`none of ${PLACES.join(', ')} is usable as a mount point`);
-  await runCommand(['mount', '-t', 'tmpfs', '-o', 'mode=755', 'faultline', place]);
+  await runSetup(['mount', '-t', 'tmpfs', '-o', 'mode=755', 'faultline', place]);
   const folder = join(place, 'faultline');
   mkdirSync(folder);
   return folder;
@@ -24,7 +24,7 @@ export async function ownFolder(needed: readonly string[]): Promise<string> {
 /** Gives the sandbox its own `/dev/shm`, so that the shared memory of a killed program ends with the run. */
 export async function ownSharedMemory(needed: readonly string[]): Promise<void> {
   if (!mayHide(SHARED_MEMORY, needed)) return;
-  await runCommand(['mount', '-t', 'tmpfs', '-o', 'mode=1777,nosuid,nodev', 'faultline', SHARED_MEMORY]);
+  await runSetup(['mount', '-t', 'tmpfs', '-o', 'mode=1777,nosuid,nodev', 'faultline', SHARED_MEMORY]);
 }
 
 export function mayHide(folder: string, needed: readonly string[]): boolean {
@@ -44,5 +44,5 @@ export async function nameNodes(run: Addressed, folder: string): Promise<void> {
 
 /** Bind-mounts a file or folder. */
 export async function bind(from: string, to: string): Promise<void> {
-  await runCommand(['mount', '--bind', from, to]);
+  await runSetup(['mount', '--bind', from, to]);
 }

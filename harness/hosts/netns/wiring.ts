@@ -6,7 +6,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
-import { runCommand } from '../sandbox/run-command.ts';
+import { runSetup } from '../sandbox/setup-command.ts';
 import {
   addressOf,
   BLACKHOLE_ADDRESS,
@@ -38,7 +38,7 @@ export async function wire(run: Addressed, folder: string, tuning: Tuning): Prom
   }));
   writeFileSync('/proc/sys/net/ipv4/ip_forward', '1');
   for (const { file } of cables) writeFileSync(file, '');
-  await Promise.all(cables.map(({ file }) => runCommand(['unshare', `--net=${file}`, 'true'])));
+  await Promise.all(cables.map(({ file }) => runSetup(['unshare', `--net=${file}`, 'true'])));
   const router = [
     `addr add ${CLIENTS_ADDRESS}/32 dev lo`,
     `addr add ${WATCH_ADDRESS}/32 dev lo`,
@@ -54,7 +54,7 @@ export async function wire(run: Addressed, folder: string, tuning: Tuning): Prom
     `neighbor add ${BLACKHOLE_ADDRESS} lladdr ${hardwareAddress(2, 0)} dev to-1`,
     `route add ${BLACKHOLE_ADDRESS} dev to-1 src ${CLIENTS_ADDRESS}`,
   ];
-  await runCommand(['sh'], { input: setupScript(tuning, router) });
+  await runSetup(['sh'], setupScript(tuning, router));
   await Promise.all(
     cables.map(({ file, address, near }) => {
       const input = setupScript(tuning, [
@@ -65,7 +65,7 @@ export async function wire(run: Addressed, folder: string, tuning: Tuning): Prom
         `route add default via ${GATEWAY} src ${address} ${routeOptions}`,
         `route replace local ${address} dev eth0 table local src ${address} ${routeOptions}`,
       ]);
-      return runCommand(['nsenter', `--net=${file}`, 'sh'], { input });
+      return runSetup(['nsenter', `--net=${file}`, 'sh'], input);
     }),
   );
 }

@@ -2,8 +2,9 @@
 import type { Json, NodeId } from '../../contract.ts';
 import type { Address, ProgramEnv } from '../../program.ts';
 import type { Attempt } from '../kit/attempt.ts';
-import { HttpSender, sendOnce, type HttpRequest, type HttpResponse } from '../kit/http.ts';
+import { sendOnce, type HttpRequest, type HttpResponse } from '../kit/http.ts';
 import { decodeElement } from '../kit/store.ts';
+import { PlainHttpSender } from '../kit/plain-http.ts';
 import { perRun } from '../kit/run-state.ts';
 import { sendAs } from './forms.ts';
 import { fieldOf, pathOn, type Request } from './requests.ts';
@@ -80,7 +81,7 @@ export async function sendAsObserver(
   timeout: number,
 ): Promise<HttpResponse> {
   const send = (one: Request, token?: string): Promise<HttpResponse> =>
-    sendOnce(addressOf(env, node), httpRequest(env, node, one, token), timeout);
+    sendOnce(addressOf(env, node), httpRequest(env, node, one, token), timeout, new PlainHttpSender());
   const given = planLogin(env, node);
   const known = given === undefined ? rootTokens() : tokens();
   if (given === undefined || known.has(node)) {
@@ -100,7 +101,7 @@ export class Gateway {
   readonly #env: ProgramEnv;
   readonly #hasAuth: boolean;
   readonly #forms: readonly string[];
-  readonly #http = new HttpSender();
+  readonly #http = new PlainHttpSender();
 
   constructor(env: ProgramEnv, hasAuth: boolean, forms: readonly string[]) {
     this.#env = env;

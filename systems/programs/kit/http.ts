@@ -10,7 +10,7 @@ import type { Attempt } from './attempt.ts';
 import { shortLine } from './outcome.ts';
 
 /** The maximum response size. A longer response is an error, and its connection is closed. */
-const MAX_RESPONSE_MB = 16;
+export const MAX_RESPONSE_MB = 16;
 
 export interface HttpRequest {
   readonly method: string;
@@ -24,14 +24,24 @@ export interface HttpResponse {
   readonly body: string;
 }
 
-type Progress = Pick<Attempt, 'onAbort' | 'connected' | 'sending'>;
+export type Progress = Pick<Attempt, 'onAbort' | 'connected' | 'sending'>;
+
+export interface Sender {
+  /** `canTakeEffect` is false for a request that only reads, even as part of a write operation. */
+  send(
+    address: Address,
+    message: HttpRequest,
+    attempt: Progress,
+    canTakeEffect?: boolean,
+  ): Promise<HttpResponse>;
+  close(): void;
+}
 
 /** Keeps connections alive between requests. Ignores proxy variables and does not follow redirects. */
-export class HttpSender {
+export class HttpSender implements Sender {
   readonly #agent = new Agent({ keepAlive: true });
   #secureAgent: Agent | undefined;
 
-  /** `canTakeEffect` is false for a request that only reads, even as part of a write operation. */
   send(
     address: Address,
     message: HttpRequest,
@@ -90,7 +100,7 @@ function secureAgent(): Agent {
   return new https.Agent({ keepAlive: true });
 }
 
-function authorizationOf({ user = '', password, token, header }: Credentials): OutgoingHttpHeaders {
+export function authorizationOf({ user = '', password, token, header }: Credentials): OutgoingHttpHeaders {
   if (token !== undefined)
     return header === undefined ? { authorization: `Bearer ${token}` } : { [header]: token };
   return { authorization: `Basic ${Buffer.from(`${user}:${password ?? ''}`).toString('base64')}` };
@@ -103,8 +113,8 @@ export async function sendOnce(
   address: Address,
   message: HttpRequest,
   timeout: number,
+  sender: Sender = new HttpSender(),
 ): Promise<HttpResponse> {
-  const sender = new HttpSender();
   try {
     const response = await within(timeout, sender.send(address, message, UNTRACKED));
     if (response === undefined) throw new Error(`no response within ${timeout} ms`);

@@ -5,6 +5,7 @@ import { MOMENT_SIGNAL, type TracerControl } from '../protocol.ts';
 import { Failpoints } from './failpoints/failpoints.ts';
 import { MILLISECOND } from './world/clock.ts';
 import { signals, sys } from './kernel/libc.ts';
+import { runUntraced } from './setup-command.ts';
 import type { MemoryFolders } from './world/memory-folders.ts';
 import { signalSent } from './world/signals.ts';
 import type { World } from './world/world.ts';
@@ -52,6 +53,7 @@ function methodsOf(world: World, memoryFolders: MemoryFolders, isDriverKept: boo
     });
   return {
     endRun: () => (world.isOver = isDriverKept),
+    runSetup: (argv, input) => runUntraced(argv, input, world.folder),
     setNetwork: (layout) => network.configure(layout),
     cut: (links, mode) => network.cut(links, mode),
     heal: (links) => network.heal(links),

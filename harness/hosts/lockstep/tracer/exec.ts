@@ -55,8 +55,8 @@ export function afterExec(thread: Thread, world: World, setUp?: (inject: Inject)
     const inject: Inject = (name, ...args) => thread.inject(instruction, syscallNumber(name), args);
     mapClock(thread, inject, world.clock.file);
     // The dynamic loader runs `cpuid` up to hundreds of times, so it is intercepted from the loader's first `open` on.
-    process.awaitsCpuidTrap = !thread.isDriver && auxiliary.get(AT_BASE) !== 0;
-    if (!thread.isDriver && !process.awaitsCpuidTrap) trapCpuid(inject);
+    process.awaitsCpuidTrap = auxiliary.get(AT_BASE) !== 0;
+    if (!process.awaitsCpuidTrap) trapCpuid(inject);
     setUp?.(inject);
     if (thread.isDriver) return;
     if (wasDriver) limitCapabilities(inject, world, ~FILE_CAPABILITIES);

@@ -9,6 +9,7 @@ import { RUN_NAMESPACES } from './isolation.ts';
 import { SHARED_ADDRESS, SHARED_SIZE } from './kernel/clock-code.ts';
 import { checked } from './kernel/libc.ts';
 import { REGISTER } from './kernel/tracee.ts';
+import { withTraps } from './kernel/traps.ts';
 import type { Scheduler } from './schedule/scheduler.ts';
 import type { Group, Thread } from './world/thread.ts';
 import type { World } from './world/world.ts';
@@ -60,7 +61,7 @@ export class IdleDriver {
 function runUntilIdle(scheduler: Scheduler): boolean {
   const { threads } = scheduler.world;
   return (
-    scheduler.runUntilIdle(MAX_STEPS) &&
+    withTraps(() => scheduler.runUntilIdle(MAX_STEPS)) &&
     threads.processes.size === 1 &&
     threads.all.every(({ position }) => position === 'before')
   );

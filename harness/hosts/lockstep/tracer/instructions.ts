@@ -4,10 +4,10 @@
  */
 import { machineFunction } from './kernel/libc.ts';
 import { REGISTER } from './kernel/tracee.ts';
+import { ARCH_SET_CPUID } from './kernel/traps.ts';
 import type { Thread } from './world/thread.ts';
 import type { World } from './world/world.ts';
 
-const ARCH_SET_CPUID = 0x1012;
 const CPUID_CODE = [
   '53', // push rbx
   '4989d0', // mov r8, rdx
@@ -31,7 +31,12 @@ const HIDDEN: Readonly<Record<number, readonly number[]>> = {
   0x8000001e: [-1, 0xff, 0xff, 0],
 };
 
+/** A program may leave any value in the register of a subleaf that it does not use. */
+const MAX_IDENTITIES = 4096;
+
 let runCpuid: ReturnType<typeof machineFunction> | undefined;
+/** By leaf and subleaf. `cpuid` is slow in a virtual machine, and the tracer stays on one processor. */
+const identities = new Map<string, Int32Array>();
 
 /** Makes `cpuid` fault in a thread and its future children. Has no effect on a processor that cannot do that. */
 export function trapCpuid(run: (name: 'arch_prctl', code: number, isEnabled: number) => number): void {
@@ -59,9 +64,11 @@ export function emulateInstruction(thread: Thread, { clock, processors }: World)
 
 function identifyProcessor(thread: Thread): void {
   runCpuid ??= machineFunction(Buffer.from(CPUID_CODE, 'hex'));
-  const leaf = thread.lowHalf(REGISTER.rax);
-  const values = new Int32Array(4);
-  runCpuid(leaf, thread.lowHalf(REGISTER.rcx), values);
+  const [leaf, subleaf] = [thread.lowHalf(REGISTER.rax), thread.lowHalf(REGISTER.rcx)];
+  const key = `${leaf} ${subleaf}`;
+  const values = identities.get(key) ?? new Int32Array(4);
+  if (!identities.has(key)) runCpuid(leaf, subleaf, values);
+  if (identities.size < MAX_IDENTITIES) identities.set(key, values);
   OUTPUTS.forEach((register, index) =>
     thread.setRegister(register, (values[index]! & ~(HIDDEN[leaf]?.[index] ?? 0)) >>> 0),
   );

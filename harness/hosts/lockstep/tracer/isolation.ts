@@ -14,7 +14,7 @@ import { TRACER_FOLDER } from '../protocol.ts';
 import { TUNING } from '../tuning.ts';
 import { checked, sys } from './kernel/libc.ts';
 import { longs, readLong } from './kernel/memory.ts';
-import { spawnShell } from './kernel/spawn.ts';
+import { runUntraced } from './setup-command.ts';
 
 const TMP = '/tmp';
 const SHARED_MEMORY = '/dev/shm';
@@ -49,7 +49,6 @@ export function isolateTracer(cpu: number): boolean {
 export function isolateRun(visiblePaths: readonly string[], firstPid: number): string {
   checked('unshare', sys.unshare(RUN_NAMESPACES));
   sys.sethostname('localhost', 'localhost'.length);
-  startLoopback();
   if (!visiblePaths.some((path) => path.startsWith(`${SHARED_MEMORY}/`))) mountEmpty(SHARED_MEMORY);
   // Terminals are numbered from 0 in every run. Where this mount fails, they share the machine's numbers.
   sys.mount('devpts', '/dev/pts', 'devpts', 0, 'newinstance,ptmxmode=666,mode=620');
@@ -57,15 +56,10 @@ export function isolateRun(visiblePaths: readonly string[], firstPid: number): s
   const folder = TRACER_FOLDER;
   mkdirSync(folder, { mode: 0o755, recursive: true });
   mountEmpty(folder);
+  const { isOk, output } = runUntraced(['sh'], setupScript(TUNING), folder);
+  if (!isOk) throw new Error(`the loopback device could not be set up: ${output}`);
   if (existsSync(LAST_PID)) writeFileSync(LAST_PID, String(firstPid - 1));
   return folder;
-}
-
-function startLoopback(): void {
-  const pid = spawnShell(setupScript(TUNING), [], process.env, [0, 1, 2]);
-  const status = new Int32Array(1);
-  while (sys.wait4(pid, status, 0, null) !== pid);
-  if (status[0] !== 0) throw new Error('the loopback device could not be set up');
 }
 
 /** Sets the soft limit, as far as the hard limit allows. */

@@ -7,13 +7,14 @@ import { spawnShell } from './kernel/spawn.ts';
 import { EVENT, isStop, stopEvent } from './kernel/stops.ts';
 import type { Group } from './world/thread.ts';
 import { REGISTER } from './kernel/tracee.ts';
+import { PR_SET_TSC, PR_TSC_SIGSEGV } from './kernel/traps.ts';
 import type { World } from './world/world.ts';
 
 const PTRACE_SEIZE = 0x4206;
 /** System call stops are marked; fork, vfork, clone, exec and seccomp are reported; tracees die with the tracer. */
 const TRACE_OPTIONS = 0x1 | 0x2 | 0x4 | 0x8 | 0x10 | 0x80 | 0x100000;
 const WUNTRACED = 2;
-const [PR_SET_TSC, PR_TSC_SIGSEGV, PR_SET_NO_NEW_PRIVS] = [26, 2, 38];
+const PR_SET_NO_NEW_PRIVS = 38;
 /** SPEC_ALLOW avoids the speculation barriers that older kernels turn on with a filter. */
 const [SET_MODE_FILTER, SPEC_ALLOW] = [1, 4];
 

@@ -22,7 +22,9 @@ import { IdleDriver } from './idle-driver.ts';
 import { FIRST_PID, isolateRun } from './isolation.ts';
 import { POLLIN } from './kernel/libc.ts';
 import { statFields, Stops } from './kernel/stops.ts';
+import { withTraps } from './kernel/traps.ts';
 import { startRoot } from './root.ts';
+import { GoMonitors } from './schedule/go-monitor.ts';
 import { RandomWalk } from './schedule/policy.ts';
 import { RunQueue } from './schedule/run-queue.ts';
 import { Scheduler } from './schedule/scheduler.ts';
@@ -76,7 +78,9 @@ export class Run {
       ),
       stops: this.#stops,
     });
-    this.#scheduler = new Scheduler(this.#world, queue, new RandomWalk(this.#world.streams));
+    // A command is usually a test, for which more schedules are worth more steps.
+    const monitors = isDriver ? new GoMonitors(this.#world.clock) : undefined;
+    this.#scheduler = new Scheduler(this.#world, queue, new RandomWalk(this.#world.streams, monitors));
   }
 
   /** Runs to the end, kills the remaining programs, and writes the tracer's files. */
@@ -91,7 +95,7 @@ export class Run {
       onStep: ({ thread, tid, syscall }) => log.step(tid, thread.process.group.index, syscall, clock.now),
     });
     if (calls !== undefined) observers.push(calls);
-    const end = this.#start() ?? this.#scheduler.run(timeout * MILLISECOND);
+    const end = this.#start() ?? withTraps(() => this.#scheduler.run(timeout * MILLISECOND));
     observers.length = 0;
     this.#killAll(world.isOver);
     log.close();

@@ -26,6 +26,7 @@ function bind<Shape extends string>(name: string, shape: Shape): (...args: Argum
 }
 
 export const sys = {
+  archPrctl: bind('arch_prctl', 'nn'),
   bind: bind('bind', 'npn'),
   chroot: bind('chroot', 's'),
   close: bind('close', 'n'),

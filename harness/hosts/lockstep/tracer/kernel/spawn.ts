@@ -1,5 +1,6 @@
 /** Starts a process with `posix_spawn`. Node.js would use `fork`, whose cost grows with the tracer's memory. */
 import { checked, libcFunction, sys } from './libc.ts';
+import { suspendTraps } from './traps.ts';
 
 const F_DUPFD_CLOEXEC = 1030;
 /** Resets all signal handlers and the signal mask, and starts a session. */
@@ -37,6 +38,7 @@ export function spawnShell(
   const pid = new Int32Array(1);
   const argv = ['/bin/sh', '-c', script, 'faultline', ...args, null];
   const variables = [...Object.entries(env).map(([name, value]) => `${name}=${value}`), null];
+  suspendTraps();
   const error = posix.spawn(pid, '/bin/sh', actions, attributes, argv, variables);
   posix.destroyActions(actions);
   for (const copy of copies) sys.close(copy);

@@ -1,6 +1,7 @@
 /** The ptrace operations on one thread: registers, resuming, and running system calls on the thread's behalf. */
 import { sys } from './libc.ts';
 import { EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP, type Stops } from './stops.ts';
+import { renewTraps } from './traps.ts';
 
 const PTRACE = {
   cont: 7,
@@ -85,6 +86,7 @@ export class Tracee {
   /** Runs the thread until its next stop, and returns the wait status. See `Stops.next` for the options. */
   resume(signal = 0, mayEnd = false, onBusy?: (thread: this) => number | undefined): number {
     this.position = 'elsewhere';
+    renewTraps();
     sys.ptrace(PTRACE.cont, this.tid, 0, signal);
     const status = this.#stops.next(this.tid, mayEnd, onBusy && (() => onBusy(this)));
     if (stopEvent(status) === EVENT.seccomp) this.loadCall();

@@ -8,14 +8,15 @@
 import { handlerOf } from '../calls/index.ts';
 import type { Streams } from '../world/streams.ts';
 import type { Thread } from '../world/thread.ts';
+import type { GoMonitors } from './go-monitor.ts';
 
 export interface Policy {
   /** Chooses the thread of the next step. `ready` is in order of creation and not empty. */
   choose(ready: readonly Thread[]): Thread;
   /** Returns whether the step ends before the system call that `thread` has reached, after `calls` calls in this step. */
   preempts(thread: Thread, calls: number): boolean;
-  /** Returns how much longer than requested a timed wait of `thread` lasts, in ns. */
-  slack(thread: Thread): number;
+  /** Called whenever a thread is parked. Returns when its wait ends, which is no earlier than the requested `until`. */
+  deadline(thread: Thread, until: number): number;
 }
 
 /**
@@ -29,9 +30,12 @@ const SLACK = { least: 50_000, spread: 200_000 } as const;
 export class RandomWalk implements Policy {
   readonly #streams: Streams;
   readonly #switchOdds: number;
+  readonly #monitors: GoMonitors | undefined;
   #last: Thread | undefined;
 
-  constructor(streams: Streams) {
+  /** With `monitors`, Go programs take fewer steps. */
+  constructor(streams: Streams, monitors?: GoMonitors) {
+    this.#monitors = monitors;
     this.#streams = streams;
     this.#switchOdds = SWITCH_ODDS[streams.threads.int(SWITCH_ODDS.length)]!;
   }
@@ -47,7 +51,8 @@ export class RandomWalk implements Policy {
     return handlerOf(thread.syscall)?.isQuiet(thread) !== true;
   }
 
-  slack(): number {
-    return SLACK.least + this.#streams.slack.int(SLACK.spread);
+  deadline(thread: Thread, until: number): number {
+    const late = until === Infinity ? until : until + SLACK.least + this.#streams.slack.int(SLACK.spread);
+    return this.#monitors?.adjust(thread, late) ?? late;
   }
 }

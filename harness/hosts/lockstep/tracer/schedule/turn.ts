@@ -96,7 +96,7 @@ function runHandler(thread: Thread, context: TurnContext): Outcome | undefined {
 /** Makes the thread wait. A thread that is not stopped at a system call then continues where it was. */
 function park(thread: Thread, wait: Wait, { world, policy }: TurnContext): void {
   const until = Math.max(wait.until ?? Infinity, world.clock.now);
-  thread.park(wait, thread.isDriver || until === Infinity ? until : until + policy.slack(thread));
+  thread.park(wait, thread.isDriver ? until : policy.deadline(thread, until));
 }
 
 /** Runs the thread up to its next system call. Returns false if the step ends before the thread reaches one. */

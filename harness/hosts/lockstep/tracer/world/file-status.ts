@@ -49,6 +49,7 @@ type Setting = 'now' | 'omitted' | 'given';
 export class FileStatus {
   readonly #clock: Clock;
   readonly #started: number;
+  #reached = 0;
   /** By inode. */
   readonly #times = new Map<string, Times>();
   readonly #devices = new Map<number, number>();
@@ -150,7 +151,9 @@ export class FileStatus {
   /** Returns whether a time lies within this run in real time. */
   #isRecent(stat: Buffer, field: number): boolean {
     const ms = readLong(stat, field) * 1000 + readLong(stat, field + 8) / 1e6;
-    return ms >= this.#started && ms <= Date.now() + CLOCK_LAG;
+    // Reading the real clock is slow for the tracer (`traps.ts`).
+    if (ms > this.#reached) this.#reached = Date.now() + CLOCK_LAG;
+    return ms >= this.#started && ms <= this.#reached;
   }
 }
 

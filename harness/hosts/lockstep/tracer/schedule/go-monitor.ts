@@ -1,0 +1,67 @@
+/**
+ * Lets the monitor thread of a Go program (`sysmon`) oversleep while it has nothing to do. It asks to sleep for 20 µs at
+ * a time, which would be a quarter of all steps of a server. Its one urgent task is to hand on the processor of a thread
+ * that is blocked in a system call, so it wakes on time after that has happened.
+ */
+import { ElfFile } from '../../binaries/elf.ts';
+import { syscallNumber, words } from '../../syscall-names.ts';
+import { MILLISECOND, type Clock } from '../world/clock.ts';
+import type { Process, Thread } from '../world/thread.ts';
+
+const NANOSLEEP = syscallNumber('nanosleep');
+/** The calls in which Go's scheduler waits for work. */
+const IDLE_CALLS = new Set(words('futex epoll_wait epoll_pwait nanosleep sched_yield').map(syscallNumber));
+/** The monitor is the first thread that a Go program creates. */
+const MONITOR_NUMBER = 2;
+/** The longest sleep that the monitor asks for by itself. */
+const LONG_SLEEP = 10 * MILLISECOND;
+/** The monitor takes a processor away at its second look. */
+const PROMPT_SLEEPS = 2;
+
+interface Monitor {
+  readonly thread: Thread;
+  /** The deadline that the current sleep would have had. */
+  due: number;
+  /** How many more sleeps end on time. */
+  promptSleeps: number;
+}
+
+export class GoMonitors {
+  readonly #clock: Clock;
+  readonly #monitors = new WeakMap<Process, Monitor>();
+  readonly #examined = new WeakSet<Thread>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Call before a thread is parked until `deadline`. Returns the deadline to use. */
+  adjust(thread: Thread, deadline: number): number {
+    const call = thread.position === 'before' ? thread.syscall : -1;
+    if (call === NANOSLEEP && thread.number === MONITOR_NUMBER) this.#examine(thread);
+    const monitor = this.#monitors.get(thread.process);
+    if (monitor === undefined) return deadline;
+    if (monitor.thread !== thread) {
+      if (!IDLE_CALLS.has(call)) this.#alert(monitor);
+      return deadline;
+    }
+    monitor.due = deadline;
+    if (call !== NANOSLEEP || monitor.promptSleeps-- > 0) return deadline;
+    return Math.max(deadline, this.#clock.now + LONG_SLEEP);
+  }
+
+  #alert(monitor: Monitor): void {
+    const { thread, due } = monitor;
+    monitor.promptSleeps = PROMPT_SLEEPS - (thread.wait === undefined ? 0 : 1);
+    if (thread.wait !== undefined && thread.deadline > due) thread.park(thread.wait, due);
+  }
+
+  #examine(thread: Thread): void {
+    if (this.#examined.has(thread)) return;
+    this.#examined.add(thread);
+    const isGo = ElfFile.read(`/proc/${thread.tid}/exe`, ({ sections }) =>
+      sections.some(({ name }) => name.endsWith('.gopclntab')),
+    );
+    if (isGo === true) this.#monitors.set(thread.process, { thread, due: 0, promptSleeps: 0 });
+  }
+}

@@ -1,0 +1,88 @@
+/** Reads one HTTP/1.1 response from the bytes of a connection (RFC 9112). */
+
+const CRLF = '\r\n';
+const MAX_HEAD = 64 * 1024;
+const STATUS_LINE = /^HTTP\/1\.([01]) (\d{3})(?: |\r|$)/;
+
+export class ResponseReader {
+  status = 0;
+  /** Whether the connection can carry another request after this response. */
+  isPersistent = false;
+  /** The number of bytes received so far. */
+  size = 0;
+  readonly #body: Buffer[] = [];
+  #unread: Buffer = Buffer.alloc(0);
+  #expects: 'head' | 'content' | 'chunk size' | 'chunk' | 'chunk end' | 'trailer' | 'nothing' = 'head';
+  /** The bytes that are missing from the content or the chunk. Infinity if the content ends with the connection. */
+  #missing = 0;
+
+  get body(): string {
+    return Buffer.concat(this.#body).toString();
+  }
+
+  /** Whether the end of the connection completes the response. */
+  get endsAtClose(): boolean {
+    return this.#missing === Infinity;
+  }
+
+  /** Returns whether the response is complete. Throws if it is malformed. */
+  add(bytes: Buffer): boolean {
+    this.size += bytes.length;
+    this.#unread = this.#unread.length === 0 ? bytes : Buffer.concat([this.#unread, bytes]);
+    while (this.#expects !== 'nothing') if (!this.#advance()) return false;
+    this.isPersistent &&= this.#unread.length === 0;
+    return true;
+  }
+
+  /** Reads the next part. Returns false if more bytes are needed. */
+  #advance(): boolean {
+    if (this.#expects === 'content' || this.#expects === 'chunk') {
+      const part = this.#unread.subarray(0, this.#missing);
+      this.#body.push(part);
+      this.#unread = this.#unread.subarray(part.length);
+      this.#missing -= part.length;
+      if (this.#missing === 0) this.#expects = this.#expects === 'chunk' ? 'chunk end' : 'nothing';
+      return this.#missing === 0;
+    }
+    const text = this.#takeUntil(this.#expects === 'head' ? CRLF + CRLF : CRLF);
+    if (text === undefined) return false;
+    if (this.#expects === 'head') this.#readHead(text);
+    else if (this.#expects === 'chunk size') {
+      this.#missing = parseInt(matched(/^([\da-f]{1,8})(?:[\s;]|$)/i, text, 'chunk size')[1]!, 16);
+      this.#expects = this.#missing === 0 ? 'trailer' : 'chunk';
+    } else if (this.#expects === 'chunk end') {
+      matched(/^$/, text, 'end of a chunk');
+      this.#expects = 'chunk size';
+    } else if (text === '') this.#expects = 'nothing';
+    return true;
+  }
+
+  #takeUntil(delimiter: string): string | undefined {
+    const end = this.#unread.indexOf(delimiter, 0, 'latin1');
+    if (end < 0 && this.#unread.length > MAX_HEAD) throw new Error('the HTTP response has too long a header');
+    if (end < 0) return undefined;
+    const text = this.#unread.toString('latin1', 0, end);
+    this.#unread = this.#unread.subarray(end + delimiter.length);
+    return text;
+  }
+
+  #readHead(head: string): void {
+    const [, minorVersion, status] = matched(STATUS_LINE, head, 'status line');
+    this.status = Number(status);
+    // An interim response is followed by the final one.
+    if (this.status < 200) return;
+    const length = /^content-length:(.*)$/im.exec(head)?.[1];
+    this.#expects = 'content';
+    if (this.status === 204 || this.status === 304) this.#missing = 0;
+    else if (/^transfer-encoding:.*chunked\s*$/im.test(head)) this.#expects = 'chunk size';
+    else if (length === undefined) this.#missing = Infinity;
+    else this.#missing = Number(matched(/^\s*(\d+)\s*$/, length, 'content length')[1]);
+    this.isPersistent = minorVersion === '1' && !/^connection:.*\bclose\b/im.test(head);
+  }
+}
+
+function matched(pattern: RegExp, text: string, part: string): RegExpExecArray {
+  const match = pattern.exec(text);
+  if (match === null) throw new Error(`the HTTP response has an invalid ${part}`);
+  return match;
+}

@@ -1,0 +1,89 @@
+import { once } from 'node:events';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { ResponseReader } from './http-response.ts';
+import { PlainHttpSender } from './plain-http.ts';
+
+const OK = 'HTTP/1.1 200 OK\r\n';
+const REQUEST = { method: 'POST', path: '/put', body: 'é' };
+
+test.for([
+  ['a length', `${OK}Content-Length: 3\r\n\r\naé`, 200, 'aé', true],
+  [
+    'chunks and a trailer',
+    `${OK}Transfer-Encoding: chunked\r\n\r\n1;x\r\na\r\nA\r\n0123\r\n6789\r\n0\r\nA: b\r\n\r\n`,
+    200,
+    'a0123\r\n6789',
+    true,
+  ],
+  ['an interim response', 'HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 204 No Content\r\n\r\n', 204, '', true],
+  ['a closing header', 'HTTP/1.1 503\r\nConnection: close\r\ncontent-length: 0\r\n\r\n', 503, '', false],
+] as const)(
+  'a response with %s is complete at its last byte, wherever it is split',
+  ([, text, status, body, isPersistent]) => {
+    const bytes = Buffer.from(text);
+    for (let at = 0; at < bytes.length; at++) {
+      const reader = new ResponseReader();
+      expect([reader.add(bytes.subarray(0, at)), reader.add(bytes.subarray(at))]).toEqual([false, true]);
+      expect([reader.status, reader.body, reader.isPersistent]).toEqual([status, body, isPersistent]);
+    }
+  },
+);
+
+test.for([
+  ['status line', 'SSH-2.0\r\n\r\n'],
+  ['content length', `${OK}Content-Length: -1\r\n\r\n`],
+  ['chunk size', `${OK}Transfer-Encoding: chunked\r\n\r\nx\r\n`],
+  ['end of a chunk', `${OK}Transfer-Encoding: chunked\r\n\r\n1\r\nab\r\n`],
+])('a response with an invalid %s is rejected', ([part, text]) => {
+  expect(() => new ResponseReader().add(Buffer.from(text!))).toThrow(`invalid ${part}`);
+});
+
+async function serve(answer: (socket: Socket) => void) {
+  const requests: string[][] = [];
+  const server = createServer((socket) => {
+    const own = requests[requests.push([]) - 1]!;
+    socket.on('data', (bytes) => own.push(bytes.toString()) && answer(socket)).on('error', () => undefined);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const sender = new PlainHttpSender();
+  onTestFinished(() => (sender.close(), void server.close()));
+  const address = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+  const attempt = { onAbort: vi.fn(), connected: vi.fn(), sending: vi.fn() };
+  return { requests, attempt, address, send: () => sender.send(address, REQUEST, attempt) };
+}
+
+test('requests in a row share one connection', async () => {
+  const { requests, address, send } = await serve((socket) =>
+    socket.write(`${OK}content-length: 1\r\n\r\nx`),
+  );
+  expect([await send(), await send()]).toEqual(Array(2).fill({ status: 200, body: 'x' }));
+  const text = `POST /put HTTP/1.1\r\nhost: 127.0.0.1:${address.port}\r\ncontent-length: 2\r\n\r\né`;
+  expect(requests).toEqual([[text, text]]);
+});
+
+test('a response without a length ends with its connection', async () => {
+  const { requests, send } = await serve((socket) => socket.end(`${OK}\r\nall`));
+  expect([await send(), await send()]).toEqual(Array(2).fill({ status: 200, body: 'all' }));
+  expect(requests).toHaveLength(2);
+});
+
+test.for([
+  ['', 'socket hang up'],
+  [`${OK}content-length: 9\r\n\r\npart`, 'aborted'],
+])('a request whose connection closes after %j fails, and is not sent again', async ([text, message]) => {
+  const { requests, attempt, send } = await serve((socket) => socket.end(text!));
+  await expect(send()).rejects.toMatchObject({ message, code: 'ECONNRESET' });
+  expect(requests.flat()).toHaveLength(1);
+  expect(attempt.sending).toHaveBeenCalledOnce();
+});
+
+test('a request is not written if its deadline has passed while it connected', async () => {
+  const { requests, attempt, send } = await serve((socket) => socket.end(`${OK}\r\n`));
+  attempt.sending.mockImplementationOnce(() => {
+    throw new Error('timeout');
+  });
+  await expect(send()).rejects.toThrow('timeout');
+  await send();
+  expect(requests.flat()).toHaveLength(1);
+});

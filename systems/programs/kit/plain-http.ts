@@ -1,0 +1,146 @@
+/**
+ * A small HTTP/1.1 client for requests that a built-in client has composed itself. It costs a fraction of `node:http`,
+ * which in lockstep would take as long as the server. It does not check or encode headers, and has no HEAD requests.
+ */
+import type { Socket } from 'node:net';
+import type { Address } from '../../program.ts';
+import { openSocket } from '../wire/socket.ts';
+import { ResponseReader } from './http-response.ts';
+import {
+  authorizationOf,
+  MAX_RESPONSE_MB,
+  type HttpRequest,
+  type HttpResponse,
+  type Progress,
+  type Sender,
+} from './http.ts';
+
+export class PlainHttpSender implements Sender {
+  readonly #connections = new Set<Connection>();
+
+  async send(
+    address: Address,
+    message: HttpRequest,
+    attempt: Progress,
+    canTakeEffect = true,
+  ): Promise<HttpResponse> {
+    // Throws after the deadline, before a connection exists.
+    attempt.onAbort(() => undefined);
+    const connection = this.#idleTo(address) ?? this.#open(address);
+    return connection.exchange(requestText(address, message), attempt, canTakeEffect);
+  }
+
+  close(): void {
+    for (const connection of this.#connections) connection.close();
+  }
+
+  #idleTo({ host, port }: Address): Connection | undefined {
+    for (const each of this.#connections)
+      if (each.isIdle && each.address.host === host && each.address.port === port) return each;
+    return undefined;
+  }
+
+  #open(address: Address): Connection {
+    const connection = new Connection(address, () => this.#connections.delete(connection));
+    this.#connections.add(connection);
+    return connection;
+  }
+}
+
+interface Exchange {
+  readonly reader: ResponseReader;
+  send(): void;
+  resolve(response: HttpResponse): void;
+  reject(error: unknown): void;
+}
+
+class Connection {
+  readonly address: Address;
+  readonly #socket: Socket;
+  readonly #onClose: () => void;
+  #isOpen = false;
+  #current: Exchange | undefined;
+
+  constructor(address: Address, onClose: () => void) {
+    this.address = address;
+    this.#onClose = onClose;
+    this.#socket = openSocket(address, () => {
+      this.#isOpen = true;
+      this.#guarded(() => this.#current?.send());
+    });
+    this.#socket.on('data', (bytes: Buffer) => this.#guarded(() => this.#receive(bytes)));
+    this.#socket.on('end', () => {
+      if (this.#current?.reader.endsAtClose === true) this.#complete();
+      this.close();
+    });
+    this.#socket.on('error', (error) => this.close(error));
+  }
+
+  get isIdle(): boolean {
+    return this.#current === undefined;
+  }
+
+  exchange(text: string, attempt: Progress, canTakeEffect: boolean): Promise<HttpResponse> {
+    return new Promise((resolve, reject) => {
+      const send = (): void => {
+        if (canTakeEffect) attempt.sending();
+        else attempt.connected();
+        this.#socket.ref().write(text);
+      };
+      const exchange = (this.#current = { reader: new ResponseReader(), send, resolve, reject });
+      attempt.onAbort(() => this.#current === exchange && this.close());
+      if (this.#isOpen) this.#guarded(send);
+    });
+  }
+
+  /** Rejects the current request with `error`, by default with the one that `node:http` reports. */
+  close(error?: unknown): void {
+    const current = this.#current;
+    this.#current = undefined;
+    current?.reject(
+      error ??
+        Object.assign(new Error(current.reader.status === 0 ? 'socket hang up' : 'aborted'), {
+          code: 'ECONNRESET',
+        }),
+    );
+    this.#socket.destroy();
+    this.#onClose();
+  }
+
+  #receive(bytes: Buffer): void {
+    const reader = this.#current?.reader;
+    if (reader === undefined) return this.close();
+    const isComplete = reader.add(bytes);
+    if (reader.size > MAX_RESPONSE_MB * 2 ** 20)
+      throw new Error(`the response is longer than ${MAX_RESPONSE_MB} MB`);
+    if (!isComplete) return;
+    this.#complete();
+    if (reader.isPersistent) this.#socket.unref();
+    else this.close();
+  }
+
+  #complete(): void {
+    const current = this.#current!;
+    this.#current = undefined;
+    current.resolve({ status: current.reader.status, body: current.reader.body });
+  }
+
+  #guarded(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.close(error);
+    }
+  }
+}
+
+function requestText({ host, port, login }: Address, { method, path, body, headers }: HttpRequest): string {
+  let text = `${method} ${path} HTTP/1.1\r\nhost: ${host.includes(':') ? `[${host}]` : host}:${port}\r\n`;
+  for (const [name, value] of Object.entries(
+    login ? { ...authorizationOf(login), ...headers } : (headers ?? {}),
+  ))
+    text += `${name}: ${String(value)}\r\n`;
+  return body === undefined
+    ? `${text}\r\n`
+    : `${text}content-length: ${Buffer.byteLength(body)}\r\n\r\n${body}`;
+}
