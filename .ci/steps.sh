@@ -1,6 +1,6 @@
 # The steps of .ci/run, which sources this file. Steps of each kind start in the order given here.
 PACKAGES=(iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15 openssl
-  docker.io busybox-static socat openssh-server curl)
+  docker.io busybox-static socat openssh-server curl gcc g++ make rustc default-jdk-headless)
 # From conda-forge, for the tests of `go-test` and the lab template.
 TOOLCHAIN=go-nocgo
 
@@ -150,4 +150,5 @@ step waits guards 'mistakes and misbehaving programs get the right verdict' guar
 step computes readers "other tools' histories" bash "$shared/inputs/try.sh" "$shared/readers/inputs"
 step computes research 'register transactions from research data sets' bash "$shared/inputs/try.sh" "$shared/readers/research"
 step computes verdicts 'histories with known verdicts' bash .ci/verdicts.sh "$shared/histories"
+step computes compat 'programs behave in lockstep as on Linux, also after a power loss' bash "$shared/compat/try.sh"
 step computes levels 'transactions with known isolation levels' node .ci/levels.mjs "$shared/transactions/corpus"

@@ -4,11 +4,12 @@ import { syscallNumber } from '../../syscall-names.ts';
 import { readFilter } from '../kernel/filter.ts';
 import { sys } from '../kernel/libc.ts';
 import { longs } from '../kernel/memory.ts';
+import { REALTIME } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { PASS, type Outcome, type Process, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { quiet, stateOf, type Family } from './handler.ts';
-import { FCNTL, SET_OWNER } from './lists.ts';
+import { FCNTL, SET_OWNER, STAMP_UNITS } from './lists.ts';
 import { waitForRecordLock } from './locks.ts';
 
 const CLOSE_RANGE_CLOEXEC = 4;
@@ -53,7 +54,14 @@ export const descriptorCalls: Family = {
       return ASKING_FOR_SIGNALS.includes(thread.int(1)) ? askForSignals(thread, world) : PASS;
     },
   },
-  ioctl: quiet((thread, world) => (SET_OWNER.includes(thread.int(1)) ? askForSignals(thread, world) : PASS)),
+  ioctl: quiet((thread, world) => {
+    const unit = STAMP_UNITS[thread.int(1)];
+    if (unit === undefined) return SET_OWNER.includes(thread.int(1)) ? askForSignals(thread, world) : PASS;
+    const result = thread.execute();
+    const [seconds, ns] = world.clock.reading(REALTIME, thread.process.group);
+    if (result === 0) thread.memory.store(thread.arg(2), longs(seconds, Math.floor(ns / unit)));
+    return result;
+  }),
 };
 
 function askForSignals(thread: Thread, { kernelSignals, threads }: World): Outcome {

@@ -69,9 +69,13 @@ async function expectSameBehavior({ build, run }: Program, user: readonly string
 describe.runIf(available)('a traced program behaves as on Linux, and repeats', { tags: ['deep'] }, () => {
   const names = readdirSync(FIXTURES).flatMap((file) => /^(.+)\.c$/.exec(file)?.[1] ?? []);
 
+  // Sanitizers do not work with the address randomization of some kernels, so `setarch` turns it off.
   const probe = (name: string): Program => {
     const flags = name === 'ptrace' ? ['-fsanitize=address'] : [];
-    return { build: ['cc', '-w', '-pthread', ...flags, '-o', 'probe', `${name}.c`], run: ['./probe'] };
+    return {
+      build: ['cc', '-w', '-pthread', ...flags, '-o', 'probe', `${name}.c`],
+      run: ['setarch', '-R', './probe'],
+    };
   };
 
   describe.for(['root', 'an ordinary user'])('as %s', (user) => {
@@ -104,4 +108,19 @@ describe.runIf(available)('a traced program behaves as on Linux, and repeats', {
     skip(!works('sh', '-c', 'command -v "$0"', tool!), `needs ${tool}`);
     await expectSameBehavior(program);
   });
+
+  test.for(['-shared-libgcc', '-static'])(
+    'with std::random_device, linked with %s',
+    async (flag, { skip }) => {
+      skip(!works('c++', '--version'), 'needs c++');
+      skip(
+        !readFileSync('/proc/cpuinfo', 'utf8').includes(' cpuid_fault'),
+        'needs a processor whose cpuid can fault',
+      );
+      await expectSameBehavior({
+        build: ['c++', flag, '-o', 'probe', 'runtimes/random.cc'],
+        run: ['./probe'],
+      });
+    },
+  );
 });

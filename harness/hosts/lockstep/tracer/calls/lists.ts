@@ -46,13 +46,15 @@ export const PRCTL = { getDumpable: 3, setDumpable: 4 } as const;
 export const TCP_OPTION = { noDelay: 1, cork: 3 } as const;
 /** FIOSETOWN and SIOCSPGRP. */
 export const SET_OWNER = [0x8901, 0x8902];
+/** The ns per unit of the fraction in the timestamps of SIOCGSTAMP and SIOCGSTAMPNS. */
+export const STAMP_UNITS: Readonly<Record<number, number>> = { 0x8906: 1000, 0x8907: 1 };
 export const FIONREAD = 0x541b;
 
 /** Calls that stop a thread only if one argument has one of a few values. */
 export const STOPPED_FOR: readonly (readonly [name: string, argument: number, values: readonly number[]])[] =
   [
     ['fcntl', 1, Object.values(FCNTL)],
-    ['ioctl', 1, [...SET_OWNER, FIONREAD]],
+    ['ioctl', 1, [...SET_OWNER, FIONREAD, ...Object.keys(STAMP_UNITS).map(Number)]],
     ['prctl', 0, Object.values(PRCTL)],
     ['setsockopt', 2, Object.values(TCP_OPTION)],
   ];

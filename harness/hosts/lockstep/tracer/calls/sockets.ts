@@ -18,6 +18,8 @@ const CONNECT_RETRY = 10 * MILLISECOND;
 const SHUT_RD = 0;
 const TCP_INFO = 11;
 const MAX_ADDRESS = 128;
+/** An address of family AF_UNIX without a name. */
+const UNNAMED = Buffer.of(1, 0);
 
 /**
  * The values of TCP_NODELAY and TCP_CORK that programs have set. The kernel is not told, because both options depend on
@@ -26,8 +28,10 @@ const MAX_ADDRESS = 128;
 const tcpOptionsOf = stateOf(() => new Map<string, number>());
 
 export const socketCalls: Family = {
-  bind: quiet((thread, { network }) => {
+  bind: quiet((thread, world) => {
+    const { network } = world;
     const [socket, address] = [thread.descriptor(0), addressOf(thread)];
+    if (address.equals(UNNAMED)) return bindToNextName(thread, world);
     if (socket?.kind !== 'socket' || !isInternet(address) || portOf(address) !== 0) return PASS;
     return network.bindToNextPort(socket, address);
   }),
@@ -76,6 +80,15 @@ export const socketCalls: Family = {
 /** Returns no bytes if the address is too long, which the kernel reports. */
 function addressOf(thread: Thread): Buffer {
   return thread.memory.read(thread.arg(1), thread.int(2) > MAX_ADDRESS ? 0 : thread.int(2));
+}
+
+/** Binds a local socket to an abstract name, which the kernel would choose at random. */
+function bindToNextName(thread: Thread, { clock }: World): number {
+  for (let number = 1; ; number++) {
+    const address = Buffer.concat([UNNAMED, Buffer.from(`\0${number.toString(16).padStart(5, '0')}`)]);
+    const result = thread.execute({ 1: clock.lend(address), 2: address.length });
+    if (result !== -errno.EADDRINUSE) return result;
+  }
 }
 
 /** Returns the socket of `setsockopt` or `getsockopt`, if the call concerns TCP. */

@@ -7,6 +7,8 @@ const MAX_PATH = 4096;
 const MAX_VECTORS = 1024;
 /** The most bytes that Linux transfers in one call. */
 const MAX_TRANSFER = 0x7ffff000;
+/** The longest time that Linux can represent. */
+const MAX_SECONDS = 9_223_372_036;
 const WORD = 2 ** 32;
 export const SECOND = 1e9;
 
@@ -38,7 +40,7 @@ export function longs(...values: readonly number[]): Buffer {
 
 /** Returns a duration in ns as a `timespec`, or as a `timeval` if `unit` is 1000. */
 export function timespec(ns: number, unit = 1): Buffer {
-  return longs(Math.floor(ns / SECOND), Math.floor((ns % SECOND) / unit));
+  return longs(Math.min(Math.floor(ns / SECOND), MAX_SECONDS), Math.floor((ns % SECOND) / unit));
 }
 
 /** Returns `values` as consecutive 32-bit integers. */

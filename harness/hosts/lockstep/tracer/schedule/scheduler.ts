@@ -102,7 +102,8 @@ export class Scheduler implements TurnContext {
 function reasonOf(error: unknown, thread: Thread): string {
   if (error instanceof Unsupported) return error.message;
   const call = syscallName(thread.syscall);
-  if (error instanceof Error && 'syscall' in error)
+  // Node.js throws these where the kernel, given the same arguments, would return an error.
+  if (error instanceof RangeError || (error instanceof Error && 'syscall' in error))
     return `made the system call ${call}, which the tracer could not serve (${error.message})`;
   if (!(error instanceof Stalled)) throw error;
   return error.isSpinning
