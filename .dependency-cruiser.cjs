@@ -43,6 +43,26 @@ const layerRules = [
   to: { path: '^harness/[^/]+/', pathNot: `^harness/(${allowed.join('|')})/` },
 }));
 
+/**
+ * The parts of `harness/hosts/`, lowest first: what hosts share, their interface, the hosts, and their registry. The other
+ * files directly in `hosts/` are below all of them.
+ */
+const HOST_LAYERS = `
+  settings/ os/ sandbox/ containers/ proxy/ program/ definition.ts
+  sim/ process/ netns/ proxies/ lockstep/ stdio/ attached/ ssh/ registry.ts execution.ts probe/
+`
+  .trim()
+  .split(/\s+/);
+const inHosts = (parts) => `^harness/hosts/(${parts.join('|')})`;
+const LOWEST_IN_HOSTS = `(?!${HOST_LAYERS.join('|')})[^/]+$`;
+const hostLayerRules = [LOWEST_IN_HOSTS, ...HOST_LAYERS].map((part, at, parts) => ({
+  name: `host-layers-${at === 0 ? 'files' : part.replace(/\W.*/, '')}`,
+  severity: 'error',
+  comment: 'import only from lower layers; add a new folder of harness/hosts/ to HOST_LAYERS',
+  from: { path: inHosts([part]), pathNot: testSupport },
+  to: { path: '^harness/hosts/', pathNot: inHosts(parts.slice(0, at + 1)) },
+}));
+
 module.exports = {
   forbidden: [
     only('history'),
@@ -75,6 +95,7 @@ module.exports = {
       to: { pathNot: '^checkers/porcupine/' },
     },
     ...layerRules,
+    ...hostLayerRules,
     { name: 'no-circles', severity: 'error', from: {}, to: { circular: true } },
     { name: 'nothing-imports-results', severity: 'error', from: {}, to: { path: '^results/' } },
   ],

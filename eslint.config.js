@@ -22,6 +22,11 @@ const HOST_NAMES = [
   message: "Do not compare a host's name: ask its definition (harness/hosts/registry.ts) what it can do.",
 }));
 
+const EXECUTION = {
+  selector: `BinaryExpression[right.value=true] > ChainExpression > MemberExpression[property.name="lockstep"]`,
+  message: 'Ask executionOf (harness/hosts/execution.ts) how a plan runs.',
+};
+
 export default tseslint.config(
   { ignores: ['**/dist/**', 'results/**', 'node_modules/**'] },
   ...tseslint.configs.strict,
@@ -29,11 +34,11 @@ export default tseslint.config(
     rules: {
       '@typescript-eslint/no-non-null-assertion': 'off',
       '@typescript-eslint/no-unused-vars': ['error', { argsIgnorePattern: '^_', varsIgnorePattern: '^_' }],
-      'no-restricted-syntax': ['error', ...SYNTAX, ...HOST_NAMES],
+      'no-restricted-syntax': ['error', ...SYNTAX, ...HOST_NAMES, EXECUTION],
     },
   },
   {
-    files: ['**/*.test.{ts,tsx}', '.ci/**'],
+    files: ['**/*.test.{ts,tsx}', '.ci/**', 'harness/hosts/execution.ts'],
     rules: { 'no-restricted-syntax': ['error', ...SYNTAX] },
   },
   { files: ['**/*.cts'], rules: { '@typescript-eslint/no-require-imports': 'off' } },

@@ -5,7 +5,7 @@ import type { Container, Mount } from '../../systems/container.ts';
 import type { NodeId } from '../../systems/contract.ts';
 import type { Command, NodesByKind, StopSignal } from '../../systems/program.ts';
 import type { Image } from '../hosts/containers/images.ts';
-import { CLIENTS_ADDRESS, type NodeIdentities, type NodeIdentity } from '../hosts/netns/addresses.ts';
+import { CLIENTS_ADDRESS, type NodeIdentities, type NodeIdentity } from '../hosts/sandbox/addresses.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { isNodeSysctl } from './keys.ts';
 import type { ServiceModel } from './model.ts';

@@ -1,5 +1,5 @@
 /** Resolves the references in the `login` of a compose plan, so that the plan itself holds no secret. */
-import { VARIABLE } from '../hosts/attached/settings.ts';
+import { VARIABLE } from '../hosts/settings/attach.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { variablesOf } from './config.ts';
 import { cachedProject, kindOf, type ProjectChoice } from './project.ts';

@@ -1,8 +1,8 @@
 /** Checks what compose files and images need, and tries the sandbox inside a container where runs would use one. */
 import { composeProgram } from '../compose/config.ts';
 import { findEngine } from '../hosts/containers/engine.ts';
-import { tryContainer } from '../hosts/sandbox/outer-container.ts';
-import { sandboxPlace } from '../hosts/sandbox/place.ts';
+import { tryContainer } from '../hosts/containers/outer-container.ts';
+import { sandboxPlace } from '../hosts/containers/place.ts';
 import type { Finding } from './finding.ts';
 
 export async function containers(): Promise<readonly Finding[]> {

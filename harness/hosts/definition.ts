@@ -6,13 +6,16 @@ import type { Readable } from 'node:stream';
 import type { Effect, FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import type { CutMode } from '../../nemesis/host.ts';
 import type { NodeId } from '../../systems/contract.ts';
+import type { ProgramSystem } from '../../systems/program.ts';
+import type { Topology } from '../fields/topology.ts';
 import type { Channel } from '../rpc.ts';
-import type { AttachOptions } from './attached/host.ts';
+import type { Availability, Diagnosis, Needs } from './availability.ts';
 import type { Host, HostOptions } from './host.ts';
-import type { HoldOptions } from './lockstep/holds/hold.ts';
-import type { NodeIdentities } from './netns/addresses.ts';
+import type { NodeIdentities } from './sandbox/addresses.ts';
 import type { Backend } from './program/backend.ts';
-import type { SshSettings } from './ssh/settings.ts';
+import type { AttachSettings } from './settings/attach.ts';
+import type { HoldOptions } from './settings/holds.ts';
+import type { SshSettings } from './settings/machines.ts';
 
 export interface HostDefinition {
   /**
@@ -26,7 +29,7 @@ export interface HostDefinition {
   readonly needsMachines?: true;
   /** Set if all runs of a plan use the same nodes or ports, so that only one may run at a time. */
   readonly isExclusive?: true;
-  /** Whether nodes can run from container images, and the sandbox inside a container (`sandbox/place.ts`). */
+  /** Whether nodes can run from container images, and the sandbox inside a container (`containers/place.ts`). */
   readonly runsImages?: true;
   /** Set if the host runs fewer nodes than a system may have. */
   readonly maxNodes?: number;
@@ -44,19 +47,6 @@ export interface HostDefinition {
 }
 
 export type SystemKind = 'modules' | 'programs' | 'maelstrom' | 'running';
-
-/** What the plans that will run need from the machine. */
-export interface Needs {
-  readonly hasImages: boolean;
-}
-
-export type Availability = { readonly available: true } | { readonly available: false; readonly why: string };
-
-export interface Diagnosis {
-  readonly state: 'ok' | 'poor';
-  readonly found: string;
-  readonly hint?: string;
-}
 
 /** How a run starts. `runner/run.ts` has one driver for each value of `driver`. */
 export type HostStart =
@@ -136,6 +126,14 @@ export interface SandboxRun {
   readonly faults: readonly (Effect | NemesisEntry)[];
   /** Paths that a program or client may use, which the sandbox must not hide. */
   readonly visiblePaths: readonly string[];
+}
+
+export interface AttachOptions extends Omit<HostOptions, 'system' | 'bugs'> {
+  readonly system: ProgramSystem;
+  readonly topology: Topology;
+  readonly settings: AttachSettings;
+  /** Returns the port that replaces a client's usual port on a node. */
+  readonly portOf?: (node: NodeId, usual: number) => number;
 }
 
 export interface BackendOptions {

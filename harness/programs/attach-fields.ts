@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { SERVICE_SETTING } from '../compose/login.ts';
 import { fields, text } from '../fields/fields.ts';
-import { ENDPOINT, VARIABLE } from '../hosts/attached/settings.ts';
+import { ENDPOINT, VARIABLE } from '../hosts/settings/attach.ts';
 import { commandLine } from './command-line.ts';
 
 const ADDRESS = 'an address such as db1.example or 10.0.0.1:2379';

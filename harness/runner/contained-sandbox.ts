@@ -7,7 +7,7 @@ import { EventEmitter } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../built.ts';
 import type { SandboxEnd, SandboxProcess } from '../hosts/definition.ts';
-import { inOuterContainer, nodeIn, type OuterContainer } from '../hosts/sandbox/outer-container.ts';
+import { inOuterContainer, nodeIn, type OuterContainer } from '../hosts/containers/outer-container.ts';
 import { StreamChannel } from '../stream-channel.ts';
 import type { SandboxStartRequest } from './sandbox-process.ts';
 

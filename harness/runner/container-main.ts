@@ -4,7 +4,7 @@ import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SandboxProcess } from '../hosts/definition.ts';
 import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
-import { DATA_MOUNT } from '../hosts/sandbox/outer-container.ts';
+import { DATA_MOUNT } from '../hosts/containers/outer-container.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { StreamChannel } from '../stream-channel.ts';
 import type { FromContainer, ToContainer } from './contained-sandbox.ts';

@@ -5,6 +5,7 @@ import { isProgram, type ProgramEnv } from '../../systems/program.ts';
 import { HistoryWriter } from '../../history/writer.ts';
 import type { Host, HostOptions } from '../hosts/host.ts';
 import { prepareSystem, SetupError } from '../hosts/prepare.ts';
+import { executionOf } from '../hosts/execution.ts';
 import { hosts } from '../hosts/registry.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { attributed, catchUncaught, userCodeOf } from '../programs/user-code.ts';
@@ -53,7 +54,7 @@ export async function realRun(
   await prepareSystem(system, plan.system);
   const workload = await workloadNamed(plan.workload);
   const { model } = workload;
-  const isVirtual = hosts[plan.host].isVirtual || plan.network?.lockstep === true;
+  const { isVirtual } = executionOf(plan);
   const timeline = new RealTime();
   const ms = (): number => timeline.now();
 

@@ -2,16 +2,16 @@
 import { codeFolder } from '../built.ts';
 import { pathsOf } from '../compose/launches.ts';
 import type { SandboxRun, SandboxStart } from '../hosts/definition.ts';
-import { hosts } from '../hosts/registry.ts';
 import { canHoldThreads, holdOptionsOf } from '../plan/holds-field.ts';
+import { executionOf } from '../hosts/execution.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
 import type { RunOptions } from './running.ts';
 import { seedOf } from './seeds.ts';
 
-/** Returns how the plan's sandbox starts. Maelstrom nodes in lockstep mode use the sandbox of host `lockstep`. */
-export function sandboxStartOf({ host, network }: Plan): SandboxStart {
-  const { start } = network?.lockstep === true ? hosts.lockstep : hosts[host];
-  if (start.driver !== 'sandbox') throw new Error(`host ${host} has no sandbox`);
+/** Returns how the plan's sandbox starts. */
+export function sandboxStartOf(plan: Plan): SandboxStart {
+  const { start } = executionOf(plan);
+  if (start.driver !== 'sandbox') throw new Error(`host ${plan.host} has no sandbox`);
   return start;
 }
 

@@ -8,6 +8,7 @@ import type { SandboxProcess } from '../hosts/definition.ts';
 import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { withoutRedirections } from '../hosts/sandbox/environment.ts';
 import { MAX_OUTPUT } from '../hosts/os/output-limit.ts';
+import { executionOf } from '../hosts/execution.ts';
 import { hosts } from '../hosts/registry.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { isSystemPath } from '../hosts/system.ts';
@@ -33,7 +34,7 @@ const END_TIMEOUT = 15_000;
 export const inSandbox: Running = async (plan, folder, options) => {
   const { signal, schedule, onEvent } = options;
   // Ignore the dashboard in a deterministic run: its commands arrive in real time, so the run could not be repeated.
-  const live = hosts[plan.host].isDeterministic || plan.network?.lockstep === true ? undefined : options.live;
+  const live = executionOf(plan).isDeterministic ? undefined : options.live;
   const sandbox = await start(plan, folder.path, options);
   if (sandbox === undefined) {
     appendFileSync(folder.history, '');

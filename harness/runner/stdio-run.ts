@@ -1,4 +1,5 @@
 /** Runs a plan whose nodes speak Maelstrom's protocol over stdin and stdout. */
+import { executionOf } from '../hosts/execution.ts';
 import { lockstepAvailability } from '../hosts/lockstep/index.ts';
 import { startStdioHost } from '../hosts/stdio/host.ts';
 import { LineFile } from './line-file.ts';
@@ -13,7 +14,7 @@ const MAX_MESSAGES = 256 * 1024 * 1024;
 
 /** In lockstep, the nodes run under the tracer if it is available. Otherwise only message delivery is in lockstep. */
 export const onStdio: Running = async (plan, folder, options) => {
-  if (plan.network?.lockstep !== true) return withNodes('real time', plan, folder, options);
+  if (!executionOf(plan).isTraced) return withNodes('real time', plan, folder, options);
   if (options.avoidsTracer === true || !(await lockstepAvailability()).available)
     return withNodes('lockstep messages', plan, folder, options);
   return (await import('./sandboxed-run.ts')).inSandbox(plan, folder, options);

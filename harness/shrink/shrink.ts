@@ -1,4 +1,5 @@
 /** Shrinks a failing plan to the smallest plan that fails in the same way. */
+import { executionOf } from '../hosts/execution.ts';
 import { revalidated } from '../explore/revalidate.ts';
 import { systemEntryOf } from '../explore/space.ts';
 import { MAX_CHARS, stringifyPlan, type Catalogue, type Plan } from '../plan/index.ts';
@@ -49,7 +50,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
   const run = (candidate: Plan): Promise<TrialRun> => trial.run(candidate, { signal, ...kept.next() });
   let result: Failing | undefined;
   try {
-    const failing = toBeShrunk(plan, plan.network?.lockstep === true);
+    const failing = toBeShrunk(plan, executionOf(plan).ordersMessages);
     const first = await firstFailure(() => run(failing), trial.isDeterministic ? 1 : FIRST_RUNS, signal);
     if (first === undefined) return undefined;
     const violation = violationsOf(first)[0]!;

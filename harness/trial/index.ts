@@ -1,5 +1,5 @@
 /** Selects the `Trial`, the object that runs a plan and returns its result, for the plan's host. */
-import { hosts, isSimulator } from '../hosts/registry.ts';
+import { executionOf } from '../hosts/execution.ts';
 import type { Plan } from '../plan/index.ts';
 import { recordedTrial } from './recorded.ts';
 import { simulatedTrial } from './simulated.ts';
@@ -7,7 +7,7 @@ import type { Trial } from './trial.ts';
 
 export type { Trial, TrialOptions, TrialRun } from './trial.ts';
 
-export function trialOf({ host, network }: Pick<Plan, 'host' | 'network'>): Trial {
-  if (isSimulator(host)) return simulatedTrial;
-  return recordedTrial(hosts[host].isDeterministic || network?.lockstep === true);
+export function trialOf(plan: Pick<Plan, 'host' | 'network'>): Trial {
+  const { cost, isDeterministic } = executionOf(plan);
+  return cost === 'thread' ? simulatedTrial : recordedTrial(isDeterministic);
 }

@@ -1,6 +1,7 @@
 /** Replays Maelstrom nodes in lockstep from a recording made without the tracer, and compares the messages. */
 import { realpathSync } from 'node:fs';
 import { relative } from 'node:path';
+import { executionOf } from '../../hosts/execution.ts';
 import { bodyText } from '../../messages/diagram.ts';
 import { partingOf, type Parting } from '../../messages/parting.ts';
 import { messagesBeside, type RecordedMessage } from '../../messages/recorded.ts';
@@ -46,7 +47,7 @@ export async function replayInLockstep(
 /** Returns whether the recorded run used lockstep mode. A real-time run has no message order to compare with. */
 async function wasInLockstep({ plan }: RunFolder): Promise<boolean> {
   const loaded = loadPlan(plan, {}, await loadCatalogue([plan]));
-  return 'plan' in loaded && loaded.plan.network?.lockstep === true;
+  return 'plan' in loaded && executionOf(loaded.plan).ordersMessages;
 }
 
 function partingLines({ same, recorded, now }: Parting): readonly string[] {

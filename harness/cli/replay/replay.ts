@@ -7,6 +7,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { parseSchedule, type RecordedFault } from '../../../nemesis/index.ts';
 import { readSummary } from '../../hosts/lockstep/index.ts';
+import { executionOf } from '../../hosts/execution.ts';
 import { hosts, isSimulator } from '../../hosts/registry.ts';
 import { formatProblems, loadCatalogue, loadPlan, type Plan } from '../../plan/index.ts';
 import { runPlan } from '../../runner/run.ts';
@@ -80,7 +81,7 @@ export async function replay(path: string, options: ReplayCliOptions): Promise<E
     if (isExact && isSameRun && (options.times ?? 1) > 1)
       write('a simulation repeats exactly, so it is replayed once; --times needs another --host');
     if (isExact && isSameRun) return await replayExactly(run, plan, shared);
-    if (plan.network?.lockstep === true && options.times === undefined)
+    if (executionOf(plan).ordersMessages && options.times === undefined)
       return await replayInLockstep(run, plan, shared);
     if (host !== undefined || options.times !== undefined) {
       return await replayTimes(run, plan, { ...shared, schedule, times: options.times ?? 1 });

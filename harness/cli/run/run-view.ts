@@ -2,7 +2,7 @@
  * Selects how a run is displayed: as plain text, or on a terminal as a dashboard. `dashboard-view.ts` is slow to load
  * and is imported lazily.
  */
-import { isVirtual } from '../../hosts/registry.ts';
+import { executionOf } from '../../hosts/execution.ts';
 import type { RunEvent } from '../../runner/events.ts';
 import type { Live } from '../../runner/live.ts';
 import type { Plan } from '../../plan/index.ts';
@@ -28,9 +28,8 @@ export interface Terminal {
 }
 
 /** Returns whether the dashboard can be used, which requires an interactive terminal and a run in real time. */
-export function canDashboard({ host, network }: Plan, { stdin, stdout, env }: Terminal): boolean {
-  const isRealTime = !isVirtual(host) && network?.lockstep !== true;
-  if (stdin.isTTY !== true || stdout.isTTY !== true || !isRealTime) return false;
+export function canDashboard(plan: Plan, { stdin, stdout, env }: Terminal): boolean {
+  if (stdin.isTTY !== true || stdout.isTTY !== true || executionOf(plan).isVirtual) return false;
   return !isCi(env) && env['TERM'] !== 'dumb';
 }
 

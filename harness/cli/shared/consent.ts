@@ -2,7 +2,7 @@
  * Asks for confirmation before replaying a run that connects to other machines and executes commands. The run folder
  * may come from someone else.
  */
-import { machinesOf } from '../../hosts/ssh/settings.ts';
+import { machinesOf } from '../../hosts/settings/machines.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { Extension } from '../../programs/extended.ts';
 import { printableLine } from '../../words/printable.ts';

@@ -3,7 +3,7 @@ import chalk from 'chalk';
 import { basename, relative } from 'node:path';
 import { isObject } from '../../../history/json.ts';
 import type { Op } from '../../../history/op.ts';
-import { isVirtual } from '../../hosts/registry.ts';
+import { executionOf } from '../../hosts/execution.ts';
 import { shownSystem } from '../../hosts/system.ts';
 import { version } from '../../runner/environment.ts';
 import type { RunEvent, Second } from '../../runner/events.ts';
@@ -42,7 +42,7 @@ export function plainPrinter(
     if (!isShown(event)) return;
     switch (event.kind) {
       case 'started':
-        isRealTime = !isVirtual(event.plan.host) && event.plan.network?.lockstep !== true;
+        isRealTime = !executionOf(event.plan).isVirtual;
         for (const line of verbose ? header(event) : shortHeader(event)) write(line);
         return;
       case 'programs':
@@ -143,10 +143,10 @@ function header(event: Started): readonly string[] {
     ...plan.nemesis.map((entry, lane) => `fault ${lane}: ${describeNemesis(entry)}`),
     chalk.dim(`recording to ${printableLine(relative(process.cwd(), folder) || basename(folder))}`),
     chalk.dim(
-      isVirtual(plan.host)
-        ? 'simulated in virtual time: the same plan and seed give an identical history'
-        : plan.network?.lockstep === true
-          ? 'in lockstep and virtual time: the same plan and seed give the same run'
+      executionOf(plan).ordersMessages
+        ? 'in lockstep and virtual time: the same plan and seed give the same run'
+        : executionOf(plan).isVirtual
+          ? 'simulated in virtual time: the same plan and seed give an identical history'
           : 'the seed determines operations, faults, targets and times, but not how the OS schedules processes',
     ),
     '',

@@ -1,6 +1,7 @@
 /** Implements `faultline shrink`: reduces a failing run to a minimal plan with the same violation. */
 import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
+import { executionOf } from '../../hosts/execution.ts';
 import { hosts, isSimulator, runsPrograms } from '../../hosts/registry.ts';
 import { usualHost } from '../../plan/host-of.ts';
 import { findPlans, parseDuration, type Catalogue, type Overrides, type Plan } from '../../plan/index.ts';
@@ -82,7 +83,7 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
       out: options.out,
       budget:
         budget?.value ??
-        (runsPrograms(plan.host) || plan.network?.lockstep === true ? BUDGET.program : BUDGET.usual),
+        (runsPrograms(plan.host) || executionOf(plan).isTraced ? BUDGET.program : BUDGET.usual),
       confirmations: options.confirm,
       signal: interrupt.signal,
       onProgress: progress.show,
@@ -189,8 +190,12 @@ async function shrinkFirstFailing(
   return undefined;
 }
 
-function placeOf({ host, network }: Plan): string {
-  return isSimulator(host) ? 'in simulation' : network?.lockstep === true ? 'in lockstep' : `on ${host}`;
+function placeOf(plan: Plan): string {
+  return isSimulator(plan.host)
+    ? 'in simulation'
+    : executionOf(plan).ordersMessages
+      ? 'in lockstep'
+      : `on ${plan.host}`;
 }
 
 function interruptedLine(folder: string): string {

@@ -6,7 +6,7 @@ import { errorText } from '../../../nemesis/holds.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, Credentials } from '../../../systems/program.ts';
 import { SetupError } from '../prepare.ts';
-import { ENDPOINT, VARIABLE, type AttachSettings } from './settings.ts';
+import { ENDPOINT, VARIABLE, type AttachSettings } from '../settings/attach.ts';
 
 /** Returns a function that adds the credentials and certificates to the address of a node that Faultline has started. */
 export function securing(settings: AttachSettings): (address: Address, node: NodeId) => Address {

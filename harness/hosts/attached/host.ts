@@ -5,11 +5,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
 import { CLIENTS, type Link, type NodeState, type Onset } from '../../../nemesis/host.ts';
 import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
-import type { ProgramEnv, ProgramSystem, RunOn } from '../../../systems/program.ts';
+import type { ProgramEnv, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
 import type { Topology } from '../../fields/topology.ts';
 import { placed } from '../executables.ts';
-import type { Host, HostOptions } from '../host.ts';
+import type { Host } from '../host.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
 import { uniform } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
@@ -19,21 +19,14 @@ import { accessOf } from './access.ts';
 import { CommandFaults } from './command-faults.ts';
 import { mapTexts } from './result-secrets.ts';
 import { redactorOf } from './secrets.ts';
-import type { AttachSettings, COMMAND_FAULTS } from './settings.ts';
+import type { AttachOptions } from '../definition.ts';
+import type { COMMAND_FAULTS } from '../settings/attach.ts';
 
 /** Timeouts in ms. A node that does not answer within `SILENCE` counts as silent. */
 const READY_TIMEOUT = 5000;
 const SILENCE = 1500;
 const COMMAND_TIMEOUT = 5000;
 const INTERVAL = 250;
-
-export interface AttachOptions extends Omit<HostOptions, 'system' | 'bugs'> {
-  readonly system: ProgramSystem;
-  readonly topology: Topology;
-  readonly settings: AttachSettings;
-  /** Returns the port that replaces a client's usual port on a node. */
-  readonly portOf?: (node: NodeId, usual: number) => number;
-}
 
 /** Resolves when every node answers and the plan's preparation is done. */
 export async function attach(options: AttachOptions): Promise<Host> {

@@ -1,5 +1,5 @@
 /** Hides the password and the token of a running system in text. */
-import { VARIABLE, type AttachSettings } from './settings.ts';
+import { VARIABLE, type AttachSettings } from '../settings/attach.ts';
 
 type Login = Pick<AttachSettings, 'login'> & { readonly kinds?: object | undefined };
 

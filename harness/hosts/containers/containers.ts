@@ -8,7 +8,7 @@ import type { Container } from '../../../systems/container.ts';
 import type { Job } from '../../../systems/program.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import { locate } from '../executables.ts';
-import { CLIENTS_ADDRESS } from '../netns/addresses.ts';
+import { CLIENTS_ADDRESS } from '../sandbox/addresses.ts';
 import { killGroup } from '../os/tether.ts';
 import { SetupError } from '../prepare.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';

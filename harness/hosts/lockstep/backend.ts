@@ -2,7 +2,7 @@
 import { CLIENTS, type CutMode, type Link, type LinkCounters, type Shape } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { ContainerSupport } from '../containers/containers.ts';
-import { addressOf, BLACKHOLE_ADDRESS, WATCH_ADDRESS } from '../netns/addresses.ts';
+import { addressOf, BLACKHOLE_ADDRESS, WATCH_ADDRESS } from '../sandbox/addresses.ts';
 import { NodeNamespaces, type NodeNamespacesOptions } from '../netns/node-namespaces.ts';
 import type { Backend, NodeDisk, NodeSandbox } from '../program/backend.ts';
 import type { DiskOptions } from '../program/disk/disk.ts';

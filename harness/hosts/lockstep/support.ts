@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Availability, Diagnosis, Needs } from '../definition.ts';
-import { placeAvailability } from '../sandbox/place.ts';
+import type { Availability, Diagnosis, Needs } from '../availability.ts';
+import { placeAvailability } from '../containers/place.ts';
 import { sandboxAvailability } from '../sandbox/support.ts';
 import { OUTPUT_FILE, runInLockstep } from './command.ts';
 

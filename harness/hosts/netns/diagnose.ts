@@ -1,7 +1,7 @@
 /** Tests the `netns` host: whether this machine can run an external program, and with which faults. */
-import { sandboxPlace } from '../sandbox/place.ts';
+import { sandboxPlace } from '../containers/place.ts';
 import { trySandbox, type SandboxSupport } from '../sandbox/support.ts';
-import type { Diagnosis } from '../definition.ts';
+import type { Diagnosis } from '../availability.ts';
 
 const MORE: { readonly [more in SandboxSupport['can'][number]]: string } = {
   links: 'slow and lossy links',

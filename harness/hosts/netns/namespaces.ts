@@ -4,7 +4,7 @@ import { locate } from '../executables.ts';
 import type { Backend } from '../program/backend.ts';
 import { Disk, type DiskOptions } from '../program/disk/disk.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
-import { addressOf } from './addresses.ts';
+import { addressOf } from '../sandbox/addresses.ts';
 import { Network } from './network.ts';
 import { NodeNamespaces, type NodeNamespacesOptions } from './node-namespaces.ts';
 import { Shaper } from './shaper.ts';

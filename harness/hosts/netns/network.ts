@@ -1,6 +1,6 @@
 /** Cuts and counts the links between nodes with one nftables table, through which all packets are routed (`wiring.ts`). */
 import type { CutMode, Link, LinkCounters } from '../../../nemesis/host.ts';
-import { addressOf, type Addressed } from './addresses.ts';
+import { addressOf, type Addressed } from '../sandbox/addresses.ts';
 import { runCommand } from '../sandbox/run-command.ts';
 import { MARK, SHAPER_DEVICE } from './shaper.ts';
 

@@ -7,7 +7,7 @@ import { chmodSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { NodeBoot } from '../program/backend.ts';
-import { runCommand } from '../sandbox/run-command.ts';
+import { runSetup } from '../sandbox/setup-command.ts';
 import { SHARED_MEMORY } from './mounts.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
@@ -22,7 +22,7 @@ export async function bootNode(node: NodeId, folder: string, hidesSharedMemory: 
     // The same in every run, so that a deterministic run repeats.
     const digits = createHash('md5').update(`${node} ${boots++}`).digest('hex');
     writeFileSync(bootId, `${digits.replace(/(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-')}\n`);
-    await runCommand(['unshare', `--ipc=${ipc}`, 'true']);
+    await runSetup(['unshare', `--ipc=${ipc}`, 'true']);
   };
   mkdirSync(memory, { recursive: true });
   chmodSync(memory, 0o1777);
@@ -38,7 +38,7 @@ export async function bootNode(node: NodeId, folder: string, hidesSharedMemory: 
     },
     async restart() {
       for (const name of readdirSync(memory)) rmSync(join(memory, name), { recursive: true, force: true });
-      await runCommand(['umount', '-n', '--lazy', ipc]);
+      await runSetup(['umount', '-n', '--lazy', ipc]);
       await boot();
     },
   };

@@ -18,7 +18,7 @@ import {
   WATCH_ADDRESS,
   type Addressed,
   type NodeIdentities,
-} from './addresses.ts';
+} from '../sandbox/addresses.ts';
 import type { Tuning } from './setup-script.ts';
 import { namespaceFile, wire } from './wiring.ts';
 import { bind, mayHide, nameNodes, ownFolder, ownSharedMemory, SHARED_MEMORY } from './mounts.ts';

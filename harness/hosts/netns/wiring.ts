@@ -14,7 +14,7 @@ import {
   GATEWAY,
   WATCH_ADDRESS,
   type Addressed,
-} from './addresses.ts';
+} from '../sandbox/addresses.ts';
 import { setupScript, type Tuning } from './setup-script.ts';
 
 /** If both ends of a veth pair have the same interface index, the kernel reports the link as up only after up to 1 s. */

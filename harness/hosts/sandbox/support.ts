@@ -1,7 +1,7 @@
 /** Checks whether this machine supports sandboxes, by running the same command that a real run uses. */
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import type { Availability } from '../definition.ts';
+import type { Availability } from '../availability.ts';
 import { intoSandbox, SANDBOX_STDIO, sandboxEnvironment } from './enter.ts';
 
 /** Prints one word for each feature that works. Has no effect outside the sandbox. */

@@ -1,6 +1,6 @@
 /** Host `ssh`: each node is an external program on a machine of its own, which the user's `ssh` reaches. */
 import type { HostDefinition } from '../definition.ts';
-import { MAX_MACHINES } from './settings.ts';
+import { MAX_MACHINES } from '../settings/machines.ts';
 
 export const ssh: HostDefinition = {
   runs: 'programs',

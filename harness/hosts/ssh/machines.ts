@@ -16,7 +16,7 @@ import { Links } from './links.ts';
 import { translatorOf } from './paths.ts';
 import { releaseOn } from './release.ts';
 import { sandboxOn } from './remote-node.ts';
-import { machinesOf, type MachineSettings, type SshSettings } from './settings.ts';
+import { machinesOf, type MachineSettings, type SshSettings } from '../settings/machines.ts';
 import { survey, type Connected, type Machine } from './survey.ts';
 import { download, upload } from './transfer.ts';
 

@@ -2,7 +2,7 @@
 import { isIPv4 } from 'node:net';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Agent } from './agent.ts';
-import type { MachineSettings } from './settings.ts';
+import type { MachineSettings } from '../settings/machines.ts';
 
 export interface Connected {
   readonly node: NodeId;

@@ -5,7 +5,7 @@ export const stdio: HostDefinition = {
   runs: 'maelstrom',
   faults: ['partition', 'pause', 'crash', 'delay', 'packet', 'quiet', 'stall'],
   cutModes: ['stall', 'discard'],
-  // These flags describe ordinary runs. A plan with `network.lockstep` runs in virtual time and is deterministic.
+  // These flags describe ordinary runs. `execution.ts` replaces them for a plan with `network.lockstep`.
   isVirtual: false,
   isDeterministic: false,
   start: { driver: 'maelstrom' },

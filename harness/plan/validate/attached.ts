@@ -1,7 +1,7 @@
 /** Validates a plan for a system that is already running (`system.at`). */
 import type { SystemEntry } from '../../fields/catalogue.ts';
 import { own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
-import { COMMAND_FAULTS } from '../../hosts/attached/settings.ts';
+import { COMMAND_FAULTS } from '../../hosts/settings/attach.ts';
 import { hasImages } from '../../programs/container-fields.ts';
 import { definesClient, describesProgram, FUNCTIONS } from '../../programs/fields.ts';
 import { optionValue } from '../option-value.ts';

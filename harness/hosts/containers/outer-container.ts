@@ -2,11 +2,11 @@
 import { createHash } from 'node:crypto';
 import { codeFolder } from '../../built.ts';
 import { errorText } from '../../../nemesis/holds.ts';
-import { runEngine, type Engine } from '../containers/engine.ts';
-import type { ImageCache } from '../containers/image-cache.ts';
-import { sandboxEnvironment } from './enter.ts';
+import { runEngine, type Engine } from './engine.ts';
+import type { ImageCache } from './image-cache.ts';
+import { sandboxEnvironment } from '../sandbox/enter.ts';
 import { mountOptions, type ContainerPaths } from './outer-mounts.ts';
-import { supportOf, TRIAL, type SandboxSupport } from './support.ts';
+import { supportOf, TRIAL, type SandboxSupport } from '../sandbox/support.ts';
 
 /** Replaces the image on which the sandbox's own image is based. */
 const BASE_VARIABLE = 'FAULTLINE_SANDBOX_BASE';

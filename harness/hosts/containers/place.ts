@@ -3,12 +3,12 @@
  * namespaces, is not Linux, or cannot give images their users.
  */
 import { release } from 'node:os';
-import { findEngine, type Engine } from '../containers/engine.ts';
-import type { Availability, Needs } from '../definition.ts';
+import { findEngine, type Engine } from './engine.ts';
+import type { Availability, Needs } from '../availability.ts';
 import { findExecutable } from '../executables.ts';
-import { sandboxEnvironment } from './enter.ts';
+import { sandboxEnvironment } from '../sandbox/enter.ts';
 import { tryContainer, type OuterContainer } from './outer-container.ts';
-import { sandboxAvailability } from './support.ts';
+import { sandboxAvailability } from '../sandbox/support.ts';
 
 /** Overrides the choice: `container` or `namespaces`. */
 const VARIABLE = 'FAULTLINE_SANDBOX';

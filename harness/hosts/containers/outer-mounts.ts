@@ -2,7 +2,7 @@
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { isAbsolute, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { isBelow } from '../containers/paths.ts';
+import { isBelow } from './paths.ts';
 
 export interface ContainerPaths {
   /** Relative and missing paths are skipped. */
@@ -51,7 +51,7 @@ function installation(): string {
   const file = fileURLToPath(import.meta.url);
   const modules = file.indexOf(`${sep}node_modules${sep}`);
   if (modules >= 0) return `${file.slice(0, modules)}${sep}node_modules`;
-  return file.replace(/[\\/](dist[\\/])?harness[\\/]hosts[\\/]sandbox[\\/][^\\/]+$/, '');
+  return file.replace(/[\\/](dist[\\/])?harness[\\/]hosts[\\/]containers[\\/][^\\/]+$/, '');
 }
 
 /** The option's value is a line of CSV. */

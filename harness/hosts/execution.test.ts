@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import { executionOf, type Executed } from './execution.ts';
+
+test.each<[Executed, string, string]>([
+  [{ host: 'sim' }, 'isVirtual isDeterministic', 'thread'],
+  [{ host: 'netns' }, '', 'processes'],
+  [{ host: 'lockstep' }, 'isVirtual isDeterministic isTraced', 'processes'],
+  [{ host: 'stdio', network: { lockstep: false } }, '', 'processes'],
+  [
+    { host: 'stdio', network: { lockstep: true } },
+    'isVirtual isDeterministic isTraced ordersMessages',
+    'processes',
+  ],
+])('a plan with %j has exactly the properties "%s"', (plan, properties, cost) => {
+  const execution = executionOf(plan);
+  const held = Object.entries(execution).flatMap(([name, value]) => (value === true ? [name] : []));
+  expect([held.join(' '), execution.cost]).toEqual([properties, cost]);
+});

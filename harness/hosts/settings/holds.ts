@@ -1,0 +1,28 @@
+/** Which threads a run holds. `lockstep/holds/` implements holds. */
+
+/** Identifies a hold without naming a thread, so that it still applies when other holds are removed. */
+export interface Hold {
+  /** The node whose thread is held. Absent for a command. */
+  readonly node?: string | undefined;
+  /** The id of the executable or library (`Binary.id`). */
+  readonly binary: string;
+  /** The address of the instruction in that file; or the start of a new thread, or the exit of the process. */
+  readonly at: number | 'start' | 'exit';
+  /** The virtual time from which passes are counted, in ms. */
+  readonly from: number;
+  /** The number of the pass at which the thread is held, starting at 1. */
+  readonly pass: number;
+  /** In ms. */
+  readonly for: number;
+}
+
+export interface HoldOptions {
+  /** The holds to repeat. By default, the seed draws them. */
+  readonly list?: readonly Hold[] | undefined;
+  /** Limits drawn holds to the executables, libraries and functions that match one of these patterns. */
+  readonly only?: readonly string[] | undefined;
+  /** Sets the breakpoints but holds no thread. The run then differs only if a program notices them. */
+  readonly isDry?: boolean | undefined;
+  /** Looks up the function and the source line of each hold. */
+  readonly locates?: boolean | undefined;
+}
