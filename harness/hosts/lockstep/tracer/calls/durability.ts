@@ -117,12 +117,13 @@ function resizeOpen(file: OpenFile, size: number, execute: () => number): Task<n
 }
 
 /** Leaves a hole where the kernel would reserve space, because data folders are in memory. */
-function allocate(thread: Thread, { disks }: World): Outcome | Task {
+function allocate(thread: Thread, { disks, refusals }: World): Outcome | Task {
   const descriptor = thread.descriptor(0);
   const [mode, from, to] = [thread.int(1), thread.arg(2), thread.arg(2) + thread.arg(3)];
   const isWritable = ((descriptor?.flags ?? 0) & (constants.O_WRONLY | constants.O_RDWR)) !== 0;
   if (descriptor?.kind !== 'file' || !isWritable || from < 0 || to <= from || thread.isDriver) return PASS;
-  if ((mode & ~(FALLOCATE.keepSize | FALLOCATE.punchHole)) !== 0) return -errno.EOPNOTSUPP;
+  if ((mode & ~(FALLOCATE.keepSize | FALLOCATE.punchHole)) !== 0)
+    return refusals.refuse(thread, errno.EOPNOTSUPP);
   const file = disks.opened(descriptor);
   const perform = (): number => {
     if ((mode & FALLOCATE.punchHole) !== 0)

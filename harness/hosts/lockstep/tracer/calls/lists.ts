@@ -14,12 +14,12 @@ prlimit64 umask uname sched_get_priority_max sched_get_priority_min clock_getres
 getuid geteuid getgid getegid getresuid getresgid getgroups setgroups setfsuid setfsgid capget capset
 
 pread64 preadv lseek pipe pipe2 readlink readlinkat getdents getdents64 getcwd chdir fchdir
-fadvise64 readahead getxattr lgetxattr fgetxattr listxattr llistxattr flistxattr setxattr lsetxattr fsetxattr
-removexattr lremovexattr fremovexattr inotify_init inotify_init1 inotify_add_watch inotify_rm_watch
+fadvise64 readahead getxattr lgetxattr fgetxattr listxattr llistxattr flistxattr
+inotify_init inotify_init1 inotify_add_watch inotify_rm_watch
 
 socket socketpair getsockname getpeername epoll_create epoll_create1 epoll_ctl eventfd eventfd2
 
-shmget shmdt shmctl semget semctl
+shmget shmdt semget
 
 chroot pivot_root mount umount2 unshare setns sethostname setdomainname open_tree move_mount fsopen fsconfig fsmount
 fspick mount_setattr`;
@@ -42,6 +42,7 @@ export const FCNTL = {
   setLease: 1024,
   notify: 1026,
 } as const;
+const IPC_STAT = 2;
 export const PRCTL = { getDumpable: 3, setDumpable: 4 } as const;
 export const TCP_OPTION = { noDelay: 1, cork: 3 } as const;
 /** FIOSETOWN and SIOCSPGRP. */
@@ -55,6 +56,8 @@ export const STOPPED_FOR: readonly (readonly [name: string, argument: number, va
   [
     ['fcntl', 1, Object.values(FCNTL)],
     ['ioctl', 1, [...SET_OWNER, FIONREAD, ...Object.keys(STAMP_UNITS).map(Number)]],
+    ['semctl', 2, [IPC_STAT]],
+    ['shmctl', 1, [IPC_STAT]],
     ['prctl', 0, Object.values(PRCTL)],
     ['setsockopt', 2, Object.values(TCP_OPTION)],
   ];

@@ -1,10 +1,11 @@
 /** File locks and System V semaphores. A call that would block is tried without waiting, and repeated later. */
 import { syscallNumber } from '../../syscall-names.ts';
 import { errno } from '../kernel/libc.ts';
-import { MILLISECOND } from '../world/clock.ts';
+import { longs, readLong } from '../kernel/memory.ts';
+import { MILLISECOND, REALTIME } from '../world/clock.ts';
 import { PASS, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { interrupted, retry, stateOf, step, type Family } from './handler.ts';
+import { interrupted, quiet, retry, stateOf, step, type Family } from './handler.ts';
 import { FCNTL } from './lists.ts';
 
 const LOCK_NB = 4;
@@ -36,7 +37,24 @@ export const lockCalls: Family = {
     return result === -errno.EAGAIN ? retry(world) : result;
   }),
   'semop semtimedop': step(operateSemaphores),
+  // The seccomp filter stops these two calls only for IPC_STAT.
+  semctl: quiet((thread, world) => withVirtualTimes(thread, world, thread.arg(3), [48, 64])),
+  shmctl: quiet((thread, world) => withVirtualTimes(thread, world, thread.arg(2), [56, 64, 72])),
 };
+
+/** Runs the call, and sets the times at `offsets` in its result to the present, unless they are zero. */
+function withVirtualTimes(
+  thread: Thread,
+  { clock }: World,
+  address: number,
+  offsets: readonly number[],
+): number {
+  const [result, [seconds]] = [thread.execute(), clock.reading(REALTIME, thread.process.group)];
+  for (const offset of result < 0 ? [] : offsets)
+    if (readLong(thread.memory.load(address + offset, 8)) !== 0)
+      thread.memory.store(address + offset, longs(seconds));
+  return result;
+}
 
 /** Serves F_SETLKW and F_OFD_SETLKW. */
 export function* waitForRecordLock(thread: Thread, world: World): Task {

@@ -34,7 +34,8 @@ const renaming = (source: PathArgument, target: PathArgument, flagsAt?: number):
     const [from, to] = [placeOf(thread, world, source), placeOf(thread, world, target)];
     // A node's disk is a separate mount, so the kernel refuses a rename into or out of the disk.
     if (from?.disk.stat(from.file) === undefined || from.disk !== to?.disk) return PASS;
-    if (flagsAt !== undefined && (thread.int(flagsAt) & RENAME_EXCHANGE) !== 0) return -errno.EINVAL;
+    if (flagsAt !== undefined && (thread.int(flagsAt) & RENAME_EXCHANGE) !== 0)
+      return world.refusals.refuse(thread, errno.EINVAL);
     const { disk, file } = from;
     return disk.operate({ operation: 'rename', file, to: to.file }, () =>
       disk.rename(file, to.file, () => thread.execute()),

@@ -65,8 +65,10 @@ export const readCalls: Family = {
 function read(thread: Thread, world: World, buffers: Buffers, offset: number | undefined): Outcome | Task {
   const descriptor = thread.descriptor(0);
   if (descriptor === undefined || descriptor.kind === 'folder' || (offset ?? 0) < 0) return PASS;
-  if (descriptor.kind === 'file')
+  if (descriptor.kind === 'file') {
+    if (!thread.isDriver) world.fileStatus.read(descriptor.inode);
     return isDirect(descriptor) ? readDirectly(descriptor, buffers(thread), offset) : PASS;
+  }
   if (descriptor.kind === 'random') return descriptor.isReadable ? fill(thread, buffers(thread)) : PASS;
   if (offset !== undefined) return PASS;
   if (descriptor.substitute instanceof SignalDescriptor)

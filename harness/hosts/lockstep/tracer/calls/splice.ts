@@ -61,10 +61,10 @@ export const spliceCalls: Family = {
       ? whenPossible(thread, move, thread.int(3), () => attempt(thread, move))
       : move;
   }),
-  vmsplice: step(function* (thread, { external }) {
+  vmsplice: step(function* (thread, { external, refusals }) {
     const [pipe, flags] = [thread.descriptor(0), thread.int(3)];
     if (pipe?.kind !== 'pipe' || (flags & SPLICE_F.nonblock) !== 0) return PASS;
-    if (external.has(pipe.inode)) return -errno.EINVAL;
+    if (external.has(pipe.inode)) return refusals.refuse(thread, errno.EINVAL);
     for (;;) {
       const result = thread.execute({ 3: flags | SPLICE_F.nonblock });
       if (result !== -errno.EAGAIN) return result;
@@ -83,7 +83,7 @@ const isStream = (target: Descriptor): boolean =>
 /** Returns the call's outcome instead if it moves nothing. */
 function moveOf(
   thread: Thread,
-  { external }: World,
+  { external, refusals }: World,
   sourceAt: number,
   targetAt: number,
   rest: Omit<Move, 'source' | 'target'>,
@@ -92,7 +92,7 @@ function moveOf(
   if (source?.isReadable !== true || target?.isWritable !== true || thread.arg(rest.lengthAt) === 0)
     return PASS;
   // After this error, programs use `read` and `write`, through which random bytes follow the seed.
-  if (source.kind === 'random' || external.has(target.inode)) return -errno.EINVAL;
+  if (source.kind === 'random' || external.has(target.inode)) return refusals.refuse(thread, errno.EINVAL);
   return { source, target, ...rest };
 }
 

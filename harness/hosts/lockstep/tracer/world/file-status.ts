@@ -1,6 +1,6 @@
 /**
  * Replaces the fields of `stat` and `statfs` results that differ between two runs. The kernel stamps files with the real
- * time, so the tracer keeps their virtual times. Reading a file does not change its access time, as with `noatime`.
+ * time, so the tracer keeps their virtual times.
  */
 import { constants } from 'node:fs';
 import { EPOCH } from '../../protocol.ts';
@@ -72,6 +72,14 @@ export class FileStatus {
   /** Call when the contents of a file or the entries of a folder change. */
   written(inode: string | undefined): void {
     this.stamp(inode, ['modified', 'changed']);
+  }
+
+  /** As with `relatime`, only the first read after a change of the file sets its access time. */
+  read(inode: string): void {
+    const times = this.#times.get(inode);
+    if (times?.changed === undefined || (times.accessed ?? 0) > times.changed) return;
+    times.accessed = this.#clock.now;
+    times.given = false;
   }
 
   created(inode: string | undefined): void {

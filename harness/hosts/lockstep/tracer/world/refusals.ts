@@ -25,6 +25,14 @@ const CRASHES: readonly number[] = [
   signals.SIGTRAP,
 ];
 
+/** How programs print the errors of refused calls. */
+const ERROR_TEXTS: Readonly<Record<number, string>> = {
+  [errno.ENOSYS]: String.raw`not implemented|ENOSYS|err(no|or)\W{1,3}38\b`,
+  [errno.EPERM]: 'not permitted|EPERM',
+  [errno.EINVAL]: 'invalid argument|EINVAL',
+  [errno.EOPNOTSUPP]: 'not supported|NOTSUP',
+};
+
 interface Refusal {
   /** The thread and its call, for a message. */
   readonly description: string;
@@ -45,13 +53,9 @@ export class Refusals {
   refuse(thread: Thread, error: number): number {
     if (thread.isDriver) return -error;
     const call = syscallName(thread.syscall);
-    const text =
-      error === errno.EPERM
-        ? 'not permitted|EPERM'
-        : String.raw`not implemented|ENOSYS|err(no|or)\W{1,3}38\b`;
     this.#latest.set(thread.process, {
       description: `${describe(thread)} failed after the tracer refused the system call ${call}`,
-      pattern: new RegExp(`${text}|${call.replace(/_setup$/, '')}`, 'i'),
+      pattern: new RegExp(`${ERROR_TEXTS[error]}|${call.replace(/_setup$/, '')}`, 'i'),
       isNamed: false,
       isInherited: false,
       stepsLeft: STEPS.silent,
