@@ -73,10 +73,12 @@ export function failedTestsIn(output: Iterable<string>): readonly FailedTest[] {
   return withoutParents([...tests.values()]);
 }
 
-/** A Go test fails whenever one of its subtests does. With -v, the last log line comes before the parent's result. */
+/** A test or suite fails whenever one of its subtests does. */
 function withoutParents(tests: readonly FailedTest[]): readonly FailedTest[] {
   const parents = new Set(
     tests.flatMap(({ name }) => [...name.matchAll(/\//g)].map(({ index }) => name.slice(0, index))),
   );
-  return tests.filter(({ name }) => !parents.has(name));
+  return tests.filter(
+    ({ name, cause = '' }) => !parents.has(name) && !/^'\d+ subtests? failed'$/.test(cause),
+  );
 }

@@ -20,12 +20,15 @@ export class FindingGroups<Run extends SeedRun> {
     this.#known = known;
   }
 
-  /** The most frequent comes first. */
+  /** The most frequent comes first, except that other crashes in the output follow what failed the run. */
   get sorted(): readonly FindingGroup<Run>[] {
     return [...this.#groups]
       .sort(
         ([one, a], [other, b]) =>
-          b.seeds.length - a.seeds.length || a.first.seed - b.first.seed || one.localeCompare(other),
+          Number(a.finding.checker === 'crash') - Number(b.finding.checker === 'crash') ||
+          b.seeds.length - a.seeds.length ||
+          a.first.seed - b.first.seed ||
+          one.localeCompare(other),
       )
       .map(([, group]) => ({ ...group, seeds: group.seeds.toSorted((a, b) => a - b) }));
   }

@@ -61,7 +61,7 @@ export async function exec(argv: readonly string[], options: ExecOptions): Promi
   } catch (error) {
     if (signal.aborted) return EXIT.interrupted;
     if (!(error instanceof BuildError || error instanceof HoldSettingsError)) throw error;
-    stderr.block(`faultline: ${error.message}`);
+    stderr.program(`faultline: ${error.message}`);
     return EXIT.usage;
   } finally {
     await engine?.close();

@@ -9,6 +9,7 @@ import { KeptFailures, type Recurrence } from '../../go-test/kept-failures.ts';
 import { openEngine, type OpenEngine } from '../../go-test/open-engine.ts';
 import { GoTestError } from '../../go-test/toolchain.ts';
 import type { TestCase } from '../../seeds/engine.ts';
+import { typeable } from '../../words/own-name.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
@@ -71,7 +72,7 @@ export async function goTest(
   } catch (error) {
     if (interrupt.signal.aborted) return EXIT.interrupted;
     if (!(error instanceof GoTestError)) throw error;
-    stderr.block(`faultline: ${error.message}`);
+    stderr.program(typeable(`faultline: ${error.message}`));
     return EXIT.usage;
   } finally {
     await engine?.close();

@@ -11,7 +11,11 @@ import { trySandbox } from '../../sandbox/support.ts';
 const PROGRAM = fileURLToPath(new URL('fixtures/power-loss.py', import.meta.url));
 const WORKS = {
   lockstep: (await lockstepAvailability()).available,
-  netns: (await trySandbox()).works && existsSync('/dev/fuse') && process.getuid?.() === 0,
+  netns:
+    (await trySandbox()).works &&
+    existsSync('/dev/fuse') &&
+    process.getuid?.() === 0 &&
+    process.arch === 'x64',
 };
 
 /** Crashes n1 and cuts the power of n2. Returns what each reports after its restart. */
@@ -57,6 +61,11 @@ test.for(['lockstep', 'netns'] as const)(
       range: 'nn',
       dsync: 'nn',
       unnamed: 'n',
+      copied: 'n',
+      spliced: 'n',
+      sent: 'n',
+      aio: 'n',
+      'aio-synced': 'n',
       'unnamed-synced': 'n',
     };
     expect(crashed).toEqual({
@@ -68,6 +77,10 @@ test.for(['lockstep', 'netns'] as const)(
         ...all,
         'relinked-unsynced': 'o',
         unnamed: '',
+        copied: 'o',
+        spliced: 'o',
+        sent: 'o',
+        aio: 'o',
         // FUSE does not tell the disk which range a sync concerns, and the kernel may write back a mapped page early.
         range: host === 'lockstep' ? 'on' : expect.stringMatching(/^.n$/),
         dsync: host === 'lockstep' ? 'on' : 'nn',
