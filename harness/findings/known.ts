@@ -52,7 +52,10 @@ export function addKnown(file: string, findings: readonly Finding[]): number {
 }
 
 function readDocument(file: string): Document {
-  const text = readTextFile(file);
+  // YAML accepts neither the no-break spaces of text from a web page nor tabs as indentation.
+  const text = readTextFile(file)
+    .replaceAll(/[\u00a0\u202f]/g, ' ')
+    .replaceAll(/^\t+/gm, (tabs) => '  '.repeat(tabs.length));
   const doc = parseDocument(text);
   const entries: unknown = doc.errors.length === 0 ? doc.toJS() : undefined;
   if (Array.isArray(entries) && entries.every((entry) => entrySchema.safeParse(entry).success)) return doc;

@@ -84,3 +84,9 @@ test('the specification has one permutation in the order of the script', () => {
     /^setup \{ create table t \(\); \}\n\nsession "T2"\nstep "s1" \{ a; \}\n[^]*permutation "s1" "s2"\n$/,
   );
 });
+
+test('no-break spaces separate words, except inside a quoted string', () => {
+  expect(parseScript("select\u00a0'a\u00a0b';\u00a0--\u00a0T1\u00a0→\u00a0no\u00a0rows")).toEqual([
+    { text: "select 'a\u00a0b'", session: 'T1', expected: 'no rows' },
+  ]);
+});

@@ -53,10 +53,12 @@ export function parseScript(source: string): readonly ScriptStep[] {
   };
   const problems: ScriptProblem[] = [];
   let [line, lastStatementLine] = [1, 0];
-  for (const [token] of source
+  for (const [written] of source
     .replace(/^\uFEFF/, '')
     .replaceAll(/\r\n?/g, '\n')
     .matchAll(TOKEN)) {
+    // Text copied from a web page has no-break spaces, which a database takes for letters.
+    const token = /^(?:--|\s$)/.test(written) ? written.replaceAll(/[^\S\n\t]/g, ' ') : written;
     const comment = COMMENT.test(token) ? readComment(token, lastStatementLine === line) : undefined;
     if (comment?.kind === 'mistake') problems.push({ line, message: comment.message });
     else if (comment?.kind === 'tag') {

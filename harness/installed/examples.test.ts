@@ -1,0 +1,216 @@
+/** Runs the examples of models, checks and clients in the documentation, in a project that has installed the package. */
+import { existsSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { installPackage, root } from './testing/install.ts';
+
+const CHECKER = 'checkers/porcupine/README.md';
+
+/** Each example, by its page and a text that only it contains there. */
+const EXAMPLES = {
+  offline: [CHECKER, 'const { verdict, partitions }'],
+  online: [CHECKER, 'online(register())'],
+  nondeterministic: [CHECKER, 'startingIn('],
+  recording: [CHECKER, 'new Recording'],
+  model: ['checkers/porcupine/MODELS.md', 'thermostat'],
+  assertedModel: ['docs/history.md', 'thermostat'],
+  vitest: ['docs/history.md', 'toBeLinearizable'],
+  nodeTest: ['docs/history.md', 'node:test'],
+  client: ['docs/clients.md', 'export async function get'],
+  clientFields: ['docs/clients.md', 'module: ./client.mjs'],
+  sqlClient: ['docs/sql.md', 'enable_seqscan'],
+  check: ['docs/javascript.md', 'check(operations)'],
+  job: ['systems/mapreduce/README.md', 'export function map'],
+  maelstromNode: ['docs/maelstrom.md', '#!/usr/bin/env python3'],
+} as const;
+
+const blocksIn = (page: string) =>
+  [...readFileSync(join(root, page), 'utf8').matchAll(/^```([^\n]*)\n(.*?)^```$/gms)].map(
+    ([, fence, code]) => ({
+      fence: fence!,
+      code: code!,
+    }),
+  );
+
+function example(name: keyof typeof EXAMPLES): string {
+  const [page, text] = EXAMPLES[name];
+  const found = blocksIn(page).filter(({ code }) => code.includes(text));
+  expect(found, `examples with ${text} in ${page}`).toHaveLength(1);
+  return found[0]!.code;
+}
+
+test('every JavaScript example of a model or a client is run', () => {
+  const pages = readdirSync(join(root, 'docs')).filter((file) => file.endsWith('.md'));
+  const known = new Set(Object.keys(EXAMPLES).map((name) => example(name as keyof typeof EXAMPLES)));
+  // `.ci/tutorial.mjs` runs the blocks whose fence names a file.
+  const missing = ['README.md', CHECKER, EXAMPLES.model[0], ...pages.map((page) => `docs/${page}`)]
+    .flatMap(blocksIn)
+    .filter(
+      ({ fence, code }) =>
+        /^[jt]s$/.test(fence) && /\bstep\(|createClient|function (get|put)\(|'faultline/.test(code),
+    )
+    .filter(({ code }) => !known.has(code));
+  expect(missing).toEqual([]);
+});
+
+describe('in the installed package', { tags: ['deep'] }, () => {
+  let project: string;
+  beforeAll(async () => {
+    project = await installPackage();
+  });
+  afterAll(() => rmSync(project, { recursive: true, force: true }));
+
+  const write = (file: string, text: string): void =>
+    writeFileSync(join(project, file), text, { mode: 0o755 });
+  const node = (...args: string[]) =>
+    execa(process.execPath, args, {
+      cwd: project,
+      reject: false,
+      all: true,
+      env: { NODE_TEST_CONTEXT: undefined },
+    });
+  const faultline = async (...args: string[]): Promise<string> =>
+    (await node('node_modules/faultline/dist/harness/cli/main.js', ...args)).all;
+
+  /** Runs a script and returns what it prints. */
+  async function script(...parts: string[]): Promise<string> {
+    write('script.js', parts.join('\n'));
+    return (await node('script.js')).all;
+  }
+
+  function run(plan: object): Promise<string> {
+    write('plan.yaml', stringify({ seed: 1, require: { okOps: 1 }, ...plan }));
+    return faultline('run', 'plan.yaml');
+  }
+
+  const history = (f: string, value: number, read: string, result: number): string =>
+    JSON.stringify([
+      { process: 0, type: 'invoke', f, value },
+      { process: 0, type: 'ok', f },
+      { process: 0, type: 'invoke', f: read },
+      { process: 0, type: 'ok', f: read, value: result },
+    ]);
+
+  test("the checker's examples give the results that their comments state", async () => {
+    expect(await script(example('offline'), 'console.log(verdict, partitions[0].blocked)')).toBe('invalid 4');
+    const returned = "checker.push({ kind: 'return', id: 0, output: {} });";
+    expect(
+      await script(example('online'), returned, 'console.log(violation, checker.verdict().verdict)'),
+    ).toBe('undefined valid');
+    const read =
+      "const operations = [{ id: 0, process: 0, input: { f: 'read' }, output: { value: 2 }, call: 0, return: 1 }];";
+    expect(await script(read, example('nondeterministic'), 'console.log(verdict)')).toBe('valid');
+    expect(await script(example('recording'), 'console.log(checkRecording(recording).verdict)')).toBe(
+      'valid',
+    );
+  });
+
+  test('the custom models accept a correct history and reject a wrong one', async () => {
+    const judge =
+      "console.log((await (await import('faultline')).judgeHistory(history, thermostat)).verdict)";
+    const [right, wrong] = [22, 20].map((result) => `const history = ${history('turn', 2, 'look', result)};`);
+    expect(await script(right!, example('model'), judge)).toBe('valid');
+    expect(await script(wrong!, example('model'), judge)).toBe('invalid');
+    expect(await script(right!, example('assertedModel'))).toBe('');
+    expect(await script(wrong!, example('assertedModel'))).toContain('not linearizable');
+  });
+
+  test.each([
+    [1, 0],
+    [2, 1],
+  ])(
+    'the tests for Vitest and node:test, given a read of %d after a write of 1, exit with %d',
+    async (read, code) => {
+      const ops = history('write', 1, 'read', read);
+      write('example.test.js', `const driveIt = () => ${ops};\n${example('vitest')}`);
+      const vitest = await node(
+        'node_modules/vitest/vitest.mjs',
+        'run',
+        '--testTimeout=0',
+        'example.test.js',
+      );
+      expect(vitest.exitCode, vitest.all).toBe(code);
+      write(
+        'mine.yaml',
+        stringify({ system: { name: 'raft-kv' }, workload: { name: 'kv' }, time: '1s', seed: 1 }),
+      );
+      write('runner.js', `const history = ${ops};\n${example('nodeTest').replace('plans/mine', 'mine')}`);
+      const runner = await node('--test', 'runner.js');
+      expect(runner.exitCode, runner.all).toBe(code);
+    },
+  );
+
+  test.runIf(process.platform === 'linux').each([
+    ['', /\bVALID/],
+    ['forgets', /INVALID/],
+  ])('the client module, with a server that has the bug %j, gives %s', async (bug, verdict) => {
+    write('client.mjs', example('client'));
+    const operations = [
+      { client: 0, at: '0ms', f: 'get', key: 'k1' },
+      { client: 0, at: '10ms', f: 'put', key: 'k1', value: 'a' },
+      { client: 0, at: '20ms', f: 'put', key: 'k1', value: 'b' },
+      { client: 0, at: '30ms', f: 'get', key: 'k1' },
+    ];
+    const command = `${JSON.stringify(process.execPath)} http-server.js {ip} ${bug}`;
+    const fields = parse(example('clientFields')) as object;
+    const system = { nodes: 1, command, ports: [8080], ready: { port: 8080 }, ...fields };
+    const workload = { name: 'kv', clients: 1, keys: 1, opTimeout: '20s', operations };
+    expect(await run({ system, workload, time: '3s' })).toMatch(verdict);
+  });
+
+  test.runIf(existsSync('/usr/lib/postgresql'))(
+    'the SQL client appends to lists and reads them',
+    async () => {
+      symlinkSync(join(root, 'node_modules', 'pg'), join(project, 'node_modules', 'pg'), 'dir');
+      const operations = [
+        { client: 0, at: '0ms', f: 'txn', value: [['append', 1, 1]] },
+        {
+          client: 0,
+          at: '10ms',
+          f: 'txn',
+          value: [
+            ['append', 1, 2],
+            ['r', 1, null],
+          ],
+        },
+      ];
+      const system = { name: 'postgres', nodes: 1, ...(parse(example('sqlClient')) as object) };
+      const workload = { name: 'list-append', clients: 1, opTimeout: '20s', operations };
+      expect(await run({ system, workload, time: '3s', checks: ['transactions'] })).toMatch(/\bVALID/);
+      expect(readFileSync(join(project, 'results/latest/history.jsonl'), 'utf8')).toMatch(
+        /\["r",[^,]+,\[1,2\]\]/,
+      );
+    },
+  );
+
+  test.each([
+    [[], 'revisions rise'],
+    [['forgets'], 'a revision went back'],
+  ])('the check over the whole history, with the bugs %j, reports: %s', async (bugs, summary) => {
+    write(
+      'checked.js',
+      `import { workload as other } from './own-workload.js';
+       export const workload = { functions: other.functions, generator: other.generator, ${example('check')} };`,
+    );
+    const system = { name: './store.js', bugs, options: { workload: 'watch' } };
+    expect(
+      await run({ system, host: 'sim', workload: { name: './checked.js', rate: '50/s' }, time: '2s' }),
+    ).toContain(summary);
+  });
+
+  test('the MapReduce job gives a valid run', async () => {
+    write('letters.mjs', example('job'));
+    const job = ['--set', 'system.options.module=./letters.mjs', '--set', 'workload.ops={run-module: 1}'];
+    expect(await faultline('run', 'mapreduce', '--host', 'sim', '--seed', '1', ...job)).toMatch(/\bVALID/);
+  });
+
+  test.runIf(existsSync('/usr/bin/python3'))('the Maelstrom node is valid without faults', async () => {
+    write('node.py', example('maelstromNode'));
+    const operations = [{ client: 0, at: '0ms', f: 'add', value: 1 }];
+    const system = { protocol: 'maelstrom', nodes: 3, command: './node.py' };
+    const workload = { name: 'broadcast', clients: 3, opTimeout: '20s', operations };
+    expect(await run({ system, workload, time: '1s', settle: '60s' })).toMatch(/\bVALID/);
+  });
+});
