@@ -84,10 +84,16 @@ lockstep() {
   mapfile -t plans < <(rotate etcd redis-sentinel postgres python)
   SEED=$seed bash .ci/lockstep.sh "${plans[@]}"
 }
+# Runs a command with docker-compose on the PATH. The lock keeps two steps from installing it at once.
+with_compose() {
+  (
+    flock 8
+    command -v docker-compose >/dev/null || [ -x "$scratch/compose/bin/docker-compose" ] ||
+      micromamba create -q -y -p "$scratch/compose" --override-channels -c conda-forge docker-compose
+  ) 8>"$scratch/compose.lock" && PATH=$PATH:$scratch/compose/bin "$@"
+}
 compose() {
-  command -v docker-compose >/dev/null ||
-    micromamba create -q -y -p "$scratch/compose" --override-channels -c conda-forge docker-compose || return
-  PATH=$PATH:$scratch/compose/bin bash .ci/compose.sh faults contained_stale image $(rotate shop lost_writes contained_faults killed)
+  with_compose bash .ci/compose.sh faults contained_stale image $(rotate shop lost_writes contained_faults killed)
 }
 old_release() {
   micromamba create -q -y -p "$scratch/postgres" --override-channels -c conda-forge postgresql=9.5.4 &&
@@ -113,6 +119,8 @@ pages() {
 step computes test "the README's test command" npm test
 step computes deep 'slow tests, and property tests with all their cases' deep_tests
 step computes packed 'the package, installed into an empty project' bash .ci/packed.sh
+step computes releases 'the fixtures of each release still work' \
+  env FAULTLINE_TESTS=deep npx vitest run harness/installed/releases.test.ts
 step computes matrix 'seeded bugs are found in simulation' niced matrix
 step computes explored 'correct systems have no violation in simulation' niced explored
 step computes lockstep 'real programs repeat exactly, and none outlives the harness' lockstep
@@ -152,3 +160,4 @@ step computes research 'register transactions from research data sets' bash "$sh
 step computes verdicts 'histories with known verdicts' bash .ci/verdicts.sh "$shared/histories"
 step computes compat 'programs behave in lockstep as on Linux, also after a power loss' bash "$shared/compat/try.sh"
 step computes levels 'transactions with known isolation levels' node .ci/levels.mjs "$shared/transactions/corpus"
+step computes users 'compose files, histories and hand-written files as users bring them' with_compose bash "$shared/users/try.sh"

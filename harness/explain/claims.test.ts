@@ -109,7 +109,7 @@ function isLeft(
 /** The sentence patterns of explanations, each with a function that verifies such a sentence. */
 const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
   [
-    /^(\S+) was written once, so it was there all along from the end of .*?\(op (\d+)\) to the beginning of .*?\(op (\d+)\)\./,
+    /^(\S+) was written once, so the object held it without interruption from the end of .*?\(op (\d+)\) to the beginning of .*?\(op (\d+)\)\./,
     ([value, over, begun], records, last, all) => {
       if (isOfSeveral(all)) return true;
       const [first, second] = [over, begun].map((op) => records.find((one) => one.op === Number(op))!);

@@ -60,7 +60,7 @@ function finding(all: Lifetime, other: Lifetime): Finding {
   return {
     pattern: 'two values at once',
     sentences: [
-      `${value} was written once, so it was there all along from the end of ${whose(all.firstOver)} to the beginning of ${whose(all.lastBegun)}.`,
+      `${value} was written once, so the object held it without interruption from the end of ${whose(all.firstOver)} to the beginning of ${whose(all.lastBegun)}.`,
       `In that time ${second}, also written once, must have been there: ${when}.`,
     ],
   };
