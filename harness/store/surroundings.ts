@@ -28,7 +28,7 @@ const schema = z.object({
     .object({
       /** The length of each variable's value, in bytes. */
       lengths: z.record(z.string(), z.int().min(0).max(131_072)),
-      timeZone: z.string(),
+      values: z.record(z.string().regex(/^(TZ|USER|LOGNAME)$/), z.string()),
     })
     .optional(),
 });

@@ -1,21 +1,24 @@
 import { expect, test } from 'vitest';
 import { planEnvironment } from './environment.ts';
 
-const sizeOf = (env: object): number =>
-  Object.entries(env).reduce((sum, entry) => sum + entry.join('=').length + 9, 0);
+const sizesOf = (env: object): number[] => Object.entries(env).map((entry) => entry.join('=').length);
 
-test('the environment of a replay has the recorded size, whichever variables are missing, longer or new', () => {
-  const { env, record } = planEnvironment({
-    HOME: '/home/ci',
+test('the variables of a replay have the recorded sizes, although some are missing, different or new', () => {
+  const inCi = {
+    PATH: '/bin',
+    USER: 'runner',
+    JAVA_HOME: '/opt/hosted/java',
     TOKEN: 'secret',
-    A: '',
     LC_ALL: 'fr_FR',
-    TERM: 'xterm',
-  });
-  expect(env).toMatchObject({ HOME: '/home/ci', TOKEN: 'secret', LANG: 'C.UTF-8', TZ: 'UTC' });
+  };
+  const { env, record } = planEnvironment(inCi);
+  expect(env).toMatchObject({ TOKEN: 'secret', LANG: 'C.UTF-8', TZ: 'UTC' });
   expect(Object.keys(env)).not.toContain('LC_ALL');
-  const replayed = planEnvironment({ HOME: '/home/someone-else', NEW: '1', TZ: 'Asia/Tokyo' }, record).env;
-  expect(replayed).toMatchObject({ HOME: '/home/someone-else', TZ: 'UTC' });
-  expect(Object.keys(replayed)).not.toContain('NEW');
-  expect([sizeOf(replayed), Object.keys(replayed).length]).toEqual([sizeOf(env), Object.keys(env).length]);
+  expect(JSON.stringify(record)).not.toContain('secret');
+  const onLaptop = { PATH: '/opt/bin:/bin', USER: 'me', JAVA_HOME: '/opt/java', NEW: '1', TZ: 'Asia/Tokyo' };
+  const replayed = planEnvironment(onLaptop, record).env;
+  expect(replayed).toMatchObject({ USER: 'runner', TZ: 'UTC', JAVA_HOME: '////////opt/java' });
+  expect(replayed['PATH']).toMatch(/^\/opt\/bin:\/bin:\/+$/);
+  expect(Object.keys(replayed)).not.toContain('TOKEN');
+  expect(sizesOf(replayed)).toEqual(sizesOf(env));
 });

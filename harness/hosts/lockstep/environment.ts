@@ -7,7 +7,8 @@ type Variables = Readonly<Record<string, string>>;
 /** What a run folder keeps of the environment. */
 export interface EnvironmentRecord {
   readonly lengths: Readonly<Record<string, number>>;
-  readonly timeZone: string;
+  /** The values of the `RESTORED` variables. */
+  readonly values: Readonly<Record<string, string>>;
 }
 
 /** Variables that differ between two terminals or two CI jobs on one machine. */
@@ -18,16 +19,12 @@ const OPENSSL_CAPABILITIES = '~0x4000000000000000:~0x40000';
 /** The user's preferences, which the nodes and clients of a plan do not get. */
 const PREFERENCES = /^(LANGUAGE|LC_\w+|TERM|PAGER|VISUAL|MAIL|HOSTNAME)$/;
 const FIXED = { LANG: 'C.UTF-8', SHELL: '/bin/sh' } as const;
-/** Variables that a replay gets even if the recording lacked them, because the machine's programs may need them. */
-const OF_MACHINE = /^(LD_LIBRARY_PATH|FAULTLINE_\w+)$/;
-const PADDING = 'FAULTLINE_PADDING';
-/** The size of the environment is a multiple of `unit`, with at least `reserve` bytes for longer values in a replay. */
-const SIZE = { unit: 4096, reserve: 2048 } as const;
-
-/** Returns whether a variable only takes up space. */
-export function isFiller(name: string): boolean {
-  return name === PADDING || /^_FL\d+$/.test(name);
-}
+/** Variables that hold no secret, and whose recorded values suit any machine. */
+const RESTORED = /^(TZ|USER|LOGNAME)$/;
+/** Variables that a replay gets even if the recording lacked them. The tracer gives `HOME` a fixed value. */
+const OF_MACHINE = /^(HOME|LD_LIBRARY_PATH|FAULTLINE_\w+)$/;
+/** `PATH` is padded to a multiple of `unit`, with at least `reserve` bytes for a longer one in a replay. */
+const PATH_LENGTH = { unit: 2048, reserve: 1024 } as const;
 
 /** Returns the environment of any traced command. */
 export function stableEnvironment(env: NodeJS.ProcessEnv): Record<string, string> {
@@ -38,34 +35,49 @@ export function stableEnvironment(env: NodeJS.ProcessEnv): Record<string, string
 }
 
 /**
- * Returns the environment of a plan's nodes and clients, and its record. With `recorded`, the environment resembles that
- * of the recording: further variables are left out, and fillers take the space of missing ones.
+ * Returns the environment of a plan's nodes and clients, and its record. With `recorded`, each variable has its recorded
+ * length where possible, further ones are left out, and fillers take the place of missing ones.
  */
 export function planEnvironment(
   inherited: Variables,
   recorded?: EnvironmentRecord,
 ): { env: Variables; record: EnvironmentRecord } {
-  const timeZone = recorded?.timeZone ?? inherited['TZ'] ?? 'UTC';
-  const available = Object.entries(stableEnvironment({ ...inherited, ...FIXED, TZ: timeZone })).filter(
-    ([name]) => !PREFERENCES.test(name) && !isFiller(name),
-  );
+  const all = stableEnvironment({ TZ: 'UTC', ...inherited, ...FIXED, ...recorded?.values });
+  const available = Object.entries(all).filter(([name]) => !PREFERENCES.test(name));
   const record = recorded ?? {
-    lengths: Object.fromEntries(available.map(([name, value]) => [name, Buffer.byteLength(value)])),
-    timeZone,
+    lengths: Object.fromEntries(
+      available.filter(([name]) => name !== 'HOME').map(([name, value]) => [name, lengthOf(name, value)]),
+    ),
+    values: Object.fromEntries(available.filter(([name]) => RESTORED.test(name))),
   };
-  const kept = available.filter(([name]) => Object.hasOwn(record.lengths, name) || OF_MACHINE.test(name));
-  const missing = Object.entries(record.lengths).filter(([name]) => !kept.some(([other]) => other === name));
-  const fillers = missing.map(([name, length], index) => filler(`_FL${index}`, name.length + length));
-  const wanted = Math.ceil((sizeOf(Object.entries(record.lengths)) + SIZE.reserve) / SIZE.unit) * SIZE.unit;
-  const size = sizeOf([...kept, ...fillers].map(([name, value]) => [name, Buffer.byteLength(value)]));
-  return { env: Object.fromEntries([...kept, ...fillers, filler(PADDING, wanted - size)]), record };
+  const resized = Object.entries(record.lengths).map(([name, length]) =>
+    Object.hasOwn(all, name)
+      ? [name, padded(name, all[name]!, length)]
+      : [fillerFor(name), '_'.repeat(length)],
+  );
+  const env = Object.fromEntries([
+    ...available.filter(([name]) => OF_MACHINE.test(name)),
+    ...resized,
+  ]) as Variables;
+  return { env, record };
 }
 
-function filler(name: string, size: number): readonly [string, string] {
-  return [name, '_'.repeat(Math.max(0, size - name.length))];
+/** Returns a name of the same length that no program reads. It usually sorts like `name`, too. */
+export function fillerFor(name: string): string {
+  return name.slice(0, -1) + (name.endsWith('z') ? 'y' : 'z');
 }
 
-/** Each variable also takes an equals sign, a NUL and a pointer. */
-function sizeOf(lengths: readonly (readonly [string, number])[]): number {
-  return lengths.reduce((sum, [name, length]) => sum + name.length + length + 10, 0);
+function lengthOf(name: string, value: string): number {
+  const length = Buffer.byteLength(value);
+  const { unit, reserve } = PATH_LENGTH;
+  return name === 'PATH' ? Math.ceil((length + reserve) / unit) * unit : length;
+}
+
+/** Lengthens a path with slashes, which do not change its meaning. `PATH` gets the root folder as its last entry. */
+function padded(name: string, value: string, length: number): string {
+  const slashes = '/'.repeat(Math.max(0, length - Buffer.byteLength(value)));
+  if (name === 'PATH') return slashes.length < 2 ? value : `${value}:${slashes.slice(1)}`;
+  return /(_HOME|_DIR|_ROOT|PATH|_FILE|TMPDIR)$/.test(name) && value.startsWith('/')
+    ? slashes + value
+    : value;
 }

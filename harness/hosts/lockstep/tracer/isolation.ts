@@ -10,6 +10,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { setupScript } from '../../netns/setup-script.ts';
+import { stableEnvironment } from '../environment.ts';
 import { TRACER_FOLDER } from '../protocol.ts';
 import { TUNING } from '../tuning.ts';
 import { checked, sys } from './kernel/libc.ts';
@@ -60,6 +61,13 @@ export function isolateRun(visiblePaths: readonly string[], firstPid: number): s
   if (!isOk) throw new Error(`the loopback device could not be set up: ${output}`);
   if (existsSync(LAST_PID)) writeFileSync(LAST_PID, String(firstPid - 1));
   return folder;
+}
+
+/** Returns `env` with a `HOME` that is the same for every user: a link in the run's private folder. */
+export function withFixedHome(env: Readonly<Record<string, string>>): Record<string, string> {
+  const link = join(TRACER_FOLDER, 'home');
+  symlinkSync(env['HOME'] || '/', link);
+  return stableEnvironment({ ...env, HOME: link });
 }
 
 /** Sets the soft limit, as far as the hard limit allows. */

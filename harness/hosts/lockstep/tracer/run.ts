@@ -19,7 +19,7 @@ import { StepLog } from '../step-log.ts';
 import { CallLog } from './call-log.ts';
 import { controlOf } from './control.ts';
 import { IdleDriver } from './idle-driver.ts';
-import { FIRST_PID, isolateRun } from './isolation.ts';
+import { FIRST_PID, isolateRun, withFixedHome } from './isolation.ts';
 import { POLLIN } from './kernel/libc.ts';
 import { statFields, Stops } from './kernel/stops.ts';
 import { withTraps } from './kernel/traps.ts';
@@ -78,6 +78,7 @@ export class Run {
       ),
       stops: this.#stops,
     });
+    if (isDriver) this.#env = withFixedHome(this.#env);
     // A command is usually a test, for which more schedules are worth more steps.
     const monitors = isDriver ? new GoMonitors(this.#world.clock) : undefined;
     this.#scheduler = new Scheduler(this.#world, queue, new RandomWalk(this.#world.streams, monitors));

@@ -1,7 +1,7 @@
 /** Priorities and scheduling policies. Programs read back what they set, but only the tracer schedules threads. */
 import { CallError, errno, sys } from '../kernel/libc.ts';
 import { ints, readLong } from '../kernel/memory.ts';
-import type { Priority, Thread } from '../world/thread.ts';
+import { DEFAULT_PRIORITY, type Priority, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { quiet, type Family } from './handler.ts';
 
@@ -15,6 +15,8 @@ const IO_CLASS = { shift: 13, realTime: 1, last: 3 } as const;
 /** Offsets in `sched_attr`, and its first size. */
 const ATTRIBUTES = { policy: 4, nice: 16, realTime: 20, size: 48 } as const;
 const RLIMIT = { nice: 13, realTime: 14 } as const;
+
+type Target = Pick<Thread, 'tid' | 'priority'>;
 
 export const priorityCalls: Family = {
   // Returns 20 minus the nice value, because negative results are errors.
@@ -73,7 +75,7 @@ export const priorityCalls: Family = {
 const isRoot = (): boolean => process.getuid!() === 0;
 
 /** Returns the threads that the first two arguments of `getpriority` name. */
-function selected(thread: Thread, { threads }: World, which: number, who: number): readonly Thread[] {
+function selected(thread: Thread, { threads }: World, which: number, who: number): readonly Target[] {
   if (which < PRIO_PROCESS || which > PRIO_USER) throw new CallError(errno.EINVAL);
   const group = who === 0 ? sys.getpgid(thread.tid) : who;
   const found = threads.all.filter(({ tid, process: { group: node } }) => {
@@ -81,12 +83,14 @@ function selected(thread: Thread, { threads }: World, which: number, who: number
     if (which === PRIO_PGRP) return sys.getpgid(tid) === group;
     return node === thread.process.group && (who === 0 || who === process.getuid!());
   });
+  // A command may ask about its parent, the tracer, whose settings cannot be changed.
+  if (which === PRIO_PROCESS && who === process.pid) return [{ tid: who, priority: DEFAULT_PRIORITY }];
   if (found.length === 0) throw new CallError(errno.ESRCH);
   return found;
 }
 
 /** Returns the thread that the first argument of a `sched_` call names. */
-function named(thread: Thread, world: World): Thread {
+function named(thread: Thread, world: World): Target {
   if (thread.int(0) < 0) throw new CallError(errno.EINVAL);
   return selected(thread, world, PRIO_PROCESS, thread.int(0))[0]!;
 }
@@ -96,7 +100,7 @@ function parameterAt(thread: Thread, index: number): number {
   return thread.memory.load(thread.arg(index), 4).readInt32LE();
 }
 
-function setPolicy(target: Thread, policy: number, realTime: number): number {
+function setPolicy(target: Target, policy: number, realTime: number): number {
   const isRealTime = REAL_TIME_POLICIES.includes(policy & ~RESET_ON_FORK);
   const isValid = isRealTime
     ? realTime >= 1 && realTime <= MAX_REAL_TIME
@@ -106,17 +110,17 @@ function setPolicy(target: Thread, policy: number, realTime: number): number {
   return change([target], { policy, realTime });
 }
 
-function mayBeNice(target: Thread, nice: number): boolean {
+function mayBeNice(target: Target, nice: number): boolean {
   return isRoot() || nice >= target.priority.nice || 20 - nice <= limitOf(target, RLIMIT.nice);
 }
 
-function limitOf({ tid }: Thread, resource: number): number {
+function limitOf({ tid }: Target, resource: number): number {
   const limits = Buffer.alloc(16);
   sys.prlimit(tid, resource, null, limits);
   return readLong(limits) < 0 ? Infinity : readLong(limits);
 }
 
-function change(targets: readonly Thread[], changes: Partial<Priority>): 0 {
+function change(targets: readonly Target[], changes: Partial<Priority>): 0 {
   for (const target of targets) target.priority = { ...target.priority, ...changes };
   return 0;
 }

@@ -63,6 +63,8 @@ export interface Priority {
   readonly io: number;
 }
 
+export const DEFAULT_PRIORITY: Priority = { nice: 0, policy: 0, realTime: 0, io: 0 };
+
 export class Process {
   readonly pid: number;
   /** The process that created this one, or 0 for the root. */
@@ -158,7 +160,7 @@ export class Thread extends Tracee {
   /** The processors that the thread has been restricted to. */
   affinity: readonly number[] | undefined;
   readonly cpu = new CpuUsage();
-  priority: Priority = { nice: 0, policy: 0, realTime: 0, io: 0 };
+  priority = DEFAULT_PRIORITY;
   readonly #queue: ThreadQueue;
   #isUrgent = false;
 
