@@ -215,6 +215,13 @@ export interface Program extends NodeProgram {
    * also sets state in the harness, and `never` if the cluster cannot start again once all nodes have shut down.
    */
   readonly copied?: 'before-prepare' | 'never';
+  /** The options that affect what is copied. Runs that differ only in other options share a copy. Defaults to all. */
+  readonly copiedOptions?: readonly string[];
+  /**
+   * Returns the reason if, with these options, a thread of release `version` waits in a loop without system calls. Host
+   * `lockstep` cannot run that, so `explore` runs such seeds in real time.
+   */
+  whySpins?(options: OptionValues, version: string | undefined): string | undefined;
   /** Mark name → regular expression. The mark is reached when a line of the program's output matches. */
   readonly shows?: { readonly [mark: string]: string };
   /**

@@ -1,6 +1,7 @@
 /** Runs a seed again in real time if the deterministic host cannot run its program. */
 import type { Plan } from '../plan/index.ts';
 import type { SeedOutcome } from './outcome.ts';
+import { spinPredictor } from './spinning.ts';
 
 type Run = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
 
@@ -12,8 +13,10 @@ export function withFallback(run: Run, host: Plan['host'], discard: (outcome: Se
   let hasWorked = false;
   let failures = 0;
   let why = '';
+  const whySpins = spinPredictor();
   return async (plan, signal) => {
-    if (hasWorked || failures < MAX_AT_START) {
+    const predicted = await whySpins(plan);
+    if (predicted === undefined && (hasWorked || failures < MAX_AT_START)) {
       const outcome = await run(plan, signal);
       const reason = whyUnsupported(plan, outcome);
       hasWorked ||= reason === undefined;
@@ -24,7 +27,7 @@ export function withFallback(run: Run, host: Plan['host'], discard: (outcome: Se
     }
     const { holds: _, ...unheld } = plan;
     const outcome = await run({ ...unheld, host }, signal);
-    return outcome.kind === 'judged' ? { ...outcome, fallback: { host, why } } : outcome;
+    return outcome.kind === 'judged' ? { ...outcome, fallback: { host, why: predicted ?? why } } : outcome;
   };
 }
 

@@ -2,10 +2,12 @@
  * Starts the runs of a plan with `fromCopy` from the data folders of a preparation run. Runs of the same system in one
  * process share that preparation. Its seed is fixed, so a replay in lockstep prepares the same bytes again.
  */
-import { chmodSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, existsSync, lutimesSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isProgram } from '../../systems/program.ts';
+import { EPOCH } from '../hosts/lockstep/protocol.ts';
 import { SetupError } from '../hosts/prepare.ts';
+import { hosts } from '../hosts/registry.ts';
 import type { Plan } from '../plan/index.ts';
 import { hasImages } from '../programs/container-fields.ts';
 import { systemOf } from '../programs/system-of.ts';
@@ -14,6 +16,10 @@ import type { Ending, Running, RunOptions } from './running.ts';
 
 /** Unlikely to be the seed of a run, which would then repeat the random bytes of the preparation. */
 const SEED = 0x9e37_79b9;
+/** A swarm needs one preparation for each size of cluster. */
+const MAX_KEPT = 4;
+/** The time of all prepared files on a virtual clock, in seconds: after the preparation, and before any run. */
+const PREPARED_AT = EPOCH - 60;
 
 interface Preparation {
   readonly key: string;
@@ -23,9 +29,9 @@ interface Preparation {
   users: number;
 }
 
-/** The preparation that is kept for later runs. */
-let latest: Preparation | undefined;
-process.on('exit', () => latest && remove(latest));
+/** The preparations that are kept for later runs, by key. The one that was used last comes last. */
+const kept = new Map<string, Preparation>();
+process.on('exit', () => kept.forEach(remove));
 
 /** Returns why the plan's cluster cannot start from a copy, or undefined if it can. */
 export async function whyNotCopied({ system: settings }: Plan): Promise<string | undefined> {
@@ -41,7 +47,7 @@ export function fromCopy(running: Running): Running {
   return async (plan, folder, options) => {
     const problem = await whyNotCopied(plan);
     if (problem !== undefined) throw new SetupError(`\`fromCopy\` is not possible: ${problem}`);
-    const preparation = preparationFor(running, plan, options);
+    const preparation = preparationFor(running, await preparationPlan(plan), options);
     let isUsable = false;
     try {
       const ending = await preparation.ending;
@@ -59,40 +65,64 @@ export function fromCopy(running: Running): Running {
       return await running(plan, folder, { ...options, copy });
     } finally {
       if (!isUsable) forget(preparation);
-      if (--preparation.users === 0 && preparation !== latest) remove(preparation);
+      if (--preparation.users === 0 && kept.get(preparation.key) !== preparation) remove(preparation);
     }
   };
 }
 
-function preparationFor(
-  running: Running,
-  plan: Plan,
-  { out, signal, onEvent, recording }: RunOptions,
-): Preparation {
-  const key = JSON.stringify([resolve(out), plan.host, plan.system]);
-  if (latest?.key !== key || !existsSync(latest.folder.path)) {
-    if (latest?.users === 0) remove(latest);
-    const folder = new RunFolder(mkdtempSync(join(out, '.prepared-')));
-    // A program that runs as another user needs permission to reach its data folder.
-    chmodSync(folder.path, 0o711);
-    const { schedule: _, cpus: __, holds: ___, ...rest } = plan;
-    const plain: Plan = { ...rest, seed: SEED, seeds: {}, nemesis: [], traceFiles: false };
-    const ending = running(plain, folder, {
-      out,
-      signal,
-      onEvent: (event) => event.kind === 'notice' && onEvent(event),
-      reproduce: () => [],
-      recording,
-      copy: { kind: 'save' },
-    });
-    latest = { key, folder, ending, users: 0 };
+/** Returns the plan without what differs between the runs that can share a preparation. */
+async function preparationPlan(plan: Plan): Promise<Plan> {
+  const system = await systemOf(plan.system);
+  const relevant = isProgram(system) ? system.program.copiedOptions : undefined;
+  const irrelevant = Object.entries(system.options ?? {}).filter(([name]) => relevant?.includes(name) === false);
+  const options = { ...plan.system.options, ...Object.fromEntries(irrelevant.map(([name, spec]) => [name, spec.default])) };
+  const { schedule: _, cpus: __, holds: ___, ...rest } = plan;
+  return { ...rest, system: { ...plan.system, options }, seed: SEED, seeds: {}, nemesis: [], traceFiles: false };
+}
+
+function preparationFor(running: Running, plan: Plan, options: RunOptions): Preparation {
+  const key = JSON.stringify([resolve(options.out), plan.host, plan.system]);
+  const earlier = kept.get(key);
+  const preparation =
+    earlier !== undefined && existsSync(earlier.folder.path) ? earlier : prepare(running, plan, key, options);
+  kept.delete(key);
+  kept.set(key, preparation);
+  for (const oldest of [...kept.values()].slice(0, -MAX_KEPT)) {
+    forget(oldest);
+    if (oldest.users === 0) remove(oldest);
   }
-  latest.users++;
-  return latest;
+  preparation.users++;
+  return preparation;
+}
+
+function prepare(running: Running, plan: Plan, key: string, { out, signal, onEvent }: RunOptions): Preparation {
+  const folder = new RunFolder(mkdtempSync(join(out, '.prepared-')));
+  // A program that runs as another user needs permission to reach its data folder.
+  chmodSync(folder.path, 0o711);
+  const ending = running(plan, folder, {
+    out,
+    signal,
+    onEvent: (event) => event.kind === 'notice' && onEvent(event),
+    reproduce: () => [],
+    copy: { kind: 'save' },
+  }).then((result) => {
+    if (hosts[plan.host].isVirtual && existsSync(folder.nodes)) setTimes(folder.nodes);
+    return result;
+  });
+  return { key, folder, ending, users: 0 };
+}
+
+/** Replaces the real times of the files, which would differ between two preparations. */
+function setTimes(folder: string): void {
+  for (const entry of readdirSync(folder, { withFileTypes: true })) {
+    const path = join(folder, entry.name);
+    if (entry.isDirectory()) setTimes(path);
+    lutimesSync(path, PREPARED_AT, PREPARED_AT);
+  }
 }
 
 function forget(preparation: Preparation): void {
-  if (latest === preparation) latest = undefined;
+  if (kept.get(preparation.key) === preparation) kept.delete(preparation.key);
 }
 
 function remove({ folder }: Preparation): void {

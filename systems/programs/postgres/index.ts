@@ -88,6 +88,8 @@ const server: Server = {
     })),
     ports: [POSTGRES_PORT],
     inTurn: true,
+    // Settings are on the command line, and the schema is created in each run.
+    copiedOptions: [],
     user: 'postgres',
     stop: 'SIGINT', // on SIGTERM the server waits for its clients
     async setup({ id, nodes, at, data }, run) {

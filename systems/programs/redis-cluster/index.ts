@@ -21,6 +21,7 @@ import {
   REPLICATION_ACTIONS,
   sending,
   settingsOf,
+  whySpins,
   WAIT_OPTION,
 } from '../redis/shared.ts';
 import { RESHARDING_ACTIONS } from './resharding.ts';
@@ -60,6 +61,7 @@ export const system: ProgramSystem = {
   marks: MARKS,
   isReusable: true,
   program: {
+    whySpins,
     needs: [REDIS_SERVER, REDIS_CLI],
     ports: [REDIS_PORT, BUS_PORT],
     command: ({ id, address, addressOf, data, options }) => ({

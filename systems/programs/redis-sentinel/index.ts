@@ -21,6 +21,7 @@ import {
   REPLICATION_ACTIONS,
   sending,
   settingsOf,
+  whySpins,
   WAIT_OPTION,
 } from '../redis/shared.ts';
 import { knownTo, masterNamedBy, running, SENTINEL_PORT, SentinelRoute } from './route.ts';
@@ -59,6 +60,7 @@ export const system: ProgramSystem = {
   marks: MARKS,
   isReusable: true,
   program: {
+    whySpins,
     needs: [REDIS_SERVER],
     ports: [REDIS_PORT, SENTINEL_PORT],
     processes: { redis: server, sentinel },

@@ -8,7 +8,7 @@ import { OPERATIONS } from './commands.ts';
 import { REDIS_SERVER } from './executables.ts';
 import { hasWaitAof, SERVER_ACTIONS } from './maintenance.ts';
 import { answersPing, statusOf } from './probes.ts';
-import { ACTIONS, COMMON_OPTIONS, ineffectiveOptions, MARK_PATTERNS, MARKS, settingsOf } from './shared.ts';
+import { ACTIONS, COMMON_OPTIONS, ineffectiveOptions, MARK_PATTERNS, MARKS, settingsOf, whySpins } from './shared.ts';
 
 const NO_LOG = 'with `save: true` the server has no log';
 
@@ -57,6 +57,7 @@ export const system: ProgramSystem = {
   marks: MARKS,
   isReusable: true,
   program: {
+    whySpins,
     needs: [REDIS_SERVER],
     ports: [REDIS_PORT],
     command: ({ address, data, options, version }) => ({

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { OptionSpec, OptionValues, RunShape } from '../../contract.ts';
 import type { Action } from '../../program.ts';
+import { isAtLeast } from '../kit/version.ts';
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
 import { SET_TYPES } from './commands.ts';
 import { FORMS, formNames } from './forms.ts';
@@ -55,6 +56,13 @@ export function settingsOf(options: OptionValues): readonly string[] {
     .split(',')
     .map((setting) => setting.trim());
   return settings.flatMap((setting) => (setting === '' ? [] : `--${setting.replace('=', ' ')}`.split(/\s+/)));
+}
+
+/** The I/O threads of Redis 8 wait for events. Those of earlier releases poll a counter. */
+export function whySpins(options: OptionValues, version: string | undefined): string | undefined {
+  const settings = settingsOf(options);
+  const threads = settings.includes('--io-threads') ? Number(settings[settings.lastIndexOf('--io-threads') + 1]) : 1;
+  return threads > 1 && !isAtLeast(version, '8') ? 'with `io-threads`, this release waits in busy loops' : undefined;
 }
 
 /** Returns an action that sends one command. */
