@@ -20,6 +20,9 @@ for name in "$@"; do
   done
 done
 
+# A seed has the same hash and history in a campaign as alone.
+node dist/bench/lockstep-campaign.js --seed "${SEED:-1}" --seeds "${CAMPAIGN_SEEDS:-2}" redis-sentinel || bad=1
+
 descendants() {
   local child
   for child in $(pgrep -P "$1"); do echo "$child" && descendants "$child"; done

@@ -1,49 +1,87 @@
-/** `npm run bench:lockstep`: the cost of three etcd members on host `lockstep`, beside the same plans on `netns`. */
+/**
+ * `npm run bench:lockstep -- [--baseline CHECKOUT] [--rounds COUNT] [--only WORD]`: the CPU time of campaigns on host
+ * `lockstep`, for all processes, beside that of another built checkout.
+ */
 import { execa } from 'execa';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 
-const MAIN = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
-const ROUNDS = 3;
+const { values } = parseArgs({
+  options: {
+    baseline: { type: 'string' },
+    rounds: { type: 'string', default: '3' },
+    only: { type: 'string', default: '' },
+  },
+});
+const MAINS = [
+  fileURLToPath(new URL('../harness/cli/main.js', import.meta.url)),
+  ...(values.baseline === undefined ? [] : [resolve(values.baseline, 'dist/harness/cli/main.js')]),
+];
+const PROGRAM = `#include <pthread.h>
+#include <stdio.h>
+static void *work(void *name) { for (int i = 0; i < 20; i++) dprintf(1, "%s", (char *)name); return 0; }
+int main(void) { pthread_t other; pthread_create(&other, 0, work, "a"); work("b"); return pthread_join(other, 0); }
+`;
+const ETCD = `name: etcd
+system: { name: etcd, nodes: 3 }
+workload: { name: kv, clients: 4, keys: 3, rate: 40/s }
+time: 5s
+nemesis:
+  - { fault: partition, target: leader, after: 500ms, for: 1500ms, every: 1h }
+  - { fault: power-loss, target: one, after: 2500ms, for: 500ms, every: 1h }
+explore: { nodes: [3], clients: [4], keys: [3], rate: [40/s], time: [5s], faults: [partition, power-loss] }
+`;
+const explore = (plan: string, seeds: number): string[] =>
+  `explore ${plan} --seed 1 --seeds ${seeds} --jobs 1 --no-steer --no-shrink --keep-going`.split(' ');
+const FAST = ['workload.rate=1000/s', 'workload.clients=32', 'nemesis=[]'].flatMap((one) => ['--set', one]);
+const perSeed = (seeds: number) => (cpu: number) => `${((cpu / seeds) * 1000).toFixed(0)} ms`;
 const CASES = [
-  { name: '12 s with faults, 20 operations/s', target: 4, time: '12s', set: ['workload.rate=20/s'] },
   {
-    name: '60 s idle',
-    target: 5,
-    time: '60s',
-    set: ['workload.rate=0.1/s', 'workload.ops={put: 1}', 'nemesis=[]', 'require.okOps=1'],
+    name: 'a seed of exec on a C program',
+    args: 'exec --seeds 200 -- ./program'.split(' '),
+    shown: perSeed(200),
+  },
+  { name: 'a seed of three etcd members, 5 s at 40/s', args: explore('./etcd.yaml', 12), shown: perSeed(12) },
+  { name: 'a seed of the Redis swarm', args: explore('redis', 12), shown: perSeed(12) },
+  {
+    name: 'operations per CPU second, three etcd members at 1000/s',
+    args: ['run', './etcd.yaml', '--host', 'lockstep', '--seed', '1', ...FAST],
+    shown: (cpu: number) => (countOperations() / cpu).toFixed(0),
   },
 ];
 
-interface Cost {
-  readonly cpu: number;
-  readonly wall: number;
-}
-
-const out = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
+const cwd = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
 try {
-  console.log('Seconds from the command to the verdict, for all processes.');
-  for (const { name, target, time, set } of CASES) {
-    const args = ['run', 'etcd', '--time', time, '--out', out, ...set.flatMap((one) => ['--set', one])];
-    const costs: Cost[] = [];
-    for (let seed = 1; seed <= ROUNDS; seed++)
-      costs.push(await costOf([...args, '--host', 'lockstep', '--seed', String(seed)]));
-    const median = costs.sort((a, b) => a.cpu - b.cpu)[ROUNDS >> 1]!;
-    const real = await costOf([...args, '--host', 'netns', '--seed', '1']);
-    console.log(
-      `${name}: lockstep ${shown(median)} (median of ${ROUNDS}; target CPU ${target}); netns ${shown(real)}`,
-    );
+  chmodSync(cwd, 0o711);
+  writeFileSync(join(cwd, 'etcd.yaml'), ETCD);
+  await execa('cc', ['-O2', '-pthread', '-x', 'c', '-', '-o', 'program'], { cwd, input: PROGRAM });
+  console.log(`median of ${values.rounds} | this checkout${MAINS.length > 1 ? ' | baseline' : ''}`);
+  for (const { name, args, shown } of CASES.filter((each) => each.name.includes(values.only))) {
+    const cells: string[] = [];
+    for (const main of MAINS) cells.push(shown(await medianCpu(main, args)));
+    console.log([name, ...cells].join(' | '));
   }
 } finally {
-  rmSync(out, { recursive: true, force: true });
+  rmSync(cwd, { recursive: true, force: true });
 }
 
-async function costOf(args: readonly string[]): Promise<Cost> {
-  const [cpu, start] = [childrenCpu(), performance.now()];
-  await execa(process.execPath, [MAIN, ...args]);
-  return { cpu: childrenCpu() - cpu, wall: (performance.now() - start) / 1000 };
+async function medianCpu(main: string, args: readonly string[]): Promise<number> {
+  const times: number[] = [];
+  while (times.length < Number(values.rounds)) {
+    const before = childrenCpu();
+    const { exitCode = 255, stderr } = await execa(process.execPath, [main, ...args], { cwd, reject: false });
+    // Codes up to 2 are verdicts, and a finding costs as much as a valid run.
+    if (exitCode > 2) throw new Error(stderr);
+    times.push(childrenCpu() - before);
+  }
+  return times.sort((a, b) => a - b)[times.length >> 1]!;
+}
+
+function countOperations(): number {
+  return readFileSync(join(cwd, 'results/latest/history.jsonl'), 'utf8').split('"invoke"').length - 1;
 }
 
 /** Returns the user and system time of all descendants that have ended, in seconds. */
@@ -51,8 +89,4 @@ function childrenCpu(): number {
   const stat = readFileSync('/proc/self/stat', 'utf8');
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[13]) + Number(fields[14])) / 100;
-}
-
-function shown({ cpu, wall }: Cost): string {
-  return `CPU ${cpu.toFixed(1)}, wall ${wall.toFixed(1)}`;
 }

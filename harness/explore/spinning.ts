@@ -14,7 +14,10 @@ export function spinPredictor(): (plan: Plan) => Promise<string | undefined> {
     const { name, bin, program, options } = settings;
     const key = JSON.stringify([name, bin, program]);
     const release = (): Promise<string | undefined> =>
-      releaseOf(system.program.needs, { bin, program }).then(({ version }) => version, () => undefined);
+      releaseOf(system.program.needs, { bin, program }).then(
+        ({ version }) => version,
+        () => undefined,
+      );
     if (!versions.has(key)) versions.set(key, release());
     return system.program.whySpins(options, await versions.get(key));
   };

@@ -74,10 +74,22 @@ export function fromCopy(running: Running): Running {
 async function preparationPlan(plan: Plan): Promise<Plan> {
   const system = await systemOf(plan.system);
   const relevant = isProgram(system) ? system.program.copiedOptions : undefined;
-  const irrelevant = Object.entries(system.options ?? {}).filter(([name]) => relevant?.includes(name) === false);
-  const options = { ...plan.system.options, ...Object.fromEntries(irrelevant.map(([name, spec]) => [name, spec.default])) };
+  const irrelevant = Object.entries(system.options ?? {}).filter(
+    ([name]) => relevant?.includes(name) === false,
+  );
+  const options = {
+    ...plan.system.options,
+    ...Object.fromEntries(irrelevant.map(([name, spec]) => [name, spec.default])),
+  };
   const { schedule: _, cpus: __, holds: ___, ...rest } = plan;
-  return { ...rest, system: { ...plan.system, options }, seed: SEED, seeds: {}, nemesis: [], traceFiles: false };
+  return {
+    ...rest,
+    system: { ...plan.system, options },
+    seed: SEED,
+    seeds: {},
+    nemesis: [],
+    traceFiles: false,
+  };
 }
 
 function preparationFor(running: Running, plan: Plan, options: RunOptions): Preparation {
@@ -95,7 +107,12 @@ function preparationFor(running: Running, plan: Plan, options: RunOptions): Prep
   return preparation;
 }
 
-function prepare(running: Running, plan: Plan, key: string, { out, signal, onEvent }: RunOptions): Preparation {
+function prepare(
+  running: Running,
+  plan: Plan,
+  key: string,
+  { out, signal, onEvent }: RunOptions,
+): Preparation {
   const folder = new RunFolder(mkdtempSync(join(out, '.prepared-')));
   // A program that runs as another user needs permission to reach its data folder.
   chmodSync(folder.path, 0o711);

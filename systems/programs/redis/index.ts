@@ -8,7 +8,15 @@ import { OPERATIONS } from './commands.ts';
 import { REDIS_SERVER } from './executables.ts';
 import { hasWaitAof, SERVER_ACTIONS } from './maintenance.ts';
 import { answersPing, statusOf } from './probes.ts';
-import { ACTIONS, COMMON_OPTIONS, ineffectiveOptions, MARK_PATTERNS, MARKS, settingsOf, whySpins } from './shared.ts';
+import {
+  ACTIONS,
+  COMMON_OPTIONS,
+  ineffectiveOptions,
+  MARK_PATTERNS,
+  MARKS,
+  settingsOf,
+  whySpins,
+} from './shared.ts';
 
 const NO_LOG = 'with `save: true` the server has no log';
 

@@ -61,8 +61,12 @@ export function settingsOf(options: OptionValues): readonly string[] {
 /** The I/O threads of Redis 8 wait for events. Those of earlier releases poll a counter. */
 export function whySpins(options: OptionValues, version: string | undefined): string | undefined {
   const settings = settingsOf(options);
-  const threads = settings.includes('--io-threads') ? Number(settings[settings.lastIndexOf('--io-threads') + 1]) : 1;
-  return threads > 1 && !isAtLeast(version, '8') ? 'with `io-threads`, this release waits in busy loops' : undefined;
+  const threads = settings.includes('--io-threads')
+    ? Number(settings[settings.lastIndexOf('--io-threads') + 1])
+    : 1;
+  return threads > 1 && !isAtLeast(version, '8')
+    ? 'with `io-threads`, this release waits in busy loops'
+    : undefined;
 }
 
 /** Returns an action that sends one command. */
