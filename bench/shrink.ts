@@ -16,7 +16,8 @@ import {
 import { simulate } from '../harness/runner/run-in-memory.ts';
 import { sizeOf, type Failing, type Size } from '../harness/shrink/failing.ts';
 import { shrinkRun } from '../harness/shrink/shrink.ts';
-import { violationsOf, violationText } from '../harness/shrink/violation.ts';
+import { findingsOf } from '../harness/judge/findings.ts';
+import { violationText } from '../harness/shrink/violation.ts';
 
 const SEEDS = 200;
 
@@ -96,7 +97,7 @@ async function firstFailing(file: string, catalogue: Catalogue): Promise<Failing
     const loaded = loadPlan(file, { host: 'sim', seed }, catalogue);
     if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));
     const run = await simulate(loaded.plan);
-    if (violationsOf(run).length > 0) return { plan: loaded.plan, run };
+    if (findingsOf(run).length > 0) return { plan: loaded.plan, run };
   }
   return undefined;
 }

@@ -97,7 +97,7 @@ export function resultOf(model: Model, found: Omit<LinearizableDetails, 'model' 
   return {
     checker: 'linearizable',
     verdict,
-    summary: summaryOf(details),
+    summary: resultSummary(details),
     details: details as unknown as Json,
   };
 }
@@ -163,7 +163,7 @@ function counterexampleDetails(
   return { operations: details, blocked, configurations: shown, more, minimal, confirmed };
 }
 
-function summaryOf({ keys, operations, segmented }: LinearizableDetails): string {
+export function resultSummary({ keys, operations, segmented }: LinearizableDetails): string {
   const { key, verdict, reason, counterexample, unexplained } = keys[0]!;
   const named = key === '' ? '' : ` on key ${JSON.stringify(key)}`;
   switch (verdict) {

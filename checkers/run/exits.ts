@@ -8,7 +8,7 @@ export const CRASH = 'crash: ';
 
 /** Errors that are more likely caused by the machine or by the plan than by the program. */
 export const EXTERNAL =
-  /killed by SIG(KILL|TERM|INT|HUP)|could not be started|already in use|EADDRINUSE|no space left|ENOSPC|not up after|in the foreground|is meant to exit/i;
+  /killed by SIG(KILL|TERM|INT|HUP)|could not be started|already in use|EADDRINUSE|no space left|ENOSPC|function not implemented|ENOSYS|not up after|in the foreground|is meant to exit/i;
 const ENDING = /^it (?:exited with code (\d+)|was killed by (SIG\w+))(?:: (.*))?/s;
 const FATAL_SIGNALS = ['SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE'];
 

@@ -93,3 +93,37 @@ test('an anchored pattern matches the event of a JSON line', () => {
   expect(verdictOf('panic: write dropped')).toBe('invalid');
   expect(verdictOf('no panic: all is well')).toBe('valid');
 });
+
+describe('the output of a program', () => {
+  const copy = (text: string): string => JSON.stringify({ time: 1, incarnation: 0, event: text });
+  const search = (copied: readonly string[], printed: readonly string[]) =>
+    new LogPattern(/ERROR/, () => [
+      { node: 'n1', file: 'node.log', lines: copied.map(copy) },
+      { node: 'n1', file: 'output.log', lines: printed },
+    ]).finish();
+  const REMOVED =
+    '[faultline: this file exceeded 64 MiB; the output between its first 16 MiB and here was removed]';
+
+  test('a line and its copy in node.log count once', () => {
+    expect(search(['ERROR a'], ['ERROR a', 'ERROR a']).details).toMatchObject({ matches: { count: 2 } });
+    expect(search(['ERROR a'], ['\u001b[31mERROR a\u001b[0m ']).summary).toBe(
+      'n1 logged, on line 1 of node.log: ERROR a',
+    );
+  });
+
+  test('each template of matching lines is an anomaly, even after many lines of another', () => {
+    const lines = [...Array.from({ length: 100 }, (_, index) => `ERROR slow ${index}`), 'ERROR corrupt'];
+    expect(search(lines.slice(0, 5), lines).anomalies?.map(({ kind }) => kind)).toEqual([
+      'n# logged, on line # of node.log: ERROR slow #',
+      'n# logged, on line # of node.log: ERROR corrupt',
+    ]);
+  });
+
+  test('removed output makes the check unknown, unless node.log has all of it', () => {
+    expect(
+      search(['a', '[faultline: skipped 9 bytes of output that came too fast to follow]'], ['a', REMOVED])
+        .verdict,
+    ).toBe('unknown');
+    expect(search(['a', 'b'], ['a', REMOVED]).verdict).toBe('valid');
+  });
+});

@@ -13,6 +13,7 @@
  * `details`: `NonVacuityDetails`.
  */
 import { isClientOp, MISMATCH, type Op } from '../../history/op.ts';
+import { bystanderWarnings, reaches } from './bystanders.ts';
 import { FaultLog, isForeign, startOf, wasOn, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-outcomes.ts';
@@ -56,6 +57,8 @@ export type NonVacuityDetails = {
     readonly skipped: number;
     readonly idle: number;
     readonly failed: number;
+    /** The active faults that reached a node on which clients depend. Absent if clients depend on all nodes. */
+    readonly relevant?: number;
   };
   /** The reasons why the run proves too little; empty if the result is valid. */
   readonly lacks: readonly string[];
@@ -70,6 +73,8 @@ export class NonVacuity implements Checker {
   readonly #nodes = new NodeUse();
   /** Errors before the final reads, without compare-and-set mismatches. */
   readonly #errors = new ErrorCounts();
+  /** The nodes that clients depend on, if the run has others. */
+  #needed: readonly string[] | undefined;
   #okOps = 0;
   #okFinalReads = 0;
   #endedEarly: number | undefined;
@@ -108,6 +113,8 @@ export class NonVacuity implements Checker {
       if (op.process === 'host' && (op.f === 'node.exited' || op.f === 'node.halted'))
         this.#hasLostNode = true;
       if (op.process === 'host' && op.f === 'lost') this.#lostControl = op.error ?? 'lost control of a node';
+      if (op.process === 'host' && op.f === 'needed' && Array.isArray(op.value))
+        this.#needed = op.value.map(String);
       if (op.process === 'host' && op.f === 'machine') this.#machine = machineIn(op);
       if (op.process === 'host' && op.f === 'strangers' && typeof op.value === 'number')
         this.#foreignConnections = op.value;
@@ -120,6 +127,7 @@ export class NonVacuity implements Checker {
     const { faults } = this.#log;
     const on = faults.filter((fault) => wasOn(fault) && !fault.idle && !this.#wasDisturbed(fault));
     const observed = on.filter((fault) => fault.observed === true);
+    const needed = this.#needed;
     const failed = this.#functions.neverSucceeded();
     const untested = failed.filter((f) => !this.#isHarmless(f, on));
     const lacks = [
@@ -137,6 +145,7 @@ export class NonVacuity implements Checker {
         skipped: faults.filter(({ outcome }) => outcome === 'skipped').length,
         idle: faults.filter(({ idle }) => idle).length,
         failed: faults.filter(({ outcome }) => outcome === 'failed').length,
+        ...(needed && { relevant: on.filter((fault) => reaches(fault, needed)).length }),
       },
       lacks,
     };
@@ -146,6 +155,7 @@ export class NonVacuity implements Checker {
         ? `inconclusive run: ${lacks[0]}${more}`
         : `${this.#okOps} ok ops${faultsText(on, observed.length)}${this.#interventions()}`;
     const warnings = [
+      ...(needed ? bystanderWarnings(on, needed) : []),
       ...(lacks.length > 0 ? faults.flatMap(otherMomentsText) : []),
       ...failed.filter((f) => !untested.includes(f)).map(neverSucceededText),
       ...(this.#isFinal && this.#okOps > 0 ? this.#nodes.warnings(this.#require.workload?.nodes ?? []) : []),

@@ -1,10 +1,12 @@
 /**
  * Checks that the system served requests again after all faults were healed. Examines the final reads, which the runner
- * retries until they succeed after its `final-reads` marker.
+ * retries until they succeed after its `final-reads` marker, and the outcome of its `final-write`.
  *
  * If a read never succeeds, the final state is unknown (an acknowledged write may have been lost unnoticed), so the
- * verdict is `unknown`. In virtual time, no fault remains and no machine can be slow, so the system is stuck and the
- * verdict is `invalid`. The runner then records each node's `node.status`, followed by `stuck`.
+ * verdict is `unknown`, as it is if no write succeeds. In virtual time, no fault remains and no machine can be slow, so
+ * the system is stuck and the verdict is `invalid`. The runner then records each node's `node.status`, followed by `stuck`.
+ *
+ * A system may refuse writes after its disk has failed, as RocksDB and Redis do. That is only a warning.
  *
  * Exception: if the plan expects a violation and no client operation ever succeeded, the verdict is `unknown`. Such a
  * plan is meant to find a wrong result, and the system more likely never started or did not understand the requests.
@@ -13,6 +15,8 @@
  */
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import type { Checker, CheckResult } from '../types.ts';
+import { FaultLog } from './faults.ts';
+import { ErrorCounts } from './function-outcomes.ts';
 
 export type RecoveryDetails = {
   readonly finalReads: number;
@@ -20,6 +24,8 @@ export type RecoveryDetails = {
   readonly unanswered: readonly string[];
   /** The time from the last heal until every answered read had succeeded once. */
   readonly seconds: number | null;
+  /** The final write: its `f`, `key`, `outcome` and number of `attempts`. Absent if none is recorded. */
+  readonly write?: Json;
   /** Set if the system is stuck: the time limit in ms, and the status of each node. */
   readonly stuck: { readonly within: Json; readonly nodes: { readonly [node: string]: Json } } | null;
 };
@@ -34,6 +40,9 @@ export class Recovery implements Checker {
   /** The final read that each process is running. */
   readonly #open = new Map<number, string>();
   readonly #nodes: { [node: string]: Json } = {};
+  readonly #faults = new FaultLog();
+  readonly #readErrors = new ErrorCounts();
+  #write: Op | undefined;
   #stuck: Op | undefined;
 
   constructor({ isViolationExpected = false } = {}) {
@@ -43,6 +52,8 @@ export class Recovery implements Checker {
   push(op: Op): void {
     if (op.type === 'ok' && isClientOp(op)) this.#isServing = true;
     if (op.process === 'host' && op.f === 'node.status') this.#nodes[op.node ?? ''] = op.value ?? null;
+    if (op.process === 'runner' && op.f === 'final-write') this.#write = op;
+    this.#faults.push(op);
     if (op.process === 'runner' && op.f === 'stuck') this.#stuck = op;
     if (op.process === 'runner' && op.f === 'final-reads') this.#since = op.time;
     if (this.#since === undefined || typeof op.process !== 'number') return;
@@ -54,6 +65,7 @@ export class Recovery implements Checker {
       return;
     }
     const read = this.#reads.get(this.#open.get(op.process) ?? '');
+    if (op.type !== 'ok') this.#readErrors.add(op.error);
     // Count only the first success of a repeated read.
     if (op.type !== 'ok' || read === undefined || read.answered) return;
     read.answered = true;
@@ -69,6 +81,7 @@ export class Recovery implements Checker {
       finalReads: this.#reads.size,
       unanswered,
       seconds,
+      ...(this.#write && { write: this.#write.value ?? null }),
       stuck: this.#stuck === undefined ? null : { within, nodes: this.#nodes },
     };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
@@ -78,6 +91,12 @@ export class Recovery implements Checker {
       details,
     });
     if (this.#since === undefined) return result('unknown', 'the run ended before its final reads');
+    const writeFailure = this.#writeFailure();
+    const limit = `within ${Number(within) / 1000} s of virtual time after all faults were healed`;
+    if (this.#stuck !== undefined && writeFailure !== undefined) {
+      const summary = `writes stuck: reads are answered, but no write succeeded ${limit}; ${writeFailure}`;
+      return { ...result('invalid', summary), anomalies: [{ kind: 'writes stuck', summary }] };
+    }
     if (this.#reads.size === 0) return result('unknown', 'there were no final reads');
     if (this.#stuck !== undefined && !this.#isServing && this.#isViolationExpected) {
       return result(
@@ -86,10 +105,10 @@ export class Recovery implements Checker {
       );
     }
     if (this.#stuck !== undefined) {
-      return result(
-        'invalid',
-        `stuck: ${unanswered.length} of ${this.#reads.size} final reads were not answered within ${Number(within) / 1000} s of virtual time after all faults were healed`,
-      );
+      const summary = `stuck: ${unanswered.length} of ${this.#reads.size} final reads were not answered ${limit}`;
+      const error = this.#readErrors.mostCommon()?.error;
+      const cause = error === undefined ? '' : `; most common error: ${error}`;
+      return { ...result('invalid', summary), anomalies: [{ kind: 'stuck', summary: summary + cause }] };
     }
     if (unanswered.length > 0) {
       return result(
@@ -97,10 +116,19 @@ export class Recovery implements Checker {
         `${unanswered.length} of ${this.#reads.size} final reads were never answered after everything was healed`,
       );
     }
-    return result(
-      'valid',
-      `${this.#reads.size === 1 ? 'the final read' : `all ${this.#reads.size} final reads`} answered within ${Math.max(0.01, seconds!).toFixed(2)} s of the last heal`,
-    );
+    const answered = `${this.#reads.size === 1 ? 'the final read' : `all ${this.#reads.size} final reads`} answered within ${Math.max(0.01, seconds!).toFixed(2)} s of the last heal`;
+    if (writeFailure === undefined)
+      return result('valid', answered + (this.#write ? ', and a final write succeeded' : ''));
+    const unwritable = `reads are answered, but no write succeeded after everything was healed; ${writeFailure}`;
+    if (!this.#faults.faults.some(({ mayHalt }) => mayHalt.length > 0)) return result('unknown', unwritable);
+    return { ...result('valid', answered), warnings: [`${unwritable}; a disk fault may explain this`] };
+  }
+
+  /** Describes the last attempt of a final write that never succeeded. */
+  #writeFailure(): string | undefined {
+    const { value, node, error = 'no answer' } = this.#write ?? {};
+    if (value === undefined || fieldOf(value, 'outcome') === 'ok') return undefined;
+    return `the last ${String(fieldOf(value, 'f'))}${node === undefined ? '' : ` on ${node}`} ended with: ${error}`;
   }
 }
 

@@ -137,7 +137,10 @@ export function differenceOf(campaign: Campaign, other: Campaign): string {
     const theirs = other.plans[at]!;
     const seeds = instead('seed', plan.seed, theirs.seed);
     // The plan's text includes the seed, so report a changed text only if the seeds match.
-    return seeds.length > 0 || plan.text === theirs.text
+    // `--known` changes the text too, because it makes runs continue after a violation.
+    return seeds.length > 0 ||
+      plan.text === theirs.text ||
+      'known' in campaign.options !== 'known' in other.options
       ? seeds
       : [`a different version of the plan ${plan.name}`];
   });

@@ -45,7 +45,7 @@ async function job(
 ): Promise<Result<{ reject: false }>> {
   const step = workflow.jobs[name]!.steps.find(({ uses }) => uses?.startsWith('OWNER/faultline'))!;
   const filled = (text: string, values: { readonly [name: string]: string }): string =>
-    text.replaceAll(/\$\{\{ ([\w.]+) \}\}/g, (_, key: string) => values[key] ?? `no ${key}`);
+    text.replaceAll(/\$\{\{ ([\w.-]+) \}\}/g, (_, key: string) => values[key] ?? `no ${key}`);
   const given = Object.entries({ ...step.with, ...more }).map(([input, value]) => [
     `inputs.${input}`,
     filled(String(value), { 'matrix.shard': String(shard), 'github.run_number': '7' }),
@@ -89,5 +89,26 @@ test(
       2,
       expect.stringMatching(/::error.*shard 3\/4 is missing/),
     ]);
+  },
+);
+
+test(
+  'a nightly exploration passes with a file of known findings, and reports them as skipped',
+  { tags: ['deep'] },
+  async () => {
+    const nightly = {
+      shard: '',
+      seeds: '2',
+      'keep-going': 'true',
+      explore: join(root, 'plans/bugs/raft-kv/stale-read.yaml'),
+    };
+    const options = '--no-shrink --no-steer --set expect=valid';
+    const known = 'known findings.yaml';
+    const first = await job('shards', 0, { ...nightly, known, options: `${options} --update-known` });
+    expect([first.exitCode, first.stdout]).toEqual([1, expect.stringMatching(/::error.*linearizable/)]);
+    expect((await job('shards', 0, { ...nightly, known, options })).exitCode).toBe(0);
+    expect(readFileSync(join(folder, 'results/junit.xml'), 'utf8')).toMatch(
+      /name="linearizable: [^"]+".*<skipped/,
+    );
   },
 );

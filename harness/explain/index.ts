@@ -56,7 +56,7 @@ export class Explainer {
   private constructor(details: LinearizableDetails, key: KeyDetails, options: ExplainOptions) {
     this.#details = details;
     this.#key = key;
-    this.#scene = new Scene(details.model === WITHOUT_KEYS ? undefined : objectOf(key));
+    this.#scene = new Scene(objectOf(key, details));
     this.#options = options;
   }
 
@@ -64,7 +64,14 @@ export class Explainer {
   static of(checks: readonly CheckResult[], options: ExplainOptions = {}): Explainer | undefined {
     const found = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
     // The cast is safe: `details` has the type that the checker documents for its result.
-    const details = found?.details as unknown as LinearizableDetails | undefined;
+    return Explainer.ofKey(found?.details as unknown as LinearizableDetails | undefined, options);
+  }
+
+  /** Returns the explainer of the first key in `details`, if that key has a counterexample. */
+  static ofKey(
+    details: LinearizableDetails | undefined,
+    options: ExplainOptions = {},
+  ): Explainer | undefined {
     const key = details?.keys?.[0];
     return key?.counterexample == null ? undefined : new Explainer(details!, key, options);
   }
@@ -96,8 +103,8 @@ export class Explainer {
       elsewhere: (value: Json) => scene.elsewhere(value),
     };
     const { pattern, sentences } = family?.find({ last, acts, about }) ?? GENERAL;
-    const key = objectOf(this.#key);
-    const where = key === '' || this.#details.model === WITHOUT_KEYS ? '' : `key ${shown(key)}: `;
+    const key = objectOf(this.#key, this.#details) ?? '';
+    const where = key === '' ? '' : `key ${shown(key)}: `;
     const around = surroundingsOf(this.#key.counterexample!, scene, this.#options.leaderRole);
     return {
       pattern: around.isSplit ? `split brain: ${pattern}` : pattern,
@@ -106,11 +113,17 @@ export class Explainer {
   }
 }
 
-/** Returns the key as operations name it. The checker may treat elements or ids under one key as separate objects. */
-function objectOf({ key, counterexample }: KeyDetails): string {
-  const { operations, blocked } = counterexample!;
-  const last = operations.find(({ invoke }) => invoke === blocked)!;
-  return last.key === undefined ? key : (last.key ?? '');
+/**
+ * Returns the key as operations name it, or undefined if all keys form one object. The checker may treat elements or ids
+ * under one key as separate objects.
+ */
+export function objectOf(
+  { key, counterexample }: KeyDetails,
+  { model }: LinearizableDetails,
+): string | undefined {
+  if (model === WITHOUT_KEYS) return undefined;
+  const last = counterexample?.operations.find(({ invoke }) => invoke === counterexample.blocked);
+  return last?.key === undefined ? key : (last.key ?? '');
 }
 
 /** Parses an initial state as models print it: `null`, `"a"`, `1 left`, `{x:0}`. */

@@ -1,5 +1,6 @@
 /** Tests the exploration loop with fake runners that respond immediately or on demand. */
 import { describe, expect, test } from 'vitest';
+import { kindOf } from '../findings/finding.ts';
 import type { Plan } from '../plan/index.ts';
 import { AHEAD } from './ahead.ts';
 import { explore, type ExploreOptions, type SeedRunner } from './explore.ts';
@@ -12,7 +13,8 @@ const space = spaceOf(planFrom(SMALL), catalogue);
 const judged = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
   kind: 'judged',
   verdict: 'valid',
-  problems: [],
+  findings: [],
+  undecided: [],
   ops: 10,
   marks: {},
   virtual: 1000,
@@ -20,7 +22,7 @@ const judged = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
   ...more,
 });
 const invalid = (summary: string, checker = 'linearizable'): JudgedSeed =>
-  judged({ verdict: 'invalid', problems: [{ checker, verdict: 'invalid', summary }] });
+  judged({ verdict: 'invalid', findings: [{ checker, kind: kindOf(summary), summary }] });
 
 interface Ran {
   readonly plans: Plan[];
@@ -135,9 +137,9 @@ describe('what failed', () => {
   });
 
   test('unknown seeds are counted by reason, and are neither valid nor failures', async () => {
-    const problems = [{ checker: 'non-vacuity', verdict: 'unknown' as const, summary: '0 ok ops' }];
+    const undecided = [{ checker: 'non-vacuity', kind: '# ok ops', summary: '0 ok ops' }];
     const { options } = setting(({ seed }) =>
-      seed % 2 ? judged({ verdict: 'unknown', problems }) : judged(),
+      seed % 2 ? judged({ verdict: 'unknown', undecided }) : judged(),
     );
     const { tally, unknowns, failures } = await explore(space, options);
     expect(tally).toMatchObject({ valid: 25, unknown: 25 });

@@ -8,17 +8,21 @@
  */
 import { AHEAD } from './ahead.ts';
 import { WHOLE, type Shard } from './shard.ts';
+import { isExpected } from '../findings/expectation.ts';
+import type { Finding } from '../findings/finding.ts';
+import type { Known } from '../findings/known.ts';
 import type { Plan } from '../plan/index.ts';
 import { Coverage } from './coverage.ts';
 import { Failures } from './failures.ts';
+import { onFallback } from './fallback.ts';
 import { Meetings } from './met.ts';
-import { withoutKnown, type Known } from './known.ts';
 import { folderOf, type JudgedSeed, type SeedOutcome } from './outcome.ts';
 import { ProgramSteering } from './program-steering.ts';
 import type { Space } from './space.ts';
 import { Steering } from './steering.ts';
 import { freshCandidate, type Candidate, type Strategy } from './strategy.ts';
-import { counted, countedAsKnown, NOTHING, type Tally } from './tally.ts';
+import { counted, NOTHING, type Tally } from './tally.ts';
+import { triage, type FinishedSeed, type Triage } from './triage.ts';
 
 const SEEDS = 2 ** 32;
 /** The exploration stops after this many failures, since more add no information. */
@@ -26,6 +30,8 @@ const MAX_FAILURES = 10_000;
 
 /** Maximum number of seeds listed per reason for an `unknown` verdict. */
 const MAX_UNKNOWN = 10;
+
+const NO_REASON: Finding = { checker: 'verdict', kind: 'unknown', summary: 'unknown' };
 
 /** Runs the plan of one seed, locally or remotely. Never rejects. */
 export interface SeedRunner {
@@ -49,7 +55,7 @@ export interface ExploreOptions {
   readonly strategy?: Strategy;
   /** Number of seeds that may start before steering has learned from the first of them. Defaults to `AHEAD`. */
   readonly lag?: number;
-  /** Signatures of the violations that do not fail the exploration. */
+  /** Signatures of the findings that do not fail the exploration. */
   readonly known?: Known;
   /** Removes a run folder that the results do not refer to. */
   readonly discard?: (folder: string) => void;
@@ -76,17 +82,16 @@ export interface Explored {
   readonly failures: Failures;
   /** Seeds with an `unknown` verdict, grouped by reason. */
   readonly unknowns: Failures;
-  /** Seeds whose violations are all known, or are expected by the seed's variant. */
+  /** Seeds with a finding that is known, or that the seed's variant expects. */
   readonly known: Failures;
 }
-
-type Over = Exclude<SeedOutcome, { kind: 'aborted' }>;
 
 /** A failing seed that ends the exploration. */
 interface Ending {
   readonly place: number;
   readonly candidate: Candidate;
-  readonly outcome: Over;
+  readonly outcome: FinishedSeed;
+  readonly triaged: Triage;
 }
 
 interface Begun {
@@ -105,7 +110,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   const unknowns = new Failures(MAX_UNKNOWN);
   const known = new Failures(MAX_UNKNOWN);
   const strategy = options.strategy ?? (space.isProgram ? new ProgramSteering(space) : new Steering(space));
-  const { lag = AHEAD } = options;
+  const { lag = AHEAD, known: signatures = new Set() } = options;
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
   /** Running seeds, keyed by their index among all seeds. */
@@ -155,34 +160,29 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   const [ending, ...later] = endings.sort((a, b) => a.place - b.place);
   for (const { outcome } of later) discard(outcome);
   if (ending !== undefined) {
-    count(ending.candidate, ending.outcome);
-    fail(ending.candidate, ending.outcome);
+    record(ending.candidate, ending.outcome, ending.triaged);
     options.onSeed?.(results());
   }
   return results();
 
-  function take(place: number, candidate: Candidate, outcome: Over): void {
-    const isViolation = outcome.kind === 'judged' && outcome.verdict === 'invalid';
-    const fresh = isViolation ? unexpected(candidate, outcome) : outcome;
-    if (fresh === undefined) {
-      count(candidate, outcome, true);
-      group(known, candidate, outcome);
-    } else if (hasFailed(fresh) && !keepGoing && fresh.kind !== 'hung') {
-      // A timeout proves nothing, so keep exploring: another seed may reveal the cause. Other failures end the search.
-      endings.push({ place, candidate, outcome: fresh });
+  function take(place: number, candidate: Candidate, outcome: FinishedSeed): void {
+    const triaged = triage(outcome, signatures, candidate.space.documented);
+    if (!keepGoing && endsSearch(triaged)) {
+      endings.push({ place, candidate, outcome, triaged });
       return end(place);
-    } else {
-      count(candidate, fresh);
-      if (hasFailed(fresh)) fail(candidate, fresh);
     }
+    record(candidate, outcome, triaged);
     if (failures.count >= MAX_FAILURES) end(place);
     options.onSeed?.(results());
   }
 
-  /** Returns the outcome without the violations that are known or that the seed's variant expects. */
-  function unexpected({ plan }: Candidate, outcome: JudgedSeed): JudgedSeed | undefined {
-    if (plan.expect === 'invalid' && space.base.expect === 'valid') return undefined;
-    return options.known === undefined ? outcome : withoutKnown(outcome, options.known);
+  /** A timeout proves nothing, so another seed may reveal its cause. A search for an expected finding ends only at one. */
+  function endsSearch({ status, failures: found }: Triage): boolean {
+    if (status !== 'invalid') return status === 'crashed';
+    const { expect, expectedFindings } = space.base;
+    return (
+      expect === 'valid' || expectedFindings !== undefined || found.some((one) => isExpected(one, space.base))
+    );
   }
 
   /** Stops starting seeds and aborts the running seeds after `place`. */
@@ -191,30 +191,28 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
     for (const [other, own] of running) if (other > place) own.abort();
   }
 
-  function count(candidate: Candidate, outcome: Over, isKnown = false): void {
-    tally = isKnown && outcome.kind === 'judged' ? countedAsKnown(tally, outcome) : counted(tally, outcome);
-    if (outcome.kind !== 'judged') return;
-    if (outcome.fallback !== undefined) options.onFallback?.(outcome.fallback);
-    coverage.add(outcome.marks);
-    meetings.add(candidate.plan, outcome.faults ?? [], candidate.space.variants);
-    if (outcome.verdict === 'unknown') group(unknowns, candidate, outcome);
-  }
-
-  function fail(candidate: Candidate, outcome: SeedOutcome): void {
-    const { plan } = candidate;
-    const host = outcome.kind === 'judged' ? outcome.fallback?.host : undefined;
-    group(failures, candidate, outcome, options.save(host === undefined ? plan : { ...plan, host }));
-  }
-
-  function group(groups: Failures, candidate: Candidate, outcome: SeedOutcome, plan?: string): void {
-    const { variants } = candidate.space;
-    const failure = {
-      seed: candidate.plan.seed,
+  function record(candidate: Candidate, outcome: FinishedSeed, triaged: Triage): void {
+    const {
       plan,
-      folder: folderOf(outcome),
-      ...(variants && { variants }),
-    };
-    if (!groups.add(outcome, failure)) discard(outcome);
+      space: { variants },
+    } = candidate;
+    const judged = outcome.kind === 'judged' ? outcome : undefined;
+    tally = counted(tally, outcome, triaged.status);
+    if (judged !== undefined) {
+      if (judged.fallback !== undefined) options.onFallback?.(judged.fallback);
+      coverage.add(judged.marks);
+      meetings.add(plan, judged.faults ?? [], variants);
+    }
+    const seed = { seed: plan.seed, folder: folderOf(outcome), ...(variants && { variants }) };
+    const add = (groups: Failures, causes: readonly Finding[], saved?: string): boolean =>
+      causes.length > 0 && groups.add(causes, { ...seed, plan: saved });
+    const ran = judged?.fallback === undefined ? plan : onFallback(plan, judged.fallback.host);
+    const isFirst = [
+      add(failures, triaged.failures, triaged.failures.length > 0 ? options.save(ran) : undefined),
+      add(known, triaged.known),
+      add(unknowns, triaged.status === 'unknown' ? [judged?.undecided[0] ?? NO_REASON] : []),
+    ];
+    if (!isFirst.includes(true)) discard(outcome);
   }
 
   function discard(outcome: SeedOutcome): void {
@@ -229,9 +227,4 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   function results(): Explored {
     return { tally, coverage, meetings, failures, unknowns, known };
   }
-}
-
-/** Returns true for a violation and for a seed without a verdict. Both must be reported. */
-function hasFailed(outcome: SeedOutcome): boolean {
-  return outcome.kind !== 'judged' || outcome.verdict === 'invalid';
 }

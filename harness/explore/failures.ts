@@ -1,6 +1,6 @@
-/** Groups failing or inconclusive seeds by checker and kind of failure. */
-import type { JudgedSeed, Problem, SeedOutcome } from './outcome.ts';
-import { kindOf } from './signature.ts';
+/** Groups seeds by the signatures of their findings, or by the reason why they have no verdict. */
+import { kindOf, type Finding } from '../findings/finding.ts';
+import type { SeedOutcome } from './outcome.ts';
 
 export interface Failure {
   readonly seed: number;
@@ -22,7 +22,7 @@ export interface FailureGroup {
   readonly failures: readonly Failure[];
 }
 
-/** Limit on groups. More than this means that summaries vary in a way that `kindOf` does not normalize. */
+/** Limit on groups. More than this means that kinds vary from seed to seed. */
 const MAX_KINDS = 500;
 
 /** The `checker` of seeds that ended with an error in the user's own code. */
@@ -48,6 +48,7 @@ export class Failures {
     this.#keep = keep;
   }
 
+  /** The number of seeds. A seed is in one group for each of its findings. */
   get count(): number {
     return this.#count;
   }
@@ -57,41 +58,33 @@ export class Failures {
     return [...this.#groups.values()].sort((a, b) => b.count - a.count);
   }
 
-  /** Returns whether this is the first seed of its group. */
-  add(outcome: SeedOutcome, { folder, ...failure }: Failure): boolean {
-    const cause = causeOf(outcome);
-    const { checker, summary } = cause;
-    const kind = this.#groups.size < MAX_KINDS ? (cause.kind ?? kindOf(summary)) : 'of any other kind';
-    const name = JSON.stringify([checker, kind]);
-    const group = this.#groups.get(name) ?? { checker, kind, summary, count: 0, failures: [] };
-    this.#groups.set(name, group);
+  /** Adds a seed to the group of each cause. Returns whether it is the first seed of any. */
+  add(causes: readonly Finding[], { folder, ...failure }: Failure): boolean {
     this.#count++;
-    group.count++;
-    const isFirst = group.count === 1;
-    if (group.failures.length < this.#keep)
-      group.failures.push({ ...failure, ...(isFirst && folder && { folder }) });
+    let isFirst = false;
+    for (const group of new Set(causes.map((cause) => this.#groupOf(cause)))) {
+      isFirst ||= group.count === 0;
+      if (group.failures.length < this.#keep)
+        group.failures.push({ ...failure, ...(group.count === 0 && folder && { folder }) });
+      group.count++;
+    }
     return isFirst;
   }
-}
 
-/** Returns the first check that found a violation or other problem, or the error of a seed without a verdict. */
-function causeOf(outcome: SeedOutcome): Omit<Problem, 'verdict'> {
-  switch (outcome.kind) {
-    case 'judged':
-      return worstOf(outcome);
-    case 'crashed':
-      if (outcome.isUsers) return { checker: USER_CODE, summary: outcome.error.split('\n', 1)[0]! };
-      return { checker: 'harness', summary: `the run failed: ${outcome.error.split('\n', 1)[0]}` };
-    case 'hung':
-      return { checker: 'harness', summary: `timed out after ${outcome.limit} ms of real time` };
-    case 'aborted':
-      return { checker: 'harness', summary: 'interrupted' };
+  #groupOf({ checker, kind: given, summary }: Finding): Group {
+    const nameOf = (kind: string): string => JSON.stringify([checker, kind]);
+    const kind =
+      this.#groups.size < MAX_KINDS || this.#groups.has(nameOf(given)) ? given : 'of any other kind';
+    const group = this.#groups.get(nameOf(kind)) ?? { checker, kind, summary, count: 0, failures: [] };
+    this.#groups.set(nameOf(kind), group);
+    return group;
   }
 }
 
-function worstOf({ problems, verdict }: JudgedSeed): Omit<Problem, 'verdict'> {
-  return (
-    problems.find((problem) => problem.verdict === 'invalid') ??
-    problems[0] ?? { checker: 'verdict', summary: verdict }
-  );
+/** Describes a seed that ended without a verdict. */
+export function errorOf(outcome: Extract<SeedOutcome, { kind: 'crashed' | 'hung' }>): Finding {
+  const cause = (checker: string, summary: string): Finding => ({ checker, kind: kindOf(summary), summary });
+  if (outcome.kind === 'hung') return cause('harness', `timed out after ${outcome.limit} ms of real time`);
+  const error = outcome.error.split('\n', 1)[0]!;
+  return outcome.isUsers ? cause(USER_CODE, error) : cause('harness', `the run failed: ${error}`);
 }

@@ -18,6 +18,8 @@ export function withFallback(run: Run, host: Plan['host'], discard: (outcome: Se
     const predicted = await whySpins(plan);
     if (predicted === undefined && (hasWorked || failures < MAX_AT_START)) {
       const outcome = await run(plan, signal);
+      // A finding stands, whatever the program did afterwards.
+      if (outcome.kind === 'judged' && outcome.findings.length > 0) return outcome;
       const reason = whyUnsupported(plan, outcome);
       hasWorked ||= reason === undefined;
       if (reason === undefined) return outcome;
@@ -25,10 +27,14 @@ export function withFallback(run: Run, host: Plan['host'], discard: (outcome: Se
       why = reason;
       discard(outcome);
     }
-    const { holds: _, ...unheld } = plan;
-    const outcome = await run({ ...unheld, host }, signal);
+    const outcome = await run(onFallback(plan, host), signal);
     return outcome.kind === 'judged' ? { ...outcome, fallback: { host, why: predicted ?? why } } : outcome;
   };
+}
+
+/** Returns the plan as it runs on `host`, where threads cannot be held. */
+export function onFallback({ holds: _, ...plan }: Plan, host: Plan['host']): Plan {
+  return { ...plan, host };
 }
 
 /** Returns why the host could not run the seed. A host reports unsupported behavior as a check named after the host. */
@@ -36,5 +42,5 @@ function whyUnsupported({ host }: Plan, outcome: SeedOutcome): string | undefine
   if (outcome.kind === 'crashed') return outcome.error.split('\n', 1)[0];
   if (outcome.kind === 'hung') return `a run did not end within ${outcome.limit / 1000} s`;
   if (outcome.kind === 'aborted') return undefined;
-  return outcome.problems.find(({ checker }) => checker === host)?.summary;
+  return outcome.undecided.find(({ checker }) => checker === host)?.summary;
 }

@@ -67,7 +67,8 @@ test('searches for a way to reach a mark, first with an option and then with an 
       Promise.resolve({
         kind: 'judged' as const,
         verdict: 'valid' as const,
-        problems: [],
+        findings: [],
+        undecided: [],
         ops: 1,
         virtual: 1,
         events: 1,

@@ -1,13 +1,13 @@
 /** Outcome of one seed. Kept small, so that it is cheap to send between threads and to store by the thousand. */
-import type { BreachDetails } from '../../checkers/breaches.ts';
-import { failureText, type AssertionsDetails } from '../../checkers/run/assertions.ts';
+import type { NonVacuityDetails } from '../../checkers/run/non-vacuity.ts';
 import type { Verdict } from '../../checkers/types.ts';
+import { kindOf, type Finding } from '../findings/finding.ts';
+import { findingsOf } from '../judge/findings.ts';
 import { failureIn } from '../judge/failed-check.ts';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../trial/trial.ts';
 import { faultsIn } from './met.ts';
 import { observedIn, type Observed } from './observed.ts';
-import { kindOfCheck } from './signature.ts';
 
 export type SeedOutcome =
   | JudgedSeed
@@ -21,12 +21,15 @@ export type SeedOutcome =
 export interface JudgedSeed {
   readonly kind: 'judged';
   readonly verdict: Verdict;
-  /** The checks that are not valid. */
-  readonly problems: readonly Problem[];
+  readonly findings: readonly Finding[];
+  /** The checks without a verdict, each with its reason. The most likely cause of the others comes first. */
+  readonly undecided: readonly Finding[];
   readonly ops: number;
   readonly marks: { readonly [mark: string]: number };
   /** Faults and overlapping pairs, as returned by `faultsIn`. */
   readonly faults?: readonly string[];
+  /** Set if faults were injected, but none reached a node that clients depend on. */
+  readonly hitOnlyBystanders?: true;
   /** Virtual time in ms, and the number of simulated events. */
   readonly virtual: number;
   readonly events: number;
@@ -37,58 +40,36 @@ export interface JudgedSeed {
   readonly fallback?: { readonly host: Plan['host']; readonly why: string };
 }
 
-export interface Problem {
-  readonly checker: string;
-  readonly verdict: Verdict;
-  readonly summary: string;
-  /** What the problem is grouped by. Defaults to the normalized summary. */
-  readonly kind?: string;
-}
+/** Checks that are often unknown only because another is. */
+const SECONDARY = ['non-vacuity', 'recovery'];
 
 export function outcomeOf(run: TrialRun): SeedOutcome {
   const { verdict, checks, ops, marks, virtual, events, recording } = run;
   const failure = verdict === 'unknown' ? failureIn(checks) : undefined;
   if (failure !== undefined) return { kind: 'crashed', error: failure.message };
-  // The run's explanation describes only the first violated check.
-  const explained = checks.find((check) => check.verdict === 'invalid');
-  const pattern = recording?.verdict.explanation?.pattern;
-  const problems = checks
-    .filter((check) => check.verdict !== 'valid')
-    .flatMap(eachAssertion)
-    .flatMap((check) => [
-      {
-        checker: check.checker,
-        verdict: check.verdict,
-        summary: check.summary,
-        ...(recording && { kind: kindOfCheck(check, check === explained ? pattern : undefined) }),
-      },
-      ...otherAnomalies(check),
-    ]);
+  const rank = ({ checker }: Finding): number =>
+    checker === 'nodes' || checker === 'lockstep' ? -1 : Number(SECONDARY.includes(checker));
+  const undecided = checks
+    .filter((check) => check.verdict === 'unknown')
+    .map(({ checker, summary }) => ({ checker, kind: kindOf(summary), summary }))
+    .sort((a, b) => rank(a) - rank(b));
+  const load = checks.find(({ checker }) => checker === 'non-vacuity')?.details as
+    | NonVacuityDetails
+    | null
+    | undefined;
   return {
     kind: 'judged',
     verdict,
-    problems,
+    findings: findingsOf({ checks, explanation: recording?.verdict.explanation }),
+    undecided,
     ops,
     marks,
     virtual,
     events,
     faults: faultsIn(run.schedule),
+    ...(load?.faults.relevant === 0 && load.faults.on > 0 && { hitOnlyBystanders: true }),
     ...(recording && { observed: observedIn(recording.folder, run) }),
   };
-}
-
-/** Splits the check of a program's assertions, so that a known assertion does not hide a new one in the same run. */
-function eachAssertion(check: TrialRun['checks'][number]): TrialRun['checks'] {
-  if (check.checker !== 'assertions' || check.verdict !== 'invalid') return [check];
-  const { failed } = check.details as unknown as AssertionsDetails;
-  return failed.map((failure) => ({ ...check, summary: failureText(failure) }));
-}
-
-/** Lists further kinds of anomaly separately, so that a known kind does not hide a new one in the same run. */
-function otherAnomalies({ checker, verdict, details }: TrialRun['checks'][number]): readonly Problem[] {
-  if (!['watch', 'lease'].includes(checker) || verdict !== 'invalid') return [];
-  const { otherKinds } = details as unknown as BreachDetails;
-  return otherKinds.map(({ kind, what }) => ({ checker, verdict, summary: `${kind}: ${what}`, kind }));
 }
 
 /** Returns the run folder that was kept for a seed, if any. */

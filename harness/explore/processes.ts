@@ -57,8 +57,11 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
     clearTimeout(timer);
     signal.removeEventListener('abort', abort);
     if (!stop.signal.aborted) return outcome;
+    const isCancelled = signal.aborted || isClosed;
+    // A seed that exceeded its time limit may have shown a finding before.
+    if (!isCancelled && outcome.kind === 'judged' && outcome.findings.length > 0) return outcome;
     remove(folderOf(outcome));
-    return signal.aborted || isClosed ? { kind: 'aborted' } : { kind: 'hung', limit };
+    return isCancelled ? { kind: 'aborted' } : { kind: 'hung', limit };
   }
 
   /** Runs one seed. Never rejects: an error becomes part of the outcome. */

@@ -1,9 +1,10 @@
 /**
- * Provides a run folder for the first seed of each kind of violation. A run on processes already has one. A simulated
+ * Provides a run folder for the first seed of each finding. A run on processes already has one. A simulated
  * seed is run again; simulation is deterministic, so a seed that does not fail again indicates a bug in Faultline.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { signatureOf } from '../findings/finding.ts';
 import { pointLatest, RunFolder } from '../store/run-folder.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
 import type { RunEvent } from '../runner/events.ts';
@@ -33,17 +34,19 @@ export async function recordFailures(
 ): Promise<readonly Recorded[]> {
   const recorded: Recorded[] = [];
   const found = groups.filter(({ checker }) => hasVerdict(checker));
-  for (const [index, { failures }] of found.entries()) {
-    const { seed, plan, folder: kept } = failures[0]!;
+  for (const group of found) {
+    const { seed, plan, folder: kept } = group.failures[0]!;
+    if (recorded.some((earlier) => earlier.seed === seed)) continue;
+    const signature = signatureOf(group);
     if (kept !== undefined && existsSync(kept)) {
       const folder = new RunFolder(kept);
       const verdict = runVerdictSchema.parse(JSON.parse(readFileSync(folder.verdict, 'utf8')));
       pointLatest(resolve(out), folder.path);
       onEvent({ kind: 'judged', folder: folder.path, verdict });
-      recorded.push({ seed, folder: folder.path, verdict: verdict.verdict, confirmed: true });
+      recorded.push({ seed, signature, folder: folder.path, verdict: verdict.verdict, confirmed: true });
       continue;
     }
-    if (signal.aborted || plan === undefined || index >= MAX_RECORDED) continue;
+    if (signal.aborted || plan === undefined || recorded.length >= MAX_RECORDED) continue;
     const { folder, verdict } = await run(planOf(plan), {
       out,
       signal,
@@ -51,7 +54,13 @@ export async function recordFailures(
       reproduce: (folder) => reproduce(folder, plan),
     });
     if (signal.aborted) break;
-    recorded.push({ seed, folder, verdict: verdict.verdict, confirmed: verdict.verdict === 'invalid' });
+    recorded.push({
+      seed,
+      signature,
+      folder,
+      verdict: verdict.verdict,
+      confirmed: verdict.verdict === 'invalid',
+    });
   }
   return recorded;
 }

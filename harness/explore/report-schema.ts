@@ -25,6 +25,8 @@ export const explorationReportSchema = z.object({
   plan: z.string().regex(/^[A-Za-z0-9][\w.-]*$/),
   file: z.string(),
   expect: z.enum(['valid', 'invalid']),
+  expectedFindings: z.array(z.string()).readonly().optional(),
+  maxUnknown: z.number().min(0).max(1).optional(),
   host: z.string(),
   first: whole,
   steered: z.boolean(),
@@ -38,6 +40,8 @@ export const explorationReportSchema = z.object({
     crashed: whole,
     hung: whole,
     known: whole.optional(),
+    faultless: whole.optional(),
+    offTarget: whole.optional(),
     ops: whole,
     virtual: z.number(),
     events: whole,
@@ -70,6 +74,7 @@ export const explorationReportSchema = z.object({
     .array(
       z.object({
         seed: whole,
+        signature: z.string().optional(),
         folder: z.string(),
         verdict: z.enum(['valid', 'invalid', 'unknown']),
         confirmed: z.boolean(),

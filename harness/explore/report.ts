@@ -1,4 +1,5 @@
 /** Exploration report: the output of `--json`, and the source of the human-readable output. */
+import { MAX_UNKNOWN } from '../findings/gate.ts';
 import type { Plan } from '../plan/index.ts';
 import type { MarkCoverage } from './coverage.ts';
 import type { Explored } from './explore.ts';
@@ -10,6 +11,8 @@ import type { Tally } from './tally.ts';
 /** A failing seed with a run folder. A simulated seed is run again to get one. */
 export interface Recorded {
   readonly seed: number;
+  /** The finding for which the seed was recorded. Absent in reports of earlier releases. */
+  readonly signature?: string | undefined;
   readonly folder: string;
   readonly verdict: Plan['expect'] | 'unknown';
   /** Whether the rerun also failed. Should always be true, since simulation is deterministic. */
@@ -20,6 +23,10 @@ export interface ExplorationReport {
   readonly plan: string;
   readonly file: string;
   readonly expect: Plan['expect'];
+  /** The signatures that the plan's `expect` lists, if any. */
+  readonly expectedFindings?: readonly string[] | undefined;
+  /** The tolerated share of unknown seeds. Absent in reports of earlier releases. */
+  readonly maxUnknown?: number | undefined;
   readonly host: string;
   /** The first of the consecutive seeds. */
   readonly first: number;
@@ -42,8 +49,9 @@ export interface ExplorationReport {
   readonly reach?: readonly Reach[] | undefined;
   /** Seeds with an `unknown` verdict, grouped by reason. */
   readonly unknowns: readonly FailureGroup[];
+  /** New findings, and seeds without a verdict. */
   readonly failures: readonly FailureGroup[];
-  /** Violations that `--known` lists or a variant expects. Absent if there are none. */
+  /** Findings that `--known` lists or a variant expects. Absent if there are none. */
   readonly known?: readonly FailureGroup[] | undefined;
   readonly recorded: readonly Recorded[];
 }
@@ -61,7 +69,7 @@ export interface Circumstances extends Pick<
   | 'recorded'
   | 'reach'
 > {
-  readonly plan: Pick<Plan, 'name' | 'expect'>;
+  readonly plan: Pick<Plan, 'name' | 'expect' | 'expectedFindings' | 'explore'>;
 }
 
 export function reportOf(
@@ -71,6 +79,8 @@ export function reportOf(
   return {
     plan: plan.name,
     expect: plan.expect,
+    ...(plan.expectedFindings && { expectedFindings: plan.expectedFindings }),
+    maxUnknown: plan.explore?.maxUnknown ?? MAX_UNKNOWN,
     ...rest,
     // Round to microseconds: the last digits of the sum depend on the order in which threads finish.
     tally: { ...tally, virtual: Math.round(tally.virtual * 1000) / 1000 },

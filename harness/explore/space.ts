@@ -8,6 +8,7 @@ import { unsupportedFunctions } from '../../checkers/catalogue.ts';
 import type { Span } from '../../nemesis/entry.ts';
 import type { OptionValue } from '../../systems/contract.ts';
 import type { HostEntry, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
+import type { Expectation } from '../findings/expectation.ts';
 import { usualWeights } from '../plan/offered.ts';
 import { entryOfSystem } from '../plan/program.ts';
 import { entryOfPlan } from '../plan/workload-entry.ts';
@@ -41,6 +42,8 @@ export interface Space {
   readonly extraFaults?: readonly NemesisEntry[];
   /** The choices from `explore.variants` that produced this parameter space, each as `dimension=choice`. */
   readonly variants?: readonly string[];
+  /** The findings that those choices expect, because the vendor documents them. They count as known. */
+  readonly documented?: Expectation;
   /** Every choice that `configure` may make. */
   readonly allVariants?: readonly string[];
   /** Returns the space of one seed, if the plan has variants, subsets or optional faults. */

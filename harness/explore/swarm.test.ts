@@ -1,8 +1,5 @@
 /** Swarms of programs, with runners that return outcomes without starting a process. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { stream } from '../../nemesis/random.ts';
 import { aimedPlan, type Aim } from './aims.ts';
 import { FileTracer } from '../../nemesis/moments/file-trace.ts';
@@ -12,10 +9,8 @@ import { resolvePlan } from '../plan/resolve.ts';
 import { explore, type ExploreOptions } from './explore.ts';
 import { withFallback } from './fallback.ts';
 import { catalogue } from './fixtures/plans.ts';
-import { addKnown, readKnown } from './known.ts';
 import { sequencesIn } from './observed.ts';
 import type { JudgedSeed, SeedOutcome } from './outcome.ts';
-import { kindOfCheck } from './signature.ts';
 import type { Space } from './space.ts';
 import { freshCandidate } from './strategy.ts';
 import { swarmOf, type SwarmOptions } from './swarm.ts';
@@ -50,7 +45,8 @@ const faultsOf = (plans: readonly Plan[]): string[] =>
 const judged = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
   kind: 'judged',
   verdict: 'valid',
-  problems: [],
+  findings: [],
+  undecided: [],
   ops: 1,
   marks: {},
   virtual: 1,
@@ -60,7 +56,7 @@ const judged = (more: Partial<JudgedSeed> = {}): JudgedSeed => ({
 const invalid = (...kinds: string[]): JudgedSeed =>
   judged({
     verdict: 'invalid',
-    problems: kinds.map((kind) => ({ checker: 'set', verdict: 'invalid', summary: kind, kind })),
+    findings: kinds.map((kind) => ({ checker: 'set', kind, summary: kind })),
   });
 
 function run(space: Space, answer: (plan: Plan) => SeedOutcome, more: Partial<ExploreOptions> = {}) {
@@ -152,7 +148,7 @@ explore:
 
   test('the violations of a variant that expects them are known', async () => {
     const { tally } = await run(swarm(VARIANTS), (plan) =>
-      plan.expect === 'invalid' ? invalid('lost') : judged(),
+      plan.onViolation === 'continue' ? invalid('lost') : judged(),
     );
     expect(tally).toMatchObject({ seeds: 9, invalid: 0, known: 9 - tally.valid });
   });
@@ -234,46 +230,15 @@ describe('findings', () => {
     expect(failures.groups).toMatchObject([{ kind: 'phantom', failures: [{ seed: 2, folder: 'run-2' }] }]);
     expect([known.groups[0]!.failures[0]!.folder, discarded]).toEqual(['run-0', ['run-1']]);
   });
-
-  test.each(['# reviewed\n- "set: a"', '# reviewed\n["set: a"]\n'])(
-    'new findings are added to the file %j',
-    (text) => {
-      const folder = mkdtempSync(join(tmpdir(), 'faultline-known-'));
-      onTestFinished(() => rmSync(folder, { recursive: true }));
-      const file = join(folder, 'known.yaml');
-      writeFileSync(file, text);
-      addKnown(file, [{ checker: 'set', kind: 'b: #', summary: 'b: 1', count: 1, failures: [] }]);
-      expect(readKnown(file)).toEqual({ known: new Set(['set: a', 'set: b: #']) });
-      expect(readFileSync(file, 'utf8')).toContain('# reviewed');
-    },
-  );
-
-  test('a panic keeps its signature across nodes, times and paths, but not across messages', () => {
-    const kind = (node: string, text: string): string =>
-      kindOfCheck(
-        {
-          checker: 'nodes',
-          summary: `${node} exited at ${node[1]}.5 s: ${text}; see nodes/${node}/node.log`,
-        },
-        'x',
-      );
-    const missing = kind('n1', 'panic: open /tmp/a1/n1/00000000000000af.snap: no such file');
-    expect(kind('n3', 'panic: open /var/runs/n3/0000000000000c12.snap: no such file')).toBe(missing);
-    expect(kind('n1', 'panic: tocommit(7) is out of range')).not.toBe(missing);
-    expect(kind('n1', '{"ts":"12:01","msg":"bad wal"}')).toBe(
-      kind('n2', '{"ts":"13:07","msg":"bad wal","id":"e"}'),
-    );
-    expect(kind('n1', '{"msg":"bad wal"}')).not.toBe(kind('n1', '{"msg":"bad snapshot"}'));
-  });
 });
 
 test('a seed that its host cannot run is run on the fallback, and at once if the first three could not run', async () => {
   const hosts: string[] = [];
-  const problems = [{ checker: 'netns', verdict: 'unknown', summary: 'unsupported' }] as const;
+  const undecided = [{ checker: 'netns', kind: 'unsupported', summary: 'unsupported' }];
   const runSeed = withFallback(
     ({ host }) => (
       hosts.push(host),
-      Promise.resolve(judged(host === 'netns' ? { verdict: 'unknown', problems } : {}))
+      Promise.resolve(judged(host === 'netns' ? { verdict: 'unknown', undecided } : {}))
     ),
     'proxies',
     () => undefined,
@@ -286,11 +251,24 @@ test('a seed that its host cannot run is run on the fallback, and at once if the
   expect(hosts.join(' ')).toBe(`${'netns proxies '.repeat(3)}proxies`);
 });
 
+test('a seed with a finding is not repeated on the fallback, although its host could not finish it', async () => {
+  const undecided = [{ checker: 'netns', kind: 'unsupported', summary: 'unsupported' }];
+  const found = { ...invalid('phantom'), undecided, folder: 'run' };
+  const discarded: unknown[] = [];
+  const runSeed = withFallback(
+    async ({ host }) => (host === 'netns' ? found : judged()),
+    'proxies',
+    (one) => discarded.push(one),
+  );
+  expect(await runSeed(plansOf(swarm(''), 1)[0]!, new AbortController().signal)).toBe(found);
+  expect(discarded).toEqual([]);
+});
+
 test('a host that has run one seed is tried for every later seed', async () => {
-  const problems = [{ checker: 'netns', verdict: 'unknown', summary: 'unsupported' }] as const;
+  const undecided = [{ checker: 'netns', kind: 'unsupported', summary: 'unsupported' }];
   const runSeed = withFallback(
     async ({ host, seed }) =>
-      judged(host === 'netns' && seed % 5 > 0 ? { verdict: 'unknown', problems } : {}),
+      judged(host === 'netns' && seed % 5 > 0 ? { verdict: 'unknown', undecided } : {}),
     'proxies',
     () => undefined,
   );

@@ -118,10 +118,17 @@ class Swarm {
     settings.push(...this.#subsets(plan, isFull ? undefined : random));
     const resolved = this.#resolve(settings);
     if ('problems' in resolved) return invalid(firstProblem(resolved));
-    const { nemesis } = resolved.plan;
+    const { expectedFindings, ...chosenPlan } = resolved.plan;
+    const { nemesis, expect } = chosenPlan;
     const { catalogue, host } = this.#options;
+    const isDocumented = expect === 'invalid' && this.#plan.expect === 'valid';
+    // A run must not stop at a documented finding, which would hide the others.
+    const base: Plan = isDocumented
+      ? { ...chosenPlan, expect: 'valid', onViolation: 'continue' }
+      : resolved.plan;
     return {
-      ...spaceOf({ ...resolved.plan, nemesis: nemesis.slice(0, own) }, catalogue, host),
+      ...spaceOf({ ...base, nemesis: nemesis.slice(0, own) }, catalogue, host),
+      ...(isDocumented && { documented: { expect, expectedFindings } }),
       extraFaults: nemesis.slice(own),
       ...(chosen.size > 0 && { variants: variants() }),
     };

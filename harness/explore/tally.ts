@@ -1,5 +1,5 @@
 /** Running totals of an exploration. */
-import type { JudgedSeed, SeedOutcome } from './outcome.ts';
+import type { FinishedSeed, Triage } from './triage.ts';
 
 export interface Tally {
   /** Number of finished seeds, with any outcome. */
@@ -9,8 +9,12 @@ export interface Tally {
   readonly unknown: number;
   readonly crashed: number;
   readonly hung: number;
-  /** Seeds with only known or expected violations. They are not counted in `invalid`. Absent if there are none. */
+  /** Conclusive seeds whose findings are all known. They are not counted in `invalid`. Absent if there are none. */
   readonly known?: number | undefined;
+  /** Seeds with a verdict in which no fault was injected. Absent if there are none. */
+  readonly faultless?: number | undefined;
+  /** Seeds whose faults reached no node that clients depend on. Absent if there are none. */
+  readonly offTarget?: number | undefined;
   /** The totals of client operations, virtual time in ms, and simulated events. */
   readonly ops: number;
   readonly virtual: number;
@@ -29,20 +33,14 @@ export const NOTHING: Tally = {
   events: 0,
 };
 
-export function countedAsKnown(tally: Tally, outcome: JudgedSeed): Tally {
-  return { ...counted(tally, outcome), invalid: tally.invalid, known: (tally.known ?? 0) + 1 };
-}
-
-export function counted(tally: Tally, outcome: Exclude<SeedOutcome, { kind: 'aborted' }>): Tally {
-  const { seeds } = tally;
-  if (outcome.kind !== 'judged') {
-    return { ...tally, seeds: seeds + 1, [outcome.kind]: tally[outcome.kind] + 1 };
-  }
-  const { verdict, ops, virtual, events } = outcome;
+export function counted(tally: Tally, outcome: FinishedSeed, status: Triage['status']): Tally {
+  const next = { ...tally, seeds: tally.seeds + 1, [status]: (tally[status] ?? 0) + 1 };
+  if (outcome.kind !== 'judged') return next;
+  const { ops, virtual, events, faults, hitOnlyBystanders } = outcome;
   return {
-    ...tally,
-    seeds: seeds + 1,
-    [verdict]: tally[verdict] + 1,
+    ...next,
+    ...(faults?.length === 0 && { faultless: (tally.faultless ?? 0) + 1 }),
+    ...(hitOnlyBystanders && { offTarget: (tally.offTarget ?? 0) + 1 }),
     ops: tally.ops + ops,
     virtual: tally.virtual + virtual,
     events: tally.events + events,

@@ -64,6 +64,8 @@ export interface JudgeOptions {
   readonly guard?: Guard | undefined;
   /** Undefined if no logs are kept, as in an in-memory simulation. Logs are then not checked. */
   readonly logs?: () => Iterable<LogLines>;
+  /** Set if the host refused a system call and a program failed because of that. Its crash report is then no finding. */
+  readonly wasCallRefused?: boolean;
   /** Returns the files in which the program reported its own assertions. */
   readonly sdkOutputs?: () => readonly LogLines[];
   /** The isolation level that transactions should have. */
@@ -239,6 +241,7 @@ function checkersFor(
     delivery,
     guard,
     logs,
+    wasCallRefused,
     sdkOutputs,
     timeout,
     limits,
@@ -285,7 +288,7 @@ function checkersFor(
     ...(require && { unreadable: new Unreadable() }),
     ...(goals && { goals: new GoalsMet(goals) }),
     nodes: new Nodes({
-      logs,
+      logs: wasCallRefused === true ? undefined : logs,
       reported: checks.includes('log-pattern') ? new RegExp(logPattern ?? PANICS) : undefined,
     }),
     ...(measured && { availability: new Availability(), stats: new Stats() }),

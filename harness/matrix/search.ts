@@ -11,6 +11,8 @@ import { hasVerdict } from '../explore/failures.ts';
 import type { JudgedSeed } from '../explore/outcome.ts';
 import { spaceOf } from '../explore/space.ts';
 import type { Threads } from '../explore/threads.ts';
+import type { Finding } from '../findings/finding.ts';
+import { findingsOf } from '../judge/findings.ts';
 import { runPlan } from '../runner/run.ts';
 import { subSeed } from '../../nemesis/random.ts';
 import { BadPlan, type Aim } from './agenda.ts';
@@ -143,7 +145,7 @@ async function bySeeds(plan: Plan, first: number, options: SearchOptions): Promi
   await Promise.all(Array.from({ length: jobs }, lane));
   if (violation === undefined) return { ...NOT_FOUND, seeds, virtual };
   const saved = save(violation.plan, plan, options);
-  return { found: true, seeds, virtual, saved, ...seenBy(violation.outcome.problems) };
+  return { found: true, seeds, virtual, saved, ...seenBy(violation.outcome.findings) };
 }
 
 /** Runs the plan on real processes, one run at a time so that runs do not compete for the machine. */
@@ -162,16 +164,16 @@ async function onProcesses(plan: Plan, first: number, options: SearchOptions): P
     onSeeds(runs);
     if (verdict.verdict !== 'invalid') continue;
     const saved = save(candidate, plan, options);
-    return { found: true, seeds: runs, virtual: null, saved, ...seenBy(verdict.checks) };
+    return { found: true, seeds: runs, virtual: null, saved, ...seenBy(findingsOf(verdict)) };
   }
   return { ...NOT_FOUND, seeds: runs, virtual: null };
 }
 
-function seenBy(
-  checks: readonly { readonly checker: string; readonly verdict: string; readonly summary: string }[],
-): Pick<Row, 'checkers' | 'summary'> {
-  const broken = checks.filter(({ verdict }) => verdict === 'invalid');
-  return { checkers: broken.map(({ checker }) => checker), summary: broken[0]?.summary ?? null };
+function seenBy(findings: readonly Finding[]): Pick<Row, 'checkers' | 'summary'> {
+  return {
+    checkers: [...new Set(findings.map(({ checker }) => checker))],
+    summary: findings[0]?.summary ?? null,
+  };
 }
 
 /** Saves a plan with the bug in its name, since the plans of all bugs share one folder. */

@@ -22,7 +22,7 @@ export function exploredFrom(
   written: WellFormedExploration,
   specs: { readonly [option: string]: OptionSpec },
 ): Exploration {
-  const { options, ops, sim, faults, triggers, finds, realTime, keepGoing } = written;
+  const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown } = written;
   return {
     ...numbersOf<NumberField, Written<number>, Choice<number>>(NUMBERS, written, choiceOf),
     ...(options && {
@@ -41,13 +41,14 @@ export function exploredFrom(
     ...(finds && { finds }),
     ...(realTime && { realTime }),
     ...(keepGoing && { keepGoing }),
+    ...(maxUnknown !== undefined && { maxUnknown }),
     ...swarmOf(written),
   };
 }
 
 /** The inverse of `exploredFrom`. `durations` lists the system options that are durations. */
 export function exploredAsWritten(explore: Exploration, durations: readonly string[]): WellFormedExploration {
-  const { options, ops, sim, faults, triggers, finds, realTime, keepGoing } = explore;
+  const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown } = explore;
   return {
     ...numbersOf<NumberField, Choice<number>, Written<number>>(NUMBERS, explore, writtenOf),
     ...(options && {
@@ -70,6 +71,7 @@ export function exploredAsWritten(explore: Exploration, durations: readonly stri
     ...(finds && { finds: [...finds] }),
     ...(realTime && { realTime }),
     ...(keepGoing && { keepGoing }),
+    ...(maxUnknown !== undefined && { maxUnknown }),
     ...swarmOf(explore),
   };
 }

@@ -13,6 +13,7 @@ import {
   fields,
   optionValue,
   rate,
+  share,
   text,
 } from '../fields/fields.ts';
 import { swarmFields } from './swarm-fields.ts';
@@ -99,6 +100,9 @@ export const exploreSchema = fields({
     .describe(
       'Continues after a failing seed, like `--keep-going`, unless `--no-keep-going` is given. Suits a release with several bugs.',
     ),
+  maxUnknown: share({ min: 0, max: 1, such: 'a fraction such as 20% or 0.2' })
+    .optional()
+    .describe('The share of seeds that may be unknown before the campaign is unknown. Defaults to 20%.'),
   finds: z
     .array(text('the name of a bug'), { error: 'a list of bugs' })
     .optional()

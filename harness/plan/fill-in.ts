@@ -34,11 +34,12 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
   const workload = ownOne
     ? entryOf(ownWorkload(ownOne))
     : (workloads[plan.workload.name!] ?? workloadAsWritten(plan));
-  const { explore, ...rest } = plan;
+  const { explore, expect, ...rest } = plan;
   const checks = plan.checks?.map((check) => (typeof check === 'string' ? check : 'transactions'));
   const isolation = plan.isolation ?? levelIn(plan.checks);
   return {
     ...rest,
+    ...(typeof expect === 'string' ? { expect } : { expect: 'invalid', expectedFindings: expect }),
     name,
     host: hostOf(wellFormed, known, hosts) as Plan['host'],
     system: {

@@ -84,6 +84,8 @@ export interface Plan {
     readonly marks?: readonly string[];
   };
   readonly expect: 'valid' | 'invalid';
+  /** The signatures that `expect` lists in place of `invalid`. */
+  readonly expectedFindings?: readonly string[] | undefined;
   /** Whether an `unknown` verdict fails (the default) or passes. */
   readonly onUnknown?: 'fail' | 'pass' | undefined;
   /** Whether the run stops or continues when a violation is found. */
@@ -184,4 +186,6 @@ export interface Exploration {
   readonly finds?: readonly string[];
   readonly realTime?: boolean;
   readonly keepGoing?: boolean;
+  /** The tolerated share of unknown seeds. */
+  readonly maxUnknown?: number;
 }

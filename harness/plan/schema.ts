@@ -58,6 +58,8 @@ const checkSchema = z.union([
 
 const ownSeed = (what: string) => count(0, MAX_SEED).optional().describe(`Seed for ${what}.`);
 
+const SIGNATURE = "a signature in quotes, such as 'set: lost element'";
+
 export const planSchema = fields({
   extends: oneOrMore('a file or built-in plan')
     .optional()
@@ -275,7 +277,20 @@ export const planSchema = fields({
     .describe(
       'Requirements for a pass. Missing `okOps`, `faults` or `marks` makes the verdict `unknown`; missing one of the other goals makes it `invalid`.',
     ),
-  expect: z.enum(['valid', 'invalid']).prefault('valid').describe('The verdict that counts as a pass.'),
+  expect: z
+    .union(
+      [
+        z.enum(['valid', 'invalid']),
+        z.array(z.string().regex(/^[^:]+: ./, { error: SIGNATURE })).min(1, { error: SIGNATURE }),
+      ],
+      {
+        error: `valid, invalid, or a list with ${SIGNATURE}`,
+      },
+    )
+    .prefault('valid')
+    .describe(
+      'The verdict that counts as a pass, or the signatures of the expected findings. A bare `invalid` is not met by a crash alone.',
+    ),
   onUnknown: z
     .enum(['fail', 'pass'])
     .optional()

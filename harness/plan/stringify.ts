@@ -77,7 +77,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
       ...(plan.require.marks && { marks: [...plan.require.marks] }),
       ...goalsOf(plan),
     },
-    expect: plan.expect,
+    expect: plan.expect === 'invalid' && plan.expectedFindings ? [...plan.expectedFindings] : plan.expect,
     ...(plan.onUnknown && { onUnknown: plan.onUnknown }),
     onViolation: plan.onViolation,
     ...(plan.explore && { explore: exploredAsWritten(plan.explore, durations) }),

@@ -2,7 +2,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Explanation } from '../explain/index.ts';
-import type { RunVerdict } from '../store/verdict.ts';
+import { hasOnlyKnown, type RunVerdict } from '../store/verdict.ts';
 import { repeatsProof } from './proofs.ts';
 import { isRed, NO_FAILURE, type FailureSummary, type Standing, type TestCase } from './test-case.ts';
 import { proofLines } from './terminal/verdict.ts';
@@ -26,21 +26,26 @@ export interface ReportedRun {
 export function standingOf({ verdict, wasRun, round }: ReportedRun): Standing {
   if (!wasRun) return round === 0 ? 'not run' : 'left out';
   if (verdict === undefined) return 'failed';
-  if (verdict.met) return verdict.verdict === 'unknown' ? 'allowed' : 'met';
-  return verdict.verdict === 'unknown' ? 'unknown' : 'violated';
+  if (verdict.met) return verdict.verdict === verdict.expect ? 'met' : 'allowed';
+  return verdict.verdict === 'unknown' || hasOnlyKnown(verdict) ? 'unknown' : 'violated';
 }
 
 /** Returns a one-line result, such as `invalid, expected valid: stale read`. */
 export function headlineOf(run: ReportedRun): string {
   const { verdict, failure } = run;
   if (verdict === undefined) return failure ?? 'no verdict';
-  const allowed = standingOf(run) === 'allowed' ? ', which the plan allows' : '';
+  const why = hasOnlyKnown(verdict) ? ', with only known findings' : ', which the plan allows';
+  const allowed = standingOf(run) === 'allowed' ? why : '';
   const said = `${verdict.verdict}, expected ${verdict.expect}${allowed}`;
   const pattern = (verdict.explanation as Explanation | null)?.pattern;
   return pattern === undefined ? said : `${said}: ${pattern}`;
 }
 
-export function storyOf({ verdict, failure, folder }: ReportedRun): FailureSummary {
+export function storyOf({
+  verdict,
+  failure,
+  folder,
+}: Pick<ReportedRun, 'verdict' | 'failure' | 'folder'>): FailureSummary {
   if (verdict === undefined) return { reasons: failure?.split('\n') ?? [], proof: [], commands: [], folder };
   const against = (verdict.checks as readonly CheckResult[]).filter((check) => check.verdict !== 'valid');
   const { explanation } = verdict;

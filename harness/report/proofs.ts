@@ -19,11 +19,12 @@ export function headingOf(proof: Proof): string {
   return `${titleOf(proof)}${proof.adya === undefined ? '' : ` (${proof.adya})`}`;
 }
 
-/** Returns whether an explanation only repeats a proof, so that a view which shows the proof can omit it. */
+/** Returns whether an explanation only repeats a proof or a check's summary, so that a view which shows those can omit it. */
 export function repeatsProof(
   { sentences }: { readonly sentences: readonly string[] },
   checks: Parameters<typeof proofsIn>[0],
 ): boolean {
+  if (sentences.length === 1 && sentences[0]!.startsWith('Result: ')) return true;
   const [proof] = proofsIn(checks);
   return proof?.sentences.every((sentence, at) => sentence === sentences[at]) === true;
 }

@@ -4,7 +4,6 @@
  *
  * The timeline is the only clock used, so the same experiment runs on child processes and in a simulation.
  */
-import { checkersByName } from '../../checkers/catalogue.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import {
   inLanes,
@@ -26,6 +25,9 @@ import type { Host, HostEvent } from '../hosts/host.ts';
 import { isSimulator } from '../hosts/registry.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunEvent } from './events.ts';
+import { finalOperations, untilAborted } from './final-phase.ts';
+import type { Writes } from './final-write.ts';
+import { neededNodes } from './needed-nodes.ts';
 import { GeneratedSource } from './generated-source.ts';
 import { ScriptedSource } from './listed-source.ts';
 import type { Live, RunHandle } from './live.ts';
@@ -42,9 +44,6 @@ import {
 } from './statuses.ts';
 import type { Timeline } from '../hosts/timeline.ts';
 import type { StatementLog } from './statement-log.ts';
-
-/** Default time allowed for answering all final reads after the last heal, in ms. */
-const SETTLE_MS = 15_000;
 
 export interface RunContext {
   readonly system: SystemTraits;
@@ -91,7 +90,7 @@ export async function experiment(
   const ms = (): number => timeline.now();
   const seconds = options.onEvent && new Seconds();
   const replies = new Replies();
-  const load = makeLoad(
+  const { load, writes, succeeded } = makeLoad(
     plan,
     stage,
     seconds,
@@ -99,7 +98,8 @@ export async function experiment(
     () => onEvent({ kind: 'first-op', ms: ms() }),
     options.onFailure,
   );
-  const { settle = SETTLE_MS } = plan;
+  const needed = neededNodes(plan, stage.system);
+  if (needed !== undefined) history.record({ process: 'host', type: 'info', f: 'needed', value: needed });
   const start = ms();
   const checksStatuses = plan.checks.includes('invariants');
   const recordsStatuses = checksStatuses || plan.traceStatus === true;
@@ -141,19 +141,17 @@ export async function experiment(
         history.record({ process: 'host', type: 'info', f: 'traffic', value: traffic });
       history.record({ process: 'runner', type: 'info', f: 'final-reads' });
       onEvent({ kind: 'final-reads', ms: ms() });
-      let unanswered = (await untilAborted(load.finalReads(settle), signal, timeline)) ?? [];
-      const { after, times } = readsAgain(plan);
-      if (unanswered.length === 0 && times > 0) await timeline.sleepUntil(ms() + after, signal);
-      for (let time = 0; time < times && unanswered.length === 0 && !signal.aborted; time++) {
-        unanswered = (await untilAborted(load.finalReads(settle), signal, timeline)) ?? [];
-      }
-      // Record the interruption: a final read that was still being retried does not prove data loss.
-      if (signal.aborted) history.record({ process: 'runner', type: 'info', f: 'interrupted' });
-      over.abort('over');
-      await asking;
-      const stuck = timeline.isVirtual && unanswered.length > 0;
-      if (!signal.aborted && (recordsStatuses || stuck)) await recordStatuses(stage);
-      if (stuck) recordStuck(history, unanswered, settle);
+      const phase = { load, writes, succeeded, host, timeline, faults: happened, signal };
+      const { write, stuck } = await finalOperations(plan, phase, async (isStuck) => {
+        // Record the interruption: a final read that was still being retried does not prove data loss.
+        if (signal.aborted) history.record({ process: 'runner', type: 'info', f: 'interrupted' });
+        over.abort('over');
+        await asking;
+        if (!signal.aborted && (recordsStatuses || isStuck)) await recordStatuses(stage);
+      });
+      if (write !== undefined) history.record(write);
+      if (write !== undefined && stuck !== undefined) await recordStatuses(stage);
+      if (stuck !== undefined) history.record(stuck);
     }
     return happened;
   } finally {
@@ -248,12 +246,6 @@ function handleOn(
   };
 }
 
-/** Records that the system is stuck: final reads went unanswered in virtual time, although all faults were healed. */
-function recordStuck(history: Recorder, unanswered: readonly Invocation[], within: number): void {
-  const reads = unanswered.map(({ f, key }) => (key === undefined ? f : `${f} ${key}`));
-  history.record({ process: 'runner', type: 'info', f: 'stuck', value: { reads, within } });
-}
-
 /**
  * Returns the random source that scatters operations in real time, which also makes clients take turns. Many bugs need
  * overlapping operations or are visible only to the clients of one node.
@@ -280,7 +272,7 @@ function makeLoad(
   replies: Replies,
   onFirst: () => void,
   onFailure: ExperimentOptions['onFailure'],
-): Load {
+): { readonly load: Load; readonly writes: Writes; readonly succeeded: ReadonlySet<string> } {
   const { clients, rate, opTimeout, keys, operations } = plan.workload;
   const workload = wordedFor(system, asked, keys);
   const clientSeed = seedOf(plan, 'workload', CLIENTS);
@@ -289,8 +281,8 @@ function makeLoad(
   for (const { f, key, value } of operations ?? []) {
     generator.listed?.({ f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) });
   }
-  let first = true;
-  return new Load({
+  const [succeeded, written] = [new Set<string>(), new Set<string>()];
+  const load = new Load({
     system,
     config: { bugs: plan.system.bugs, options: plan.system.options, workload: workload.name },
     workload,
@@ -305,50 +297,28 @@ function makeLoad(
     readsOn: system.readsEachNode === true ? host.nodes : undefined,
     onFailure,
     onTrace: statements?.record.bind(statements),
-    onCompletion: (completion, latency, request) => {
-      if (first && completion.type === 'ok') {
-        first = false;
-        onFirst();
+    onCompletion: (completion, latency, request, { f }) => {
+      if (completion.type === 'ok') {
+        if (succeeded.size === 0) onFirst();
+        succeeded.add(f);
       }
       seconds?.add(completion, latency);
       const node = completion.node ?? (host.nodes.length === 1 ? host.nodes[0] : undefined);
-      if (completion.type === 'ok' && node !== undefined && isWrite(request)) replies.add(node);
+      if (completion.type !== 'ok' || !isWrite(request)) return;
+      written.add(f);
+      if (node !== undefined) replies.add(node);
     },
   });
-}
-
-/** Returns how long the experiment can take if every final read uses all its time, ms. */
-export function longestDuration(plan: Plan): number {
-  const { time, settle = SETTLE_MS, workload } = plan;
-  const { after, times } = readsAgain(plan);
-  return time + workload.opTimeout + after + (1 + times) * (settle + workload.opTimeout);
-}
-
-/** Returns the delay and the number of extra rounds of final reads that the plan's checks require. */
-function readsAgain({ checks }: Plan): { readonly after: number; readonly times: number } {
-  const asked = checks.flatMap((check) => checkersByName[check].readsAgain ?? []);
-  return {
-    after: Math.max(0, ...asked.map(({ after }) => after)),
-    times: Math.max(0, ...asked.map(({ times }) => times)),
+  const writes = {
+    generator,
+    functions: written,
+    isRead: (one: Invocation) => isRead(workload.toClient(one)),
   };
+  return { load, writes, succeeded };
 }
 
 /** Adapts the workload to use transactions if the system's client lacks an operation that the workload needs. */
 function wordedFor({ operations }: SystemTraits, workload: Workload, keys: number): Workload {
   const isOffered = workload.needs.every((word) => operations.includes(word));
   return isOffered ? workload : { ...workload, ...workload.inTransactions?.({ keys }) };
-}
-
-/** Resolves with the result of `work`, or with undefined if `signal` aborts first. */
-function untilAborted<T>(work: Promise<T>, signal: AbortSignal, timeline: Timeline): Promise<T | undefined> {
-  return new Promise((resolve, reject) => {
-    const abort = (): void => {
-      timeline.settled();
-      resolve(undefined);
-    };
-    if (signal.aborted) return abort();
-    signal.addEventListener('abort', abort, { once: true });
-    const over = (): void => signal.removeEventListener('abort', abort);
-    work.finally(over).then(resolve, reject);
-  });
 }

@@ -30,6 +30,7 @@ const BURST = 256;
 const GRACE_MS = 1000;
 /** The longest pause before an incomplete final read is repeated. */
 const MAX_PAUSE_MS = 1000;
+const NO_ANSWER: Completion = { type: 'info', error: 'client-gave-no-answer' };
 
 export interface LoadOptions {
   readonly system: SystemTraits;
@@ -46,7 +47,12 @@ export interface LoadOptions {
   /** The nodes on which each final read is done; undefined if any node will do. */
   readonly readsOn?: readonly NodeId[] | undefined;
   /** Called for each completion; `latency` in ms. */
-  readonly onCompletion: (completion: Completion, latency: number, request: Invocation) => void;
+  readonly onCompletion: (
+    completion: Completion,
+    latency: number,
+    request: Invocation,
+    invocation: Invocation,
+  ) => void;
   /** Called for each completion that has a trace, with the index of its invocation. */
   readonly onTrace?: ((invocation: number, completion: Op, trace: Trace) => void) | undefined;
   /** Called once if a client or the workload throws; the load then stops. Without this callback the error propagates. */
@@ -93,6 +99,8 @@ export class Load {
   /** The unanswered final reads, and the deadline for retrying them. */
   #final: Invocation[] = [];
   #finalDeadline = 0;
+  /** The deadline for retrying a final read that fails, which may be later than that for one that is incomplete. */
+  #retryDeadline = 0;
   /** How often each final read was incomplete, and how many are waiting to be repeated. */
   readonly #tries = new Map<Invocation, number>();
   #later = 0;
@@ -155,17 +163,62 @@ export class Load {
   }
 
   /**
-   * Invokes the workload's final reads and retries each until it is `ok`, for at most `timeout` ms. Resolves with the
-   * reads that never succeeded.
+   * Invokes the workload's final reads and retries each until it is `ok`, for at most `limit` ms, and slowly after
+   * `timeout` ms. Resolves with the reads that never succeeded.
    */
-  async finalReads(timeout: number): Promise<readonly Invocation[]> {
+  async finalReads(timeout: number, limit = timeout): Promise<readonly Invocation[]> {
     this.#phase = 'final';
     const { source, readsOn } = this.#options;
     this.#final = source.final().flatMap((read) => readsOn?.map((node) => ({ ...read, node })) ?? [read]);
     this.#finalDeadline = this.#options.timeline.now() + timeout;
+    this.#retryDeadline = this.#finalDeadline - timeout + limit;
     this.#pump();
     await this.#allIdle();
     return this.#final;
+  }
+
+  /** The current process of each client. */
+  get processes(): readonly number[] {
+    return this.#workers.map(({ process }) => process);
+  }
+
+  /**
+   * Invokes operations on idle clients without recording them. Resolves with their completions as soon as one succeeds,
+   * or when all have ended.
+   */
+  invokeUnrecorded(
+    operations: readonly { readonly client: number; readonly invocation: Invocation }[],
+  ): Promise<readonly (Completion | undefined)[]> {
+    const { timeline, workload, opTimeout } = this.#options;
+    const results: (Completion | undefined)[] = operations.map(() => undefined);
+    return new Promise((resolve) => {
+      const settle = (): void => {
+        if (results.includes(undefined) && !results.some((result) => result?.type === 'ok')) return;
+        this.#cancelGuard();
+        timeline.settled();
+        resolve(results);
+      };
+      const complete = (index: number, answer: Completion): void => {
+        if (results[index] !== undefined || this.#phase === 'idle') return;
+        const { client, invocation } = operations[index]!;
+        results[index] = workload.fromClient(invocation, answer);
+        if (answer.type === 'info') this.#reconnect(this.#workers[client]!);
+        settle();
+      };
+      this.#cancelGuard();
+      this.#cancelGuard = timeline.after(2 * opTimeout + GRACE_MS, () =>
+        operations.forEach((_, index) => this.#guarded(() => complete(index, NO_ANSWER))),
+      );
+      for (const [index, { client, invocation }] of operations.entries())
+        this.#guarded(() =>
+          this.#workers[client]!.connection.invoke(
+            this.#typed(workload.toClient(invocation)),
+            opTimeout,
+            (answer) => this.#guarded(() => complete(index, answer)),
+          ),
+        );
+      settle();
+    });
   }
 
   /** Closes all clients. Operations in progress stay open in the history. */
@@ -189,6 +242,27 @@ export class Load {
     if (this.#hasFailed) return;
     this.#hasFailed = true;
     onFailure(error);
+  }
+
+  #guarded(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      this.#fail(error);
+    }
+  }
+
+  /** Adds the type of the object to an invocation for an external program. */
+  #typed(invocation: Invocation): Invocation {
+    const object = this.#objectOf?.(invocation);
+    return object === undefined ? invocation : extended(invocation, { object });
+  }
+
+  /** Continues as a new process, because an operation of the old one may still take effect. */
+  #reconnect(worker: Worker): void {
+    worker.connection.close();
+    worker.process = this.#nextProcess++;
+    worker.connection = this.#newClient(worker.process, worker.client);
   }
 
   #newClient(process: number, client: number): Client {
@@ -252,8 +326,7 @@ export class Load {
     const translated = workload.toClient(invocation);
     const pending: Pending = { invocation, index, request: translated, startedAt: timeline.now(), retry };
     worker.current = pending;
-    const object = this.#objectOf?.(translated);
-    const typed = object === undefined ? translated : extended(translated, { object });
+    const typed = this.#typed(translated);
     const request = retry
       ? { ...typed, ...(asked !== undefined && { node: asked }), final: true as const }
       : typed;
@@ -284,23 +357,20 @@ export class Load {
     if (answer.trace !== undefined) this.#options.onTrace?.(index, op, answer.trace);
     source.completed(invocation, completion);
     this.#free(worker, completion);
-    onCompletion(completion, latency, request);
+    onCompletion(completion, latency, request, invocation);
   }
 
   #free(worker: Worker, completion: Completion): void {
     const { invocation, retry } = worker.current!;
     worker.current = undefined;
-    if (completion.type === 'info') {
-      worker.connection.close();
-      worker.process = this.#nextProcess++;
-      worker.connection = this.#newClient(worker.process, worker.client);
-    }
+    if (completion.type === 'info') this.#reconnect(worker);
     if (retry && completion.type !== 'ok') {
       // Delay the retry to avoid a busy loop against a system that fails immediately.
       this.#final.push(invocation);
       const { timeline } = this.#options;
-      if (timeline.now() >= this.#finalDeadline) this.#phase = 'draining';
-      timeline.after(20, () => this.#release(worker));
+      if (timeline.now() >= this.#retryDeadline) this.#phase = 'draining';
+      const isLate = this.#phase === 'final' && timeline.now() >= this.#finalDeadline;
+      timeline.after(isLate ? MAX_PAUSE_MS : 20, () => this.#release(worker));
       return;
     }
     if (retry && this.#options.source.isSettled?.(invocation, completion) === false)
@@ -356,7 +426,7 @@ export class Load {
       if ((worker.connection.waited?.() ?? now - pending.startedAt) < this.#options.opTimeout + GRACE_MS)
         continue;
       const { f, key, value } = pending.invocation;
-      const completion: Completion = { type: 'info', error: 'client-gave-no-answer' };
+      const completion = NO_ANSWER;
       this.#options.history.record({
         process: worker.process,
         type: 'info',
@@ -366,7 +436,7 @@ export class Load {
         error: completion.error,
       });
       this.#free(worker, completion);
-      this.#options.onCompletion(completion, now - pending.startedAt, pending.request);
+      this.#options.onCompletion(completion, now - pending.startedAt, pending.request, pending.invocation);
     }
   }
 

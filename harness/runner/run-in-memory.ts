@@ -3,6 +3,7 @@ import type { RecordedFault } from '../../nemesis/index.ts';
 import type { FoundViolation } from '../../checkers/linearizable/online.ts';
 import { MemoryHistory } from '../../history/recorder.ts';
 import type { Op } from '../../history/op.ts';
+import { withLinearizableAnomalies } from '../explain/anomalies.ts';
 import type { Trace } from '../hosts/sim/draws.ts';
 import { workloadNamed, type Plan } from '../plan/index.ts';
 import { systemOf } from '../programs/system-of.ts';
@@ -32,8 +33,6 @@ export interface SimulateOptions {
    * not stop at a violation. Defaults to true.
    */
   readonly watched?: boolean;
-  /** Whether to minimize the counterexample of a violation, which can be slow. Defaults to true. */
-  readonly explained?: boolean;
   /** Whether `checks` includes measurements, which do not affect the verdict. Defaults to true. */
   readonly measured?: boolean;
   /** Checker timeout in ms. Defaults to the timeout of a recorded run. */
@@ -47,7 +46,6 @@ export interface SimulateOptions {
 export async function simulate(plan: Plan, options: SimulateOptions = {}): Promise<Simulated> {
   const {
     watched = true,
-    explained = true,
     measured = true,
     checkTimeout = CHECK_TIMEOUT_MS,
     signal = new AbortController().signal,
@@ -68,8 +66,9 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
     ...planJudgeOptions(plan, await systemOf(plan.system), await workloadNamed(plan.workload)),
     timeout: checkTimeout,
     measured,
-    linearizable: { explain: explained },
   });
   for (const op of ops) judgement.push(op);
-  return { ...confirming(ending.seen, await judgement.finish()), history: ops, ...ending };
+  const judged = confirming(ending.seen, await judgement.finish());
+  const checks = await withLinearizableAnomalies(judged.checks, (onOp) => ops.forEach(onOp));
+  return { ...judged, checks, history: ops, ...ending };
 }

@@ -19,6 +19,7 @@ import { environment, version } from './environment.ts';
 import { confirming, withUnknown } from './confirm.ts';
 import type { Running, RunOptions } from './running.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
+import { REFUSED_CALL } from '../hosts/lockstep/protocol.ts';
 import { withStatements } from './statement-log.ts';
 
 export interface RunOutcome {
@@ -70,11 +71,14 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   const { judge } = await import('../judge/judge.ts');
   const { planJudgeOptions } = await import('../judge/plan-options.ts');
   const { explainFile } = await import('../explain/index.ts');
+  const { readMeant } = await import('../interpret/read-meant.ts');
+  const { withLinearizableAnomalies } = await import('../explain/anomalies.ts');
+  const { meetsExpectation, storedFindings } = await import('../judge/findings.ts');
   const system = await systemOf(plan.system);
-  const checked = await judge(
-    folder.history,
-    planJudgeOptions(plan, system, await workloadNamed(plan.workload)),
-  );
+  const checked = await judge(folder.history, {
+    ...planJudgeOptions(plan, system, await workloadNamed(plan.workload)),
+    wasCallRefused: abandoned?.includes(REFUSED_CALL) === true,
+  });
   const {
     torn: _,
     format: __,
@@ -87,6 +91,10 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     {},
     { leaderRole: system.leaderRole },
   );
+  const checks = await withLinearizableAnomalies(judged.checks, (onOp) =>
+    readMeant(folder.history, onOp, {}),
+  );
+  const result = { verdict: judged.verdict, checks, explanation };
   const verdict: RunVerdict = {
     format: 1,
     plan: plan.name,
@@ -94,10 +102,11 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     host: plan.host,
     started: started.toISOString(),
     ...judged,
-    checks: await withStatements(judged.checks, folder.history),
+    checks: await withStatements(checks, folder.history),
+    findings: storedFindings(result, options.known),
     rate: paceOf(plan),
     expect: plan.expect,
-    met: judged.verdict === plan.expect || isAllowed(judged.verdict, interrupted, plan),
+    met: meetsExpectation(result, plan, options.known) || isAllowed(judged.verdict, interrupted, plan),
     interrupted,
     seen: seen === undefined ? null : recordedAs(seen),
     explanation: explanation === undefined ? null : { ...explanation, sentences: [...explanation.sentences] },

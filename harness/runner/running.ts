@@ -1,6 +1,7 @@
 /** Options and result of a run's execution phase, common to all hosts. */
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { ClusterCopy } from '../hosts/program/cluster-copy.ts';
+import type { Known } from '../findings/known.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import type { LogSource, RunEvent } from './events.ts';
@@ -16,6 +17,8 @@ export interface RunOptions {
   /** Ends the run early: it is cleaned up, and its verdict is `unknown`. */
   readonly signal: AbortSignal;
   readonly onEvent: (event: RunEvent) => void;
+  /** The signatures of findings that do not fail the run. */
+  readonly known?: Known | undefined;
   /** Faults recorded in another run, replayed instead of the plan's faults. */
   readonly schedule?: readonly RecordedFault[];
   /** The folder of the run that this one repeats exactly. Programs get its environment and paths. */

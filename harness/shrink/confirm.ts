@@ -5,7 +5,7 @@ import { usualHost } from '../plan/host-of.ts';
 import type { Catalogue } from '../plan/index.ts';
 import { trialOf } from '../trial/index.ts';
 import type { Shrunk } from './shrink.ts';
-import { shows } from './violation.ts';
+import { findingLike } from './violation.ts';
 
 export interface Confirmation {
   readonly host: string;
@@ -31,7 +31,7 @@ export async function confirmInRealTime(
     const run = await trialOf(real).run(real, { signal });
     if (signal.aborted) break;
     runs++;
-    if (shows(run, violation)) shown++;
+    if (findingLike(run, violation) !== undefined) shown++;
   }
   return runs === 0 ? undefined : { host, runs, shown };
 }

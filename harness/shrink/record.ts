@@ -14,7 +14,7 @@ import { trialOf } from '../trial/index.ts';
 import { confirmInRealTime } from './confirm.ts';
 import { reportOf, type ShrinkReport } from './report.ts';
 import type { Shrunk } from './shrink.ts';
-import { shows, violationText } from './violation.ts';
+import { findingLike, violationText } from './violation.ts';
 
 export interface RecordOptions {
   /** The parent directory of run folders. */
@@ -61,7 +61,7 @@ async function recordAgain(
   folder.write(folder.shrink, `${JSON.stringify(report, null, 2)}\n`);
   if (outcome.verdict.interrupted) return { ...outcome, report };
   const history = [...readHistory(folder.history)];
-  if (!shows({ checks: outcome.verdict.checks, history }, shrunk.violation)) {
+  if (findingLike(outcome.verdict, shrunk.violation) === undefined) {
     throw new Error(
       `the shrunk plan failed during shrinking, but not when it was recorded: no ${violationText(shrunk.violation)} in ${outcome.folder}`,
     );

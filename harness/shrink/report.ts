@@ -1,5 +1,6 @@
 /** Summary of shrinking, saved as `shrink.json` in the run folder. */
 import type { HeldThread } from '../hosts/lockstep/holds/hold.ts';
+import { isListed, signatureOf } from '../findings/finding.ts';
 import type { Confirmation } from './confirm.ts';
 import { sizeOf, type Size } from './failing.ts';
 import type { Step } from './search.ts';
@@ -10,6 +11,10 @@ export interface ShrinkReport {
   readonly format: 1;
   /** The preserved violation, as the checker names it. */
   readonly violation: string;
+  /** The signature of the shrunk plan's finding. Absent in reports of earlier releases. */
+  readonly signature?: string;
+  /** The signature of the original finding, if it differs. */
+  readonly changedFrom?: string;
   readonly from: Size;
   readonly to: Size;
   /** True if no pass could remove more, false if the search was stopped early. */
@@ -28,6 +33,7 @@ export interface ShrinkReport {
 
 export function reportOf({
   violation,
+  sought,
   start,
   minimal,
   tried,
@@ -38,6 +44,8 @@ export function reportOf({
   return {
     format: 1,
     violation: violationText(violation),
+    signature: signatureOf(violation),
+    ...(!isListed(violation, new Set([sought])) && { changedFrom: sought }),
     from: sizeOf(start),
     to: sizeOf(smallest),
     minimal,

@@ -1,13 +1,16 @@
 import { describe, expect, test } from 'vitest';
 import type { Plan } from '../plan/index.ts';
 import type { Simulated } from '../runner/run-in-memory.ts';
+import type { TrialRun } from '../trial/trial.ts';
 import { sizeOf } from './failing.ts';
 import { fewerFaults } from './passes/faults.ts';
 import { fewerOperations, noGaps } from './passes/operations.ts';
 import { search, type Found, type Progress, type SearchOptions } from './search.ts';
 import { cut, failing, operation, pause, planOf, runOf } from './testing/oracle.ts';
+import { findingNamed } from './violation.ts';
 
-const order = { checker: 'linearizable', kinds: ['order'] };
+const isNotLinearizable = (run: TrialRun): boolean =>
+  findingNamed(run, 'linearizable: no order explains it') !== undefined;
 
 /** The starting plan: twenty operations by ten clients on ten keys, and three faults. */
 const start = planOf({
@@ -26,7 +29,7 @@ interface Options extends Partial<Omit<SearchOptions, 'run'>> {
 
 async function shrunk(from: Plan, { judge, ...options }: Options): Promise<Found & { runs: number }> {
   let runs = 0;
-  const found = await search(failing(from), order, {
+  const found = await search(failing(from), isNotLinearizable, {
     passes: [fewerFaults, fewerOperations, noGaps],
     goOn: () => true,
     signal: new AbortController().signal,

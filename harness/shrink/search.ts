@@ -14,7 +14,7 @@ import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../trial/trial.ts';
 import { userErrorText } from '../user-error.ts';
 import { sizeOf, type Failing, type Pass, type Size } from './failing.ts';
-import { crashesOf, shows, type Violation } from './violation.ts';
+import { crashesOf } from './violation.ts';
 
 /** Number of extra network seeds per candidate in each stage. */
 const REDRAWS = [0, 2, 8, 24];
@@ -62,7 +62,11 @@ export interface Found {
   readonly minimal: boolean;
 }
 
-export async function search(start: Failing, violation: Violation, options: SearchOptions): Promise<Found> {
+export async function search(
+  start: Failing,
+  shows: (run: TrialRun) => boolean,
+  options: SearchOptions,
+): Promise<Found> {
   const { passes, stages = REDRAWS, signal, goOn, onProgress } = options;
   /** Number of network seeds with which each candidate did not fail, by digest. */
   const missed = new Map<string, number>();
@@ -88,9 +92,7 @@ export async function search(start: Failing, violation: Violation, options: Sear
       if (signal.aborted) return undefined;
       tried++;
       const isFailing =
-        run !== undefined &&
-        shows(run, violation) &&
-        crashesOf(run).every((crash) => crashes.includes(crash));
+        run !== undefined && shows(run) && crashesOf(run).every((crash) => crashes.includes(crash));
       if (isFailing) {
         failed++;
         smallest = { plan, run };

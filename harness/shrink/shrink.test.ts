@@ -9,7 +9,7 @@ import { RunFolder } from '../store/run-folder.ts';
 import { sizeOf } from './failing.ts';
 import { recordShrunk } from './record.ts';
 import { shrinkRun } from './shrink.ts';
-import { shows } from './violation.ts';
+import { findingNamed } from './violation.ts';
 
 const catalogue = await loadCatalogue();
 const HOUR = 3_600_000;
@@ -57,7 +57,7 @@ test(
     const { rate, ops } = again.plan.workload;
     const { plan } = shrunk!.smallest;
     expect(again.plan).toEqual({ ...plan, workload: { ...plan.workload, rate, ops } });
-    expect(shows(await simulate(again.plan), shrunk!.violation)).toBe(true);
+    expect(findingNamed(await simulate(again.plan), shrunk!.sought)).toBeDefined();
   },
 );
 

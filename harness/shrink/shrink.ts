@@ -2,13 +2,16 @@
 import { executionOf } from '../hosts/execution.ts';
 import { revalidated } from '../explore/revalidate.ts';
 import { systemEntryOf } from '../explore/space.ts';
+import { isExpected } from '../findings/expectation.ts';
+import { signatureOf, type Finding } from '../findings/finding.ts';
+import { findingsOf } from '../judge/findings.ts';
 import { MAX_CHARS, stringifyPlan, type Catalogue, type Plan } from '../plan/index.ts';
 import { trialOf, type Trial, type TrialOptions, type TrialRun } from '../trial/index.ts';
 import type { Failing } from './failing.ts';
 import { KeptRuns } from './kept-runs.ts';
 import { passesFor } from './passes/index.ts';
 import { search, type Found, type Progress } from './search.ts';
-import { violationsOf, type Violation } from './violation.ts';
+import { findingLike, findingNamed } from './violation.ts';
 
 /** Limits for shrinking each kind of violation that an exploration finds. */
 export const FOUND = { budget: { thread: 60_000, processes: 120_000 }, confirmations: 3 } as const;
@@ -22,13 +25,18 @@ export interface ShrinkOptions {
   readonly onProgress?: (progress: Progress) => void;
   /** Where to keep the folder of the smallest run on processes. */
   readonly keep?: TrialOptions['keep'];
+  /** Gives up if the plan does not show the finding that it expects, instead of shrinking another. */
+  readonly isStrict?: boolean;
   /** Defaults to the trial of the plan's host. */
   readonly trial?: Trial;
 }
 
 export interface Shrunk extends Found {
   readonly start: Failing;
-  readonly violation: Violation;
+  /** The finding of the smallest plan. */
+  readonly violation: Finding;
+  /** The signature of the finding that was to be shrunk. It differs from that of `violation` if the finding changed. */
+  readonly sought: string;
   /** Wall time in ms. */
   readonly elapsed: number;
 }
@@ -37,7 +45,8 @@ export interface Shrunk extends Found {
 const FIRST_RUNS = 5;
 
 /**
- * Returns undefined if the plan shows no violation, or its first run is aborted. The shrunk plan is an ordinary
+ * Preserves the first finding that the plan's `expect` lists, or else the first one that the plan shows. Returns undefined
+ * if the plan shows no finding, or its first run is aborted. The shrunk plan is an ordinary
  * standalone plan that normally lists its operations and faults, and expects `invalid`.
  */
 export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shrunk | undefined> {
@@ -51,15 +60,23 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
   let result: Failing | undefined;
   try {
     const failing = toBeShrunk(plan, executionOf(plan).ordersMessages);
-    const first = await firstFailure(() => run(failing), trial.isDeterministic ? 1 : FIRST_RUNS, signal);
+    const [named] = plan.expectedFindings ?? [];
+    const tries = {
+      times: trial.isDeterministic ? 1 : FIRST_RUNS,
+      signal,
+      isStrict: options.isStrict === true,
+    };
+    const first = await firstFailure(failing, named, run, tries);
     if (first === undefined) return undefined;
-    const violation = violationsOf(first)[0]!;
-    const start: Failing = { plan: failing, run: first };
+    const { finding, ...start } = first;
+    // In real time, the operation that first observes a wrong order varies from run to run.
+    const shown = (tried: TrialRun): Finding | undefined =>
+      trial.isDeterministic ? findingNamed(tried, signatureOf(finding)) : findingLike(tried, finding);
     kept.hold(start);
-    const found = await search(start, violation, {
+    const found = await search(start, (tried) => shown(tried) !== undefined, {
       run: async (candidate) =>
         trial.cost === 'thread' || isRunnable(candidate, catalogue) ? run(candidate) : undefined,
-      passes: passesFor(system, violation.checker, trial),
+      passes: passesFor(system, finding.checker, trial),
       // In real time, a candidate that passed once gets a second run.
       ...(trial.cost === 'processes' && { stages: trial.isDeterministic ? [0] : [0, 1] }),
       goOn: () => elapsed() < budget,
@@ -70,23 +87,59 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     // A plan that lists thousands of operations may exceed the size limit for plan files. Fall back to the plan with
     // generated operations then.
     result = stringifyPlan(found.smallest.plan).length > MAX_CHARS ? found.drawn : found.smallest;
-    return { ...found, smallest: result, start, violation, elapsed: elapsed() };
+    const sought = named ?? signatureOf(finding);
+    return {
+      ...found,
+      smallest: result,
+      start,
+      violation: shown(result.run) ?? finding,
+      sought,
+      elapsed: elapsed(),
+    };
   } finally {
     kept.removeAllBut(result);
   }
 }
 
+/** Runs the plan until it shows the finding `named`. Settles for another finding if it never does. */
 async function firstFailure(
-  run: () => Promise<TrialRun>,
-  times: number,
-  signal: AbortSignal,
-): Promise<TrialRun | undefined> {
-  for (let nth = 0; nth < times; nth++) {
-    const result = await run();
+  given: Plan,
+  named: string | undefined,
+  run: (plan: Plan) => Promise<TrialRun>,
+  {
+    times,
+    signal,
+    isStrict,
+  }: { readonly times: number; readonly signal: AbortSignal; readonly isStrict: boolean },
+): Promise<(Failing & { readonly finding: Finding }) | undefined> {
+  let plan = given;
+  let other: (Failing & { readonly finding: Finding }) | undefined;
+  for (let left = times; left > 0; left--) {
+    const result = await run(plan);
     if (signal.aborted) return undefined;
-    if (violationsOf(result).length > 0) return result;
+    const findings = findingsOf(result);
+    const finding = named === undefined ? findings[0] : findingNamed(result, named);
+    if (finding !== undefined) return { plan: expecting(plan, finding, findings), run: result, finding };
+    if (findings[0] === undefined) continue;
+    const [checker = '', kind = ''] = named!.split(/: (.*)/s);
+    const alike = findingLike(result, { checker, kind });
+    if (alike !== undefined || (other === undefined && !isStrict))
+      other = {
+        plan: expecting(plan, alike ?? findings[0], findings),
+        run: result,
+        finding: alike ?? findings[0],
+      };
+    // Another violation may have stopped the run before the finding occurred.
+    if (plan.onViolation === 'stop') [plan, left] = [{ ...plan, onViolation: 'continue' }, left + 1];
   }
-  return undefined;
+  return other;
+}
+
+/** A bare `expect: invalid` is not met by a crash, so the plan of a crash lists its findings. */
+function expecting(plan: Plan, finding: Finding, all: readonly Finding[]): Plan {
+  return isExpected(finding, plan)
+    ? plan
+    : { ...plan, expectedFindings: [...new Set([finding, ...all].map(signatureOf))] };
 }
 
 /**
@@ -106,7 +159,7 @@ const LONGEST_NAME = 93;
 function toBeShrunk(plan: Plan, settlesSoon: boolean): Plan {
   const name = /-shrunk$/.test(plan.name) ? plan.name : `${plan.name.slice(0, LONGEST_NAME)}-shrunk`;
   // Drop `explore`: a plan found by exploration already has concrete values.
-  const { explore: _, ...fixed } = plan;
+  const { explore: _, expectedFindings: __, ...fixed } = plan;
   const smaller: Plan = { ...fixed, name, expect: 'invalid', onViolation: 'stop', require: { okOps: 1 } };
   return settlesSoon ? { ...smaller, settle: Math.min(plan.settle ?? SETTLE, SETTLE) } : smaller;
 }

@@ -15,7 +15,6 @@ export const simulatedTrial: Trial = {
         // Check during the run only if a violation is expected: that ends a failing run early, but makes a passing run
         // about 10% slower.
         watched: plan.expect === 'invalid',
-        explained: false,
         measured: false,
         checkTimeout: QUICK_CHECK_MS,
       }),

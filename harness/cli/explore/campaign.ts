@@ -2,13 +2,15 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Journal } from '../../explore/journal.ts';
-import { readKnown, type Known } from '../../explore/known.ts';
+import { readKnown, type Known } from '../../findings/known.ts';
 import type { Space } from '../../explore/space.ts';
 import { swarmOfFile } from '../../explore/swarm-file.ts';
 import { swarmPlanNamed } from '../../plan/find-plans.ts';
 import type { Plan } from '../../plan/index.ts';
 import { trialOf, type Trial } from '../../trial/index.ts';
 import { overridesOf } from '../options/overrides.ts';
+import { pastKnownFindings } from '../shared/known-findings.ts';
+import { whyUnwritable } from '../shared/reporters.ts';
 import { haveSeeds } from '../options/shard-option.ts';
 import { complain } from '../output.ts';
 import { loadOnBestHost, preferringLockstep, type Hosted } from '../shared/load-on-host.ts';
@@ -39,7 +41,11 @@ export async function loadCampaign(
   if ('problem' in known) return void complain(`--known: ${known.problem}`);
   const file = (asked && swarmPlanNamed(asked)) || fileOfPlan(asked, ['explore', 'faultline', 'plan']);
   if (file === undefined) return undefined;
-  const overrides = await preferringLockstep(file, overridesOf(options));
+  const given = overridesOf(options);
+  const overrides = await preferringLockstep(
+    file,
+    options.known === undefined ? given : pastKnownFindings(given),
+  );
   const hosted = await loadOnBestHost(file, overrides, (plan, catalogue) => {
     const space = swarmOfFile(file, plan, catalogue, overrides, options.variant);
     return 'problem' in space ? space.problem : undefined;
@@ -73,11 +79,12 @@ function wrongOptions({
   known,
   updateKnown,
   trend,
+  reporter,
 }: ExploreCliOptions): string | undefined {
   if (resume && queue === undefined) return '--resume requires --queue';
   if (loses !== undefined && !moments) return '--loses requires --moments';
   if (updateKnown && known === undefined) return '--update-known requires --known FILE';
-  return whyNoTrend(trend);
+  return whyUnwritable(reporter) ?? whyNoTrend(trend);
 }
 
 function knownFindings({ known, updateKnown }: ExploreCliOptions): ReturnType<typeof readKnown> {

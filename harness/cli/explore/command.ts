@@ -7,6 +7,7 @@ import { formatDuration } from '../../fields/units.ts';
 import { addOptionsOfAnyHost } from '../options/overrides.ts';
 import { addShardOption } from '../options/shard-option.ts';
 import { PLAN } from '../options/plan-argument.ts';
+import { reporterOption } from '../options/reporter-option.ts';
 import { queueOption } from '../worker/command.ts';
 import { DEFAULTS, type ExploreCliOptions } from './options.ts';
 import { verboseOption } from '../options/verbose-option.ts';
@@ -42,7 +43,7 @@ export function exploreCommand(): Command {
     )
     .option(
       '--known <file>',
-      'YAML file of known findings, which do not fail the exploration; each is identified by its signature (check and kind of violation), such as "set: lost write"',
+      'YAML file of known findings, which do not fail the exploration; each is identified by its signature (check and kind of violation), such as "set: lost element"',
     )
     .option('--update-known', 'append the signatures of new findings to the --known file')
     .addOption(
@@ -79,6 +80,9 @@ export function exploreCommand(): Command {
     )
     .option('--out <dir>', 'directory for failing plans and run folders', 'results')
     .addOption(verboseOption('throughput, coverage tables, the original failing run and the shrinking steps'))
+    .addOption(
+      reporterOption('also write a report with one test case for each finding: junit=FILE, or github'),
+    )
     .option('--json', 'print the report as JSON; other output goes to stderr');
   return addOptionsOfAnyHost(
     addShardOption(command),
@@ -108,7 +112,7 @@ Values of --loses:
 
 Examples:
   faultline explore etcd --bin DIR --for 10m
-  faultline explore my-server.yaml --for 10m --keep-going --known known.yaml
+  faultline explore my-server.yaml --for 10m --keep-going --known known.yaml --reporter junit=junit.xml
   faultline explore my-server.yaml --moments --loses names
   faultline explore plans/explore/raft-kv.yaml --for 10m
   faultline explore plans/raft-kv.yaml --seeds 10000 --seed 1 --keep-going
@@ -119,9 +123,9 @@ Examples:
   faultline explore plans/raft-kv.yaml --no-steer --seeds 1 --seed 4711     # rerun one seed
 
 Exit codes:
-  0    no violation was found, except --known ones; if the plan has "expect: invalid", the expected violation was found
-  1    a violation was found; if the plan has "expect: invalid", none was found
-  2    inconclusive: the verdict of every seed was unknown, or a seed exceeded its time limit (--limit)
+  0    every finding is known, and enough seeds were conclusive; if the plan expects a finding, it was found
+  1    a new finding: a violation, a crash or a stall; if the plan expects a finding, it was not found
+  2    inconclusive: over 20% of the seeds were unknown (explore.maxUnknown), or one exceeded --limit
   130  interrupted
   254  invalid arguments or plan
   255  internal error`,

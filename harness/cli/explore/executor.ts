@@ -16,6 +16,8 @@ import type { VerboseOptions } from '../options/verbose-option.ts';
 export type ShrinkRun = (
   folder: string,
   options: VerboseOptions & {
+    /** The finding to preserve. */
+    readonly signature: string | undefined;
     readonly out: string;
     readonly signal: AbortSignal;
     readonly write: (line: string) => void;

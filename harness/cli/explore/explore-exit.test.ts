@@ -2,12 +2,16 @@ import { expect, test } from 'vitest';
 import { NOTHING } from '../../explore/tally.ts';
 import { exploreExit } from './explore-exit.ts';
 
+const LOST = { checker: 'set', kind: 'lost element', summary: '', count: 1, failures: [] };
+const CRASH = { ...LOST, checker: 'nodes', kind: 'crash: panic' };
 const recorded = (confirmed: boolean) => [{ seed: 1, folder: 'x', verdict: 'invalid' as const, confirmed }];
 
 test.each([
   // The columns are the plan's `expect`, the verdict counts and the exit code.
   ['valid', { valid: 9 }, 0],
-  ['valid', { valid: 9, unknown: 3 }, 0],
+  ['valid', { valid: 8, unknown: 2 }, 0],
+  ['valid', { valid: 9, unknown: 3 }, 2],
+  ['valid', { known: 9 }, 0],
   ['valid', { unknown: 3 }, 2],
   ['valid', {}, 2],
   ['valid', { valid: 9, hung: 1 }, 2],
@@ -20,16 +24,33 @@ test.each([
   ['invalid', { valid: 9, crashed: 1 }, 1],
   ['invalid', { crashed: 1 }, 255],
   ['invalid', { unknown: 5, hung: 1 }, 2],
-] as const)('a plan that expects %s, %j: %i', (expected, counts, exit) => {
-  const tally = { ...NOTHING, ...counts };
-  expect(exploreExit({ tally, expect: expected, interrupted: false, recorded: [] })).toBe(exit);
-  expect(exploreExit({ tally, expect: expected, interrupted: true, recorded: [] })).toBe(130);
+] as const)('a campaign that expects %s and counts %j exits with %i', (expected, counts, exit) => {
+  const tally = { ...NOTHING, ...counts, seeds: Object.values<number>(counts).reduce((a, b) => a + b, 0) };
+  const report = { tally, expect: expected, failures: tally.invalid > 0 ? [LOST] : [], recorded: [] };
+  expect(exploreExit({ ...report, interrupted: false })).toBe(exit);
+  expect(exploreExit({ ...report, interrupted: true })).toBe(130);
 });
 
-test('a violation that does not reproduce does not pass', () => {
-  const tally = { ...NOTHING, invalid: 1 };
-  const of = (confirmed: boolean) =>
-    exploreExit({ tally, expect: 'invalid', interrupted: false, recorded: recorded(confirmed) });
-  expect(of(true)).toBe(0);
-  expect(of(false)).toBe(255);
+const search = {
+  tally: { ...NOTHING, seeds: 1, invalid: 1 },
+  expect: 'invalid',
+  interrupted: false,
+} as const;
+
+test('an expected finding does not pass if it does not reproduce', () => {
+  expect(exploreExit({ ...search, failures: [LOST], recorded: recorded(true) })).toBe(0);
+  expect(exploreExit({ ...search, failures: [LOST], recorded: recorded(false) })).toBe(255);
 });
+
+test.each([
+  [undefined, [CRASH], 1],
+  [undefined, [CRASH, LOST], 0],
+  [['nodes: crash: panic'], [CRASH], 0],
+  [['nodes: crash: panic'], [LOST], 1],
+  [['nodes: crash: panic'], [CRASH, LOST], 1],
+])(
+  'a campaign that expects the signatures %j and finds %j exits with %i',
+  (expectedFindings, failures, exit) => {
+    expect(exploreExit({ ...search, expectedFindings, failures, recorded: [] })).toBe(exit);
+  },
+);

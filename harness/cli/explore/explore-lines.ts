@@ -2,7 +2,8 @@
 import chalk from 'chalk';
 import type { ExplorationReport } from '../../explore/report.ts';
 import { hasVerdict, type FailureGroup } from '../../explore/failures.ts';
-import { signatureOf } from '../../explore/signature.ts';
+import { campaignResult, coverageWarnings } from '../../explore/campaign-result.ts';
+import { quotedSignature, signatureOf } from '../../findings/finding.ts';
 import { hostNamed, isSimulator } from '../../hosts/registry.ts';
 import { neverMetLines, reachLines } from './never-met.ts';
 import { printableLine } from '../../words/printable.ts';
@@ -26,20 +27,18 @@ export function explorationLines(
   const { failures, tally } = report;
   if (tally.seeds === 0) return [headline(report), chalk.yellow('no seed ran, so nothing was tested')];
   const hasMarks = report.marks.length > 0;
-  const showsSignatures = !isSimulator(report.host) || report.known !== undefined;
   const groups = failures.slice(0, MAX_GROUPS);
   return [
     headline(report),
     ...(verbose ? [speed(report)] : []),
+    ...resultLines(report),
     ...unknownLines(report),
     ...knownLines(report),
     ...(verbose && hasMarks ? ['', ...markLines(report)] : []),
     ...(verbose ? neverMetLines(report) : []),
     ...(!verbose && hasMarks && failures.length === 0 ? [coverageLine(report)] : []),
     ...(report.reach === undefined ? [] : ['', ...reachLines(report.reach)]),
-    ...groups.flatMap((group) =>
-      verbose ? ['', ...groupLines(group, MAX_SEEDS, true)] : groupLines(group, 1, showsSignatures),
-    ),
+    ...groups.flatMap((group) => (verbose ? ['', ...groupLines(group, MAX_SEEDS)] : groupLines(group, 1))),
     ...(failures.length > MAX_GROUPS
       ? [
           '',
@@ -48,6 +47,19 @@ export function explorationLines(
       : []),
     ...(verbose && failures.length > 0 ? ['', ...howToRepeat(report)] : []),
     ...(folder === undefined ? [] : [chalk.dim(`full report:   ${printableLine(folder)}`)]),
+  ];
+}
+
+/** Says why the campaign does not pass, unless its findings do, and what it did not test. */
+function resultLines(report: ExplorationReport): readonly string[] {
+  const { status, reason } = campaignResult(report);
+  const advice =
+    report.tally.hung === 0 && report.tally.unknown < report.tally.seeds ? ' (explore.maxUnknown)' : '';
+  const verdict =
+    status === 'unknown' ? `${chalk.yellow.bold('UNKNOWN')}: ${reason}${advice}` : chalk.red(reason);
+  return [
+    ...(reason === undefined || report.interrupted ? [] : [verdict]),
+    ...coverageWarnings(report).map((warning) => `${chalk.yellow('!')} ${warning}`),
   ];
 }
 
@@ -128,15 +140,13 @@ function markLines({ marks, tally }: ExplorationReport): readonly string[] {
   ];
 }
 
-function groupLines(group: FailureGroup, maxSeeds: number, showsSignature: boolean): readonly string[] {
+function groupLines(group: FailureGroup, maxSeeds: number): readonly string[] {
   const { checker, summary, count: seeds, failures } = group;
   const shown = failures.slice(0, maxSeeds);
   const more = seeds - shown.length;
   return [
     `${chalk.red('✗')} ${chalk.bold(printableLine(checker))}  ${printableLine(elidedSummary(summary))}  ${chalk.dim(`(${plural(seeds, 'seed')})`)}`,
-    ...(showsSignature && hasVerdict(checker)
-      ? [chalk.dim(`    signature: ${printableLine(signatureOf(group))}`)]
-      : []),
+    ...(hasVerdict(checker) ? [chalk.dim(`    signature: ${printableLine(quotedSignature(group))}`)] : []),
     ...shown.map(
       ({ seed, plan, variants }) =>
         `    seed ${seed}${variants === undefined ? '' : ` (${variants.join(' ')})`}${plan === undefined ? '' : `:  faultline run ${printableLine(shellWord(plan))}`}`,

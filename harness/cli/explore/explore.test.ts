@@ -32,7 +32,7 @@ system: { name: raft-kv, nodes: 3 }
 workload: { name: kv, clients: 4, rate: 100/s, keys: 3 }
 time: 2s
 seed: 5
-explore: { nodes: 3, clients: [2, 4], faults: [crash, partition], lanes: 1, options: { preVote: [true, false] } }
+explore: { nodes: 3, clients: [2, 4], faults: [crash, partition], lanes: 1, options: { preVote: [true, false] }, maxUnknown: 50% }
 `;
 /**
  * A plan whose bug counts two of five nodes as a majority, so both sides of a partition continue. Nearly every seed

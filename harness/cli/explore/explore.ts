@@ -6,7 +6,8 @@ import { shardName } from '../../explore/shard.ts';
 import { ExplorationFolder } from '../../explore/exploration-folder.ts';
 import { explore, type Explored, type ExploreOptions } from '../../explore/explore.ts';
 import { hasVerdict } from '../../explore/failures.ts';
-import { addKnown } from '../../explore/known.ts';
+import { addKnown } from '../../findings/known.ts';
+import { campaignCases } from '../../explore/report-cases.ts';
 import { placed } from '../../explore/placed.ts';
 import { recordFailures } from '../../explore/record.ts';
 import { reportOf, type ExplorationReport } from '../../explore/report.ts';
@@ -26,6 +27,7 @@ import { newKinds } from './new-kinds.ts';
 import type { ExploreCliOptions } from './options.ts';
 import { besideJson, complain, stderr, stdout } from '../output.ts';
 import { recordExploration } from '../shared/shard-records.ts';
+import { report as writeReports } from '../shared/reporters.ts';
 import { survey, type Surveyed } from './survey.ts';
 import { recordTrend } from './trend.ts';
 import { printableLine } from '../../words/printable.ts';
@@ -162,9 +164,13 @@ export async function exploreFile(
     const report = placed(results, (path) => relative(process.cwd(), path));
     for (const { seed, confirmed } of recorded) if (!confirmed) write(chalk.red(unconfirmed(seed)));
     folder.saveReport(report);
-    for (const line of explorationLines(report, relative(process.cwd(), folder.path!), options)) write(line);
+    const reportFolder = relative(process.cwd(), folder.path!);
+    for (const line of explorationLines(report, reportFolder, options)) write(line);
+    const findings = report.failures.filter(({ checker }) => hasVerdict(checker));
     if (options.updateKnown)
-      write(`${options.known}: ${plural(addKnown(options.known!, report.failures), 'finding')} added`);
+      write(`${options.known}: ${plural(addKnown(options.known!, findings), 'finding')} added`);
+    const isEmptyShard = shard !== undefined && campaign.seeds < shard.index;
+    writeReports(options.reporter, isEmptyShard ? [] : campaignCases(report, reportFolder), started, out);
     const scope = { started, isWhole: !report.interrupted, ...(shard && { shard: shardName(shard) }) };
     for (const line of recordTrend(options.trend, report, scope)) write(line);
     if (options.json) stdout.json(report);
@@ -173,15 +179,16 @@ export async function exploreFile(
       const bounded = { ...options, seeds: campaign.seeds };
       write(recordExploration(shard, campaign, report, bounded, over));
     }
-    for (const { folder, confirmed } of recorded) {
+    for (const { folder, signature, confirmed } of recorded) {
       const canShrink = shrink !== undefined && confirmed && !interrupt.signal.aborted;
       const isShrunk =
-        canShrink && (await shrink(folder, { out: options.out, signal: interrupt.signal, write, verbose }));
+        canShrink &&
+        (await shrink(folder, { signature, out: options.out, signal: interrupt.signal, write, verbose }));
       if (!isShrunk) for (const line of deferred.get(resolve(folder)) ?? []) write(line);
     }
     isOver = !interrupt.signal.aborted;
     if (!isOver && queue !== undefined) write('to continue, run the same command with --resume');
-    return shard === undefined ? exploreExit(report) : shardExit(report, campaign.seeds < shard.index);
+    return shard === undefined ? exploreExit(report) : shardExit(report, isEmptyShard);
   } catch (error) {
     if (error instanceof UnexplorableError) {
       progress.clear();
@@ -264,7 +271,7 @@ function shardExit(report: ExplorationReport, isEmpty: boolean): ExitCode {
   if (report.interrupted) return EXIT.interrupted;
   if (isEmpty) return EXIT.met;
   const exit = exploreExit(report);
-  return report.expect === 'invalid' && exit === EXIT.violated ? EXIT.unknown : exit;
+  return exit === EXIT.violated && report.tally.invalid === 0 ? EXIT.unknown : exit;
 }
 
 /** Loads a plan that this exploration saved. Throws if it is invalid. */
@@ -287,6 +294,13 @@ function header(
   return [
     `${chalk.bold(plan.name)} · ${shownSystem(system.name)} on host ${plan.host}${bugs} · ${seeds === Infinity ? 'seeds' : plural(seeds, 'seed')} from ${chalk.bold(String(seed))}${shard === undefined ? '' : `, shard ${shardName(shard)}`}${queue === undefined ? local : ' on the workers of a queue'}`,
     ...(whyRealTime === undefined ? [] : [chalk.yellow(`running in real time, because ${whyRealTime}`)]),
+    ...(plan.explore?.faults?.length === 0 && plan.nemesis.length > 0
+      ? [
+          chalk.yellow(
+            '`explore.faults: []` turns off the faults in `nemesis` too; to keep them, list them in `explore.nemesis` or remove `explore.faults`',
+          ),
+        ]
+      : []),
     ...(verbose
       ? [
           chalk.dim(

@@ -2,6 +2,7 @@
 import type { Losses } from '../../../nemesis/host.ts';
 import type { Shard } from '../../explore/shard.ts';
 import type { OverrideOptions } from '../options/overrides.ts';
+import type { Reporter } from '../options/reporter-option.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
 export interface ExploreCliOptions extends OverrideOptions, VerboseOptions {
@@ -19,6 +20,7 @@ export interface ExploreCliOptions extends OverrideOptions, VerboseOptions {
   readonly limit?: number;
   readonly out: string;
   readonly json?: boolean;
+  readonly reporter: readonly Reporter[];
   readonly shard?: Shard;
   /** URL of the Redis server from which workers take seeds. */
   readonly queue?: string;

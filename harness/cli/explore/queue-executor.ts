@@ -121,12 +121,16 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
     onEvent({ kind: 'judged', folder: outcome.folder, verdict: outcome.verdict });
     return outcome;
   };
-  const shrink: ShrinkRun = async (path, { signal, write, verbose }) => {
+  const shrink: ShrinkRun = async (path, { signature, signal, write, verbose }) => {
     write(`shrinking on a worker, for at most ${FOUND.budget[trial.cost] / 1000} s …`);
     const loaded = loadPlan(new RunFolder(path).plan, {}, campaign.catalogue);
     if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));
     const { plan: failing } = loaded;
-    const run = await queueClient.folder('shrink', failing, signal);
+    const run = await queueClient.folder(
+      'shrink',
+      signature === undefined ? failing : { ...failing, expect: 'invalid', expectedFindings: [signature] },
+      signal,
+    );
     if (run === undefined) return false;
     const {
       folder: at,

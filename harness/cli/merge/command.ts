@@ -25,8 +25,8 @@ Examples:
   faultline merge downloaded --reporter junit=results/junit.xml --reporter github
   faultline merge downloaded --trend coverage.jsonl
 
-Exit codes: 0 all shards are present and passed, 1 a violation (or no shard found an expected one),
-2 unknown, or a shard is missing or was interrupted, 254 no shards or a duplicate shard, 255 internal
+Exit codes: 0 all shards are present and passed, 1 a new finding (or no shard found an expected one),
+2 too many seeds were unknown, or a shard is missing or was interrupted, 254 no shards or a duplicate shard, 255 internal
 error in a shard.`,
     )
     .action(async (folders: string[], options: MergeCliOptions) => {

@@ -8,9 +8,9 @@ import { ExplorationFolder } from '../../explore/exploration-folder.ts';
 import { mergedReport } from '../../explore/merged-report.ts';
 import { placed } from '../../explore/placed.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
-import { explorationVerdict } from '../../explore/report-verdict.ts';
+import { campaignCases } from '../../explore/report-cases.ts';
 import { runCase, standingOf, type ReportedRun } from '../../report/outcome.ts';
-import type { Standing } from '../../report/test-case.ts';
+import type { Standing, TestCase } from '../../report/test-case.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { isInside } from '../../store/run-files.ts';
 import { RunFolder } from '../../store/run-folder.ts';
@@ -38,6 +38,7 @@ export interface MergeCliOptions extends VerboseOptions {
 interface Whole {
   readonly runs: readonly ReportedRun[];
   readonly exploration: ExplorationReport | undefined;
+  readonly cases: readonly TestCase[];
   readonly exit: ExitCode;
 }
 
@@ -98,9 +99,10 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
   const started = wholes.flatMap(({ records }) => records.map(({ record }) => record.started)).sort()[0]!;
   report(
     options.reporter,
-    wholes
-      .flatMap((whole) => [...whole.runs, ...whole.missing.map((shard) => missingRun(shard, whole))])
-      .map(runCase),
+    wholes.flatMap((whole) => [
+      ...whole.cases,
+      ...whole.missing.map((shard) => runCase(missingRun(shard, whole))),
+    ]),
     new Date(started),
     out,
   );
@@ -141,6 +143,7 @@ function mergedRuns(merged: Merged, { out, verbose }: MergeCliOptions): Told {
   ];
   return {
     runs,
+    cases: runs.map(runCase),
     exploration: undefined,
     lines,
     exit: unlessLacking(worstExit(outcomes.map(({ exit }) => exit)), merged),
@@ -200,9 +203,14 @@ function explored(merged: Merged, { out, trend, verbose }: MergeCliOptions): Tol
     ...explorationLines(exploration, relative(process.cwd(), folder.path!), { verbose }),
     ...recordTrend(trend, exploration, { started: new Date(started), isWhole: isWhole(merged) }),
   ];
-  const run = explorationVerdict(exploration, started);
   const exit = unlessLacking(exploreExit({ ...exploration, interrupted: false }), merged);
-  return { runs: [{ ...run, folder: relative(process.cwd(), folder.path!) }], exploration, lines, exit };
+  return {
+    runs: [],
+    cases: campaignCases(exploration, relative(process.cwd(), folder.path!)),
+    exploration,
+    lines,
+    exit,
+  };
 }
 
 /** Downgrades the result to unknown if a shard is missing or interrupted. Violations and internal errors are kept. */

@@ -5,12 +5,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import type { RecordedFault } from '../../../nemesis/index.ts';
-import type { Op } from '../../../history/op.ts';
-import { readHistory } from '../../../history/reader.ts';
 import type { Plan } from '../../plan/index.ts';
 import { runPlan, type RunOutcome } from '../../runner/run.ts';
-import { shows, violationText, violationsOf, type Violation } from '../../shrink/violation.ts';
-import { RunFolder } from '../../store/run-folder.ts';
+import type { Finding } from '../../findings/finding.ts';
+import { findingsOf } from '../../judge/findings.ts';
+import { findingLike, violationText } from '../../shrink/violation.ts';
+import type { RunFolder } from '../../store/run-folder.ts';
 import { runVerdictSchema, type RunVerdict } from '../../store/verdict.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { stdout } from '../output.ts';
@@ -69,38 +69,36 @@ export async function replayTimes(run: RunFolder, plan: Plan, options: TimesOpti
     `${shown} of ${outcomes.length} run${outcomes.length === 1 ? '' : 's'} showed it: ${printableLine(what)}, on host ${plan.host}`,
   );
   if (json) {
-    stdout.json({ host: plan.host, violation: sought ?? null, shown, runs: outcomes });
+    stdout.json({
+      host: plan.host,
+      violation: sought === undefined ? null : { checker: sought.checker, kinds: [sought.kind] },
+      shown,
+      runs: outcomes,
+    });
   }
   if (signal.aborted) return EXIT.interrupted;
   return shown > 0 ? EXIT.met : EXIT.violated;
 }
 
-function judge({ folder, verdict }: RunOutcome, sought: Violation | undefined): Outcome {
-  const history = opsIn(new RunFolder(folder));
-  const run = { checks: verdict.checks, history };
+function judge({ folder, verdict }: RunOutcome, sought: Finding | undefined): Outcome {
   const found = verdict.checks.find((check) => check.verdict === verdict.verdict) ?? verdict.checks[0];
   return {
     folder,
     verdict: verdict.verdict,
-    shown: sought === undefined ? violationsOf(run).length > 0 : shows(run, sought),
+    shown: sought === undefined ? verdict.verdict === 'invalid' : findingLike(verdict, sought) !== undefined,
     summary: found?.summary ?? '',
   };
 }
 
 /** Returns the violation of the recorded run, so that a different violation does not count as a reproduction. */
-function violationOfRun(run: RunFolder): Violation | undefined {
+function violationOfRun(run: RunFolder): Finding | undefined {
   if (!existsSync(run.verdict)) return undefined;
   try {
     const read = runVerdictSchema.safeParse(JSON.parse(readFileSync(run.verdict, 'utf8')));
     if (!read.success) return undefined;
-    return violationsOf({ checks: read.data.checks, history: opsIn(run) })[0];
+    return findingsOf(read.data)[0];
   } catch {
     // A killed run may have a truncated verdict. Any violation counts in that case.
     return undefined;
   }
-}
-
-/** Streams the history on each iteration, because that of a long run does not fit in memory. */
-function opsIn({ history }: RunFolder): Iterable<Op> {
-  return { [Symbol.iterator]: () => readHistory(history) };
 }

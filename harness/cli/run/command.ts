@@ -25,6 +25,7 @@ export function runCommand(): Command {
       jobs,
       1,
     )
+    .option('--known <file>', 'YAML file with the signatures of known findings, which do not fail a run')
     .option('--watch', 'rerun when a plan or a source file of its system changes')
     .addOption(new Option('--job').hideHelp())
     .addOption(

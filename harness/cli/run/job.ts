@@ -23,6 +23,7 @@ const LAST_LINES = 10;
 export interface JobOptions extends OverrideOptions, VerboseOptions {
   readonly out: string;
   readonly trace?: boolean;
+  readonly known?: string;
 }
 
 export interface JobOutcome {
@@ -44,7 +45,7 @@ export async function runJob(
   options: JobOptions,
   { signal, onLine }: { readonly signal: AbortSignal; readonly onLine: (line: string) => void },
 ): Promise<JobOutcome> {
-  const { set = [], time, host, bin, out, trace, verbose } = options;
+  const { set = [], time, host, bin, out, trace, known, verbose } = options;
   const args = [
     'run',
     file,
@@ -58,6 +59,7 @@ export async function runJob(
     ...(time === undefined ? [] : ['--time', time]),
     ...(host === undefined ? [] : ['--host', host]),
     ...(bin === undefined ? [] : ['--bin', bin]),
+    ...(known === undefined ? [] : ['--known', known]),
     ...(trace ? ['--trace'] : []),
     ...(verbose ? ['--verbose'] : []),
   ];

@@ -3,6 +3,9 @@ import { relative } from 'node:path';
 import { has, shardName, type Shard } from '../../explore/shard.ts';
 import type { Plan } from '../../plan/index.ts';
 import { hosts, isSimulator } from '../../hosts/registry.ts';
+import { readKnown, type Known } from '../../findings/known.ts';
+import { NO_FAILURE, type TestCase } from '../../report/test-case.ts';
+import { pastKnownFindings } from '../shared/known-findings.ts';
 import { needsOf, availableAt } from '../../judge/needs.ts';
 import type { LogSource } from '../../runner/events.ts';
 import { runPlan } from '../../runner/run.ts';
@@ -42,6 +45,8 @@ export interface RunCliOptions extends OverrideOptions, VerboseOptions {
   readonly budget: number;
   readonly reporter: readonly Reporter[];
   readonly shard?: Shard;
+  /** File of known findings. */
+  readonly known?: string;
   readonly log?: readonly LogSource[];
   /** Returns the command that reruns a seed. Defaults to `faultline run` with the plan file. */
   readonly again?: (seed: number) => string;
@@ -50,8 +55,20 @@ export interface RunCliOptions extends OverrideOptions, VerboseOptions {
 export async function run(asked: readonly string[], options: RunCliOptions): Promise<ExitCode> {
   if (options.job === true) (await import('./job.ts')).endWithParent();
   const files = filesOfPlans(asked);
-  const loaded = files && (await loadPlans(files, overridesOf(options)));
-  return loaded === undefined ? EXIT.usage : runLoaded(loaded.plans, options);
+  const overrides =
+    options.known === undefined ? overridesOf(options) : pastKnownFindings(overridesOf(options));
+  const loaded = files && (await loadPlans(files, overrides));
+  if (loaded !== undefined) return runLoaded(loaded.plans, options);
+  // Without a report, a CI server would show the previous results, or none.
+  if (whyUnwritable(options.reporter) === undefined)
+    report(options.reporter, (files ?? asked).map(notLoaded), new Date(), besideJson(options.json));
+  return EXIT.usage;
+}
+
+function notLoaded(file: string): TestCase {
+  const headline = 'not run: a plan is missing or invalid';
+  const failure = { ...NO_FAILURE, reasons: [headline], commands: [`faultline validate ${shellWord(file)}`] };
+  return { file, suite: file, name: file, standing: 'not run', headline, failure, seconds: 0 };
 }
 
 /** Runs the plans, sequentially or in parallel, and prints their results. */
@@ -66,6 +83,12 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
     complain(unwritable);
     return EXIT.usage;
   }
+  const read = options.known === undefined ? { known: new Set<string>() } : readKnown(options.known);
+  if ('problem' in read) {
+    complain(`--known: ${read.problem}`);
+    return EXIT.usage;
+  }
+  const { known } = read;
   const { shard } = options;
   if (!haveSeeds(plans, shard)) return EXIT.usage;
   const out = besideJson(options.json);
@@ -96,7 +119,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
     run: async (turn) => {
       if (!isAlone || isQuiet) {
         const outcome = isAlone
-          ? await runOne(turn, options, signal, (view = quietView(write)))
+          ? await runOne(turn, options, known, signal, (view = quietView(write)))
           : await runBeside(turn, options, signal, isQuiet ? () => undefined : write);
         if (isQuiet) for (const line of outcomeLines(outcome, options)) write(line);
         return outcome;
@@ -107,7 +130,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
       view = isLive
         ? (await import('./dashboard-view.ts')).dashboardView(place, write, options)
         : plainView(write, options);
-      const outcome = await runOne(turn, options, signal, view);
+      const outcome = await runOne(turn, options, known, signal, view);
       view = undefined;
       return outcome;
     },
@@ -126,7 +149,9 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
   }
   report(options.reporter, outcomes.map(runCase), started, out);
   if (shard !== undefined)
-    write(recordRuns(shard, plans, outcomes, options, { started, interrupted: signal.aborted }));
+    write(
+      recordRuns(shard, plans, outcomes, { ...options, known }, { started, interrupted: signal.aborted }),
+    );
   return interrupt.signal.aborted ? EXIT.interrupted : worstExit(outcomes.map(({ exit }) => exit));
 }
 
@@ -150,6 +175,7 @@ function notRun({ file, plan, round }: ScheduledRun, failure: string): PlanOutco
 async function runOne(
   { file, plan, round }: ScheduledRun,
   options: RunCliOptions,
+  known: Known,
   signal: AbortSignal,
   view: RunView,
 ): Promise<PlanOutcome> {
@@ -159,6 +185,7 @@ async function runOne(
   try {
     const { folder, verdict } = await runPlan(plan, {
       out: options.out,
+      known,
       signal,
       onEvent: rememberingFolder(view.onEvent),
       ...(view.live && { live: view.live }),

@@ -4,6 +4,7 @@ import { shardName, type Shard } from '../../explore/shard.ts';
 import { campaignOf, campaignPlan, saveShard, type ShardRecord } from '../../campaigns/shard-record.ts';
 import { placed } from '../../explore/placed.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
+import type { Known } from '../../findings/known.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { ReportedRun } from '../../report/outcome.ts';
 import { shellWord } from '../../words/shell-words.ts';
@@ -17,6 +18,7 @@ interface ExplorationOptions {
   readonly keepGoing?: boolean;
   readonly seeds: number;
   readonly for?: number;
+  readonly variant?: { readonly [dimension: string]: string };
 }
 
 /** Saves the shard record and returns a line that explains how to merge it. */
@@ -24,7 +26,7 @@ export function recordRuns(
   shard: Shard,
   plans: readonly LoadedPlan[],
   runs: readonly ReportedRun[],
-  options: { readonly out: string; readonly repeat: number },
+  options: { readonly out: string; readonly repeat: number; readonly known: Known },
   { started, interrupted }: Over,
 ): string {
   const { out } = options;
@@ -33,7 +35,7 @@ export function recordRuns(
       command: 'run',
       of: shard.of,
       plans: plans.map(textOf),
-      options: { repeat: options.repeat },
+      options: { repeat: options.repeat, ...knownOption(options.known) },
     }),
     shard: shard.index,
     started: started.toISOString(),
@@ -55,12 +57,12 @@ export function recordRuns(
 
 export function recordExploration(
   shard: Shard,
-  plan: LoadedPlan,
+  plan: LoadedPlan & { readonly known: Known },
   report: ExplorationReport,
   options: ExplorationOptions,
   { started, interrupted }: Over,
 ): string {
-  const { out, steer, keepGoing = false, for: time } = options;
+  const { out, steer, keepGoing = false, for: time, variant } = options;
   const file = saveShard(out, {
     campaign: campaignOf({
       command: 'explore',
@@ -71,6 +73,12 @@ export function recordExploration(
         'keep-going': keepGoing,
         ...(Number.isFinite(options.seeds) && { seeds: options.seeds }),
         ...(time !== undefined && { for: time }),
+        ...(variant && {
+          variant: Object.entries(variant)
+            .map((pair) => pair.join('='))
+            .sort(),
+        }),
+        ...knownOption(plan.known),
       },
     }),
     shard: shard.index,
@@ -79,6 +87,11 @@ export function recordExploration(
     exploration: placed(report, (path) => relative(resolve(out), resolve(path))),
   });
   return said(shard, out, file);
+}
+
+/** Compares the signatures instead of the file's path, which may differ between machines. */
+function knownOption(known: Known): { readonly known?: string[] } {
+  return known.size === 0 ? {} : { known: [...known].sort() };
 }
 
 function textOf({ file, plan }: { readonly file: string; readonly plan: Plan }) {

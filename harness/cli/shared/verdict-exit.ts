@@ -1,11 +1,12 @@
 /** Maps a verdict to an exit code. */
 import type { CheckResult } from '../../../checkers/types.ts';
 import { failureIn } from '../../judge/failed-check.ts';
+import { hasOnlyKnown, type RunVerdict } from '../../store/verdict.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { failureOf } from '../failure.ts';
 import { stderr } from '../output.ts';
 
-interface Decided {
+interface Decided extends Partial<Pick<RunVerdict, 'findings' | 'expect'>> {
   readonly verdict: 'valid' | 'invalid' | 'unknown';
   readonly checks: readonly Pick<CheckResult, 'checker' | 'details'>[];
   /** Whether the verdict matches the expected one. Without a plan, `valid` is expected. */
@@ -13,12 +14,13 @@ interface Decided {
 }
 
 /** If the verdict is unknown because a checker threw, prints the error and returns its exit code. */
-export function exitOf({ verdict, checks, met = verdict === 'valid' }: Decided): ExitCode {
+export function exitOf(decided: Decided): ExitCode {
+  const { verdict, checks, met = verdict === 'valid' } = decided;
   const failure = verdict === 'unknown' ? failureIn(checks) : undefined;
   if (failure !== undefined) {
     const { line, exit } = failureOf(failure);
     stderr.line(line);
     return exit;
   }
-  return met ? EXIT.met : verdict === 'unknown' ? EXIT.unknown : EXIT.violated;
+  return met ? EXIT.met : verdict === 'unknown' || hasOnlyKnown(decided) ? EXIT.unknown : EXIT.violated;
 }

@@ -13,6 +13,10 @@ export function shrinkCommand(): Command {
       '--host <name>',
       'how nodes run; defaults to sim or lockstep if the failure occurs there, and otherwise to real time',
     )
+    .option(
+      '--finding <signature>',
+      "the finding to preserve, such as 'set: lost element'; defaults to the run's first",
+    )
     .addOption(binOption())
     .option(
       '--confirm <count>',
@@ -31,7 +35,7 @@ export function shrinkCommand(): Command {
     .addHelpText(
       'after',
       `
-Removes nodes, clients, faults, keys and operations as long as the same violation occurs. The result is
+Removes nodes, clients, faults, keys and operations as long as the same finding occurs. The result is
 saved as a new run in <out>/<plan>-shrunk/. Its plan.yaml lists every operation and fault with its time,
 and shrink.json lists the reductions. Ctrl-C keeps the smallest case found so far.
 A run of Maelstrom nodes is shrunk in lockstep mode, which runs the nodes deterministically in virtual time.

@@ -39,12 +39,21 @@ export function shrinkLines(
   plan: Plan,
   { verbose, expect = 'invalid' }: VerboseOptions & { readonly expect?: Plan['expect'] },
 ): readonly string[] {
-  const { violation, from, to, minimal, tried, elapsed } = report;
+  const { violation, signature, changedFrom, from, to, minimal, tried, elapsed } = report;
   const size = ({ nodes, ops, faults }: Size): string =>
     `${plural(nodes, 'node')}, ${plural(ops, 'operation')}, ${plural(faults, 'fault')}`;
   const effort = `still ${printableLine(violation)}, after ${plural(tried, 'run')} in ${milliseconds(elapsed)}`;
   return [
     `${chalk.bold(`shrunk to ${size(to)}`)} ${chalk.dim(`(from ${size(from)})`)}`,
+    ...(changedFrom === undefined
+      ? []
+      : [
+          chalk.yellow(
+            printableLine(
+              `the finding changed from "${changedFrom}" to "${signature}", which may be another bug`,
+            ),
+          ),
+        ]),
     ...(minimal
       ? []
       : [chalk.yellow('stopped early, so this case may not be minimal; try shrink with a larger --budget')]),

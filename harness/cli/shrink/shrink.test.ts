@@ -54,7 +54,7 @@ describe('shrink', () => {
     const first = readlinkSync(join(folder, 'results', 'latest'));
 
     const shrunk = await faultline('shrink', join('results', first), '--verbose');
-    expect(shrunk.stdout, shrunk.stderr).toContain('still linearizable (order)');
+    expect(shrunk.stdout, shrunk.stderr).toContain('still linearizable (stale read)');
     expect(shrunk.exitCode).toBe(0);
     expect(readlinkSync(join(folder, 'results', 'latest'))).toMatch(/^drawn-shrunk\//);
     const report = JSON.parse(readFileSync(latest('shrink.json'), 'utf8')) as {
@@ -77,7 +77,7 @@ describe('shrink', () => {
   test('--json: the report and the verdict on stdout, nothing else', async () => {
     const shrunk = await faultline('shrink', plan(LISTED), '--json', '--out', 'elsewhere');
     const answer = JSON.parse(shrunk.stdout!) as { folder: string; report: { violation: string } };
-    expect(answer.report.violation).toBe('linearizable (order)');
+    expect(answer.report.violation).toBe('linearizable (lost write)');
     expect(existsSync(join(answer.folder, 'shrink.json'))).toBe(true);
     expect(shrunk.exitCode).toBe(0);
   });

@@ -19,6 +19,7 @@ import { loadOnBestHost, withLockstepMessages, type Hosted } from '../shared/loa
 import { overridesOf } from '../options/overrides.ts';
 import { loadPlans } from '../shared/plans.ts';
 import { complain, stderr, stdout } from '../output.ts';
+import { storedFindings } from '../../judge/findings.ts';
 import { tooLongToShrink } from '../../judge/needs.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { shellWord } from '../../words/shell-words.ts';
@@ -32,6 +33,8 @@ import { shrinkToScript } from '../sql/reproducer.ts';
 
 export interface ShrinkCliOptions extends VerboseOptions {
   readonly budget?: string;
+  /** The signature of the finding to preserve. */
+  readonly finding?: string;
   readonly host?: string;
   readonly bin?: string;
   /** How many times to rerun the shrunk plan of an external program in real time, to see how often it fails. */
@@ -61,7 +64,14 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
     complain(`${path} is neither a run folder nor a plan`);
     return EXIT.usage;
   }
-  const scripted = await shrinkSql(findRunFolder(path), options, budget?.value ?? BUDGET.program);
+  const recorded = recordedFindings(path);
+  const asked = options.finding;
+  if (asked !== undefined && recorded.length > 0 && !recorded.includes(asked)) {
+    complain(`--finding: the run has no such finding; it has ${recorded.map(shellWord).join(', ')}`);
+    return EXIT.usage;
+  }
+  const signature = asked ?? recorded[0];
+  const scripted = await shrinkSql(findRunFolder(path), signature, options, budget?.value ?? BUDGET.program);
   if (scripted !== undefined) return scripted;
   const tooLong = tooLongToShrink(operationsOf(path));
   if (tooLong !== undefined) {
@@ -79,6 +89,7 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
   const progress = progressPrinter();
   try {
     const result = await shrinkFirstFailing(plans, {
+      signature,
       catalogue,
       out: options.out,
       budget:
@@ -113,10 +124,12 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
 /** Tries to reduce an SQL run to a script. Returns the exit code, or undefined if the plan must be shrunk instead. */
 async function shrinkSql(
   folder: RunFolder | undefined,
+  signature: string | undefined,
   options: ShrinkCliOptions,
   budget: number,
 ): Promise<ExitCode | undefined> {
   if (folder === undefined || options.host !== undefined || options.seed !== undefined) return undefined;
+  if (!mayBeScript(signature)) return undefined;
   const { signal, dispose } = interruption(stderr.line);
   const found = await shrinkToScript(folder, options, { budget, signal, write: stderr.line }).finally(
     dispose,
@@ -128,7 +141,7 @@ async function shrinkSql(
 }
 
 /** Shrinks a failing run that `explore` has recorded, on the host that found the failure. */
-export const shrinkFound: ShrinkFound = async (folder, { out, signal, write, verbose }) => {
+export const shrinkFound: ShrinkFound = async (folder, { signature, out, signal, write, verbose }) => {
   const { plan: file } = new RunFolder(folder);
   const loaded = await loadPlans([file], {});
   if (loaded === undefined) throw new Error(`the plan of a recorded run is invalid: ${file}`);
@@ -136,11 +149,21 @@ export const shrinkFound: ShrinkFound = async (folder, { out, signal, write, ver
   const { plan } = loaded.plans[0]!;
   const budget = FOUND.budget[trialOf(plan).cost];
   write(`shrinking, for at most ${budget / 1000} s …`);
-  const script = await shrinkToScript(new RunFolder(folder), { yes: true }, { budget, signal, write });
+  const script = mayBeScript(signature)
+    ? await shrinkToScript(new RunFolder(folder), { yes: true }, { budget, signal, write })
+    : undefined;
   for (const line of script?.lines ?? []) write(line);
   if (script !== undefined) return true;
   const { confirmations } = FOUND;
-  const result = await shrinkFirstFailing([plan], { catalogue, out, budget, confirmations, signal, write });
+  const result = await shrinkFirstFailing([plan], {
+    signature,
+    catalogue,
+    out,
+    budget,
+    confirmations,
+    signal,
+    write,
+  });
   if (result === undefined) return false;
   if (result.verdict.interrupted) write(interruptedLine(result.folder));
   else for (const line of shrinkLines(result, result.plan, { verbose, expect: plan.expect })) write(line);
@@ -161,7 +184,14 @@ async function plansToTry(
   return exact && (exact !== hosted && isRun ? [exact.plan, plan] : [exact.plan]);
 }
 
+/** A script reproduces only the violation of an isolation level. */
+function mayBeScript(signature: string | undefined): boolean {
+  return signature?.startsWith('transactions: ') ?? true;
+}
+
 interface Shrinking {
+  /** The finding to preserve. Defaults to the one that the plan expects, or else to its first. */
+  readonly signature: string | undefined;
   readonly catalogue: Catalogue;
   readonly out: string;
   readonly budget: number;
@@ -173,14 +203,20 @@ interface Shrinking {
 
 async function shrinkFirstFailing(
   plans: readonly Plan[],
-  { out, confirmations, write, ...options }: Shrinking,
+  { signature, out, confirmations, write, ...options }: Shrinking,
 ): Promise<(RecordedShrink & { readonly plan: Plan }) | undefined> {
   const { catalogue, signal } = options;
   for (const [index, plan] of plans.entries()) {
     if (signal.aborted) break;
-    if (index > 0) write(`no violation ${placeOf(plans[index - 1]!)}; trying ${placeOf(plan)}`);
+    if (index > 0)
+      write(
+        `${signature === undefined ? 'no violation' : 'the finding did not occur'} ${placeOf(plans[index - 1]!)}; trying ${placeOf(plan)}`,
+      );
     const reproduce = (folder: string): readonly string[] => commands(folder, plan, catalogue);
-    const shrunk = await shrinkRun(plan, { ...options, keep: { out, reproduce } });
+    const shrunk = await shrinkRun(
+      signature === undefined ? plan : { ...plan, expectedFindings: [signature] },
+      { ...options, isStrict: index < plans.length - 1, keep: { out, reproduce } },
+    );
     if (shrunk === undefined) continue;
     if (runsPrograms(plan.host) && confirmations > 0 && !signal.aborted)
       write(`running the result ${plural(confirmations, 'time')} in real time …`);
@@ -227,6 +263,17 @@ function progressPrinter(): { show(progress: Progress): void; end(): void } {
       }),
     end: status.clear,
   };
+}
+
+/** Returns the signatures of the findings of the recorded run at `path`, with the known ones last. */
+function recordedFindings(path: string): readonly string[] {
+  const run = findRunFolder(path);
+  const read = run && readVerdict(run.verdict);
+  if (read === undefined || !('verdict' in read)) return [];
+  const { findings = storedFindings(read.verdict) } = read.verdict;
+  return findings
+    .toSorted((a, b) => Number(a.known ?? false) - Number(b.known ?? false))
+    .map(({ signature }) => signature);
 }
 
 /** Returns the number of operations of the recorded run at `path`, or 0 for a plan. */

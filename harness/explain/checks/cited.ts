@@ -7,7 +7,8 @@ import { capital, outcomeSentence, type Topic } from './topic.ts';
 
 const MAX_CITED = 6;
 
-const PATTERNS: { readonly [checker: string]: string } = {
+/** The name of a violation that has no more specific explanation. */
+export const GENERAL_PATTERNS: { readonly [checker: string]: string } = {
   linearizable: 'no order explains it',
   sequential: 'no order explains it',
   answers: 'malformed answer',
@@ -20,6 +21,7 @@ const PATTERNS: { readonly [checker: string]: string } = {
   'log-pattern': 'forbidden log line',
   assertions: 'failed assertion',
   recovery: 'stuck',
+  nodes: 'crash',
   goals: 'missed goal',
 };
 
@@ -34,7 +36,10 @@ export function citedTopic(check: CheckResult): Topic {
     explain(acts) {
       const cited = acts.slice(-MAX_CITED);
       return {
-        pattern: PATTERNS[checker] ?? `${checker} violation`,
+        pattern:
+          (checker === 'recovery' ? check.anomalies?.[0]?.kind : undefined) ??
+          GENERAL_PATTERNS[checker] ??
+          `${checker} violation`,
         sentences: [
           ...(rule === undefined ? [] : [`The check \`${checker}\` requires: ${rule}.`]),
           `${capital(`result: ${summary}`)}.`,

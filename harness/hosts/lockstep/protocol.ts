@@ -170,3 +170,6 @@ export interface TracerControl {
   takeMoments(): readonly (readonly [id: number, operation: FileOperation | null])[];
   fileTrace(node: string): FileTrace;
 }
+
+/** Part of the reason for an unsupported run in which a program failed because one of its calls was refused. */
+export const REFUSED_CALL = 'failed after the tracer refused the system call';

@@ -7,7 +7,9 @@ export function stuckLines({ stuck, unanswered }: RecoveryDetails): readonly str
   const keys = unanswered.slice(0, 10).map((key) => JSON.stringify(key));
   const more = unanswered.length > keys.length ? ` and ${unanswered.length - keys.length} more` : '';
   return [
-    printableLine(`never answered: ${keys.join(', ')}${more}; last status of the nodes:`),
+    printableLine(
+      `${keys.length === 0 ? '' : `never answered: ${keys.join(', ')}${more}; `}last status of the nodes:`,
+    ),
     ...Object.entries(stuck.nodes).map(([node, status]) => printableLine(`  ${node}  ${statusText(status)}`)),
   ];
 }

@@ -8,7 +8,7 @@ import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import type { CheckResult, Verdict } from '../../../checkers/types.ts';
 import type { Explanation } from '../../explain/index.ts';
 import { RunFolder } from '../../store/run-folder.ts';
-import type { RunVerdict } from '../../store/verdict.ts';
+import { hasOnlyKnown, type RunVerdict } from '../../store/verdict.ts';
 import { counterexampleLines } from './counterexample.ts';
 import { measureLines } from './measures.ts';
 import { nodeWordLines } from './node-words.ts';
@@ -20,7 +20,7 @@ import { isMeasurement } from '../measurement.ts';
 import { relevantOps } from '../relevant-ops.ts';
 import { stuckLines } from './stuck.ts';
 import { transactionLines } from './transactions.ts';
-import { count, elidedSummary } from '../../words/text.ts';
+import { count, elidedSummary, plural } from '../../words/text.ts';
 
 const MARK: Record<Verdict, string> = {
   valid: chalk.green('✓'),
@@ -37,6 +37,8 @@ const COLOUR: Record<Verdict, (text: string) => string> = {
 const WIDTH = 102;
 /** A run below this fraction of the requested rate gets a warning. Faults alone slow clients down somewhat. */
 const NEARLY = 0.8;
+
+const MAX_CAUSES = 5;
 
 /** Checks that every run gets. The short output lists them only if they did not pass. */
 const ROUTINE_CHECKS = ['recovery', 'nodes', 'faults', 'availability', 'stats'];
@@ -92,21 +94,43 @@ function commandLines(commands: readonly string[]): readonly string[] {
 /** Returns the verdict line, all warnings, the checks that did not pass and the proof of a violation. */
 function findingLines(run: RunVerdict, folder: string, room: Room): readonly string[] {
   const said = COLOUR[run.verdict](chalk.bold(run.verdict.toUpperCase()));
-  const isAllowed = run.met && run.verdict === 'unknown';
-  const expected = isAllowed
-    ? chalk.yellow('which the plan allows')
-    : run.met
-      ? chalk.green('as expected')
-      : chalk.red(`expected ${run.expect}`);
   // A node that died usually explains the other findings, so it comes first.
   const against = (run.checks as readonly CheckResult[])
     .filter(({ verdict }) => verdict !== 'valid')
     .sort((a, b) => Number(b.checker === 'nodes') - Number(a.checker === 'nodes'));
   return [
-    `${said}, ${expected} · ${count(run.ops)} operations${tooSlow(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
+    `${said}, ${expectationText(run)} · ${count(run.ops)} operations${tooSlow(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
     ...warningLines(run.checks as readonly CheckResult[], room),
     ...checkLines(run.verdict, against, run.explanation ?? undefined, room),
     ...nodeWordLines(run, folder),
+    ...signatureLines(run, room),
+  ];
+}
+
+function expectationText(run: RunVerdict): string {
+  const { verdict, expect, met } = run;
+  if (hasOnlyKnown(run))
+    return chalk.yellow(`but every finding is known${met ? '' : '; some checks are unknown'}`);
+  if (met) return verdict === 'unknown' ? chalk.yellow('which the plan allows') : chalk.green('as expected');
+  return chalk.red(
+    verdict === expect
+      ? 'but not with the expected findings; `expect` can list signatures'
+      : `expected ${expect}`,
+  );
+}
+
+/** Lists the findings, unless there is only one, which the lines above have explained. */
+function signatureLines(
+  { findings = [], verdict, expect, met }: RunVerdict,
+  { columns }: Room,
+): readonly string[] {
+  if (findings.length === 0 || (findings.length === 1 && (met || verdict !== expect))) return [];
+  return [
+    '',
+    `${plural(findings.length, 'finding')}:`,
+    ...findings.flatMap(({ signature, known }) =>
+      wrapped(`  ${known ? chalk.dim('known:') : MARK.invalid} ${printable(signature)}`, columns, '    '),
+    ),
   ];
 }
 
@@ -145,10 +169,12 @@ export function checkLines(
 ): readonly string[] {
   const width = Math.max(0, ...checks.map(({ checker }) => checker.length));
   const lines = checks.flatMap((check) =>
-    wrapped(
-      `  ${isMeasurement(check) ? chalk.dim('·') : MARK[check.verdict]} ${check.checker.padEnd(width)}  ${printable(elidedSummary(check.summary))}`,
-      room.columns,
-      ' '.repeat(width + 6),
+    summariesOf(check).flatMap((summary) =>
+      wrapped(
+        `  ${isMeasurement(check) ? chalk.dim('·') : MARK[check.verdict]} ${check.checker.padEnd(width)}  ${printable(elidedSummary(summary))}`,
+        room.columns,
+        ' '.repeat(width + 6),
+      ),
     ),
   );
   if (verdict !== 'invalid') return lines;
@@ -161,6 +187,14 @@ export function checkLines(
   }
   const proof = proofLines(checks, room);
   return proof.length === 0 ? lines : [...lines, '', ...proof];
+}
+
+/** The anomalies of a crash or stall each have their own cause, which the check's summary has no room for. */
+function summariesOf({ checker, summary, anomalies }: CheckResult): readonly string[] {
+  const hasCauses =
+    anomalies !== undefined && ['nodes', 'log-pattern', 'assertions', 'recovery'].includes(checker);
+  if (!hasCauses || (anomalies.length === 1 && summary.startsWith(anomalies[0]!.summary))) return [summary];
+  return anomalies.slice(0, MAX_CAUSES).map((anomaly) => anomaly.summary);
 }
 
 /** Returns the operations that prove a violation, or no lines if no check has a counterexample. */

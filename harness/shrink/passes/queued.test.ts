@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { loadCatalogue, loadPlan, type Plan } from '../../plan/index.ts';
 import { scheduledFault } from '../../plan/index.ts';
 import { simulate } from '../../runner/run-in-memory.ts';
-import { violationsOf } from '../violation.ts';
+import { findingsOf } from '../../judge/findings.ts';
 import { fewerQueued } from './queued.ts';
 import type { Attempt } from '../failing.ts';
 
@@ -49,10 +49,10 @@ test('operations that a crash waits for are left out, and it comes sooner by the
   const plan = await queuedBeforeCrash();
   const run = await simulate(plan);
   expect(run.verdict).toBe('invalid');
-  const { checker } = violationsOf(run)[0]!;
+  const { checker } = findingsOf(run)[0]!;
   const attempt: Attempt = async (candidate) => {
     const tried = await simulate(candidate);
-    return violationsOf(tried).some((found) => found.checker === checker)
+    return findingsOf(tried).some((found) => found.checker === checker)
       ? { plan: candidate, run: tried }
       : undefined;
   };

@@ -3,6 +3,7 @@
  * the program, so the run ends as unsupported. Many programs try a call and carry on without it, so the refusal counts
  * as the cause only if the process did nothing but report an error and end, or if it named the error shortly before.
  */
+import { REFUSED_CALL } from '../../protocol.ts';
 import { syscallName, syscallNumber, words } from '../../syscall-names.ts';
 import { errno, signals } from '../kernel/libc.ts';
 import { describe, type Process, type Thread } from './thread.ts';
@@ -54,7 +55,7 @@ export class Refusals {
     if (thread.isDriver) return -error;
     const call = syscallName(thread.syscall);
     this.#latest.set(thread.process, {
-      description: `${describe(thread)} failed after the tracer refused the system call ${call}`,
+      description: `${describe(thread)} ${REFUSED_CALL} ${call}`,
       pattern: new RegExp(`${ERROR_TEXTS[error]}|${call.replace(/_setup$/, '')}`, 'i'),
       isNamed: false,
       isInherited: false,

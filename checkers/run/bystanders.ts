@@ -1,0 +1,24 @@
+/** Finds the faults that hit only nodes on which no client depends, and so tested nothing. */
+import { isList } from '../../history/json.ts';
+import type { Fault } from './faults.ts';
+
+/** Returns whether a fault may have affected one of the `needed` nodes. A fault on all links has no targets. */
+export function reaches({ targets }: Fault, needed: readonly string[]): boolean {
+  const hit = nodesOf(targets);
+  return hit.length === 0 || hit.some((node) => needed.includes(node));
+}
+
+/** Returns one warning for each type of fault that never reached a needed node. */
+export function bystanderWarnings(faults: readonly Fault[], needed: readonly string[]): readonly string[] {
+  return [...new Set(faults.map(({ name }) => name))].flatMap((name) => {
+    const alike = faults.filter((fault) => fault.name === name);
+    if (alike.some((fault) => reaches(fault, needed))) return [];
+    const hit = [...new Set(alike.flatMap(({ targets }) => nodesOf(targets)))].join(', ');
+    return `no ${name} reached a node that clients depend on (${needed.join(', ')}), only ${hit}; set the fault's \`target\``;
+  });
+}
+
+/** A target is a node, or one of its processes as `NODE.PROCESS`. */
+function nodesOf(targets: Fault['targets']): readonly string[] {
+  return isList(targets) ? targets.map((target) => String(target).split('.', 1)[0]!) : [];
+}

@@ -1,0 +1,99 @@
+import { expect, test } from 'vitest';
+import { crashReportsIn } from './crash-reports.ts';
+
+const causesIn = (output: string): readonly string[] =>
+  crashReportsIn(output.split('\n')).map(({ text }) => text);
+
+const TRACEBACK = `Traceback (most recent call last):
+  File "/usr/lib/python3.11/threading.py", line 1045, in _bootstrap_inner
+    self.run()
+  File "/srv/raft.py", line 33, in append
+    del log[index]
+        ~~~^^^^^^^
+KeyError: 7`;
+const UNCAUGHT = 'uncaught KeyError: 7 in append (raft.py:33)';
+
+test.each([
+  ['a Go panic', 'panic: index out of range\n\ngoroutine 7 [running]:', 'panic: index out of range'],
+  [
+    'a Go deadlock',
+    'fatal error: all goroutines are asleep - deadlock!',
+    'fatal error: all goroutines are asleep - deadlock!',
+  ],
+  [
+    'a Rust panic',
+    "thread 'tokio-runtime-worker' (71) panicked at src/log.rs:4:9:\nno entry",
+    'a thread panicked at src/log.rs:4:9: no entry',
+  ],
+  [
+    'a Java exception',
+    'Exception in thread "raft-3" java.lang.IllegalStateException: gap',
+    'uncaught java.lang.IllegalStateException: gap',
+  ],
+  ['an exception in a Python thread', `Exception in thread Thread-3 (serve):\n${TRACEBACK}\nready`, UNCAUGHT],
+  [
+    'an exception in an asyncio callback',
+    `ERROR:asyncio:Exception in callback receive()\nhandle: <Handle>\n${TRACEBACK}`,
+    UNCAUGHT,
+  ],
+  [
+    'a chain of Python exceptions',
+    `Exception in thread a:\n${TRACEBACK.replace('KeyError: 7', 'OSError')}\n\nDuring handling of the above exception, another exception occurred:\n\n${TRACEBACK}`,
+    UNCAUGHT,
+  ],
+  [
+    'a failed assertion in C',
+    "db: wal.c:90: flush: Assertion `n > 0' failed.",
+    "db: wal.c:90: flush: Assertion `n > 0' failed.",
+  ],
+  [
+    'a sanitizer report in colour',
+    '\u001b[31m==12==ERROR: AddressSanitizer: heap-use-after-free on 0x60\n  #0 get\nSUMMARY: AddressSanitizer: heap-use-after-free db.c:9 in get',
+    'SUMMARY: AddressSanitizer: heap-use-after-free db.c:9 in get',
+  ],
+  [
+    'undefined behaviour',
+    'db.c:9:4: runtime error: signed integer overflow',
+    'db.c:9:4: runtime error: signed integer overflow',
+  ],
+  [
+    'the fatal signal of a child process',
+    '2030-01-01 00:00:01 UTC [7] LOG:  server process (PID 9) was terminated by signal 11: Segmentation fault',
+    'server process (PID 9) was terminated by signal 11: Segmentation fault',
+  ],
+])('%s is reported with the line that shows its cause', (_, output, cause) => {
+  expect(causesIn(`starting\n${output}`)).toEqual([cause]);
+});
+
+test.each([
+  ['an exception that Python code logs', `ERROR:root:retrying\n${TRACEBACK}`],
+  [
+    'an exception that socketserver handles',
+    `Exception occurred during processing of request from ('10.0.0.1', 5)\n${TRACEBACK}`,
+  ],
+  ['an exception that Java code logs', 'java.io.IOException: timeout\n\tat Peer.send(Peer.java:4)'],
+  [
+    'a panic that net/http recovers',
+    '2030/01/01 00:00:01 http: panic serving 10.0.0.1:5: boom\ngoroutine 7 [running]:',
+  ],
+  [
+    'a panic that a handler recovers and prints',
+    'panic: boom\ngoroutine 7 [running]:\nruntime/debug.Stack()',
+  ],
+  ['a child process that a fault killed', 'LOG:  server process (PID 9) was terminated by signal 9: Killed'],
+  ['a value that quotes a panic', 'put k1 "panic: not really"'],
+])('%s is not a crash', (_, output) => {
+  expect(causesIn(output)).toEqual([]);
+});
+
+test('crashes that differ only in numbers and paths have one report, and other crashes have their own', () => {
+  const reports = crashReportsIn([
+    'panic: open /tmp/a/00af12.snap',
+    'panic: open /var/b/00c123.snap',
+    'panic: tocommit(7)',
+  ]);
+  expect(reports.map(({ template, line }) => [template, line])).toEqual([
+    ['panic: open #.snap', 1],
+    ['panic: tocommit(#)', 3],
+  ]);
+});

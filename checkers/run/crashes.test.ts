@@ -1,0 +1,95 @@
+import { expect, test } from 'vitest';
+import type { Op } from '../../history/op.ts';
+import { Nodes, type NodesOptions } from './nodes.ts';
+
+type Line = Omit<Op, 'index' | 'time'>;
+
+function check(lines: readonly Line[], options: NodesOptions = {}) {
+  const nodes = new Nodes(options);
+  [...lines, { process: 'runner', type: 'info', f: 'final-reads' } as const].forEach((line, index) =>
+    nodes.push({ ...line, index, time: index * 1e9 }),
+  );
+  const result = nodes.finish();
+  return { ...result, kinds: result.anomalies?.map(({ kind }) => kind) };
+}
+
+const served: Line = { process: 0, type: 'ok', f: 'get', node: 'n1' };
+const exit = (error: string, node = 'n1', f = 'node.exited'): Line => ({
+  process: 'host',
+  type: 'info',
+  f,
+  node,
+  error,
+});
+const fault = (name: string, mayHalt: string[] = []): Line[] => [
+  { process: 'nemesis-0', type: 'invoke', f: `${name}.start` },
+  { process: 'nemesis-0', type: 'ok', f: `${name}.start`, value: { targets: ['n1'], mayHalt } },
+];
+const output = (...lines: string[]): NodesOptions => ({
+  logs: () => [{ node: 'n1', file: 'output.log', lines }],
+});
+
+test.each([
+  ['it exited with code 2: panic: index out of range [7]', 'crash: panic: index out of range [#]'],
+  ['it was killed by SIGSEGV; last output: elected 7', 'crash: killed by SIGSEGV'],
+  ['it was killed by SIGSEGV: could not reach n2', 'crash: killed by SIGSEGV'],
+  [
+    "it was killed by SIGABRT: db: a.c:9: f: Assertion `n' failed.",
+    "crash: db: a.c:#: f: Assertion `n' failed.",
+  ],
+  ['it exited with code 3; last output: bye', 'crash: exit code 3'],
+  ['TypeError: entry is undefined\n    at apply (node.js:4:1)', 'crash: TypeError: entry is undefined'],
+])('the exit %j is a finding of the kind %j', (reason, kind) => {
+  expect(check([served, exit(reason)])).toMatchObject({ verdict: 'invalid', kinds: [kind] });
+});
+
+test.each<[string, readonly Line[]]>([
+  ['before any operation succeeded', [exit('it exited with code 1: unknown flag')]],
+  ['that the machine caused', [served, exit('it was killed by SIGKILL')]],
+  ['after an action', [served, ...fault('do'), exit('it exited with code 0; last output: removed')]],
+  [
+    'after a jump of the clock',
+    [served, ...fault('clock'), exit('it exited with code 7: FATAL clock offset')],
+  ],
+])('an orderly exit %s makes the run unknown', (_, lines) => {
+  expect(check(lines).verdict).toBe('unknown');
+});
+
+test('each kind of crash is reported once, whichever node it hits', () => {
+  const lines = [
+    exit('it exited with code 2: panic: a 1'),
+    exit('it exited with code 2: panic: a 2', 'n2'),
+    exit('it exited with code 2: panic: b', 'n3'),
+  ];
+  expect(check(lines).kinds).toEqual(['crash: panic: a #', 'crash: panic: b']);
+});
+
+test('a crashed thread is a finding although its node keeps running', () => {
+  const { verdict, summary } = check(
+    [served],
+    output('ready', 'Exception in thread "raft" java.lang.Error: gap'),
+  );
+  expect([verdict, summary]).toEqual([
+    'invalid',
+    'a thread or process of n1 crashed: uncaught java.lang.Error: gap; see nodes/n1/output.log:2',
+  ]);
+});
+
+test('a panic that ends a node, or that logPattern matches, is not reported a second time', () => {
+  expect(check([exit('it exited with code 2: panic: a')], output('panic: a')).kinds).toHaveLength(1);
+  expect(check([served], { ...output('panic: a'), reported: /^panic/ }).verdict).toBe('valid');
+});
+
+test.each<[string, readonly Line[], string]>([
+  ['on a failing disk', fault('disk', ['n1']), 'panic: sync: input/output error'],
+  [
+    'of a thread whose peer disconnected',
+    [],
+    'Exception in thread "c" java.net.SocketException: Connection reset',
+  ],
+])('a crash %s is only a warning', (_, lines, logged) => {
+  expect(check([served, ...lines], output(logged))).toMatchObject({
+    verdict: 'valid',
+    warnings: [expect.stringMatching(/^not counted/)],
+  });
+});

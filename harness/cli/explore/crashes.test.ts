@@ -1,0 +1,84 @@
+/** Crashes and stalls of a real program, from the run to the gate. */
+import { execaNode } from 'execa';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+
+const MAIN = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const PLAN = fileURLToPath(new URL('fixtures/failing.yaml', import.meta.url));
+const { available } = await lockstepAvailability();
+
+let folder: string;
+beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'faultline-crashes-'))));
+afterEach(() => rmSync(folder, { recursive: true }));
+
+const faultline = (...args: string[]) => execaNode(MAIN, args, { cwd: folder, reject: false });
+const failing = (failures: string, host = 'lockstep'): string[] => [
+  PLAN,
+  '--host',
+  host,
+  '--set',
+  `system.args=[${failures}]`,
+];
+
+describe.skipIf(!available)('a program', { tags: ['deep'] }, () => {
+  test.each([
+    ['thread', 'lockstep', 1, ["nodes: crash: uncaught KeyError: 'peer' in replicate (failing.py:#)"]],
+    ['abort', 'netns', 1, ['nodes: crash: killed by SIGABRT']],
+    ['read-only', 'lockstep', 1, ['recovery: writes stuck']],
+    ['deadlock', 'lockstep', 1, ['recovery: stuck']],
+    ['read-only', 'netns', 2, []],
+    ['io-uring', 'lockstep', 2, []],
+    ['handled, slow', 'lockstep', 0, []],
+  ])(
+    'with the failure %s on %s exits with %i and has the findings %j',
+    async (failures, host, exit, signatures) => {
+      const { stdout, exitCode } = await faultline('run', ...failing(failures, host), '--json');
+      const { findings } = (JSON.parse(stdout) as { verdict: RunVerdict }).verdict;
+      expect([exitCode, findings!.map(({ signature }) => signature)]).toEqual([exit, signatures]);
+    },
+  );
+
+  test('with a known lost element still fails on a crash, which is reported and shrunk', async () => {
+    const explore = (failures: string, ...args: string[]) =>
+      faultline(
+        'explore',
+        ...failing(failures),
+        '--seeds',
+        '1',
+        '--known',
+        'known.yaml',
+        '--reporter',
+        'junit=junit.xml',
+        ...args,
+      );
+    expect((await explore('lose', '--update-known', '--no-shrink')).exitCode).toBe(1);
+    const passed = await explore('lose');
+    expect([passed.exitCode, passed.stdout]).toEqual([0, expect.stringContaining('no fault was injected')]);
+    expect((await faultline('run', ...failing('lose'), '--known', 'known.yaml')).exitCode).toBe(0);
+    expect((await explore('lose, thread', '--no-shrink')).exitCode).toBe(1);
+    const junit = readFileSync(join(folder, 'junit.xml'), 'utf8');
+    expect(junit).toMatch(/name="nodes: crash: uncaught KeyError[^>]*>\s*<failure/);
+    expect(junit).toMatch(/name="set-full: lost element"[^>]*><skipped/);
+    const crash = "nodes: crash: uncaught KeyError: 'peer' in replicate (failing.py:#)";
+    const shrunk = await faultline(
+      'shrink',
+      'results/latest',
+      '--finding',
+      crash,
+      '--budget',
+      '3s',
+      '--confirm',
+      '0',
+      '--json',
+    );
+    const { report, folder: smallest } = JSON.parse(shrunk.stdout) as { report: object; folder: string };
+    expect(report).toMatchObject({ signature: crash });
+    expect(readFileSync(join(folder, 'results/latest/verdict.json'), 'utf8')).toContain('uncaught KeyError');
+    expect((await faultline('run', join(smallest, 'plan.yaml'))).exitCode).toBe(0);
+  });
+});

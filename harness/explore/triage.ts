@@ -1,0 +1,31 @@
+/** Divides the findings of a seed into new and known ones, and decides how the seed is counted. */
+import { explainsUnknown, isDocumented, type Expectation } from '../findings/expectation.ts';
+import { isListed, type Finding } from '../findings/finding.ts';
+import type { Known } from '../findings/known.ts';
+import { errorOf } from './failures.ts';
+import type { SeedOutcome } from './outcome.ts';
+
+export type FinishedSeed = Exclude<SeedOutcome, { kind: 'aborted' }>;
+
+export interface Triage {
+  /** The member of the tally that counts the seed. */
+  readonly status: 'valid' | 'invalid' | 'known' | 'unknown' | 'crashed' | 'hung';
+  /** The new findings, or the error of a seed without a verdict. */
+  readonly failures: readonly Finding[];
+  readonly known: readonly Finding[];
+}
+
+/** `variant` is what the seed's variant expects, if anything. */
+export function triage(outcome: FinishedSeed, known: Known, variant: Expectation | undefined): Triage {
+  if (outcome.kind !== 'judged') return { status: outcome.kind, failures: [errorOf(outcome)], known: [] };
+  const { verdict, findings, undecided } = outcome;
+  const isKnown = (finding: Finding): boolean =>
+    isListed(finding, known) || (variant !== undefined && isDocumented(finding, variant));
+  const divided = {
+    failures: findings.filter((finding) => !isKnown(finding)),
+    known: findings.filter(isKnown),
+  };
+  if (divided.failures.length > 0) return { status: 'invalid', ...divided };
+  if (findings.length === 0) return { status: verdict === 'valid' ? 'valid' : 'unknown', ...divided };
+  return { status: undecided.length === 0 || explainsUnknown(findings) ? 'known' : 'unknown', ...divided };
+}

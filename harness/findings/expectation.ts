@@ -1,0 +1,41 @@
+/** Decides which findings a plan or a variant expects, and whether a run with known findings tested enough. */
+import { CRASH } from '../../checkers/run/exits.ts';
+import { isListed, type Finding } from './finding.ts';
+
+export interface Expectation {
+  readonly expect: 'valid' | 'invalid';
+  /** The signatures that `expect` lists. Undefined if it is a bare `valid` or `invalid`. */
+  readonly expectedFindings?: readonly string[] | undefined;
+}
+
+/** The checks that report a failure of the program itself instead of a wrong result. */
+const FAILURES = ['nodes', 'log-pattern', 'assertions', 'recovery'];
+/** The checks whose findings leave the other checks without the operations that they need. */
+const DISABLING = ['nodes', 'recovery', 'unreadable'];
+
+/** A bare `expect: invalid` in a plan stands for any finding except a crash, which would hide the intended one. */
+export function isExpected(finding: Finding, { expect, expectedFindings }: Expectation): boolean {
+  if (expectedFindings !== undefined) return isListed(finding, new Set(expectedFindings));
+  return expect === 'invalid' && !(finding.checker === 'nodes' && finding.kind.startsWith(CRASH));
+}
+
+/** A bare `expect: invalid` in a variant stands for a weak guarantee, so it covers only wrong results. */
+export function isDocumented(finding: Finding, variant: Expectation): boolean {
+  return (
+    isExpected(finding, variant) &&
+    (variant.expectedFindings !== undefined || !FAILURES.includes(finding.checker))
+  );
+}
+
+/** Returns whether findings fulfil an expectation of `invalid`. A list of signatures allows no other finding. */
+export function fulfils(findings: readonly Finding[], expectation: Expectation): boolean {
+  const expected = findings.filter((finding) => isExpected(finding, expectation));
+  return (
+    expected.length > 0 && (expectation.expectedFindings === undefined || expected.length === findings.length)
+  );
+}
+
+/** Returns whether the findings of a run explain why some of its checks have no verdict. */
+export function explainsUnknown(findings: readonly Finding[]): boolean {
+  return findings.some(({ checker }) => DISABLING.includes(checker));
+}

@@ -1,0 +1,44 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { quotedSignature } from './finding.ts';
+import { addKnown, readKnown } from './known.ts';
+
+function fileWith(content: string | Buffer): string {
+  const folder = mkdtempSync(join(tmpdir(), 'faultline-known-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  writeFileSync(join(folder, 'known.yaml'), content);
+  return join(folder, 'known.yaml');
+}
+
+const CRASH = { checker: 'nodes', kind: "crash: KeyError: 'k#' in f (a.py:#) # 2", summary: 'x' };
+const SIGNATURE = `nodes: ${CRASH.kind}`;
+
+test.each([
+  ['as explore prints it', `- signature: ${quotedSignature(CRASH)}\n  note: tracked`],
+  ['without quotes', `- signature: ${SIGNATURE}\n  note: tracked`],
+  ['as a bare item', `- ${SIGNATURE}\n`],
+  ['with CR line ends', `# reviewed\r- signature: ${quotedSignature(CRASH)}\r  note: tracked\r`],
+  ['in UTF-16', Buffer.from(`\ufeff- signature: ${quotedSignature(CRASH)}\r\n`, 'utf16le')],
+])('a signature that is written %s is read', (_, content) => {
+  expect(readKnown(fileWith(content))).toEqual({ known: new Set([SIGNATURE]) });
+});
+
+test.each([
+  ['known:\n  - "set: a"', /expected a YAML list/],
+  ['- "set: a"\n- note: only', /entry 2 has no signature/],
+  ['- signature: "set: a"\n  note: see: here', /put text that contains ": " in quotes/],
+])('the file %j is refused with its cause', (content, message) => {
+  expect(readKnown(fileWith(content))).toEqual({ problem: expect.stringMatching(message) });
+});
+
+test.each(['# reviewed\n- "set: a"', '# reviewed\n["set: a"]\n', '# reviewed\n- signature: set: a\n'])(
+  'a new finding is added to the file %j, which keeps its comment',
+  (text) => {
+    const file = fileWith(text);
+    addKnown(file, [CRASH]);
+    expect(readKnown(file)).toEqual({ known: new Set(['set: a', SIGNATURE]) });
+    expect(readFileSync(file, 'utf8')).toContain('# reviewed');
+  },
+);

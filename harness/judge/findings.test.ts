@@ -1,0 +1,126 @@
+import { expect, test } from 'vitest';
+import { breached } from '../../checkers/breaches.ts';
+import type { CheckerName } from '../../checkers/catalogue.ts';
+import type { Json, Op } from '../../history/op.ts';
+import { workloads } from '../../workloads/index.ts';
+import { withLinearizableAnomalies } from '../explain/anomalies.ts';
+import { isListed, signatureOf } from '../findings/finding.ts';
+import { findingsOf, meetsExpectation } from './findings.ts';
+import { Judgement } from './judge.ts';
+
+/** An operation that begins after the previous one has ended: function, key, argument or result, and outcome. */
+type Step = readonly [f: string, key: string, value: Json, type?: 'fail'];
+
+async function findingsIn(check: CheckerName, steps: readonly Step[]) {
+  const ops = steps
+    .flatMap(([f, key, value, type = 'ok']) => [
+      { f, key, type: 'invoke', ...(!['get', 'read'].includes(f) && { value }) },
+      { f, key, type, value },
+    ])
+    .map((op, index) => ({ ...op, index, time: index * 1e6, process: 0 }) as Op);
+  const judgement = new Judgement({
+    workload: workloads['kv']!,
+    checks: [check],
+    require: undefined,
+    timeout: 60_000,
+  });
+  for (const op of ops) judgement.push(op);
+  const { checks } = await judgement.finish();
+  return findingsOf({ checks: await withLinearizableAnomalies(checks, (onOp) => ops.forEach(onOp)) });
+}
+
+const STALE: readonly Step[] = [
+  ['put', 'a', '1'],
+  ['put', 'a', '2'],
+  ['get', 'a', '1'],
+];
+const LOST: readonly Step[] = [
+  ['add', 'a', 1],
+  ['add', 'a', 2],
+  ['read', 'a', [2]],
+];
+
+test.each<[string, CheckerName, readonly Step[], readonly string[]]>([
+  ['a correct history', 'linearizable', STALE.slice(0, 2), []],
+  [
+    'a phantom on another key',
+    'linearizable',
+    [...STALE, ['get', 'b', '9']],
+    ['stale read', 'phantom value'],
+  ],
+  [
+    'a later phantom on the same key',
+    'linearizable',
+    [...STALE, ['get', 'a', '9']],
+    ['stale read', 'phantom value'],
+  ],
+  [
+    'a later dirty read',
+    'linearizable',
+    [...STALE, ['put', 'a', '3', 'fail'], ['get', 'a', '3']],
+    ['stale read', 'dirty read'],
+  ],
+  [
+    'one kind on two keys',
+    'linearizable',
+    [...STALE, ...STALE.map(([f, , value]): Step => [f, 'b', value])],
+    ['stale read'],
+  ],
+  [
+    'a lost and a phantom element',
+    'set-full',
+    [...LOST, ['read', 'a', [2, 9]]],
+    ['lost element', 'phantom element'],
+  ],
+  [
+    'a duplicate in another set',
+    'set',
+    [...LOST, ['add', 'b', 3], ['read', 'b', [3, 3]]],
+    ['lost element', 'duplicate element'],
+  ],
+])('%s has one finding for each kind of anomaly', async (_, check, steps, kinds) => {
+  expect((await findingsIn(check, steps)).map(signatureOf)).toEqual(kinds.map((kind) => `${check}: ${kind}`));
+});
+
+test.each<[string, CheckerName, readonly Step[], readonly boolean[]]>([
+  ['linearizable: not linearizable on key …', 'linearizable', STALE, [true]],
+  ['set-full: …: # lost element (#)', 'set-full', LOST, [true]],
+  ['set-full: …: # lost element (#)', 'set-full', [...LOST, ['read', 'b', [9]]], [true, false]],
+  [
+    'set-full: …: # lost element (#), # phantom element (#)',
+    'set-full',
+    [...LOST, ['read', 'a', [2, 9]]],
+    [true, true],
+  ],
+])(
+  'the former signature %j covers only the findings that it described',
+  async (signature, check, steps, listed) => {
+    const findings = await findingsIn(check, steps);
+    expect(
+      findings.map((finding) =>
+        isListed(finding, new Set([signature, `${signature}; and # more invalid key`])),
+      ),
+    ).toEqual(listed);
+  },
+);
+
+test('a verdict of an earlier release has the finding that its explanation names', () => {
+  const checks = [{ checker: 'linearizable', verdict: 'invalid' as const, summary: 'not linearizable' }];
+  const [finding] = findingsOf({ checks, explanation: { pattern: 'split brain: stale read' } });
+  expect(signatureOf(finding!)).toBe('linearizable: stale read');
+  expect(isListed(finding!, new Set(['linearizable: split brain: stale read']))).toBe(true);
+});
+
+test('a run passes only if all of its findings are known and its other checks are decided', () => {
+  const watch = breached('watch', [
+    { kind: 'missed event', what: 'a', ops: [1] },
+    { kind: 'phantom event', what: 'b', ops: [2] },
+  ]);
+  const both = ['watch: missed event', 'watch: phantom event'];
+  const meets = (known: string[], ...more: (typeof watch)[]): boolean =>
+    meetsExpectation({ verdict: 'invalid', checks: [watch, ...more] }, { expect: 'valid' }, new Set(known));
+  expect([meets([]), meets(both.slice(0, 1)), meets(both)]).toEqual([false, false, true]);
+  expect(
+    meets(both, { checker: 'linearizable', verdict: 'unknown', summary: 'timeout', details: null }),
+  ).toBe(false);
+});

@@ -1,0 +1,84 @@
+/** Turns the results of a run's checks into its findings, and compares these with what the plan expects. */
+import { checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
+import { kindOfQuote } from '../../checkers/run/log-template.ts';
+import { GENERAL_PATTERNS } from '../explain/checks/cited.ts';
+import { explainsUnknown, fulfils, type Expectation } from '../findings/expectation.ts';
+import { isListed, kindOf, signatureOf, type Finding } from '../findings/finding.ts';
+import type { Known } from '../findings/known.ts';
+import type { RunVerdict } from '../store/verdict.ts';
+
+type Check = Pick<RunVerdict['checks'][number], 'checker' | 'verdict' | 'summary' | 'anomalies'>;
+
+export interface Checked {
+  readonly checks: readonly Check[];
+  readonly explanation?: Pick<NonNullable<RunVerdict['explanation']>, 'pattern'> | null | undefined;
+}
+
+/** Checks whose summary quotes the program's output. */
+const QUOTING = ['nodes', 'log-pattern', 'assertions'];
+
+/** Returns one finding for each anomaly of each invalid check, in the order of the checks. */
+export function findingsOf({ checks, explanation }: Checked): readonly Finding[] {
+  return checks
+    .filter(({ verdict }) => verdict === 'invalid')
+    .flatMap((check, index) => {
+      const { checker, summary } = check;
+      // The explanation describes only the first invalid check.
+      const pattern = index === 0 && !QUOTING.includes(checker) ? explanation?.pattern : undefined;
+      const anomalies = check.anomalies?.length
+        ? check.anomalies
+        : [{ kind: onlyKindOf(check, pattern), summary }];
+      return anomalies.map((anomaly, place) => {
+        const isNamed = place === 0 || summary.includes(anomaly.summary.replace(/^".*?": /, ''));
+        const isPattern = place === 0 && !anomalies.some(({ kind }) => kind === pattern);
+        const former = [
+          ...kindlessNames(check),
+          ...(isNamed ? [kindOf(summary)] : []),
+          ...(isPattern && pattern !== undefined ? [pattern] : []),
+          ...(['watch', 'lease', 'assertions'].includes(checker) ? [kindOf(anomaly.summary)] : []),
+        ];
+        const aliases = [...new Set(former)].map((kind) => signatureOf({ checker, kind }));
+        return { checker, ...anomaly, aliases };
+      });
+    });
+}
+
+/** Returns the kind of a check without `anomalies`: it knows only one kind, or an earlier release recorded it. */
+function onlyKindOf({ checker, summary }: Check, pattern: string | undefined): string {
+  if (QUOTING.includes(checker)) return kindOfQuote(summary.replace(/(; see \S+)?(, and \d+ more.*)?$/s, ''));
+  if (checker === 'linearizable' && pattern !== undefined) return pattern.replace(/^split brain: /, '');
+  if (checker === 'workload') return kindOf(summary);
+  const entry = Object.hasOwn(checkersByName, checker) ? checkersByName[checker as CheckerName] : undefined;
+  return entry?.anomaly ?? pattern ?? kindOf(summary);
+}
+
+/** Returns the former signatures of a check that named no kind of violation, and so stand for all of its kinds. */
+function kindlessNames({ checker, summary }: Check): readonly string[] {
+  if (checker === 'linearizable')
+    return [/^not linearizable( on key …)?/.exec(kindOf(summary))?.[0] ?? []].flat();
+  if (checker === 'workload') return ['workload violation'];
+  const general = GENERAL_PATTERNS[checker];
+  return general === undefined || QUOTING.includes(checker) || checker === 'recovery' ? [] : [general];
+}
+
+/** Returns whether a run passes: its findings are those that the plan expects, apart from the known ones. */
+export function meetsExpectation(
+  run: Checked & Pick<RunVerdict, 'verdict'>,
+  expectation: Expectation,
+  known: Known = new Set(),
+): boolean {
+  const findings = findingsOf(run);
+  const fresh = findings.filter((finding) => !isListed(finding, known));
+  if (expectation.expect === 'invalid') return fulfils(fresh, expectation);
+  const isConclusive = run.checks.every(({ verdict }) => verdict !== 'unknown') || explainsUnknown(findings);
+  return run.verdict !== 'unknown' && fresh.length === 0 && isConclusive;
+}
+
+/** Returns the findings as `verdict.json` stores them. */
+export function storedFindings(run: Checked, known: Known = new Set()): NonNullable<RunVerdict['findings']> {
+  return findingsOf(run).map((finding) => ({
+    signature: signatureOf(finding),
+    summary: finding.summary,
+    ...(isListed(finding, known) && { known: true as const }),
+  }));
+}

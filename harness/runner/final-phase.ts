@@ -1,0 +1,149 @@
+/** The end of an experiment, after all faults were healed: the final reads, the final write, and the record of a stall. */
+import { checkersByName } from '../../checkers/catalogue.ts';
+import type { Entry } from '../../history/recorder.ts';
+import type { RecordedFault } from '../../nemesis/index.ts';
+import type { Invocation } from '../../systems/contract.ts';
+import type { Host } from '../hosts/host.ts';
+import { hosts } from '../hosts/registry.ts';
+import type { Timeline } from '../hosts/timeline.ts';
+import type { Plan } from '../plan/index.ts';
+import { finalWrite, type FinalWrite, type Writes } from './final-write.ts';
+import type { Load } from './load.ts';
+
+/** Default time allowed for answering all final reads after the last heal, and again for the final write, in ms. */
+const SETTLE_MS = 15_000;
+/** A program in virtual time gets at least this long before it counts as stuck, because its timeouts may be long. */
+const STALL_MS = 60_000;
+
+export interface FinalPhase {
+  readonly load: Load;
+  readonly writes: Writes;
+  /** The functions that have succeeded in this run. */
+  readonly succeeded: ReadonlySet<string>;
+  readonly host: Host;
+  readonly timeline: Timeline;
+  readonly faults: readonly RecordedFault[];
+  readonly signal: AbortSignal;
+}
+
+export interface FinalResult {
+  /** The history entry of the final write, if it is recorded. */
+  readonly write: Entry | undefined;
+  /** The history entry that declares the system stuck. */
+  readonly stuck: Entry | undefined;
+}
+
+/**
+ * Performs the final reads, calls `afterReads`, and then performs the final write. A system that does not answer is stuck
+ * only in virtual time, where no machine can be slow.
+ */
+export async function finalOperations(
+  plan: Plan,
+  phase: FinalPhase,
+  afterReads: (isStuck: boolean) => Promise<void>,
+): Promise<FinalResult> {
+  const { load, writes, succeeded, timeline, signal } = phase;
+  const isVirtual = timeline.isVirtual || hosts[plan.host].isVirtual;
+  const isDecided = (): boolean => isVirtual && succeeded.size > 0 && mustRecover(phase);
+  const limit = isDecided() ? retryLimit(plan) : (plan.settle ?? SETTLE_MS);
+  const unanswered = await finalReads(plan, phase, limit);
+  // A simulated system is expected to recover from every fault of its plan.
+  const areReadsStuck =
+    unanswered.length > 0 &&
+    (timeline.isVirtual || (isDecided() && unanswered.some(({ f }) => succeeded.has(f))));
+  await afterReads(areReadsStuck);
+  if (signal.aborted || unanswered.length > 0)
+    return { write: undefined, stuck: areReadsStuck ? stuckEntry(unanswered, limit) : undefined };
+  const write = await untilAborted(
+    finalWrite({ ...writes, load, timeline, limit, signal }),
+    signal,
+    timeline,
+  );
+  if (write === undefined) return { write: undefined, stuck: undefined };
+  const hasFailed = write.completion.type !== 'ok';
+  return {
+    // A simulation must reproduce the histories of earlier releases, which have no final write.
+    write: hasFailed || !timeline.isVirtual ? writeEntry(write) : undefined,
+    stuck: hasFailed && isDecided() ? stuckEntry([], limit) : undefined,
+  };
+}
+
+/** Returns false if a correct system may stay unavailable: a node is down, or a fault may have had a lasting effect. */
+function mustRecover({ host, faults }: FinalPhase): boolean {
+  const isLasting = ({ effect }: RecordedFault): boolean =>
+    effect.fault === 'flip' ||
+    effect.fault === 'clock' ||
+    (effect.fault === 'disk' && effect.trouble.kind !== 'slow');
+  return host.nodes.every((node) => host.state(node) === 'up') && !faults.some(isLasting);
+}
+
+/** Returns how long a final operation that fails is retried at most, in ms. */
+function retryLimit({ host, settle = SETTLE_MS }: Plan): number {
+  const { isVirtual, runs } = hosts[host];
+  return isVirtual && runs === 'programs' ? Math.max(settle, STALL_MS) : settle;
+}
+
+/** Performs the final reads, as often as the plan's checks require. Resolves with those that never succeeded. */
+async function finalReads(
+  plan: Plan,
+  { load, timeline, signal }: FinalPhase,
+  limit: number,
+): Promise<readonly Invocation[]> {
+  const { settle = SETTLE_MS } = plan;
+  const read = async (): Promise<readonly Invocation[]> =>
+    (await untilAborted(load.finalReads(settle, limit), signal, timeline)) ?? [];
+  let unanswered = await read();
+  const { after, times } = readsAgain(plan);
+  if (unanswered.length === 0 && times > 0) await timeline.sleepUntil(timeline.now() + after, signal);
+  for (let time = 0; time < times && unanswered.length === 0 && !signal.aborted; time++)
+    unanswered = await read();
+  return unanswered;
+}
+
+function writeEntry({
+  invocation: { f, key },
+  completion: { type, node, error },
+  attempts,
+}: FinalWrite): Entry {
+  const value = { f, ...(key !== undefined && { key }), outcome: type, attempts };
+  return { process: 'runner', type: 'info', f: 'final-write', value, node, error };
+}
+
+function stuckEntry(unanswered: readonly Invocation[], within: number): Entry {
+  const reads = unanswered.map(({ f, key }) => (key === undefined ? f : `${f} ${key}`));
+  return { process: 'runner', type: 'info', f: 'stuck', value: { reads, within } };
+}
+
+/** Returns how long the experiment can take if every final operation uses all its time, ms. */
+export function longestDuration(plan: Plan): number {
+  const { time, workload } = plan;
+  const { after, times } = readsAgain(plan);
+  return time + workload.opTimeout + after + (2 + times) * (retryLimit(plan) + 2 * workload.opTimeout);
+}
+
+/** Returns the delay and the number of extra rounds of final reads that the plan's checks require. */
+function readsAgain({ checks }: Plan): { readonly after: number; readonly times: number } {
+  const asked = checks.flatMap((check) => checkersByName[check].readsAgain ?? []);
+  return {
+    after: Math.max(0, ...asked.map(({ after }) => after)),
+    times: Math.max(0, ...asked.map(({ times }) => times)),
+  };
+}
+
+/** Resolves with the result of `work`, or with undefined if `signal` aborts first. */
+export function untilAborted<T>(
+  work: Promise<T>,
+  signal: AbortSignal,
+  timeline: Timeline,
+): Promise<T | undefined> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => {
+      timeline.settled();
+      resolve(undefined);
+    };
+    if (signal.aborted) return abort();
+    signal.addEventListener('abort', abort, { once: true });
+    const over = (): void => signal.removeEventListener('abort', abort);
+    work.finally(over).then(resolve, reject);
+  });
+}

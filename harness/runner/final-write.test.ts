@@ -1,0 +1,56 @@
+import { expect, test } from 'vitest';
+import type { Completion } from '../../systems/contract.ts';
+import type { Timeline } from '../hosts/timeline.ts';
+import { finalWrite } from './final-write.ts';
+
+const OK: Completion = { type: 'ok' };
+const REFUSED: Completion = { type: 'fail', error: 'no leader' };
+
+/** Draws `functions` in turn for three clients. `answer` gets the function, the client and the time. */
+function attempt(
+  functions: readonly string[],
+  answer: (f: string, client: number, now: number) => Completion,
+) {
+  let [now, drawn] = [0, 0];
+  const timeline = { now: () => now, sleepUntil: async (time: number) => void (now = time) };
+  return finalWrite({
+    load: {
+      processes: [0, 1, 2],
+      invokeUnrecorded: async (writes) =>
+        writes.map(({ invocation, client }) => answer(invocation.f, client, now)),
+    },
+    generator: { next: () => ({ f: functions[drawn++ % functions.length]! }) },
+    functions: new Set(functions.filter((f) => f !== 'delete')),
+    isRead: ({ f }) => f === 'get',
+    timeline: timeline as unknown as Timeline,
+    limit: 10_000,
+    signal: new AbortController().signal,
+  });
+}
+
+test('a healthy system gets one write, of a function that has succeeded before', async () => {
+  expect(await attempt(['get', 'delete', 'put'], () => OK)).toEqual({
+    invocation: { f: 'put' },
+    completion: OK,
+    attempts: 1,
+  });
+});
+
+test('the write succeeds if the system recovers within the limit, and only one client can reach its leader', async () => {
+  const write = await attempt(['put'], (_, client, now) => (client === 2 && now > 9000 ? OK : REFUSED));
+  expect(write?.completion).toBe(OK);
+});
+
+test('a system that answers compare-and-set with a mismatch but refuses every put has not committed', async () => {
+  const write = await attempt(['cas', 'put'], (f) =>
+    f === 'cas' ? { type: 'fail', error: 'mismatch' } : REFUSED,
+  );
+  expect(write).toMatchObject({ invocation: { f: 'put' }, completion: REFUSED });
+});
+
+test.each([
+  ['only reads', ['get', 'list']],
+  ['only writes that a working system may decline', ['acquire']],
+])('a workload with %s has no final write', async (_, functions) => {
+  expect(await attempt(functions, () => ({ type: 'fail', error: 'held' }))).toBeUndefined();
+});
