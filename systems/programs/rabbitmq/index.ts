@@ -87,8 +87,10 @@ export const system: ProgramSystem = {
       if (problem !== undefined) throw new Error(problem);
       if (options['queues'] !== 'mirrored') return;
       const policy = JSON.stringify({ 'ha-mode': 'all', 'ha-sync-mode': 'automatic' });
+      // HOME holds the cookie. Some packages wrap the command in a script that changes the directory.
+      const HOME = env.describe?.(first).data ?? '.';
       const words = ['-n', nameOf(first), 'set_policy', 'mirrored', '.*', policy, '--apply-to', 'queues'];
-      await runOn(first, { argv: ['rabbitmqctl', ...words], env: { HOME: '.' } }); // HOME holds the cookie
+      await runOn(first, { argv: ['rabbitmqctl', ...words], env: { HOME } });
     },
     ready: async (env, nodes, runOn) => (await isCluster(nodes, runOn)) && acceptLogins(env, nodes),
     async status(env, node, runOn) {
