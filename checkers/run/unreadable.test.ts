@@ -18,6 +18,12 @@ const fault = (name: string, value: object, stop = 'ok'): readonly Entry[] => [
 ];
 
 const HEALED: Entry = { process: 'runner', type: 'info', f: 'final-reads' };
+const finalWrite = (outcome: string): Entry => ({
+  ...HEALED,
+  f: 'final-write',
+  node: 'n1',
+  value: { outcome },
+});
 const [PUT, GET] = [
   { f: 'put', key: 'k1', value: 1 },
   { f: 'get', key: 'k1' },
@@ -47,8 +53,8 @@ test.each([
   ['list', { f: 'txn', value: [['append', 'k1', 1]] }, { f: 'txn', value: [['r', 'k1', null]] }],
 ])('an unreadable %s is invalid if the final write succeeds', (_, write, read) => {
   const history = [done(write), done(read), HEALED, failing(read, 'XX001: invalid page in block 3')];
-  expect(resultOf(...history, done(write)).verdict).toBe('invalid');
-  expect(resultOf(...history, failing(write, 'XX001')).verdict).toBe('valid');
+  expect(resultOf(...history, finalWrite('ok')).verdict).toBe('invalid');
+  expect(resultOf(...history, finalWrite('info')).verdict).toBe('valid');
 });
 
 test.each<[string, readonly (Entry | readonly Entry[])[]]>([

@@ -4,7 +4,7 @@
  * - A write to it was acknowledged, and no later operation may have deleted it.
  * - Its final read never succeeded, and the last attempts were all answered, some with an error that does not mean
  *   "not now" or "not here".
- * - The node that gave that error completed another operation after the heal, and reads of this kind have succeeded in
+ * - The node that gave that error completed another read or the final write, and reads of this kind have succeeded in
  *   the run. So the system is up, and the client's request is right.
  *
  * An error is the correct answer for damaged data, and a node that is down may hold the only copy. So nothing is
@@ -13,7 +13,7 @@
  *
  * `details`: `UnreadableDetails`.
  */
-import { isList } from '../../history/json.ts';
+import { isList, memberOf } from '../../history/json.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
 import { counted, listed, type Listed } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
@@ -94,6 +94,8 @@ export class Unreadable implements Checker {
   #note(op: Op): void {
     this.#faults.push(op);
     if (op.process === 'runner' && op.f === 'final-reads') this.#isHealed = true;
+    if (op.process === 'runner' && op.f === 'final-write' && memberOf(op.value, 'outcome') === 'ok')
+      this.#answering.add(op.node);
     if (op.process === 'runner' && op.f === 'interrupted') this.#isInconclusive = true;
     if (op.process === 'host' && ['node.exited', 'node.halted', 'lost'].includes(op.f))
       this.#isInconclusive = true;
@@ -143,7 +145,7 @@ export class Unreadable implements Checker {
   }
 }
 
-/** After the heal, the runner also sends a write, whose failure says nothing about stored data. */
+/** A final operation can also be a write, such as the `acquire` of a lock, whose failure says nothing about stored data. */
 function isFinalRead(invocation: Op): boolean {
   if (invocation.f === 'txn') return keysOf(invocation, true).length === 0;
   return ['get', 'read', 'dequeue', 'drain'].includes(invocation.f);
