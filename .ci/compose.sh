@@ -27,18 +27,39 @@ wait
 run() { timeout 300 node "$main" run "$@" --out "$scratch/out/$name"; }
 contained() { FAULTLINE_SANDBOX=container "$@"; }
 printed() { grep -q -- "$1" "$scratch/$name.log" || { echo "not printed: $1" && return 1; }; }
+# Succeeds if the run's only violation is of the checker $1, and is explained as one of the other arguments.
+violates() {
+  node -e 'const [file, checker, ...patterns] = process.argv.slice(1);
+    const { checks, explanation } = require(file);
+    assert.deepEqual(checks.filter((one) => one.verdict === "invalid").map((one) => one.checker), [checker]);
+    assert.ok(patterns.includes(explanation.pattern), explanation.pattern);' "$scratch/out/$name/latest/verdict.json" "$@"
+}
+has_no_secret() { ! grep -r open-sesame "$scratch/out/$name" "$scratch/$name.log" "$@"; }
 
 case_faults() { run etcd/faults.yaml && printed '8 faults observed'; }
 # In real time, writes that overlap the stale read can turn it into the second pattern.
-case_stale() { run etcd/stale.yaml && printed 'stale read\|two values at once'; }
+case_stale() { run etcd/stale.yaml && violates linearizable 'stale read' 'two values at once'; }
 case_contained_faults() { contained case_faults && printed 'runs in a docker container'; }
 case_contained_stale() { contained case_stale; }
-case_lockstep() { run etcd/stale.yaml --host lockstep --seed 1 && printed 'stale read'; }
+case_lockstep() { run etcd/stale.yaml --host lockstep --seed 1 && violates linearizable 'stale read'; }
 case_shop() { run shop/plan.yaml && grep -qx done "$scratch/out/$name/latest/jobs/prepare.log"; }
 # A run with a violation keeps its data folders, but not the user's files in the copy of the bind mount `conf`.
 case_lost_writes() {
   FSYNC=no run shop/plan.yaml --set expect=invalid --set require.faults=some && printed 'lost' &&
     [ -d "$scratch/out/$name/latest/nodes/store/data/volumes" ] && ! find "$scratch/out/$name" -name redis.conf | grep .
+}
+# The first plan crashes the Redis that takes writes, on its own port and with the password from .env.
+case_first_plan() {
+  node "$main" init "$scratch/first.yaml" --from cache && run "$scratch/first.yaml" --set expect=invalid &&
+    violates linearizable 'lost write' && has_no_secret "$scratch/first.yaml" &&
+    grep -q 'requirepass \*\*\*' "$scratch/out/$name/latest/nodes/store/output.log"
+}
+# An exploration chooses lockstep, and its finding replays.
+case_explore() {
+  timeout 600 node "$main" explore cache/crashes.yaml --seed 1 --seeds 8 --jobs 1 --no-shrink --out "$scratch/out/$name"
+  [ $? = 1 ] && printed 'on host lockstep' && has_no_secret || return
+  timeout 300 node "$main" replay "$(dirname "$(find "$scratch/out/$name" -name verdict.json | head -1)")" --out "$scratch/out/$name"
+  violates set 'lost write' && printed 'identical, byte for byte'
 }
 case_image() { run etcd/image.yaml; }
 
@@ -75,7 +96,7 @@ killed() {
 }
 
 cases=("$@")
-[ $# -gt 0 ] || cases=(faults contained_stale shop killed)
+[ $# -gt 0 ] || cases=(faults contained_stale shop first_plan explore killed)
 status=0
 pids=()
 # The cases run side by side, which also shows that runs do not disturb each other.

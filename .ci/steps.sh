@@ -93,7 +93,7 @@ with_compose() {
   ) 8>"$scratch/compose.lock" && PATH=$PATH:$scratch/compose/bin "$@"
 }
 compose() {
-  with_compose bash .ci/compose.sh faults contained_stale image $(rotate shop lost_writes contained_faults killed)
+  with_compose bash .ci/compose.sh faults contained_stale image $(rotate shop lost_writes contained_faults killed first_plan explore)
 }
 old_release() {
   micromamba create -q -y -p "$scratch/postgres" --override-channels -c conda-forge postgresql=9.5.4 &&

@@ -76,11 +76,8 @@ function write(plan: string, options: ComposeOptions): void {
     files: files.map((file) => relative('.', file)),
     notes: [...notes, ...remaining.notes],
   };
-  stdout.lines(
-    options.json
-      ? JSON.stringify(summaryOf(design, written), null, 2).split('\n')
-      : summaryLines(design, written),
-  );
+  if (options.json === true) stdout.json(summaryOf(design, written));
+  else stdout.lines(summaryLines(design, written));
 }
 
 /** Several files are used as given, as with `docker compose -f`. One file gets the overrides that Compose would apply. */
