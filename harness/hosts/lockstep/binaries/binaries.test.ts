@@ -1,0 +1,168 @@
+import {
+  appendFileSync,
+  copyFileSync,
+  readdirSync,
+  readFileSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { execaSync } from 'execa';
+import { describe, expect, test } from 'vitest';
+import { built, isInstalled } from '../holds/testing/compile.ts';
+import { Binaries, readFunctions, type Binary } from './binary.ts';
+import { Decoder } from './decoder.ts';
+import { functionMatcher, plainName } from './function-names.ts';
+import { goOrigins } from './go-names.ts';
+import { locate } from './locate.ts';
+import { compareWithObjdump } from './testing/objdump.ts';
+
+const canCompile = process.platform === 'linux' && process.arch === 'x64' && isInstalled('cc');
+const LIBRARY = 'cc -O2 -shared -fPIC -o counter.so counter.c';
+
+function sitesIn(binary: Binary, path: string, name: string): number[] {
+  const { start, end } = readFunctions(path).find((func) => func.name === name)!;
+  return [...binary.sites.addresses.subarray(binary.firstSiteFrom(start), binary.firstSiteFrom(end))];
+}
+
+test.each([
+  ['lock cmpxchg', 'f0480fb10d11223344'],
+  ['movabs', '48b81122334455667788'],
+  ['mov to an absolute address', 'a31122334455667788'],
+  ['test with a 16-bit immediate', '66f7001122'],
+  ['a call with padding prefixes', '666648e811223344'],
+  ['enter', 'c8100000'],
+  ['vzeroupper', 'c5f877'],
+  ['vpshufd', 'c5fd70c81b'],
+  ['vpternlogd of AVX-512', '62f37548254424011e'],
+  ['vaddph of AVX-512', '62f56c4858d9'],
+  ['vprotd of XOP', '8fe878c2c107'],
+  ['extrq', '660f78c00102'],
+])('the decoder finds the length of %s, and rejects it when it is cut short', (_, hex) => {
+  const [code, decoder] = [Buffer.from(hex, 'hex'), new Decoder()];
+  expect([decoder.decode(code, 0), decoder.length]).toEqual([true, code.length]);
+  expect(decoder.decode(code.subarray(0, -1), 0)).toBe(false);
+});
+
+test.each([
+  ['_ZN7rocksdb6DBImpl5WriteERKNS_12WriteOptionsEPNS_10WriteBatchE', 'rocksdb::DBImpl::Write'],
+  ['_ZNSt6vectorIiSaIiEE9push_backERKi', 'std::vector::push_back'],
+  ['_ZN12_GLOBAL__N_15QueueILi8EED2Ev', 'Queue::~Queue'],
+  ['_ZL5flushPv.constprop.0', 'flush'],
+  ['_ZN3ids7next_id17h0123456789abcdefE', 'ids::next_id'],
+  ['_RNvMs_NtCs4fqI2P2rA04_5store3walNtB4_3Log4save', 'store::wal::Log::save'],
+  ['_ZN1AplERKS_', '_ZN1AplERKS_'],
+])('the plain name of %s is %s', (symbol, name) => expect(plainName(symbol)).toBe(name));
+
+test('a pattern matches a function by any number of whole qualifiers', () => {
+  const matching = ['Save', 'WAL.Save', '(*WAL).Save', 'wal.*', 'etcd/wal.WAL.Save', 'WAL::Save'];
+  const patterns = [...matching, 'ave', 'AL.Save', 'WAL', 'snap.*'];
+  expect(patterns.filter((each) => functionMatcher(each)('go.etcd.io/etcd/wal.(*WAL).Save'))).toEqual(
+    matching,
+  );
+});
+
+test("a package of Go's standard library counts as own code only in its own tests", () => {
+  const names = ['main.main', 'cache.Get[go.shape.int]', 'database/sql.Open', 'runtime.chansend', 'gogo'];
+  expect(names.map(goOrigins(names))).toEqual(['own', 'own', 'standard', 'runtime', 'runtime']);
+  expect(goOrigins(['database/sql_test.TestOpen'])('database/sql.Open')).toBe('own');
+});
+
+describe.runIf(canCompile)('the sites of a binary', () => {
+  test('leave out functions that contain data or cannot be decoded', async () => {
+    const folder = await built();
+    const bodies = {
+      plain: 'movq (%rdi), %rax; ret',
+      with_table: 'movq (%rdi), %rax; movl 1f(%rip), %eax; ret; 1: .long 0x90078b48',
+      with_pointer: 'movq (%rdi), %rax; leaq 1f(%rip), %rax; jmp *%rsi; 1: .long 0x90078b48',
+      with_call: 'movq (%rdi), %rax; call 1f; .long 0x90078b48; 1: popq %rax; ret',
+      overlapping: 'movq (%rdi), %rax; jmp 1f + 1; 1: movl $0xc3078b48, %eax; ret',
+      undecodable: 'movq (%rdi), %rax; ret; .byte 0x06',
+    };
+    const source = Object.entries(bodies).map(
+      ([name, body]) =>
+        `.globl ${name}; .type ${name}, @function; ${name}: ${body}; .size ${name}, . - ${name}\n`,
+    );
+    writeFileSync(join(folder, 'data.s'), source.join(''));
+    execaSync('cc', ['-shared', '-o', 'data.so', 'data.s'], { cwd: folder });
+    const path = join(folder, 'data.so');
+    const binary = new Binaries(join(folder, 'cache')).load(path)!;
+    expect(Object.keys(bodies).filter((name) => sitesIn(binary, path, name).length > 0)).toEqual(['plain']);
+  });
+
+  test('are cached by content, and found again if the entry is damaged or the file changes', async () => {
+    const folder = await built(LIBRARY, 'cc -O2 -shared -fPIC -DFIXED -o fixed.so counter.c');
+    const [path, cache] = [join(folder, 'counter.so'), join(folder, 'cache')];
+    const binaries = new Binaries(cache);
+    const first = binaries.load(path)!;
+    const entry = join(cache, readdirSync(cache)[0]!);
+    const content = readFileSync(entry);
+    expect(new Binaries(cache).load(path)!.sites).toEqual(first.sites);
+    appendFileSync(entry, 'damage');
+    expect(new Binaries(cache).load(path)!.sites).toEqual(first.sites);
+    expect(readFileSync(entry)).toEqual(content);
+    expect(new Binaries(join(path, 'not', 'a', 'folder')).load(path)!.sites).toEqual(first.sites);
+    copyFileSync(join(folder, 'fixed.so'), path);
+    expect(binaries.load(path)!.sites).not.toEqual(first.sites);
+  });
+
+  test('are not looked for in a truncated file or a script', async () => {
+    const folder = await built(LIBRARY);
+    truncateSync(join(folder, 'counter.so'), 2000);
+    const binaries = new Binaries(join(folder, 'cache'));
+    expect(['counter.so', 'counter.c'].map((name) => binaries.load(join(folder, name)))).toEqual([
+      undefined,
+      undefined,
+    ]);
+  });
+
+  test.each([
+    ['-g', { function: 'increment', file: expect.stringMatching(/counter\.c$/), line: 6 }],
+    ['', { function: 'increment' }],
+    ['-s -fvisibility=hidden', {}],
+  ])('are named as exactly as the flags "%s" allow', async (flags, location) => {
+    const folder = await built(`${LIBRARY} ${flags}`);
+    const path = join(folder, 'counter.so');
+    const { id, sites } = new Binaries(join(folder, 'cache')).load(path)!;
+    const { start } = readFunctions(path).at(-1)!;
+    expect(sites.addresses).toContain(start);
+    expect([locate(path, id, [start]), locate(path, 'another', [start])]).toEqual([[location], [{}]]);
+  });
+
+  test.runIf(isInstalled('go')).for(['', '-buildmode=pie', '-ldflags=-linkmode=external'])(
+    'are named in a stripped Go program that is built with "%s"',
+    { tags: ['deep'] },
+    async (flags) => {
+      const folder = await built(
+        `cd go && CC=cc CGO_ENABLED=1 go test -c ${flags} ./ticket && strip ticket.test`,
+      );
+      const path = join(folder, 'go', 'ticket.test');
+      const binary = new Binaries(join(folder, 'cache')).load(path)!;
+      const name = 'example.com/tickets/ticket.(*office).isSoldOut';
+      const lines = locate(path, binary.id, sitesIn(binary, path, name)).map(({ line }) => line);
+      // The code of `Lock` is inlined at line 15.
+      expect(new Set(lines)).toEqual(new Set([14, 15, 17]));
+    },
+  );
+});
+
+describe.runIf(canCompile && isInstalled('objdump'))(
+  'the decoder agrees with objdump',
+  { tags: ['deep'] },
+  () => {
+    const library = (name: string): string => execaSync('cc', [`-print-file-name=${name}`]).stdout;
+
+    test.for([
+      ['C and assembly', () => library('libc.so.6')],
+      ['AVX-512', () => library('libmvec.so.1')],
+      ['C++', () => library('libstdc++.so.6')],
+      ['Go', () => isInstalled('go') && `${execaSync('go', ['env', 'GOTOOLDIR']).stdout}/link`],
+    ] as const)('on %s', async ([kind, pathOf], { skip }) => {
+      const path = pathOf() || skip('go is not on the PATH');
+      const { functions, refused, instructions, evex, differences } = await compareWithObjdump(path);
+      expect(differences).toEqual([]);
+      expect(refused).toBeLessThan(functions / 100);
+      expect(kind === 'AVX-512' ? evex : instructions / 100).toBeGreaterThan(1000);
+    });
+  },
+);

@@ -1,0 +1,24 @@
+import { expect, test } from 'vitest';
+import type { Hold } from '../hosts/lockstep/holds/hold.ts';
+import { fewestHolds } from './fewest-holds.ts';
+
+const holds = Array.from({ length: 40 }, (_, at): Hold => ({ binary: 'b', at, from: 0, pass: 1, for: 8 }));
+const shrink = (fails: (list: readonly Hold[]) => boolean) =>
+  fewestHolds(holds, async (list) => (fails(list) ? list : undefined));
+
+test('only the holds that a failure needs remain, each at about the shortest duration that works', async () => {
+  const has = (list: readonly Hold[], at: number, least: number): boolean =>
+    list.some((hold) => hold.at === at && hold.for >= least);
+  expect(await shrink((list) => has(list, 3, 0) && has(list, 17, 1))).toMatchObject([
+    { at: 3, for: 0.05 },
+    { at: 17, for: 1.6 },
+  ]);
+});
+
+test('a failure that needs no hold keeps none', async () => expect(await shrink(() => true)).toEqual([]));
+
+test('holds that only shift the timing are replaced by another pass of the site that matters', async () => {
+  const fails = (list: readonly Hold[]): boolean =>
+    list.some(({ at, pass }) => at === 30 && (pass === 9 || (pass === 1 && list.length >= 12)));
+  expect(await shrink(fails)).toMatchObject([{ at: 30, pass: 9 }]);
+});
