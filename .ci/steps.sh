@@ -1,6 +1,6 @@
 # The steps of .ci/run, which sources this file. Steps of each kind start in the order given here.
 PACKAGES=(iproute2 procps util-linux python3 nftables chromium etcd-server redis-server redis-sentinel postgresql-15 openssl
-  docker.io busybox-static socat openssh-server curl gcc g++ make rustc default-jdk-headless)
+  docker.io busybox-static socat openssh-server curl gcc g++ make rustc default-jdk-headless libsqlite3-dev)
 # From conda-forge, for the tests of `go-test` and the lab template.
 TOOLCHAIN=go-nocgo
 
@@ -99,6 +99,10 @@ old_release() {
   micromamba create -q -y -p "$scratch/postgres" --override-channels -c conda-forge postgresql=9.5.4 &&
     faultline run postgres --bin "$scratch/postgres" --time 10s --out "$scratch/old-release"
 }
+races() {
+  micromamba create -q -y -p "$scratch/sqlite" --override-channels -c conda-forge libsqlite=3.54.1 &&
+    SEEDS=50 SQLITE=$scratch/sqlite/lib niced bash .ci/races.sh "$shared/engine/races"
+}
 track_record() {
   npm run --silent track-record -- --only etcd-14370-aimed etcd-11651 --releases "$scratch/releases" --out "$scratch/track-record"
 }
@@ -152,6 +156,7 @@ shared=$PWD/../shared
 [ -d "$shared/release" ] || skip_reason='needs the folder ../shared'
 step waits release 'what worked in earlier releases still works' bash "$shared/release/try.sh"
 step waits maelstrom "a correct and a wrong node for each of Maelstrom's workloads" maelstrom
+step computes races 'races between threads are found, and not in the corrected programs' races
 step computes inputs 'histories as people bring them' bash "$shared/inputs/try.sh"
 step waits learners 'correct Maelstrom nodes with unusual habits' bash "$shared/learners/try.sh"
 step waits guards 'mistakes and misbehaving programs get the right verdict' guards

@@ -12,12 +12,14 @@ export const DROPPED_BECAUSE: Readonly<Record<HoldsDropped, string>> = {
 
 export const hasPassed = ({ end }: TracerSummary): boolean => end.kind === 'exited' && end.code === 0;
 
-/** `run` runs the seed once. The result is one of its results. */
+/** `run` runs the seed once. The result is that of one of its calls. */
 export async function soundRun<Run extends TracerSummary>(
   holds: HoldOptions | undefined,
   run: (holds: HoldOptions | undefined) => Promise<Run>,
 ): Promise<{ readonly run: Run; readonly dropped?: HoldsDropped }> {
-  const held = await run(holds);
+  let held = await run(holds && { ...holds, slowsLoops: true });
+  // A slow loop may have caused a timeout, so only a seed that passes may save the time.
+  if (!hasPassed(held) && held.holds?.hasSlowedLoops === true) held = await run(holds);
   const count = held.holds?.count ?? 0;
   if (hasPassed(held) || (held.holds?.hasBreakpoints !== true && count === 0)) return { run: held };
   if (held.end.kind === 'unsupported') {

@@ -90,10 +90,13 @@ export function tracedRuns(settings: RunSettings, { parent, cwd, onOutput }: Tra
     run: (argv, seed, signal, use) =>
       withRuns(argv, seed, signal, async (once) => {
         const first = configured && { ...configured, locates: onOutput !== undefined };
-        const { run, dropped } = await soundRun(first, (holds) => once(holds, holds === first));
+        let shown: Promise<TracedRun> | undefined;
+        const { run, dropped } = await soundRun(first, (holds) =>
+          shown ? once(holds, false) : (shown = once(holds, true)),
+        );
         notes.add(run.holds, dropped);
-        if (dropped !== undefined && onOutput !== undefined) {
-          onOutput('\nThe same seed without holds:');
+        if (run !== (await shown) && onOutput !== undefined) {
+          onOutput(`\nThe same seed without ${dropped === undefined ? 'slowing busy loops' : 'holds'}:`);
           followOutput(run.outputFile, onOutput)();
         }
         return use({ ...run, dropped });

@@ -79,6 +79,14 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     expect([exitCode, stdout]).toEqual([0, expect.stringContaining(`ran without holds, because ${reason}`)]);
   });
 
+  test('slows a loop that polls the clock, unless the seed then fails', async () => {
+    const cwd = await built('cc -O2 -pthread -o correct correct.c');
+    const polling = await faultlineIn(cwd, 'exec', '--', './correct', 'polling');
+    expect(polling.stdout).toMatch(/^\nPASSED seed 1 .*, \d{1,3} steps/);
+    const timed = await faultlineIn(cwd, 'exec', '--', './correct', 'long-loop');
+    expect(timed.stdout).toMatch(/error: seconds[^]*without slowing busy loops:\n+PASSED/);
+  });
+
   test.runIf(isInstalled('go'))('builds Go tests once, and runs each package in its folder', async () => {
     const cwd = join(await built(), 'go');
     const { stdout, exitCode } = await faultlineIn(cwd, 'exec', ...SEARCH, '--', 'go', 'test', './...');

@@ -23,6 +23,8 @@ export interface HoldOptions {
   readonly only?: readonly string[] | undefined;
   /** Sets the breakpoints but holds no thread. The run then differs only if a program notices them. */
   readonly isDry?: boolean | undefined;
+  /** Lets a process sleep that loops without blocking, which saves CPU time but may cause a timeout. */
+  readonly slowsLoops?: boolean | undefined;
   /** Looks up the function and the source line of each hold. */
   readonly locates?: boolean | undefined;
 }

@@ -43,6 +43,7 @@ export interface HoldRecord {
 export interface HoldSummary {
   readonly count: number;
   readonly hasBreakpoints: boolean;
+  readonly hasSlowedLoops: boolean;
   /** The patterns of `only` that matched no code in which threads can be held. Absent if the seed has no holds. */
   readonly unmatched?: readonly string[] | undefined;
   /** The compilers and linkers that ran. */

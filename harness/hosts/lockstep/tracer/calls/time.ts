@@ -43,8 +43,9 @@ export const timeCalls: Family = {
   }),
   // A short sleep, so that time passes quickly while a thread yields in a loop.
   sched_yield: step(function* (thread, { clock, holds }) {
-    const holdEnd = thread.isBusy ? holds?.endOfBusyWait(thread, false) : undefined;
-    yield { until: holdEnd ?? clock.after(thread.isDriver && thread.isBusy ? MILLISECOND : 0) };
+    const until = thread.isBusy ? holds?.endOfBusyWait(thread, false) : undefined;
+    if (until !== undefined) yield { until, ignoresSignals: true };
+    else yield { until: clock.after(thread.isDriver && thread.isBusy ? MILLISECOND : 0) };
     return 0;
   }),
 };

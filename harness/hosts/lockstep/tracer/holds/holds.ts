@@ -19,6 +19,7 @@ import type { Streams } from '../world/streams.ts';
 import type { Group, Thread } from '../world/thread.ts';
 import type { Threads } from '../world/threads.ts';
 import type { Timers } from '../world/timers.ts';
+import { BusyLoops } from './busy-loops.ts';
 import { DrawnHolds } from './drawn-holds.ts';
 import { Allowance, HeldThreads } from './held-threads.ts';
 import { HoldLog } from './hold-log.ts';
@@ -30,6 +31,8 @@ import { isCompiler, Scope } from './scope.ts';
 const EXIT_GROUP = syscallNumber('exit_group');
 /** Noticing a thread that spins takes about as much real time as this many holds. */
 const HOLDS_PER_SPIN = 100;
+/** After this many passes, a dry run removes each breakpoint that is hit. */
+const MAX_DRY_PASSES = 1000;
 
 /** The parts of the world that holds depend on. */
 interface World {
@@ -70,15 +73,18 @@ export class Holds implements Probe, Observer {
   readonly #compilers = new Set<string>();
   readonly #exiting = new WeakSet<Thread>();
   #lastAllowance: Allowance | undefined;
+  readonly #loops: BusyLoops | undefined;
   #hasBreakpoints = false;
+  #dryPasses = 0;
 
   constructor(
     world: World,
-    { list, only, isDry = false, locates = false }: HoldOptions,
+    { list, only, isDry = false, locates = false, slowsLoops = false }: HoldOptions,
     isForNodes: boolean,
   ) {
     [this.#world, this.#isForNodes, this.#isDry] = [world, isForNodes, isDry];
     const scope = (this.#scope = new Scope(only));
+    this.#loops = slowsLoops ? new BusyLoops() : undefined;
     this.#log = new HoldLog(locates);
     const policy = list === undefined ? drawPolicy(world.streams.holds, isForNodes) : undefined;
     if (policy !== undefined) this.#source = new DrawnHolds(policy, scope, world.streams.holds);
@@ -106,6 +112,8 @@ export class Holds implements Probe, Observer {
   }
 
   onHit(thread: Thread, { space, file, site }: Hit): boolean {
+    // In a dry run the breakpoints stay, so that a program that can notice them does so, whatever the timing.
+    if (this.#isDry) return ++this.#dryPasses < MAX_DRY_PASSES;
     if (this.#allowanceOf(space)?.isSpent(this.#world.clock.now) === true) return false;
     if (!this.#isConcurrent(thread, space)) {
       // The breakpoint is set again when the process has another thread.
@@ -143,11 +151,12 @@ export class Holds implements Probe, Observer {
 
   /**
    * Call for a thread that loops without blocking. It may be waiting for a held thread, so it should sleep until the
-   * returned time. Returns undefined if no thread of its group is held.
+   * returned time. Returns undefined if it need not sleep.
    */
   endOfBusyWait(thread: Thread, isSpinning: boolean): number | undefined {
     const end = this.#groups.get(thread.process.group)?.threads.nextEnd ?? Infinity;
-    if (end === Infinity) return undefined;
+    if (end === Infinity)
+      return isSpinning ? undefined : this.#loops?.sleepOf(thread.process, this.#world.clock.now);
     if (isSpinning && this.#lastAllowance !== undefined) this.#lastAllowance.holds += HOLDS_PER_SPIN;
     return end;
   }
@@ -159,7 +168,8 @@ export class Holds implements Probe, Observer {
     writeFileSync(join(folder, HOLDS_FILE), `${JSON.stringify(record)}\n`);
     const unmatched = this.#source?.isFixed === false ? this.#scope.unmatched : undefined;
     const compilers = [...this.#compilers];
-    return { count: held.length, hasBreakpoints: this.#hasBreakpoints, unmatched, compilers };
+    const hasSlowedLoops = this.#loops?.hasSlowed === true;
+    return { count: held.length, hasBreakpoints: this.#hasBreakpoints, hasSlowedLoops, unmatched, compilers };
   }
 
   /** Returns whether the request is settled. Otherwise the site may ask again at its next pass. */
@@ -174,9 +184,8 @@ export class Holds implements Probe, Observer {
     const { isFixed, pause } = this.#source!;
     const { group } = thread.process;
     const state = this.#groupOf(group);
-    if (thread.wait !== undefined || now < state.pausedUntil) return false;
+    if (this.#isDry || thread.wait !== undefined || now < state.pausedUntil) return false;
     if (!isFixed && !this.#canAnotherRun(thread, now + request.duration)) return false;
-    if (this.#isDry) return true;
     const hold: Hold = {
       ...(this.#isForNodes && { node: group.name }),
       binary: file.binary.id,
