@@ -1,5 +1,7 @@
 /** What the two ways of running a Go test have in common: WebAssembly, and natively under the tracer. */
-import type { Engine, RunSettings, SeedFinding, SeedRun } from '../seeds/engine.ts';
+import type { Engine, RunSettings, SeedFinding, SeedRun, TestCase } from '../seeds/engine.ts';
+import type { ExplainOptions, HoldsExplained } from '../seeds/explain-holds.ts';
+import type { HoldNotes } from '../seeds/hold-notes.ts';
 
 export interface GoFinding extends SeedFinding {
   /** The test or subtest. */
@@ -27,6 +29,11 @@ export interface GoEngine extends Engine<TestRun> {
   readonly name: 'wasm' | 'exec';
   /** A hash of the compiled tests, which changes when the code does. */
   readonly build: string;
+  /** Defined if the tests run with their threads held. */
+  readonly holds?: {
+    readonly notes: HoldNotes;
+    explain(testCase: TestCase, options: ExplainOptions): Promise<HoldsExplained | undefined>;
+  };
 }
 
 export interface EngineOptions {

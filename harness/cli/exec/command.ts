@@ -19,7 +19,6 @@ export function execCommand(): Command {
     limit: 'CPU time for which a thread may run without a system call',
     holds: 'hold threads for a moment at instructions that the seed picks, to find races',
   })
-    .option('--no-shrink', 'do not search for the holds that the first failure needs')
     .option(
       '--fail-on-crash',
       'fail a seed that prints a panic, an uncaught exception or a sanitizer report, even if it exits with 0',

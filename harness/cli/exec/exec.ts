@@ -19,11 +19,12 @@ import { elided } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
 import { besideJson, complain, stderr, stdout } from '../output.ts';
+import { SHRINK_BUDGET, shrunkLines } from '../shared/hold-shrinking.ts';
 import { runCampaign } from '../shared/seed-campaign.ts';
 import { repeatCommand, type SeedOptions } from '../shared/seed-options.ts';
 import { conclude, listedFindings, prepareVerdict, type Subject } from '../shared/seed-verdict.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
-import { shrinkSeed, shrunkLines, type ShrunkSeed } from './shrink-holds.ts';
+import { shrinkSeed, type ShrunkSeed } from './shrink-holds.ts';
 import {
   campaignLines,
   crashNotes,
@@ -33,11 +34,7 @@ import {
   type SeedResult,
 } from './summary.ts';
 
-/** For how long the holds of the first failure are shrunk, in ms. */
-const SHRINK_BUDGET = 60_000;
-
 export interface ExecOptions extends SeedOptions {
-  readonly shrink: boolean;
   readonly failOnCrash?: boolean;
 }
 

@@ -140,7 +140,9 @@ describe.runIf(canRun)('plans with holds and failpoints', { tags: ['deep'] }, ()
   }
 
   test('explore finds a race in a server by default, and shrinks it to the line', async () => {
-    const faultline = await planned('', { explore: { faults: [], rate: [200], keys: [1], clients: [4] } });
+    const faultline = await planned('', {
+      explore: { faults: [], rate: ['200/s'], keys: [1], clients: [4] },
+    });
     const { stdout, stderr, exitCode } = await faultline(
       'explore',
       'plan.yaml',

@@ -1,22 +1,19 @@
 /** Shrinks the holds of a seed that failed in `faultline exec`, at the end of its seeds or for `faultline shrink`. */
 import { existsSync, renameSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { holdLines } from '../../hosts/lockstep/holds/hold-text.ts';
 import { HOLDS_FILE } from '../../hosts/lockstep/holds/hold.ts';
 import { lockstepAvailability } from '../../hosts/lockstep/index.ts';
 import { explainHolds, type HoldsExplained } from '../../seeds/explain-holds.ts';
 import { readCommand } from '../../seeds/saved-command.ts';
-import { tracedRuns, type TracedRuns } from '../../seeds/traced-runs.ts';
+import { tracedRuns, type TracedRun, type TracedRuns } from '../../seeds/traced-runs.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { statusLine } from '../../words/status-line.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
 import { besideJson, complain, stderr, stdout } from '../output.ts';
+import { shrunkLines, withShrinkStatus } from '../shared/hold-shrinking.ts';
 import { repeatCommand } from '../shared/seed-options.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
-
-const LOG_EVERY_MS = 10_000;
 
 export interface ShrunkSeed extends HoldsExplained {
   /** The file for `--holds-from`. */
@@ -35,22 +32,14 @@ export async function shrinkSeed(
   signal: AbortSignal,
 ): Promise<ShrunkSeed | undefined> {
   const shrunk = join(folder, 'shrunk');
-  const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
-  const explained = await explainHolds(runs, argv, seed, {
-    budget,
-    signal,
-    onProgress: (holds, count) =>
-      status.show(() => `shrinking seed ${seed} · ${plural(holds, 'hold')} left · ${plural(count, 'run')}`),
-    onShrunk(run) {
-      rmSync(shrunk, { recursive: true, force: true });
-      renameSync(run.folder, shrunk);
-    },
-  }).finally(status.clear);
+  const onShrunk = (run: TracedRun): void => {
+    rmSync(shrunk, { recursive: true, force: true });
+    renameSync(run.folder, shrunk);
+  };
+  const explained = await withShrinkStatus(`seed ${seed}`, (onProgress) =>
+    explainHolds(runs, argv, seed, { budget, signal, onProgress, onShrunk }),
+  );
   return explained && { ...explained, file: join(shrunk, HOLDS_FILE) };
-}
-
-export function shrunkLines({ held, isMinimal }: HoldsExplained): readonly string[] {
-  return held.length === 0 ? ['The failure needs no holds.'] : holdLines(held, isMinimal);
 }
 
 /** Implements `faultline shrink` for the folder of a seed. */

@@ -10,10 +10,13 @@ import { openEngine, type OpenEngine } from '../../go-test/open-engine.ts';
 import { GoTestError } from '../../go-test/toolchain.ts';
 import type { TestCase } from '../../seeds/engine.ts';
 import { typeable } from '../../words/own-name.ts';
+import type { HoldsExplained } from '../../seeds/explain-holds.ts';
+import { HoldSettingsError } from '../../seeds/hold-settings.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
 import { besideJson, complain, stderr, stdout } from '../output.ts';
+import { SHRINK_BUDGET, withShrinkStatus } from '../shared/hold-shrinking.ts';
 import { runCampaign } from '../shared/seed-campaign.ts';
 import { repeatCommand, type SeedDefaults, type SeedOptions } from '../shared/seed-options.ts';
 import {
@@ -71,7 +74,7 @@ export async function goTest(
     );
   } catch (error) {
     if (interrupt.signal.aborted) return EXIT.interrupted;
-    if (!(error instanceof GoTestError)) throw error;
+    if (!(error instanceof GoTestError || error instanceof HoldSettingsError)) throw error;
     stderr.program(typeable(`faultline: ${error.message}`));
     return EXIT.usage;
   } finally {
@@ -121,23 +124,30 @@ async function runAll(
   const skippedTests = [...skips.values()].sort((a, b) => a.test.localeCompare(b.test));
   const subject: Subject = {
     name: path,
-    notes: untestedNotes(skippedTests, leftOut),
+    notes: [...untestedNotes(skippedTests, leftOut), ...(engine.holds?.notes.lines ?? [])],
     outputOf: (testCase) => kept.outputFile(testCase),
     repeatOf: repeat,
   };
   const { verdict, runs, passed, failed, unknown, omitted, interrupted, virtualMs, elapsedMs, groups } =
     campaign;
-  const failures = groups
-    .filter(({ isKnown }) => !isKnown)
-    .map(({ finding, first, seeds }) => ({
-      test: first.test,
-      ...(finding.test !== first.test && { subtest: finding.test }),
-      message: finding.summary,
-      ...(finding.place !== undefined && { place: finding.place }),
-      seeds,
-      output: subject.outputOf(first),
-      repeat: repeat(first),
-    }));
+  const unknownGroups = groups.filter(({ isKnown }) => !isKnown);
+  const shrunk = options.shrink
+    ? await explainFailures(
+        engine,
+        unknownGroups.map(({ first }) => first),
+        signal,
+      )
+    : [];
+  const failures = unknownGroups.map(({ finding, first, seeds }, index) => ({
+    test: first.test,
+    ...(finding.test !== first.test && { subtest: finding.test }),
+    message: finding.summary,
+    ...(finding.place !== undefined && { place: finding.place }),
+    seeds,
+    output: subject.outputOf(first),
+    repeat: repeat(first),
+    ...(shrunk[index] && { shrunk: shrunk[index] }),
+  }));
   const summary: Summary = {
     package: path,
     engine: engine.name,
@@ -161,5 +171,26 @@ async function runAll(
   };
   output.lines(summaryLines(summary, campaign, subject));
   if (options.json === true) stdout.json(summary);
-  return conclude(campaign, subject, options);
+  const [code, mistake] = [conclude(campaign, subject, options), engine.holds?.notes.mistake];
+  if (mistake !== undefined) complain(mistake);
+  return code === EXIT.met && mistake !== undefined ? EXIT.usage : code;
+}
+
+/** Shrinks the holds of each failure in turn, while there is time. */
+async function explainFailures(
+  { holds }: OpenEngine,
+  failures: readonly TestCase[],
+  signal: AbortSignal,
+): Promise<readonly (HoldsExplained | undefined)[]> {
+  const deadline = performance.now() + SHRINK_BUDGET;
+  const explained: (HoldsExplained | undefined)[] = [];
+  for (const testCase of failures) {
+    const budget = deadline - performance.now();
+    if (holds === undefined || budget <= 0) break;
+    const name = `${testCase.test}, seed ${testCase.seed}`;
+    explained.push(
+      await withShrinkStatus(name, (onProgress) => holds.explain(testCase, { budget, signal, onProgress })),
+    );
+  }
+  return explained;
 }

@@ -6,8 +6,10 @@ import type { GoEngine, Skip, TestRun } from '../../go-test/engine.ts';
 import type { Failure } from '../../go-test/failure.ts';
 import type { Recurrence } from '../../go-test/kept-failures.ts';
 import type { TestCase } from '../../seeds/engine.ts';
+import type { HoldsExplained } from '../../seeds/explain-holds.ts';
 import type { FindingGroup } from '../../seeds/finding-groups.ts';
 import { count, elided, plural } from '../../words/text.ts';
+import { shrunkLines } from '../shared/hold-shrinking.ts';
 import { roughDuration, type Campaign } from '../shared/seed-campaign.ts';
 import {
   caveatLines,
@@ -24,6 +26,8 @@ interface FailureGroup extends Failure {
   readonly seeds: readonly number[];
   readonly output: string;
   readonly repeat: string;
+  /** With `--holds`, those that the failure needs. */
+  readonly shrunk?: HoldsExplained;
 }
 
 export interface Summary {
@@ -71,7 +75,9 @@ export function summaryLines(
   const { verdict, omitted, interrupted, virtualMs, elapsedMs, groups } = campaign;
   return [
     '',
-    ...groups.filter(({ isKnown }) => !isKnown).flatMap((group) => groupLines(group, subject)),
+    ...groups
+      .filter(({ isKnown }) => !isKnown)
+      .flatMap((group, index) => groupLines(group, subject, summary.failures[index]?.shrunk)),
     ...recurrenceLines(summary),
     ...(omitted > 0
       ? [`Skipped ${plural(omitted, 'run')} of tests in which a goroutine never blocked.`]
@@ -117,11 +123,16 @@ function verdictText({
   return `${chalk.bold.green('PASSED')}  ${passed === runs ? plural(runs, 'run') : share(passed)}${rest}`;
 }
 
-function groupLines({ finding, first, seeds }: FindingGroup<TestRun>, subject: Subject): readonly string[] {
+function groupLines(
+  { finding, first, seeds }: FindingGroup<TestRun>,
+  subject: Subject,
+  shrunk: HoldsExplained | undefined,
+): readonly string[] {
   return [
     `${chalk.red('✗')} ${chalk.bold(finding.test)} failed with ${plural(seeds.length, 'seed')}: ${seedList(seeds, SHOWN_SEEDS)}`,
     `    ${findingText(finding)}`,
     `    signature: ${quotedSignature(finding)}`,
+    ...(shrunk === undefined ? [] : shrunkLines(shrunk).map((line) => `    ${line}`)),
     `    output: ${subject.outputOf(first)}`,
     `    repeat: ${subject.repeatOf(first)}`,
     '',

@@ -13,6 +13,7 @@ export interface SeedOptions extends RunSettings {
   readonly seed?: number;
   readonly seeds?: number;
   readonly failFast?: boolean;
+  readonly shrink?: boolean;
   readonly jobs: number;
   readonly out: string;
   readonly known?: string;
@@ -64,6 +65,7 @@ export function addSeedOptions(command: Command, defaults: SeedDefaults, help: H
   }
   return command
     .option('--no-holds', 'switch threads only at system calls')
+    .option('--no-shrink', 'do not search for the holds that a failure needs')
     .option(
       '--known <file>',
       'YAML file with the signatures of known findings, which do not fail the command',

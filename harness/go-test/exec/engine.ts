@@ -5,7 +5,10 @@ import { relative } from 'node:path';
 import type { TracerEnd } from '../../hosts/lockstep/protocol.ts';
 import { assertionFindingsIn } from '../../seeds/assertion-findings.ts';
 import { describeEnd } from '../../seeds/command-findings.ts';
-import { tracedRuns } from '../../seeds/traced-runs.ts';
+import type { TestCase } from '../../seeds/engine.ts';
+import { explainHolds } from '../../seeds/explain-holds.ts';
+import { holdsThreads } from '../../seeds/hold-settings.ts';
+import { tracedRuns, type TracedRun } from '../../seeds/traced-runs.ts';
 import { listArguments, listedTests, testArguments, type GoEngine, type EngineOptions } from '../engine.ts';
 import type { GoPackage } from '../go-package.ts';
 import { OutputBuffer } from '../output-buffer.ts';
@@ -47,14 +50,11 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
   const timeout = settings.timeout + TIMEOUT_MARGIN_MS;
   const runs = tracedRuns({ ...settings, timeout }, { parent: scratch, cwd: scratch });
   const execute = (args: readonly string[], seed: number, signal: AbortSignal | undefined) =>
-    runs.run([...command, ...args], seed, signal, async (run) => {
-      const output = new OutputBuffer();
-      for await (const chunk of createReadStream(run.outputFile)) output.append(chunk as Buffer);
-      return { ...run, output: output.toString(), assertions: assertionFindingsIn(run.folder) };
-    });
+    runs.run([...command, ...args], seed, signal, read);
 
   async function listTests(): Promise<readonly string[]> {
-    const { end, output } = await execute(listArguments(options), 1, goPackage.context.signal);
+    const argv = [...command, ...listArguments(options)];
+    const { end, output } = await runs.runWith(argv, 1, undefined, goPackage.context.signal, read);
     if (end.kind === 'unsupported')
       throw new GoTestError(`these tests cannot run in virtual time: ${end.reason}`);
     if (statusOf(end) !== 'exited') throw new GoTestError(`cannot list the tests:\n${output.trim()}`);
@@ -68,10 +68,9 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
       runs.close().then(() => Promise.reject(error as Error)),
     ),
     async run({ test, seed }, signal) {
-      const mixed = createHash('sha256').update(`${test} ${seed}`).digest().readUInt32LE();
       const { end, virtualMs, assertions, ...run } = await execute(
         testArguments(test, options),
-        mixed,
+        tracerSeed({ test, seed }),
         signal,
       );
       const common = { test, seed, virtualMs, files: new Map() };
@@ -83,8 +82,30 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
         run.output + (end.kind === 'exited' ? '' : `\nfatal error: ${describeEnd(end, timeout)}\n`);
       return { ...common, output, ...testResult(test, { status: statusOf(end), output, assertions }) };
     },
+    ...(holdsThreads(settings) && {
+      holds: {
+        notes: runs.notes,
+        explain: (testCase, how) =>
+          explainHolds(
+            runs,
+            [...command, ...testArguments(testCase.test, options)],
+            tracerSeed(testCase),
+            how,
+          ),
+      },
+    }),
     close: runs.close,
   };
+}
+
+async function read(run: TracedRun) {
+  const output = new OutputBuffer();
+  for await (const chunk of createReadStream(run.outputFile)) output.append(chunk as Buffer);
+  return { ...run, output: output.toString(), assertions: assertionFindingsIn(run.folder) };
+}
+
+function tracerSeed({ test, seed }: TestCase): number {
+  return createHash('sha256').update(`${test} ${seed}`).digest().readUInt32LE();
 }
 
 function statusOf(end: TracerEnd): Ending['status'] {

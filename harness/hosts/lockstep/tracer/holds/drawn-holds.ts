@@ -3,7 +3,7 @@ import type { Random } from '../../../../../nemesis/random.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Group } from '../world/thread.ts';
-import { fraction, logScale, policyText, shareOf, type HoldPolicy } from './hold-policy.ts';
+import { fraction, logScale, policyText, shareOf, withinReach, type HoldPolicy } from './hold-policy.ts';
 import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
 import type { Scope } from './scope.ts';
 
@@ -37,7 +37,12 @@ export class DrawnHolds implements HoldSource {
   }
 
   sitesOf(file: LoadedFile, _group: Group, now: number): ArmedSites {
-    return new DrawnSites(this.#scope.candidates(file, this.#policy.kind), this.#policy, this.#random, now);
+    const sites = withinReach(
+      this.#policy,
+      this.#scope.candidates(file, this.#policy.kind),
+      file.binary.isGo,
+    );
+    return new DrawnSites(sites, this.#policy, this.#random, now);
   }
 
   delay(at: 'start' | 'exit', executable: LoadedFile): number | undefined {

@@ -3,7 +3,7 @@ import { MAX_MEANWHILE, type Hold, type ThreadName } from '../../holds/hold.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import { MILLISECOND, type Clock } from '../world/clock.ts';
 import type { Thread, Wait } from '../world/thread.ts';
-import { HeldTime, PROGRAM_LIMITS, Timeouts } from './hold-limits.ts';
+import { HeldTime, PROGRAM_LIMITS, Timeouts, UNSEEN_TIMEOUT_LIMIT } from './hold-limits.ts';
 
 /** A hold that the limits would cut to less than this is left out, in ns. */
 const SHORTEST = 5000;
@@ -36,12 +36,14 @@ interface Active {
 
 export class HeldThreads {
   readonly #clock: Clock;
+  readonly #cpus: number;
   readonly #time = new HeldTime();
   readonly #timeouts = new Timeouts();
   #active: Active[] = [];
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, cpus: number) {
     this.#clock = clock;
+    this.#cpus = cpus;
   }
 
   /** The time at which the next held thread continues, or Infinity. */
@@ -58,8 +60,12 @@ export class HeldThreads {
     const { now } = this.#clock;
     if (allowance?.isSpent(now) === true) return undefined;
     const left = allowance === undefined ? Infinity : PROGRAM_LIMITS.heldTime - allowance.time.before(now);
-    const end = Math.min(now + Math.round(hold.for * MILLISECOND), now + left, this.#latestEnd());
+    // Go reads the clock all the time. With a second processor, an idle thread waits for each new timer at once.
+    const used = file.binary.isGo && this.#cpus > 1 ? undefined : thread.heldSinceClockRead;
+    const unseen = used === undefined ? Infinity : UNSEEN_TIMEOUT_LIMIT - used;
+    const end = Math.min(now + Math.min(Math.round(hold.for * MILLISECOND), left, unseen), this.#latestEnd());
     if (end - now < SHORTEST) return undefined;
+    if (used !== undefined) thread.heldSinceClockRead = used + end - now;
     const wait = { until: end, ignoresSignals: true };
     const held = { ...nameOf(thread), hold, file, start: now, end, meanwhile: [] };
     thread.park(wait, end);
@@ -72,7 +78,9 @@ export class HeldThreads {
   /** Call after each step of a thread of the group. */
   afterStep(thread: Thread): void {
     const { now } = this.#clock;
-    const until = thread.wait?.ignoresSignals === true ? undefined : thread.wait?.until;
+    const wait = thread.wait?.ignoresSignals === true ? undefined : thread.wait;
+    const until = wait?.until;
+    if (wait !== undefined) thread.heldSinceClockRead = undefined;
     if (until !== undefined) this.#timeouts.add(now, until, this.#time.before(now));
     if (this.#active.length === 0) return;
     for (const { thread: other, wait, held } of this.#active) {

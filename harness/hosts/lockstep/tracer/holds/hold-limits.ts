@@ -11,6 +11,12 @@ const SHORTEST_TIMEOUT = 25 * MILLISECOND;
 /** Holds use at most this share of a timeout. */
 const SHARE_OF_TIMEOUT = 1 / 4;
 
+/**
+ * The limit for a thread that has read the clock and not waited since. It may have started a timeout, whose length
+ * becomes known only when it waits.
+ */
+export const UNSEEN_TIMEOUT_LIMIT = SHORTEST_TIMEOUT * SHARE_OF_TIMEOUT;
+
 export class HeldTime {
   /** The end of the last hold. */
   until = 0;

@@ -19,6 +19,8 @@ export interface HoldPolicy {
   readonly kind: 'sync' | 'memory';
   /** In [0, 1): from the densest to the sparsest choice of sites that the policy makes. */
   readonly sparseness: number;
+  /** In (0, 1]: how far the sites reach from the program's own code into its linked libraries. */
+  readonly reach: number;
   readonly firing: Firing;
   /** The range of durations, in ns. */
   readonly shortest: number;
@@ -49,6 +51,8 @@ const COMMAND_POLICIES = [
 const NODE_POLICIES = [undefined, 'periodic', 'periodic'] as const;
 /** A node is held for at most a tenth of the time. */
 const NODE_PAUSE = 9;
+/** In sites. */
+const LEAST_REACH = 256;
 const RESOLUTION = 1 << 20;
 
 export const fraction = (random: Random): number => random.int(RESOLUTION) / RESOLUTION;
@@ -68,6 +72,7 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
     name,
     kind: pick(['sync', 'memory'] as const),
     sparseness: fraction(random),
+    reach: name === 'periodic' ? 1 : Math.min(1, 2 * fraction(random)),
     hasSiteDurations: false,
     delaysThreads: false,
     period: 1000 * MILLISECOND,
@@ -103,6 +108,16 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
           }
         : { ...common, firing: 'first', ...upTo([20], 10), period: 50 * MILLISECOND, pause: 0 };
   }
+}
+
+/**
+ * Returns the sites within the policy's reach. Linkers put a program's own code first, and Go puts it last. Without this
+ * preference, holds in a test framework or in a statically linked library would crowd out the few that matter.
+ */
+export function withinReach({ reach }: HoldPolicy, sites: Uint32Array, isGo: boolean): Uint32Array {
+  if (sites.length <= LEAST_REACH) return sites;
+  const count = Math.round(logScale(LEAST_REACH, sites.length, reach));
+  return isGo ? sites.subarray(-count) : sites.subarray(0, count);
 }
 
 /** Returns which share of a file's `count` sites is armed. */

@@ -40,6 +40,7 @@ interface World {
   readonly threads: Threads;
   readonly timers: Timers;
   readonly streams: Streams;
+  readonly processors: { readonly count: number };
 }
 
 interface GroupState {
@@ -237,7 +238,7 @@ export class Holds implements Probe, Observer {
     let state = this.#groups.get(group);
     if (state === undefined) {
       state = {
-        threads: new HeldThreads(this.#world.clock),
+        threads: new HeldThreads(this.#world.clock, this.#world.processors.count),
         armed: new Map(),
         events: new Map(),
         pausedUntil: 0,

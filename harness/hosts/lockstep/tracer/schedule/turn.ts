@@ -178,7 +178,7 @@ function resume(
   const onBusy = thread.isDriver ? undefined : stopInCycle;
   for (let pending = signal; ; pending = 0) {
     const status = breakpoints.stepOver(thread) ?? thread.resume(pending, pending !== 0 || isExiting, onBusy);
-    clock.collect();
+    if (clock.collect()) thread.heldSinceClockRead ??= 0;
     if (!breakpoints.onStop(thread, status)) return status;
     if (thread.wait !== undefined) return undefined;
   }

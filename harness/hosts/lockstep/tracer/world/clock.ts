@@ -80,9 +80,11 @@ export class Clock {
     sys.munmap(this.#address, SHARED_SIZE);
   }
 
-  /** Call after a thread has stopped. */
-  collect(): void {
-    this.now = Math.max(this.now, readLong(this.#page, DATA.now));
+  /** Call after a thread has stopped. Returns whether it has read the clock. */
+  collect(): boolean {
+    const before = this.now;
+    this.now = Math.max(before, readLong(this.#page, DATA.now));
+    return this.now > before;
   }
 
   /** Whether the thread that has just stopped has reached its limit of clock reads (`BUDGET`). */

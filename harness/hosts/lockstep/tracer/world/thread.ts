@@ -153,6 +153,8 @@ export class Thread extends Tracee {
   quietCalls = 0;
   /** Whether the thread has stopped because it read the clock many times without another system call. */
   isBusy = false;
+  /** For how many ns the thread was held since it read the clock. Undefined if it has waited since then. */
+  heldSinceClockRead: number | undefined;
   /** How many turns the thread has begun. */
   turns = 0;
   /** The latest series of polls that did not wait, and the turn of its last poll. */
