@@ -96,6 +96,8 @@ export interface SandboxEnd {
   readonly how: string;
   /** The reason, if the host could not continue the run. */
   readonly abandoned: string | undefined;
+  /** A mistake in the plan that only the run could show. */
+  readonly mistake?: string | undefined;
 }
 
 export interface SandboxProcess {

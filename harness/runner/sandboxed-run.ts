@@ -79,7 +79,7 @@ export const inSandbox: Running = async (plan, folder, options) => {
     asks: live?.mayEnd !== undefined,
   });
   if (signal.aborted) end();
-  const { how, abandoned: reason } = await sandbox.ended;
+  const { how, abandoned: reason, mistake } = await sandbox.ended;
   signal.removeEventListener('abort', end);
   clearTimeout(endTimer);
   peer.close(new Error('the sandbox has ended'));
@@ -94,6 +94,7 @@ export const inSandbox: Running = async (plan, folder, options) => {
   }
   if (failure !== undefined)
     throw failure.name === 'SetupError' ? new SetupError(failure.message) : errorFrom(failure);
+  if (mistake !== undefined && ending?.seen !== undefined && !signal.aborted) throw new SetupError(mistake);
   if (ending !== undefined) return { ...ending, interrupted: signal.aborted };
   const availability = await hosts[plan.host].available?.({
     hasImages: sandbox.plan.system.launches !== undefined,

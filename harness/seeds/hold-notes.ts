@@ -1,28 +1,33 @@
 /** Collects what kept the seeds of a command from using holds as intended. */
-import type { HoldSummary } from '../hosts/lockstep/holds/hold.ts';
+import { unmatchedText } from '../hosts/lockstep/holds/hold-text.ts';
+import type { HoldOptions, HoldSummary } from '../hosts/lockstep/holds/hold.ts';
 import { plural } from '../words/text.ts';
 import { DROPPED_BECAUSE, type HoldsDropped } from './sound-run.ts';
 
 export class HoldNotes {
   readonly #dropped = new Map<HoldsDropped, number>();
   readonly #compilers = new Set<string>();
+  readonly #isListed: boolean;
   #unmatched: readonly string[] | undefined;
+  #hasHeld = false;
+
+  constructor(options: HoldOptions | undefined) {
+    this.#isListed = (options?.list?.length ?? 0) > 0;
+  }
 
   add(summary: HoldSummary | undefined, dropped: HoldsDropped | undefined): void {
     if (dropped !== undefined) this.#dropped.set(dropped, (this.#dropped.get(dropped) ?? 0) + 1);
     for (const compiler of summary?.compilers ?? []) this.#compilers.add(compiler);
+    this.#hasHeld ||= (summary?.count ?? 0) > 0 || dropped !== undefined;
     const unmatched = summary?.unmatched;
     if (unmatched !== undefined)
       this.#unmatched = unmatched.filter((name) => this.#unmatched?.includes(name) ?? true);
   }
 
-  /** Set if a name of `--holds-in` matched nothing in any seed. The seeds have then not tested what the user meant. */
+  /** Set if `--holds-in` or `--holds-from` had no effect in any seed, so that the seeds have not tested what was meant. */
   get mistake(): string | undefined {
-    if (this.#unmatched === undefined || this.#unmatched.length === 0) return undefined;
-    return (
-      `--holds-in: no executable, library or function matches ${this.#unmatched.join(', ')} in a process with ` +
-      'several threads or shared memory; a function must have a symbol, and must not be inlined'
-    );
+    if (!this.#isListed || this.#hasHeld) return unmatchedText('--holds-in', this.#unmatched);
+    return '--holds-from: none of the holds took place; they apply only to the binary for which they were saved';
   }
 
   get lines(): string[] {

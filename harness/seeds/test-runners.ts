@@ -4,8 +4,16 @@
  */
 import { execa } from 'execa';
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, join, relative, resolve } from 'node:path';
+import {
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
 import { makeFolder } from '../store/make-folder.ts';
 import { shellWord } from '../words/shell-words.ts';
 
@@ -82,10 +90,13 @@ export async function buildTests(
       .map((name) => readRecord(join(scratch, name), runner))
       .sort((one, other) => (one.order < other.order ? -1 : 1));
     if (records.length === 0) throw new BuildError(`the command has no tests to run:\n${all}`);
-    const lines = records.map(({ program, name, cwd, variables, args: given }, index) => {
-      const path = resolve(folder, String(index + 1), name);
-      makeFolder(resolve(path, '..'));
-      renameSync(program, path);
+    const lines = records.map(({ program, original, name, cwd, variables, args: given }, index) => {
+      // A program that the tool has kept runs in place, because it may look for files beside itself.
+      const path = existsSync(original) ? original : resolve(folder, String(index + 1), name);
+      if (path !== original) {
+        makeFolder(dirname(path));
+        renameSync(program, path);
+      }
       const command = `cd ${shellWord(cwd)} && exec ${['env', ...variables, path, ...given].map(shellWord).join(' ')}`;
       const failure = shellWord(`FAIL ${name} in ${relative('.', cwd) || '.'}`);
       return records.length === 1 ? command : `(${command}) || { status=$?; echo ${failure}; }`;
@@ -106,6 +117,7 @@ function readRecord(folder: string, { variables }: Runner) {
   const name = basename(path);
   return {
     program,
+    original: resolve(cwd, path),
     name,
     cwd,
     args: args.filter((arg) => !TEMPORARY_ARGUMENT.test(arg)),

@@ -50,7 +50,7 @@ export interface TracedRuns {
 export function tracedRuns(settings: RunSettings, { parent, cwd, onOutput }: TracedOptions): TracedRuns {
   const options = { timeout: settings.timeout, spinLimit: settings.limit / 1000, ...(cwd && { cwd }) };
   const configured = holdOptionsOf(settings);
-  const notes = new HoldNotes();
+  const notes = new HoldNotes(configured);
 
   /** Gives `work` a function that runs the seed, and removes the folders of those runs afterwards. */
   async function withRuns<T>(

@@ -21,6 +21,12 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
 
     const again = ['exec', '--seed', String(seed), '--holds-from', shrunk.file, '--', './workers', 'threads'];
     expect((await faultlineIn(cwd, ...again)).stdout).toMatch(/FAILED[^]*The run has 1 hold[^]*counter\.c:7/);
+    const rebuilt = await built(`${WORKERS} -DFIXED`);
+    const stale = await faultlineIn(rebuilt, ...again.with(4, join(cwd, shrunk.file)));
+    expect([stale.exitCode, stale.stderr]).toEqual([
+      254,
+      expect.stringContaining('none of the holds took place'),
+    ]);
     const later = await faultlineIn(cwd, 'shrink', dirname(output));
     expect([later.exitCode, later.stdout]).toEqual([0, expect.stringContaining('counter.c:7')]);
   });
@@ -172,6 +178,16 @@ describe.runIf(canRun)('plans with holds and failpoints', { tags: ['deep'] }, ()
     const { stdout, exitCode } = await faultline('run', 'plan.yaml');
     expect([exitCode, stdout]).toEqual([0, expect.stringContaining('1 fault observed')]);
     expect((await faultline('replay')).stdout).toContain('identical, byte for byte');
+  });
+
+  test('a name in holds.in that matches nothing is an error', async () => {
+    const faultline = await planned('', { holds: { in: 'libnothing' }, time: '200ms' });
+    const runs = await Promise.all(
+      ['1', '2', '3'].map((seed) => faultline('run', 'plan.yaml', '--seed', seed)),
+    );
+    expect(runs).toContainEqual(
+      expect.objectContaining({ exitCode: 254, stderr: expect.stringContaining('matches libnothing') }),
+    );
   });
 
   test('an unknown function is an error that suggests similar names', async () => {

@@ -2,6 +2,7 @@
 import { resolve } from 'node:path';
 import { PassThrough } from 'node:stream';
 import type { SandboxEnd, SandboxProcess, SandboxRun } from '../definition.ts';
+import { unmatchedText } from './holds/hold-text.ts';
 import { Lease } from './pool.ts';
 import { SPIN_LIMIT, type TracerOptions } from './protocol.ts';
 
@@ -48,6 +49,7 @@ export async function startDriver(
       end?.kind === 'exited' ? `exit code ${end.code}` : end?.kind === 'killed' ? end.signal : undefined;
     return {
       how: how ?? (await tracer.exited),
+      mistake: unmatchedText('holds.in', reply?.summary?.holds?.unmatched),
       abandoned: end?.kind === 'unsupported' ? end.reason : undefined,
     };
   });

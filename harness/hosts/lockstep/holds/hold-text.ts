@@ -38,6 +38,15 @@ export function holdLines(held: readonly HeldThread[], isMinimal: boolean): stri
   ];
 }
 
+/** Returns the error for the names in `setting` that matched nothing, if there are any. */
+export function unmatchedText(setting: string, names: readonly string[] = []): string | undefined {
+  if (names.length === 0) return undefined;
+  return (
+    `${setting}: no executable, library or function matches ${names.join(', ')} in a process with several threads ` +
+    'or shared memory; a function must have a symbol, and must not be inlined'
+  );
+}
+
 function placeText({ hold: { at }, path, location = {} }: HeldThread): string {
   if (typeof at !== 'number')
     return at === 'start' ? 'as it started' : `just before ${basename(path)} exited`;
