@@ -24,7 +24,8 @@ export async function soundRun<Run extends TracerSummary>(
   if (hasPassed(held) || (held.holds?.hasBreakpoints !== true && count === 0)) return { run: held };
   if (held.end.kind === 'unsupported') {
     if (count === 0 || !held.end.reason.includes(' spins: ')) return { run: held };
-    return { run: await run(undefined), dropped: 'spins' };
+    const plain = await run(undefined);
+    return plain.end.kind === 'unsupported' ? { run: held } : { run: plain, dropped: 'spins' };
   }
   // Breakpoints alone do not change a run, unless the program can tell that they are there.
   const dry = count === 0 ? held : await run({ ...holds, isDry: true, locates: false });

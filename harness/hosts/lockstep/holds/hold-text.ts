@@ -59,12 +59,10 @@ function placeText({ hold: { at }, path, location = {} }: HeldThread): string {
 function meanwhileText({ pid, meanwhile }: HeldThread): string {
   if (meanwhile.length === MAX_MEANWHILE) return `, while at least ${MAX_MEANWHILE} other threads ran`;
   const threads = meanwhile.filter((other) => other.pid === pid).map(({ thread }) => thread);
-  const processes = [...new Set(meanwhile.map((other) => other.pid))].filter((other) => other !== pid);
-  const names = [
-    ...(threads.length === 0 ? [] : [`${threads.length === 1 ? 'thread' : 'threads'} ${listed(threads)}`]),
-    ...(processes.length === 0 ? [] : [processes.length === 1 ? 'another process' : 'other processes']),
-  ];
-  return names.length === 0 ? '' : `, while ${names.join(' and ')} ran`;
+  if (threads.length > 0)
+    return `, while ${threads.length === 1 ? 'thread' : 'threads'} ${listed(threads)} ran`;
+  const processes = new Set(meanwhile.map((other) => other.pid)).size;
+  return processes === 0 ? '' : `, while ${processes === 1 ? 'another process' : 'other processes'} ran`;
 }
 
 function listed(numbers: readonly number[]): string {

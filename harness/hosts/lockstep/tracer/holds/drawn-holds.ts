@@ -2,7 +2,7 @@
 import type { Random } from '../../../../../nemesis/random.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import { MILLISECOND } from '../world/clock.ts';
-import type { Group } from '../world/thread.ts';
+import type { Group, Thread } from '../world/thread.ts';
 import { fraction, logScale, policyText, shareOf, withinReach, type HoldPolicy } from './hold-policy.ts';
 import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
 import type { Scope } from './scope.ts';
@@ -10,8 +10,8 @@ import type { Scope } from './scope.ts';
 /** Each pass costs two stops of the thread. These limit the passes of one site, and of one draw in one file. */
 const [MAX_SITE_PASSES, MAX_PASSES] = [64, 4000];
 const MAX_ARMED = 16_384;
-/** Each page with a breakpoint must be patched, so a periodic draw takes its sites from this many runs of neighbors. */
-const [MAX_RUNS, RUN_LENGTH] = [48, 128];
+/** Each page with a breakpoint must be patched, so in a large file a periodic draw takes runs of this many neighbors. */
+const RUN_LENGTH = 128;
 /** A file in which no site was passed keeps its sites for this many periods. */
 const IDLE_PERIODS = 8;
 /** A draw lasts at least this share of the time so far, which limits the draws of a run that idles for hours. */
@@ -24,6 +24,7 @@ export class DrawnHolds implements HoldSource {
   readonly pause: number | undefined;
   readonly #policy: HoldPolicy;
   readonly #scope: Scope;
+  readonly #spared = new WeakMap<Thread, boolean>();
   readonly #random: Random;
 
   constructor(policy: HoldPolicy, scope: Scope, random: Random) {
@@ -34,6 +35,13 @@ export class DrawnHolds implements HoldSource {
 
   wants(path: string): boolean {
     return this.#scope.includes(path);
+  }
+
+  spares(thread: Thread): boolean {
+    const { spared } = this.#policy;
+    if (spared !== 'half') return spared === 'main' && thread.number === 1 && thread.process.threads.size > 1;
+    if (!this.#spared.has(thread)) this.#spared.set(thread, this.#random.int(2) === 0);
+    return this.#spared.get(thread)!;
   }
 
   sitesOf(file: LoadedFile, _group: Group, now: number): ArmedSites {
@@ -93,7 +101,7 @@ class DrawnSites implements ArmedSites {
     if (armed === undefined) return;
     const [policy, random] = [this.#policy, this.#random];
     const pass = ++armed.passes;
-    let isSpent = pass === MAX_SITE_PASSES || policy.name === 'periodic';
+    let isSpent = pass === MAX_SITE_PASSES || (policy.name === 'periodic' && pass >= armed.first);
     if (pass >= armed.first && (policy.firing !== 'half' || random.int(2) === 0)) {
       const duration = armed.duration ?? drawDuration(policy, random);
       if (policy.hasSiteDurations) armed.duration = duration;
@@ -107,9 +115,10 @@ class DrawnSites implements ArmedSites {
   #draw(): void {
     const [random, count] = [this.#random, this.#candidates.length];
     const share = Math.min(shareOf(this.#policy, count), MAX_ARMED / count);
-    const covered = MAX_RUNS * RUN_LENGTH;
+    const runs = this.#policy.patchedPages;
+    const covered = runs * RUN_LENGTH;
     if (this.#policy.name !== 'periodic' || count <= covered) return this.#drawFrom(0, count, share);
-    for (let run = 0; run < MAX_RUNS; run++) {
+    for (let run = 0; run < runs; run++) {
       const start = random.int(count + RUN_LENGTH) - RUN_LENGTH;
       const denser = Math.min(1 / 2, (share * count) / covered);
       this.#drawFrom(Math.max(0, start), Math.min(count, start + RUN_LENGTH), denser);

@@ -27,10 +27,14 @@ export interface HoldPolicy {
   readonly longest: number;
   /** Whether all holds at one site have the same duration, which orders the sites among each other. */
   readonly hasSiteDurations: boolean;
+  /** The threads that are never held. They then run on at full speed, instead of being delayed as much as the others. */
+  readonly spared: 'none' | 'main' | 'half';
   /** Whether new threads and the exit of the process are delayed too. */
   readonly delaysThreads: boolean;
   /** The least time for which drawn sites stay, in ns. */
   readonly period: number;
+  /** About how many pages of a file a periodic draw may patch. */
+  readonly patchedPages: number;
   /** See `HoldSource.pause`. */
   readonly pause: number | undefined;
 }
@@ -74,7 +78,9 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
     sparseness: fraction(random),
     reach: name === 'periodic' ? 1 : Math.min(1, 2 * fraction(random)),
     hasSiteDurations: false,
+    spared: pick(['none', 'main', 'main', 'half'] as const),
     delaysThreads: false,
+    patchedPages: isForNodes ? 64 : 512,
     period: 1000 * MILLISECOND,
     pause: undefined,
   };
@@ -94,7 +100,8 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
         ...common,
         kind: 'memory',
         firing: 'every',
-        ...upTo([10], 100),
+        ...upTo([10], 10),
+        hasSiteDurations: random.int(2) === 0,
         delaysThreads: random.int(2) === 0,
       };
     case 'periodic':
@@ -106,7 +113,13 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
             period: 250 * MILLISECOND,
             pause: NODE_PAUSE,
           }
-        : { ...common, firing: 'first', ...upTo([20], 10), period: 50 * MILLISECOND, pause: 0 };
+        : {
+            ...common,
+            firing: 'early',
+            ...upTo([20], 10),
+            period: 50 * MILLISECOND,
+            pause: pick([0, 1 / 2, 1]),
+          };
   }
 }
 

@@ -1,6 +1,6 @@
 /** Where the holds of a run come from: the seed (`drawn-holds.ts`) or a list (`listed-holds.ts`). Times are in ns. */
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
-import type { Group } from '../world/thread.ts';
+import type { Group, Thread } from '../world/thread.ts';
 
 export interface HoldRequest {
   /** The time from which passes were counted, and the number of this pass. */
@@ -26,6 +26,8 @@ export interface HoldSource {
   /** For how many times its length a hold is followed by no other in its group. Undefined if holds may overlap. */
   readonly pause: number | undefined;
   wants(path: string): boolean;
+  /** Returns whether a thread is never held at a site. */
+  spares?(thread: Thread): boolean;
   sitesOf(file: LoadedFile, group: Group, now: number): ArmedSites;
   /** Returns how long the `pass`th start of a thread or exit of a process is delayed, if at all. */
   delay(at: 'start' | 'exit', executable: LoadedFile, group: Group, pass: number): number | undefined;
