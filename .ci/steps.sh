@@ -164,5 +164,6 @@ step computes readers "other tools' histories" bash "$shared/inputs/try.sh" "$sh
 step computes research 'register transactions from research data sets' bash "$shared/inputs/try.sh" "$shared/readers/research"
 step computes verdicts 'histories with known verdicts' bash .ci/verdicts.sh "$shared/histories"
 step computes compat 'programs behave in lockstep as on Linux, also after a power loss' bash "$shared/compat/try.sh"
+step waits audit 'gates fail when a campaign found something or tested too little' bash "$shared/audit/try.sh"
 step computes levels 'transactions with known isolation levels' node .ci/levels.mjs "$shared/transactions/corpus"
 step computes users 'compose files, histories and hand-written files as users bring them' with_compose bash "$shared/users/try.sh"

@@ -6,6 +6,8 @@ export interface RunRow {
   readonly started: Date;
   /** `valid`, `invalid`, `unknown`, or why the run has no verdict. */
   readonly verdict: string;
+  /** Whether the plan expected this violation. */
+  readonly isExpected?: boolean;
   readonly operations: number | undefined;
   readonly finding: string | undefined;
   /** The nodes that have a log. */
@@ -45,11 +47,21 @@ export function runsPage(folder: string, runs: readonly RunRow[], campaigns: rea
   ].join('\n');
 }
 
-function runCells({ name, started, verdict, operations, finding = '', logs }: RunRow): readonly string[] {
+function runCells({
+  name,
+  started,
+  verdict,
+  isExpected,
+  operations,
+  finding = '',
+  logs,
+}: RunRow): readonly string[] {
   return [
     `<a href="/runs/${encodeURIComponent(name)}">${escape(name)}</a>`,
     started.toISOString().slice(0, 19).replace('T', ' '),
-    `<span class="${escape(verdict)}">${escape(verdict)}</span>`,
+    isExpected === true
+      ? `${escape(verdict)}, as expected`
+      : `<span class="${escape(verdict)}">${escape(verdict)}</span>`,
     String(operations ?? ''),
     escape(finding),
     logs.map((node) => `<a href="${logUrl(name, node)}">${escape(node)}</a>`).join(' '),

@@ -142,15 +142,17 @@ export async function experiment(
       history.record({ process: 'runner', type: 'info', f: 'final-reads' });
       onEvent({ kind: 'final-reads', ms: ms() });
       const phase = { load, writes, succeeded, host, timeline, faults: happened, signal };
+      let hasStatuses = false;
       const { write, stuck } = await finalOperations(plan, phase, async (isStuck) => {
         // Record the interruption: a final read that was still being retried does not prove data loss.
         if (signal.aborted) history.record({ process: 'runner', type: 'info', f: 'interrupted' });
         over.abort('over');
         await asking;
+        hasStatuses = isStuck;
         if (!signal.aborted && (recordsStatuses || isStuck)) await recordStatuses(stage);
       });
       if (write !== undefined) history.record(write);
-      if (write !== undefined && stuck !== undefined) await recordStatuses(stage);
+      if (stuck !== undefined && !hasStatuses) await recordStatuses(stage);
       if (stuck !== undefined) history.record(stuck);
     }
     return happened;

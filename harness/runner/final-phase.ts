@@ -52,13 +52,17 @@ export async function finalOperations(
     unanswered.length > 0 &&
     (timeline.isVirtual || (isDecided() && unanswered.some(({ f }) => succeeded.has(f))));
   await afterReads(areReadsStuck);
-  if (signal.aborted || unanswered.length > 0)
-    return { write: undefined, stuck: areReadsStuck ? stuckEntry(unanswered, limit) : undefined };
-  const write = await untilAborted(
-    finalWrite({ ...writes, load, timeline, limit, signal }),
-    signal,
-    timeline,
-  );
+  const attemptWrite = (within: number): Promise<FinalWrite | undefined> =>
+    untilAborted(finalWrite({ ...writes, load, timeline, limit: within, signal }), signal, timeline);
+  if (signal.aborted || unanswered.length > 0) {
+    // One successful write shows that the system answers, and so that its data is unreadable.
+    const probe = signal.aborted || timeline.isVirtual ? undefined : await attemptWrite(0);
+    return {
+      write: probe?.completion.type === 'ok' ? writeEntry(probe) : undefined,
+      stuck: areReadsStuck ? stuckEntry(unanswered, limit) : undefined,
+    };
+  }
+  const write = await attemptWrite(limit);
   if (write === undefined) return { write: undefined, stuck: undefined };
   const hasFailed = write.completion.type !== 'ok';
   return {

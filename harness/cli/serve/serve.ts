@@ -72,6 +72,7 @@ async function pageFor(out: string, { url }: IncomingMessage): Promise<string | 
         name: run.name,
         started: run.started,
         verdict,
+        isExpected: verdict === 'invalid' && headline?.met === true,
         operations: headline?.ops,
         finding: (verdict === 'valid' ? undefined : nodeExitIn(run.path)) ?? headline?.pattern ?? undefined,
         logs: loggedNodes(run.path),
