@@ -90,7 +90,7 @@ export class Assertions implements Checker {
   }
 }
 
-export function failureText({ node, message, location }: FailedAssertion): string {
+function failureText({ node, message, location }: FailedAssertion): string {
   return `an assertion failed on ${node}: ${message}${location === null ? '' : `; see ${location}`}`;
 }
 

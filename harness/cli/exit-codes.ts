@@ -16,9 +16,6 @@ export const EXIT = {
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
-/** The exit code of a command that expects no finding, by its verdict. */
-export const EXIT_OF_VERDICT = { valid: EXIT.met, invalid: EXIT.violated, unknown: EXIT.unknown } as const;
-
 /** Returns the most severe code: usage, then interrupted, violated, internal error, unknown and success. */
 export function worstExit(codes: readonly ExitCode[]): ExitCode {
   const order: readonly ExitCode[] = [

@@ -10,7 +10,7 @@ export const DROPPED_BECAUSE: Readonly<Record<HoldsDropped, string>> = {
   spins: 'a thread waited for a held thread in a loop that the scheduler cannot interrupt',
 };
 
-export const hasPassed = ({ end }: TracerSummary): boolean => end.kind === 'exited' && end.code === 0;
+const hasPassed = ({ end }: TracerSummary): boolean => end.kind === 'exited' && end.code === 0;
 
 /** `run` runs the seed once. The result is that of one of its calls. */
 export async function soundRun<Run extends TracerSummary>(

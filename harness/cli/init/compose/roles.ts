@@ -105,7 +105,7 @@ export function uses(service: Service, other: Service): boolean {
   );
 }
 
-export function isNamedIn(text: string, { name, model }: Service): boolean {
+function isNamedIn(text: string, { name, model }: Service): boolean {
   const aliases = Object.values(model.networks).flatMap((network) => network?.aliases ?? []);
   const hosts = [name, model.container_name, model.hostname, ...aliases, ...addressesOf(model)];
   const words = new Set(text.match(/[\w.-]+/g));
