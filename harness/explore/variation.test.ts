@@ -151,7 +151,7 @@ describe('what varies', () => {
     expect(distinct(all.map(({ options }) => options))).toBe(1);
     const sim = catalogue.hosts['sim']!;
     const families = (sim.available ? sim.faults : []).filter(
-      (name) => !['flip', 'quiet', 'stall', 'upgrade'].includes(name),
+      (name) => !['flip', 'hold', 'quiet', 'stall', 'upgrade'].includes(name),
     );
     expect(new Set(all.flatMap(({ nemesis }) => nemesis.map(({ fault }) => fault)))).toEqual(
       new Set(families),

@@ -116,7 +116,7 @@ test('manual interventions are recorded as shown, and the verdict is valid', { t
   const started = ops.find(({ f, type }) => f === 'partition.start' && type === 'ok')!;
   expect(cutLinks(cut)).toEqual([...(started.value as { links: string[] }).links].sort());
   const marks = ops.filter(({ process }) => process === 'runner').map(({ f }) => f);
-  expect(marks).toEqual(['workload.paused', 'workload.resumed', 'ended-early', 'final-reads']);
+  expect(marks).toEqual(['workload.paused', 'workload.resumed', 'ended-early', 'final-reads', 'final-write']);
   const [paused, resumed] = ops.filter(({ f }) => f.startsWith('workload.')).map(({ index }) => index);
   const invoked = ops.slice(paused, resumed).filter((op) => isClientOp(op) && op.type === 'invoke');
   expect(invoked).toEqual([]);

@@ -131,7 +131,7 @@ describe('replay', () => {
       const run = join('results', readlinkSync(join(folder, 'results', 'latest')));
       const shown = await faultline('replay', run, '--host', 'process', '-n', '2');
       expect(shown.stdout, shown.stderr).toContain(
-        '2 of 2 runs showed it: linearizable (order), on host process',
+        '2 of 2 runs showed it: linearizable (lost write), on host process',
       );
       expect(shown.stdout!.match(/^✗ run \d of 2: invalid/gm)).toHaveLength(2);
       expect(shown.exitCode).toBe(0);
