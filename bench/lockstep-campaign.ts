@@ -41,7 +41,8 @@ if (process.exitCode === undefined) rmSync(out, { recursive: true });
 
 async function plansOf(name: string): Promise<readonly Plan[]> {
   const { seed, time, set } = values;
-  const campaign = await loadCampaign(name, { host: 'lockstep', seed, time, set, out } as ExploreCliOptions);
+  const options = { host: 'lockstep', seed, time, set, out, jobs: 1, steer: false, reporter: [] };
+  const campaign = await loadCampaign(name, options as ExploreCliOptions);
   if (campaign === undefined) process.exit(1);
   const seeds = Array.from({ length: Number(values.seeds) }, (_, index) => Number(seed) + index);
   return seeds.map((each) => freshCandidate(campaign.space, each).plan);

@@ -109,13 +109,14 @@ describe('a seeded bug', () => {
         '12',
         '--keep-going',
         '--no-steer',
+        '--no-shrink',
         '--json',
       );
       const report = reportOf(run);
       expect(run.exitCode).toBe(1);
       expect(report.tally.seeds).toBe(12);
       const failures = report.failures.flatMap((group) => group.failures);
-      expect(failures.length).toBe(report.tally.invalid);
+      expect(new Set(failures.map(({ seed }) => seed)).size).toBe(report.tally.invalid);
       expect(failures.length).toBeGreaterThan(1);
       for (const { plan } of failures) expect(existsSync(join(folder, plan!))).toBe(true);
       // With `--no-steer`, the seed number alone reproduces the failure.
@@ -128,9 +129,10 @@ describe('a seeded bug', () => {
         '1',
         '--seed',
         String(seed),
+        '--no-shrink',
         '--json',
       );
-      expect(reportOf(alone).failures.flatMap((group) => group.failures)).toMatchObject([{ seed }]);
+      expect(reportOf(alone).failures[0]!.failures).toMatchObject([{ seed }]);
     },
   );
 });
