@@ -94,7 +94,7 @@ export const inSandbox: Running = async (plan, folder, options) => {
   }
   if (failure !== undefined)
     throw failure.name === 'SetupError' ? new SetupError(failure.message) : errorFrom(failure);
-  if (mistake !== undefined && ending?.seen !== undefined && !signal.aborted) throw new SetupError(mistake);
+  if (mistake !== undefined && ending?.seen === undefined && !signal.aborted) throw new SetupError(mistake);
   if (ending !== undefined) return { ...ending, interrupted: signal.aborted };
   const availability = await hosts[plan.host].available?.({
     hasImages: sandbox.plan.system.launches !== undefined,

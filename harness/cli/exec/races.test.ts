@@ -146,7 +146,9 @@ describe.runIf(canRun)('plans with holds and failpoints', { tags: ['deep'] }, ()
   }
 
   test('explore finds a race in a server by default, and shrinks it to the line', async () => {
+    // A node is held only a few times a second.
     const faultline = await planned('', {
+      time: '8s',
       explore: { faults: [], rate: ['200/s'], keys: [1], clients: [4] },
     });
     const { stdout, stderr, exitCode } = await faultline(
