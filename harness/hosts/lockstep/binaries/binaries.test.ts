@@ -141,7 +141,7 @@ describe.runIf(canCompile)('the sites of a binary', () => {
       const name = 'example.com/tickets/ticket.(*office).isSoldOut';
       const lines = locate(path, binary.id, sitesIn(binary, path, name)).map(({ line }) => line);
       // The code of `Lock` is inlined at line 15.
-      expect(new Set(lines)).toEqual(new Set([14, 15, 17]));
+      expect(new Set(lines)).toEqual(new Set([14, 15, 16, 17]));
     },
   );
 });
