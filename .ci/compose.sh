@@ -59,7 +59,7 @@ case_explore() {
   timeout 600 node "$main" explore cache/crashes.yaml --seed 1 --seeds 8 --jobs 1 --no-shrink --out "$scratch/out/$name"
   [ $? = 1 ] && printed 'on host lockstep' && has_no_secret || return
   timeout 300 node "$main" replay "$(dirname "$(find "$scratch/out/$name" -name verdict.json | head -1)")" --out "$scratch/out/$name"
-  violates set 'lost write' && printed 'identical, byte for byte'
+  violates set-full 'lost element' && printed 'identical, byte for byte'
 }
 case_image() { run etcd/image.yaml; }
 
