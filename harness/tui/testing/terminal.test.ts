@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { afterEach, expect, it } from 'vitest';
 import { Terminal } from './terminal.ts';
 
@@ -12,7 +13,7 @@ function shell(script: string, size = { columns: 40, rows: 5 }): Terminal {
   return terminal;
 }
 
-it('shows the screen, not what was written to make it', async () => {
+it('text that a command has erased is in the raw output but not on the screen', async () => {
   const terminal = shell(`printf 'first\\033[2J\\033[Hsecond'; read answer; echo "got $answer"; exit 3`);
   expect(await terminal.until('second')).not.toContain('first');
   expect(terminal.raw()).toContain('first');
@@ -22,7 +23,7 @@ it('shows the screen, not what was written to make it', async () => {
   expect(terminal.lines()).toHaveLength(5);
 });
 
-it('has the size that it was given, and may be resized', async () => {
+it('a command sees the initial size and each resize', async () => {
   const terminal = shell(`trap 'stty size' WINCH; stty size; while :; do sleep 0.05; done`);
   await terminal.until('5 40');
   terminal.resize(60, 7);
@@ -33,3 +34,15 @@ it('a timeout reports the content of the screen', async () => {
   const terminal = shell('echo something else');
   await expect(terminal.until('the thing')).rejects.toThrow(/never showed the thing[^]*something else/);
 });
+
+it.runIf(process.platform === 'linux')(
+  'a command that exits before its long output is read still shows the last line',
+  async () => {
+    const terminal = shell(`read go; seq 1500; echo the end`);
+    terminal.type('\r');
+    // Blocks the event loop until the command has exited, so that the output and the hangup are pending together.
+    execFileSync('tail', ['--pid', String(terminal.pid), '--sleep-interval', '0.02', '-f', '/dev/null']);
+    await terminal.exited;
+    expect(terminal.text()).toContain('the end');
+  },
+);

@@ -4,6 +4,9 @@
  */
 import { spawn } from '@lydell/node-pty';
 import headless from '@xterm/headless';
+import type { EventEmitter } from 'node:events';
+import { readSync } from 'node:fs';
+import { StringDecoder } from 'node:string_decoder';
 
 /** The sequence with which `painter.ts` ends each frame. */
 const END = '\x1b[?2026l';
@@ -40,6 +43,21 @@ function colourOf(isDefault: boolean, isRgb: boolean, colour: number): Colour {
   return isRgb ? `#${colour.toString(16).padStart(6, '0')}` : colour;
 }
 
+/** Reads a terminal that has hung up until it fails with EIO, which marks the end of its output. */
+function drain(fd: number, receive: (bytes: Buffer) => void): void {
+  const buffer = Buffer.alloc(4096);
+  for (;;) {
+    let length: number;
+    try {
+      length = readSync(fd, buffer);
+    } catch {
+      return;
+    }
+    if (length === 0) return;
+    receive(buffer.subarray(0, length));
+  }
+}
+
 export class Terminal {
   /** Resolves to the exit code, or to 128 plus the signal number. */
   readonly exited: Promise<number>;
@@ -63,18 +81,25 @@ export class Terminal {
       name: 'xterm-256color',
       cols: columns,
       rows,
+      encoding: null,
       ...(cwd !== undefined && { cwd }),
       env: { ...inherited, ...env },
     });
     this.pid = this.#pty.pid;
-    this.#pty.onData((data) => {
+    const decoder = new StringDecoder();
+    const receive = (bytes: string | Buffer): void => {
+      const data = decoder.write(bytes);
       this.#raw += data;
       this.#waiting++;
       this.#screen.write(data, () => {
         this.#waiting--;
         for (const heard of [...this.#changed]) heard();
       });
-    });
+    };
+    this.#pty.onData(receive);
+    // After a hangup, libuv takes a short read for the end of the stream, although a terminal may hold more output.
+    const master = this.#pty as unknown as EventEmitter & { readonly fd: number };
+    master.on('end', () => drain(master.fd, receive));
     this.exited = new Promise((resolve) => {
       this.#pty.onExit(({ exitCode, signal }) => {
         // Wait until the emulator has processed the last output.
