@@ -1,4 +1,5 @@
 /** The ptrace operations on one thread: registers, resuming, and running system calls on the thread's behalf. */
+import { syscallNumber } from '../../syscall-names.ts';
 import { sys } from './libc.ts';
 import type { Memory } from './memory.ts';
 import { EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP, type Stops } from './stops.ts';
@@ -17,8 +18,9 @@ const SIGNAL_INFO = { get: 0x4202, set: 0x4203, size: 128 } as const;
 const SIGNAL_MASK = { get: 0x420a, set: 0x420b } as const;
 /** Indices in `user_regs_struct`. */
 export const REGISTER = { rbx: 5, rax: 10, rcx: 11, rdx: 12, call: 15, rip: 16, cs: 17, rsp: 19 } as const;
-const [CLONE, VFORK, CLONE3, CLONE_VM] = [56, 58, 435, 0x100];
 const ARGUMENTS = [14, 13, 12, 7, 9, 8] as const;
+const [CLONE, CLONE3, VFORK] = [syscallNumber('clone'), syscallNumber('clone3'), syscallNumber('vfork')];
+const CLONE_VM = 0x100;
 /** Values of `si_code` for SIGTRAP: after a single step, after one over a system call, and after `int3`. */
 const [TRAP_TRACE, TRAP_BRKPT, SI_KERNEL] = [2, 1, 0x80];
 const SYSCALL_LENGTH = 2;
@@ -148,8 +150,8 @@ export class Tracee {
     return message[0]!;
   }
 
-  /** Returns whether the process that this thread has just created runs in the same memory. */
-  hasClonedMemory(memory: Memory): boolean {
+  /** Call when this thread has created a process. Returns whether the child shares its memory instead of a copy. */
+  sharesMemoryWithChild(memory: Memory): boolean {
     this.loadRegisters();
     const call = this.register(REGISTER.call);
     if (call !== CLONE && call !== CLONE3) return call === VFORK;

@@ -60,7 +60,7 @@ export class Threads {
     const { process } = parent;
     const isThread = sys.tgkill(process.pid, tid, 0) === 0;
     const child = isThread ? this.#add(tid, process) : this.addProcess(tid, process.group, process);
-    if (!isThread && parent.hasClonedMemory(process.memory)) child.process.memoryId = process.memoryId;
+    if (!isThread && parent.sharesMemoryWithChild(process.memory)) child.process.memoryId = process.memoryId;
     child.affinity = parent.affinity;
     child.priority = parent.priority;
     return child;
