@@ -6,7 +6,7 @@
 #       plans: plans/*.yaml
 #       budget: 10m
 #
-# docs/ci.md has a matrix of jobs that share a campaign.
+# docs/guides/ci.md has a matrix of jobs that share a campaign.
 name: Faultline
 description: Does your distributed system keep its promise when things break?
 inputs:

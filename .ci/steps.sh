@@ -116,7 +116,7 @@ guards() {
 # The two tutorials have their own steps, which also compare the output.
 pages() {
   local page pages=()
-  for page in docs/*.md; do [[ $page =~ /(tutorial|javascript)\.md$ ]] || pages+=("$page"); done
+  for page in docs/{guides,reference}/*.md; do [[ $page =~ /(tutorial|javascript)\.md$ ]] || pages+=("$page"); done
   node .ci/pages.mjs README.md systems/README.md "${pages[@]}"
 }
 
@@ -141,8 +141,8 @@ step waits track-record 'published bugs are found, and not in the releases that 
 step waits attached 'a running etcd cluster: verdicts, faults and SIGKILL' .ci/machines.sh bash .ci/attached.sh
 step waits ssh 'etcd on machines over SSH' .ci/machines.sh bash .ci/ssh.sh verdicts
 step waits ssh-orphans 'machines clean up after a lost harness, and runs share them' .ci/machines.sh bash .ci/ssh.sh orphans
-step waits tutorial 'the tutorial prints what it shows' node .ci/tutorial.mjs docs/tutorial.md
-step waits javascript 'the JavaScript guide prints what it shows' node .ci/tutorial.mjs docs/javascript.md
+step waits tutorial 'the tutorial prints what it shows' node .ci/tutorial.mjs docs/guides/tutorial.md
+step waits javascript 'the JavaScript guide prints what it shows' node .ci/tutorial.mjs docs/guides/javascript.md
 step waits pages 'every command in the documentation runs' pages
 step waits orphans 'no process outlives the harness' bash .ci/orphans.sh
 step waits full-disk 'a full disk for results' bash .ci/full-disk.sh "$scratch/full"

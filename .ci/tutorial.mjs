@@ -4,7 +4,7 @@
  * (`sh exit=1`; defaults to 0) and print the lines of the following `text` block. Numbers may differ, and lines with an
  * ellipsis are ignored. A block `yaml FILE` or `js FILE` is written to that file.
  *
- *   node .ci/tutorial.mjs docs/tutorial.md
+ *   node .ci/tutorial.mjs docs/guides/tutorial.md
  */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { faultlineOnPath } from './faultline-on-path.mjs';
 
-const document = process.argv[2] ?? 'docs/tutorial.md';
+const document = process.argv[2] ?? 'docs/guides/tutorial.md';
 const scratch = mkdtempSync(join(tmpdir(), 'faultline-tutorial-'));
 process.on('exit', () => rmSync(scratch, { recursive: true, force: true }));
 

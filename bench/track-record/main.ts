@@ -1,6 +1,6 @@
 /**
  * `npm run track-record`: installs the releases of `rows.ts` from conda-forge or Debian, searches each for its published bug, runs the
- * same search on the control, and prints the rows of docs/track-record.md. Exits with 1 if at least half of a row's
+ * same search on the control, and prints the rows of docs/reference/track-record.md. Exits with 1 if at least half of a row's
  * searches miss the bug, or if the control shows the bug.
  */
 import { Command } from 'commander';
@@ -13,7 +13,7 @@ import { isSwarm, ROWS, type Row } from './rows.ts';
 import { ROOT, search, type Search } from './search.ts';
 import { tableRow, withRow } from './table.ts';
 
-const PAGE = join(ROOT, 'docs/track-record.md');
+const PAGE = join(ROOT, 'docs/reference/track-record.md');
 
 const options = new Command('track-record')
   .option('--only <row...>', `rows to measure: ${ROWS.map(({ name }) => name).join(', ')}`)
@@ -21,7 +21,7 @@ const options = new Command('track-record')
   .option('--out <dir>', 'directory for run folders', 'results/track-record')
   .option('--campaigns <count>', 'number of campaigns of a swarm', Number, 3)
   .option('--no-control', 'skip the control')
-  .option('--write', 'update docs/track-record.md')
+  .option('--write', 'update docs/reference/track-record.md')
   .parse()
   .opts<{
     only?: string[];

@@ -1,4 +1,4 @@
-/** The published bugs of docs/track-record.md. Packages and releases are those of conda-forge. */
+/** The published bugs of docs/reference/track-record.md. Packages and releases are those of conda-forge. */
 export interface Row {
   readonly name: string;
   readonly title: string;

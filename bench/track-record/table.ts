@@ -1,4 +1,4 @@
-/** Formats the rows of docs/track-record.md. */
+/** Formats the rows of docs/reference/track-record.md. */
 import { isSwarm, type Row } from './rows.ts';
 import type { Search } from './search.ts';
 

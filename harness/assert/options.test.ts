@@ -62,7 +62,7 @@ test.each([
   await expect(judgeTransactions([], level as never, options as never)).rejects.toThrow(message);
 });
 
-test.each(['docs/history.md', 'checkers/porcupine/MODELS.md'])(
+test.each(['docs/reference/history.md', 'checkers/porcupine/MODELS.md'])(
   'the custom model of %s accepts only correct histories',
   async (page) => {
     const text = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8');

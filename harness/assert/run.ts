@@ -10,7 +10,7 @@ import type { RunEvent } from '../runner/events.ts';
 import { Failed } from './failed.ts';
 import { checkOptions, isPlainObject, TEXT, type OptionRule, type OptionRules } from './options.ts';
 
-/** The fields of a plan, as in its YAML (docs/plan.md). Paths are relative to the working directory. */
+/** The fields of a plan, as in its YAML (docs/reference/plan.md). Paths are relative to the working directory. */
 export type PlanFields = { readonly [field: string]: unknown };
 
 /** `set`, `seed`, `time` and `host` match the options of `faultline run`. */

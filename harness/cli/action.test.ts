@@ -1,4 +1,4 @@
-/** Runs the GitHub workflow of docs/ci.md with action.yml, executing each job's step as GitHub would. */
+/** Runs the GitHub workflow of docs/guides/ci.md with action.yml, executing each job's step as GitHub would. */
 import { execa, type Result } from 'execa';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -24,7 +24,7 @@ interface Workflow {
 }
 
 const action = parse(readFileSync(join(root, 'action.yml'), 'utf8')) as Action;
-const page = readFileSync(join(root, 'docs/ci.md'), 'utf8');
+const page = readFileSync(join(root, 'docs/guides/ci.md'), 'utf8');
 const workflow = [...page.matchAll(/```yaml\n(.*?)```/gs)]
   .map(([, text]) => parse(text!) as Workflow)
   .find(({ jobs }) => jobs?.['shards'] !== undefined)!;

@@ -47,8 +47,8 @@ describe('every command', () => {
     expect(examples, said).toContain(`faultline ${command}`);
   });
 
-  test('is in docs/commands.md', () => {
-    const page = readFileSync(join(root, 'docs/commands.md'), 'utf8');
+  test('is in docs/reference/commands.md', () => {
+    const page = readFileSync(join(root, 'docs/reference/commands.md'), 'utf8');
     for (const command of commands) expect(page).toMatch(new RegExp(`^\\| \`faultline ${command}\\b`, 'm'));
   });
 });
@@ -74,21 +74,21 @@ test.each(documents)('%s: links resolve in the installed package', (file) => {
   }
 });
 
-test('docs/verdict.md documents exactly the fields of a verdict', () => {
-  const text = readFileSync(join(root, 'docs/verdict.md'), 'utf8');
+test('docs/reference/verdict.md documents exactly the fields of a verdict', () => {
+  const text = readFileSync(join(root, 'docs/reference/verdict.md'), 'utf8');
   const [first = ''] = text.split('\n## ');
   const told = [...first.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name);
   expect(told).toEqual(Object.keys(runVerdictSchema.shape));
 });
 
-test('docs/checks.md documents every check', () => {
-  const text = readFileSync(join(root, 'docs/checks.md'), 'utf8');
+test('docs/reference/checks.md documents every check', () => {
+  const text = readFileSync(join(root, 'docs/reference/checks.md'), 'utf8');
   const told = [...text.matchAll(/^\| `([\w-]+)`/gm)].map(([, name]) => name);
   expect(told).toEqual(expect.arrayContaining(CHECKER_NAMES));
 });
 
-test('the example history in docs/history.md is well-formed and linearizable', async () => {
-  const text = readFileSync(join(root, 'docs/history.md'), 'utf8');
+test('the example history in docs/reference/history.md is well-formed and linearizable', async () => {
+  const text = readFileSync(join(root, 'docs/reference/history.md'), 'utf8');
   const [, example = ''] = /```json\n(.*?)```/s.exec(text) ?? [];
   const folder = mkdtempSync(join(tmpdir(), 'faultline-documents-'));
   writeFileSync(join(folder, 'history.jsonl'), example);

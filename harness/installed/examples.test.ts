@@ -15,15 +15,15 @@ const EXAMPLES = {
   nondeterministic: [CHECKER, 'startingIn('],
   recording: [CHECKER, 'new Recording'],
   model: ['checkers/porcupine/MODELS.md', 'thermostat'],
-  assertedModel: ['docs/history.md', 'thermostat'],
-  vitest: ['docs/history.md', 'toBeLinearizable'],
-  nodeTest: ['docs/history.md', 'node:test'],
-  client: ['docs/clients.md', 'export async function get'],
-  clientFields: ['docs/clients.md', 'module: ./client.mjs'],
-  sqlClient: ['docs/sql.md', 'enable_seqscan'],
-  check: ['docs/javascript.md', 'check(operations)'],
+  assertedModel: ['docs/reference/history.md', 'thermostat'],
+  vitest: ['docs/reference/history.md', 'toBeLinearizable'],
+  nodeTest: ['docs/reference/history.md', 'node:test'],
+  client: ['docs/guides/clients.md', 'export async function get'],
+  clientFields: ['docs/guides/clients.md', 'module: ./client.mjs'],
+  sqlClient: ['docs/guides/sql.md', 'enable_seqscan'],
+  check: ['docs/guides/javascript.md', 'check(operations)'],
   job: ['systems/mapreduce/README.md', 'export function map'],
-  maelstromNode: ['docs/maelstrom.md', '#!/usr/bin/env python3'],
+  maelstromNode: ['docs/guides/maelstrom.md', '#!/usr/bin/env python3'],
 } as const;
 
 const blocksIn = (page: string) =>
@@ -42,7 +42,9 @@ function example(name: keyof typeof EXAMPLES): string {
 }
 
 test('every JavaScript example of a model or a client is run', () => {
-  const pages = readdirSync(join(root, 'docs')).filter((file) => file.endsWith('.md'));
+  const pages = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' }).filter((file) =>
+    file.endsWith('.md'),
+  );
   const known = new Set(Object.keys(EXAMPLES).map((name) => example(name as keyof typeof EXAMPLES)));
   // `.ci/tutorial.mjs` runs the blocks whose fence names a file.
   const missing = ['README.md', CHECKER, EXAMPLES.model[0], ...pages.map((page) => `docs/${page}`)]

@@ -10,6 +10,6 @@ test('the plan in the Kubernetes example is valid, and is the one that the page 
   expect(resolvePlan(plan, '/plan/plan.yaml', {}, await loadCatalogue())).toMatchObject({
     plan: { host: 'attached' },
   });
-  const [, shown = ''] = /```yaml\n([^`]+)```/.exec(read('kubernetes.md')) ?? [];
+  const [, shown = ''] = /```yaml\n([^`]+)```/.exec(read('guides/kubernetes.md')) ?? [];
   expect(parse(shown)).toEqual({ system: (parse(plan) as { system: unknown }).system });
 });

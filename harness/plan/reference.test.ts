@@ -3,13 +3,13 @@ import { format, type FormatConfig } from 'oxfmt';
 import { expect, test } from 'vitest';
 import { planReference } from './reference.ts';
 
-const file = new URL('../../docs/plan-fields.md', import.meta.url).pathname;
+const file = new URL('../../docs/reference/plan-fields.md', import.meta.url).pathname;
 const style = JSON.parse(
   readFileSync(new URL('../../.oxfmtrc.json', import.meta.url), 'utf8'),
 ) as FormatConfig;
 
 /** After a schema change, regenerate the page with `npx vitest run harness/plan/reference.test.ts -u`. */
-test('docs/plan-fields.md matches the schema', async () => {
+test('docs/reference/plan-fields.md matches the schema', async () => {
   const { code, errors } = await format(file, planReference(), style);
   expect(errors).toEqual([]);
   await expect(code).toMatchFileSnapshot(file);
@@ -23,8 +23,8 @@ test('the reference states every type in full, and shared fields once', () => {
   expect(reference.split('Method and path, such as')).toHaveLength(2);
 });
 
-test('docs/plan.md mentions every top-level field', () => {
-  const prose = readFileSync(new URL('../../docs/plan.md', import.meta.url), 'utf8');
+test('docs/reference/plan.md mentions every top-level field', () => {
+  const prose = readFileSync(new URL('../../docs/reference/plan.md', import.meta.url), 'utf8');
   const top = /## Top-level fields\n\n[^]*?\n\n/.exec(planReference())?.[0] ?? '';
   const fields = [...top.matchAll(/^- \*\*`(\w+)`/gm)].map(([, name]) => name!);
   expect(fields.length).toBeGreaterThan(10);

@@ -1,4 +1,4 @@
-/** Generates docs/plan-fields.md from the plan schema. */
+/** Generates docs/reference/plan-fields.md from the plan schema. */
 import { planJsonSchema } from './json-schema.ts';
 import { alternativesOf, fieldOf, isRange, propertiesOf, typeName, type Field } from './reference-types.ts';
 
@@ -17,7 +17,7 @@ This page lists every field of a plan. It is generated from the schema that vali
 | range | \`{ min: 1s, max: 5s }\` |
 | node | \`n1\`, or a name such as \`master1\` |
 | link | \`n1>n2\` (one direction), \`n1-n2\` or \`n1<>n2\` (both directions), \`clients-n1\` |
-| SQL forms | one statement, or a list of [alternatives](sql.md#forms), each a statement or a list of statements |`;
+| SQL forms | one statement, or a list of [alternatives](../guides/sql.md#forms), each a statement or a list of statements |`;
 
 /** Returns the reference as Markdown. Throws if a field of the schema has no description. */
 export function planReference(): string {

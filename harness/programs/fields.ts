@@ -241,7 +241,7 @@ export const programFields = {
     .enum(['maelstrom', 'labrpc'], { error: 'maelstrom or labrpc' })
     .optional()
     .describe(
-      'Protocol that the program uses on stdin and stdout. Such nodes need no `client`. `labrpc` is for [lab code](labs.md).',
+      'Protocol that the program uses on stdin and stdout. Such nodes need no `client`. `labrpc` is for [lab code](../guides/labs.md).',
     ),
   topology: z
     .enum(TOPOLOGIES)

@@ -39,7 +39,7 @@ export const machineFields = {
     )
     .optional()
     .describe(
-      'The [machines](machines.md) on which the nodes run, one for each node: a list, or a file with one machine on each line.',
+      'The [machines](../guides/machines.md) on which the nodes run, one for each node: a list, or a file with one machine on each line.',
     ),
   ssh: commandLine
     .optional()

@@ -43,7 +43,7 @@ const STORE_STATEMENTS =
 
 /** The SQL client's fields, except `append`: the HTTP client has a field of that name, and defines it for both. */
 export const sqlFields = {
-  sql: z.enum(DIALECTS).optional().describe('Selects the [SQL client](sql.md) and its protocol.'),
+  sql: z.enum(DIALECTS).optional().describe('Selects the [SQL client](../guides/sql.md) and its protocol.'),
   user: text('a user name').optional().describe('SQL user. Defaults to `postgres` or `root`.'),
   password: text('a password').optional().describe("The SQL user's password, which is saved with each run."),
   database: text('a database name')

@@ -1,4 +1,4 @@
-/** Every fault does what docs/faults.md says, as seen from inside the nodes: one table of host × fault × mode. */
+/** Every fault does what docs/reference/faults.md says, as seen from inside the nodes: one table of host × fault × mode. */
 import { readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { faults, type FaultName } from '../../../nemesis/faults.ts';
@@ -64,8 +64,8 @@ test.each(PROBED)('the table has a row for every fault of host %s', (host) => {
   expect(new Set(rowsOf(host).map(({ entry }) => entry.fault))).toEqual(new Set(expected));
 });
 
-test('docs/faults.md shows the faults and cut modes of every host', () => {
-  const page = readFileSync(new URL('../../../docs/faults.md', import.meta.url), 'utf8');
+test('docs/reference/faults.md shows the faults and cut modes of every host', () => {
+  const page = readFileSync(new URL('../../../docs/reference/faults.md', import.meta.url), 'utf8');
   const lines = page.split('## What each host does\n\n')[1]!.split('\n\n')[0]!.split('\n');
   const [header, , ...body] = lines.map((line) =>
     line

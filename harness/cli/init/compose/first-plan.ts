@@ -30,7 +30,7 @@ export function firstPlan(design: Design, { name, files, module, isSelection }: 
     listedJobs.length > 0 ? `jobs: ${flow(listedJobs.map((service) => service.name))}` : '# jobs: [setup]',
     choice.name && `name: ${choice.name} # supplies the client and the probes`,
     choice.options && `options: ${flow(choice.options)}`,
-    module && '# For an HTTP API, a mapping of requests can replace the module. See docs/clients.md.',
+    module && '# For an HTTP API, a mapping of requests can replace the module. See docs/guides/clients.md.',
     'client:',
     ...client.map(([field, value]) => value !== undefined && `  ${field}: ${flow(value)}`),
     choice.login && `login: ${flow(choice.login)}`,
@@ -38,7 +38,7 @@ export function firstPlan(design: Design, { name, files, module, isSelection }: 
     module && `# kinds: ${flow({ [choice.to[0]!.kind]: { ready: choice.client?.['options'] } })}`,
   ];
   const lines = [
-    `# Tests ${printableLine(design.title)} under faults. See docs/compose.md in the faultline package.`,
+    `# Tests ${printableLine(design.title)} under faults. See docs/guides/compose.md in the faultline package.`,
     ...[...edits, ...guesses].map((text) => `# TODO: ${printableLine(text)}`),
     ...notes.map((text) => `# Note: ${text}`),
     `name: ${flow(name)}`,
