@@ -4,6 +4,7 @@
 import type { Json, NodeId } from '../systems/contract.ts';
 import type { Clients } from './clients.ts';
 import { limitedTo, nodeOf } from './among.ts';
+import type { Branching } from './branching.ts';
 import type { Clock } from './clock.ts';
 import type { Timing } from './entry.ts';
 import type { Active } from './fault.ts';
@@ -12,9 +13,12 @@ import { linkText } from './grudge.ts';
 import { errorText, type Holds } from './holds.ts';
 import { pointText, type HeldNode, type Moment } from './moments/moment.ts';
 import { neverCame, releasingIfSilent, waitFor, type MomentSources } from './moments/waiting.ts';
-import { lengthOf, stream, type Random } from './random.ts';
+import { lengthOf, randomOf, subSeed, type Random } from './random.ts';
 import type { LaneName, RecordedFault } from './recorded.ts';
-import { slots, type Slot } from './schedule.ts';
+import { slots } from './schedule.ts';
+
+/** Node.js can fire a timer up to this many ms early, which must not move an action to before a branch. */
+const TIMER_ERROR = 2;
 
 /** A history entry recorded by the nemesis. */
 export interface NemesisRecord {
@@ -33,6 +37,7 @@ interface LaneContext extends MomentSources {
   readonly time: number;
   readonly signal: AbortSignal;
   readonly leaderRole?: string;
+  readonly branching?: Branching | undefined;
   readonly record: (entry: NemesisRecord) => void;
   readonly onFault: (fault: RecordedFault) => void;
 }
@@ -75,7 +80,7 @@ export class Lane {
   /** Injects the faults of `entry` until the run is over. */
   follow(entry: NemesisEntry, seed: number): Promise<void> {
     const { timing } = entry;
-    const times = stream(seed, this.#name, 'times');
+    const times = this.#stream(seed, 'times');
     return timing.kind === 'mark' || timing.kind === 'moment'
       ? this.#followTrigger(entry, timing, seed, times)
       : this.#followSlots(entry, slots(timing, this.#context.time, times), seed);
@@ -85,7 +90,7 @@ export class Lane {
   async replay(recorded: readonly RecordedFault[]): Promise<void> {
     for (const { at, until, on: moment, effect } of recorded) {
       await this.#sleepUntil(at);
-      if (this.#signal.aborted) return;
+      if (this.#isOver) return;
       const f = `${effect.fault}.start`;
       if (moment === undefined) {
         this.#record('invoke', f, { replay: effect.about, until });
@@ -95,6 +100,7 @@ export class Lane {
       const held = await waitFor(moment, this.#context, this.#signal, faults[effect.fault].prolongsWait);
       if (held === undefined)
         return this.#skip(f, { replay: effect.about }, await neverCame(moment, this.#context));
+      if (!this.#allowsFaults) return held.release();
       const reached = { moment, held, since: at };
       try {
         this.#record('invoke', f, { replay: effect.about, trigger: held.node, moment: reachedText(reached) });
@@ -123,7 +129,7 @@ export class Lane {
         host: reached === undefined ? host : releasingIfSilent(host, reached.held),
         holds,
         clients,
-        random: stream(seed, this.#name, 'targets', count),
+        random: this.#stream(seed, `targets/${count}`),
         clock,
         signal: this.#signal,
         trigger,
@@ -139,12 +145,17 @@ export class Lane {
     else await this.#during(target.effect, (now) => now + duration, injection);
   }
 
-  async #followSlots(entry: NemesisEntry, planned: Iterable<Slot>, seed: number): Promise<void> {
+  async #followSlots(entry: NemesisEntry, planned: ReturnType<typeof slots>, seed: number): Promise<void> {
+    const { clock, branching } = this.#context;
     let count = 0;
-    for (const { at, until } of planned) {
-      await this.#sleepUntil(at);
-      if (this.#signal.aborted) return;
-      await this.inject(entry, { duration: until - at, seed, count: count++ });
+    for (let next = planned.next(); next.done !== true;) {
+      const { at, until } = next.value;
+      // A slot that was drawn before a branch and starts after it is drawn again.
+      const branch = clock.now() + (branching?.untilNext ?? Infinity) + TIMER_ERROR;
+      await this.#sleepUntil(Math.min(at, branch));
+      if (this.#isOver) return;
+      if (at <= branch) await this.inject(entry, { duration: until - at, seed, count: count++ });
+      next = planned.next(at <= branch ? undefined : branch);
     }
   }
 
@@ -185,6 +196,7 @@ export class Lane {
           if (reached) await reached.held.release();
           await this.#sleepUntil(clock.now() + after);
         }
+        if (!this.#allowsFaults) return;
         const duration = lengthOf(timing.for, times);
         await this.inject(entry, { duration, seed, count: count++, trigger, ...(reached && { reached }) });
       } finally {
@@ -261,6 +273,18 @@ export class Lane {
       { observed, ...(idle && { idle }), evidence },
       failure,
     );
+  }
+
+  get #allowsFaults(): boolean {
+    return this.#context.branching?.allowsFaults !== false;
+  }
+
+  get #isOver(): boolean {
+    return this.#signal.aborted || !this.#allowsFaults;
+  }
+
+  #stream(seed: number, label: string): Random {
+    return randomOf(subSeed(seed, `${this.#name}/${label}`), this.#context.branching);
   }
 
   #sleepUntil(ms: number): Promise<void> {

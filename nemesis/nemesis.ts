@@ -18,6 +18,7 @@
  * errors of the changes that could not be undone.
  */
 import { bounded } from './bounded.ts';
+import type { Branching } from './branching.ts';
 import { tellingLinks, type BrokenLink } from './broken-links.ts';
 import type { Clients } from './clients.ts';
 import type { Clock } from './clock.ts';
@@ -35,6 +36,7 @@ export interface Setting {
   /** The run's length, ms; everything is healed by then. */
   readonly time: number;
   readonly clock: Clock;
+  readonly branching?: Branching | undefined;
   readonly record: (entry: NemesisRecord) => void;
   /** Ends all lanes early and heals their faults. */
   readonly signal: AbortSignal;

@@ -4,6 +4,8 @@
  */
 import { uniformInt } from 'pure-rand/distribution/uniformInt';
 import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
+import type { RandomGenerator } from 'pure-rand/types/RandomGenerator';
+import type { Branching } from './branching.ts';
 import type { Span } from './entry.ts';
 
 export interface Random {
@@ -16,9 +18,27 @@ export function stream(seed: number, ...labels: readonly (string | number)[]): R
   return randomOf(subSeed(seed, labels.join('/')));
 }
 
-export function randomOf(seed: number): Random {
-  const generator = xoroshiro128plus(seed);
+export function randomOf(seed: number, branching?: Branching): Random {
+  const generator = generatorOf(seed, branching);
   return { int: (bound) => uniformInt(generator, 0, bound - 1) };
+}
+
+/** Returns the source of a stream. It starts anew at each branch, from `seed` and the seeds of the branches so far. */
+export function generatorOf(seed: number, branching: Branching | undefined): RandomGenerator {
+  let generator = xoroshiro128plus(seed);
+  if (branching === undefined) return generator;
+  let [passed, current] = [0, seed];
+  return {
+    next() {
+      while (passed < branching.passed) {
+        current = subSeed(current, `branch/${branching.branches[passed++]!.seed}`);
+        generator = xoroshiro128plus(current);
+      }
+      return generator.next();
+    },
+    clone: () => generator.clone(),
+    getState: () => generator.getState(),
+  };
 }
 
 /** Derives a 32-bit seed: FNV-1a of `seed` and `label`, then mixed so that similar labels give unrelated streams. */

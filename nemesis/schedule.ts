@@ -2,7 +2,7 @@
  * Computes when an entry's faults are active, as a pure function of the timing, the run's length and a random stream.
  * Does not cover marks and moments, which cannot be known in advance.
  */
-import type { Timing } from './entry.ts';
+import type { Span, Timing } from './entry.ts';
 import { lengthOf, type Random } from './random.ts';
 
 /** From `at` to `until`, ms since the start of the run; `until` is at most the run's length. */
@@ -16,26 +16,39 @@ export interface Slot {
  * start. A fault that would outlast the run is omitted, so that none is shorter than requested. The exception is the
  * lane's first fault, which is truncated so that a short run still has one.
  *
- * Slots are generated lazily, because a long run with a short interval has very many.
+ * Slots are generated lazily, because a long run with a short interval has very many. Passing a time to `next`
+ * discards the slot that was just yielded, and draws it again so that it starts no earlier than that time.
  */
 export function* slots(
   timing: Exclude<Timing, { kind: 'mark' | 'moment' }>,
   time: number,
   random: Random,
-): Generator<Slot, void> {
+): Generator<Slot, void, number | undefined> {
   if (timing.kind === 'always') {
     yield { at: 0, until: time };
     return;
   }
-  let at = timing.after ?? lengthOf(timing.every, random);
-  for (let first = true; at < time; first = false) {
+  let previous: Slot | undefined;
+  for (let earliest: number | undefined; ;) {
+    const at = startAfter(previous, earliest ?? 0, timing, random);
+    if (at >= time) return;
     const until = at + lengthOf(timing.for, random);
-    if (until > time) {
-      if (first) yield { at, until: time };
-      return;
-    }
-    yield { at, until };
-    // Advance by at least 1 ms, so that the loop always terminates.
-    at = Math.max(until, at + Math.max(1, lengthOf(timing.every, random)));
+    if (until > time && previous !== undefined) return;
+    const slot = { at, until: Math.min(until, time) };
+    earliest = yield slot;
+    if (earliest === undefined) previous = slot;
   }
+}
+
+function startAfter(
+  previous: Slot | undefined,
+  earliest: number,
+  { after, every }: { readonly after?: number | undefined; readonly every: Span },
+  random: Random,
+): number {
+  if (previous === undefined && after !== undefined) return after;
+  const min = Math.min(every.max, Math.max(every.min, Math.ceil(earliest - (previous?.at ?? 0))));
+  const gap = lengthOf({ min, max: every.max }, random);
+  // Advance by at least 1 ms, so that the slots come to an end.
+  return previous === undefined ? gap : Math.max(previous.until, previous.at + Math.max(1, gap));
 }

@@ -2,6 +2,7 @@
  * The interface that every host implements in its `definition.ts`. Definitions are loaded at every start of the
  * command, so they import their implementation lazily.
  */
+import type { Branch } from '../../nemesis/branching.ts';
 import type { Readable } from 'node:stream';
 import type { Effect, FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import type { CutMode } from '../../nemesis/host.ts';
@@ -116,6 +117,7 @@ export interface SandboxRun {
   /** The run folder. */
   readonly folder: string;
   readonly seeds: { readonly nodes: number; readonly network: number };
+  readonly branches?: readonly Branch[] | undefined;
   /** The number of processors that programs see, if the plan fixes it. */
   readonly cpus?: number | undefined;
   /** Whether the sandbox process may serve other runs before and after this one. */

@@ -2,6 +2,7 @@
  * A host runs a system's nodes and carries the messages of nodes and clients. The runner uses hosts only through this
  * interface.
  */
+import type { Branching } from '../../nemesis/branching.ts';
 import type { ClientEnv, Json, NodeId, OptionValues } from '../../systems/contract.ts';
 import type { ProgramVersion } from '../../systems/program.ts';
 import type { NemesisHost, NodeState, Onset } from '../../nemesis/host.ts';
@@ -16,6 +17,7 @@ export interface HostOptions {
   readonly directory: string;
   /** Seed from which the nodes' random streams are derived. */
   readonly seed: number;
+  readonly branching?: Branching | undefined;
   /** Called when a node ends by itself. */
   readonly onEvent: (event: HostEvent) => void;
   /** Called with the versions of the external programs that the nodes run, and again if a fault changes them. */

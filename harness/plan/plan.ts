@@ -2,6 +2,7 @@
  * A resolved plan: validated, with all defaults applied and all durations in milliseconds. It can be run without
  * further checks.
  */
+import type { Branch } from '../../nemesis/branching.ts';
 import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import { CHECKER_NAMES, type CheckerName } from '../../checkers/catalogue.ts';
 import type { Goals } from '../../checkers/run/goals.ts';
@@ -55,6 +56,8 @@ export interface Plan {
   readonly seed: number;
   /** Overrides `seed` for individual sources of randomness. */
   readonly seeds: { readonly [name in SeedName]?: number | undefined };
+  /** Times from which the run is drawn anew. `branched` in `nemesis/branching.ts` adds one. */
+  readonly branches?: readonly Branch[] | undefined;
   readonly checks: readonly CheckName[];
   /** The isolation level that the `transactions` check requires. */
   readonly isolation?: RequestedLevel | undefined;

@@ -9,6 +9,7 @@ import { REQUESTABLE_LEVELS } from '../../checkers/transactions/levels.ts';
 import { commandLine } from '../programs/command-line.ts';
 import { scheduledSchema, writtenSchema } from '../faults/index.ts';
 import { programFields } from '../programs/fields.ts';
+import { branchesSchema } from './branches-field.ts';
 import { holdsSchema } from './holds-field.ts';
 import { exploreSchema } from './explore-fields.ts';
 import {
@@ -181,6 +182,7 @@ export const planSchema = fields({
   } satisfies { [name in SeedName]: unknown })
     .prefault({})
     .describe('Overrides `seed` for one source of randomness while the others stay fixed.'),
+  branches: branchesSchema.optional(),
   checks: z
     .array(checkSchema, { error: 'a list of checks' })
     .min(1, { error: 'at least one check' })

@@ -59,6 +59,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.settle !== undefined && { settle: plan.settle }),
     seed: plan.seed,
     seeds: { ...plan.seeds },
+    ...(plan.branches?.[0] && { branches: [...plan.branches] }),
     checks: [...plan.checks],
     ...(plan.checkTimeout !== undefined && { checkTimeout: plan.checkTimeout }),
     ...(plan.isolation !== undefined && { isolation: plan.isolation }),

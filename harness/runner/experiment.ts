@@ -4,6 +4,7 @@
  *
  * The timeline is the only clock used, so the same experiment runs on child processes and in a simulation.
  */
+import { branchingOf, type Branching } from '../../nemesis/branching.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import {
   inLanes,
@@ -192,6 +193,7 @@ function injectFaults(
     clients,
     leaderRole: system.leaderRole,
     time: plan.time,
+    branching: branchingOf(plan.branches, () => timeline.now()),
     clock: {
       now: () => timeline.now() - start,
       sleepUntil: (ms: number, signal: AbortSignal) => timeline.sleepUntil(start + ms, signal),
@@ -255,8 +257,8 @@ function handleOn(
  * Returns undefined for simulations, which must reproduce the unscattered runs of earlier releases and get their
  * variation elsewhere.
  */
-function scatterOf(plan: Plan): Random | undefined {
-  return isSimulator(plan.host) ? undefined : randomOf(seedOf(plan, 'workload', 'times'));
+function scatterOf(plan: Plan, branching: Branching | undefined): Random | undefined {
+  return isSimulator(plan.host) ? undefined : randomOf(seedOf(plan, 'workload', 'times'), branching);
 }
 
 /**
@@ -278,7 +280,8 @@ function makeLoad(
   const { clients, rate, opTimeout, keys, operations } = plan.workload;
   const workload = wordedFor(system, asked, keys);
   const clientSeed = seedOf(plan, 'workload', CLIENTS);
-  const drawn = workload.generator(plan.workload, randomOf(seedOf(plan, 'workload', 'workload')));
+  const branching = branchingOf(plan.branches, () => timeline.now());
+  const drawn = workload.generator(plan.workload, randomOf(seedOf(plan, 'workload', 'workload'), branching));
   const generator = awaitsAppends(plan) ? awaitingAppends(drawn) : drawn;
   for (const { f, key, value } of operations ?? []) {
     generator.listed?.({ f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) });
@@ -290,7 +293,7 @@ function makeLoad(
     workload,
     source: operations
       ? new ScriptedSource(operations, generator.final(), generator)
-      : new GeneratedSource(generator, rate, scatterOf(plan)),
+      : new GeneratedSource(generator, rate, scatterOf(plan, branching)),
     clients,
     opTimeout,
     timeline,

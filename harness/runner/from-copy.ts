@@ -87,6 +87,7 @@ async function preparationPlan(plan: Plan): Promise<Plan> {
     system: { ...plan.system, options },
     seed: SEED,
     seeds: {},
+    branches: [],
     nemesis: [],
     traceFiles: false,
   };

@@ -2,6 +2,7 @@
  * Runs an experiment on Maelstrom nodes in lockstep (`hosts/stdio/lockstep.ts`). The plan and its seeds determine the
  * run, provided that no node uses its own timers.
  */
+import { branchingOf } from '../../nemesis/branching.ts';
 import { Lockstep } from '../hosts/stdio/lockstep.ts';
 import { startStdioHost } from '../hosts/stdio/host.ts';
 import { prepareSystem } from '../hosts/prepare.ts';
@@ -40,6 +41,7 @@ async function inLockstep(
     nodes: nodeNames(plan),
     directory,
     seed: seedOf(plan, 'nodes', 'nodes'),
+    branching: branchingOf(plan.branches, ms),
     now: ms,
     lockstep,
     onEvent: (event) => {

@@ -1,5 +1,6 @@
 /** Executes and records a run on real processes, for any host that uses them. */
 import { onlineChecks } from '../../checkers/online-checks.ts';
+import { branchingOf } from '../../nemesis/branching.ts';
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram, type ProgramEnv } from '../../systems/program.ts';
 import { HistoryWriter } from '../../history/writer.ts';
@@ -111,6 +112,7 @@ export async function realRun(
       nodes: nodeNames(plan),
       directory: folder.nodes,
       seed: seedOf(plan, 'nodes', 'nodes'),
+      branching: branchingOf(plan.branches, ms),
       onEvent: (event) => {
         history.record(hostEntry(event));
         onEvent({ kind: 'host', event, ms: ms() });

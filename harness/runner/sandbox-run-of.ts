@@ -37,6 +37,7 @@ export function sandboxRunOf(
     identities: system.launches?.identities ?? {},
     folder,
     seeds: { nodes: seedOf(plan, 'nodes', 'nodes'), network: seedOf(plan, 'network', 'network') },
+    branches: plan.branches,
     cpus: plan.cpus,
     holds: canHoldThreads(plan.host) ? holdOptionsOf(plan.holds) : undefined,
     faults,

@@ -66,6 +66,7 @@ export async function simulation(plan: Plan, options: SimulationOptions): Promis
       disks: seedOf(plan, 'disks', 'disks'),
       nodes: seedOf(plan, 'nodes', 'nodes'),
     },
+    branches: plan.branches,
     onEvent: (event) => {
       history.record(hostEntry(event));
       onEvent?.({ kind: 'host', event, ms: timeline.now() });

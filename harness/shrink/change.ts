@@ -124,6 +124,7 @@ export function withTimes(plan: Plan, moved: (time: number) => number): Plan {
         scheduledFault({ at: moved(at), until: moved(until), on, effect }),
       ),
     }),
+    ...(plan.branches && { branches: plan.branches.map((branch) => ({ ...branch, at: moved(branch.at) })) }),
     // A plan's duration must not be zero.
     time: moved(plan.time) || plan.time,
   };

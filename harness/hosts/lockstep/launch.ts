@@ -18,11 +18,12 @@ export async function startDriver(
   run: SandboxRun,
   env: Readonly<Record<string, string>>,
 ): Promise<SandboxProcess> {
-  const { folder, visiblePaths, seeds, cpus, holds, alias, isReusable } = run;
+  const { folder, visiblePaths, seeds, branches, cpus, holds, alias, isReusable } = run;
   const options: TracerOptions = {
     argv: [node, ...DRIVER_FLAGS, ...args],
     isDriver: true,
     seed: seeds.network,
+    branches,
     cpus,
     holds,
     folder: resolve(folder),

@@ -1,4 +1,5 @@
 /** What the harness, the tracer and the driver exchange. The driver is the traced process that runs the experiment. */
+import type { Branch } from '../../../nemesis/branching.ts';
 import type {
   CutMode,
   DataLoss,
@@ -73,6 +74,7 @@ export interface TracerReply {
 export interface TracerOptions {
   readonly argv: readonly string[];
   readonly seed: number;
+  readonly branches?: readonly Branch[] | undefined;
   /** Whether `argv` is the driver. */
   readonly isDriver: boolean;
   /** The folder that receives the summary and the step log. */

@@ -1,8 +1,9 @@
 /** Returns an independent seeded generator of random numbers in [0, 1). */
 import { uniformFloat64 } from 'pure-rand/distribution/uniformFloat64';
-import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
+import type { Branching } from '../../../nemesis/branching.ts';
+import { generatorOf } from '../../../nemesis/random.ts';
 
-export function uniform(seed: number): () => number {
-  const generator = xoroshiro128plus(seed);
+export function uniform(seed: number, branching?: Branching): () => number {
+  const generator = generatorOf(seed, branching);
   return () => uniformFloat64(generator);
 }

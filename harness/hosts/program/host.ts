@@ -308,7 +308,7 @@ class ProgramHost implements Host {
   readonly #runOn: RunOn = (node, command) => this.#node(node).run(command);
 
   #env(seed: number, by: 'clients' | 'harness'): ProgramEnv {
-    const draw = uniform(seed);
+    const draw = uniform(seed, this.#options.branching);
     const { nodes } = this;
     const { secure = (address: Address): Address => address, portOf, aliasesOf } = this.#options;
     return {

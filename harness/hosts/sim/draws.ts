@@ -5,16 +5,16 @@
  *
  * Each draw has a label, so that traces show where two runs diverge.
  */
-import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
-import { subSeed } from '../../../nemesis/random.ts';
+import type { Branching } from '../../../nemesis/branching.ts';
+import { generatorOf, subSeed } from '../../../nemesis/random.ts';
 
 /** Returns a random number in [0, 1) that is a multiple of 2⁻³². `label` identifies the call in traces. */
 export type Draw = (label: string) => number;
 
 export type Trace = (line: string) => void;
 
-export function drawsOf(seed: number, name: string, trace: Trace | undefined): Draw {
-  const generator = xoroshiro128plus(subSeed(seed, name));
+export function drawsOf(seed: number, name: string, trace: Trace | undefined, branching?: Branching): Draw {
+  const generator = generatorOf(subSeed(seed, name), branching);
   if (trace === undefined) return () => (generator.next() >>> 0) / 2 ** 32;
   return (label) => {
     const drawn = (generator.next() >>> 0) / 2 ** 32;

@@ -2,6 +2,7 @@
  * The simulated host. Nodes, clients, network and disks run in one thread on a virtual clock, without real processes,
  * files or sockets. A run is fully determined by the seeds and the calls made to the host.
  */
+import { branchingOf, type Branch, type Branching } from '../../../nemesis/branching.ts';
 import {
   CLIENTS,
   type CutMode,
@@ -43,6 +44,7 @@ export interface SimOptions {
   readonly nodes: readonly NodeId[];
   readonly settings: SimSettings;
   readonly seeds: SimSeeds;
+  readonly branches?: readonly Branch[] | undefined;
   readonly onEvent: (event: HostEvent) => void;
   readonly onLog?: (node: NodeId, event: string, data: { readonly [key: string]: Json }) => void;
   readonly onMark?: (node: NodeId, mark: string) => void;
@@ -82,6 +84,7 @@ export class SimHost implements Host {
   readonly #requests: Requests;
   readonly #marks = new Marks();
   readonly #crashes: Draw;
+  readonly #branching: Branching | undefined;
   #stopped = false;
 
   constructor(options: SimOptions) {
@@ -91,7 +94,8 @@ export class SimHost implements Host {
     this.nodes = nodes;
     this.queue = new EventQueue(trace);
     this.timeline = new VirtualTimeline(this.queue);
-    this.network = new Network(this.queue, settings, linksOf(nodes), seeds.network, trace);
+    const branching = (this.#branching = branchingOf(options.branches, () => this.queue.now));
+    this.network = new Network(this.queue, settings, linksOf(nodes), seeds.network, trace, branching);
     const { onFate } = options;
     if (onFate !== undefined) {
       this.network.listener = (fate, { from, to }, { message, sent, client = CLIENTS }) => {
@@ -101,10 +105,10 @@ export class SimHost implements Host {
         onFate(isDown ? 'down' : fate, sent, src, dest, message.json);
       };
     }
-    this.#crashes = drawsOf(seeds.disks, 'crashes', trace);
+    this.#crashes = drawsOf(seeds.disks, 'crashes', trace, branching);
     const allWays = new Map(nodes.map((id) => [id, new Map<NodeId, Route>()]));
     for (const [id, ways] of allWays) {
-      const disk = drawsOf(seeds.disks, id, trace);
+      const disk = drawsOf(seeds.disks, id, trace, branching);
       const peers = nodes.filter((peer) => peer !== id).sort();
       const { min, max } = settings.fsync;
       const node = new SimNode({
@@ -113,7 +117,7 @@ export class SimHost implements Host {
         system,
         config,
         queue: this.queue,
-        draw: drawsOf(seeds.nodes, id, trace),
+        draw: drawsOf(seeds.nodes, id, trace, branching),
         fsync: () => {
           const tail = disk('fsync');
           return min + (max - min) * tail * tail * tail;
@@ -161,7 +165,7 @@ export class SimHost implements Host {
   }
 
   clientEnv(seed: number): ClientEnv {
-    return this.#requests.clientEnv(drawsOf(seed, 'client', this.#options.trace));
+    return this.#requests.clientEnv(drawsOf(seed, 'client', this.#options.trace, this.#branching));
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {

@@ -6,6 +6,7 @@
  * Cuts apply on arrival: `stall` holds messages until the link is healed, like TCP retransmission, while `discard` and
  * `reset` drop them.
  */
+import type { Branching } from '../../../nemesis/branching.ts';
 import type { CutMode, Link, LinkCounters, Shape } from '../../../nemesis/host.ts';
 import type { Message } from '../../../systems/contract.ts';
 import { drawsOf, type Draw, type Trace } from './draws.ts';
@@ -87,6 +88,7 @@ export class Network {
     links: readonly Link[],
     seed: number,
     trace: Trace | undefined,
+    branching?: Branching,
   ) {
     this.#queue = queue;
     this.#settings = settings;
@@ -94,7 +96,7 @@ export class Network {
     for (const link of links) {
       const from = this.#links.get(link.from) ?? new Map<string, LinkState>();
       this.#links.set(link.from, from);
-      from.set(link.to, new LinkState(link, drawsOf(seed, keyOf(link), trace)));
+      from.set(link.to, new LinkState(link, drawsOf(seed, keyOf(link), trace, branching)));
     }
   }
 

@@ -1,4 +1,5 @@
 /** Connects clients to the network. Each client has its own name and matches responses by `in_reply_to`. */
+import type { Branching } from '../../../nemesis/branching.ts';
 import type { Answer, ClientEnv, Json, Message as Asked, NodeId } from '../../../systems/contract.ts';
 import { uniform } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
@@ -18,9 +19,11 @@ export class Clients {
   readonly #network: Network;
   readonly #time: ClientTime;
   readonly #timeouts = new Set<() => void>();
+  readonly #branching: Branching | undefined;
   #names = 0;
 
-  constructor(nodes: readonly NodeId[], network: Network, time = REAL) {
+  constructor(nodes: readonly NodeId[], network: Network, time = REAL, branching?: Branching) {
+    this.#branching = branching;
     this.#nodes = nodes;
     this.#network = network;
     this.#time = time;
@@ -28,7 +31,7 @@ export class Clients {
 
   /** Returns the environment of client `number`, counted from 0. Each client always talks to the same node. */
   env(seed: number, number: number): ClientEnv {
-    const draw = uniform(seed);
+    const draw = uniform(seed, this.#branching);
     const request = this.#connect(this.#time);
     return {
       nodes: this.#nodes,

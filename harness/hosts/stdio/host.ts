@@ -32,7 +32,7 @@ const TOPOLOGY_LIMIT = 5000;
 
 export interface StdioHostOptions extends Pick<
   HostOptions,
-  'nodes' | 'directory' | 'seed' | 'onEvent' | 'onMisfit'
+  'nodes' | 'directory' | 'seed' | 'branching' | 'onEvent' | 'onMisfit'
 > {
   readonly command: Command;
   /** Whether the nodes use `protocol: labrpc`. */
@@ -96,6 +96,7 @@ class StdioHost implements Host {
       nodes,
       network: settings,
       seed,
+      branching,
       now,
       onFate,
       onSend,
@@ -110,13 +111,16 @@ class StdioHost implements Host {
       lockstep && ((time: number, arrive: () => void) => void lockstep.queue.at(time, 'message', arrive));
     const isAtOnce = (name: string): boolean => name === GREETER || this.#starting.has(name);
     const lab = options.isLab
-      ? new LabRpc(uniform(subSeed(seed, 'labrpc')), (message, delay) => this.#network.notify(message, delay))
+      ? new LabRpc(uniform(subSeed(seed, 'labrpc'), branching), (message, delay) =>
+          this.#network.notify(message, delay),
+        )
       : undefined;
     this.#lab = lab;
     this.#network = new Network({
       nodes,
       settings,
       seed: subSeed(seed, 'network'),
+      branching,
       now,
       schedule,
       isAtOnce,
@@ -129,7 +133,7 @@ class StdioHost implements Host {
         : onFate,
       onSend,
     });
-    this.#clients = new Clients(nodes, this.#network, lockstep?.timeline);
+    this.#clients = new Clients(nodes, this.#network, lockstep?.timeline, branching);
     this.#ask = this.#clients.greeter();
     lockstep?.carriedBy(({ from, message, line }) => this.#carry(from, message, line));
     const turn = new EndOfTurn();
@@ -157,7 +161,7 @@ class StdioHost implements Host {
         return node.give(withId(this.#delivered++, message, line));
       });
     }
-    for (const [name, service] of services((name) => uniform(subSeed(seed, name)))) {
+    for (const [name, service] of services((name) => uniform(subSeed(seed, name), branching))) {
       this.#network.attach(name, (_, line) => {
         const { src, body } = verbatimMessage(line);
         const answer = { ...service(src, body), in_reply_to: body['msg_id'] ?? null };

@@ -11,6 +11,7 @@ import {
   type Shape,
 } from '../../../nemesis/host.ts';
 import { jsonText } from '../../../history/numbers.ts';
+import type { Branching } from '../../../nemesis/branching.ts';
 import { subSeed } from '../../../nemesis/random.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Fate } from '../host.ts';
@@ -31,6 +32,7 @@ export interface NetworkOptions {
   readonly nodes: readonly NodeId[];
   readonly settings: NetworkSettings;
   readonly seed: number;
+  readonly branching?: Branching | undefined;
   /** Returns the current time in ms. */
   readonly now: () => number;
   /** Schedules a delivery at `time`, ms. By default the network uses real timers. */
@@ -197,7 +199,7 @@ export class Network {
     if (row === undefined) this.#links.set(from, (row = new Map()));
     let link = row.get(to);
     if (link === undefined) {
-      link = new Link(uniform(subSeed(this.#options.seed, `link/${from}/${to}`)));
+      link = new Link(uniform(subSeed(this.#options.seed, `link/${from}/${to}`), this.#options.branching));
       row.set(to, link);
     }
     return link;

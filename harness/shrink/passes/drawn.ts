@@ -26,7 +26,13 @@ export const sooner: Pass = {
       const time = Math.ceil(plan.time / share);
       for (let nth = 1; nth <= share * SPENT; nth++) {
         const seed = (plan.seed + nth) % 2 ** 32;
-        const failing = await attempt({ ...plan, seed, seeds: {}, time });
+        const failing = await attempt({
+          ...plan,
+          seed,
+          seeds: {},
+          ...(plan.branches && { branches: [] }),
+          time,
+        });
         if (failing !== undefined) return failing;
       }
     }
@@ -43,6 +49,12 @@ export const listedOneByOne: Pass = {
     const isUnchanged = from.plan.schedule !== undefined && !isExplicit(plan);
     return isUnchanged ? from : ((await attempt(plan)) ?? from);
   },
+};
+
+export const fewerBranches: Pass = {
+  name: 'fewer branches',
+  shrink: (from, attempt) =>
+    fewer(from, from.plan.branches ?? [], attempt, (plan, branches) => ({ ...plan, branches })),
 };
 
 export const fewerLanes: Pass = {

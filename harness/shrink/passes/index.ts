@@ -2,7 +2,7 @@
 import type { SystemEntry } from '../../fields/catalogue.ts';
 import type { Trial } from '../../trial/trial.ts';
 import type { Pass } from '../failing.ts';
-import { fewerLanes, lessLoad, listedOneByOne, sooner } from './drawn.ts';
+import { fewerBranches, fewerLanes, lessLoad, listedOneByOne, sooner } from './drawn.ts';
 import { fewerFaults, movedFault, shorterFaults, simplerFaults, singleFault } from './faults.ts';
 import { fewerHolds, noHolds } from './holds.ts';
 import { fewerNodes } from './nodes.ts';
@@ -64,6 +64,7 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
     fewerSteps,
     fewerOperations,
     mergedClients,
+    fewerBranches,
     plainNetwork,
     fewerBugs,
     defaultOptions(options),
@@ -97,6 +98,7 @@ function programPasses(leastNodes: number, isDeterministic: boolean): readonly P
     movedFault,
     patiently(fewerFaults),
     fewerHolds,
+    fewerBranches,
     shorterRun,
     counterexample,
     fewerNodes(leastNodes),
@@ -129,6 +131,7 @@ function maelstromPasses(checker: string): readonly Pass[] {
     lessLoad,
     fewerFaults,
     closedGaps(LARGE),
+    fewerBranches,
     plainMessages,
     fewerOperations,
     fewerNodes(1),

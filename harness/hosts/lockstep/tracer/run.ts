@@ -65,6 +65,7 @@ export class Run {
     this.#stops = new Stops(spinLimit);
     this.#world = new World({
       seed,
+      branches: options.branches,
       cpus,
       startedAt,
       queue,

@@ -1,4 +1,5 @@
 /** Draws sites and durations according to the seed's policy. */
+import type { Branching } from '../../../../../nemesis/branching.ts';
 import type { Random } from '../../../../../nemesis/random.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import { MILLISECOND } from '../world/clock.ts';
@@ -26,8 +27,11 @@ export class DrawnHolds implements HoldSource {
   readonly #scope: Scope;
   readonly #spared = new WeakMap<Thread, boolean>();
   readonly #random: Random;
+  /** The times of the run's branches, in ns. */
+  readonly #branches: readonly number[];
 
-  constructor(policy: HoldPolicy, scope: Scope, random: Random) {
+  constructor(policy: HoldPolicy, scope: Scope, random: Random, branching?: Branching) {
+    this.#branches = branching?.branches.map(({ at }) => Math.ceil(at * MILLISECOND)) ?? [];
     [this.#policy, this.#scope, this.#random] = [policy, scope, random];
     this.description = policyText(policy);
     this.pause = policy.pause;
@@ -50,7 +54,7 @@ export class DrawnHolds implements HoldSource {
       this.#scope.candidates(file, this.#policy.kind),
       file.binary.isGo,
     );
-    return new DrawnSites(sites, this.#policy, this.#random, now);
+    return new DrawnSites(sites, this.#policy, this.#random, now, this.#branches);
   }
 
   delay(at: 'start' | 'exit', executable: LoadedFile): number | undefined {
@@ -73,12 +77,20 @@ class DrawnSites implements ArmedSites {
   readonly #candidates: Uint32Array;
   readonly #policy: HoldPolicy;
   readonly #random: Random;
+  readonly #branches: readonly number[];
   #from = 0;
   #passes = 0;
   /** The time until which the sites stay if none is passed. */
   #idleUntil = 0;
 
-  constructor(candidates: Uint32Array, policy: HoldPolicy, random: Random, now: number) {
+  constructor(
+    candidates: Uint32Array,
+    policy: HoldPolicy,
+    random: Random,
+    now: number,
+    branches: readonly number[],
+  ) {
+    this.#branches = branches;
     [this.#candidates, this.#policy, this.#random] = [candidates, policy, random];
     this.nextChange = candidates.length === 0 ? Infinity : now - (now % MILLISECOND);
   }
@@ -88,10 +100,12 @@ class DrawnSites implements ArmedSites {
     const period =
       Math.ceil(Math.max(this.#policy.period, now * LEAST_SHARE_OF_RUN) / MILLISECOND) * MILLISECOND;
     const due = this.nextChange;
-    this.nextChange = now - (now % MILLISECOND) + period;
+    // Sites that were drawn before a branch are drawn again at it.
+    const branch = this.#branches.find((at) => at > now) ?? Infinity;
+    this.nextChange = Math.min(branch, now - (now % MILLISECOND) + period);
     if (this.#passes === 0 && now < this.#idleUntil) return;
     // No thread has run in this file since `due`, so counting from then gives the same passes.
-    [this.#from, this.#passes, this.#idleUntil] = [due, 0, now + period * IDLE_PERIODS];
+    [this.#from, this.#passes, this.#idleUntil] = [due, 0, Math.min(branch, now + period * IDLE_PERIODS)];
     this.sites.clear();
     this.#draw();
   }

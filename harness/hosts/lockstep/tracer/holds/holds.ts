@@ -1,6 +1,7 @@
 /** Holds threads between system calls, at the sites that a `HoldSource` arms. */
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import type { Branching } from '../../../../../nemesis/branching.ts';
 import { CLIENTS } from '../../../../../nemesis/host.ts';
 import {
   HOLDS_FILE,
@@ -40,6 +41,7 @@ interface World {
   readonly threads: Threads;
   readonly timers: Timers;
   readonly streams: Streams;
+  readonly branching: Branching | undefined;
   readonly processors: { readonly count: number };
 }
 
@@ -88,7 +90,8 @@ export class Holds implements Probe, Observer {
     this.#loops = slowsLoops ? new BusyLoops() : undefined;
     this.#log = new HoldLog(locates);
     const policy = list === undefined ? drawPolicy(world.streams.holds, isForNodes) : undefined;
-    if (policy !== undefined) this.#source = new DrawnHolds(policy, scope, world.streams.holds);
+    if (policy !== undefined)
+      this.#source = new DrawnHolds(policy, scope, world.streams.holds, world.branching);
     else if (list !== undefined && list.length > 0)
       this.#source = new ListedHolds(list, (path) => scope.includes(path));
   }

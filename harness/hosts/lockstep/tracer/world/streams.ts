@@ -1,5 +1,6 @@
 /** The random streams of a run. Each kind of decision has its own, so that adding one does not shift the others. */
-import { stream, type Random } from '../../../../../nemesis/random.ts';
+import type { Branching } from '../../../../../nemesis/branching.ts';
+import { randomOf, subSeed, type Random } from '../../../../../nemesis/random.ts';
 
 /** To add a stream, add its name here. Each process also has a stream of random bytes (`Process.random`). */
 const NAMES = [
@@ -19,6 +20,6 @@ const NAMES = [
 
 export type Streams = Readonly<Record<(typeof NAMES)[number], Random>>;
 
-export function streamsOf(seed: number): Streams {
-  return Object.fromEntries(NAMES.map((name) => [name, stream(seed, name)])) as Streams;
+export function streamsOf(seed: number, branching: Branching | undefined): Streams {
+  return Object.fromEntries(NAMES.map((name) => [name, randomOf(subSeed(seed, name), branching)])) as Streams;
 }

@@ -1,5 +1,5 @@
 /** The table of traced threads and processes: their creation, their end, and the groups they belong to. */
-import { stream } from '../../../../../nemesis/random.ts';
+import type { Random } from '../../../../../nemesis/random.ts';
 import { signals, sys } from '../kernel/libc.ts';
 import { isStop, type Stops } from '../kernel/stops.ts';
 import { Process, Thread, type Group, type ThreadQueue } from './thread.ts';
@@ -20,15 +20,21 @@ export class Threads {
   readonly groups = new Map<string, Group>();
   readonly #stops: Stops;
   readonly #queue: ThreadQueue;
-  readonly #seed: number;
+  readonly #bytesOf: (process: number) => Random;
   readonly #listener: ThreadsListener;
   #created = 0;
   #threadCount = 0;
 
-  constructor(stops: Stops, queue: ThreadQueue, seed: number, listener: ThreadsListener) {
+  /** `bytesOf` returns the stream of random bytes of the nth process. */
+  constructor(
+    stops: Stops,
+    queue: ThreadQueue,
+    bytesOf: (process: number) => Random,
+    listener: ThreadsListener,
+  ) {
     this.#stops = stops;
     this.#queue = queue;
-    this.#seed = seed;
+    this.#bytesOf = bytesOf;
     this.#listener = listener;
   }
 
@@ -43,7 +49,7 @@ export class Threads {
   }
 
   addProcess(pid: number, group: Group, parent?: Process): Thread {
-    const process = new Process(pid, group, stream(this.#seed, 'bytes', this.#created++), parent);
+    const process = new Process(pid, group, this.#bytesOf(this.#created++), parent);
     this.processes.set(pid, process);
     return this.#add(pid, process);
   }

@@ -1,11 +1,13 @@
 /** Everything that the tracer simulates or controls. Handlers of system calls work on this state. */
 import { join } from 'node:path';
+import { branchingOf, type Branch, type Branching } from '../../../../../nemesis/branching.ts';
+import { randomOf, subSeed, type Random } from '../../../../../nemesis/random.ts';
 import { Binaries } from '../../binaries/binary.ts';
 import type { HoldOptions } from '../../holds/hold.ts';
 import type { StepLog } from '../../step-log.ts';
 import { Breakpoints } from '../breakpoints/breakpoints.ts';
 import { Holds } from '../holds/holds.ts';
-import { Clock } from './clock.ts';
+import { Clock, MILLISECOND } from './clock.ts';
 import { CpuTime } from './cpu-time.ts';
 import { Disks } from './disks.ts';
 import { FileStatus } from './file-status.ts';
@@ -32,6 +34,7 @@ const binaries = new Binaries();
 
 export interface WorldOptions {
   readonly seed: number;
+  readonly branches: readonly Branch[] | undefined;
   /** The number of processors. Defaults to one that the seed picks. */
   readonly cpus: number | undefined;
   /** The real time at which the run began, in ms since 1970. */
@@ -61,6 +64,7 @@ export class World {
   readonly folder: string;
   readonly external: ReadonlySet<string>;
   readonly streams: Streams;
+  readonly branching: Branching | undefined;
   readonly processors: Processors;
   readonly breakpoints = new Breakpoints(binaries);
   /** Undefined if threads are not held. */
@@ -74,17 +78,19 @@ export class World {
   /** Answers the driver's requests. */
   control: { request(bytes: Buffer): number; answer(): Buffer } | undefined;
 
-  constructor({ seed, cpus, startedAt, stops, queue, log, folder, external }: WorldOptions) {
+  constructor({ seed, branches, cpus, startedAt, stops, queue, log, folder, external }: WorldOptions) {
     this.log = log;
     this.folder = folder;
     this.external = external;
-    this.streams = streamsOf(seed);
+    this.clock = new Clock(join(folder, 'clock'));
+    this.branching = branchingOf(branches, () => this.clock.now / MILLISECOND);
+    this.streams = streamsOf(seed, this.branching);
     this.processors = new Processors(this.streams.processors, cpus);
     this.processors.mount();
-    this.clock = new Clock(join(folder, 'clock'));
     this.fileStatus = new FileStatus(this.clock, startedAt);
     this.network = new Network(this.clock, this.timers, this.streams.links);
-    this.threads = new Threads(stops, queue, seed, {
+    const bytesOf = (process: number): Random => randomOf(subSeed(seed, `bytes/${process}`), this.branching);
+    this.threads = new Threads(stops, queue, bytesOf, {
       onThreadEnd: ({ process }) => this.futexes.wakeChanged(process),
       onProcessEnd: (process, status) => this.#processEnded(process, status),
     });

@@ -1,0 +1,90 @@
+/** A branch keeps the run before its time, and draws the rest anew. */
+import { expect, test } from 'vitest';
+import { isClientOp, type Op } from '../../history/op.ts';
+import { branched } from '../../nemesis/branching.ts';
+import { findExecutable } from '../hosts/executables.ts';
+import { keepTracers, lockstepAvailability } from '../hosts/lockstep/index.ts';
+import { loadCatalogue, resolvePlan, stringifyPlan, type Plan } from '../plan/index.ts';
+import { trialOf } from '../trial/index.ts';
+
+const catalogue = await loadCatalogue();
+const canTraceRedis =
+  (await lockstepAvailability()).available &&
+  findExecutable('redis-server', process.env['PATH'] ?? '') !== undefined;
+
+const SIMULATED = `
+system: { name: raft-kv, nodes: 3 }
+host: sim
+workload: { name: kv, clients: 3, rate: 50/s }
+nemesis: [{ fault: crash, target: one, every: { min: 300ms, max: 900ms }, for: 100ms }]
+time: 3s
+seed: 1`;
+const TRACED = `
+system: { name: redis }
+host: lockstep
+holds: true
+workload: { name: kv, clients: 3, rate: 100/s }
+nemesis: [{ fault: power-loss, target: one, every: { min: 200ms, max: 500ms }, for: 20ms }]
+time: 1500ms
+seed: 2`;
+
+function planOf(text: string): Plan {
+  const resolved = resolvePlan(text, 'plan.yaml', {}, catalogue);
+  if ('plan' in resolved) return resolved.plan;
+  throw new Error(JSON.stringify(resolved.problems));
+}
+
+const historyOf = async (plan: Plan): Promise<readonly Op[]> => (await trialOf(plan).run(plan)).history;
+const between = (history: readonly Op[], from: number, to = Infinity): readonly Op[] =>
+  history.filter(({ time }) => time >= from * 1e6 && time < to * 1e6);
+const faultStarts = (history: readonly Op[]): readonly number[] =>
+  history.filter(({ f, type }) => f.endsWith('.start') && type === 'invoke').map(({ time }) => time);
+const requests = (history: readonly Op[]): readonly string[] =>
+  history.filter((op) => isClientOp(op) && op.type === 'invoke').map(({ f, key }) => `${f} ${key}`);
+
+async function expectBranches(plan: Plan, first: number, second: number): Promise<void> {
+  const once = branched(plan, { at: first, seed: 7 });
+  const twice = branched(once, { at: second, seed: 8 });
+  const [original, child, grandchild] = [
+    await historyOf(plan),
+    await historyOf(once),
+    await historyOf(twice),
+  ];
+  expect(faultStarts(between(original, 0, first))).not.toEqual([]);
+  expect(between(child, 0, first)).toEqual(between(original, 0, first));
+  expect(requests(between(child, first)).slice(0, 10)).not.toEqual(
+    requests(between(original, first)).slice(0, 10),
+  );
+  expect(faultStarts(between(child, first))[0]).not.toBe(faultStarts(between(original, first))[0]);
+  expect(between(grandchild, 0, second)).toEqual(between(child, 0, second));
+  expect(grandchild).not.toEqual(child);
+  expect(await historyOf(planOf(stringifyPlan(twice)))).toEqual(grandchild);
+}
+
+test('a branch of a simulation keeps the prefix, redraws the rest, and can be branched and saved', () =>
+  expectBranches(planOf(SIMULATED), 1200.5, 2000));
+
+test.runIf(canTraceRedis)(
+  'a branch in lockstep keeps the prefix, redraws the rest, and can be branched and saved',
+  { tags: ['deep'] },
+  () => {
+    const release = keepTracers();
+    return expectBranches(planOf(TRACED), 700.5, 1100).finally(release);
+  },
+);
+
+test('no fault starts after a branch with `faults: false`', async () => {
+  const plan = planOf(SIMULATED);
+  const [original, calm] = [
+    await historyOf(plan),
+    await historyOf(branched(plan, { at: 1200, seed: 7, faults: false })),
+  ];
+  expect(faultStarts(between(original, 1200))).not.toEqual([]);
+  expect(faultStarts(calm)).toEqual(faultStarts(between(original, 0, 1200)));
+});
+
+test('branches that are out of order are refused', () => {
+  expect(() => planOf(`${SIMULATED}\nbranches: [{ at: 2s, seed: 1 }, { at: 1s, seed: 1 }]`)).toThrow(
+    /in order of time/,
+  );
+});

@@ -1,0 +1,94 @@
+/** `why.json`: what `faultline why` found out about a run. Times are in ms since the start of the run. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
+import { isSafeFile } from './run-files.ts';
+
+export const WHY_FILE = 'why.json';
+
+/** `failed` of `runs` showed the finding. Runs that decided nothing are in neither number. */
+const tally = z.object({ runs: z.int().min(0), failed: z.int().min(0) });
+
+/** The runs that repeated the original until `at`, and drew the rest anew without starting further faults. */
+const point = tally.extend({ at: z.number() });
+
+const event = z.object({
+  at: z.number(),
+  kind: z.enum(['fault', 'node', 'hold', 'operation', 'log']),
+  node: z.string().optional(),
+  text: z.string(),
+});
+
+const timeline = z.object({
+  /** The end of the original run. */
+  end: z.number(),
+  /** If set, the plan fails sooner or later in any case, so only failures until this time were counted. */
+  horizon: z.number().optional(),
+  /** In order of time. */
+  points: z.array(point),
+  /** `from` is the last point with a passing run, and all runs of `to` failed. Null if the runs show no such pair. */
+  interval: z.object({ from: point, to: point }).nullable(),
+  /** What the original run did in the interval, in order of time. */
+  events: z.array(event),
+  /** The number of further events in the interval. */
+  omitted: z.int().min(0),
+});
+
+const factor = z.object({
+  kind: z.enum(['fault', 'hold', 'setting', 'statement']),
+  /** The same in every run with this cause, such as `fault: partition` or `statement: merge`. */
+  id: z.string(),
+  /** This occurrence, such as `partition n1-n2 at 1.2 s for 300 ms`. */
+  name: z.string(),
+  /** When a single fault or hold began. */
+  at: z.number().optional(),
+  /**
+   * `necessary`: no run without it failed, and so many with it did that chance is not the reason. `unnecessary`: a run
+   * without it failed. `undecided`: neither.
+   */
+  conclusion: z.enum(['necessary', 'unnecessary', 'undecided']),
+  with: tally,
+  without: tally,
+});
+
+const functions = z.object({
+  /** The number of passing runs that were compared. */
+  neighbours: z.int().min(0),
+  /** The functions that ran in the failing run and in none of those. */
+  only: z.array(z.object({ name: z.string(), file: z.string() })),
+});
+
+const schema = z.object({
+  format: z.literal(1),
+  finding: z.object({ signature: z.string(), summary: z.string() }),
+  isDeterministic: z.boolean(),
+  /** The number of all runs, and of those that were unknown or showed only another finding of the same check. */
+  runs: z.int().min(0),
+  undecided: z.int().min(0),
+  elapsedMs: z.number(),
+  interrupted: z.boolean(),
+  /** Absent in real time. */
+  timeline: timeline.optional(),
+  factors: z.array(factor),
+  /** Absent in real time, and without a passing run to compare with. */
+  functions: functions.optional(),
+  /** What could not be examined, and why. */
+  notes: z.array(z.string()),
+});
+
+export type Why = z.infer<typeof schema>;
+export type Tally = z.infer<typeof tally>;
+export type WhyPoint = z.infer<typeof point>;
+export type WhyEvent = z.infer<typeof event>;
+export type WhyTimeline = z.infer<typeof timeline>;
+export type WhyFactor = z.infer<typeof factor>;
+
+/** Returns undefined if `why` has not examined the run in `folder`, or if its file is damaged. */
+export function readWhy(folder: string): Why | undefined {
+  const file = join(folder, WHY_FILE);
+  try {
+    return isSafeFile(folder, file) ? schema.parse(JSON.parse(readFileSync(file, 'utf8'))) : undefined;
+  } catch {
+    return undefined;
+  }
+}
