@@ -96,7 +96,7 @@ async function violation(): Promise<void> {
   const delays: number[] = [];
   for (let round = 0; round < 5; round++) {
     const terminal = faultline('plans/bugs/raft-kv/stale-read.yaml', '--seed', String(round + 1));
-    await terminal.until('nothing explains', 90_000);
+    await terminal.until('no valid order allows', 90_000);
     const shown = Date.now();
     terminal.type('s');
     await terminal.exited;

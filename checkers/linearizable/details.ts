@@ -173,10 +173,10 @@ export function resultSummary({ keys, operations, segmented }: LinearizableDetai
       const others = keys.filter((other) => other.verdict === 'invalid').length - 1;
       const more = others > 0 ? `, and ${others} more ${others === 1 ? 'key' : 'keys'}` : '';
       if (unexplained !== undefined)
-        return `not linearizable${named}: nothing explains ${unexplained.description} (op ${unexplained.invoke})${more}`;
+        return `not linearizable${named}: no valid order allows ${unexplained.description} (op ${unexplained.invoke})${more}`;
       if (counterexample === undefined) return `not linearizable${named}${more}`;
       const last = counterexample.operations.find(({ invoke }) => invoke === counterexample.blocked);
-      return `not linearizable${named}: nothing explains ${last?.description ?? 'an answer'} (op ${counterexample.blocked})${more}`;
+      return `not linearizable${named}: no valid order allows ${last?.description ?? 'an answer'} (op ${counterexample.blocked})${more}`;
     }
     case 'unknown': {
       const { message, explained, completions } = reason!;

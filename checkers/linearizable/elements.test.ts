@@ -27,7 +27,7 @@ test('200 concurrent operations on 100 elements are decided element by element',
     ops(text).map(({ key, ...op }) => (key === undefined ? op : { ...op, value: key === 'true' }));
   expect((await check(answered(lines.join('\n')))).summary).toBe('300 operations on 1 key are linearizable');
   const wrong = await check(answered([...lines, '3 0 invoke contains 7', '3 0 ok contains true'].join('\n')));
-  expect(wrong.summary).toBe('not linearizable: nothing explains contains 7 → true (op 600)');
+  expect(wrong.summary).toBe('not linearizable: no valid order allows contains 7 → true (op 600)');
 });
 
 test('the merged verdict and witness are those of the whole set', { tags: ['drawn'] }, async () => {

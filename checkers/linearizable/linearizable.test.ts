@@ -55,7 +55,7 @@ test('valid: every key with its witness', async () => {
 test('invalid: reports the key and a minimal counterexample with op indices', async () => {
   const { verdict, summary, details } = await check(STALE);
   expect(verdict).toBe('invalid');
-  expect(summary).toBe('not linearizable on key "x": nothing explains get x → "a" (op 5)');
+  expect(summary).toBe('not linearizable on key "x": no valid order allows get x → "a" (op 5)');
   expect(details.keys.map(({ key, verdict: of }) => `${key} ${of}`)).toEqual(['x invalid', 'y valid']);
   const { counterexample, longest } = details.keys[0]!;
   expect(longest).toEqual([0, 2]);

@@ -123,7 +123,7 @@ export class Transactions implements Checker {
         ? EXCEEDED[judged.exhausted]
         : this.#recording.repeats.size > 0 || this.#recording.isOfRegisters
           ? 'values were written more than once, so reads do not show which write they returned; write unique values'
-          : 'the order of appends that no read returned is open; end with a read of every key';
+          : 'the order of appends that no read returned is unknown; end with a read of every key';
       return this.#result('unknown', `${this.#level} is not decided: ${why}`, details);
     }
     if (committed === 0) return this.#result('unknown', 'no transaction committed', details);

@@ -52,12 +52,12 @@ describe('a history in a test', () => {
     expect(readFileSync(file!, 'utf8').split('\n')).toHaveLength(5);
     expect(message.replace(file!, 'FILE')).toMatchInlineSnapshot(`
       "not linearizable: 2 operations, register from null, one object
-        ✗ linearizable  not linearizable: nothing explains read → null (op 2)
+        ✗ linearizable  not linearizable: no valid order allows read → null (op 2)
 
       stale read
         process 2 read nothing at 0.000 s (op 2).
-        It already had a value: process 1's write of 1 (op 0), acknowledged at 0.000 s, just before the read
-          began.
+        A value had already been written by process 1's write of 1 (op 0), acknowledged at 0.000 s, just
+          before the read began.
 
       2 of the 2 operations are enough to show it, none of which can be left out:
            op 0  process 1  write 1 → ok  0.0000 s – 0.0000 s

@@ -109,7 +109,7 @@ function isLeft(
 /** The sentence patterns of explanations, each with a function that verifies such a sentence. */
 const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
   [
-    /^(\S+) was written once, so the object held it without interruption from the end of .*?\(op (\d+)\) to the beginning of .*?\(op (\d+)\)\./,
+    /^(\S+) was written only once, so it must have been the current value from the end of .*?\(op (\d+)\) to the beginning of .*?\(op (\d+)\)\./,
     ([value, over, begun], records, last, all) => {
       if (isOfSeveral(all)) return true;
       const [first, second] = [over, begun].map((op) => records.find((one) => one.op === Number(op))!);
@@ -120,7 +120,7 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
     },
   ],
   [
-    /^In that time (\S+), also written once, must have been there: (from the end|at some moment|during).*?\(op (\d+)\)(?:.*?\(op (\d+)\))?\./,
+    /^But (\S+), also written only once, must have been the current value within that period: (from the end|at some moment|during).*?\(op (\d+)\)(?:.*?\(op (\d+)\))?\./,
     ([value, how, one, two = one], records, last, all) => {
       if (isOfSeveral(all)) return true;
       const [a, b] = [one, two].map((op) => records.find((record) => record.op === Number(op))!);
@@ -143,7 +143,7 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
     ([value], records) => !putting(value!, records).some(mayCount),
   ],
   [
-    /^(\S+) was (?:written|added|appended|enqueued|pushed) only after that: .*\(op (\d+)\), invoked at (\S+) s/,
+    /^(\S+) was (?:written|added|appended|enqueued|pushed) only after this operation had completed, by .*\(op (\d+)\), invoked at (\S+) s/,
     ([value, late, time], records, last) => {
       const act = opAt(late, records);
       const isLate = putting(value!, records).every((one) => one === last || one.op > last.end);
@@ -163,11 +163,11 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
     },
   ],
   [
-    /^It holds (\S+) .*, and that was appended (at most )?(once|twice|\d+ times) by then/,
+    /^The result contains (\S+) .*, but it had been appended (at most )?(once|twice|\d+ times)/,
     ([value, bound, count], records, last) => isPutCount(value!, bound, count!, records, last),
   ],
   [
-    /^(?:After \S+ comes )?(".*")(?:, which)? does not start with any string that was written/,
+    /^(?:\S+ is followed by )?(".*")(?:, which)? does not start with any string that was written/,
     ([text], records) =>
       !records.some(
         ({ f, value }) => PUTS.includes(f) && (JSON.parse(text!) as string).startsWith(String(value)),
@@ -234,9 +234,9 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
     },
   ],
   [
-    /^(?:\S+) was read .* so (?:\S+) could not come back/,
+    /^(?:\S+) was read .* so no later operation can see/,
     (_, records, last, all) => {
-      const first = Number(/That was process \d+ at \S+ s \(op (\d+)\)/.exec(all)![1]);
+      const first = Number(/was seen by process \d+ at \S+ s \(op (\d+)\)/.exec(all)![1]);
       const back = last.f === 'cas' ? (last.value as readonly Json[])[0]! : last.result;
       const makers = putting(JSON.stringify(back), records).filter(
         (one) => mayCount(one) && one.op < last.end && one !== last,
@@ -247,7 +247,7 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
   [
     /^No write was in progress between the two/,
     (_, records, last, all) => {
-      const first = Number(/That was process \d+ at \S+ s \(op (\d+)\)/.exec(all)![1]);
+      const first = Number(/was seen by process \d+ at \S+ s \(op (\d+)\)/.exec(all)![1]);
       const writes = records.filter(
         (one) => ['write', 'put', 'cas', 'delete', 'append'].includes(one.f) && one !== last,
       );
@@ -259,15 +259,15 @@ const CLAIMS: readonly (readonly [RegExp, Holds])[] = [
     ([first], records, last) => noChangeBut(-1, Number(first), records, last, CHANGES),
   ],
   [
-    /\(op (\d+)\) was the last to change it, /,
+    /^The last change was .*?\(op (\d+)\)/,
     ([change], records, last) => noChangeBut(Number(change), Number(change), records, last, CHANGES),
   ],
   [
-    /\(op (\d+)\) was the last to replace it, /,
+    /^The last overwrite was .*?\(op (\d+)\)/,
     ([change], records, last) => noChangeBut(Number(change), Number(change), records, last, RESETS),
   ],
   [
-    /^(\S+) had been (?:there before|added by).*no operation removed it in between/,
+    /^(\S+) had been (?:seen in the set by|added by).*no operation removed it in between/,
     ([value], records, last, all) => {
       const since = Number(/\(op (\d+)\)/.exec(all.split('\n')[1]!)![1]);
       const removes = records.filter(

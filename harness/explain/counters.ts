@@ -59,13 +59,13 @@ function outside(
   const could = low === high ? `${low}` : `between ${low} and ${high}`;
   const before =
     over.length === 0
-      ? 'nothing had been added to it when the read began'
+      ? 'no addition had completed when the read began'
       : `the additions before the read began total ${sum(over)}`;
   const meanwhile =
     open.length === 0
       ? ''
-      : `, and ${open.length === 1 ? 'one more change' : `${open.length} more changes`} may have taken effect in time`;
-  const start = initial === 0 ? '' : `It started at ${initial}; `;
+      : `, and ${open.length === 1 ? 'one more change' : `${open.length} more changes`} may have taken effect before it ended`;
+  const start = initial === 0 ? '' : `it started at ${initial}; `;
   const from = read - (low - initial);
   return {
     pattern: read < low ? 'count too low' : 'count too high',

@@ -15,6 +15,6 @@ export function idIn({ last, acts }: Subject): Finding | undefined {
   if (other === undefined) return undefined;
   return {
     pattern: 'duplicate id',
-    sentences: [`${shown(last.result)} was given to ${who(other)} as well.`],
+    sentences: [`${shown(last.result)} was also returned to ${who(other)}.`],
   };
 }

@@ -60,8 +60,8 @@ function finding(all: Lifetime, other: Lifetime): Finding {
   return {
     pattern: 'two values at once',
     sentences: [
-      `${value} was written once, so the object held it without interruption from the end of ${whose(all.firstOver)} to the beginning of ${whose(all.lastBegun)}.`,
-      `In that time ${second}, also written once, must have been there: ${when}.`,
+      `${value} was written only once, so it must have been the current value from the end of ${whose(all.firstOver)} to the beginning of ${whose(all.lastBegun)}.`,
+      `But ${second}, also written only once, must have been the current value within that period: ${when}.`,
     ],
   };
 }

@@ -12,7 +12,7 @@ export function mutexIn({ last, acts }: Subject): Finding | undefined {
     if (holder !== undefined) return held(holder, last, 'no release was in progress after that');
     const [given, back] = [gains.filter((act) => isSure(act, last)).length + 1, drops.length];
     if (given <= back + 1) return undefined;
-    const sentence = `Counting this operation, the lock had been acquired ${times(given)}, and ${back === 0 ? 'never released' : `released at most ${times(back)}`}.`;
+    const sentence = `Including this operation, the lock had been acquired ${times(given)}, and ${back === 0 ? 'never released' : `released at most ${times(back)}`}.`;
     return { pattern: 'lock given twice', sentences: [sentence] };
   }
   const freed = latest(drops.filter((act) => isSure(act, last) && gained < Math.min(act.op, last.op)));
@@ -22,7 +22,7 @@ export function mutexIn({ last, acts }: Subject): Finding | undefined {
   }
   const [back, given] = [drops.filter((act) => isSure(act, last)).length + 1, gains.length];
   if (back <= given) return undefined;
-  const sentence = `Counting this operation, the lock had been released ${times(back)}, and ${given === 0 ? 'no operation had acquired it' : `acquired at most ${times(given)}`}.`;
+  const sentence = `Including this operation, the lock had been released ${times(back)}, and ${given === 0 ? 'no operation had acquired it' : `acquired at most ${times(given)}`}.`;
   return { pattern: 'release of a free lock', sentences: [sentence] };
 }
 
@@ -65,7 +65,10 @@ export function ownedIn({ last, acts }: Subject, isReentrant: boolean): Finding 
       : `Process ${last.process} did not hold the lock: it had acquired it ${times(mine)} and released it ${times(back)} before`;
   return {
     pattern: "release of another's lock",
-    sentences: [`${why}.`, ...(holder === undefined ? [] : [`It was held by ${who(holder)}.`])],
+    sentences: [
+      `${why}.`,
+      ...(holder === undefined ? [] : [`The lock had been acquired by ${who(holder)}.`]),
+    ],
   };
 }
 
@@ -87,7 +90,7 @@ export function fencedIn(subject: Subject): Finding | undefined {
     ),
   );
   if (other === undefined) return undefined;
-  const sentence = `Token ${String(other.result)} had already been given to ${who(other)}, and tokens must increase.`;
+  const sentence = `Token ${String(other.result)} had already been returned to ${who(other)}, and tokens must increase.`;
   return { pattern: 'token went back', sentences: [sentence] };
 }
 
@@ -102,14 +105,14 @@ export function permitsIn({ last, acts }: Subject, permits: number): Finding | u
     return {
       pattern: 'too many permits',
       sentences: [
-        `Counting this operation, at least ${out} permits were taken, but there ${permits === 1 ? 'is 1' : `are ${permits}`}.`,
-        ...(holder === undefined ? [] : [`The previous permit was given to ${who(holder)}.`]),
+        `Including this operation, at least ${out} permits were held, but the semaphore has only ${permits}.`,
+        ...(holder === undefined ? [] : [`The previous permit was acquired by ${who(holder)}.`]),
       ],
     };
   }
   const [sureBack, mayOut] = [sum(drops.filter((act) => isSure(act, last))) + amountOf(last), sum(gains)];
   if (sureBack <= mayOut) return undefined;
-  const sentence = `Counting this operation, ${sureBack} had been released, but at most ${mayOut} acquired.`;
+  const sentence = `Including this operation, the number of permits released was ${sureBack}, but the number acquired was at most ${mayOut}.`;
   return { pattern: 'too many permits back', sentences: [sentence] };
 }
 

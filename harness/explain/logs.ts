@@ -36,20 +36,20 @@ function offsetIn(last: Act, adders: readonly Act[]): Finding | undefined {
   if (same !== undefined) {
     return {
       pattern: 'offset given twice',
-      sentences: [`Offset ${offset} was given to ${who(same)} as well.`],
+      sentences: [`Offset ${offset} was also returned to ${who(same)}.`],
     };
   }
   const over = others.filter((act) => act.outcome === 'ok' && isBefore(act, last));
   const beyond = latest(over.filter((act) => (offsetOf(act) ?? -1) > offset));
   if (beyond !== undefined) {
-    const sentence = `Offset ${offsetOf(beyond)} had been given before this append began, to ${who(beyond)}, and offsets must increase.`;
+    const sentence = `Offset ${offsetOf(beyond)} had been returned to ${who(beyond)} before this append began, and offsets must increase.`;
     return { pattern: 'offset went back', sentences: [sentence] };
   }
   if (offset >= over.length && offset <= others.length) return undefined;
   const sentence =
     offset > others.length
       ? `At most ${entries(others.length)} can precede it, so offset ${offset} leaves a gap.`
-      : `At least ${entries(over.length)} came before it, so its offset can't be ${offset}.`;
+      : `At least ${entries(over.length)} came before it, so its offset cannot be ${offset}.`;
   return { pattern: 'wrong offset', sentences: [sentence] };
 }
 

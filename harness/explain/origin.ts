@@ -32,6 +32,8 @@ export function impossibleOrigin(
   if (late === undefined) return never();
   return {
     pattern: `early ${noun}`,
-    sentences: [`${shown(late.value)} was ${verb} only after that: ${whose(late)}${invokedAt(late)}.`],
+    sentences: [
+      `${shown(late.value)} was ${verb} only after this operation had completed, by ${whose(late)}${invokedAt(late)}.`,
+    ],
   };
 }

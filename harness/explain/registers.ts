@@ -39,7 +39,7 @@ function outOfNowhere(
   if (writers.length === 0) {
     const elsewhere = about.elsewhere(saw);
     const never =
-      saw === null ? 'No operation ever emptied it' : `No operation ever wrote ${shown(saw)} to it`;
+      saw === null ? 'No operation ever cleared the value' : `No operation ever wrote ${shown(saw)} to it`;
     const hints = typeHint(saw, [...changes.map(({ to }) => to), initial]);
     const mayBeFirst =
       !about.isOurs && !changes.some(({ act }) => act.outcome === 'ok' && isBefore(act, last));
@@ -60,7 +60,9 @@ function outOfNowhere(
     const [first] = writers;
     return {
       pattern: 'early value',
-      sentences: [`${shown(saw)} was written only after that: ${whose(first!)}${invokedAt(first!)}.`],
+      sentences: [
+        `${shown(saw)} was written only after this operation had completed, by ${whose(first!)}${invokedAt(first!)}.`,
+      ],
     };
   }
   if (inTime.some(mayCount)) return undefined;
@@ -99,7 +101,7 @@ function replaced(last: ValueObservation, versions: Versions, about: About): Fin
   );
   const how =
     saw === null
-      ? 'It already had a value:'
+      ? 'A value had already been written by'
       : replacing.length === 0
         ? `${shown(saw)} had been overwritten before`
         : `${shown(saw)} had been overwritten${isOnly ? '' : ', at the latest'} by`;
@@ -110,7 +112,7 @@ function replaced(last: ValueObservation, versions: Versions, about: About): Fin
       `${how} ${whose(over)}, ${since(over, act)}.`,
       ...(writer === undefined || saw === null
         ? []
-        : [`That operation began after ${shown(saw)} had been written (op ${writer.op}).`]),
+        : [`That write began after ${shown(saw)} had been written (op ${writer.op}).`]),
       ...(loss === undefined ? [] : [loss]),
     ],
   };
@@ -153,12 +155,12 @@ function comeBack({ act: last, saw }: ValueObservation, versions: Versions): Fin
   const others = makersOf(first.saw, versions, last);
   const isQuiet = first.act.f !== 'cas' && !isUnderWay(changes, first.act, last);
   const [seen, back] = [shown(first.saw), shown(saw)];
-  const when = `That was ${who(first.act)}, before this operation began.`;
+  const when = `${shown(first.saw)} was seen by ${who(first.act)}, before this operation began.`;
   if (isQuiet && makers.length === 1 && others.length === 1) {
     return {
       pattern: 'stale read',
       sentences: [
-        `${seen} was read after both writes had completed, so ${back} could not come back.`,
+        `${seen} was read after both writes had completed, so no later operation can see ${back}.`,
         when,
         NO_WRITE,
       ],
@@ -168,7 +170,7 @@ function comeBack({ act: last, saw }: ValueObservation, versions: Versions): Fin
     return {
       pattern: 'stale read',
       sentences: [
-        `${seen} was read after all earlier writes had completed, so ${back} could not come back.`,
+        `${seen} was read after all earlier writes had completed, so no later operation can see ${back}.`,
         when,
         NO_WRITE,
       ],
@@ -177,9 +179,9 @@ function comeBack({ act: last, saw }: ValueObservation, versions: Versions): Fin
   const over =
     made < first.act.op
       ? makers.length === 0
-        ? `${seen} was read by then, and no operation wrote ${back} again, so it could not come back.`
-        : `${seen} was read after ${makers.length === 1 ? 'the only write' : 'every write'} of ${back} had completed, so ${back} could not come back.`
-      : `${seen} was read before that, and it was written after ${back}, which therefore can't come back.`;
+        ? `${seen} had already been read, and no operation wrote ${back} again, so no later operation can see it.`
+        : `${seen} was read after ${makers.length === 1 ? 'the only write' : 'every write'} of ${back} had completed, so no later operation can see ${back}.`
+      : `${seen} had already been read, and it was written after ${back}, so no later operation can see ${back}.`;
   return { pattern: 'order flip', sentences: [over, when] };
 }
 
@@ -214,14 +216,14 @@ function usedTwice({ act: last, saw }: ValueObservation, versions: Versions): Fi
     return {
       pattern: 'stale read',
       sentences: [
-        `${shown(saw)} was there once, and ${whose(other.act)} had replaced it, ${since(other.act, last)}.`,
+        `${shown(saw)} was stored only once, and had been replaced by ${whose(other.act)}, ${since(other.act, last)}.`,
       ],
     };
   }
   return {
     pattern: 'lost update',
     sentences: [
-      `So did ${whose(other.act)}. ${shown(saw)} was there once, and whichever came first had replaced it: one of the two updates is lost.`,
+      `${shown(saw)} was also found by ${whose(other.act)}. It was stored only once, and the first of the two operations replaced it, so one update is lost.`,
     ],
   };
 }
@@ -296,13 +298,15 @@ export function mismatchIn(last: Act, expected: Json, versions: Versions): Findi
     return {
       pattern: 'wrong mismatch',
       sentences: [
-        `${shown(expected)} was there: ${whose(writer)}, ${since(writer, last)}, and no other write was in progress after that.`,
+        `The value was ${shown(expected)} after ${whose(writer)}, ${since(writer, last)}, and no other write was in progress after that.`,
       ],
     };
   }
   if (versions.initial === undefined || !isSame(versions.initial, expected) || !isThere(0)) return undefined;
   return {
     pattern: 'wrong mismatch',
-    sentences: [`${shown(expected)} was there from the start, and nothing else had been written.`],
+    sentences: [
+      `The value was ${shown(expected)}: that is the initial value, and no other value had been written.`,
+    ],
   };
 }

@@ -78,6 +78,6 @@ export function typeHint(saw: Json, asked: readonly Json[]): readonly string[] {
   const twin = asked.find((value) => isAlike(value, saw));
   if (twin === undefined) return [];
   return [
-    `${shown(twin)} was, which is ${kindOf(twin)} and not ${kindOf(saw)}. If they are meant to be equal, the client must return the type that it wrote.`,
+    `${shown(twin)} was written, but it is ${kindOf(twin)}, not ${kindOf(saw)}. If they are meant to be equal, the client must return the type that it wrote.`,
   ];
 }

@@ -70,7 +70,7 @@ function repeated({ pieces }: Sequence, { last, adders }: Growth): Finding | und
     const [count, appends] = [held.get(textOf(piece))!, asked.get(textOf(piece)) ?? []];
     if (count <= appends.length) continue;
     const bound = appends.every((act) => act.end < last.end) ? '' : 'at most ';
-    const sentence = `It holds ${shown(piece)} ${times(count)}, and that was appended ${bound}${times(appends.length)} by then.`;
+    const sentence = `The result contains ${shown(piece)} ${times(count)}, but it had been appended ${bound}${times(appends.length)}.`;
     return { pattern: 'duplicate append', sentences: [sentence] };
   }
   return undefined;
@@ -106,7 +106,7 @@ export function missedAppend(append: Act, last: Act, loss: string | undefined, i
   return {
     pattern: loss === undefined ? 'stale read' : 'lost write',
     sentences: [
-      `It lacks ${whose(append)}, ${since(append, last)}.`,
+      `The result does not include ${whose(append)}, ${since(append, last)}.`,
       ...(loss === undefined ? [] : [loss]),
       ...(isLate ? ['A later read contains it, so it was delayed, not lost.'] : []),
     ],
@@ -159,7 +159,7 @@ function differing(seen: Sequence, growth: Growth): Finding | undefined {
     for (let at = start; at < end; at++) {
       const [here, there] = [seen.pieces[at - seen.from]!, other.pieces[at - other.from]!];
       if (isSame(here, there)) continue;
-      const sentence = `${shown(there)} was read where this read has ${shown(here)}, by ${who(act)}. Appends never change earlier content, so both reads cannot be right.`;
+      const sentence = `At the position where this read has ${shown(here)}, ${who(act)} read ${shown(there)}. Appends never change earlier content, so both reads cannot be right.`;
       return { pattern: 'disagreement', sentences: [sentence] };
     }
     const isShorter = seen.from + seen.pieces.length < other.from + other.pieces.length;

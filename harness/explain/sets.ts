@@ -15,7 +15,8 @@ export function setIn({ last, acts }: Subject): Finding | undefined {
   }
   if (last.f !== 'read') return undefined;
   const elements = isList(last.result) ? last.result : last.result === null ? [] : undefined;
-  if (elements === undefined) return { pattern: 'no set', sentences: ['That is not a list of elements.'] };
+  if (elements === undefined)
+    return { pattern: 'no set', sentences: ['The result is not a list of elements.'] };
   const held = new Set(elements.map(textOf));
   return (
     namedTwice(elements) ??
@@ -30,7 +31,7 @@ function namedTwice(elements: readonly Json[]): Finding | undefined {
   for (const element of elements) counts.set(textOf(element), (counts.get(textOf(element)) ?? 0) + 1);
   const twice = elements.find((element) => counts.get(textOf(element))! > 1);
   if (twice === undefined) return undefined;
-  const sentence = `It contains ${shown(twice)} ${times(counts.get(textOf(twice))!)}, but a set holds an element once.`;
+  const sentence = `The result contains ${shown(twice)} ${times(counts.get(textOf(twice))!)}, but a set cannot contain duplicates.`;
   return { pattern: 'duplicate element', sentences: [sentence] };
 }
 
@@ -92,7 +93,7 @@ function wronglyMissing(
   const act = latest(missing);
   if (act !== undefined) {
     const others =
-      missing.length > 1 ? [`In total it lacks ${listed(missing.map(({ value }) => value))}.`] : [];
+      missing.length > 1 ? [`In total, the result lacks ${listed(missing.map(({ value }) => value))}.`] : [];
     const again = acts.find((one) => isBefore(last, one) && holds(one, act.value));
     // If the element was added again, the later read may have seen the second add instead.
     const isAddedAgain = acts.some(
@@ -139,7 +140,7 @@ function vanished(
     return {
       pattern: 'order flip',
       sentences: [
-        `${shown(seen)} had been there before: ${who(act)} saw it, and no operation removed it in between.`,
+        `${shown(seen)} had been seen in the set by ${who(act)}, and no operation removed it in between.`,
       ],
     };
   }
@@ -159,7 +160,7 @@ function crossed(held: ReadonlySet<string>, last: Act, acts: readonly Act[]): Fi
     return {
       pattern: 'disagreement',
       sentences: [
-        `It has ${shown(onlyHere)} and lacks ${shown(onlyThere)}; ${who(act)} read ${shown(onlyThere)} without ${shown(onlyHere)}. Nothing was removed, so whichever read came second must have both.`,
+        `The result contains ${shown(onlyHere)} without ${shown(onlyThere)}, but ${who(act)} read ${shown(onlyThere)} without ${shown(onlyHere)}. Nothing was removed, so whichever read came second must have both.`,
       ],
     };
   }

@@ -53,19 +53,19 @@ function leftByLast(saw: Json, last: Act, change: Act | undefined): Finding | un
   if (isLeft) return undefined;
   const left =
     f === 'append'
-      ? `it ended with ${shown(value)}`
+      ? `the value then ended with ${shown(value)}`
       : f === 'delete'
-        ? 'nothing was there'
-        : `it was ${shown(value)}`;
+        ? 'the key was then absent'
+        : `the value was then ${shown(value)}`;
   return {
     pattern: 'stale read',
-    sentences: [`${whose(change)} was the last to change it, ${since(change, last)}: ${left}.`],
+    sentences: [`The last change was ${whose(change)}, ${since(change, last)}; ${left}.`],
   };
 }
 
 function begunByLast(saw: Json, last: Act, reset: Act | undefined): Finding | undefined {
   if (reset?.f !== 'put' || typeof reset.value !== 'string') return undefined;
   if (typeof saw === 'string' && saw.startsWith(reset.value)) return undefined;
-  const sentence = `${whose(reset)} was the last to replace it, ${since(reset, last)}: it began with ${shown(reset.value)}.`;
+  const sentence = `The last overwrite was ${whose(reset)}, ${since(reset, last)}, so the value must start with ${shown(reset.value)}.`;
   return { pattern: 'stale read', sentences: [sentence] };
 }

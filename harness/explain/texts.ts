@@ -66,7 +66,7 @@ function unspelt(saw: string, from: number): Finding {
   const where =
     before === ''
       ? `${shown(after)} does not start with any string that was written.`
-      : `After ${shown(before)} comes ${shown(after)}, which does not start with any string that was written.`;
+      : `${shown(before)} is followed by ${shown(after)}, which does not start with any string that was written.`;
   return { pattern: 'phantom value', sentences: [where] };
 }
 

@@ -28,7 +28,7 @@ export function transactionIn(
   const all = new Map(acts.map((act) => [act, accessesOf(act)]));
   const { reads, broken } = all.get(last)!;
   if (broken !== undefined) {
-    const sentence = `It had itself written ${shown(broken.wrote)} to ${shown(broken.register)}, and then read ${shown(broken.saw)}.`;
+    const sentence = `The transaction wrote ${shown(broken.wrote)} to ${shown(broken.register)}, and then read ${shown(broken.saw)} from it.`;
     return { pattern: 'own write not seen', sentences: [sentence] };
   }
   const versionsOf = (register: string): Versions => ({
@@ -72,7 +72,7 @@ function fractured(
       return {
         pattern: 'fractured read',
         sentences: [
-          `It saw ${shown(saw)} in ${shown(register)}, but not the ${shown(wrote)} that the same operation wrote to ${shown(other)}: ${whose(maker!.act)}. It read ${shown(found)} there, which was older.`,
+          `It saw only part of ${whose(maker!.act)}, which wrote ${shown(saw)} to ${shown(register)} and ${shown(wrote)} to ${shown(other)}: from ${shown(other)} it read an older value (${shown(found)}).`,
         ],
       };
     }

@@ -48,5 +48,5 @@ export function listed(values: readonly Json[]): string {
 export function kindOf(value: Json): string {
   if (tagged(value, '#keyword') !== undefined) return 'a keyword';
   if (typeof value === 'object') return isList(value) ? 'a list' : 'an object';
-  return typeof value === 'string' ? 'a text' : `a ${typeof value}`;
+  return typeof value === 'string' ? 'a string' : `a ${typeof value}`;
 }

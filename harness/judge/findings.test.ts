@@ -84,6 +84,12 @@ test.each<[string, CheckerName, readonly Step[], readonly string[]]>([
 
 test.each<[string, CheckerName, readonly Step[], readonly boolean[]]>([
   ['linearizable: not linearizable on key …', 'linearizable', STALE, [true]],
+  [
+    'linearizable: not linearizable on key …: nothing explains get a → … (op #)',
+    'linearizable',
+    STALE,
+    [true],
+  ],
   ['set-full: …: # lost element (#)', 'set-full', LOST, [true]],
   ['set-full: …: # lost element (#)', 'set-full', [...LOST, ['read', 'b', [9]]], [true, false]],
   [

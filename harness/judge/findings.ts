@@ -33,7 +33,7 @@ export function findingsOf({ checks, explanation }: Checked): readonly Finding[]
         const isPattern = place === 0 && !anomalies.some(({ kind }) => kind === pattern);
         const former = [
           ...kindlessNames(check),
-          ...(isNamed ? [kindOf(summary)] : []),
+          ...(isNamed ? [kindOf(releasedSummary(summary))] : []),
           ...(isPattern && pattern !== undefined ? [pattern] : []),
           ...(['watch', 'lease', 'assertions'].includes(checker) ? [kindOf(anomaly.summary)] : []),
         ];
@@ -41,6 +41,11 @@ export function findingsOf({ checks, explanation }: Checked): readonly Finding[]
         return { checker, ...anomaly, aliases };
       });
     });
+}
+
+/** Returns a summary in the words of the releases that derived signatures from it. */
+function releasedSummary(summary: string): string {
+  return summary.replace(/^(not linearizable.*?): no valid order allows /s, '$1: nothing explains ');
 }
 
 /** Returns the kind of a check without `anomalies`: it knows only one kind, or an earlier release recorded it. */

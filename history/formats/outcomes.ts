@@ -165,7 +165,7 @@ export class Outcomes {
     if (usage.isHttp && !isCount) return this.#requiredStatus(field);
     if (looksLikeError(value))
       throw new FieldError(
-        `the field ${name} has ${excerpt(value)}, which may be an error. Use --map info=${shellWord(name)} if an operation with a text there may or may not have taken effect, fail=${shellWord(name)} if it did not, or --map ignore=${shellWord(name)}`,
+        `the field ${name} has ${excerpt(value)}, which may be an error. Use --map info=${shellWord(name)} if an operation with text there may or may not have taken effect, fail=${shellWord(name)} if it did not, or --map ignore=${shellWord(name)}`,
       );
     if ((value === true || (flag === true && usage.isFlag && !isCount)) && usage.trues < this.#calls)
       throw new FieldError(

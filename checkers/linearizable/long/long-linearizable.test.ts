@@ -74,7 +74,7 @@ test('a timed-out write may take effect many segments later, but only once', asy
   const seen = '1 1 invoke get x\n1 1 ok get x "late"';
   expect((await inSegments(ops([lost, traffic(200), seen].join('\n')), 20)).verdict).toBe('valid');
   expect((await inSegments(ops([lost, seen, traffic(200), seen].join('\n')), 20)).summary).toBe(
-    'not linearizable on key "x": nothing explains get x → "late" (op 804)',
+    'not linearizable on key "x": no valid order allows get x → "late" (op 804)',
   );
 });
 

@@ -76,7 +76,7 @@ function changeBetween(
   const [before, after] = [new Set(expected), new Set(list)];
   const appeared = list.find((element) => !before.has(element));
   const element = appeared ?? expected.find((one) => !after.has(one));
-  if (element === undefined) return [`${twice} the second read has the elements in another arrangement.`];
+  if (element === undefined) return [`${twice} the second read has the elements in a different order.`];
   const how = appeared === undefined ? 'disappeared' : 'appeared';
   return [
     `${twice} ${cast.value(element)} ${how} between the two reads.`,

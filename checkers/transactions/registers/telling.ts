@@ -174,7 +174,7 @@ class Circle {
       this.#say(`${one} replaced ${this.#what(reason.version)}, which it had read, so ${told}.`);
     } else if (reason.kind === 'overlap') {
       this.#say(
-        `${one} began before ${other} ended, and two that write to one register don’t overlap, so ${told}.`,
+        `${one} began before ${other} ended, and two transactions that write to one register must not overlap, so ${told}.`,
       );
     }
   }

@@ -145,7 +145,7 @@ test(
     const terminal = faultline(...UNTIL_FOUND);
     const found = await terminal.until(/the run ends in \d+ s/);
     expect(found).toContain('✗ VIOLATION');
-    expect(found).toMatch(/violation on key "k\d": nothing explains get k\d → /);
+    expect(found).toMatch(/violation on key "k\d": no valid order allows get k\d → /);
     terminal.type('c');
     await terminal.until('the run continues; e ends it');
     // Every form of the explanation begins by saying which process read which value.

@@ -86,7 +86,7 @@ export function plainPrinter(
         const what =
           checker !== 'linearizable'
             ? `${checker === 'invariants' ? 'broken invariant, ' : ''}${elided(description)} (op ${index})`
-            : `violation${named}: nothing explains ${elided(description)} (op ${index})`;
+            : `violation${named}: no valid order allows ${elided(description)} (op ${index})`;
         const text = `✗ ${what}${event.stops ? '; ending the run' : ''}`;
         write(at(event.ms, chalk.red(printableLine(text))));
         return;

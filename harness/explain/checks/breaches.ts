@@ -7,23 +7,23 @@ import { capital, type Topic } from './topic.ts';
 
 const RULES: { readonly [kind: string]: string } = {
   'position went back': 'A write that is invoked after another was acknowledged must get a higher position.',
-  'position reused': 'Each write must get a position of its own.',
+  'position reused': 'Each write must get a unique position.',
   'conflicting event': 'Writers and all watchers must agree on the change at each position.',
   'phantom event': 'Every event must come from a write that was invoked earlier and did not fail.',
   'event before the start': 'A stream must deliver no change below the position from which it was opened.',
-  'event out of order': 'Positions in a stream must rise.',
+  'event out of order': 'Positions in a stream must increase.',
   'duplicate event': 'A stream must deliver each change once.',
   'missed event': 'A stream must deliver every change up to the position that it has reached.',
   'progress past a gap':
     'A stream must deliver every change up to the position of a progress notice before that notice.',
   'partial batch': 'The changes of one position must arrive together.',
   'wrong end of stream':
-    'A stream may end for lack of history only if a trim has removed positions that it needs.',
-  'duplicate token': 'Each lease must get a token of its own.',
+    'A stream may end with a trimmed-history error only if a trim has removed positions that it needs.',
+  'duplicate token': 'Each lease must get a unique token.',
   'token went back': 'An acquire that is invoked after another was acknowledged must get a higher token.',
   'two holders':
     'A lease must last for its time to live after the request that acquired or renewed it, unless it is released.',
-  'stale renewal': 'A lease must not be renewed once its lock has changed hands.',
+  'stale renewal': 'A lease must not be renewed after another holder has acquired its lock.',
   'lock without a lease': 'An acquire must fail if its lease ended while it waited for the lock.',
   'lost update':
     'A holder cannot know that its lease has ended, so a resource is safe only if it refuses old tokens.',

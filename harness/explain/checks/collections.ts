@@ -74,7 +74,7 @@ export function setTopic(check: CheckResult): Topic {
       if (suspect === undefined || holders.length === 0) return undefined;
       const most = holders.at(-1)!;
       const copies = elementsOf(most).length;
-      const sentence = `${capital(answered(most))}, contains ${shown(suspect)} ${times(copies)}, but a set holds an element once.`;
+      const sentence = `${capital(answered(most))}, contains ${shown(suspect)} ${times(copies)}, but a set cannot contain duplicates.`;
       return (
         wrongOrigin(suspect, holders[0]!, adds, 'added') ??
         (copies > 1 ? { pattern: 'duplicate element', sentences: [sentence], cited: [most] } : undefined)
@@ -150,7 +150,7 @@ function wrongOrigin(element: Json, read: Act, writes: readonly Act[], verb: str
     return { pattern: 'dirty read', sentences: [seen, ...refused(failed, lead)], cited: [failed, read] };
   }
   if (late !== undefined) {
-    const sentence = `${shown(element)} was ${verb} only after that: ${whose(late)}${invokedAt(late)}.`;
+    const sentence = `${shown(element)} was ${verb} only after this operation had completed, by ${whose(late)}${invokedAt(late)}.`;
     return { pattern: 'early element', sentences: [seen, sentence], cited: [read] };
   }
   const hint = typeHint(

@@ -42,7 +42,7 @@ class Additions {
     return [
       this.latest === undefined
         ? `No addition was acknowledged ${when}.`
-        : `The ${counted(count, 'addition')} acknowledged ${when} came to ${sum}; the last was ${whose(this.latest)}.`,
+        : `The ${counted(count, 'addition')} acknowledged ${when} totaled ${sum}; the last was ${whose(this.latest)}.`,
       others === 0
         ? 'No other addition can have taken effect.'
         : `The ${counted(others, 'other addition')} that may have taken effect could add at most ${up} and subtract at most ${down}.`,
@@ -79,7 +79,7 @@ export function counterTopic(check: CheckResult): Topic {
     explain: (reads) =>
       accountOf('impossible count', reads, additions, [
         ...additions.sentences('before the read began'),
-        `So the counter was ${range} throughout the read.`,
+        `The counter was therefore ${range} throughout the read.`,
       ]),
   };
 }

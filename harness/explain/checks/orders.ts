@@ -44,7 +44,7 @@ export function sequentialTopic({ details }: CheckResult): Topic {
         ];
       });
       const these = results.length === 1 ? 'this result' : 'all of these results';
-      const rule = `No order of the operations keeps the order of each process and gives ${these}.`;
+      const rule = `No order of the operations preserves the order of each process and produces ${these}.`;
       return { pattern: 'no order explains it', sentences: [...sentences, rule], cited: results };
     },
   };
@@ -80,7 +80,7 @@ export function drawsTopic({ details }: CheckResult): Topic {
       const order = cited
         .slice(1)
         .map((act, index) => `Op ${act.op} was invoked after op ${cited[index]!.op} had completed.`);
-      const rule = 'A read must return the token that was drawn last.';
+      const rule = 'A read must return the most recently drawn token.';
       return { pattern: 'wrong token', sentences: [...cited.map(outcomeSentence), ...order, rule], cited };
     },
   };

@@ -189,7 +189,7 @@ const CLAIMS: readonly Claim<Context & { readonly cited: readonly Record[] }>[] 
   [/^No addition was acknowledged/, (_, context) => additions(context)[0].length === 0],
   [/^No other addition can/, (_, context) => additions(context)[1].length === 0],
   [
-    /^The (\d+) additions? acknowledged .* came to (\S+); the last was .*\(op (\d+)\)\.$/,
+    /^The (\d+) additions? acknowledged .* totaled (\S+); the last was .*\(op (\d+)\)\.$/,
     (said, context) => {
       const [sure] = additions(context);
       return [sure.length, sum(sure.map(({ value }) => value)), sure.at(-1)!.op].join() === said.join();
@@ -204,7 +204,7 @@ const CLAIMS: readonly Claim<Context & { readonly cited: readonly Record[] }>[] 
     },
   ],
   [
-    /^So the counter was (?:exactly|between) (\S+)(?: and (\S+))? throughout the read\.$/,
+    /^The counter was therefore (?:exactly|between) (\S+)(?: and (\S+))? throughout the read\.$/,
     ([lower, upper = lower], context) => {
       const { op, end, result } = context.first;
       const all = Array.from({ length: end - op }, (_, offset) => boundsAt(op + offset, context)).flat();

@@ -104,7 +104,7 @@ const CLAIMS: readonly Claim<Context>[] = [
     ([element], context) => addsOf(element, context).every(({ type }) => type === 'fail'),
   ],
   [
-    /^(\d+) was added only after that: .*, invoked at (\S+) s\.$/,
+    /^(\d+) was added only after this operation had completed, by .*, invoked at (\S+) s\.$/,
     ([element, time], context) => {
       const [add] = addsOf(element, context);
       return add?.invoked === time && add!.type !== 'fail' && add!.op > context.read!.end;

@@ -128,7 +128,7 @@ export class LostExplainer {
     const often = tries.length > senders.length ? ` ${tries.length} times` : '';
     const when =
       tries.length === 1 ? ` at ${seconds(last.sent)}` : `${often}, last at ${seconds(last.sent)},`;
-    return `${senders.join(' and ')} sent it${when} ${this.#whither(node, last)}, and never again`;
+    return `${senders.join(' and ')} sent it${when} ${this.#whither(node, last)}, and did not send it again`;
   }
 
   #whither(node: string, { at, fate }: RecordedMessage): string {
@@ -148,7 +148,7 @@ export class LostExplainer {
       );
     });
     if (stop === undefined) return `but the last read of ${node} does not contain it`;
-    return `and ${node} forgot it when it ${STOPPED[stopKindOf(stop)!]} at ${seconds(startOf(stop))}`;
+    return `and ${node} lost it when it ${STOPPED[stopKindOf(stop)!]} at ${seconds(startOf(stop))}`;
   }
 
   #on(name: string, time: number): readonly Fault[] {

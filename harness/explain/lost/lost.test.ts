@@ -54,8 +54,8 @@ test('traces each lost element from the messages alone', async () => {
   expect(await explainFile(file, [result])).toEqual({
     pattern: 'lost element',
     sentences: [
-      '1, acknowledged by n0 at 0.011 s, never reached n2: it arrived from n0 at 0.012 s, and n2 forgot it when it was killed at 0.060 s.',
-      '2, acknowledged by n0 at 0.021 s, never reached n1: n0 sent it at 0.021 s into the partition n1 | n0 n2, and never again.',
+      '1, acknowledged by n0 at 0.011 s, never reached n2: it arrived from n0 at 0.012 s, and n2 lost it when it was killed at 0.060 s.',
+      '2, acknowledged by n0 at 0.021 s, never reached n1: n0 sent it at 0.021 s into the partition n1 | n0 n2, and did not send it again.',
       '3, acknowledged by n0 at 0.031 s, never reached n1, n2: it was never sent there.',
     ],
   });
@@ -82,5 +82,5 @@ test('names a power loss as the reason why a node forgot an element', async () =
   writeFileSync(file, history.map((op) => `${JSON.stringify(op)}\n`).join(''));
   writeFileSync(join(folder, 'messages.jsonl'), MESSAGES.join('\n'));
   const explanation = await explainFile(file, [judge(new Everywhere(), history)]);
-  expect(explanation?.sentences[0]).toContain('n2 forgot it when it lost power at 0.060 s');
+  expect(explanation?.sentences[0]).toContain('n2 lost it when it lost power at 0.060 s');
 });

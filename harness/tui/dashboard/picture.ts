@@ -208,12 +208,12 @@ export function faultByHand({ faults }: Picture): FaultView | undefined {
   return faults.findLast(({ lane, until }) => lane === 'hand' && until === undefined);
 }
 
-/** Formats a violation, such as `violation on key "k1": nothing explains get k1 → "9" (op 3432)`. */
+/** Formats a violation, such as `violation on key "k1": no valid order allows get k1 → "9" (op 3432)`. */
 export function violationText({ checker, key, index, description }: SeenViolation): string {
   const where = key === '' ? '' : ` on key ${elided(JSON.stringify(key))}`;
   const what = elided(description);
   if (checker === 'invariants') return `broken invariant, ${what} (op ${count(index)})`;
   return checker === 'transactions'
     ? `${what} (op ${count(index)})`
-    : `violation${where}: nothing explains ${what} (op ${count(index)})`;
+    : `violation${where}: no valid order allows ${what} (op ${count(index)})`;
 }
