@@ -248,7 +248,7 @@ const CLAIMS: readonly Claim<Context & { readonly cited: readonly Record[] }>[] 
       );
     },
   ],
-  [/^No order of the operations keeps/, (_, { records, cited }) => !hasOrder(records, cited)],
+  [/^No order of the operations preserves/, (_, { records, cited }) => !hasOrder(records, cited)],
   [/^A (?:final )?read must /, () => true],
 ];
 
