@@ -2,6 +2,7 @@
 import type { NonVacuityDetails } from '../../checkers/run/non-vacuity.ts';
 import type { Verdict } from '../../checkers/types.ts';
 import { kindOf, type Finding } from '../findings/finding.ts';
+import type { RunCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
 import { findingsOf } from '../judge/findings.ts';
 import { failureIn } from '../judge/failed-check.ts';
 import type { Plan } from '../plan/index.ts';
@@ -36,6 +37,8 @@ export interface JudgedSeed {
   /** The folder of a run on processes that was not valid. Such a run is kept, since it is slow or impossible to repeat. */
   readonly folder?: string;
   readonly observed?: Observed;
+  /** The program's blocks that earlier seeds had not reached, and its functions that fewer than `COMMON_SEEDS` had. */
+  readonly code?: RunCoverage;
   /** The host on which the seed ran instead of its plan's host, and the reason. */
   readonly fallback?: { readonly host: Plan['host']; readonly why: string };
 }
@@ -68,6 +71,7 @@ export function outcomeOf(run: TrialRun): SeedOutcome {
     events,
     faults: faultsIn(run.schedule),
     ...(load?.faults.relevant === 0 && load.faults.on > 0 && { hitOnlyBystanders: true }),
+    ...(run.code && { code: run.code }),
     ...(recording && { observed: observedIn(recording.folder, run) }),
   };
 }

@@ -6,7 +6,7 @@ import { rmSync } from 'node:fs';
 import pLimit from 'p-limit';
 import { keepTracers } from '../hosts/lockstep/index.ts';
 import type { Plan } from '../plan/index.ts';
-import { trialOf } from '../trial/index.ts';
+import { coveringTrials } from '../trial/covering.ts';
 import { userErrorText } from '../user-error.ts';
 import { withFallback } from './fallback.ts';
 import { folderOf, outcomeOf, type SeedOutcome } from './outcome.ts';
@@ -29,6 +29,7 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
   const whenFree = pLimit(jobs);
   const running = new Map<AbortController, Promise<SeedOutcome>>();
   const closeTracers = keepTracers();
+  const covering = coveringTrials();
   let isClosed = false;
   const runSeed =
     fallback === undefined
@@ -68,7 +69,7 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
   async function runOnce(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
     let folder: string | undefined;
     const keep = { out, reproduce, onFolder: (path: string) => void (folder = path) };
-    const outcome = await trialOf(plan).run(plan, { signal, keep }).then(outcomeOf).catch(crashed);
+    const outcome = await covering(plan, { signal, keep }).then(outcomeOf).catch(crashed);
     if (outcome.kind !== 'judged' || outcome.verdict !== 'valid')
       return { ...outcome, ...(folder && { folder }) };
     remove(folder);

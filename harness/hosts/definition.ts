@@ -15,6 +15,7 @@ import type { Host, HostOptions } from './host.ts';
 import type { NodeIdentities } from './sandbox/addresses.ts';
 import type { Backend } from './program/backend.ts';
 import type { AttachSettings } from './settings/attach.ts';
+import type { CoverageOptions } from './settings/coverage.ts';
 import type { HoldOptions } from './settings/holds.ts';
 import type { SshSettings } from './settings/machines.ts';
 
@@ -126,6 +127,8 @@ export interface SandboxRun {
   readonly alias?: { readonly path: string; readonly shownAs: string } | undefined;
   /** Set if threads of the nodes are to be held. */
   readonly holds?: HoldOptions | undefined;
+  /** Set if the code that the nodes execute is to be recorded. */
+  readonly coverage?: CoverageOptions | undefined;
   /** Every fault that the plan or the replayed schedule may start. */
   readonly faults: readonly (Effect | NemesisEntry)[];
   /** Paths that a program or client may use, which the sandbox must not hide. */

@@ -1,6 +1,7 @@
 /** Options and result of a run's execution phase, common to all hosts. */
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { ClusterCopy } from '../hosts/program/cluster-copy.ts';
+import type { CoverageOptions } from '../hosts/settings/coverage.ts';
 import type { Known } from '../findings/known.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunFolder } from '../store/run-folder.ts';
@@ -23,6 +24,8 @@ export interface RunOptions {
   readonly schedule?: readonly RecordedFault[];
   /** The folder of the run that this one repeats exactly. Programs get its environment and paths. */
   readonly recording?: string | undefined;
+  /** Records the code that programs execute, on host `lockstep`. The run stays the same; `readCoverage` has the result. */
+  readonly coverage?: CoverageOptions | undefined;
   /** Also writes every event and random value of a simulation to the run folder. */
   readonly trace?: boolean;
   /**

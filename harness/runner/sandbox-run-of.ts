@@ -18,7 +18,7 @@ export function sandboxStartOf(plan: Plan): SandboxStart {
 export function sandboxRunOf(
   plan: Plan,
   folder: string,
-  { schedule = [], copy }: Pick<RunOptions, 'schedule' | 'copy'> = {},
+  { schedule = [], copy, coverage }: Pick<RunOptions, 'schedule' | 'copy' | 'coverage'> = {},
 ): SandboxRun {
   const { system, workload } = plan;
   // In a replay, include the plan's faults too: they determine what a crash loses even if they never started.
@@ -40,6 +40,7 @@ export function sandboxRunOf(
     branches: plan.branches,
     cpus: plan.cpus,
     holds: canHoldThreads(plan.host) ? holdOptionsOf(plan.holds) : undefined,
+    coverage,
     faults,
     visiblePaths: [
       ...own,

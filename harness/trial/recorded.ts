@@ -4,9 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readHistory } from '../../history/reader.ts';
 import { parseSchedule, type RecordedFault } from '../../nemesis/index.ts';
+import { readCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
 import { readHolds } from '../hosts/lockstep/holds/hold.ts';
 import type { Plan } from '../plan/index.ts';
 import { runPlan } from '../runner/run.ts';
+import type { RunOptions } from '../runner/running.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { marksIn } from './marks.ts';
 import type { Trial, TrialOptions, TrialRun } from './trial.ts';
@@ -15,17 +17,19 @@ export function recordedTrial(isDeterministic: boolean): Trial {
   return {
     isDeterministic,
     cost: 'processes',
-    run: (plan, { signal = new AbortController().signal, keep } = {}) =>
-      keep === undefined ? runInScratch(plan, signal) : record(plan, signal, keep),
+    run: (plan, { signal = new AbortController().signal, keep, coverage } = {}) =>
+      keep === undefined ? runInScratch(plan, { signal, coverage }) : record(plan, { signal, coverage }, keep),
   };
 }
 
-async function runInScratch(plan: Plan, signal: AbortSignal): Promise<TrialRun> {
+type Options = Pick<RunOptions, 'signal' | 'coverage'>;
+
+async function runInScratch(plan: Plan, options: Options): Promise<TrialRun> {
   const out = mkdtempSync(join(tmpdir(), 'faultline-trial-'));
   try {
     // A program that runs as another user needs permission to reach its data folder.
     chmodSync(out, 0o711);
-    const { recording: _, ...run } = await record(plan, signal, { out, reproduce: () => [] });
+    const { recording: _, ...run } = await record(plan, options, { out, reproduce: () => [] });
     return run;
   } finally {
     rmSync(out, { recursive: true, force: true });
@@ -34,13 +38,13 @@ async function runInScratch(plan: Plan, signal: AbortSignal): Promise<TrialRun> 
 
 async function record(
   plan: Plan,
-  signal: AbortSignal,
+  options: Options,
   { out, reproduce, onFolder }: NonNullable<TrialOptions['keep']>,
 ): Promise<TrialRun> {
   const recording = await runPlan(plan, {
     out,
     reproduce,
-    signal,
+    ...options,
     isLatest: false,
     onEvent: (event) => {
       if (event.kind === 'started') onFolder?.(event.folder);
@@ -56,6 +60,7 @@ async function record(
     history,
     schedule: scheduleIn(folder),
     held: readHolds(folder.path)?.held,
+    code: options.coverage && readCoverage(folder.path),
     marks: await marksIn(folder, plan, checks),
     virtual: (history.at(-1)?.time ?? 0) / 1e6,
     events: 0,

@@ -1,6 +1,7 @@
 /** One way to run a plan and get its result. `explore`, `shrink` and the queue run plans only through this interface. */
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { Op } from '../../history/op.ts';
+import type { CoverageOptions, RunCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
 import type { HeldThread } from '../hosts/lockstep/holds/hold.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunOutcome } from '../runner/run.ts';
@@ -21,6 +22,8 @@ export interface TrialOptions {
   readonly signal?: AbortSignal;
   /** Skips the work that does not affect the verdict, if that work is a noticeable part of the run. */
   readonly isQuick?: boolean;
+  /** Records the code that programs execute, if the host can. */
+  readonly coverage?: CoverageOptions | undefined;
   /** Keeps the run folder, if the trial writes one. The caller removes the folder. */
   readonly keep?: Pick<RunOptions, 'out' | 'reproduce'> & {
     /** Called with the folder before the run starts. */
@@ -34,6 +37,8 @@ export interface TrialRun extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>
   readonly schedule: readonly RecordedFault[];
   /** The threads that were held, if the plan has `holds`. */
   readonly held?: readonly HeldThread[] | undefined;
+  /** The code that ran, if `TrialOptions.coverage` asked for it. */
+  readonly code?: RunCoverage | undefined;
   /** How often each mark was reached, by any node. */
   readonly marks: { readonly [mark: string]: number };
   /** Duration of the run on the host's clock, in ms. */

@@ -18,7 +18,7 @@ export async function startDriver(
   run: SandboxRun,
   env: Readonly<Record<string, string>>,
 ): Promise<SandboxProcess> {
-  const { folder, visiblePaths, seeds, branches, cpus, holds, alias, isReusable } = run;
+  const { folder, visiblePaths, seeds, branches, cpus, holds, coverage, alias, isReusable } = run;
   const options: TracerOptions = {
     argv: [node, ...DRIVER_FLAGS, ...args],
     isDriver: true,
@@ -26,6 +26,7 @@ export async function startDriver(
     branches,
     cpus,
     holds,
+    coverage,
     folder: resolve(folder),
     visiblePaths,
     spinLimit: SPIN_LIMIT,

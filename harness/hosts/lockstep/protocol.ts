@@ -14,6 +14,7 @@ import type {
 import type { FileTrace } from '../../../nemesis/moments/file-trace.ts';
 import type { FileOperation, Moment } from '../../../nemesis/moments/moment.ts';
 import type { MountPoint } from '../containers/container-files.ts';
+import type { CoverageOptions } from '../settings/coverage.ts';
 import type { HoldOptions, HoldSummary } from './holds/hold.ts';
 import type { Flipped } from '../program/disk/flip.ts';
 import type { SetupResult } from '../sandbox/setup-command.ts';
@@ -85,6 +86,8 @@ export interface TracerOptions {
   readonly cpus?: number | undefined;
   /** Without this, no thread is held. */
   readonly holds?: HoldOptions | undefined;
+  /** Without this, no coverage is recorded. */
+  readonly coverage?: CoverageOptions | undefined;
   /** The limit of virtual time, in ms. Defaults to none. */
   readonly timeout?: number;
   /** How long a thread may run without a system call, in seconds of CPU time. */

@@ -1,6 +1,7 @@
 /** Reads `pclntab`, the table of functions and lines that every Go binary keeps for its stack traces. */
 import { Cursor } from './cursor.ts';
 import { long, stringAt, type ElfFile, type FunctionRange } from './elf.ts';
+import type { LineRow } from './line-table.ts';
 
 /** The first byte of the table, by the Go release that introduced the format. */
 const FORMAT = { go12: 0xfb, go116: 0xfa, go118: 0xf0, go120: 0xf1 } as const;
@@ -97,6 +98,25 @@ export class GoTable {
     return positions;
   }
 
+  /** Returns the innermost position of each of a function's instructions, by address. */
+  lineRows(func: GoFunction): LineRow[] {
+    const files = [...this.#values(func, RECORD.files)].map(([index, end]) => ({
+      file: index < 0 ? '' : this.#fileName(func, index),
+      end,
+    }));
+    const rows: LineRow[] = [];
+    let [offset, current] = [0, 0];
+    for (const [line, end] of this.#values(func, RECORD.lines)) {
+      while (offset < end && current < files.length) {
+        const { file, end: fileEnd } = files[current]!;
+        rows.push({ address: func.start + offset, file, line: file === '' ? 0 : Math.max(0, line) });
+        offset = Math.min(end, fileEnd);
+        if (offset === fileEnd) current++;
+      }
+    }
+    return rows;
+  }
+
   /** Returns undefined if nothing was inlined, and for binaries before Go 1.20. */
   #inlineTree({ record }: GoFunction): Buffer | undefined {
     if (this.#format !== FORMAT.go120 || this.#module === undefined) return undefined;
@@ -107,17 +127,21 @@ export class GoTable {
     return offset === NONE ? undefined : this.#file.bytesAt(long(this.#module, MODULE.functionData) + offset);
   }
 
-  /** Looks `offset` up in one of the function's tables, which hold pairs of a change in value and a length. */
-  #value({ record }: GoFunction, table: number, offset: number): number {
+  #value(func: GoFunction, table: number, offset: number): number {
+    for (const [value, end] of this.#values(func, table)) if (offset < end) return value;
+    return -1;
+  }
+
+  /** Reads one of the function's tables, which hold pairs of a change in value and a length. */
+  *#values({ record }: GoFunction, table: number): Generator<readonly [value: number, end: number]> {
     const start = this.#bytes.readUInt32LE(record + table);
-    if (start === 0) return -1;
+    if (start === 0) return;
     const cursor = new Cursor(this.#bytes, this.#parts.values + start);
     for (let [value, end] = [-1, 0]; ;) {
       const change = cursor.varint();
-      if (change === 0 && end > 0) return -1;
+      if (change === 0 && end > 0) return;
       value += change % 2 === 0 ? change / 2 : -(change + 1) / 2;
-      end += cursor.varint();
-      if (offset < end) return value;
+      yield [value, (end += cursor.varint())];
     }
   }
 

@@ -15,13 +15,15 @@ export interface Instruction {
   /** The address in the memory operand, if it is fixed. `lea` has one without accessing it. */
   readonly operand: number | undefined;
   readonly isAtomic: boolean;
+  /** Whether it is a no-op, as compilers use to align code. */
+  readonly isPadding: boolean;
   /** Whether a breakpoint here can be passed with one single step, unnoticed. */
   readonly isSteppable: boolean;
   /** Whether a path from the function's entry is known to lead here. */
   isReached: boolean;
 }
 
-const [LEA, GROUP_5] = [0x8d, 0xff];
+const [LEA, GROUP_5, NOP, LONG_NOP] = [0x8d, 0xff, 0x90, 0x11f];
 /** `ret`, `retf`, `int3`, `iret`, `hlt`, `ud2`, `ud1` and `ud0`. */
 const STOPS = new Set([0xc2, 0xc3, 0xca, 0xcb, 0xcc, 0xcf, 0xf4, 0x10b, 0x1b9, 0x1ff]);
 /**
@@ -60,6 +62,7 @@ function instructionOf(decoder: Decoder, address: number, isFixed: boolean): Ins
     base: accesses ? base : BASE.none,
     operand: base === BASE.rip ? next + displacement : isAbsolute ? displacement : undefined,
     isAtomic: decoder.hasLock || ((opcode === 0x86 || opcode === 0x87) && base !== BASE.none),
+    isPadding: !isVector && (opcode === LONG_NOP || (opcode === NOP && decoder.length <= 2)),
     isSteppable: isVector || !UNSTEPPABLE.has(opcode),
     isReached: false,
   };

@@ -12,7 +12,7 @@ export type Location = Partial<SourcePosition>;
 /** Programs that read DWARF, also from separate debug files. One comes with every C, C++ and Rust linker. */
 const LINE_READERS = ['addr2line', 'llvm-addr2line'];
 /** Sources of the standard libraries of C, C++ and Rust. */
-const LIBRARY_SOURCE = /^\/usr\/(?:include|lib)\/|\/include\/c\+\+\/|^\/rustc\/|\/rustlib\/src\//;
+export const LIBRARY_SOURCE = /^\/usr\/(?:include|lib)\/|\/include\/c\+\+\/|^\/rustc\/|\/rustlib\/src\//;
 
 /** Returns one location for each address. They are empty if the file is no longer the binary `id`. */
 export function locate(path: string, id: string, addresses: readonly number[]): Location[] {

@@ -6,52 +6,48 @@ import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import type { Sites } from './sites.ts';
 
-/** Increase this whenever the sites of a binary change, because seeds would otherwise depend on the cache. */
-const VERSION = 1;
+/** Increase this whenever the sites or the code map of a binary change, because seeds would otherwise depend on the cache. */
+const VERSION = 2;
 /** The oldest entries are removed when the cache grows beyond this many bytes. */
 const MAX_SIZE = 256 * 1024 * 1024;
-/** An entry is a checksum, followed by the three arrays. */
+/** An entry is a checksum, followed by its body. For sites, that is the three arrays. */
 const [CHECKSUM_SIZE, BYTES_PER_SITE] = [4, 6];
 
 export function siteCacheFolder(): string {
   return join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'faultline', 'sites');
 }
 
-/** Returns the cached sites of the binary `id`, or else calls `find`. Works without a writable folder. */
+/** Returns the cached sites of the binary `id`, or else calls `find`. */
 export function cachedSites(folder: string, id: string, find: () => Sites): Sites {
-  const path = join(folder, `${id}.${VERSION}`);
-  const cached = ignoringFileErrors(() => parse(readFileSync(path)));
-  if (cached !== undefined) return cached;
-  const sites = find();
+  const serialized = ({ addresses, flags, bytes }: Sites): Buffer =>
+    Buffer.concat([new Uint8Array(addresses.buffer), flags, bytes]);
+  const body = new Uint8Array(cachedBytes(folder, id, () => serialized(find())));
+  const count = body.length / BYTES_PER_SITE;
+  return {
+    addresses: new Uint32Array(body.buffer, 0, count),
+    flags: body.subarray(count * 4, count * 5),
+    bytes: body.subarray(count * 5),
+  };
+}
+
+/** Returns the entry `name`, or calls `make` if it is missing or damaged. Works without a writable folder. */
+export function cachedBytes(folder: string, name: string, make: () => Buffer): Buffer {
+  const path = join(folder, `${name}.${VERSION}`);
+  const entry = ignoringFileErrors(() => readFileSync(path)) ?? Buffer.alloc(0);
+  const cached = entry.subarray(CHECKSUM_SIZE);
+  if (entry.length >= CHECKSUM_SIZE && entry.readUInt32LE() === crc32(cached)) return cached;
+  const body = make();
   // Writers in different sandboxes have the same process id, so the temporary name must be random.
   const temporary = `${path}.${randomBytes(8).toString('hex')}`;
   ignoringFileErrors(() => {
     // Not recursively, which would create a home folder for a user who has none.
     for (const level of [join(folder, '../..'), join(folder, '..'), folder])
       ignoringFileErrors(() => mkdirSync(level));
-    writeFileSync(temporary, serialize(sites));
+    writeFileSync(temporary, Buffer.concat([new Uint8Array(Uint32Array.of(crc32(body)).buffer), body]));
     renameSync(temporary, path);
     prune(folder);
   });
-  return sites;
-}
-
-function serialize({ addresses, flags, bytes }: Sites): Buffer {
-  const body = Buffer.concat([new Uint8Array(addresses.buffer), flags, bytes]);
-  return Buffer.concat([new Uint8Array(Uint32Array.of(crc32(body)).buffer), body]);
-}
-
-/** Returns undefined if the entry is damaged. */
-function parse(entry: Buffer): Sites | undefined {
-  const body = new Uint8Array(entry.subarray(CHECKSUM_SIZE));
-  const count = body.length / BYTES_PER_SITE;
-  if (entry.length < CHECKSUM_SIZE || entry.readUInt32LE() !== crc32(body) || !Number.isInteger(count))
-    return undefined;
-  return {
-    addresses: new Uint32Array(body.buffer, 0, count),
-    flags: body.subarray(count * 4, count * 5),
-    bytes: body.subarray(count * 5),
-  };
+  return body;
 }
 
 function prune(folder: string): void {

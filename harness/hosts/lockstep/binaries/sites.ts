@@ -1,4 +1,5 @@
 /** Finds the *sites* of a binary: the instructions at which a thread can be stopped by a breakpoint. */
+import { blocksOf } from './blocks.ts';
 import { BASE } from './decoder.ts';
 import { indexAt, type ElfFile, type FunctionRange } from './elf.ts';
 import { functionsOf, isGoFunction } from './functions.ts';
@@ -16,6 +17,10 @@ export const SITE = {
   memory: 4,
   /** In Go's standard library. */
   standard: 8,
+  /** Passed whenever a basic block runs. Go's standard library has none. */
+  block: 16,
+  /** The `block` site of a function's first block. */
+  firstBlock: 32,
 } as const;
 
 /** Three arrays with one element for each site, in order of address. */
@@ -49,6 +54,9 @@ export function findSites(file: ElfFile): Sites {
       if (index >= 0 && (base !== BASE.none || operand !== functions[index]!.start)) containsData.add(index);
     }
     const flags = flagsOf(file, func, instructions, isSyncCall);
+    if (origin === 'own' && !(isGoFunction(func) && func.name.startsWith('sync.')))
+      for (const { first, site } of blocksOf(instructions, entryOf(func, instructions)))
+        flags[site]! |= SITE.block | (first === 0 ? SITE.firstBlock : 0);
     const extra = origin === 'standard' ? SITE.standard : 0;
     return instructions.flatMap(({ address, isReached, isSteppable }, index) =>
       flags[index] !== 0 && isReached && isSteppable ? [[address, flags[index]! | extra] as const] : [],
@@ -77,7 +85,7 @@ function flagsOf(
     BASE.rsp,
     isGo ? BASE.r14 : hasFramePointer ? BASE.rbp : BASE.none,
   ];
-  flags[isGo ? afterStackCheck(func, instructions) : 0] =
+  flags[entryOf(func, instructions)] =
     SITE.entry | (isGo && isClosure(func.name) ? SITE.sync : 0);
   instructions.forEach((instruction, index) => {
     const { flow, base, operand, isAtomic } = instruction;
@@ -92,8 +100,12 @@ function flagsOf(
   return flags;
 }
 
-/** A Go function starts again after its stack has grown, so its first instructions can run twice in one call. */
-function afterStackCheck(func: FunctionRange, instructions: readonly Instruction[]): number {
+/**
+ * Returns the index of the first instruction that runs once in each call. A Go function starts again after its stack has
+ * grown, so its first instructions can run twice.
+ */
+export function entryOf(func: FunctionRange, instructions: readonly Instruction[]): number {
+  if (!isGoFunction(func)) return 0;
   const restart = instructions.findLast(({ isReached }) => isReached);
   if (restart?.flow !== 'jump' || restart.target !== func.start) return 0;
   const check = instructions.slice(0, 6).findIndex(({ base }) => base >= 0);

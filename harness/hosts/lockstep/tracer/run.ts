@@ -18,6 +18,7 @@ import { stableEnvironment } from '../environment.ts';
 import { StepLog } from '../step-log.ts';
 import { CallLog } from './call-log.ts';
 import { controlOf } from './control.ts';
+import { Coverage } from './coverage/coverage.ts';
 import { IdleDriver } from './idle-driver.ts';
 import { FIRST_PID, isolateRun, withFixedHome } from './isolation.ts';
 import { POLLIN } from './kernel/libc.ts';
@@ -93,6 +94,8 @@ export class Run {
     const { observers } = this.#scheduler;
     const calls = this.#logsCalls ? new CallLog(join(folder, CALLS_FILE), log, clock) : undefined;
     if (holds !== undefined) observers.push(world.holdThreads(holds, isDriver));
+    const coverage = this.#options.coverage && new Coverage(clock, this.#options.coverage, isDriver);
+    if (coverage !== undefined) world.breakpoints.add(coverage);
     observers.push({
       onStep: ({ thread, tid, syscall }) => log.step(tid, thread.process.group.index, syscall, clock.now),
     });
@@ -102,6 +105,7 @@ export class Run {
     this.#killAll(world.isOver);
     log.close();
     calls?.flush();
+    coverage?.close(folder);
     this.#memoryFolders.writeBack();
     if (!isDriver) saveSdkOutput(folder);
     const summary: TracerSummary = {

@@ -14,24 +14,28 @@ export class LoadedFile {
   readonly source: string;
   /** The address in the process minus the address in the file. */
   readonly base: number;
-  /** For each site with a breakpoint, one bit for each probe that wants it. */
-  readonly #owners: Map<number, number>;
+  /** For each site, one bit for each probe that wants a breakpoint there. */
+  readonly #owners: Uint8Array;
+  /** The sites of each owner's last `set`. */
+  readonly #chosen: Map<number, readonly number[]>;
+  /** One bit for each owner that has called `add`. */
+  #adders: number;
 
-  constructor(
-    file: Pick<LoadedFile, 'binary' | 'path' | 'source' | 'base'>,
-    owners = new Map<number, number>(),
-  ) {
+  /** A forked child inherits the breakpoints of its `parent`. */
+  constructor(file: Pick<LoadedFile, 'binary' | 'path' | 'source' | 'base'>, parent?: LoadedFile) {
     ({ binary: this.binary, path: this.path, source: this.source, base: this.base } = file);
-    this.#owners = owners;
+    this.#owners = parent ? parent.#owners.slice() : new Uint8Array(file.binary.sites.flags.length);
+    this.#chosen = new Map(parent && parent.#chosen);
+    this.#adders = parent ? parent.#adders : 0;
   }
 
-  /** Returns the same file in a forked child, which inherits the breakpoints. */
+  /** Returns the same file in a forked child. */
   copy(source: string): LoadedFile {
-    return new LoadedFile({ ...this, source }, new Map(this.#owners));
+    return new LoadedFile({ ...this, source }, this);
   }
 
   ownersOf(site: number): number {
-    return this.#owners.get(site) ?? 0;
+    return this.#owners[site]!;
   }
 
   addressOf(site: number): number {
@@ -40,15 +44,30 @@ export class LoadedFile {
 
   /** Makes `sites` the only breakpoints of `owner` in this file. The file must still be mapped. */
   set(memory: Memory, owner: number, sites: ReadonlySet<number> | ReadonlyMap<number, unknown>): void {
-    const changed: number[] = [];
-    for (const [site, owners] of this.#owners)
-      if ((owners & owner) !== 0 && !sites.has(site) && this.#disown(site, owner)) changed.push(site);
+    const earlier = this.#chosen.get(owner) ?? [];
+    const changed = earlier.filter((site) => !sites.has(site) && this.#disown(site, owner));
     for (const site of sites.keys()) {
-      const owners = this.ownersOf(site);
-      if (owners === 0) changed.push(site);
-      this.#owners.set(site, owners | owner);
+      if (this.#owners[site] === 0) changed.push(site);
+      this.#owners[site]! |= owner;
     }
+    this.#chosen.set(owner, [...sites.keys()]);
     this.#patch(memory, Uint32Array.from(changed).sort());
+  }
+
+  /** Instead of `set`, for very many breakpoints. `sites` must be in ascending order. */
+  add(memory: Memory, owner: number, sites: Uint32Array): void {
+    this.#adders |= owner;
+    for (let index = 0; index < sites.length; index++) this.#owners[sites[index]!]! |= owner;
+    this.#patch(memory, sites);
+  }
+
+  wasAddedBy(owner: number): boolean {
+    return (this.#adders & owner) !== 0;
+  }
+
+  /** Undoes `add` for some sites. The file must still be mapped. */
+  removeAll(memory: Memory, owner: number, sites: readonly number[]): void {
+    this.#patch(memory, Uint32Array.from(sites.filter((site) => this.#disown(site, owner))).sort());
   }
 
   /** Removes a breakpoint that a thread has just hit, unless another probe wants it. */
@@ -66,12 +85,11 @@ export class LoadedFile {
     memory.write(this.addressOf(site), Uint8Array.of(INT3));
   }
 
-  /** Returns whether the site has no owner left. */
+  /** Returns whether `owner` was the site's last owner. */
   #disown(site: number, owner: number): boolean {
-    const others = this.ownersOf(site) & ~owner;
-    if (others === 0) this.#owners.delete(site);
-    else this.#owners.set(site, others);
-    return others === 0;
+    const owners = this.#owners[site]!;
+    this.#owners[site] = owners & ~owner;
+    return owners === owner;
   }
 
   /** Leaves alone a byte that the program has changed itself. */
@@ -81,11 +99,12 @@ export class LoadedFile {
       while (end < sites.length && addresses[sites[end]!]! - addresses[sites[end - 1]!]! < MAX_GAP) end++;
       const start = addresses[sites[first]!]!;
       const code = memory.read(this.base + start, addresses[sites[end - 1]!]! - start + 1);
-      for (const site of sites.subarray(first, end)) {
+      for (let index = first; index < end; index++) {
+        const site = sites[index]!;
         const at = addresses[site]! - start;
         if (code[at] === INT3 || code[at] === bytes[site])
-          code[at] = this.#owners.has(site) ? INT3 : bytes[site]!;
-        else this.#owners.delete(site);
+          code[at] = this.#owners[site] === 0 ? bytes[site]! : INT3;
+        else this.#owners[site] = 0;
       }
       memory.write(this.base + start, code);
     }

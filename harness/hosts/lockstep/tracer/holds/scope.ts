@@ -17,6 +17,8 @@ const RUNTIMES = new RegExp(
 );
 
 export const isCompiler = (path: string): boolean => COMPILERS.test(path);
+export const isTool = (path: string): boolean => isCompiler(path) || BUILD_TOOLS.test(path);
+export const isRuntime = (path: string): boolean => RUNTIMES.test(basename(path));
 
 export class Scope {
   readonly #matched = new Set<string>();
@@ -37,12 +39,12 @@ export class Scope {
 
   /** Returns whether a process that runs the executable `path` gets holds. */
   includesProgram(path: string): boolean {
-    return this.#namesOf(path).length > 0 || !(isCompiler(path) || BUILD_TOOLS.test(path));
+    return this.#namesOf(path).length > 0 || !isTool(path);
   }
 
   /** Returns whether the executable or library `path` gets holds. */
   includes(path: string): boolean {
-    return this.#namesOf(path).length > 0 || !RUNTIMES.test(basename(path));
+    return this.#namesOf(path).length > 0 || !isRuntime(path);
   }
 
   /** Returns the sites of a file from which to draw. */

@@ -1,0 +1,40 @@
+/** Says in a few lines which code of a program a campaign never reached. */
+import chalk from 'chalk';
+import { basename, join } from 'node:path';
+import { CODE_FILES } from '../../coverage/code-files.ts';
+import type { CodeReport } from '../../coverage/code-report.ts';
+import { printableLine } from '../../words/printable.ts';
+import { count, elided, plural } from '../../words/text.ts';
+
+const MAX_PACKAGES = { brief: 4, verbose: 20 } as const;
+const MAX_FUNCTIONS = 3;
+const MAX_NAME = 60;
+
+export function codeLines(code: CodeReport, isVerbose: boolean): readonly string[] {
+  const { enteredFunctions, functions, reachedBlocks, blocks, binaries, packages, folder } = code;
+  const most = MAX_PACKAGES[isVerbose ? 'verbose' : 'brief'];
+  const partial = packages.filter((each) => each.enteredFunctions > 0 && each.neverEntered.length > 0);
+  const rows = partial.slice(0, most).map((each) => {
+    const named = each.neverEntered.slice(0, MAX_FUNCTIONS).map((name) => elided(name, MAX_NAME));
+    const more = each.functions - each.enteredFunctions - named.length;
+    return `${shortPackage(each.name)}: no seed entered ${listed(named, more)}`;
+  });
+  const untouched = packages.filter((each) => each.isOwn && each.enteredFunctions === 0);
+  const names = untouched.slice(0, most).map(({ name }) => shortPackage(name));
+  const programs = binaries.slice(0, 2).map(({ path }) => basename(path));
+  return [
+    `code: ${count(enteredFunctions)} of ${plural(functions, 'function')} and ${Math.floor((100 * reachedBlocks) / blocks)}% of the blocks ran in ${listed(programs, binaries.length - programs.length)}`,
+    ...rows.map((row) => `  ${row}`),
+    ...(names.length > 0 ? [`  nothing ran in ${listed(names, untouched.length - names.length)}`] : []),
+    ...(rows.length > 0 && !binaries[0]!.hasLines
+      ? ['  without debug information, a function that ran only inlined counts as not entered']
+      : []),
+    `  all of it: ${join(folder, code.hasLcov ? CODE_FILES.lcov : CODE_FILES.neverEntered)}`,
+  ].map((line) => chalk.dim(printableLine(line)));
+}
+
+/** The last two parts of a path are enough to recognize it. */
+const shortPackage = (name: string): string => elided(name.split('/').slice(-2).join('/'), MAX_NAME);
+
+const listed = (names: readonly string[], more: number): string =>
+  `${names.join(', ')}${more > 0 ? ` and ${count(more)} more` : ''}`;

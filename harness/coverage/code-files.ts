@@ -1,0 +1,46 @@
+/** The files about code coverage in the folder of a campaign. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { makeFolder } from '../store/make-folder.ts';
+import { isSafeFile, replaceFile } from '../store/run-files.ts';
+import { codeSummary, neverEnteredText, type CodeReport } from './code-report.ts';
+import { coveredBinary } from './covered-functions.ts';
+import { lcovOf } from './lcov.ts';
+import { ReachedCode, savedCodeSchema } from './reached-code.ts';
+
+export const CODE_FILES = { lcov: 'lcov.info', neverEntered: 'never-entered.tsv', blocks: 'blocks.json' } as const;
+
+/** Writes `CODE_FILES` to a folder in `parent()`. Returns undefined, and writes nothing, if no code was recorded. */
+export function saveCode(reached: ReachedCode, parent: () => string): CodeReport | undefined {
+  const binaries = [...reached.binaries.values()]
+    .filter(({ blocks }) => blocks.size > 0)
+    .flatMap((binary) => coveredBinary(binary) ?? [])
+    .filter(({ functions }) => functions.some(({ isEntered }) => isEntered));
+  if (binaries.length === 0) return undefined;
+  const [folder, lcov] = [join(parent(), 'coverage'), lcovOf(binaries)];
+  makeFolder(folder);
+  replaceFile(join(folder, CODE_FILES.blocks), `${JSON.stringify(reached.saved())}\n`);
+  replaceFile(join(folder, CODE_FILES.neverEntered), neverEnteredText(binaries));
+  if (lcov !== undefined) replaceFile(join(folder, CODE_FILES.lcov), lcov);
+  return { ...codeSummary(binaries), folder, hasLcov: lcov !== undefined };
+}
+
+/**
+ * Like `saveCode`, for the union of the shards' coverage. Returns undefined if a shard's file is missing or damaged,
+ * because the rest would list functions as never entered that it has entered.
+ */
+export function saveMergedCode(shards: readonly CodeReport[], parent: () => string): CodeReport | undefined {
+  const reached = new ReachedCode();
+  try {
+    for (const { folder } of shards) {
+      const file = join(folder, CODE_FILES.blocks);
+      if (!isSafeFile(folder, file)) return undefined;
+      reached.add(savedCodeSchema.parse(JSON.parse(readFileSync(file, 'utf8'))));
+    }
+    return saveCode(reached, parent);
+  } catch (error) {
+    // A failure to write is not the shards' fault.
+    if (error instanceof Error && 'syscall' in error) throw error;
+    return undefined;
+  }
+}

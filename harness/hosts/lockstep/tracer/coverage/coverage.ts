@@ -1,0 +1,78 @@
+/** Records which blocks run, by a breakpoint on each that is removed at its first hit. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { CLIENTS } from '../../../../../nemesis/host.ts';
+import { COVERAGE_FILE, type CoverageOptions, type RunCoverage } from '../../coverage/run-coverage.ts';
+import type { AddressSpace } from '../breakpoints/address-space.ts';
+import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+import type { Hit, Probe } from '../breakpoints/probe.ts';
+import { MILLISECOND, type Clock } from '../world/clock.ts';
+import type { Thread } from '../world/thread.ts';
+import { CoveredBinary } from './covered-binary.ts';
+import { coversFile, coversProgram } from './scope.ts';
+
+/**
+ * Removing a breakpoint costs much less than hitting it, so a process loses those that other processes have hit. That
+ * requires a scan of its mappings, which is worth it for this many.
+ */
+const LEAST_REMOVED = 32;
+
+interface SpaceState {
+  readonly isIncluded: boolean;
+  version: number;
+  /** The run's number of hits when the breakpoints were last updated, plus the process's own hits since. */
+  hits: number;
+}
+
+export class Coverage implements Probe {
+  readonly #clock: Clock;
+  readonly #options: CoverageOptions;
+  readonly #isForNodes: boolean;
+  /** In ns. */
+  readonly #from: number;
+  /** By binary id. */
+  readonly #binaries = new Map<string, CoveredBinary>();
+  readonly #spaces = new WeakMap<AddressSpace, SpaceState>();
+  /** How many of its binary's hits have been removed from each file. */
+  readonly #removed = new WeakMap<LoadedFile, number>();
+  #hits = 0;
+
+  constructor(clock: Clock, options: CoverageOptions, isForNodes: boolean) {
+    [this.#clock, this.#options, this.#isForNodes] = [clock, options, isForNodes];
+    this.#from = (options.from ?? 0) * MILLISECOND;
+  }
+
+  prepare({ process, memory }: Thread, space: AddressSpace, owner: number): void {
+    let state = this.#spaces.get(space);
+    if (state === undefined) {
+      const isIncluded = process.group.name !== CLIENTS && coversProgram(space.executable);
+      this.#spaces.set(space, (state = { isIncluded, version: -1, hits: 0 }));
+    }
+    if (!state.isIncluded || this.#clock.now < this.#from) return;
+    if (state.version === space.version && this.#hits - state.hits < LEAST_REMOVED) return;
+    [state.version, state.hits] = [space.version, this.#hits];
+    for (const file of space.scan(coversFile)) {
+      const binary = this.#binaries.get(file.binary.id) ?? new CoveredBinary(file, this.#options);
+      this.#binaries.set(file.binary.id, binary);
+      if (file.wasAddedBy(owner)) file.removeAll(memory, owner, binary.hits.slice(this.#removed.get(file)));
+      else file.add(memory, owner, binary.waiting());
+      this.#removed.set(file, binary.hits.length);
+    }
+  }
+
+  onHit({ process }: Thread, { space, file, site }: Hit): boolean {
+    const node = this.#isForNodes ? process.group.name : undefined;
+    if (this.#binaries.get(file.binary.id)!.record(site, this.#clock.now / MILLISECOND, node)) {
+      this.#hits++;
+      const state = this.#spaces.get(space);
+      if (state !== undefined) state.hits++;
+    }
+    return false;
+  }
+
+  /** Call once, after all programs have ended. Writes `COVERAGE_FILE` to `folder`. */
+  close(folder: string): void {
+    const coverage: RunCoverage = [...this.#binaries.values()].map((binary) => binary.result());
+    writeFileSync(join(folder, COVERAGE_FILE), `${JSON.stringify(coverage)}\n`);
+  }
+}

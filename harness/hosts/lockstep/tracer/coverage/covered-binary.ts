@@ -1,0 +1,68 @@
+/** The blocks of one executable or library that a run waits for, and those that have run. */
+import type { Binary } from '../../binaries/binary.ts';
+import { indexAt } from '../../binaries/elf.ts';
+import { SITE } from '../../binaries/sites.ts';
+import { readNamedFunctions, type NamedFunction } from '../../coverage/named-functions.ts';
+import { readPackedMap } from '../../coverage/read-code-map.ts';
+import type { BinaryCoverage, CoverageOptions, EnteredFunction } from '../../coverage/run-coverage.ts';
+import type { LoadedFile } from '../breakpoints/loaded-file.ts';
+
+/** Kept for as long as the tracer keeps the binary. */
+const functionsOf = new WeakMap<Binary, readonly NamedFunction[]>();
+
+export class CoveredBinary {
+  /** The sites that have run, in order. */
+  readonly hits: number[] = [];
+  readonly #binary: Binary;
+  readonly #path: string;
+  readonly #map: string | undefined;
+  /** 1 for each site that is to be recorded and has not run. */
+  readonly #isWaiting: Uint8Array;
+  readonly #times: number[] = [];
+  readonly #entered: EnteredFunction[] = [];
+
+  constructor({ binary, path, source }: LoadedFile, { level, skipped, hasMaps }: CoverageOptions) {
+    [this.#binary, this.#path] = [binary, path];
+    if (!functionsOf.has(binary)) functionsOf.set(binary, readNamedFunctions(source));
+    if (hasMaps === true && skipped?.[binary.id] === undefined) this.#map = readPackedMap(source, binary);
+    const { addresses, flags } = binary.sites;
+    const wanted = level === 'blocks' ? SITE.block : SITE.firstBlock;
+    const known = skipped?.[binary.id] ?? [];
+    this.#isWaiting = new Uint8Array(flags.length);
+    for (let site = 0, next = 0; site < flags.length; site++) {
+      if ((flags[site]! & wanted) === 0) continue;
+      while (next < known.length && known[next]! < addresses[site]!) next++;
+      if (next === known.length || known[next] !== addresses[site]) this.#isWaiting[site] = 1;
+    }
+  }
+
+  /** Returns the sites that need a breakpoint, in ascending order. */
+  waiting(): Uint32Array {
+    const isWaiting = this.#isWaiting;
+    const sites = new Uint32Array(isWaiting.length);
+    let count = 0;
+    for (let site = 0; site < isWaiting.length; site++) if (isWaiting[site] === 1) sites[count++] = site;
+    return sites.subarray(0, count);
+  }
+
+  /** Returns false if the site has run before. */
+  record(site: number, time: number, node: string | undefined): boolean {
+    if (this.#isWaiting[site] === 0) return false;
+    this.#isWaiting[site] = 0;
+    this.hits.push(site);
+    this.#times.push(time);
+    const { addresses, flags } = this.#binary.sites;
+    if ((flags[site]! & SITE.firstBlock) !== 0) {
+      const [functions, address] = [functionsOf.get(this.#binary)!, addresses[site]!];
+      const { name, origin } = functions[indexAt(functions, address)] ?? {};
+      this.#entered.push({ name, address, time, node, isOwn: origin === 'own' });
+    }
+    return true;
+  }
+
+  result(): BinaryCoverage {
+    const { id, sites } = this.#binary;
+    const blocks = this.hits.map((site) => sites.addresses[site]!);
+    return { id, path: this.#path, blocks, times: this.#times, functions: this.#entered, map: this.#map };
+  }
+}

@@ -1,0 +1,29 @@
+/** Decides which programs and libraries count as the code under test. */
+import { basename } from 'node:path';
+import { isRuntime, isTool } from '../holds/scope.ts';
+
+const anyOf = (names: string): string => `(?:${names.trim().split(/\s+/).join('|')})`;
+
+/** The blocks of an interpreter say little about the program that it runs. */
+const INTERPRETERS = anyOf(String.raw`
+  (?:ba|da|a|z|k)?sh busybox (?:python|pypy|ruby|perl|php|lua|luajit|tclsh)[\d.-]* [gm]?awk java dotnet mono(?:-sgen)?
+  node(?:js)? deno bun beam(?:\.smp)? erlexec erl_child_setup inet_gethost epmd`);
+/** Programs that scripts and Faultline itself use to start a server. */
+const UTILITIES = anyOf(String.raw`
+  env nsenter unshare setpriv setsid chroot pivot_root u?mount ip nice nohup timeout flock stdbuf su runuser sudo gosu
+  su-exec tini dumb-init coreutils cat cp mv rm ln ls mkdir mktemp rmdir chmod chown touch sleep sync id whoami uname
+  hostname date dirname basename readlink realpath stat find xargs [ef]?grep sed tr cut sort uniq head tail tee wc expr
+  seq test true false echo printf getent getconf locale nproc ps kill tar gzip curl wget nc`);
+/** General-purpose libraries: cryptography, compression, text, allocation and services of the system. */
+const LIBRARIES = anyOf(String.raw`
+  ssl crypto? gcrypt gpg-error gnutls nettle hogweed gmp tasn1 p11-kit sasl2 k(?:rb5\w*|5crypto|eyutils) gssapi\w*
+  com_err l(?:dap|ber)[\w.-]* pam audit cap(?:-ng)? selinux acl attr systemd z lzma lz4 zstd bz2 snappy brotli\w* icu\w+
+  iconv unistring idn2 pcre[\w-]* xml2 xslt readline edit tinfo\w* ncurses\w* ffi uuid numa atomic util anl nsl
+  jemalloc tcmalloc\w* mimalloc curl nghttp2 ssh2 psl rtmp`);
+const OTHER_PROGRAM = new RegExp(`^(?:${INTERPRETERS}|${UTILITIES})$`);
+const OTHER_LIBRARY = new RegExp(`^lib${LIBRARIES}\\.so`);
+
+export const coversProgram = (path: string): boolean => !isTool(path) && !OTHER_PROGRAM.test(basename(path));
+
+export const coversFile = (path: string): boolean =>
+  !isRuntime(path) && !OTHER_LIBRARY.test(basename(path)) && !path.includes('/gconv/');
