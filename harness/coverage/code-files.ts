@@ -8,7 +8,11 @@ import { coveredBinary } from './covered-functions.ts';
 import { lcovOf } from './lcov.ts';
 import { ReachedCode, savedCodeSchema } from './reached-code.ts';
 
-export const CODE_FILES = { lcov: 'lcov.info', neverEntered: 'never-entered.tsv', blocks: 'blocks.json' } as const;
+export const CODE_FILES = {
+  lcov: 'lcov.info',
+  neverEntered: 'never-entered.tsv',
+  blocks: 'blocks.json',
+} as const;
 
 /** Writes `CODE_FILES` to a folder in `parent()`. Returns undefined, and writes nothing, if no code was recorded. */
 export function saveCode(reached: ReachedCode, parent: () => string): CodeReport | undefined {

@@ -6,7 +6,8 @@ import type { CoveredBinary, CoveredFunction } from './covered-functions.ts';
 
 const MAX_NAMED = 10;
 /** Closures and initializers, whose names tell little. */
-const ANONYMOUS = /\.(?:func|gowrap|deferwrap)\d+(?:\.\d+)*$|-range\d+$|\.init(?:\.\d+)?$|\{\{?(?:closure|lambda)/;
+const ANONYMOUS =
+  /\.(?:func|gowrap|deferwrap)\d+(?:\.\d+)*$|-range\d+$|\.init(?:\.\d+)?$|\{\{?(?:closure|lambda)/;
 
 const whole = z.number().int().min(0);
 const counts = {

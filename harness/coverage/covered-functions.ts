@@ -49,7 +49,8 @@ export function coveredBinary({ path, map, blocks }: ReachedBinary): CoveredBina
     const reached = func.blocks.filter((address) => blocks.has(address)).length;
     covered.blocks += func.blocks.length;
     covered.reachedBlocks += reached;
-    covered.isEntered ||= reached > 0 || firstLinesOf(func).some((first) => lines[file!]!.get(first) === true);
+    covered.isEntered ||=
+      reached > 0 || firstLinesOf(func).some((first) => lines[file!]!.get(first) === true);
   }
   return {
     path,

@@ -21,7 +21,9 @@ export function lcovOf(binaries: readonly CoveredBinary[]): string | undefined {
     }
   }
   const files = [...lines.keys()].filter((file) => !file.includes('\n')).sort();
-  const records = files.map((file) => recordOf(file, [...(functions.get(file) ?? [])], [...lines.get(file)!]));
+  const records = files.map((file) =>
+    recordOf(file, [...(functions.get(file) ?? [])], [...lines.get(file)!]),
+  );
   return records.length === 0 ? undefined : records.join('');
 }
 

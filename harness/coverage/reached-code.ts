@@ -49,7 +49,9 @@ export class ReachedCode {
   /** Returns the options under which a further seed records only what may change this object. */
   nextOptions(): CoverageOptions {
     const skipped = [...this.binaries].map(([id, { blocks, entries }]): [string, number[]] => {
-      const settled = [...blocks].filter((address) => (entries.get(address) ?? COMMON_SEEDS) === COMMON_SEEDS);
+      const settled = [...blocks].filter(
+        (address) => (entries.get(address) ?? COMMON_SEEDS) === COMMON_SEEDS,
+      );
       return [id, settled.sort((one, other) => one - other)];
     });
     return { level: 'blocks', hasMaps: true, skipped: Object.fromEntries(skipped) };

@@ -8,6 +8,7 @@
  */
 import { AHEAD } from './ahead.ts';
 import { WHOLE, type Shard } from './shard.ts';
+import { ReachedCode } from '../coverage/reached-code.ts';
 import { isExpected } from '../findings/expectation.ts';
 import type { Finding } from '../findings/finding.ts';
 import type { Known } from '../findings/known.ts';
@@ -78,6 +79,7 @@ export interface ExploreOptions {
 export interface Explored {
   readonly tally: Tally;
   readonly coverage: Coverage;
+  readonly code: ReachedCode;
   readonly meetings: Meetings;
   readonly failures: Failures;
   /** Seeds with an `unknown` verdict, grouped by reason. */
@@ -105,6 +107,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   const { runner, first, seeds, duration, jobs, steer, keepGoing, now = () => performance.now() } = options;
   const { index, of } = options.shard ?? WHOLE;
   const coverage = new Coverage(options.marks);
+  const code = new ReachedCode();
   const meetings = new Meetings(space);
   const failures = new Failures();
   const unknowns = new Failures(MAX_UNKNOWN);
@@ -201,6 +204,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
     if (judged !== undefined) {
       if (judged.fallback !== undefined) options.onFallback?.(judged.fallback);
       coverage.add(judged.marks);
+      code.add(judged.code ?? []);
       meetings.add(plan, judged.faults ?? [], variants);
     }
     const seed = { seed: plan.seed, folder: folderOf(outcome), ...(variants && { variants }) };
@@ -225,6 +229,6 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   }
 
   function results(): Explored {
-    return { tally, coverage, meetings, failures, unknowns, known };
+    return { tally, coverage, code, meetings, failures, unknowns, known };
   }
 }

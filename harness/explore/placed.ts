@@ -14,6 +14,7 @@ export function placed(report: ExplorationReport, place: (path: string) => strin
   });
   return {
     ...report,
+    ...(report.code && { code: { ...report.code, folder: place(report.code.folder) } }),
     unknowns: report.unknowns.map(moved),
     failures: report.failures.map(moved),
     known: report.known?.map(moved),

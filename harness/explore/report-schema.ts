@@ -1,5 +1,6 @@
 /** Schema for reading an exploration report from a file. */
 import { z } from 'zod';
+import { codeReportSchema } from '../coverage/code-report.ts';
 import type { ExplorationReport } from './report.ts';
 
 const whole = z.number().int().min(0);
@@ -53,6 +54,7 @@ export const explorationReportSchema = z.object({
   marks: z
     .array(z.object({ mark: z.string(), about: z.string().optional(), hits: whole, seeds: whole }))
     .readonly(),
+  code: codeReportSchema.optional(),
   met: z
     .array(
       z.object({

@@ -1,4 +1,5 @@
 /** Exploration report: the output of `--json`, and the source of the human-readable output. */
+import type { CodeReport } from '../coverage/code-report.ts';
 import { MAX_UNKNOWN } from '../findings/gate.ts';
 import type { Plan } from '../plan/index.ts';
 import type { MarkCoverage } from './coverage.ts';
@@ -43,6 +44,8 @@ export interface ExplorationReport {
   readonly peakMemory: number;
   /** Mark coverage, rarest first. */
   readonly marks: readonly MarkCoverage[];
+  /** Which code of a program the seeds reached. Absent if none was recorded. */
+  readonly code?: CodeReport | undefined;
   /** Coverage of faults, fault pairs and plan values, rarest first. */
   readonly met: readonly Met[];
   /** Options that reach the marks that no seed reached. Present only if that search ran. */
@@ -68,6 +71,7 @@ export interface Circumstances extends Pick<
   | 'peakMemory'
   | 'recorded'
   | 'reach'
+  | 'code'
 > {
   readonly plan: Pick<Plan, 'name' | 'expect' | 'expectedFindings' | 'explore'>;
 }

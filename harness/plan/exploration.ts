@@ -22,7 +22,7 @@ export function exploredFrom(
   written: WellFormedExploration,
   specs: { readonly [option: string]: OptionSpec },
 ): Exploration {
-  const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown } = written;
+  const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown, coverage } = written;
   return {
     ...numbersOf<NumberField, Written<number>, Choice<number>>(NUMBERS, written, choiceOf),
     ...(options && {
@@ -42,13 +42,14 @@ export function exploredFrom(
     ...(realTime && { realTime }),
     ...(keepGoing && { keepGoing }),
     ...(maxUnknown !== undefined && { maxUnknown }),
+    ...(coverage !== undefined && { coverage }),
     ...swarmOf(written),
   };
 }
 
 /** The inverse of `exploredFrom`. `durations` lists the system options that are durations. */
 export function exploredAsWritten(explore: Exploration, durations: readonly string[]): WellFormedExploration {
-  const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown } = explore;
+  const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown, coverage } = explore;
   return {
     ...numbersOf<NumberField, Choice<number>, Written<number>>(NUMBERS, explore, writtenOf),
     ...(options && {
@@ -72,6 +73,7 @@ export function exploredAsWritten(explore: Exploration, durations: readonly stri
     ...(realTime && { realTime }),
     ...(keepGoing && { keepGoing }),
     ...(maxUnknown !== undefined && { maxUnknown }),
+    ...(coverage !== undefined && { coverage }),
     ...swarmOf(explore),
   };
 }

@@ -103,6 +103,10 @@ export const exploreSchema = fields({
   maxUnknown: share({ min: 0, max: 1, such: 'a fraction such as 20% or 0.2' })
     .optional()
     .describe('The share of seeds that may be unknown before the campaign is unknown. Defaults to 20%.'),
+  coverage: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe('Whether to record which code of a program the seeds reach, in lockstep. Defaults to true.'),
   finds: z
     .array(text('the name of a bug'), { error: 'a list of bugs' })
     .optional()

@@ -191,4 +191,6 @@ export interface Exploration {
   readonly keepGoing?: boolean;
   /** The tolerated share of unknown seeds. */
   readonly maxUnknown?: number;
+  /** False turns off the code coverage of programs. */
+  readonly coverage?: boolean;
 }

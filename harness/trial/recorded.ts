@@ -18,7 +18,9 @@ export function recordedTrial(isDeterministic: boolean): Trial {
     isDeterministic,
     cost: 'processes',
     run: (plan, { signal = new AbortController().signal, keep, coverage } = {}) =>
-      keep === undefined ? runInScratch(plan, { signal, coverage }) : record(plan, { signal, coverage }, keep),
+      keep === undefined
+        ? runInScratch(plan, { signal, coverage })
+        : record(plan, { signal, coverage }, keep),
   };
 }
 

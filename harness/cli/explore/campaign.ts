@@ -41,7 +41,8 @@ export async function loadCampaign(
   if ('problem' in known) return void complain(`--known: ${known.problem}`);
   const file = (asked && swarmPlanNamed(asked)) || fileOfPlan(asked, ['explore', 'faultline', 'plan']);
   if (file === undefined) return undefined;
-  const given = overridesOf(options);
+  const set = [...(options.set ?? []), ...(options.coverage === false ? ['explore.coverage=false'] : [])];
+  const given = overridesOf({ ...options, set });
   const overrides = await preferringLockstep(
     file,
     options.known === undefined ? given : pastKnownFindings(given),

@@ -58,6 +58,7 @@ export function exploreCommand(): Command {
         'with --moments, which data a power loss discards (see below); defaults to unsynced',
       ).choices(['nothing', ...LOSSES]),
     )
+    .option('--no-coverage', 'do not record which code of a program the seeds reach, nor steer by it')
     .option('--no-shrink', 'do not shrink failures to a minimal case')
     .option(
       '--reach',

@@ -5,6 +5,7 @@ import { hasVerdict, type FailureGroup } from '../../explore/failures.ts';
 import { campaignResult, coverageWarnings } from '../../explore/campaign-result.ts';
 import { quotedSignature, signatureOf } from '../../findings/finding.ts';
 import { hostNamed, isSimulator } from '../../hosts/registry.ts';
+import { codeLines } from './code-lines.ts';
 import { neverMetLines, reachLines } from './never-met.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
@@ -37,6 +38,7 @@ export function explorationLines(
     ...(verbose && hasMarks ? ['', ...markLines(report)] : []),
     ...(verbose ? neverMetLines(report) : []),
     ...(!verbose && hasMarks && failures.length === 0 ? [coverageLine(report)] : []),
+    ...(report.code && (verbose || failures.length === 0) ? codeLines(report.code, verbose) : []),
     ...(report.reach === undefined ? [] : ['', ...reachLines(report.reach)]),
     ...groups.flatMap((group) => (verbose ? ['', ...groupLines(group, MAX_SEEDS)] : groupLines(group, 1))),
     ...(failures.length > MAX_GROUPS

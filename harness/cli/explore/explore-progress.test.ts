@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { ReachedCode } from '../../coverage/reached-code.ts';
 import { Coverage } from '../../explore/coverage.ts';
 import type { Explored } from '../../explore/explore.ts';
 import { Failures } from '../../explore/failures.ts';
@@ -14,6 +15,7 @@ coverage.add({ leader: 3 });
 const explored: Explored = {
   tally: { ...NOTHING, seeds: 1234, valid: 1230, unknown: 3, invalid: 1, virtual: 1_500_000 },
   coverage,
+  code: new ReachedCode(),
   meetings: new Meetings(spaceOf(planFrom(SMALL), catalogue)),
   failures: new Failures(),
   unknowns: new Failures(),

@@ -2,6 +2,7 @@
 import chalk from 'chalk';
 import { rmSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
+import { saveCode } from '../../coverage/code-files.ts';
 import { shardName } from '../../explore/shard.ts';
 import { ExplorationFolder } from '../../explore/exploration-folder.ts';
 import { explore, type Explored, type ExploreOptions } from '../../explore/explore.ts';
@@ -160,6 +161,7 @@ export async function exploreFile(
       peakMemory,
       reach,
       recorded,
+      code: saveCode(explored.code, () => folder.make()),
     });
     const report = placed(results, (path) => relative(process.cwd(), path));
     for (const { seed, confirmed } of recorded) if (!confirmed) write(chalk.red(unconfirmed(seed)));

@@ -11,6 +11,7 @@ export interface ExploreCliOptions extends OverrideOptions, VerboseOptions {
   readonly jobs: number;
   readonly keepGoing?: boolean;
   readonly steer: boolean;
+  readonly coverage?: boolean;
   /**
    * Whether to inject a power loss at each kind of file operation that a first run performs, instead of generating
    * variations.

@@ -31,7 +31,8 @@ export async function survey(
   if (!space.isProgram)
     throw new UnexplorableError('--moments needs a program; this system has marks instead');
   const fresh = freshCandidate(space, written.seed);
-  const traced = { ...(written.explore === undefined ? written : fresh.plan), traceFiles: true };
+  const isVaried = Object.keys(written.explore ?? {}).some((field) => field !== 'coverage');
+  const traced = { ...(isVaried ? fresh.plan : written), traceFiles: true };
   if (traced.schedule !== undefined)
     throw new UnexplorableError('--moments needs `nemesis` instead of `schedule`');
   const problem = space.whyInvalid?.(interrupted(traced, { when: 'before', operation: 'sync' }, loses));

@@ -5,6 +5,7 @@ import { join, relative, resolve } from 'node:path';
 import { mergeShards, type Merged } from '../../campaigns/merge.ts';
 import { findShards, type FoundRecord } from '../../campaigns/shard-record.ts';
 import { ExplorationFolder } from '../../explore/exploration-folder.ts';
+import { saveMergedCode } from '../../coverage/code-files.ts';
 import { mergedReport } from '../../explore/merged-report.ts';
 import { placed } from '../../explore/placed.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
@@ -194,9 +195,11 @@ function explored(merged: Merged, { out, trend, verbose }: MergeCliOptions): Tol
     const { exploration } = found.record;
     return exploration === undefined ? [] : [placed(exploration, (path) => broughtTo(out, path, found))];
   });
-  const exploration = mergedReport(reports);
-  const { plan, first } = exploration;
+  const { plan, first } = reports[0]!;
   const folder = new ExplorationFolder(out, plan, first, new Date());
+  const shards = reports.flatMap(({ code }) => code ?? []);
+  const code = saveMergedCode(shards, () => relative(process.cwd(), folder.make()));
+  const exploration = { ...mergedReport(reports), code };
   folder.saveReport(exploration);
   const { started } = merged.records[0]!.record;
   const lines = [

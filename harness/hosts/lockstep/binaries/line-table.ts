@@ -36,14 +36,18 @@ export function lineRows(file: ElfFile): LineRow[] {
     if (!(error instanceof RangeError)) throw error;
   }
   // The end of one sequence may have the address at which another begins.
-  return rows.sort((one, other) => one.address - other.address || Math.sign(one.line) - Math.sign(other.line));
+  return rows.sort(
+    (one, other) => one.address - other.address || Math.sign(one.line) - Math.sign(other.line),
+  );
 }
 
 function contentsOf(file: ElfFile, name: string): Buffer {
   const section = file.section(name);
   const bytes = section === undefined ? Buffer.alloc(0) : file.bytesOf(section);
   try {
-    return bytes.toString('hex', 0, 8) === COMPRESSED ? inflateSync(bytes.subarray(COMPRESSION_HEADER)) : bytes;
+    return bytes.toString('hex', 0, 8) === COMPRESSED
+      ? inflateSync(bytes.subarray(COMPRESSION_HEADER))
+      : bytes;
   } catch {
     return Buffer.alloc(0);
   }

@@ -85,8 +85,7 @@ function flagsOf(
     BASE.rsp,
     isGo ? BASE.r14 : hasFramePointer ? BASE.rbp : BASE.none,
   ];
-  flags[entryOf(func, instructions)] =
-    SITE.entry | (isGo && isClosure(func.name) ? SITE.sync : 0);
+  flags[entryOf(func, instructions)] = SITE.entry | (isGo && isClosure(func.name) ? SITE.sync : 0);
   instructions.forEach((instruction, index) => {
     const { flow, base, operand, isAtomic } = instruction;
     if (isAtomic || (flow === 'call' && isSyncCall(instruction))) {
