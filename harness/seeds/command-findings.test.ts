@@ -56,7 +56,7 @@ test.each<[string, TracerEnd | number, string, string[]]>([
   [
     'failed tests of Go with -v',
     1,
-    '=== RUN   TestA\n    a_test.go:3: fine\n--- PASS: TestA (0.00s)\n=== RUN   TestB\n    a_test.go:7: lost\n--- FAIL: TestB (0.00s)\n',
+    '=== RUN   TestA\n    a_test.go:3: fine\n--- PASS: TestA (0.00s)\n=== RUN   TestB\n    a_test.go:7: lost\n--- FAIL: TestB (0.00s)\nFAIL\n',
     ['test: TestB: lost'],
   ],
   [
@@ -68,10 +68,34 @@ test.each<[string, TracerEnd | number, string, string[]]>([
   [
     'pytest',
     1,
-    'FAILED a.py::test_x - assert 1 == 2\nFAILED a.py::test_y\n',
+    'FAILED a.py::test_x - assert 1 == 2\nFAILED a.py::test_y\n2 failed in 0.03s\n',
     ['test: a.py::test_x: assert # == #', 'test: a.py::test_y'],
   ],
   ['TAP', 1, "ok 1 - a\nnot ok 2 - b # TODO\nnot ok 3 - c\n  error: 'lost'\n", ["test: c: 'lost'"]],
+  [
+    'a silent exit after a failed test',
+    1,
+    '--- FAIL: TestKnown (0.00s)\n    a_test.go:7: lost\n=== RUN   TestExits\n',
+    ['test: TestKnown: lost', 'exit: exit code 1'],
+  ],
+  [
+    'a failed test in one program and a silent exit of another',
+    1,
+    '--- FAIL: TestKnown (0.00s)\nFAIL\nFAIL a.test in a\nFAIL b.test in b\n',
+    ['test: TestKnown', 'exit: exit code 1: FAIL b.test in b'],
+  ],
+  [
+    'failed tests in two programs',
+    1,
+    '--- FAIL: TestA (0.00s)\nFAIL\nFAIL a.test in a\n--- FAIL: TestA (0.00s)\nFAIL\nFAIL b.test in b\n',
+    ['test: TestA'],
+  ],
+  [
+    'a test that `node --test` lists again after its summary',
+    1,
+    '✖ adds (1.2ms)\nℹ fail 1\n\n✖ failing tests:\n\n✖ adds (1.2ms)\n  Error: lost\n',
+    ['test: adds: Error: lost'],
+  ],
   [
     'a signal after a failed test',
     { kind: 'killed', signal: 'SIGBUS' },

@@ -10,15 +10,18 @@ import { assertionFindingsIn } from './assertion-findings.ts';
 import type { SeedFinding } from './engine.ts';
 import { failedTestsIn, type FailedTest } from './failed-tests.ts';
 import { kindOfMessage } from './message-pattern.ts';
+import { testCountsIn } from './test-counts.ts';
 import type { TracedRun } from './traced-runs.ts';
 
 export interface CommandOutcome {
-  readonly status: 'passed' | 'failed' | 'unknown';
+  readonly status: 'passed' | 'failed' | 'unknown' | 'skipped';
   /** How the command ended. */
   readonly reason: string;
   readonly findings: readonly SeedFinding[];
   /** The first crash that a command printed although it passed. */
   readonly ignoredCrash?: string;
+  /** The number of tests that a runner skipped in a command that exited with 0. */
+  readonly skippedTests?: number;
 }
 
 /** Returns the lines of the output. It is called for each pass. */
@@ -48,7 +51,15 @@ export function outcomeOf(
   const findings = [...assertions, ...(failOnCrash ? crashes.map(crashFinding) : [])];
   const [first] = findings;
   if (first !== undefined) return { status: 'failed', reason: `${reason}, but ${first.summary}`, findings };
-  return { status: 'passed', reason, findings, ...(crashes[0] && { ignoredCrash: crashes[0].text }) };
+  const tests = testCountsIn(plain(output()));
+  return {
+    ...(tests?.passed === 0
+      ? { status: 'skipped', reason: `${reason}, but no test ran` }
+      : { status: 'passed', reason }),
+    findings,
+    ...(crashes[0] && { ignoredCrash: crashes[0].text }),
+    ...(tests && { skippedTests: tests.skipped }),
+  };
 }
 
 export function describeEnd(end: TracerEnd, timeout: number): string {
@@ -72,7 +83,8 @@ function crashFinding({ text, template }: CrashReport): SeedFinding {
 
 /** Returns at least one finding for a command that has failed. */
 function failureFindings(end: TracerEnd, timeout: number, output: Output): readonly SeedFinding[] {
-  const tests = failedTestsIn(plain(output())).map(testFinding);
+  const failed = failedTestsIn(plain(output()));
+  const tests = failed.tests.map(testFinding);
   const crashes = crashReportsIn(output());
   const summary = describeEnd(end, timeout);
   if (end.kind === 'deadlock' || end.kind === 'timeout') {
@@ -80,7 +92,7 @@ function failureFindings(end: TracerEnd, timeout: number, output: Output): reado
     return [...tests, ...crashes.map(crashFinding), { checker: 'stall', kind, summary }];
   }
   // Failed tests explain an exit code, but not a signal.
-  if (end.kind === 'exited' && end.code < 128 && tests.length > 0)
+  if (end.kind === 'exited' && end.code < 128 && tests.length > 0 && failed.isComplete)
     return [...tests, ...crashes.map(crashFinding)];
   const { last, complaint, count } = endOf(plain(output()));
   const crash = crashes.at(-1);

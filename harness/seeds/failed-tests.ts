@@ -13,6 +13,14 @@ interface Runner {
   /** Matches the line with the cause, if it comes shortly before or after. The first group is the cause. */
   readonly before?: RegExp;
   readonly after?: RegExp;
+  /** Matches the line that the runner prints after its last test. */
+  readonly end: RegExp;
+}
+
+export interface FailedTests {
+  readonly tests: readonly FailedTest[];
+  /** Whether the failed tests explain the exit code. They do not if a runner ended before its last test. */
+  readonly isComplete: boolean;
 }
 
 const GO_LOG = /^ +([\w.-]+\.go:\d+: .*)/;
@@ -20,39 +28,61 @@ const EXCEPTION = /^\s*((?:[\w.$]*(?:Error|Exception|Failure)\b|panic: ).*)/;
 
 const RUNNERS: readonly Runner[] = [
   // Go prints a test's log before the result with -v, and otherwise after it.
-  { failure: /--- FAIL: (\S+) \(/, before: GO_LOG, after: GO_LOG },
+  { failure: /--- FAIL: (\S+) \(/, before: GO_LOG, after: GO_LOG, end: /^FAIL$/ },
   // unittest, pytest
-  { failure: /^(?:FAIL|ERROR): (\w+ \([\w.<>]+\))/, after: EXCEPTION },
-  { failure: /^(?:FAILED|ERROR) (\S+\.py(?:::.+?)?)(?: - (.*))?$/ },
+  { failure: /^(?:FAIL|ERROR): (\w+ \([\w.<>]+\))/, after: EXCEPTION, end: /^FAILED \(/ },
+  {
+    failure: /^(?:FAILED|ERROR) (\S+\.py(?:::.+?)?)(?: - (.*))?$/,
+    end: /\d+ (?:failed|errors?)\b.* in [\d.]+s\b/,
+  },
   // Rust. The cause is a panic, which is a finding of its own.
-  { failure: /^test (\S+)(?: - .*)? \.\.\. FAILED$/ },
+  { failure: /^test (\S+)(?: - .*)? \.\.\. FAILED$/, end: /^test result: FAILED/ },
   // TAP, which `node --test` writes too, and the default format of newer releases of Node.js.
   {
     failure: /^\s*not ok(?: \d+)?(?: -)? (?!.*# (?:TODO|SKIP))(.+)/i,
     after: /^\s*(?:error: (?!\|-)|# +Failed )(.*)/,
+    // The plan may come first, and then nothing marks the end.
+    end: /^/,
   },
-  { failure: /^\s*✖ (?!.*# TODO)(.+) \([\d.]+ms\)$/, after: EXCEPTION },
+  { failure: /^\s*✖ (?!.*# TODO)(.+) \([\d.]+ms\)$/, after: EXCEPTION, end: /^(?:ℹ fail |✖ failing tests:)/ },
   // GoogleTest, JUnit 4
-  { failure: /^\[ {2}FAILED {2}\] ([\w/]+\.[\w/]+)/, before: /^(\S+:\d+: Failure)$/ },
-  { failure: /^\d+\) (\w+(?:\[.*\])?\([\w.$]+\))$/, after: EXCEPTION },
+  {
+    failure: /^\[ {2}FAILED {2}\] ([\w/]+\.[\w/]+)/,
+    before: /^(\S+:\d+: Failure)$/,
+    end: /^ *\d+ FAILED TESTS?$/,
+  },
+  { failure: /^\d+\) (\w+(?:\[.*\])?\([\w.$]+\))$/, after: EXCEPTION, end: /^Tests run: / },
 ];
 
 const ANY_FAILURE = new RegExp(RUNNERS.map(({ failure }) => failure.source).join('|'));
 /** Matches the start of a test or the result of a successful one, which end the previous test's lines. */
 const BOUNDARY = /^(?:=== (?:RUN|CONT|NAME) |\s*--- (?:PASS|SKIP): |\[ RUN {6}\] |\s*ok\b)/;
+/** Printed for each test program that fails, when `go test` or `cargo test` has built several. */
+const PROGRAM_FAILED = /^FAIL \S+ in \S/;
 const CONTEXT = 100;
 const MAX_TESTS = 1000;
 const MAX_LINE = 1000;
 
-export function failedTestsIn(output: Iterable<string>): readonly FailedTest[] {
+export function failedTestsIn(output: Iterable<string>): FailedTests {
   const tests = new Map<string, FailedTest>();
   let recent: string[] = [];
   let open: { readonly test: FailedTest; readonly after: RegExp } | undefined;
+  /** The runner that has reported a failure and not yet ended. */
+  let running: Runner | undefined;
+  let hasEnded = false;
+  let isComplete = true;
   for (const whole of output) {
     const line = whole.slice(0, MAX_LINE).trimEnd();
     const runner = ANY_FAILURE.test(line) ? RUNNERS.find(({ failure }) => failure.test(line)) : undefined;
+    const [, name = '', given] = runner?.failure.exec(line) ?? [];
+    // Some runners list the failures again after their end.
+    if (runner !== undefined && !(hasEnded && tests.has(name))) running = runner;
+    if (running?.end.test(line) === true) [running, hasEnded] = [undefined, true];
+    if (PROGRAM_FAILED.test(line)) {
+      isComplete &&= hasEnded && running === undefined;
+      [running, hasEnded] = [undefined, false];
+    }
     if (runner !== undefined && tests.size < MAX_TESTS) {
-      const [, name = '', given] = runner.failure.exec(line)!;
       const test = tests.get(name) ?? { name: shownLine(name), cause: undefined };
       const earlier = recent
         .map((one) => runner.before?.exec(one)?.[1])
@@ -70,7 +100,7 @@ export function failedTestsIn(output: Iterable<string>): readonly FailedTest[] {
       else if (recent.push(line) > CONTEXT) [open, recent] = [undefined, recent.slice(CONTEXT / 2)];
     }
   }
-  return withoutParents([...tests.values()]);
+  return { tests: withoutParents([...tests.values()]), isComplete: isComplete && running === undefined };
 }
 
 /** A test or suite fails whenever one of its subtests does. */

@@ -27,6 +27,8 @@ interface Runner {
   withRecorder(argv: readonly string[], recorder: string): readonly string[];
   /** The variables that the tool sets for its programs. */
   readonly variables: RegExp;
+  /** Returns the arguments with which a program reports the tests that it skips. */
+  readonly reportingSkips: (args: readonly string[]) => readonly string[];
 }
 
 const GO: Runner = {
@@ -36,6 +38,8 @@ const GO: Runner = {
     return [go!, verb!, ...rest.toSpliced(first, 0, '-exec', `sh '${recorder}'`)];
   },
   variables: /^(?:PATH|GODEBUG)$/,
+  // Only a test program gets `-test.` flags. A later `-test.v` of the user's has priority.
+  reportingSkips: (args) => (args[0]?.startsWith('-test.') === true ? ['-test.v=true', ...args] : args),
 };
 const CARGO: Runner = {
   withRecorder(argv, recorder) {
@@ -43,6 +47,7 @@ const CARGO: Runner = {
     return argv.toSpliced(verbIndex(argv) + 1, 0, '--config', setting);
   },
   variables: /^(?:CARGO(?:_(?:PKG|MANIFEST|BIN_EXE)_.*)?|LD_LIBRARY_PATH|OUT_DIR|RUSTUP_TOOLCHAIN)$/,
+  reportingSkips: (args) => args,
 };
 
 /** Saves the program, which the tool may delete, with its folder, arguments and environment. */
@@ -110,7 +115,7 @@ export async function buildTests(
   }
 }
 
-function readRecord(folder: string, { variables }: Runner) {
+function readRecord(folder: string, { variables, reportingSkips }: Runner) {
   const read = (name: string): string[] => readFileSync(join(folder, name), 'utf8').split('\0').slice(0, -1);
   const [cwd = '', path = '', ...args] = read('command');
   const program = join(folder, 'program');
@@ -120,7 +125,7 @@ function readRecord(folder: string, { variables }: Runner) {
     original: resolve(cwd, path),
     name,
     cwd,
-    args: args.filter((arg) => !TEMPORARY_ARGUMENT.test(arg)),
+    args: reportingSkips(args.filter((arg) => !TEMPORARY_ARGUMENT.test(arg))),
     variables: read('environment')
       .filter((entry) => variables.test(entry.split('=', 1)[0]!))
       .sort(),

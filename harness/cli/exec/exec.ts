@@ -31,6 +31,7 @@ import {
   decisiveSeeds,
   MAX_LISTED_SEEDS,
   singleLines,
+  skipNotes,
   type SeedResult,
 } from './summary.ts';
 
@@ -100,7 +101,7 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
   const head = ['exec', ...(options.failOnCrash === true ? ['--fail-on-crash'] : [])];
   const subject: Subject = {
     name: argv.map(shellWord).join(' '),
-    notes: crashNotes(results),
+    notes: [...crashNotes(results), ...skipNotes(results)],
     outputOf: ({ seed }) => results.find((run) => run.seed === seed)!.output!,
     repeatOf: ({ seed }) => repeatCommand(head, seed, options, EXEC_DEFAULTS, ['--', ...argv]),
   };

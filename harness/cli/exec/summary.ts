@@ -24,7 +24,9 @@ export function decisiveSeeds(
 ): readonly SeedResult[] {
   return verdict === 'valid'
     ? []
-    : results.filter(({ result }) => result === (verdict === 'invalid' ? 'failed' : 'unknown'));
+    : results.filter(({ result }) =>
+        verdict === 'invalid' ? result === 'failed' : result === 'unknown' || result === 'skipped',
+      );
 }
 
 export function singleLines(
@@ -50,13 +52,14 @@ export function campaignLines(
   campaign: Campaign<CommandRun>,
   subject: Subject,
 ): readonly string[] {
-  const { runs, unknown, virtualMs, elapsedMs } = campaign;
+  const { runs, virtualMs, elapsedMs } = campaign;
+  const untested = campaign.unknown + campaign.skipped;
   const times = `${milliseconds(virtualMs)} of virtual time in ${milliseconds(elapsedMs)}`;
   const shown = decisiveSeeds(results, campaign);
   const [first] = shown;
   if (first === undefined) {
     const seeds =
-      unknown === 0 ? plural(runs, 'seed') : `${count(runs - unknown)} of ${plural(runs, 'seed')}`;
+      untested === 0 ? plural(runs, 'seed') : `${count(runs - untested)} of ${plural(runs, 'seed')}`;
     return [...caveatLines(campaign, subject), `${headOf(campaign)} ${seeds} · ${times}`];
   }
   const seeds = seedList(
@@ -83,6 +86,14 @@ export function crashNotes(results: readonly SeedResult[]): readonly string[] {
   return [
     `${plural(crashed.length, 'seed')} exited with 0 but printed a crash, which --fail-on-crash makes a finding. Seed ${first.seed}: ${first.ignoredCrash}`,
   ];
+}
+
+export function skipNotes(results: readonly SeedResult[]): readonly string[] {
+  const counts = results.map(({ skippedTests = 0 }) => skippedTests).filter((number) => number > 0);
+  if (counts.length === 0) return [];
+  const most = counts.reduce((one, other) => Math.max(one, other));
+  const tests = `${counts.every((number) => number === most) ? '' : 'up to '}${plural(most, 'test')}`;
+  return [`The runner skipped ${tests} in ${plural(counts.length, 'seed')}.`];
 }
 
 function headOf({ verdict, interrupted }: Campaign<CommandRun>): string {

@@ -1,0 +1,87 @@
+/** Counts the tests that passed and were skipped, from the output of common test runners. */
+
+export interface TestCounts {
+  readonly passed: number;
+  readonly skipped: number;
+}
+
+interface Report {
+  readonly line: RegExp;
+  counts(match: RegExpExecArray): Partial<TestCounts>;
+}
+
+const numberBefore = (word: string, text: string): number =>
+  Number(new RegExp(`(\\d+) (?:${word})\\b`).exec(text)?.[1] ?? 0);
+const fromWords = ([text]: RegExpExecArray): TestCounts => ({
+  passed: numberBefore('passed', text) + numberBefore('xfailed|xpassed|measured', text),
+  skipped: numberBefore('skipped|ignored', text) + numberBefore('todo', text),
+});
+const passedIn = ([, number]: RegExpExecArray): Partial<TestCounts> => ({ passed: Number(number) });
+const skippedIn = ([, number]: RegExpExecArray): Partial<TestCounts> => ({ skipped: Number(number) });
+
+const REPORTS: readonly Report[] = [
+  // Rust, pytest, Jest and Vitest
+  { line: /^test result: ok\. \d+ passed;.*/, counts: fromWords },
+  { line: /^(?:=+ )?\d+ (?:passed|skipped|xfailed|xpassed|deselected)\b.* in [\d.]+s\b/, counts: fromWords },
+  { line: /^\s*Tests:? +\d+ (?:passed|skipped|todo)\b.*/, counts: fromWords },
+  // `node --test` and Mocha
+  { line: /^[#ℹ] pass +(\d+)$/, counts: passedIn },
+  { line: /^[#ℹ] skipped (\d+)$/, counts: skippedIn },
+  { line: /^ {2}(\d+) passing \(/, counts: passedIn },
+  { line: /^ {2}(\d+) pending$/, counts: skippedIn },
+  // GoogleTest, CTest, JUnit 4 and Maven
+  { line: /^\[ {2}PASSED {2}\] (\d+) tests?\./, counts: passedIn },
+  { line: /^\[ {2}SKIPPED \] (\d+) tests?, listed/, counts: skippedIn },
+  { line: /^ *\d+\/\d+ Test +#\d+: .* Passed /, counts: () => ({ passed: 1 }) },
+  {
+    line: /^ *\d+\/\d+ Test +#\d+: .*\*\*\*(?:Skipped|Not Run \(Disabled\))/,
+    counts: () => ({ skipped: 1 }),
+  },
+  { line: /^OK \((\d+) tests?\)$/, counts: passedIn },
+  {
+    line: /Tests run: (\d+), Failures: 0, Errors: 0, Skipped: (\d+)$/,
+    counts: ([, all, skipped]) => ({ passed: Number(all) - Number(skipped), skipped: Number(skipped) }),
+  },
+  { line: /^(?:No tests were found!!!|testing: warning: no tests to run|1\.\.0\b)/, counts: () => ({}) },
+];
+
+const GO_RESULT = /--- (PASS|SKIP): (\S+) \(/;
+/** A Go benchmark or fuzz target, which can run although no test does. */
+const GO_OTHER = /^(?:Benchmark\S+\s+\d+\s|fuzz: elapsed)/;
+const UNITTEST_TOTAL = /^Ran (\d+) tests? in /;
+const UNITTEST_RESULT = /^OK(?: \(.*?(?:skipped=(\d+).*)?\))?$/;
+/** unittest counts skipped classes and subtests as skips but not as tests, so its totals can hide a test that passed. */
+const UNITTEST_PASS = /^[sx]*\.[.sx]*$|\.\.\. ok$/;
+const MAX_LINE = 300;
+
+/** Returns undefined if the output has no report of a known runner. */
+export function testCountsIn(output: Iterable<string>): TestCounts | undefined {
+  let total: TestCounts | undefined;
+  const add = ({ passed = 0, skipped = 0 }: Partial<TestCounts>): void => {
+    total = { passed: (total?.passed ?? 0) + passed, skipped: (total?.skipped ?? 0) + skipped };
+  };
+  let goPassed: string | undefined;
+  let unittest: number | undefined;
+  let hasUnittestPass = false;
+  for (const whole of output) {
+    const line = whole.slice(0, MAX_LINE).trimEnd();
+    let match: RegExpExecArray | null;
+    if ((match = GO_RESULT.exec(line))) {
+      const [, result, name = ''] = match;
+      // A test with subtests passes even if all of them are skipped, so only the subtests count.
+      if (goPassed !== undefined && name.startsWith(`${goPassed}/`)) add({ passed: -1 });
+      goPassed = result === 'PASS' ? name : undefined;
+      add(result === 'PASS' ? { passed: 1 } : { skipped: 1 });
+    } else if (GO_OTHER.test(line)) add({ passed: 1 });
+    else if ((match = UNITTEST_TOTAL.exec(line))) unittest = Number(match[1]);
+    else if (unittest !== undefined && (match = UNITTEST_RESULT.exec(line))) {
+      const skipped = Number(match[1] ?? 0);
+      add({ passed: Math.max(unittest - skipped, unittest > 0 && hasUnittestPass ? 1 : 0), skipped });
+      [unittest, hasUnittestPass] = [undefined, false];
+    } else {
+      hasUnittestPass ||= UNITTEST_PASS.test(line);
+      for (const report of REPORTS) if ((match = report.line.exec(line))) add(report.counts(match));
+    }
+  }
+  return total;
+}
