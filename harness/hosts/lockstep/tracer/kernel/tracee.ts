@@ -1,5 +1,6 @@
 /** The ptrace operations on one thread: registers, resuming, and running system calls on the thread's behalf. */
 import { sys } from './libc.ts';
+import type { Memory } from './memory.ts';
 import { EVENT, isStop, stopEvent, stopSignal, SYSCALL_STOP, type Stops } from './stops.ts';
 import { renewTraps } from './traps.ts';
 
@@ -16,6 +17,7 @@ const SIGNAL_INFO = { get: 0x4202, set: 0x4203, size: 128 } as const;
 const SIGNAL_MASK = { get: 0x420a, set: 0x420b } as const;
 /** Indices in `user_regs_struct`. */
 export const REGISTER = { rbx: 5, rax: 10, rcx: 11, rdx: 12, call: 15, rip: 16, cs: 17, rsp: 19 } as const;
+const [CLONE, VFORK, CLONE3, CLONE_VM] = [56, 58, 435, 0x100];
 const ARGUMENTS = [14, 13, 12, 7, 9, 8] as const;
 /** Values of `si_code` for SIGTRAP: after a single step, after one over a system call, and after `int3`. */
 const [TRAP_TRACE, TRAP_BRKPT, SI_KERNEL] = [2, 1, 0x80];
@@ -144,6 +146,15 @@ export class Tracee {
     const message = new Int32Array(2);
     sys.ptraceData(PTRACE.eventMessage, this.tid, 0, message);
     return message[0]!;
+  }
+
+  /** Returns whether the process that this thread has just created runs in the same memory. */
+  hasClonedMemory(memory: Memory): boolean {
+    this.loadRegisters();
+    const call = this.register(REGISTER.call);
+    if (call !== CLONE && call !== CLONE3) return call === VFORK;
+    const flags = call === CLONE ? this.int(0) : memory.struct(this.arg(0), 4).readInt32LE();
+    return (flags & CLONE_VM) !== 0;
   }
 
   /** Makes the system call return `result`. A call that has not run is skipped. */

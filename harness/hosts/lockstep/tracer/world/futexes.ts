@@ -46,7 +46,8 @@ export class Futexes {
   /** Call after a thread of `process` has ended. The kernel then changes the words for joins and robust mutexes. */
   wakeChanged(process: Process): void {
     for (const { thread, futex, expected } of this.#waiters) {
-      if (thread.wait === undefined || (futex.isPrivate && futex.process !== process)) continue;
+      if (thread.wait === undefined || (futex.isPrivate && futex.process.memoryId !== process.memoryId))
+        continue;
       if (futex.process.group !== process.group) continue;
       if (thread.memory.struct(futex.address, 4).readInt32LE() !== expected) thread.wake('ready');
     }
@@ -66,7 +67,7 @@ export class Futexes {
 const PAGE = 4096;
 
 function isSame(one: Futex, other: Futex): boolean {
-  if (one.process === other.process) return one.address === other.address;
+  if (one.process.memoryId === other.process.memoryId) return one.address === other.address;
   if (one.isPrivate || other.isPrivate || one.address % PAGE !== other.address % PAGE) return false;
   const [a, b] = [one, other].map(
     ({ process, address }) => sharedMappingsIn(process.memory.tid, { from: address, to: address + 1 })[0],

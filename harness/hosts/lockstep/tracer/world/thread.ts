@@ -79,6 +79,8 @@ export class Process {
   readonly random: Random;
   /** The parent thread that waits for `exec` or exit after `vfork`. */
   vforkParent: Thread | undefined;
+  /** Identifies the process's memory, which it shares with its parent after `clone` with `CLONE_VM`. */
+  memoryId: object = {};
   readonly cpu = new CpuUsage();
   /** The CPU time of each child that has ended and was not waited for, in ns. */
   readonly endedChildren = new Map<number, number>();

@@ -66,6 +66,7 @@ export class Threads {
     const { process } = parent;
     const isThread = sys.tgkill(process.pid, tid, 0) === 0;
     const child = isThread ? this.#add(tid, process) : this.addProcess(tid, process.group, process);
+    if (!isThread && parent.hasClonedMemory(process.memory)) child.process.memoryId = process.memoryId;
     child.affinity = parent.affinity;
     child.priority = parent.priority;
     return child;
@@ -88,6 +89,7 @@ export class Threads {
     if (process.memory.tid !== process.pid) process.descriptors.useThread(process.pid);
     process.memory.tid = process.pid;
     process.dumpable = 1;
+    process.memoryId = {};
     for (const [id, timer] of process.timers) {
       if (id < 0) continue;
       timer.disarm();
