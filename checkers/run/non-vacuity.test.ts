@@ -213,3 +213,31 @@ test('a fault without effect says why, and what to change', () => {
     'pause of nemesis-0 at 0.0 s was not observed to take effect: the pause ended before any node was probed; raise `for`',
   ]);
 });
+
+describe('a fault without effect', () => {
+  const fault = (name: string, at: number, stop: string): string => `
+    ${at} nemesis-1 invoke ${name}.start
+    ${at} nemesis-1 ok     ${name}.start {"targets":["n1"]}
+    ${at + 1} nemesis-1 invoke ${name}.stop
+    ${at + 1} nemesis-1 ok     ${name}.stop ${stop}`;
+  const KILLED = fault('shutdown', 6, '{"observed":false,"evidence":{"killed":["n1"]}}');
+  const FAILED = fault('do', 6, '{"observed":false,"evidence":{"errors":{"n1":"timeout"}}}');
+  const drawn = { okOps: 1, faults: 2, lanes: 'some' } as const;
+
+  test('is a warning if it is a drawn shutdown that ended with a kill', () => {
+    const { verdict, warnings } = judge(new NonVacuity(drawn), ops(OK + FAULT + KILLED));
+    expect(verdict).toBe('valid');
+    expect(warnings).toEqual([expect.stringContaining('n1 did not exit in time and had to be killed')]);
+  });
+
+  test('makes the run unknown if the plan itself asks for the shutdown', () => {
+    expect(check({ okOps: 1, faults: 2 }, OK + FAULT + KILLED).verdict).toBe('unknown');
+  });
+
+  test('makes the run unknown if it is a drawn action that never succeeded', () => {
+    expect(check(drawn, OK + FAULT + FAILED).lacks).toEqual([
+      expect.stringMatching(/take effect: n1: timeout$/),
+    ]);
+    expect(check(drawn, OK + FAULT + FAILED + fault('do', 8, '{"observed":true}')).verdict).toBe('valid');
+  });
+});

@@ -18,7 +18,7 @@ import { FaultLog, isForeign, startOf, wasOn, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-outcomes.ts';
 import { NodeUse } from './node-use.ts';
-import { neverOnText, otherMomentsText, withoutEffectText } from './too-little.ts';
+import { killedByShutdown, neverOnText, otherMomentsText, withoutEffectText } from './too-little.ts';
 import { machineIn, neverSucceededText, trafficText, type Machine } from './traffic-text.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 
@@ -125,7 +125,7 @@ export class NonVacuity implements Checker {
 
   finish(): CheckResult {
     const { faults } = this.#log;
-    const on = faults.filter((fault) => wasOn(fault) && !fault.idle && !this.#wasDisturbed(fault));
+    const on = faults.filter((fault) => wasOn(fault) && !fault.idle && !this.#isExcused(fault));
     const observed = on.filter((fault) => fault.observed === true);
     const needed = this.#needed;
     const failed = this.#functions.neverSucceeded();
@@ -134,7 +134,7 @@ export class NonVacuity implements Checker {
       ...(this.#lostControl === undefined ? [] : [this.#lostControl]),
       ...this.#traffic(untested),
       ...this.#idleLanes(on),
-      ...faults.filter((fault) => !this.#wasDisturbed(fault)).flatMap(unproven),
+      ...faults.filter((fault) => !this.#isExcused(fault)).flatMap(unproven),
       ...this.#missing(),
     ];
     const details: NonVacuityDetails = {
@@ -155,6 +155,7 @@ export class NonVacuity implements Checker {
         ? `inconclusive run: ${lacks[0]}${more}`
         : `${this.#okOps} ok ops${faultsText(on, observed.length)}${this.#interventions()}`;
     const warnings = [
+      ...faults.filter((fault) => fault.name === 'shutdown' && this.#isExcused(fault)).flatMap(unproven),
       ...(needed ? bystanderWarnings(on, needed) : []),
       ...(lacks.length > 0 ? faults.flatMap(otherMomentsText) : []),
       ...failed.filter((f) => !untested.includes(f)).map(neverSucceededText),
@@ -165,11 +166,13 @@ export class NonVacuity implements Checker {
   }
 
   /**
-   * Returns whether a failed `do` action overlapped another fault. Randomly generated faults overlap, and an action
-   * may then fail because its node or the cluster is unavailable.
+   * Returns whether a randomly generated fault without effect leaves the run conclusive. An action may fail because
+   * another fault made its node unavailable, and a program may need more than the time limit to shut down.
    */
-  #wasDisturbed(fault: Fault): boolean {
-    if (this.#require.lanes !== 'some' || fault.name !== 'do' || fault.observed !== false) return false;
+  #isExcused(fault: Fault): boolean {
+    if (this.#require.lanes !== 'some' || fault.observed !== false) return false;
+    if (fault.name !== 'do') return killedByShutdown(fault).length > 0;
+    if (this.#log.faults.some(({ lane, observed }) => lane === fault.lane && observed === true)) return true;
     const overlaps = ({ from, until = Infinity }: Fault): boolean =>
       from <= fault.until! && until >= fault.from;
     return this.#log.faults.some((other) => other.name !== 'do' && wasOn(other) && overlaps(other));

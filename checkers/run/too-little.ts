@@ -42,9 +42,14 @@ function onNothing(name: string): string {
 }
 
 /** Explains why an active fault was not observed to take effect. */
-export function withoutEffectText({ name, evidence }: Fault): string {
-  const { error, carried, delivered, asked, answered, leaks } = membersOf(evidence);
+export function withoutEffectText(fault: Fault): string {
+  const { name, evidence } = fault;
+  const killed = killedByShutdown(fault);
+  if (killed.length > 0) return `: ${killed.join(', ')} did not exit in time and had to be killed`;
+  const { error, errors = null, carried, delivered, asked, answered, leaks } = membersOf(evidence);
   if (typeof error === 'string') return `: ${error}`;
+  const [failure] = Object.entries(membersOf(errors));
+  if (typeof failure?.[1] === 'string') return `: ${failure[0]}: ${failure[1]}`;
   if (Array.isArray(leaks)) return `: ${leaks.join(', ')} still carried messages; please report it`;
   if (name === 'delay' && (delivered === 0 || delivered === null)) {
     return ': no message was sent during the fault; raise `for` or `workload.rate`';
@@ -53,6 +58,11 @@ export function withoutEffectText({ name, evidence }: Fault): string {
   if (name === 'pause' && asked === 0) return ': the pause ended before any node was probed; raise `for`';
   if (Array.isArray(answered) && answered.length > 0) return `: ${answered.join(', ')} still answered`;
   return '; raise `for`, and check the logs of the targeted nodes';
+}
+
+export function killedByShutdown({ name, evidence }: Fault): readonly string[] {
+  const { killed } = membersOf(evidence);
+  return name === 'shutdown' && Array.isArray(killed) ? killed.map(String) : [];
 }
 
 function membersOf(value: Json): { readonly [name: string]: Json | undefined } {

@@ -3,6 +3,7 @@ import chalk from 'chalk';
 import type { KeyDetails, LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Explanation } from '../../explain/index.ts';
+import { storedFindings } from '../../judge/findings.ts';
 import type { Prepared } from '../../judge/prepare.ts';
 import type { JudgeResult } from '../../judge/judge.ts';
 import { interpretationAsJson, sourcesOf } from '../../judge/interpretation-text.ts';
@@ -45,6 +46,7 @@ export function reportAsJson({
     otherChoice: otherChoice ?? null,
     tornLine: torn?.line ?? null,
     ...rest,
+    findings: storedFindings({ checks: judged.checks as readonly CheckResult[], explanation }),
     explanation: explanation ?? null,
     omitted,
   };
