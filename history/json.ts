@@ -37,3 +37,21 @@ export function listAt(json: Json | undefined, name: string): readonly Json[] {
 export function tagged(json: Json | undefined, tag: string): Json | undefined {
   return isObject(json) && Object.keys(json).length === 1 ? json[tag] : undefined;
 }
+
+/** Returns the value at a path such as `raft.peers[0].match`. A key may itself contain dots, as in `{ "raft.state": … }`. */
+export function valueAt(json: Json | undefined, path: string): Json | undefined {
+  const descend = (at: Json | undefined, names: readonly string[]): Json | undefined => {
+    if (names.length === 0) return at;
+    if (typeof at !== 'object' || at === null) return undefined;
+    for (let length = 1; length <= names.length; length++) {
+      const key = names.slice(0, length).join('.');
+      const member = Object.hasOwn(at, key) ? (at as { readonly [key: string]: Json })[key] : undefined;
+      const value = descend(member, names.slice(length));
+      if (value !== undefined) return value;
+    }
+    return undefined;
+  };
+  const dotted = path.replaceAll(/\[(\d+)\]/g, '.$1').replace(/^\$?\./, '');
+  const direct = descend(json, [path]);
+  return direct === undefined ? descend(json, dotted.split('.')) : direct;
+}

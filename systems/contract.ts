@@ -108,6 +108,11 @@ export interface ProgramStatus {
   readonly logEnd?: number;
   readonly commit?: number;
   readonly applied?: number;
+  /** The term of the entry at `commit`, and a hash of that entry or of the log up to it. */
+  readonly commitTerm?: number;
+  readonly commitHash?: string;
+  /** The replica group that the status is about, in a system that has several. */
+  readonly group?: string;
   /**
    * System-specific data for invariants. Status is sampled only a few times per second, so report facts that stay true,
    * such as the terms a node has led rather than whether it leads now.
@@ -142,6 +147,10 @@ export interface NodeSample<Facts = Json> {
   readonly index: number;
   /** The node's state according to the host, such as `up` or `paused`. */
   readonly state: string;
+  /** For an external program: a number that changes whenever the node may have restarted. */
+  readonly incarnation?: number;
+  /** True if the node printed the status, instead of responding to a request. */
+  readonly isPrinted?: boolean;
   /** Undefined if the node did not respond. */
   readonly status: (Omit<ProgramStatus, 'facts'> & { readonly facts?: Facts }) | undefined;
 }

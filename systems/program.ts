@@ -142,6 +142,9 @@ export interface Action {
   run(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<Json>;
 }
 
+/** A status in a line of output, which may have only some fields. */
+export type PrintedStatus = Partial<ProgramStatus>;
+
 /** How to run the nodes of one kind. Define either `command` or `processes`. */
 export interface NodeProgram {
   /** Returns the command that starts a node. `argv[0]` is a name in `needs`, or a path. */
@@ -169,6 +172,8 @@ export interface NodeProgram {
    * once it responds or, if `status` is not defined, once `ready` is true for that node alone.
    */
   status?(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<ProgramStatus | undefined>;
+  /** Returns the status that a line of the node's output states, or undefined for any other line. */
+  statusIn?(line: string, env: ProgramEnv, node: NodeId): PrintedStatus | undefined;
   /** The signal for a graceful shutdown. Defaults to SIGTERM. */
   readonly stop?: StopSignal;
   /** The user to run as if the harness runs as root, for programs that refuse to run as root. */

@@ -3,7 +3,7 @@
  *
  * - `invalid`: an invariant was violated. The summary gives the first violation.
  * - `unknown`: the nodes were never queried, fewer than two responded, an invariant found nothing to compare
- *   between nodes, or an invariant has a bug.
+ *   between nodes, or an invariant has a bug. A program's invariant that the plan did not ask for causes only a warning.
  *
  * `details`: `InvariantsDetails`, or null if the history is malformed.
  */
@@ -11,6 +11,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { MalformedHistoryError, Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { Breaches, type Breach, type MakeInvariant } from './breaches.ts';
+import { InGroups } from './status/in-groups.ts';
 
 export interface SystemInvariants {
   /** The system's name. */
@@ -18,6 +19,7 @@ export interface SystemInvariants {
   readonly invariants: readonly MakeInvariant[];
   /** The reason why the system's invariants could not be loaded. */
   readonly missing?: string;
+  readonly warnings?: readonly string[];
 }
 
 export type InvariantsDetails = {
@@ -87,11 +89,28 @@ export class Invariants implements Checker {
     const lack = this.#lack();
     if (lack !== undefined) return this.#result('unknown', lack, details);
     const samples = [...answers.values()].reduce((sum, n) => sum + n, 0);
-    const names = all.map(({ invariant: { name } }) => name).join(', ');
-    return this.#result(
-      'valid',
-      `${names}: held in ${samples} status samples from ${answers.size} nodes`,
-      details,
+    const untested = this.#untested();
+    const held = all.map(({ invariant: { name } }) => name).filter((name) => !untested.has(name));
+    const nodes = `${answers.size} ${answers.size === 1 ? 'node' : 'nodes'}`;
+    const summary =
+      held.length > 0
+        ? `${held.join(', ')}: held in ${samples} status samples from ${nodes}`
+        : 'nothing to check';
+    const warnings = [
+      ...[...untested].map(([name, { why }]) => `${name} was not checked: ${why}`),
+      ...(this.#of?.warnings ?? []),
+    ];
+    return { ...this.#result('valid', summary, details), ...(warnings.length > 0 && { warnings }) };
+  }
+
+  /** Returns the invariants of a program that had nothing to check, by name. */
+  #untested(): ReadonlyMap<string, { readonly why: string; readonly isDefault: boolean }> {
+    return new Map(
+      this.#breaches.all.flatMap(({ invariant }) => {
+        if (!(invariant instanceof InGroups)) return [];
+        const why = invariant.lack();
+        return why === undefined ? [] : [[invariant.name, { why, isDefault: invariant.isDefault }] as const];
+      }),
     );
   }
 
@@ -105,6 +124,10 @@ export class Invariants implements Checker {
       return this.#of === undefined
         ? 'the history does not name its system'
         : `${this.#of.system} has no invariants`;
+    }
+    if (all.every(({ invariant }) => invariant instanceof InGroups)) {
+      const asked = [...this.#untested()].find(([, { isDefault }]) => !isDefault);
+      return asked && `${asked[0]} was not checked: ${asked[1].why}`;
     }
     if (answers.size === 0) return 'no node status was sampled';
     const answering = [...answers].flatMap(([node, n]) => (n > 0 ? [node] : []));

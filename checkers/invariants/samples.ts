@@ -8,6 +8,8 @@ export function sampleOf({ process, f, node, value, time, index }: Op): NodeSamp
   if (process !== 'host' || f !== 'node.status' || node === undefined) return undefined;
   const state = memberOf(value, 'state');
   return {
+    ...numbersOf(value, ['incarnation']),
+    ...(memberOf(value, 'isPrinted') === true && { isPrinted: true }),
     node,
     time,
     index,
@@ -22,10 +24,13 @@ function statusOf(value: Json | undefined): NodeSample['status'] {
   if (typeof role !== 'string') return undefined;
   const leader = memberOf(value, 'leader');
   const facts = memberOf(value, 'facts');
+  const [commitHash, group] = [memberOf(value, 'commitHash'), memberOf(value, 'group')];
   return {
     role,
     leader: typeof leader === 'string' ? leader : null,
-    ...numbersOf(value, ['term', 'logEnd', 'commit', 'applied']),
+    ...numbersOf(value, ['term', 'logEnd', 'commit', 'applied', 'commitTerm']),
+    ...(typeof commitHash === 'string' && { commitHash }),
+    ...(typeof group === 'string' && { group }),
     ...(facts !== undefined && { facts }),
   };
 }

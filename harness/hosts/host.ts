@@ -3,7 +3,14 @@
  * interface.
  */
 import type { Branching } from '../../nemesis/branching.ts';
-import type { ClientEnv, Json, NodeId, OptionValues } from '../../systems/contract.ts';
+import type {
+  ClientEnv,
+  Json,
+  NodeId,
+  NodeSample,
+  OptionValues,
+  ProgramStatus,
+} from '../../systems/contract.ts';
 import type { ProgramVersion } from '../../systems/program.ts';
 import type { NemesisHost, NodeState, Onset } from '../../nemesis/host.ts';
 
@@ -27,6 +34,8 @@ export interface HostOptions {
   /** Marks to watch from startup. `onMark` is called once for each, with the first node to reach it. */
   readonly marks?: readonly string[];
   readonly onMark?: (mark: string, node: NodeId) => void;
+  /** Called with each status that a node prints. */
+  readonly onStatus?: ((node: NodeId, status: HostStatus) => void) | undefined;
   /** Called after closing a connection from outside this run to `node` or to one of its links. */
   readonly onForeignConnection?: (node: NodeId) => void;
   /**
@@ -83,3 +92,6 @@ export interface Host extends NemesisHost {
   /** Ends every node and everything else the host started; resolves when all of it is gone. Never rejects. */
   stop(): Promise<void>;
 }
+
+/** A status with what the host knows about its origin. */
+export type HostStatus = ProgramStatus & Pick<NodeSample, 'incarnation' | 'isPrinted'>;

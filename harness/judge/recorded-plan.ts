@@ -6,6 +6,7 @@ import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
 import { isSystemPath, shownSystem, systemNamed } from '../hosts/system.ts';
 import { catalogueToRead, formatProblems, loadPlan, type Plan } from '../plan/index.ts';
 import { readVerdict } from '../store/read-verdict.ts';
+import { programInvariants } from './program-invariants.ts';
 
 export { isSystemPath };
 
@@ -17,10 +18,12 @@ export async function readPlan(
 }
 
 /** Returns the invariants of the system that the plan names. */
-export async function invariantsBeside(
-  { system: { name } }: Plan,
-  verdictFile: string,
-): Promise<SystemInvariants> {
+export async function invariantsBeside(plan: Plan, verdictFile: string): Promise<SystemInvariants> {
+  const { name } = plan.system;
+  const ofProgram = await programInvariants(plan, (module) =>
+    notCheckedAgain('invariants', module, verdictFile),
+  );
+  if (ofProgram !== undefined) return ofProgram;
   if (!isSystemPath(name)) {
     const { invariants = [] } = await systemNamed(name);
     return { system: name, invariants };

@@ -5,6 +5,7 @@ import { basename } from 'node:path';
 import type { OptionSpec, OptionValues } from '../../systems/contract.ts';
 import { ownWorkload } from '../../workloads/own.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
+import { asksForInvariants, hasInvariants } from '../programs/chosen-invariants.ts';
 import { exploredFrom } from './exploration.ts';
 import { hostOf } from './host-of.ts';
 import { layoutOf } from './node-names.ts';
@@ -65,6 +66,7 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
     checks: withSaid(checks ?? workload.checks, {
       transactions: isolation,
       'log-pattern': plan.logPattern,
+      invariants: (checks ? asksForInvariants(plan.system) : hasInvariants(plan.system)) || undefined,
     }),
     ...(schedule !== undefined && { schedule: schedule.map(faultOf) }),
     seed: plan.seed ?? randomInt(SEEDS),

@@ -44,6 +44,8 @@ function anchored(value: unknown, folder: string, path: readonly string[]): unkn
   const field = path.join('.');
   if (/^system\.(client\.module|upload\.\*|tls\.(ca|cert|key))$/.test(field) && typeof value === 'string')
     return resolve(folder, value);
+  if (/^system\.invariants\.[^.]+\.module$/.test(field) && typeof value === 'string' && /[./]/.test(value))
+    return resolve(folder, value);
   const words = COMMAND_FIELD.test(field) ? commandLine.safeParse(value).data : undefined;
   if (words !== undefined) {
     const isFolder = (word: string): boolean => /^\.\.?\//.test(word) && existsSync(resolve(folder, word));

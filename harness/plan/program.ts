@@ -1,4 +1,5 @@
 /** Builds the catalogue entry and the program fields of a `system` section that describes or extends a program. */
+import { hasInvariants } from '../programs/chosen-invariants.ts';
 import { operationsOf } from '../programs/clients/index.ts';
 import { hasImages } from '../programs/container-fields.ts';
 import { DESCRIBED_NODES, type ProgramSpec } from '../programs/described.ts';
@@ -48,6 +49,7 @@ function extendedEntry(system: unknown, named: SystemEntry): SystemEntry {
     definesClient(client) || own(client, 'sql') !== undefined || base.operations.length === 0;
   return {
     ...base,
+    hasInvariants: base.hasInvariants || hasInvariants(system),
     ...(!isRunning && onMachines(system, base)),
     ...(count !== undefined && { nodes: { default: count, min: count, max: count } }),
     ...(own(system, 'ports') !== undefined && { hasPorts: true }),

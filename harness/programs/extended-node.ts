@@ -2,9 +2,11 @@
 import type { NodeId } from '../../systems/contract.ts';
 import type { Command, NodeProgram, ProgramEnv, ProgramNode, RunOn } from '../../systems/program.ts';
 import type { KindFields, ProgramFields } from './fields.ts';
+import { pathsRead } from './invariant-fields.ts';
 import { commandFor, textsFor, wordsFor, type Templates } from './node-templates.ts';
 import { acceptsConnections, answerTo, matchingAnswerTo, type Probed } from './probes.ts';
-import { statusOf } from './status.ts';
+import { lineReader } from './status-lines.ts';
+import { contextOf, hasProbe, statusOf } from './status.ts';
 
 /** The fields of a plan's `system` that apply to one kind of node. */
 export type NodeFields = ProgramFields & Templates & Pick<KindFields, 'args'>;
@@ -40,6 +42,8 @@ export function extendedNode<Base extends NodeProgram>(
     runOn,
     templates: fields,
   });
+  const reading = { leaderRole, kept: pathsRead(fields.invariants) };
+  const readLine = status?.log === undefined ? undefined : lineReader(status);
   const additions: NodeProgram = {
     ...(base.command && { command: (node) => extended(node, base.command!(node), true) }),
     ...(base.processes && {
@@ -68,7 +72,11 @@ export function extendedNode<Base extends NodeProgram>(
     }),
     ...(ready?.log !== undefined && { says: ready.log }),
     ...(ready?.within !== undefined && { within: ready.within }),
-    ...(status && { status: (env, node, runOn) => statusOf(status, probed(env, node, runOn), leaderRole) }),
+    ...(status &&
+      hasProbe(status) && {
+        status: (env, node, runOn) => statusOf(status, probed(env, node, runOn), reading),
+      }),
+    ...(readLine && { statusIn: (line, env, node) => readLine(line, () => contextOf(env, node, reading)) }),
     ...(stop && { stop }),
     ...(user !== undefined && { user }),
   };
@@ -87,7 +95,7 @@ async function checkReady({ ready = {}, status, client }: NodeFields, probed: Pr
   const servesClients = [client?.to ?? node]
     .flat()
     .some((name) => name === node || env.kinds?.[name]?.includes(node));
-  if (status !== undefined) await answerTo(status, probed);
+  if (status !== undefined && hasProbe(status)) await answerTo(status, probed);
   else if (client?.http !== undefined && servesClients)
     await acceptsConnections(env.reach(node, client.http));
 }

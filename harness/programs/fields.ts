@@ -8,6 +8,7 @@ import { own } from '../fields/diagnostic.ts';
 import { TOPOLOGIES } from '../hosts/stdio/topologies.ts';
 import { attachFields } from './attach-fields.ts';
 import { commandLine } from './command-line.ts';
+import { invariantFields } from './invariant-fields.ts';
 import { machineFields } from './machine-fields.ts';
 import { composeFields, hasImages, imageFields } from './container-fields.ts';
 import { METHODS, action, port, prepare, ready, status } from './probe-fields.ts';
@@ -209,7 +210,9 @@ const nodeFields = {
     ),
   status: status
     .optional()
-    .describe("How to query a node's role. Required for faults that target the leader or a role."),
+    .describe(
+      "How to learn a node's role, term and commit position. Required for invariants, and for faults that target a role.",
+    ),
   ...imageFields,
 };
 
@@ -273,6 +276,7 @@ export const programFields = {
       'A step, or a list of steps, to run once when all nodes are ready, such as creating a table. Each is retried until it succeeds.',
     ),
   leader: text('a role').optional().describe('Name of the leader role. Defaults to `leader`.'),
+  ...invariantFields,
   marks: z
     .record(z.string(), text('a regular expression'), { error: 'a mapping of marks to patterns' })
     .optional()

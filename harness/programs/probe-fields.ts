@@ -68,8 +68,16 @@ const field = text('a field of the response').optional();
 export const status = fields({
   ...probe,
   match: probe.match.describe(
-    'A regular expression for a response that is not JSON. Its first group is the role, or its named groups are the fields `role`, `leads`, `id`, `term` and `commit`. Without a group, a match means that the node leads.',
+    'A regular expression for a response that is not JSON. Its first group is the role, or its named groups are the fields `role`, `leads`, `id`, `term`, `commit` and so on. Without a group, a match means that the node leads.',
   ),
+  log: z
+    .union([text('a regular expression'), z.array(text('a regular expression')).min(1)], {
+      error: 'a regular expression, or a list of them',
+    })
+    .optional()
+    .describe(
+      'Regular expressions for lines of output that state a status. The named groups are the fields. Without one, the line must end with a JSON object.',
+    ),
   role: field.describe("Field of the JSON response that holds the node's role, such as `raft.state`."),
   roles: z
     .record(z.string(), text('a role'), { error: 'a mapping such as { true: leader }' })
@@ -81,6 +89,11 @@ export const status = fields({
   id: field.describe("Field that holds the node's own ID, if `leads` holds the leader's ID."),
   term: field.describe("Field that holds the node's term or epoch."),
   commit: field.describe("Field that holds the node's commit position."),
+  commitTerm: field.describe('Field that holds the term of the entry at the commit position.'),
+  commitHash: field.describe(
+    'Field that holds a hash of the entry at the commit position, or of the log up to it.',
+  ),
+  group: field.describe('Field that names the replica group or shard that the status is about.'),
 });
 export type StatusFields = z.output<typeof status>;
 

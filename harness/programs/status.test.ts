@@ -66,6 +66,8 @@ test('reads text from a server that greets first and keeps the connection open',
     templates: { folder: '/' },
     timeout: 30_000,
   };
-  const status = await statusOf({ port, send: 'INFO', match: 'role:(\\w+)' }, probed, 'master');
+  const status = await statusOf({ port, send: 'INFO', match: 'role:(\\w+)' }, probed, {
+    leaderRole: 'master',
+  });
   expect(status).toEqual({ role: 'master', leader: 'n1' });
 });

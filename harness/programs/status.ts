@@ -1,9 +1,14 @@
-/** Reads a node's role from its response to a plan's `status` probe. */
+/** Reads a node's status from its response to a plan's `status` probe. */
+import { numberOf } from '../../checkers/invariants/status/observation.ts';
+import { valueAt } from '../../history/json.ts';
 import type { Json, NodeId, ProgramStatus } from '../../systems/contract.ts';
+import type { PrintedStatus, ProgramEnv } from '../../systems/program.ts';
 import { elided } from '../words/text.ts';
-import { memberAt, parsedJson } from './json-path.ts';
+import { parsedJson } from './json-path.ts';
 import type { StatusFields } from './probe-fields.ts';
 import { answerTo, patternOf, type Probed } from './probes.ts';
+
+type Field = 'role' | 'leads' | 'id' | 'term' | 'commit' | 'commitTerm' | 'commitHash' | 'group';
 
 export interface StatusContext {
   readonly node: NodeId;
@@ -12,62 +17,95 @@ export interface StatusContext {
   readonly plainRole: string;
   /** Returns the node that has this name or IP address. */
   readonly nodeAt: (host: string) => NodeId | undefined;
+  /** The paths of the response that become the status's `facts`. */
+  readonly kept?: readonly string[] | 'all';
+}
+
+/** What a status depends on, apart from its node. */
+export type Reading = Pick<StatusContext, 'leaderRole' | 'kept'>;
+
+export function contextOf(env: ProgramEnv, node: NodeId, reading: Reading): StatusContext {
+  const hostsOf = (id: NodeId): readonly unknown[] => [id, env.reach(id, 0).host, env.describe?.(id).address];
+  return {
+    ...reading,
+    node,
+    plainRole: env.describe?.(node).kind ?? 'up',
+    nodeAt: (host) => env.nodes.find((id) => hostsOf(id).includes(host)),
+  };
+}
+
+/** Returns whether the status is also asked for, instead of only printed. */
+export function hasProbe({ http, command, send }: StatusFields): boolean {
+  return (http ?? command ?? send) !== undefined;
 }
 
 /** Rejects with the reason if the node does not respond or its response cannot be read. */
 export async function statusOf(
   fields: StatusFields,
   probed: Probed,
-  leaderRole: string,
+  reading: Reading,
 ): Promise<ProgramStatus> {
-  const { node, env } = probed;
   const answer = await answerTo(fields, probed, hasGroups(fields.match) ? fields.match : undefined);
-  const hostsOf = (id: NodeId): readonly unknown[] => [id, env.reach(id, 0).host, env.describe?.(id).address];
-  return statusIn(answer, fields, {
-    node,
-    leaderRole,
-    plainRole: env.describe?.(node).kind ?? 'up',
-    nodeAt: (host) => env.nodes.find((id) => hostsOf(id).includes(host)),
-  });
+  return statusIn(answer, fields, contextOf(probed.env, probed.node, reading));
 }
 
 /** Parses a node's status from its response. Throws if the response lacks the role. */
 export function statusIn(answer: string, fields: StatusFields, context: StatusContext): ProgramStatus {
-  const { node, leaderRole, plainRole } = context;
-  if ((fields.role ?? fields.leads ?? fields.match ?? fields.term ?? fields.commit) === undefined)
-    return { role: plainRole, leader: null };
+  const { node, plainRole, kept = [] } = context;
+  const isRead = (fields.role ?? fields.leads ?? fields.match ?? fields.term ?? fields.commit) !== undefined;
+  if (!isRead && kept.length === 0) return { role: plainRole, leader: null };
   const unreadable = (problem: string): Error =>
     new Error(`the status of ${node} ${problem}: ${elided(JSON.stringify(answer))}`);
   const json = fields.match === undefined ? parsedJson(answer) : groupsIn(answer, fields.match);
   if (json === undefined)
     throw unreadable(fields.match === undefined ? 'is not JSON' : `does not match /${fields.match}/`);
-  const read = (name: 'role' | 'leads' | 'id' | 'term' | 'commit'): Json | undefined => {
-    const path = fields[name] ?? (fields.match === undefined ? undefined : name);
-    return path === undefined
-      ? undefined
-      : valueAt(
-          json,
-          path
-            .replaceAll(/\[(\d+)\]/g, '.$1')
-            .replace(/^\$?\./, '')
-            .split('.'),
-        );
-  };
-  const [reported, leads] = [read('role'), read('leads')];
-  if (fields.role !== undefined && reported === undefined) throw unreadable(`has no field ${fields.role}`);
-  const leader = leaderIn(leads, read('id'), context);
+  // With `log`, the paths may be meant for the lines alone.
+  const isForLines = fields.log !== undefined && fields.match !== undefined;
+  if (fields.role !== undefined && valueAt(json, fields.role) === undefined && !isForLines)
+    throw unreadable(`has no field ${fields.role}`);
   // Many servers omit a flag that is false, and the leader's name while there is no leader.
   const hasLeads = fields.leads !== undefined || fields.match !== undefined;
-  const others = hasLeads ? 'follower' : plainRole;
-  const role =
-    leader === node ? leaderRole : reported === undefined ? others : roleNamed(reported, fields, leaderRole);
-  const [term, commit] = [read('term'), read('commit')].map(numberOf);
+  const status = statusFrom(json, fields, context, fields.match !== undefined);
+  return { role: hasLeads ? 'follower' : plainRole, leader: null, ...status };
+}
+
+/** Returns the fields that `json` has. The groups of a pattern (`isGroups`) are named after the fields by default. */
+export function statusFrom(
+  json: Json,
+  fields: StatusFields,
+  context: StatusContext,
+  isGroups: boolean,
+): PrintedStatus {
+  const { node, leaderRole, kept = [] } = context;
+  const read = (name: Field): Json | undefined => {
+    const value = fields[name] === undefined ? undefined : valueAt(json, fields[name]);
+    return value === undefined && isGroups ? valueAt(json, name) : value;
+  };
+  const [reported, leads] = [read('role'), read('leads')];
+  const leader = leaderIn(leads, read('id'), context);
+  const named = reported === undefined ? undefined : roleNamed(reported, fields, leaderRole);
+  const role = leader === node ? leaderRole : (named ?? (leads === undefined ? undefined : 'follower'));
+  const [term, commit, commitTerm] = [read('term'), read('commit'), read('commitTerm')].map(numberOf);
+  const [commitHash, group] = [read('commitHash'), read('group')].map(textOf);
   return {
-    role,
-    leader: role === leaderRole ? node : leader,
+    ...(role !== undefined && { role, leader: role === leaderRole ? node : leader }),
     ...(term !== undefined && { term }),
     ...(commit !== undefined && { commit }),
+    ...(commitTerm !== undefined && { commitTerm }),
+    ...(commitHash !== undefined && { commitHash }),
+    ...(group !== undefined && { group }),
+    ...(kept.length > 0 && { facts: kept === 'all' ? json : valuesAt(json, kept) }),
   };
+}
+
+function valuesAt(json: Json, paths: readonly string[]): Json {
+  const values = paths.map((path) => [path, valueAt(json, path)]);
+  return Object.fromEntries(values.filter(([, value]) => value !== undefined)) as Json;
+}
+
+function textOf(json: Json | undefined): string | undefined {
+  if (json === undefined || json === null || json === '') return undefined;
+  return typeof json === 'string' ? json : JSON.stringify(json);
 }
 
 function roleNamed(reported: Json, { roles = {} }: StatusFields, leaderRole: string): string {
@@ -101,20 +139,4 @@ function groupsIn(answer: string, match: string): Json | undefined {
   if (found === null) return undefined;
   const groups = Object.entries(found.groups ?? { role: found[1] });
   return Object.fromEntries(groups.flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
-}
-
-/** Like `memberAt`, but a key may itself contain dots, as in `{ "raft.state": … }`. */
-function valueAt(json: Json | undefined, path: readonly string[]): Json | undefined {
-  if (json === undefined || path.length === 0) return json;
-  for (let length = 1; length <= path.length; length++) {
-    const value = valueAt(memberAt(json, [path.slice(0, length).join('.')]), path.slice(length));
-    if (value !== undefined) return value;
-  }
-  return undefined;
-}
-
-/** Some programs report numbers as strings. */
-function numberOf(json: Json | undefined): number | undefined {
-  const number = typeof json === 'string' && json !== '' ? Number(json) : json;
-  return typeof number === 'number' && Number.isFinite(number) ? number : undefined;
 }

@@ -37,8 +37,10 @@ import { Seconds } from './seconds.ts';
 import { seedOf } from './seeds.ts';
 import { randomOf, subSeed, type Random } from '../../nemesis/random.ts';
 import {
+  needsFrequentPolls,
   POLL_INTERVAL_MS,
   pollStatuses,
+  recordsStatuses,
   recordStatuses,
   TRACE_EVERY_MS,
   type PolledNode,
@@ -102,18 +104,13 @@ export async function experiment(
   const needed = neededNodes(plan, stage.system);
   if (needed !== undefined) history.record({ process: 'host', type: 'info', f: 'needed', value: needed });
   const start = ms();
-  const checksStatuses = plan.checks.includes('invariants');
-  const recordsStatuses = checksStatuses || plan.traceStatus === true;
-  const every = checksStatuses || live ? POLL_INTERVAL_MS : TRACE_EVERY_MS;
+  const isRecorded = recordsStatuses(plan);
+  const every = needsFrequentPolls(plan) || live ? POLL_INTERVAL_MS : TRACE_EVERY_MS;
   const over = new AbortController();
   const onLook = live && ((look: PolledNode) => onEvent({ kind: 'look', look, ms: ms() }));
   const asking =
-    recordsStatuses || live
-      ? pollStatuses(
-          stage,
-          { record: recordsStatuses, every, onLook },
-          AbortSignal.any([signal, over.signal]),
-        )
+    isRecorded || live
+      ? pollStatuses(stage, { record: isRecorded, every, onLook }, AbortSignal.any([signal, over.signal]))
       : Promise.resolve();
   asking.catch(() => undefined); // awaited below; avoids an unhandled rejection until then
   // Aborted when the user ends the run early from the dashboard.
@@ -150,7 +147,7 @@ export async function experiment(
         over.abort('over');
         await asking;
         hasStatuses = isStuck;
-        if (!signal.aborted && (recordsStatuses || isStuck)) await recordStatuses(stage);
+        if (!signal.aborted && (isRecorded || isStuck)) await recordStatuses(stage);
       });
       if (write !== undefined) history.record(write);
       if (stuck !== undefined && !hasStatuses) await recordStatuses(stage);

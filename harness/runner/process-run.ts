@@ -24,6 +24,7 @@ import type { Ending, RunOptions } from './running.ts';
 import { seedOf } from './seeds.ts';
 import { OnlineThread } from '../judge/online-thread.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
+import { recordsStatuses, statusEntry } from './statuses.ts';
 import { StatementLog } from './statement-log.ts';
 
 type StartHost = (system: SystemTraits, options: HostOptions, plan: Plan) => Promise<Host>;
@@ -69,7 +70,9 @@ export async function realRun(
   // Flush the history to the run folder even if the harness exits unexpectedly.
   const keep = (): void => file.flush();
   process.on('exit', keep);
-  const asked = { checks: plan.checks, system: plan.system.name, isolation: plan.isolation };
+  // A program's invariants are checked after the run, so that a frequent violation hides neither others nor its effects.
+  const isOnline = (check: string): boolean => check !== 'invariants' || system.invariants !== undefined;
+  const asked = { checks: plan.checks.filter(isOnline), system: plan.system.name, isolation: plan.isolation };
   const onViolation = (violation: SeenViolation): void => {
     seen = violation;
     onEvent({ kind: 'violation', violation, ms: ms(), stops: plan.onViolation === 'stop' });
@@ -123,6 +126,9 @@ export async function realRun(
       signal: options.signal,
       marks: plan.require.marks ?? [],
       onMark: (mark, node) => recordReached(history, mark, node),
+      onStatus: (node, status) => {
+        if (recordsStatuses(plan)) history.record(statusEntry(node, 'up', status));
+      },
       onPrograms: (programs) => onEvent({ kind: 'programs', programs }),
       position: () => ({ index: file.length, time: Math.round(ms() * 1e6) }),
       onNotice: (text) => onEvent({ kind: 'notice', text }),

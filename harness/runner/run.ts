@@ -49,6 +49,10 @@ async function driverOf(start: HostStart): Promise<Running> {
  */
 export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutcome> {
   const started = new Date();
+  // Load the modules of invariants first, so that a mistake in one costs no run.
+  const invariants = plan.checks.includes('invariants')
+    ? await (await import('../judge/program-invariants.ts')).programInvariants(plan)
+    : undefined;
   const folder = createRunFolder(options.out, plan.name, plan.seed, started, options.isLatest);
   const { name } = plan.system;
   const module = isSystemPath(name)
@@ -77,6 +81,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   const system = await systemOf(plan.system);
   const checked = await judge(folder.history, {
     ...planJudgeOptions(plan, system, await workloadNamed(plan.workload)),
+    ...(invariants && { invariants }),
     wasCallRefused: abandoned?.includes(REFUSED_CALL) === true,
   });
   const {

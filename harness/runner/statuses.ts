@@ -7,7 +7,10 @@
  */
 import type { NodeState } from '../../nemesis/host.ts';
 import type { NodeId, ProgramStatus } from '../../systems/contract.ts';
-import type { Recorder } from '../../history/recorder.ts';
+import type { Entry, Recorder } from '../../history/recorder.ts';
+import { own } from '../fields/diagnostic.ts';
+import type { Plan } from '../plan/index.ts';
+import { statusesOf } from '../programs/chosen-invariants.ts';
 import type { Host } from '../hosts/host.ts';
 import type { Timeline } from '../hosts/timeline.ts';
 
@@ -38,10 +41,22 @@ export async function recordStatuses(
   onLook: (look: PolledNode) => void = () => {},
 ): Promise<void> {
   const looks = await Promise.all(host.nodes.map((node) => lookAt(host, node, onLook)));
-  for (const { node, status } of looks) {
-    const value = { state: host.state(node), ...status };
-    history.record({ process: 'host', type: 'info', f: 'node.status', node, value });
-  }
+  for (const { node, status } of looks) history.record(statusEntry(node, host.state(node), status));
+}
+
+export function statusEntry(node: NodeId, state: NodeState, status: ProgramStatus | undefined): Entry {
+  return { process: 'host', type: 'info', f: 'node.status', node, value: { state, ...status } };
+}
+
+export function recordsStatuses({ checks, traceStatus }: Plan): boolean {
+  return checks.includes('invariants') || traceStatus === true;
+}
+
+/** Returns whether invariants depend on frequent requests. They do not if the nodes print every change. */
+export function needsFrequentPolls({ checks, system }: Plan): boolean {
+  const statuses = statusesOf(system.described ?? system.extension);
+  const isPrinted = statuses.length > 0 && statuses.every((status) => own(status, 'log') !== undefined);
+  return checks.includes('invariants') && !isPrinted;
 }
 
 async function lookAt(

@@ -40,7 +40,8 @@ const PROGRAM: Kind = {
     '  faultline run plan.yaml           # tests three servers under faults; should be valid',
     '  faultline run bug.yaml            # finds and explains a seeded bug',
     '',
-    `See ${folder}/README.md to test your own program.`,
+    `See ${folder}/README.md to test your own program. For "faultline explore", give its plan a status with role,`,
+    'term and commit, small snapshot and segment sizes, and actions such as compaction.',
   ],
 };
 

@@ -11,6 +11,7 @@ import { breachTopic } from './breaches.ts';
 import { citedTopic } from './cited.ts';
 import { queueTopic, setTopic } from './collections.ts';
 import { counterTopic, finalSumTopic } from './counters.ts';
+import { invariantsTopic } from './invariants.ts';
 import { lostAppends } from './loss.ts';
 import { drawsTopic, sequentialTopic } from './orders.ts';
 import { echoTopic, ticksTopic, uniqueIdsTopic } from './responses.ts';
@@ -31,6 +32,7 @@ const TOPICS: { readonly [checker: string]: (check: CheckResult) => Topic } = {
   draws: drawsTopic,
   watch: breachTopic,
   lease: breachTopic,
+  invariants: invariantsTopic,
 };
 
 /** Takes all ops of the history in order. */
@@ -73,7 +75,8 @@ export class CheckExplainer {
     }
   }
 
-  #faultSentences({ cited, isLoss = false }: Account): readonly string[] {
+  #faultSentences({ cited, isLoss = false, span }: Account): readonly string[] {
+    if (span !== undefined) return faultSentences(this.#faults.faults, { ...span, isLoss });
     if (cited.length === 0) return [];
     return faultSentences(this.#faults.faults, {
       from: cited.reduce((first, { op }) => Math.min(first, op), Infinity),

@@ -10,6 +10,8 @@ export interface Account extends Finding {
   /** The operations that the sentences cite. Faults between the first and the last of them are reported. */
   readonly cited: readonly Act[];
   readonly isLoss?: boolean;
+  /** Replaces the op indexes and nodes of `cited`, for an account that cites no client operations. */
+  readonly span?: { readonly from: number; readonly completed: number; readonly nodes: readonly string[] };
 }
 
 export interface Topic {

@@ -9,7 +9,7 @@ import type { ProgramEnv, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
 import type { Topology } from '../../fields/topology.ts';
 import { placed } from '../executables.ts';
-import type { Host } from '../host.ts';
+import type { HostStatus, Host } from '../host.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
 import { uniform } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
@@ -50,6 +50,8 @@ class AttachedHost implements Host {
   /** The output of a running system is not visible, so no mark is ever reached. */
   readonly #marks = new MarkWaiters();
   #isAttached = false;
+  /** Counts the times that each node may have restarted. */
+  readonly #incarnations = new Map<NodeId, number>();
 
   constructor(options: AttachOptions) {
     this.nodes = options.nodes;
@@ -107,10 +109,12 @@ class AttachedHost implements Host {
   async crash(node: NodeId): Promise<void> {
     // Resume the node first: a crash is verified by the node not answering, and a paused node does not answer either.
     await this.resume(node);
+    this.#mayRestart(node);
     await this.#all([this.#begin('crash', `the crash of ${node}`, { node })]);
   }
 
   restart(node: NodeId): Promise<void> {
+    this.#mayRestart(node);
     return this.#all([this.#faults.end(`the crash of ${node}`)]);
   }
 
@@ -125,7 +129,8 @@ class AttachedHost implements Host {
     return this.#faults.isActive(`the pause of ${node}`) ? 'paused' : 'up';
   }
 
-  async status(node: NodeId, timeout = 500): Promise<ProgramStatus | undefined> {
+  async status(node: NodeId, timeout = 500): Promise<HostStatus | undefined> {
+    const incarnation = this.#incarnations.get(node) ?? 0;
     const { roles } = this.#options.system;
     const asked = this.#options.system.program.status?.(this.#env(0), node, this.#runOn);
     const status =
@@ -134,16 +139,29 @@ class AttachedHost implements Host {
         timeout,
         asked.catch(() => undefined),
       ));
-    // A described status may pass the server's own text on as its role.
-    return status && (roles.includes(status.role) ? status : { ...status, role: this.#redact(status.role) });
+    if (status === undefined) return void this.#mayRestart(node);
+    const isSameStart = incarnation === (this.#incarnations.get(node) ?? 0) && this.state(node) === 'up';
+    // A described status may pass the server's own text on.
+    return {
+      ...(mapTexts({ ...status }, this.#redact) as unknown as ProgramStatus),
+      ...(roles.includes(status.role) && { role: status.role }),
+      leader: status.leader,
+      ...(isSameStart && { incarnation }),
+    };
+  }
+
+  #mayRestart(node: NodeId): void {
+    this.#incarnations.set(node, (this.#incarnations.get(node) ?? 0) + 1);
   }
 
   async act(node: NodeId, name: string): Promise<Json> {
     const action = this.#options.system.program.actions?.[name];
     if (action === undefined) throw new Error(`this system has no action ${JSON.stringify(name)}`);
+    this.#mayRestart(node);
     const answer = await action.run(this.#env(0), node, this.#runOn).catch((error: unknown) => {
       throw new Error(this.#redact(errorText(error)));
     });
+    this.#mayRestart(node);
     return mapTexts(answer, this.#redact);
   }
 

@@ -35,11 +35,14 @@ interface OutputLogOptions {
   readonly now?: (() => number) | undefined;
 }
 
+/** `isCut` is true if the line is too long, or if the program ended before finishing it. */
+export type OnLine = (line: string, isCut?: boolean) => void;
+
 export class OutputLog {
   readonly #file: string;
   readonly #fd: number;
   readonly #log: NodeLog;
-  readonly #onLine: (line: string) => void;
+  readonly #onLine: OnLine;
   readonly #buffer = Buffer.allocUnsafe(CHUNK);
   readonly #decoder = new TextDecoder();
   readonly #recent: string[] = [];
@@ -52,11 +55,7 @@ export class OutputLog {
   #closed = false;
 
   /** Starts to follow `file`, which must exist. */
-  constructor(
-    file: string,
-    { from, log, incarnation, now }: OutputLogOptions,
-    onLine: (line: string) => void,
-  ) {
+  constructor(file: string, { from, log, incarnation, now }: OutputLogOptions, onLine: OnLine) {
     this.#file = file;
     this.#fd = openSync(file, 'r');
     this.#offset = from;
@@ -84,7 +83,7 @@ export class OutputLog {
   close(): void {
     if (this.#closed) return;
     this.read();
-    if (this.#partialLine !== '') this.#split('\n');
+    if (this.#partialLine !== '') this.#split('\n', true);
     this.#limitFile();
     this.#closed = true;
     clearTimeout(this.#timer);
@@ -137,7 +136,7 @@ export class OutputLog {
     return bytes;
   }
 
-  #split(text: string): void {
+  #split(text: string, isCut = false): void {
     const lines = (this.#partialLine + text).split('\n');
     this.#partialLine = lines.pop()!.slice(0, MAX_LINE);
     if (this.#isMidLine) this.#isMidLine = lines.shift() === undefined;
@@ -146,7 +145,7 @@ export class OutputLog {
       if (line === '') continue;
       this.#log.write(line);
       if (this.#recent.push(line) === 2 * RECENT_LINES) this.#recent.splice(0, RECENT_LINES);
-      this.#onLine(line);
+      this.#onLine(line, isCut || raw.length >= MAX_LINE);
     }
   }
 }

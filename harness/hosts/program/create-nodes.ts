@@ -15,7 +15,7 @@ import { userFor, type User } from './user.ts';
 export interface NodeListeners {
   /** Called for each node at once, so that the host can stop it even if a later node cannot be created. */
   readonly onCreated: (node: ProgramNode, disk: NodeDisk | undefined) => void;
-  readonly onLine: (node: NodeId, line: string) => void;
+  readonly onLine: (node: NodeId, line: string, incarnation: number | undefined) => void;
   readonly onEnd: (event: HostEvent) => void;
 }
 
@@ -60,7 +60,7 @@ export async function createNodes(
       backingFolder: resolve(logs, 'data'),
       isRestored: copy?.kind === 'restore',
       logs,
-      onLine: (line) => onLine(id, line),
+      onLine: (line, incarnation) => onLine(id, line, incarnation),
       onEnd,
       redact: hostOptions.redact,
     });

@@ -18,11 +18,11 @@ import {
 } from '../../../nemesis/host.ts';
 import type { FileTraces } from '../../../nemesis/moments/file-trace.ts';
 import type { HeldNode, Moment } from '../../../nemesis/moments/moment.ts';
-import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
+import type { ClientEnv, Json, NodeId } from '../../../systems/contract.ts';
 import type { Address, ProgramEnv, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
 import { topologyOf, type Topology } from '../../fields/topology.ts';
-import type { Host } from '../host.ts';
+import type { Host, HostStatus } from '../host.ts';
 import { prepared, SetupError } from '../prepare.ts';
 import { uniform } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
@@ -34,6 +34,7 @@ import type { ProgramHostOptions } from './host-options.ts';
 import { Marks } from './marks.ts';
 import { holdFirstAt } from './moments.ts';
 import { NodeContainers } from './node-containers.ts';
+import { PrintedStatuses } from './printed-statuses.ts';
 import type { ProgramNode } from './program-node.ts';
 import { Readiness } from './readiness.ts';
 import type { Release } from './release.ts';
@@ -60,11 +61,12 @@ class ProgramHost implements Host {
   readonly #disks = new Map<NodeId, NodeDisk>();
   readonly #containers: NodeContainers;
   readonly #marks: Marks;
+  readonly #printed = new PrintedStatuses((node, status) => this.#options.onStatus?.(node, status));
   readonly #ended = new AbortController();
   readonly #signal: AbortSignal;
   readonly #readiness: Readiness;
   /** Pending status requests. A node gets no new request until the previous one settles. */
-  readonly #asking = new Map<NodeId, Promise<ProgramStatus | undefined>>();
+  readonly #asking = new Map<NodeId, Promise<HostStatus | undefined>>();
   readonly #restarting = new Set<NodeId>();
   #isUp = false;
   readonly #topology: Topology;
@@ -100,12 +102,18 @@ class ProgramHost implements Host {
       this.#ended.abort(new SetupError(reason));
       if (this.#isUp) this.#options.onLost?.(reason);
     });
+    const env = this.#env(0, 'harness');
     this.#upgrades = await createNodes(this.#backend, this.#options, this.#topology, {
       onCreated: (node, disk) => {
         this.#nodes.set(node.id, node);
         if (disk !== undefined) this.#disks.set(node.id, disk);
       },
-      onLine: (id, line) => this.#marks.look(line, id),
+      onLine: (id, line, incarnation) => {
+        this.#marks.look(line, id);
+        if (incarnation === undefined || this.#ended.signal.aborted) return;
+        const status = this.#node(id).program.statusIn?.(line, env, id);
+        if (status !== undefined) this.#printed.add(id, status, incarnation);
+      },
       // An exit during startup is reported as a startup failure instead.
       onEnd: (event) =>
         this.#isUp &&
@@ -121,6 +129,7 @@ class ProgramHost implements Host {
       if (problem) throw new SetupError(`on.enter: ${problem}`);
     }
     this.#isUp = true;
+    this.#printed.start();
   }
 
   async #startNodes(nodes: readonly ProgramNode[]): Promise<void> {
@@ -247,15 +256,25 @@ class ProgramHost implements Host {
   }
 
   /** Returns the status of a node. If `id` names one running process of a node, returns the status of that node. */
-  async status(id: NodeId, timeout = 500): Promise<ProgramStatus | undefined> {
+  async status(id: NodeId, timeout = 500): Promise<HostStatus | undefined> {
     const { node } = this.#part(id);
     if (node.state !== 'up' || (id !== node.id && this.state(id) !== 'up')) return undefined;
+    const { incarnation } = node;
+    if (node.program.status === undefined && node.program.statusIn !== undefined)
+      return this.#printed.current(node.id, incarnation);
     // A node kind without a status request answers at once, so that a search for the leader does not wait for it.
     if (node.program.status === undefined && node.kind !== undefined)
       return { role: node.kind, leader: null };
     let question = this.#asking.get(node.id);
     if (question === undefined) {
       question = Promise.resolve(node.program.status?.(this.#env(0, 'harness'), node.id, this.#runOn))
+        .then(
+          (status) =>
+            status && {
+              ...status,
+              ...(incarnation !== undefined && node.incarnation === incarnation && { incarnation }),
+            },
+        )
         .catch(() => undefined)
         .finally(() => this.#asking.delete(node.id));
       this.#asking.set(node.id, question);

@@ -43,7 +43,8 @@ export interface ProgramNodeOptions {
   readonly isRestored?: boolean;
   /** Folder for the node's logs. */
   readonly logs: string;
-  readonly onLine: (line: string) => void;
+  /** `incarnation` is undefined if no status should be read from the line. */
+  readonly onLine: (line: string, incarnation: number | undefined) => void;
   /** Called when the program ends without the host asking it to. */
   readonly onEnd: (event: HostEvent) => void;
   /** Hides the plan's secrets in the output that explains an exit. */
@@ -66,6 +67,8 @@ export class ProgramNode {
   #startedAt = 0;
   readonly #says: RegExp | undefined;
   #hasSaid = false;
+  #spawns = 0;
+  #isShuttingDown = false;
 
   constructor(options: ProgramNodeOptions) {
     this.id = options.about.id;
@@ -91,6 +94,11 @@ export class ProgramNode {
 
   get state(): NodeState {
     return this.#life.state;
+  }
+
+  /** Changes whenever a process of the node starts. Undefined during a shutdown, when a program may clear its state. */
+  get incarnation(): number | undefined {
+    return this.#isShuttingDown ? undefined : this.#spawns;
   }
 
   /** Whether the program has logged its readiness line since its last start. True if none is configured. */
@@ -190,7 +198,7 @@ export class ProgramNode {
       this.#holds.set(name, 'down');
       const process = this.#set?.member(name);
       if (process === undefined) return { how: 'the node was down', isKilled: false };
-      if (how === 'shutdown') return process.end(this.#stopSignal, SHUTDOWN_LIMIT);
+      if (how === 'shutdown') return this.#shutDown(process);
       await process.kill();
       return { how: 'it was killed', isKilled: true };
     });
@@ -246,7 +254,7 @@ export class ProgramNode {
 
   /** Shuts the program down gracefully. Unsynced data is kept, because the machine stays up. */
   shutdown(): Promise<Ending> {
-    return this.#life.shutDown((process) => process.end(this.#stopSignal, SHUTDOWN_LIMIT));
+    return this.#life.shutDown((process) => this.#shutDown(process));
   }
 
   /** Sets the disk fault. When clearing one that caused errors, waits up to `HALT_LIMIT` ms for a resulting exit. */
@@ -286,6 +294,15 @@ export class ProgramNode {
     this.release = { ...this.release, version: versionIn(output) };
   }
 
+  async #shutDown(process: Pick<NodeProcess, 'end'>): Promise<Ending> {
+    this.#isShuttingDown = true;
+    try {
+      return await process.end(this.#stopSignal, SHUTDOWN_LIMIT);
+    } finally {
+      this.#isShuttingDown = false;
+    }
+  }
+
   get #machine(): NodeMachine {
     return this.#options.place.machine ?? thisMachine;
   }
@@ -307,6 +324,7 @@ export class ProgramNode {
   ): NodeProcess {
     const { about, logs, disk, onLine } = this.#options;
     const { argv, env } = this.#inNode(given, options.place);
+    this.#spawns++;
     return (options.place.machine ?? thisMachine).spawn({
       ...options,
       fifo: this.container?.pipeOf(options.output ?? 'output.log'),
@@ -314,9 +332,9 @@ export class ProgramNode {
       command: { argv: [...(disk?.wrapper ?? []), ...argv], env: { ...this.#sdkOutput.nextEnv(), ...env } },
       cwd: about.data,
       logs,
-      onLine: (line) => {
+      onLine: (line, isCut) => {
         this.#hasSaid ||= this.#says?.test(line) ?? false;
-        onLine(line);
+        onLine(line, isCut === true ? undefined : this.incarnation);
       },
     });
   }

@@ -10,7 +10,7 @@ import { OutputPipe } from '../containers/output-pipe.ts';
 import { stateOf } from '../os/process-table.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
 import type { NodeProcesses } from './node-processes.ts';
-import { OutputLog } from '../os/output-log.ts';
+import { OutputLog, type OnLine } from '../os/output-log.ts';
 
 export interface ProgramProcessOptions {
   readonly node: NodeId;
@@ -26,7 +26,7 @@ export interface ProgramProcessOptions {
   /** A FIFO through which the output reaches that file. */
   readonly fifo?: string | undefined;
   readonly place: { readonly processes: NodeProcesses; began(pid: number): void };
-  readonly onLine: (line: string) => void;
+  readonly onLine: OnLine;
   /** Called once when all processes are gone. `reason` is undefined if the host killed or stopped the program. */
   readonly onEnd: (reason: string | undefined) => void;
 }

@@ -42,9 +42,9 @@ export function checkAttached(data: unknown, named: SystemEntry | undefined): Di
         'remove this field, or `at`',
       ),
     ),
-    ...(own(own(system, 'ready'), 'log') === undefined
-      ? []
-      : mistake(['system', 'ready', 'log'], 'the output of a running system is not visible')),
+    ...['ready', 'status']
+      .filter((probe) => own(own(system, probe), 'log') !== undefined)
+      .flatMap((probe) => mistake(['system', probe, 'log'], 'the output of a running system is not visible')),
     ...(describesProgram(system) || named === undefined ? [] : checkNamed(system, named)),
     ...checkLogin(system, named?.attach?.takesToken === true),
     ...checkRequests(own(system, 'client')),

@@ -22,7 +22,9 @@ export function checkChecks(
       const message = `check ${quoted(check)} does not apply: this system has no invariants`;
       return {
         message,
-        hint: '`faultline list invariants` shows the built-in ones; a custom system exports its own as `invariants`',
+        hint: system.isProgram
+          ? 'give `status` a role, `term` and `commit`, or declare rules in `system.invariants`'
+          : '`faultline list invariants` shows the built-in ones; a custom system exports its own as `invariants`',
       };
     }
     if (check === 'workload' && ownCheck === undefined)

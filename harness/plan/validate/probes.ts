@@ -40,10 +40,20 @@ export function checkReady(path: Path, ready: unknown): Diagnostic[] {
 }
 
 export function checkStatus(path: Path, status: unknown): Diagnostic[] {
+  const log = own(status, 'log');
+  const isOnlyPrinted = log !== undefined && WAYS.every((way) => own(status, way) === undefined);
   return [
-    ...checkProbe(path, status),
-    ...needs(path, status, 'roles', ['role', 'match']),
-    ...needs(path, status, 'id', ['leads', 'match']),
+    ...(isOnlyPrinted
+      ? ['match', 'body', 'port'].flatMap((field) => needs(path, status, field, WAYS))
+      : checkProbe(path, status)),
+    ...(Array.isArray(log)
+      ? log.flatMap((pattern: unknown, index) => checkPattern([...path, 'log', index], pattern))
+      : checkPattern([...path, 'log'], log)),
+    ...needs(path, status, 'roles', ['role', 'match', 'log']),
+    ...needs(path, status, 'id', ['leads', 'match', 'log']),
+    ...['commitTerm', 'commitHash'].flatMap((field) =>
+      needs(path, status, field, ['commit', 'match', 'log']),
+    ),
   ];
 }
 

@@ -4,6 +4,7 @@ import { definesClient, describesProgram, programFields } from '../../programs/f
 import type { SystemEntry } from '../../fields/catalogue.ts';
 import { checkClient } from './client.ts';
 import { checkEndpoints } from './endpoints.ts';
+import { checkInvariants } from './invariants.ts';
 import { checkKinds } from './kinds.ts';
 import { checkAction, checkPattern, checkProbe, checkReady, checkStatus } from './probes.ts';
 import { own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
@@ -44,6 +45,7 @@ export function checkProgram(system: unknown, known: SystemEntry | undefined): D
       ...checkPlaceholders(['system', 'kinds', name, 'args'], own(kind, 'args'), words),
     ]),
     ...checkKinds(system, known),
+    ...checkInvariants(system, known),
     ...checkEndpoints(system, known),
     ...lists.flatMap(([name, list]) =>
       checkPlaceholders(['system', 'lists', name, 'each'], own(list, 'each'), NODE_WORDS),

@@ -1,4 +1,5 @@
 /** Passes that simplify settings: default options, a reliable network, and only the relevant check. */
+import { asksForInvariants } from '../../programs/chosen-invariants.ts';
 import type { OptionSpec } from '../../../systems/contract.ts';
 import type { CheckName, Plan } from '../../plan/index.ts';
 import { withEffect, type Fault } from '../change.ts';
@@ -144,8 +145,12 @@ export const onlyCheck = (check: string): Pass => ({
   name: 'other checks',
   async shrink(from, attempt) {
     const { plan } = from;
-    const checks = plan.checks.filter((name: CheckName) => name === check);
-    if (checks.length === 0 || checks.length === plan.checks.length) return from;
+    // A stored plan that declares invariants checks them, and the status requests are part of the run.
+    const isKept = asksForInvariants(plan.system.described ?? plan.system.extension);
+    const checks = plan.checks.filter(
+      (name: CheckName) => name === check || (isKept && name === 'invariants'),
+    );
+    if (!checks.some((name) => name === check) || checks.length === plan.checks.length) return from;
     return (await firstOf(from, [{ ...plan, checks }], attempt)) ?? from;
   },
 });

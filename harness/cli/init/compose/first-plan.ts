@@ -36,6 +36,10 @@ export function firstPlan(design: Design, { name, files, module, isSelection }: 
     choice.login && `login: ${flow(choice.login)}`,
     module && '# Unless the services have health checks, add `ready` so that clients wait for them, as in',
     module && `# kinds: ${flow({ [choice.to[0]!.kind]: { ready: choice.client?.['options'] } })}`,
+    "# For `faultline explore`, make snapshots and log segments small in the services' settings, and add what applies:",
+    !choice.name && "# status: { http: 'GET :8080/status', role: state, term: term, commit: commitIndex }",
+    !choice.name && targets.length > 1 && `# replicaGroups: ${flow([targets.map(({ kind }) => kind)])}`,
+    "# actions: { compact: { command: 'ctl compact' } }",
   ];
   const lines = [
     `# Tests ${printableLine(design.title)} under faults. See docs/guides/compose.md in the faultline package.`,

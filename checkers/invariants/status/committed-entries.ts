@@ -1,0 +1,66 @@
+/**
+ * Checks that all nodes commit one log. A status identifies the entry at its commit index by the entry's term or by a
+ * hash. Such a statement stays true, so statuses of any time and of any start of a node can be compared.
+ */
+import type { Broken } from '../../../systems/contract.ts';
+import { FirstReports } from '../../../systems/kit/first-reports.ts';
+import { cited, contradiction, type Cited, type Observation, type Rule } from './observation.ts';
+
+interface Entry {
+  readonly index: number;
+  readonly term: number;
+  readonly claim: Cited;
+}
+
+export class CommittedEntries implements Rule {
+  readonly about = 'no two nodes commit different entries at the same index';
+  readonly #hashes = new FirstReports<number, Cited>();
+  /** The first and the last entry of each term that are known to be committed, in the order of the terms. */
+  readonly #terms: { first: Entry; last: Entry }[] = [];
+  #isIdentified = false;
+
+  observe(observation: Observation): Broken | undefined {
+    const { commit, commitTerm, commitHash } = observation.status;
+    if (commit === undefined || commit <= 0) return undefined;
+    const claim = cited(observation, { commit, commitTerm, commitHash });
+    // Libraries report term 0 for an entry that they have compacted.
+    const hasTerm = commitTerm !== undefined && commitTerm > 0;
+    this.#isIdentified ||= hasTerm || commitHash !== undefined;
+    return (
+      (hasTerm ? this.#checkTerm({ index: commit, term: commitTerm, claim }) : undefined) ??
+      (commitHash === undefined ? undefined : this.#checkHash(commit, claim))
+    );
+  }
+
+  lack(): string | undefined {
+    return this.#isIdentified ? undefined : 'no status had a `commit` with a `commitTerm` or `commitHash`';
+  }
+
+  #checkHash(index: number, claim: Cited): Broken | undefined {
+    const first = this.#hashes.say(index, claim.node, claim)?.value;
+    if (first === undefined || first.fields['commitHash'] === claim.fields['commitHash']) return undefined;
+    const who = first.node === claim.node ? `${claim.node} has` : `${first.node} and ${claim.node} have`;
+    return contradiction(`${who} committed different entries at index ${index}`, first, claim);
+  }
+
+  /** Terms never decrease along a log, so this finds a conflict even if no two statuses have the same index. */
+  #checkTerm(entry: Entry): Broken | undefined {
+    const terms = this.#terms;
+    const place = terms.findLastIndex(({ first }) => first.term < entry.term) + 1;
+    if (terms[place]?.first.term !== entry.term) terms.splice(place, 0, { first: entry, last: entry });
+    const span = terms[place]!;
+    if (entry.index < span.first.index) span.first = entry;
+    if (entry.index > span.last.index) span.last = entry;
+    const [older, newer] = [terms[place - 1]?.last, terms[place + 1]?.first];
+    if (older !== undefined && older.index >= entry.index) return conflict(older, entry);
+    return newer !== undefined && newer.index <= entry.index ? conflict(newer, entry) : undefined;
+  }
+}
+
+function conflict(earlier: Entry, later: Entry): Broken {
+  const { node } = later.claim;
+  const first = `${earlier.claim.node} committed an entry of term ${earlier.term} at index ${earlier.index}`;
+  const second = `${node === earlier.claim.node ? 'later' : node} one of term ${later.term} at index ${later.index}`;
+  const why = earlier.index === later.index ? '' : ', but terms never decrease along a log';
+  return contradiction(`${first}, and ${second}${why}`, earlier.claim, later.claim);
+}

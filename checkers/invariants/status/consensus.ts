@@ -1,0 +1,105 @@
+/** The invariants that hold for any leader-based consensus protocol, checked against a program's statuses. */
+import type { Broken } from '../../../systems/contract.ts';
+import { FirstReports } from '../../../systems/kit/first-reports.ts';
+import { CommittedEntries } from './committed-entries.ts';
+import { Leaderships } from './leaderships.ts';
+import { cited, contradiction, sourceOf, type Cited, type Observation, type Rule } from './observation.ts';
+
+/** A node in a pre-vote may report the term that it asks for, and then return to its own. */
+const PRE_VOTE = /pre.?(vote|candidate)/i;
+
+class OneLeaderATerm implements Rule {
+  readonly about = 'each term has at most one leader';
+  readonly #leaderships: Leaderships;
+  readonly #leaders = new FirstReports<number, Cited>();
+  #hasLeader = false;
+
+  constructor(leaderRole: string) {
+    this.#leaderships = new Leaderships(leaderRole);
+  }
+
+  observe(observation: Observation): Broken | undefined {
+    const term = this.#leaderships.termLed(observation);
+    if (term === undefined) return undefined;
+    this.#hasLeader = true;
+    const claim = cited(observation, { role: observation.status.role, term });
+    const first = this.#leaders.say(term, claim.node, claim);
+    if (first === undefined || first.node === claim.node) return undefined;
+    return contradiction(`${first.node} and ${claim.node} both led term ${term}`, first.value, claim);
+  }
+
+  lack(): string | undefined {
+    return this.#hasLeader ? undefined : 'no status showed a leader with its term';
+  }
+}
+
+/** Compares only within one start of a node, which may lose its commit index and a term that it has not synced. */
+class NeverDecreasesUntilRestart implements Rule {
+  readonly about: string;
+  readonly #field: 'term' | 'commit';
+  readonly #noun: string;
+  readonly #last = new Map<string, Observation>();
+
+  constructor(field: 'term' | 'commit', noun: string) {
+    this.about = `a node’s ${noun} does not decrease while the node runs`;
+    this.#field = field;
+    this.#noun = noun;
+  }
+
+  observe(observation: Observation): Broken | undefined {
+    const field = this.#field;
+    const { node, incarnation, status } = observation;
+    const value = status[field];
+    if (value === undefined || value < 0 || (field === 'term' && PRE_VOTE.test(status.role)))
+      return undefined;
+    const last = this.#last.get(sourceOf(observation));
+    this.#last.set(sourceOf(observation), observation);
+    if (last?.incarnation !== incarnation || last.status[field]! <= value) return undefined;
+    const shown = (one: Observation): Cited =>
+      cited(one, { role: one.status.role, term: one.status.term, [field]: one.status[field] });
+    const what = `the ${this.#noun} of ${node} fell from ${last.status[field]} to ${value} without a restart`;
+    return contradiction(what, shown(last), shown(observation));
+  }
+
+  lack(): string | undefined {
+    return this.#last.size > 0 ? undefined : `no status had a number as its \`${this.#field}\``;
+  }
+}
+
+/** Also compares the terms that a node led across restarts: a majority synced such a term before it voted. */
+class TermNeverDecreases extends NeverDecreasesUntilRestart {
+  override readonly about =
+    'a node’s term does not decrease while the node runs, and after a restart it leads no term older than one that it led';
+  readonly #leaderships: Leaderships;
+  readonly #nodes = new Set<string>();
+  readonly #led = new Map<string, { readonly term: number; readonly claim: Cited }>();
+
+  constructor(leaderRole: string) {
+    super('term', 'term');
+    this.#leaderships = new Leaderships(leaderRole);
+  }
+
+  override observe(observation: Observation): Broken | undefined {
+    this.#nodes.add(observation.node);
+    return super.observe(observation) ?? this.#olderLeadership(observation);
+  }
+
+  #olderLeadership(observation: Observation): Broken | undefined {
+    const term = this.#leaderships.termLed(observation);
+    if (term === undefined) return undefined;
+    const claim = cited(observation, { role: observation.status.role, term });
+    const last = this.#led.get(sourceOf(observation));
+    this.#led.set(sourceOf(observation), { term, claim });
+    // A single node needs no votes, so it may lead before it has synced the term.
+    if (last === undefined || last.term <= term || this.#nodes.size === 1) return undefined;
+    return contradiction(`${claim.node} led term ${last.term}, and later term ${term}`, last.claim, claim);
+  }
+}
+
+/** The names that `raft-kv` also has mean the same there. */
+export const CONSENSUS_RULES = {
+  'one-leader-a-term': (leaderRole: string): Rule => new OneLeaderATerm(leaderRole),
+  'term-never-decreases': (leaderRole: string): Rule => new TermNeverDecreases(leaderRole),
+  'commit-never-decreases': (): Rule => new NeverDecreasesUntilRestart('commit', 'commit index'),
+  'committed-entries-survive': (): Rule => new CommittedEntries(),
+};

@@ -1,0 +1,177 @@
+/** The rules that a plan declares over the fields of a program's status. */
+import { isObject, valueAt } from '../../../history/json.ts';
+import type { Json } from '../../../history/op.ts';
+import type { Broken } from '../../../systems/contract.ts';
+import { FirstReports } from '../../../systems/kit/first-reports.ts';
+import {
+  cited,
+  contradiction,
+  numberOf,
+  sourceOf,
+  type Cited,
+  type Observation,
+  type Rule,
+} from './observation.ts';
+
+/** The fields that the plan's `status` translates. Any other name is a path in the response or line. */
+const STATUS_FIELDS = ['role', 'leader', 'term', 'commit', 'commitTerm', 'commitHash', 'group'] as const;
+
+/** Which observations a rule compares. */
+export interface Scope {
+  /** Only observations that agree on these fields are compared. */
+  readonly per: readonly string[];
+  /** The values that an observation must have. */
+  readonly when: { readonly [field: string]: string | number | boolean };
+}
+
+/** Returns undefined for a field that is missing or null. */
+function fieldOf({ status }: Observation, name: string): Json | undefined {
+  const known = STATUS_FIELDS.find((field) => field === name);
+  return (known && status[known]) ?? valueAt(status.facts, name) ?? undefined;
+}
+
+/** Returns the same text for `7` and `"7"`, and for objects that differ only in the order of their members. */
+function textOf(value: Json): string {
+  if (typeof value !== 'object' || value === null) return String(value);
+  if (!isObject(value)) return `[${value.map(textOf).join(', ')}]`;
+  const members = Object.entries(value).map(([name, member]) => `${name}: ${textOf(member)}`);
+  return `{ ${members.sort().join(', ')} }`;
+}
+
+abstract class FieldRule implements Rule {
+  readonly about: string;
+  protected readonly field: string;
+  readonly #scope: Scope;
+  #hasSeen = false;
+
+  constructor(field: string, scope: Scope, about: string) {
+    const conditions = Object.entries(scope.when).map(([name, value]) => `\`${name}\` is ${value}`);
+    const per = scope.per.map((name) => `\`${name}\``).join(' and ');
+    this.about = `${about}${per && ` for the same ${per}`}${conditions.length > 0 ? ` when ${conditions.join(' and ')}` : ''}`;
+    this.field = field;
+    this.#scope = scope;
+  }
+
+  observe(observation: Observation): Broken | undefined {
+    const { per, when } = this.#scope;
+    const [value, ...keys] = [this.field, ...per].map((name) => fieldOf(observation, name));
+    if (value === undefined || keys.includes(undefined) || !this.accepts(value)) return undefined;
+    for (const [name, wanted] of Object.entries(when))
+      if (textOf(fieldOf(observation, name) ?? null) !== String(wanted)) return undefined;
+    this.#hasSeen = true;
+    const shown = [...Object.keys(when), ...per, this.field].map((name) => [
+      name,
+      fieldOf(observation, name),
+    ]);
+    const key = per.map((name, place) => `${name} ${textOf(keys[place]!)}`).join(' and ');
+    return this.compare(
+      value,
+      key && ` for ${key}`,
+      cited(observation, Object.fromEntries(shown)),
+      observation,
+    );
+  }
+
+  lack(): string | undefined {
+    const { per, when } = this.#scope;
+    const conditions = Object.entries(when).map(([name, value]) => `\`${name}: ${value}\``);
+    const needed = [this.wanted(), ...per.map((name) => `\`${name}\``), ...conditions];
+    return this.#hasSeen ? undefined : `no status had ${needed.join(' and ')}`;
+  }
+
+  protected accepts(_value: Json): boolean {
+    return true;
+  }
+
+  protected wanted(): string {
+    return `\`${this.field}\``;
+  }
+
+  /** `within` names the values of the `per` fields, as in ` for term 3`. */
+  protected abstract compare(
+    value: Json,
+    within: string,
+    claim: Cited,
+    observation: Observation,
+  ): Broken | undefined;
+}
+
+/** Returns the numbers in a value by their paths, such as `.n2` in a mapping of peers to indexes. */
+function numbersIn(value: Json, path = ''): readonly (readonly [string, number])[] {
+  if (typeof value === 'object' && value !== null)
+    return Object.entries(value).flatMap(([name, member]) => numbersIn(member as Json, `${path}.${name}`));
+  const number = numberOf(value);
+  return number === undefined ? [] : [[path, number]];
+}
+
+export class NeverDecreases extends FieldRule {
+  readonly #isDurable: boolean;
+  readonly #last = new Map<string, { readonly number: number; readonly claim: Cited }>();
+
+  /** A durable field is also compared across restarts. */
+  constructor(field: string, scope: Scope, isDurable: boolean) {
+    super(
+      field,
+      scope,
+      `a node’s \`${field}\` ${isDurable ? 'never decreases' : 'decreases only at a restart'}`,
+    );
+    this.#isDurable = isDurable;
+  }
+
+  protected override accepts(value: Json): boolean {
+    return numbersIn(value).length > 0;
+  }
+
+  protected override wanted(): string {
+    return `a number in \`${this.field}\``;
+  }
+
+  protected compare(value: Json, within: string, claim: Cited, observation: Observation): Broken | undefined {
+    for (const [path, number] of numbersIn(value)) {
+      const key = `${sourceOf(observation)}${within} ${path}`;
+      const last = this.#last.get(key);
+      this.#last.set(key, { number, claim });
+      if (last === undefined || last.number <= number) continue;
+      if (last.claim.incarnation !== claim.incarnation && !this.#isDurable) continue;
+      const what = `${this.field}${path} of ${claim.node} fell from ${last.number} to ${number}${within}`;
+      return contradiction(what, last.claim, claim);
+    }
+    return undefined;
+  }
+}
+
+export class Unique extends FieldRule {
+  readonly #owners = new FirstReports<string, Cited>();
+
+  constructor(field: string, scope: Scope) {
+    super(field, scope, `no two nodes report the same \`${field}\``);
+  }
+
+  protected compare(value: Json, within: string, claim: Cited): Broken | undefined {
+    const reported = `${this.field} ${textOf(value)}${within}`;
+    const first = this.#owners.say(reported, claim.node, claim);
+    if (first === undefined || first.node === claim.node) return undefined;
+    return contradiction(`${first.node} and ${claim.node} both reported ${reported}`, first.value, claim);
+  }
+}
+
+export class Equal extends FieldRule {
+  readonly #values = new FirstReports<string, { readonly text: string; readonly claim: Cited }>();
+
+  constructor(field: string, scope: Scope) {
+    super(field, scope, `all nodes report the same \`${field}\``);
+  }
+
+  get compared(): number {
+    return this.#values.compared;
+  }
+
+  protected compare(value: Json, within: string, claim: Cited): Broken | undefined {
+    const text = textOf(value);
+    const first = this.#values.say(within, claim.node, { text, claim });
+    if (first === undefined || first.value.text === text) return undefined;
+    const second = first.node === claim.node ? 'later' : claim.node;
+    const what = `${first.node} reported ${this.field} ${first.value.text}${within}, and ${second} ${text}`;
+    return contradiction(what, first.value.claim, claim);
+  }
+}

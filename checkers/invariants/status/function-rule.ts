@@ -1,0 +1,47 @@
+/** A rule that is a function of the user's: it judges one status, or the step from the node's previous one. */
+import { isObject } from '../../../history/json.ts';
+import type { Json } from '../../../history/op.ts';
+import type { Broken } from '../../../systems/contract.ts';
+import { cited, contradiction, sourceOf, type Observation, type Rule } from './observation.ts';
+
+type Fields = { readonly [name: string]: Json };
+
+/** Returns a description of the violation, or nothing. `previous` is undefined after the node has started. */
+export type StatusFunction = (status: Fields, previous: Fields | undefined, node: string) => unknown;
+
+export class FunctionRule implements Rule {
+  readonly about: string;
+  readonly #check: StatusFunction;
+  readonly #last = new Map<string, Observation>();
+
+  constructor(check: StatusFunction, about: string) {
+    this.about = about;
+    this.#check = check;
+  }
+
+  observe(observation: Observation): Broken | undefined {
+    const { node, incarnation } = observation;
+    const last = this.#last.get(sourceOf(observation));
+    this.#last.set(sourceOf(observation), observation);
+    const previous = last?.incarnation === incarnation ? last : undefined;
+    const what = this.#check(fieldsOf(observation), previous && fieldsOf(previous), node);
+    if (what === undefined || what === null) return undefined;
+    // `false` could mean either outcome.
+    if (typeof what !== 'string') {
+      const shown = what instanceof Promise ? 'a promise' : JSON.stringify(what);
+      throw new TypeError(
+        `the function returned ${shown}; expected a description of the violation, or undefined`,
+      );
+    }
+    const steps = previous === undefined ? [observation] : [previous, observation];
+    return contradiction(`on ${node}, ${what}`, ...steps.map((one) => cited(one, fieldsOf(one))));
+  }
+}
+
+function fieldsOf({ status: { facts, leader, ...translated } }: Observation): Fields {
+  return {
+    ...(facts !== undefined && isObject(facts) && facts),
+    ...(leader !== null && { leader }),
+    ...translated,
+  };
+}

@@ -1,0 +1,46 @@
+/** Turns a rule into an invariant that compares only the nodes of one replica group. */
+import type { Broken, Invariant, NodeSample } from '../../../systems/contract.ts';
+import { isObservation, type Observation, type Rule } from './observation.ts';
+
+export interface GroupedRule {
+  readonly name: string;
+  readonly make: () => Rule;
+  /** Returns undefined if the observation names no group, although it should. */
+  readonly groupOf: (observation: Observation) => string | undefined;
+  /** True if the plan did not ask for the rule. */
+  readonly isDefault: boolean;
+}
+
+export class InGroups implements Invariant {
+  readonly name: string;
+  readonly about: string;
+  readonly isDefault: boolean;
+  readonly #rule: GroupedRule;
+  readonly #groups = new Map<string, Rule>();
+
+  constructor(rule: GroupedRule) {
+    this.name = rule.name;
+    this.about = rule.make().about;
+    this.isDefault = rule.isDefault;
+    this.#rule = rule;
+  }
+
+  observe(sample: NodeSample): Broken | undefined {
+    if (!isObservation(sample)) return undefined;
+    const group = this.#rule.groupOf(sample);
+    if (group === undefined) return undefined;
+    if (!this.#groups.has(group)) this.#groups.set(group, this.#rule.make());
+    return this.#groups.get(group)!.observe(sample);
+  }
+
+  /** Returns why the rule was tested in no group, or undefined if it was. */
+  lack(): string | undefined {
+    const lacks = [...this.#groups.values()].map(
+      (rule) =>
+        rule.lack?.() ?? (rule.compared === 0 ? 'no two nodes reported comparable statuses' : undefined),
+    );
+    return lacks.includes(undefined)
+      ? undefined
+      : (lacks[0] ?? 'no node reported a status of a replica group');
+  }
+}

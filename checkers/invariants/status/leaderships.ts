@@ -1,0 +1,56 @@
+/**
+ * Decides when observations prove that a node led a term. A printed line does. One response does not, because many
+ * servers read the role and the term at different instants, and some report the term of their last applied entry: a new
+ * leader then seems to lead the term of its predecessor.
+ */
+import type { Observation } from './observation.ts';
+
+/** How long a node must claim a term in which it was a follower, in ns. */
+const LONG_CLAIM = 2e9;
+
+interface Responses {
+  readonly last: Observation;
+  /** The first of the consecutive responses that claim to lead the term of `last`. */
+  readonly claim: Observation | undefined;
+  /** Whether the node may have followed another leader in the term of `last`. */
+  readonly hasFollowed: boolean;
+}
+
+export class Leaderships {
+  readonly #leaderRole: string;
+  readonly #responses = new Map<string, Responses>();
+
+  constructor(leaderRole: string) {
+    this.#leaderRole = leaderRole;
+  }
+
+  /** Takes each observation in order. Returns the term if the node is now known to have led it. */
+  termLed(observation: Observation): number | undefined {
+    const { node, status, incarnation, isPrinted } = observation;
+    const { term, role } = status;
+    if (term === undefined || term < 0 || !Number.isSafeInteger(term)) return undefined;
+    const leads = role === this.#leaderRole;
+    if (isPrinted === true) return leads ? term : undefined;
+    const before = this.#responses.get(node);
+    const same =
+      before?.last.incarnation === incarnation && before.last.status.term === term ? before : undefined;
+    const hasFollowed = same?.hasFollowed === true || (!leads && !role.includes('candidate'));
+    const claim = leads ? (same?.claim ?? observation) : undefined;
+    this.#responses.set(node, { last: observation, claim, hasFollowed });
+    if (claim === undefined || claim === observation) return undefined;
+    return !hasFollowed || this.#hasLasted(claim, observation) ? term : undefined;
+  }
+
+  /** A term that only lags behind catches up once the leader commits, and its real leader steps down before long. */
+  #hasLasted(claim: Observation, now: Observation): boolean {
+    const due = claim.time + LONG_CLAIM;
+    if (now.time < due) return false;
+    if ((now.status.commit ?? 0) > (claim.status.commit ?? 0)) return true;
+    return [...this.#responses.values()].some(
+      (other) =>
+        other.last.node !== now.node &&
+        other.claim?.status.term === now.status.term &&
+        other.last.time >= due,
+    );
+  }
+}

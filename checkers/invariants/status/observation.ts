@@ -1,0 +1,65 @@
+/**
+ * The statuses of an external program, as its invariants see them. Nodes are observed at different instants, and a
+ * response may be recorded after a line that the node printed later. So two observations have a known order only if
+ * they belong to one series.
+ */
+import type { Json } from '../../../history/op.ts';
+import type { Broken, Invariant, NodeSample } from '../../../systems/contract.ts';
+
+export interface Observation extends NodeSample {
+  readonly status: NonNullable<NodeSample['status']>;
+  readonly incarnation: number;
+}
+
+/** An invariant over the observations of one replica group. */
+export interface Rule extends Pick<Invariant, 'about' | 'compared'> {
+  observe(observation: Observation): Broken | undefined;
+  /** Returns what the statuses lacked, if the rule has had nothing to check. */
+  lack?(): string | undefined;
+}
+
+/** An observation as the evidence of a violation cites it. */
+export type Cited = {
+  readonly node: string;
+  readonly time: number;
+  readonly index: number;
+  readonly incarnation: number;
+  readonly isPrinted: boolean;
+  /** The fields that matter to the violation. */
+  readonly fields: { readonly [name: string]: Json };
+};
+
+/** Returns false if the node did not respond, or if the host does not know which start of the node responded. */
+export function isObservation(sample: NodeSample): sample is Observation {
+  return sample.status !== undefined && sample.incarnation !== undefined;
+}
+
+/** Names the node's responses, or its printed lines. */
+export function sourceOf({ node, isPrinted }: Observation): string {
+  return `${node} ${isPrinted === true}`;
+}
+
+export function cited(
+  { node, time, index, incarnation, isPrinted = false }: Observation,
+  fields: { readonly [name: string]: Json | undefined },
+): Cited {
+  const present = Object.entries(fields).filter(([, value]) => value !== undefined);
+  return {
+    node,
+    time,
+    index,
+    incarnation,
+    isPrinted,
+    fields: Object.fromEntries(present) as Cited['fields'],
+  };
+}
+
+export function contradiction(what: string, ...observations: readonly Cited[]): Broken {
+  return { what, nodes: [...new Set(observations.map(({ node }) => node))], evidence: { observations } };
+}
+
+/** Some programs report numbers as strings. */
+export function numberOf(json: Json | undefined): number | undefined {
+  const number = typeof json === 'string' && json.trim() !== '' ? Number(json) : json;
+  return typeof number === 'number' && Number.isFinite(number) ? number : undefined;
+}

@@ -1,0 +1,43 @@
+/** Explains a broken invariant of a program by the observations that contradict each other. */
+import type { InvariantsDetails } from '../../../checkers/invariants/invariants.ts';
+import type { Cited } from '../../../checkers/invariants/status/observation.ts';
+import type { CheckResult } from '../../../checkers/types.ts';
+import { listAt } from '../../../history/json.ts';
+import { elided } from '../../words/text.ts';
+import { capital, type Topic } from './topic.ts';
+
+const MAX_FIELDS_TEXT = 300;
+
+export function invariantsTopic({ details }: CheckResult): Topic {
+  return {
+    keep: () => undefined,
+    explain() {
+      const [first] = ((details as InvariantsDetails | null)?.invariants ?? [])
+        .flatMap(({ name, about, broken }) => (broken === null ? [] : [{ name, about, ...broken }]))
+        .sort((a, b) => a.index - b.index);
+      const observations = listAt(first?.evidence, 'observations') as readonly Cited[];
+      if (first === undefined || observations[0]?.fields === undefined) return undefined;
+      const [one, other = one] = [observations[0], observations[1]];
+      const isRestarted = one.node === other.node && one.incarnation !== other.incarnation;
+      return {
+        pattern: 'broken invariant',
+        sentences: [
+          `The invariant \`${first.name}\` requires: ${first.about}.`,
+          ...observations.map(observationSentence),
+          ...(isRestarted ? [`${one.node} was restarted in between.`] : []),
+          `${capital(`so ${first.what}`)}.`,
+        ],
+        cited: [],
+        span: { from: one.index, completed: other.index, nodes: first.nodes },
+      };
+    },
+  };
+}
+
+function observationSentence({ node, time, index, isPrinted, fields }: Cited): string {
+  const shown = Object.entries(fields).map(
+    ([name, value]) => `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`,
+  );
+  const text = elided(shown.join(', '), MAX_FIELDS_TEXT);
+  return `At ${(time / 1e9).toFixed(3)} s, ${node} ${isPrinted ? 'printed' : 'reported'} ${text} (op ${index}).`;
+}

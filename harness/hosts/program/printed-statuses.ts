@@ -1,0 +1,51 @@
+/** Follows the statuses that nodes print. */
+import type { NodeId, ProgramStatus } from '../../../systems/contract.ts';
+import type { PrintedStatus } from '../../../systems/program.ts';
+import type { HostStatus } from '../host.ts';
+
+const UNKNOWN = { role: 'unknown', leader: null };
+
+export class PrintedStatuses {
+  readonly #report: (node: NodeId, status: HostStatus) => void;
+  /** Each node's last status, and its last status that named a role. */
+  readonly #nodes = new Map<
+    NodeId,
+    { readonly last: HostStatus; readonly withRole: HostStatus | undefined }
+  >();
+  #isReporting = false;
+
+  constructor(report: (node: NodeId, status: HostStatus) => void) {
+    this.#report = report;
+  }
+
+  /**
+   * Reports each node's current role, and from now on every status. Earlier ones are left out, because in some systems
+   * each node leads a cluster of its own until it is told to join the others.
+   */
+  start(): void {
+    this.#isReporting = true;
+    for (const [node, { withRole }] of this.#nodes) if (withRole !== undefined) this.#report(node, withRole);
+  }
+
+  add(node: NodeId, printed: PrintedStatus, incarnation: number): void {
+    const known = this.#nodes.get(node);
+    const before = known?.last.incarnation === incarnation ? known : undefined;
+    const earlier = before?.withRole;
+    // A line without a role keeps the last one, unless it is about another term or group.
+    const isSame = (['term', 'group'] as const).every(
+      (field) => printed[field] === undefined || printed[field] === earlier?.[field],
+    );
+    const { role, leader } = earlier !== undefined && isSame ? earlier : UNKNOWN;
+    const last = { role, leader, ...printed, incarnation, isPrinted: true };
+    this.#nodes.set(node, { last, withRole: printed.role === undefined ? earlier : last });
+    if (this.#isReporting && JSON.stringify(last) !== JSON.stringify(before?.last)) this.#report(node, last);
+  }
+
+  /** Returns the role that the node last printed since its start. */
+  current(node: NodeId, incarnation: number | undefined): ProgramStatus {
+    const status = this.#nodes.get(node)?.withRole;
+    if (status === undefined || status.incarnation !== incarnation) return UNKNOWN;
+    const { role, leader, term } = status;
+    return { role, leader, ...(term !== undefined && { term }) };
+  }
+}

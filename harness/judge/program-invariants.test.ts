@@ -1,0 +1,376 @@
+/** Checks the invariants of a plan's program against statuses that take the way they take in a run. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { Invariants } from '../../checkers/invariants/invariants.ts';
+import type { CheckResult } from '../../checkers/types.ts';
+import type { Json, Op } from '../../history/op.ts';
+import { CheckExplainer } from '../explain/checks/index.ts';
+import { PrintedStatuses } from '../hosts/program/printed-statuses.ts';
+import { loadCatalogue } from '../plan/load-catalogue.ts';
+import type { Plan } from '../plan/plan.ts';
+import { resolvePlan } from '../plan/resolve.ts';
+import { stringifyPlan } from '../plan/stringify.ts';
+import { pathsRead } from '../programs/invariant-fields.ts';
+import { lineReader } from '../programs/status-lines.ts';
+import { statusIn } from '../programs/status.ts';
+import { programInvariants } from './program-invariants.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'faultline-invariants-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+const catalogue = await loadCatalogue();
+
+const RAFT = { role: 'role', term: 'term', commit: 'commit' };
+const POLLED = { http: 'GET :80/status', ...RAFT };
+const PRINTED = { log: '^STATUS', ...RAFT };
+const CLIENT = {
+  http: 80,
+  get: { do: 'GET /{key}', ok: { 200: 'text' } },
+  put: { do: 'PUT /{key}', ok: 200 },
+};
+
+function resolved(system: object, rest: object = {}) {
+  const text = JSON.stringify({
+    system: { command: 'server', client: CLIENT, ...system },
+    workload: { name: 'kv' },
+    ...rest,
+  });
+  return resolvePlan(text, join(folder, 'plan.yaml'), {}, catalogue);
+}
+
+function planOf(system: object, rest?: object): Plan {
+  const result = resolved(system, rest);
+  if ('problems' in result) throw new Error(JSON.stringify(result.problems));
+  return result.plan;
+}
+
+/** A node's response, a line that it prints, or `restart`. Steps are 250 ms apart. */
+type Step = readonly [node: string, event: object | string];
+
+const said = (node: string, role: string, term: number, commit = 1, more: object = {}): Step => [
+  node,
+  { role, term, commit, ...more },
+];
+const printed = (...args: Parameters<typeof said>): Step => [
+  args[0],
+  `STATUS ${JSON.stringify(said(...args)[1])}`,
+];
+const twice = (step: Step): Step[] => [step, step];
+
+async function check(system: object, steps: readonly Step[]): Promise<CheckResult> {
+  const plan = planOf(system);
+  const { status = {}, invariants } = plan.system.described!;
+  const checker = new Invariants(await programInvariants(plan));
+  let index = 0;
+  const record = (node: string, value: object): void =>
+    checker.push({
+      index,
+      time: index * 250e6,
+      process: 'host',
+      type: 'info',
+      f: 'node.status',
+      node,
+      value: value as Json,
+    } satisfies Op);
+  const lines = new PrintedStatuses(record);
+  lines.start();
+  const incarnations = new Map<string, number>();
+  for (const [node, event] of steps) {
+    index++;
+    const incarnation = incarnations.get(node) ?? 1;
+    const context = {
+      node,
+      leaderRole: 'leader',
+      plainRole: 'up',
+      nodeAt: () => undefined,
+      kept: pathsRead(invariants),
+    };
+    if (event === 'restart') incarnations.set(node, incarnation + 1);
+    else if (typeof event === 'object')
+      record(node, { ...statusIn(JSON.stringify(event), status, context), incarnation });
+    else {
+      const read = lineReader(status)(event, () => context);
+      if (read !== undefined) lines.add(node, read, incarnation);
+    }
+  }
+  return checker.finish();
+}
+
+const kindsIn = ({ verdict, anomalies = [] }: CheckResult): string =>
+  anomalies.map(({ kind }) => kind).join() || verdict;
+
+describe('the consensus invariants', () => {
+  const polled = { status: POLLED };
+  const lines = { status: PRINTED };
+  const entries = { status: { ...PRINTED, commitTerm: 'of', commitHash: 'hash' } };
+  const kinds = { status: POLLED, kinds: { a: { nodes: 1 }, b: { nodes: 1 } } };
+  const twoLeaders = [...twice(said('n1', 'leader', 2)), ...twice(said('n2', 'leader', 2))];
+  const ofKinds = [...twice(said('a1', 'leader', 2)), ...twice(said('b1', 'leader', 2))];
+  const lagging = (commit: (step: number) => number): Step[] => [
+    ...twice(said('n1', 'leader', 2)),
+    said('n2', 'follower', 2),
+    ...Array.from({ length: 12 }, (_, step) => said('n2', 'leader', 2, commit(step))),
+  ];
+
+  test.each<[string, object, readonly Step[]]>([
+    [
+      'a deposed leader that has not noticed',
+      polled,
+      [...twice(said('n1', 'leader', 2)), ...twice(said('n2', 'leader', 3)), said('n1', 'leader', 2)],
+    ],
+    [
+      'a response with the old role and the new term',
+      polled,
+      [...twice(said('n1', 'leader', 2)), said('n1', 'leader', 3), ...twice(said('n2', 'leader', 3))],
+    ],
+    ['a new leader that reports the term of its last applied entry', polled, lagging(() => 1)],
+    [
+      'a term and a commit index that a restart loses',
+      polled,
+      [said('n1', 'candidate', 5, 9), ['n1', 'restart'], said('n1', 'follower', 0, 0)],
+    ],
+    ['a pre-vote for the next term', lines, [printed('n1', 'PreCandidate', 3), printed('n1', 'follower', 2)]],
+    [
+      'a response that is older than a line',
+      { status: { ...POLLED, ...PRINTED } },
+      [printed('n1', 'follower', 3, 9), said('n1', 'follower', 2, 8)],
+    ],
+    [
+      'a line with a new term and no role',
+      lines,
+      [printed('n1', 'leader', 2), ['n1', 'STATUS {"term":3}'], printed('n2', 'leader', 3)],
+    ],
+    [
+      'a single node that leads an unsynced term',
+      lines,
+      [printed('n1', 'leader', 4), ['n1', 'restart'], printed('n1', 'leader', 3)],
+    ],
+    ['leaders of different kinds', kinds, ofKinds],
+    [
+      'leaders of different groups',
+      { status: { ...PRINTED, group: 'shard' } },
+      [
+        printed('n1', 'leader', 2, 9, { shard: 1 }),
+        printed('n2', 'leader', 2, 1, { shard: 2 }),
+        printed('n1', 'follower', 1, 1, { shard: 2 }),
+      ],
+    ],
+    [
+      'an invariant that is turned off',
+      { ...polled, invariants: { 'one-leader-a-term': false } },
+      twoLeaders,
+    ],
+    [
+      'one log, seen out of order',
+      entries,
+      [
+        printed('n1', 'follower', 3, 9, { of: 3 }),
+        printed('n2', 'follower', 3, 4, { of: 1 }),
+        printed('n2', 'follower', 3, 8, { of: 2 }),
+        printed('n3', 'follower', 3, 9, { of: 0 }),
+      ],
+    ],
+  ])('allow %s', async (_, system, steps) => {
+    expect(kindsIn(await check(system, steps))).toBe('valid');
+  });
+
+  test.each<[string, string, object, readonly Step[]]>([
+    ['one-leader-a-term', 'two nodes respond as leaders of a term', polled, twoLeaders],
+    [
+      'one-leader-a-term',
+      'a follower goes on to commit as leader of the same term',
+      polled,
+      lagging((step) => step + 1),
+    ],
+    ['one-leader-a-term', 'two kinds form one group', { ...kinds, replicaGroups: [['a', 'b1']] }, ofKinds],
+    [
+      'one-leader-a-term',
+      'two lines match a pattern',
+      { status: { log: 'became (?<role>\\w+) at term (?<term>\\d+)' } },
+      [
+        ['n1', 'x became leader at term 7'],
+        ['n1', 'other'],
+        ['n3', 'x became leader at term 7'],
+      ],
+    ],
+    [
+      'term-never-decreases',
+      'a running node lowers its term',
+      polled,
+      [said('n1', 'follower', 3), said('n1', 'follower', 2)],
+    ],
+    [
+      'term-never-decreases',
+      'a restarted node leads an older term',
+      lines,
+      [
+        printed('n1', 'leader', 4),
+        printed('n2', 'follower', 4),
+        ['n1', 'restart'],
+        printed('n1', 'leader', 1),
+      ],
+    ],
+    [
+      'commit-never-decreases',
+      'a running node lowers its commit index',
+      lines,
+      [printed('n1', 'follower', 3, 9), ['n1', 'STATUS {"commit":8}']],
+    ],
+    [
+      'committed-entries-survive',
+      'an index has two terms',
+      entries,
+      [printed('n1', 'follower', 3, 9, { of: 2 }), printed('n2', 'follower', 3, 9, { of: 3 })],
+    ],
+    [
+      'committed-entries-survive',
+      'a later index has an older term',
+      entries,
+      [printed('n1', 'follower', 3, 5, { of: 3 }), printed('n2', 'follower', 3, 9, { of: 2 })],
+    ],
+    [
+      'committed-entries-survive',
+      'an index has another hash after a restart',
+      entries,
+      [
+        printed('n1', 'follower', 3, 5, { hash: 'a' }),
+        ['n1', 'restart'],
+        printed('n1', 'follower', 3, 5, { hash: 'b' }),
+      ],
+    ],
+  ])('report %s if %s', async (kind, _, system, steps) => {
+    expect(kindsIn(await check(system, steps))).toBe(kind);
+  });
+
+  test.each<[string, boolean, object, object?]>([
+    ['a role, a term and a commit index', true, polled],
+    [
+      'groups of those names',
+      true,
+      { status: { http: 'GET :80/', match: '(?<role>\\w+) (?<term>\\d+) (?<commit>\\d+)' } },
+    ],
+    ['only a role and an epoch', false, { status: { http: 'GET :80/', role: 'role', term: 'epoch' } }],
+    ['a list of other checks', false, polled, { checks: ['linearizable'] }],
+    [
+      'a list of other checks, and an invariant that is turned on',
+      true,
+      { ...polled, invariants: { 'one-leader-a-term': true } },
+      { checks: ['linearizable'] },
+    ],
+  ])('with %s, are checked: %s', (_, isChecked, system, rest) => {
+    expect(planOf(system, rest).checks.includes('invariants')).toBe(isChecked);
+  });
+
+  test('warn, and stay valid, if the statuses give them nothing to compare', async () => {
+    expect(await check(kinds, [['a1', { role: 'follower', commit: 1 }]])).toMatchObject({
+      verdict: 'valid',
+      summary: 'commit-never-decreases: held in 1 status samples from 1 node',
+      warnings: [
+        'one-leader-a-term was not checked: no status showed a leader with its term',
+        'term-never-decreases was not checked: no status had a number as its `term`',
+        expect.stringContaining('list the replicas in `system.replicaGroups`'),
+      ],
+    });
+  });
+
+  test('are explained by the two observations', async () => {
+    const result = await check({ status: { ...POLLED, ...PRINTED } }, [
+      ...twice(said('n1', 'leader', 2)),
+      printed('n2', 'leader', 2),
+    ]);
+    expect(new CheckExplainer(result).finish().sentences).toEqual([
+      'The invariant `one-leader-a-term` requires: each term has at most one leader.',
+      'At 0.500 s, n1 reported role leader, term 2 (op 2).',
+      'At 0.750 s, n2 printed role leader, term 2 (op 3).',
+      'So n1 and n2 both led term 2.',
+    ]);
+  });
+});
+
+describe('a declared rule', () => {
+  writeFileSync(
+    join(folder, 'rules.mjs'),
+    `export const myRule = (now, before) => (now.x < before?.x ? 'x fell' : now.x === 0 ? false : undefined);`,
+  );
+  const withRule = (rule: object, name = 'my-rule') => ({ status: PRINTED, invariants: { [name]: rule } });
+  const x = (node: string, value: unknown, term = 1): Step =>
+    printed(node, 'follower', term, 1, { x: value });
+  const restart: Step = ['n1', 'restart'];
+
+  test.each<[object, readonly Step[], string]>([
+    [{ neverDecreases: 'x' }, [x('n1', 2), x('n2', 1), restart, x('n1', 0)], 'valid'],
+    [
+      { neverDecreases: 'x', durable: true },
+      [x('n1', '10'), restart, x('n1', '9')],
+      'x of n1 fell from 10 to 9',
+    ],
+    [
+      { neverDecreases: 'x', per: 'term' },
+      [x('n1', { a: 5 }), x('n1', { a: 0, b: 3 }, 2), x('n1', { a: 1, b: 2 }, 2)],
+      'x.b of n1 fell from 3 to 2 for term 2',
+    ],
+    [{ neverDecreases: 'x.y' }, [x('n1', 2)], 'my-rule was not checked: no status had a number in `x.y`'],
+    [
+      { unique: 'x', when: { term: 2 } },
+      [x('n1', 7), x('n2', 7, 2), x('n3', 7, 2)],
+      'n2 and n3 both reported x 7',
+    ],
+    [{ equal: 'x', per: 'term' }, [x('n1', { a: 1, b: 2 }), x('n2', { b: 2, a: 1 }), x('n2', 5, 2)], 'valid'],
+    [{ equal: 'x', per: 'term' }, [x('n1', 'a'), x('n2', 'b')], 'n1 reported x a for term 1, and n2 b'],
+    [
+      { equal: 'x', per: 'term' },
+      [x('n1', 'a'), x('n2', 'b', 2)],
+      'my-rule was not checked: no two nodes reported comparable statuses',
+    ],
+    [{ module: './rules.mjs' }, [x('n1', 2), restart, x('n1', 1)], 'valid'],
+    [{ module: 'rules.mjs' }, [x('n1', 2), x('n1', 1)], 'on n1, x fell'],
+    [{ module: './rules.mjs' }, [x('n1', 0)], 'has a bug: TypeError: the function returned false'],
+  ])('%j gives the result that its statuses call for (%#)', async (rule, steps, expected) => {
+    const { verdict, summary } = await check(withRule(rule), steps);
+    expect(verdict === 'valid' ? verdict : summary).toContain(expected);
+  });
+
+  test('can be an invariant of a JavaScript system, which reads the response as its facts', async () => {
+    const steps = [7, 8].map((hash, at) =>
+      printed(`n${at + 1}`, 'follower', 1, 1, { committed: [[16, 1, hash]] }),
+    );
+    expect(kindsIn(await check(withRule({ module: 'raft-kv' }, 'logs-match'), steps))).toBe('logs-match');
+  });
+
+  test('that its module lacks is refused with the names that the module has', async () => {
+    await expect(check(withRule({ module: './rules.mjs' }, 'other'), [])).rejects.toThrow(
+      /no function `other`.*it has myRule/,
+    );
+  });
+
+  test('is not loaded from a module for a recorded run', async () => {
+    const loaded = await programInvariants(
+      planOf(withRule({ module: './absent.mjs' })),
+      (module) => `without ${module}`,
+    );
+    expect(loaded?.missing).toBe('without ./absent.mjs');
+  });
+
+  test('survives in the plan of a run folder', () => {
+    const plan = planOf({
+      ...withRule({ unique: 'x', when: { role: 'leader' } }),
+      replicaGroups: [['n1', 'n2']],
+    });
+    expect(resolvePlan(stringifyPlan(plan), join(folder, 'plan.yaml'), {}, catalogue)).toEqual({ plan });
+  });
+
+  test.each<[object, string]>([
+    [{ status: POLLED, invariants: { 'one-leader-per-term': false } }, 'one-leader-a-term'],
+    [withRule({ unique: 'x', equal: 'x' }), 'mutually exclusive'],
+    [withRule({ unique: 'x', durable: true }), '`durable` has no effect with `unique`'],
+    [withRule({ uniqe: 'x' }), 'unique'],
+    [{ invariants: { mine: { unique: 'x' } } }, 'invariants need the statuses of the nodes'],
+    [{ status: { log: '(' } }, 'invalid regular expression'],
+    [{ status: POLLED, replicaGroups: [['n1'], ['n1']] }, '`n1` is listed twice'],
+    [{ status: POLLED, replicaGroups: [['n9']] }, 'unknown node or kind'],
+  ])('with a mistake is refused (%#)', (system, message) => {
+    const result = resolved(system);
+    expect('problems' in result && JSON.stringify(result.problems)).toContain(message);
+  });
+});

@@ -1,0 +1,122 @@
+/** Builds the invariants of an external program from its plan. They are checked after the run. */
+import type { MakeInvariant } from '../../checkers/invariants/breaches.ts';
+import type { SystemInvariants } from '../../checkers/invariants/invariants.ts';
+import { CONSENSUS_RULES } from '../../checkers/invariants/status/consensus.ts';
+import { Equal, NeverDecreases, Unique } from '../../checkers/invariants/status/declared.ts';
+import { InGroups } from '../../checkers/invariants/status/in-groups.ts';
+import type { Observation, Rule } from '../../checkers/invariants/status/observation.ts';
+import { planTopology } from '../plan/node-names.ts';
+import type { Plan } from '../plan/plan.ts';
+import {
+  applies,
+  consensusInvariantsOf,
+  reports,
+  type ConsensusName,
+} from '../programs/chosen-invariants.ts';
+import type { Extension } from '../programs/extended.ts';
+import { declaredRules, type RuleFields } from '../programs/invariant-fields.ts';
+import { systemNamed } from '../hosts/system.ts';
+import { isUserModule, ruleInModule } from './rule-module.ts';
+
+/**
+ * Returns undefined if the plan neither describes nor extends a program. Rejects with `SetupError` if a module cannot
+ * be loaded. With `unloaded`, the user's modules are not loaded, and that function says so.
+ */
+export async function programInvariants(
+  plan: Plan,
+  unloaded?: (module: string) => string,
+): Promise<SystemInvariants | undefined> {
+  const { name: system, described, extension } = plan.system;
+  const fields = described ?? extension;
+  if (fields === undefined || fields.protocol !== undefined) return undefined;
+  const groups = new ReplicaGroups(plan, fields);
+  if (!described && unloaded !== undefined && isUserModule(system))
+    return { system, invariants: [], missing: unloaded(system) };
+  const { leaderRole, invariants: builtIn = [] } = described
+    ? { leaderRole: described.leader ?? 'leader', invariants: [] }
+    : await systemNamed(system);
+  const consensus = consensusInvariantsOf(fields).map(
+    (name): MakeInvariant =>
+      () =>
+        new InGroups({
+          name,
+          make: () => CONSENSUS_RULES[name](leaderRole),
+          groupOf: (observation) => groups.of(observation, name),
+          isDefault: fields.invariants?.[name] !== true,
+        }),
+  );
+  const declared: MakeInvariant[] = [];
+  let missing: string | undefined;
+  for (const [name, rule] of declaredRules(fields.invariants)) {
+    const { module } = rule;
+    if (module !== undefined && unloaded !== undefined && isUserModule(module)) {
+      missing = unloaded(module);
+      continue;
+    }
+    const make =
+      module === undefined ? () => fieldRule(rule) : await ruleInModule(name, module, fields.folder);
+    declared.push(() => new InGroups({ name, make, groupOf: (one) => groups.of(one), isDefault: false }));
+  }
+  return {
+    system,
+    invariants: [...builtIn, ...consensus, ...declared],
+    warnings: groups.warnings(),
+    ...(missing !== undefined && { missing }),
+  };
+}
+
+function fieldRule({
+  neverDecreases,
+  unique,
+  equal,
+  per = [],
+  when = {},
+  durable = false,
+}: RuleFields): Rule {
+  const scope = { per: [per].flat(), when };
+  if (neverDecreases !== undefined) return new NeverDecreases(neverDecreases, scope, durable);
+  return unique === undefined ? new Equal(equal!, scope) : new Unique(unique, scope);
+}
+
+/** A node's group is its list in `replicaGroups` or else its kind, divided by the `group` that its status names. */
+class ReplicaGroups {
+  readonly #fields: Extension;
+  readonly #nodes = new Map<
+    string,
+    { readonly group: string; readonly status: unknown; readonly isNamed: boolean }
+  >();
+
+  constructor(plan: Plan, fields: Extension) {
+    this.#fields = fields;
+    const { nodes, kinds } = planTopology(plan);
+    for (const node of nodes) {
+      const kind = Object.keys(kinds).find((name) => kinds[name]!.includes(node)) ?? '';
+      const listed =
+        fields.replicaGroups?.findIndex((names) => names.includes(node) || names.includes(kind)) ?? -1;
+      const status = fields.kinds?.[kind]?.status ?? fields.status;
+      const group = listed < 0 ? `kind ${kind}` : `list ${listed}`;
+      this.#nodes.set(node, { group, status, isNamed: reports(status, 'group') });
+    }
+  }
+
+  /** Returns undefined if `invariant` does not apply to the node, or if its status lacks the group. */
+  of({ node, status }: Observation, invariant?: ConsensusName): string | undefined {
+    const known = this.#nodes.get(node);
+    if (known === undefined || (invariant && !applies(invariant, known.status, this.#fields)))
+      return undefined;
+    if (!known.isNamed) return known.group;
+    return status.group === undefined ? undefined : `${known.group} ${status.group}`;
+  }
+
+  warnings(): readonly string[] {
+    const groups = [...this.#nodes.values()]
+      .filter(({ status }) => status !== undefined)
+      .map(({ group }) => group);
+    const isEachAlone = groups.length > 1 && new Set(groups).size === groups.length;
+    return isEachAlone && this.#fields.replicaGroups === undefined
+      ? [
+          'no two nodes were compared, because each is of another kind; list the replicas in `system.replicaGroups`',
+        ]
+      : [];
+  }
+}

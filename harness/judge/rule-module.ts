@@ -1,0 +1,42 @@
+/** Loads a rule that a plan takes from a module: a function, or an invariant like those of the JavaScript systems. */
+import { resolve } from 'node:path';
+import type { MakeInvariant } from '../../checkers/invariants/breaches.ts';
+import { FunctionRule, type StatusFunction } from '../../checkers/invariants/status/function-rule.ts';
+import type { Rule } from '../../checkers/invariants/status/observation.ts';
+import { systems } from '../../systems/index.ts';
+import { own } from '../fields/diagnostic.ts';
+import { SetupError } from '../hosts/prepare.ts';
+import { importedAt, systemNamed } from '../hosts/system.ts';
+import { userError } from '../programs/user-code.ts';
+
+export function isUserModule(module: string): boolean {
+  return !Object.hasOwn(systems, module);
+}
+
+/** Rejects with `SetupError` if the module cannot be loaded or lacks the rule. */
+export async function ruleInModule(name: string, module: string, folder: string): Promise<() => Rule> {
+  const exported: { readonly [name: string]: unknown } = isUserModule(module)
+    ? await importedAt(resolve(folder, module), 'invariant')
+    : { system: await systemNamed(module) };
+  const listed = [
+    exported['invariants'] ?? own(exported['system'], 'invariants') ?? [],
+  ].flat() as MakeInvariant[];
+  const names = namesOf(listed, module);
+  if (names.includes(name)) return listed[names.indexOf(name)]!;
+  const identifier = name.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase());
+  const check = exported[identifier] ?? exported[name] ?? exported['default'];
+  if (typeof check === 'function')
+    return () => new FunctionRule(check as StatusFunction, `the function in ${module} accepts every status`);
+  const others = [...Object.keys(exported).filter((key) => typeof exported[key] === 'function'), ...names];
+  throw new SetupError(
+    `${module} has no function \`${identifier}\` and no invariant \`${name}\`; it has ${others.join(', ') || 'none'}`,
+  );
+}
+
+function namesOf(invariants: readonly MakeInvariant[], module: string): readonly string[] {
+  try {
+    return invariants.map((make) => make().name);
+  } catch (error) {
+    throw userError(`\`invariants\` of ${module}, which must list functions that make an invariant,`, error);
+  }
+}

@@ -1,0 +1,65 @@
+/** Validates `system.invariants` and `system.replicaGroups`. */
+import type { SystemEntry } from '../../fields/catalogue.ts';
+import { own, quoted, unknownWord, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { asksForInvariants, CONSENSUS_NAMES, statusesOf } from '../../programs/chosen-invariants.ts';
+import { rawTopology } from '../node-names.ts';
+import { isMapping } from '../paths.ts';
+import { entriesOf } from '../placeholders.ts';
+
+const FORMS = ['neverDecreases', 'unique', 'equal', 'module'];
+
+export function checkInvariants(system: unknown, known: SystemEntry): Diagnostic[] {
+  const path = ['system', 'invariants'];
+  const lacksStatus = statusesOf(system).length === 0 && known.roles?.length === 0;
+  if (lacksStatus && asksForInvariants(system))
+    return [{ path, at: 'name', message: 'invariants need the statuses of the nodes', hint: 'add `status`' }];
+  return [
+    ...entriesOf(own(system, 'invariants')).flatMap(([name, rule]) => checkRule([...path, name], name, rule)),
+    ...checkGroups(system, known),
+  ];
+}
+
+function checkRule(path: Path, name: string, rule: unknown): Diagnostic[] {
+  if (typeof rule === 'boolean')
+    return CONSENSUS_NAMES.some((known) => known === name)
+      ? []
+      : [{ ...unknownWord(path, 'consensus invariant', name, CONSENSUS_NAMES), at: 'name' }];
+  if (!isMapping(rule)) return [];
+  const forms = FORMS.filter((form) => rule[form] !== undefined);
+  if (forms.length !== 1) {
+    const message =
+      forms.length === 0
+        ? 'the rule is missing'
+        : `${forms.map(quoted).join(' and ')} are mutually exclusive`;
+    return [{ path, at: 'value', message, expected: 'neverDecreases, unique, equal or module' }];
+  }
+  const unused = [
+    ...(forms[0] === 'module' ? ['per', 'when'] : []),
+    ...(forms[0] === 'neverDecreases' ? [] : ['durable']),
+  ];
+  return unused
+    .filter((field) => rule[field] !== undefined)
+    .map((field) => ({
+      path: [...path, field],
+      at: 'name',
+      message: `${quoted(field)} has no effect with ${quoted(forms[0]!)}`,
+    }));
+}
+
+function checkGroups(system: unknown, known: SystemEntry): Diagnostic[] {
+  const [groups, topology] = [own(system, 'replicaGroups'), rawTopology(system, known)];
+  if (!Array.isArray(groups) || topology === undefined) return [];
+  const names = [...new Set([...Object.keys(topology.kinds), ...topology.nodes])];
+  const listed = new Set<string>();
+  return groups.flatMap((group: unknown, index) =>
+    (Array.isArray(group) ? group : []).flatMap((name: unknown, place): Diagnostic[] => {
+      const path = ['system', 'replicaGroups', index, place];
+      if (typeof name !== 'string') return [];
+      if (!names.includes(name)) return [unknownWord(path, 'node or kind', name, names)];
+      const nodes = topology.groups.get(name) ?? [];
+      const twice = nodes.find((node) => listed.has(node));
+      for (const node of nodes) listed.add(node);
+      return twice === undefined ? [] : [{ path, at: 'value', message: `${quoted(twice)} is listed twice` }];
+    }),
+  );
+}
