@@ -155,6 +155,8 @@ export interface NemesisHost {
   holdAt?(moment: Moment, signal: AbortSignal, isUrgent?: boolean): Promise<HeldNode | undefined>;
   /** Returns the file operations of each node since all nodes became ready. Empty if the run does not trace them. */
   fileTraces?(): Promise<FileTraces>;
+  /** Saves the stacks of the nodes' threads in the run's folder, if the host can. */
+  dumpNodes?(): void;
   /** Skews a node's clock; `null` restores the true time immediately. Survives restarts. Timers are not affected. */
   skew?(node: NodeId, skew: Skew | null): Promise<void>;
   /** Resolves with how many ms a node's clock is ahead of the true time, or undefined if the node does not respond. */

@@ -18,6 +18,7 @@ import type { AttachSettings } from './settings/attach.ts';
 import type { CoverageOptions } from './settings/coverage.ts';
 import type { HoldOptions } from './settings/holds.ts';
 import type { SshSettings } from './settings/machines.ts';
+import type { ToolOptions } from './settings/tools.ts';
 
 export interface HostDefinition {
   /**
@@ -129,6 +130,7 @@ export interface SandboxRun {
   readonly holds?: HoldOptions | undefined;
   /** Set if the code that the nodes execute is to be recorded. */
   readonly coverage?: CoverageOptions | undefined;
+  readonly tools?: ToolOptions | undefined;
   /** Every fault that the plan or the replayed schedule may start. */
   readonly faults: readonly (Effect | NemesisEntry)[];
   /** Paths that a program or client may use, which the sandbox must not hide. */

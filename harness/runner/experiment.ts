@@ -150,6 +150,7 @@ export async function experiment(
         if (!signal.aborted && (isRecorded || isStuck)) await recordStatuses(stage);
       });
       if (write !== undefined) history.record(write);
+      if (stuck !== undefined) host.dumpNodes?.();
       if (stuck !== undefined && !hasStatuses) await recordStatuses(stage);
       if (stuck !== undefined) history.record(stuck);
     }

@@ -6,18 +6,20 @@
  */
 import type { CheckResult } from '../../checkers/types.ts';
 import type { HostStart } from '../hosts/definition.ts';
+import { stackLines } from '../hosts/lockstep/stacks/stack-text.ts';
 import { hosts } from '../hosts/registry.ts';
 import type { ProgramVersion } from '../../systems/program.ts';
 import { isSystemPath, shownSystem, writtenSystem } from '../hosts/system.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { nodeNames, runsPrograms, stringifyPlan, workloadNamed, type Plan } from '../plan/index.ts';
 import { aboutText } from '../store/about-run.ts';
-import { createRunFolder } from '../store/run-folder.ts';
+import { createRunFolder, type RunFolder } from '../store/run-folder.ts';
 import { seeAgain } from '../store/see-again.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { environment, version } from './environment.ts';
 import { confirming, withUnknown } from './confirm.ts';
-import type { Running, RunOptions } from './running.ts';
+import { dropNeedlessDumps, unwindRun } from './dumps.ts';
+import type { Ending, Running, RunOptions } from './running.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
 import { REFUSED_CALL } from '../hosts/lockstep/protocol.ts';
 import { withStatements } from './statement-log.ts';
@@ -48,28 +50,12 @@ async function driverOf(start: HostStart): Promise<Running> {
  * everything the run started has been stopped, and the recorded files stay in the folder.
  */
 export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutcome> {
-  const started = new Date();
   // Load the modules of invariants first, so that a mistake in one costs no run.
   const invariants = plan.checks.includes('invariants')
     ? await (await import('../judge/program-invariants.ts')).programInvariants(plan)
     : undefined;
-  const folder = createRunFolder(options.out, plan.name, plan.seed, started, options.isLatest);
-  const { name } = plan.system;
-  const module = isSystemPath(name)
-    ? { fromFolder: writtenSystem(name, folder.path), fromProject: shownSystem(name) }
-    : undefined;
-  folder.write(folder.about, aboutText(version(), module));
-  folder.write(folder.plan, stringifyPlan(plan, folder.path));
-  const nodes = nodeNames(plan);
-  options.onEvent({ kind: 'started', plan, nodes, folder: folder.path });
-  const driver = await driverOf(hosts[plan.host].start);
-  const running = plan.fromCopy === true ? (await import('./from-copy.ts')).fromCopy(driver) : driver;
-  const programs: ProgramVersion[] = [];
-  const onEvent: RunOptions['onEvent'] = (event) => {
-    if (event.kind === 'programs') programs.push(...event.programs);
-    options.onEvent(event);
-  };
-  const { interrupted, seen, abandoned } = await running(plan, folder, { ...options, onEvent });
+  const { folder, started, programs, ending } = await recordPlan(plan, options);
+  const { interrupted, seen, abandoned } = ending;
   options.onEvent({ kind: 'judging', ops: 0 });
   // Load the judge only after the run, so that loading does not delay the first operation.
   const { judge } = await import('../judge/judge.ts');
@@ -119,10 +105,48 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     reproduce: [...seeAgain(folder, options.reproduce(folder.path))],
   };
   // Delete the nodes' data after a valid run of a program: it is large, and useful only for explaining a failure.
-  if (runsPrograms(plan.host) && judged.verdict === 'valid') folder.dropData(nodes);
+  if (runsPrograms(plan.host) && judged.verdict === 'valid') folder.dropData(nodeNames(plan));
+  dropNeedlessDumps(folder.path, verdict);
+  if (options.unwinds !== false) await unwindRun(folder.path);
   folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
   options.onEvent({ kind: 'judged', verdict, folder: folder.path });
   return { folder: folder.path, verdict };
+}
+
+interface Recorded {
+  readonly folder: RunFolder;
+  readonly started: Date;
+  readonly programs: readonly ProgramVersion[];
+  readonly ending: Ending;
+}
+
+/** Runs a plan without checking its history. */
+export async function recordPlan(plan: Plan, options: RunOptions): Promise<Recorded> {
+  const started = new Date();
+  const folder = createRunFolder(options.out, plan.name, plan.seed, started, options.isLatest);
+  const { name } = plan.system;
+  const module = isSystemPath(name)
+    ? { fromFolder: writtenSystem(name, folder.path), fromProject: shownSystem(name) }
+    : undefined;
+  folder.write(folder.about, aboutText(version(), module));
+  folder.write(folder.plan, stringifyPlan(plan, folder.path));
+  const nodes = nodeNames(plan);
+  options.onEvent({ kind: 'started', plan, nodes, folder: folder.path });
+  const driver = await driverOf(hosts[plan.host].start);
+  const running = plan.fromCopy === true ? (await import('./from-copy.ts')).fromCopy(driver) : driver;
+  const programs: ProgramVersion[] = [];
+  const onEvent: RunOptions['onEvent'] = (event) => {
+    if (event.kind === 'programs') programs.push(...event.programs);
+    options.onEvent(event);
+  };
+  try {
+    return { folder, started, programs, ending: await running(plan, folder, { ...options, onEvent }) };
+  } catch (error) {
+    // A node may have crashed as it started.
+    const dumps = options.unwinds === false ? [] : await unwindRun(folder.path);
+    for (const text of stackLines(dumps, folder.path)) options.onEvent({ kind: 'notice', text });
+    throw error;
+  }
 }
 
 /** Returns the requested rate, or null if the rate is unlimited or the plan lists operations with their times. */

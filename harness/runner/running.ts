@@ -2,6 +2,7 @@
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { ClusterCopy } from '../hosts/program/cluster-copy.ts';
 import type { CoverageOptions } from '../hosts/settings/coverage.ts';
+import type { ToolOptions } from '../hosts/settings/tools.ts';
 import type { Known } from '../findings/known.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunFolder } from '../store/run-folder.ts';
@@ -41,6 +42,10 @@ export interface RunOptions {
   readonly task?: SqlTask | undefined;
   /** Set by the run itself for a plan with `fromCopy`. */
   readonly copy?: ClusterCopy | undefined;
+  /** Examine a run under the tracer. By default, it only takes dumps. */
+  readonly tools?: ToolOptions | undefined;
+  /** Whether the stacks are read from the run's core files, which takes a process for each. Defaults to true. */
+  readonly unwinds?: boolean;
   /** Returns the commands that reproduce the run in `folder`. */
   readonly reproduce: (folder: string) => readonly string[];
 }

@@ -122,7 +122,8 @@ async function start(
     { folder, isTraced, recording: options.recording },
   );
   const isReusable = isTraced && options.task === undefined && (await isSandboxReusable(setup.plan));
-  const request = { plan, run: { ...sandboxRunOf(plan, folder, options), isReusable, alias }, env };
+  const { tools = { dumps: true } } = options;
+  const request = { plan, run: { ...sandboxRunOf(plan, folder, options), isReusable, alias, tools }, env };
   return { ...(container ? startContainedSandbox(container, request) : await startSandbox(request)), plan };
 }
 

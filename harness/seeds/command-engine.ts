@@ -4,7 +4,9 @@ import { renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { OUTPUT_FILE } from '../hosts/lockstep/command.ts';
 import { compareRuns, type Comparison } from '../hosts/lockstep/comparison.ts';
+import { dropCores } from '../hosts/lockstep/stacks/dump.ts';
 import { outcomeOf, type CommandOutcome } from './command-findings.ts';
+import { CoreQuota } from './core-quota.ts';
 import type { Engine, RunSettings, SeedRun } from './engine.ts';
 import { saveCommand } from './saved-command.ts';
 import type { HoldsDropped } from './sound-run.ts';
@@ -42,7 +44,8 @@ export function commandEngine(
     failOnCrash,
   }: Pick<TracedOptions, 'parent' | 'onOutput'> & { readonly failOnCrash: boolean },
 ): CommandEngine {
-  const runs = tracedRuns(settings, { parent, onOutput });
+  const runs = tracedRuns(settings, { parent, onOutput, dumps: true });
+  const cores = new CoreQuota();
   return {
     runs,
     tests: [basename(argv[0]!)],
@@ -65,6 +68,7 @@ export function commandEngine(
         };
         rmSync(kept, { recursive: true, force: true });
         if (run.status === 'passed') return run;
+        if (!cores.admits(run)) dropCores(folder);
         saveCommand(folder, { argv, seed, settings });
         renameSync(folder, kept);
         return { ...run, output: join(kept, OUTPUT_FILE) };

@@ -26,10 +26,14 @@ export interface TracedOptions {
   readonly cwd?: string;
   /** Called with a command's output as it appears. The holds of such a run get their functions and lines. */
   readonly onOutput?: ((text: string) => void) | undefined;
+  /** Whether `run` takes dumps. */
+  readonly dumps?: boolean;
 }
 
 /** The run's folder is removed after this returns, unless it moves the folder. */
 type Use<T> = (run: TracedRun) => T | Promise<T>;
+
+type Once = (holds: HoldOptions | undefined, isShown: boolean, dumps?: boolean) => Promise<TracedRun>;
 
 export interface TracedRuns {
   /** What the user should know about the holds of the seeds so far. */
@@ -47,7 +51,10 @@ export interface TracedRuns {
   close(): Promise<void>;
 }
 
-export function tracedRuns(settings: RunSettings, { parent, cwd, onOutput }: TracedOptions): TracedRuns {
+export function tracedRuns(
+  settings: RunSettings,
+  { parent, cwd, onOutput, dumps }: TracedOptions,
+): TracedRuns {
   const options = { timeout: settings.timeout, spinLimit: settings.limit / 1000, ...(cwd && { cwd }) };
   const configured = holdOptionsOf(settings);
   const notes = new HoldNotes(configured);
@@ -57,11 +64,11 @@ export function tracedRuns(settings: RunSettings, { parent, cwd, onOutput }: Tra
     argv: readonly string[],
     seed: number,
     signal: AbortSignal | undefined,
-    work: (once: (holds: HoldOptions | undefined, isShown: boolean) => Promise<TracedRun>) => Promise<T>,
+    work: (once: Once) => Promise<T>,
   ): Promise<T> {
     const folders: string[] = [];
     try {
-      return await work(async (holds, isShown) => {
+      return await work(async (holds, isShown, dumps) => {
         makeFolder(parent);
         const folder = mkdtempSync(join(parent, '.running-'));
         folders.push(folder);
@@ -73,6 +80,7 @@ export function tracedRuns(settings: RunSettings, { parent, cwd, onOutput }: Tra
           cpus: settings.cpus,
           holds,
           folder,
+          tools: { dumps },
           ...(signal && { signal }),
         }).finally(stopFollowing);
         signal?.throwIfAborted();
@@ -92,7 +100,7 @@ export function tracedRuns(settings: RunSettings, { parent, cwd, onOutput }: Tra
         const first = configured && { ...configured, locates: onOutput !== undefined };
         let shown: Promise<TracedRun> | undefined;
         const { run, dropped } = await soundRun(first, (holds) =>
-          shown ? once(holds, false) : (shown = once(holds, true)),
+          shown ? once(holds, false, dumps) : (shown = once(holds, true, dumps)),
         );
         notes.add(run.holds, dropped);
         if (run !== (await shown) && onOutput !== undefined) {

@@ -7,6 +7,7 @@ import { parseSchedule, type RecordedFault } from '../../nemesis/index.ts';
 import { readCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
 import { readHolds } from '../hosts/lockstep/holds/hold.ts';
 import type { Plan } from '../plan/index.ts';
+import { unwindIfNew } from '../runner/dumps.ts';
 import { runPlan } from '../runner/run.ts';
 import type { RunOptions } from '../runner/running.ts';
 import { RunFolder } from '../store/run-folder.ts';
@@ -48,11 +49,13 @@ async function record(
     reproduce,
     ...options,
     isLatest: false,
+    unwinds: false,
     onEvent: (event) => {
       if (event.kind === 'started') onFolder?.(event.folder);
     },
   });
   const folder = new RunFolder(recording.folder);
+  await unwindIfNew(recording);
   const history = [...readHistory(folder.history)];
   const { verdict, ops, checks } = recording.verdict;
   return {

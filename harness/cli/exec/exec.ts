@@ -4,6 +4,9 @@ import type { Known } from '../../findings/known.ts';
 import { findExecutable } from '../../hosts/executables.ts';
 import { holdLines } from '../../hosts/lockstep/holds/hold-text.ts';
 import { readHolds } from '../../hosts/lockstep/holds/hold.ts';
+import type { Dump } from '../../hosts/lockstep/stacks/dump.ts';
+import { stackLines } from '../../hosts/lockstep/stacks/stack-text.ts';
+import { unwindDumps } from '../../hosts/lockstep/stacks/unwind.ts';
 import { lockstepAvailability } from '../../hosts/lockstep/support.ts';
 import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
 import {
@@ -107,6 +110,7 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
   };
   output.lines((isCampaign ? campaignLines : singleLines)(results, campaign, subject));
   const [first] = decisiveSeeds(results, campaign);
+  const stacks = first && (await showStacks(dirname(first.output!), options));
   const shrunk = first && (await explain(first, subject, context, options));
   const { mistake, lines: notes } = engine.runs.notes;
   output.lines(notes);
@@ -115,7 +119,7 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
     const { verdict, interrupted, elapsedMs } = campaign;
     const failures = results
       .filter(({ status }) => status !== 'passed')
-      .map((run) => ({ ...failureJson(run, subject), ...(run === first && { shrunk }) }));
+      .map((run) => ({ ...failureJson(run, subject), ...(run === first && { shrunk, stacks }) }));
     const hashes = Object.fromEntries(results.map(({ seed, hash }) => [seed, hash]));
     const findings = listedFindings(campaign, subject);
     stdout.json({
@@ -132,6 +136,13 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
   }
   const code = conclude(campaign, subject, options);
   return code === EXIT.met && mistake !== undefined ? EXIT.usage : code;
+}
+
+/** Prints the stacks of a seed, and returns its dumps if it has any. */
+async function showStacks(folder: string, { json }: ExecOptions): Promise<readonly Dump[] | undefined> {
+  const dumps = await unwindDumps(folder);
+  besideJson(json).lines(stackLines(dumps, folder));
+  return dumps.length === 0 ? undefined : dumps;
 }
 
 /** Prints the holds of a seed, after shrinking them in a campaign, and how to look into the seed. */

@@ -80,6 +80,10 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
     };
   }
 
+  dumpNodes(): void {
+    request('dumpNodes');
+  }
+
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {
     request('cut', links, mode);
   }

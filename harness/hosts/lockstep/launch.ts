@@ -30,6 +30,7 @@ export async function startDriver(
     folder: resolve(folder),
     visiblePaths,
     spinLimit: SPIN_LIMIT,
+    tools: run.tools,
   };
   const lease = await Lease.take({
     cwd: process.cwd(),

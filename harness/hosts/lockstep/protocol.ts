@@ -18,6 +18,7 @@ import type { CoverageOptions } from '../settings/coverage.ts';
 import type { HoldOptions, HoldSummary } from './holds/hold.ts';
 import type { Flipped } from '../program/disk/flip.ts';
 import type { SetupResult } from '../sandbox/setup-command.ts';
+import type { ToolOptions } from '../settings/tools.ts';
 
 /** The wall clock at the start of every run, in seconds since 1970: 2030-01-01T00:00:00Z. */
 export const EPOCH = 1_893_456_000;
@@ -88,6 +89,7 @@ export interface TracerOptions {
   readonly holds?: HoldOptions | undefined;
   /** Without this, no coverage is recorded. */
   readonly coverage?: CoverageOptions | undefined;
+  readonly tools?: ToolOptions | undefined;
   /** The limit of virtual time, in ms. Defaults to none. */
   readonly timeout?: number;
   /** How long a thread may run without a system call, in seconds of CPU time. */
@@ -140,6 +142,8 @@ export interface DiskSettings {
 export interface TracerControl {
   /** Ends the run without ending the driver, if the tracer can keep it for another run. Returns false otherwise. */
   endRun(): boolean;
+  /** Takes a dump of the nodes' processes, if the run takes dumps. */
+  dumpNodes(): void;
   /** Runs a command that sets up the sandbox, in the driver's namespaces. */
   runSetup(argv: readonly string[], input: string): SetupResult;
   setNetwork(layout: NetworkLayout): void;

@@ -74,6 +74,8 @@ export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'c
   boot?(node: NodeId): Promise<NodeBoot>;
   place(node: NodeId): NodeSandbox;
   readonly functions?: NodeFunctions | undefined;
+  /** Defined if the host can save the stacks of the nodes' threads. */
+  dumpNodes?(): void;
   /** Defined if nodes can run from images. Call after `up`. */
   containerSupport?(): ContainerSupport;
   /** Returns the addresses that a node is given for itself and for its peers. */

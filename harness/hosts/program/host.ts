@@ -313,6 +313,10 @@ class ProgramHost implements Host {
     return holdFirstAt(this.nodes, (node) => functions.watch(node, moment, isUrgent), moment, signal);
   }
 
+  dumpNodes(): void {
+    this.#backend.dumpNodes?.();
+  }
+
   async fileTraces(): Promise<FileTraces> {
     const traces = [...this.#disks].map(async ([node, disk]) => [node, await disk.trace()] as const);
     return Object.fromEntries(await Promise.all(traces));

@@ -1,12 +1,15 @@
 /** Formats a verdict for the terminal. */
 import chalk from 'chalk';
 import { existsSync } from 'node:fs';
-import { relative } from 'node:path';
+import { join, relative } from 'node:path';
 import type { LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { RecoveryDetails } from '../../../checkers/run/recovery.ts';
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import type { CheckResult, Verdict } from '../../../checkers/types.ts';
 import type { Explanation } from '../../explain/index.ts';
+import { readDumps, STACKS_FILE } from '../../hosts/lockstep/stacks/dump.ts';
+import { stackLines } from '../../hosts/lockstep/stacks/stack-text.ts';
+import { isSafeFile } from '../../store/run-files.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { hasOnlyKnown, type RunVerdict } from '../../store/verdict.ts';
 import { counterexampleLines } from './counterexample.ts';
@@ -103,8 +106,14 @@ function findingLines(run: RunVerdict, folder: string, room: Room): readonly str
     ...warningLines(run.checks as readonly CheckResult[], room),
     ...checkLines(run.verdict, against, run.explanation ?? undefined, room),
     ...nodeWordLines(run, folder),
+    ...dumpLines(folder),
     ...signatureLines(run, room),
   ];
+}
+
+function dumpLines(folder: string): readonly string[] {
+  const dumps = isSafeFile(folder, join(folder, STACKS_FILE)) ? readDumps(folder) : [];
+  return dumps.length === 0 ? [] : ['', ...stackLines(dumps, folder)];
 }
 
 function expectationText(run: RunVerdict): string {

@@ -30,6 +30,7 @@ import { RandomWalk } from './schedule/policy.ts';
 import { RunQueue } from './schedule/run-queue.ts';
 import { Scheduler } from './schedule/scheduler.ts';
 import { saveSdkOutput, SDK_VARIABLES } from './sdk-output.ts';
+import { attachTools } from './tools.ts';
 import { MILLISECOND } from './world/clock.ts';
 import { Descriptor } from './world/descriptors.ts';
 import { MemoryFolders } from './world/memory-folders.ts';
@@ -100,8 +101,9 @@ export class Run {
       onStep: ({ thread, tid, syscall }) => log.step(tid, thread.process.group.index, syscall, clock.now),
     });
     if (calls !== undefined) observers.push(calls);
+    observers.push(...attachTools(world, this.#options));
     const end = this.#start() ?? withTraps(() => this.#scheduler.run(timeout * MILLISECOND));
-    observers.length = 0;
+    for (const observer of observers.splice(0)) observer.onEnd?.(end);
     this.#killAll(world.isOver);
     log.close();
     calls?.flush();

@@ -100,6 +100,12 @@ export class Breakpoints {
     return isTrap(status, 0) && thread.hasStepped() ? undefined : status;
   }
 
+  /** Returns the program's own byte at an address, if a breakpoint may have replaced it. */
+  originalByte(process: Process, address: number): number | undefined {
+    const found = this.#spaces.get(process)?.siteAt(address);
+    return found?.file.binary.sites.bytes[found.site];
+  }
+
   /** Between `vfork` and `exec`, a child runs in the memory of its parent, which waits for it. */
   #isProbed(thread: Thread): boolean {
     return this.#probes.length > 0 && !thread.isDriver && thread.process.vforkParent === undefined;

@@ -86,10 +86,15 @@ export class Tracee {
   }
 
   /** Runs the thread until its next stop, and returns the wait status. See `Stops.next` for the options. */
-  resume(signal = 0, mayEnd = false, onBusy?: (thread: this) => number | undefined): number {
+  resume(
+    signal = 0,
+    mayEnd = false,
+    onBusy?: (thread: this) => number | undefined,
+    request: 'cont' | 'singleStep' | 'syscall' = 'cont',
+  ): number {
     this.position = 'elsewhere';
     renewTraps();
-    sys.ptrace(PTRACE.cont, this.tid, 0, signal);
+    sys.ptrace(PTRACE[request], this.tid, 0, signal);
     const status = this.#stops.next(this.tid, mayEnd, onBusy && (() => onBusy(this)));
     if (stopEvent(status) === EVENT.seccomp) this.loadCall();
     return status;

@@ -1,4 +1,5 @@
 /** How logs and other tools follow a run. */
+import type { TracerEnd } from '../../protocol.ts';
 import type { Thread } from '../world/thread.ts';
 
 /** An observer must not change the run: it may not wake threads, advance the clock or draw from the run's streams. */
@@ -7,6 +8,12 @@ export interface Observer {
   onCall?(thread: Thread): void;
   /** Called after each step of a program. `syscall` is the call that began the step, or -1. */
   onStep?(step: Step): void;
+  /** Called when a thread is stopped before it receives a signal. */
+  onSignal?(thread: Thread, signal: number): void;
+  /** Called when a thread has not given up its turn, which ends the run. The thread is stopped. */
+  onStall?(thread: Thread, isSpinning: boolean): void;
+  /** Called before the remaining processes are killed. */
+  onEnd?(end: TracerEnd): void;
 }
 
 export interface Step {

@@ -1,8 +1,9 @@
 /** Runs one step at a time, and advances virtual time when all threads wait. A `Policy` chooses among runnable threads. */
 import type { TracerEnd } from '../../protocol.ts';
 import { syscallName } from '../../syscall-names.ts';
-import { signals } from '../kernel/libc.ts';
-import { Stalled } from '../kernel/stops.ts';
+import { generalRegisters } from '../kernel/registers.ts';
+import { isStop, Stalled } from '../kernel/stops.ts';
+import { signalName } from '../world/signals.ts';
 import { describe, type Thread } from '../world/thread.ts';
 import { Unsupported, type World } from '../world/world.ts';
 import type { Observer } from './observer.ts';
@@ -79,7 +80,10 @@ export class Scheduler implements TurnContext {
     try {
       takeTurn(thread, this);
     } catch (error) {
-      return { kind: 'unsupported', reason: `${describe(thread)} ${reasonOf(error, thread)}` };
+      const reason = `${describe(thread)} ${reasonOf(error, thread)}`;
+      if (error instanceof Stalled && halt(thread))
+        for (const observer of this.observers) observer.onStall?.(thread, error.isSpinning);
+      return { kind: 'unsupported', reason };
     }
     if (isDriver) return undefined;
     world.endStep();
@@ -95,6 +99,16 @@ export class Scheduler implements TurnContext {
       .slice(0, MAX_LISTED)
       .map((thread) => `${describe(thread)} in ${syscallName(thread.syscall)}`);
     return [...listed, ...(all.length > MAX_LISTED ? [`${all.length - MAX_LISTED} more`] : [])].join(', ');
+  }
+}
+
+/** Stops a thread that may still be running. Returns false if it has ended instead, or does not stop. */
+function halt(thread: Thread): boolean {
+  try {
+    return generalRegisters(thread.tid) !== undefined || isStop(thread.interrupt());
+  } catch (error) {
+    if (error instanceof Stalled) return false;
+    throw error;
   }
 }
 
@@ -114,6 +128,5 @@ function reasonOf(error: unknown, thread: Thread): string {
 function endOf(status: number): TracerEnd {
   const number = status & 0x7f;
   if (number === 0) return { kind: 'exited', code: status >> 8 };
-  const signal = Object.entries(signals).find(([, value]) => value === number)?.[0] ?? `signal ${number}`;
-  return { kind: 'killed', signal };
+  return { kind: 'killed', signal: signalName(number) };
 }

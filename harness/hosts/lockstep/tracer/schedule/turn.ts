@@ -109,6 +109,7 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
     thread.position === 'before' && (thread.syscall === EXIT || thread.syscall === EXIT_GROUP);
   const leavesProcess = isExiting && thread.syscall === EXIT && process.threads.size > 1;
   if (leavesProcess && thread.tid === process.pid) return endMainThread(thread, world);
+  world.tool?.beginStretch(thread);
   for (let signal = 0, counterReads = 0; counterReads < MAX_COUNTER_READS;) {
     clock.show(process.group, world.processors.currentOf(thread));
     const status = resume(thread, signal, isExiting, world);
@@ -157,7 +158,10 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
       default:
         signal = world.jobs.beforeDelivery(thread, stopSignal(status));
         if (signal === 0) return false;
-        if (signal !== signals.SIGSEGV || !emulateInstruction(thread, world)) break;
+        if (signal !== signals.SIGSEGV || !emulateInstruction(thread, world)) {
+          for (const observer of context.observers) observer.onSignal?.(thread, signal);
+          break;
+        }
         signal = 0;
         counterReads++;
     }
@@ -173,11 +177,16 @@ function resume(
   thread: Thread,
   signal: number,
   isExiting: boolean,
-  { clock, breakpoints }: World,
+  { clock, breakpoints, tool }: World,
 ): number | undefined {
   const onBusy = thread.isDriver ? undefined : stopInCycle;
   for (let pending = signal; ; pending = 0) {
-    const status = breakpoints.stepOver(thread) ?? thread.resume(pending, pending !== 0 || isExiting, onBusy);
+    const mayEnd = pending !== 0 || isExiting;
+    tool?.beforeResume?.(thread);
+    const status =
+      breakpoints.stepOver(thread) ??
+      tool?.resume(thread, pending, mayEnd, onBusy) ??
+      thread.resume(pending, mayEnd, onBusy);
     if (clock.collect()) thread.heldSinceClockRead ??= 0;
     if (!breakpoints.onStop(thread, status)) return status;
     if (thread.wait !== undefined) return undefined;

@@ -10,6 +10,19 @@ import type { Process, Thread, Wait } from './thread.ts';
 
 export const signalBit = (signal: number): bigint => 1n << BigInt(signal - 1);
 
+export const signalName = (signal: number): string =>
+  Object.entries(signals).find(([, value]) => value === signal)?.[0] ?? `signal ${signal}`;
+
+/** The signals with which a program crashes. */
+export const CRASH_SIGNALS: readonly number[] = [
+  signals.SIGABRT,
+  signals.SIGSEGV,
+  signals.SIGBUS,
+  signals.SIGILL,
+  signals.SIGFPE,
+  signals.SIGTRAP,
+];
+
 const IGNORED_BY_DEFAULT = [signals.SIGCHLD, signals.SIGCONT, signals.SIGURG, signals.SIGWINCH]
   .map(signalBit)
   .reduce((all, bit) => all | bit);

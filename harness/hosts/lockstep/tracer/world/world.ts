@@ -6,6 +6,8 @@ import { Binaries } from '../../binaries/binary.ts';
 import type { HoldOptions } from '../../holds/hold.ts';
 import type { StepLog } from '../../step-log.ts';
 import { Breakpoints } from '../breakpoints/breakpoints.ts';
+import type { Dumps } from '../dumps/dumps.ts';
+import type { Tool } from '../schedule/tool.ts';
 import { Holds } from '../holds/holds.ts';
 import { Clock, MILLISECOND } from './clock.ts';
 import { CpuTime } from './cpu-time.ts';
@@ -69,6 +71,8 @@ export class World {
   readonly breakpoints = new Breakpoints(binaries);
   /** Undefined if threads are not held. */
   holds: Holds | undefined;
+  dumps: Dumps | undefined;
+  tool: Tool | undefined;
   /** The first process. The run ends with it. */
   root: Process | undefined;
   /** The root's wait status, once it has ended. */

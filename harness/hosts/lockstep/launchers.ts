@@ -1,0 +1,10 @@
+/** Programs that only start others. A debugger and a dump look past them. */
+import { basename } from 'node:path';
+import { words } from './syscall-names.ts';
+
+const LAUNCHERS = new Set(
+  words(`sh dash bash ash zsh busybox env nice nohup timeout sleep xargs make ctest
+    nsenter unshare setpriv chroot ip mount tini dumb-init gosu su-exec`),
+);
+
+export const isLauncher = (executable: string): boolean => LAUNCHERS.has(basename(executable));

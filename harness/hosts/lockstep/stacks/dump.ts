@@ -1,0 +1,96 @@
+/** A *dump* is the state of one process at a crash, deadlock, spin or stall: a core file, and the stacks of its threads. */
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** Holds the dumps of a run as a list. The tracer writes it without the frames. */
+export const STACKS_FILE = 'stacks.json';
+export const CORES_FOLDER = 'cores';
+
+export interface Frame {
+  readonly function?: string | undefined;
+  readonly file?: string | undefined;
+  readonly line?: number | undefined;
+  /** The executable or library with the offset in that file, such as `libc.so.6+0x85f16`. */
+  readonly address?: string | undefined;
+}
+
+export interface DumpedThread {
+  readonly tid: number;
+  /** The threads of a process are numbered from 1, in order of creation. */
+  readonly thread: number;
+  readonly name: string;
+  /** The system call that the thread waits in. */
+  readonly call?: string | undefined;
+  /** True for the thread that crashed or spins, and for all threads in a deadlock or stall. */
+  readonly isInvolved: boolean;
+  /** Innermost first. Absent until the core file has been unwound. */
+  readonly frames?: readonly Frame[] | undefined;
+}
+
+/** Code that a process has mapped. */
+export interface MappedCode {
+  readonly path: string;
+  readonly start: number;
+  readonly end: number;
+  readonly offset: number;
+}
+
+export interface Dump {
+  readonly cause: 'crash' | 'deadlock' | 'spin' | 'stall';
+  /** What happened to the process, such as `received SIGSEGV`. */
+  readonly event: string;
+  /** Set if a signal was about to end the process. */
+  readonly signal?: number | undefined;
+  /** Absent for a command. */
+  readonly node?: string | undefined;
+  readonly pid: number;
+  readonly executable: string;
+  /** Virtual time, in ms. */
+  readonly time: number;
+  readonly step: number;
+  /** Relative to the run's folder, like `copies`. Absent if the core file was not kept. */
+  readonly core?: string | undefined;
+  /** A folder with the executable and the libraries, if they exist only inside the run. */
+  readonly copies?: string | undefined;
+  readonly code: readonly MappedCode[];
+  readonly threads: readonly DumpedThread[];
+  /** The folders with libraries that the process saw elsewhere, because the project has moved. */
+  readonly libraryPath?: readonly string[] | undefined;
+  /** Why there are no frames. */
+  readonly problem?: string | undefined;
+}
+
+/** Returns no dumps if the file is missing or damaged. */
+export function readDumps(folder: string): readonly Dump[] {
+  try {
+    const dumps = JSON.parse(readFileSync(join(folder, STACKS_FILE), 'utf8')) as Dump[];
+    return dumps.filter(
+      ({ executable, threads }) => typeof executable === 'string' && Array.isArray(threads),
+    );
+  } catch {
+    return [];
+  }
+}
+
+export function writeDumps(folder: string, dumps: readonly Dump[]): void {
+  writeFileSync(join(folder, STACKS_FILE), `${JSON.stringify(dumps, null, 2)}\n`);
+}
+
+/** Removes the other dumps of a run that has just ended, with their files. */
+export function keepDumps(folder: string, isKept: (dump: Dump) => boolean): void {
+  const dumps = readDumps(folder);
+  const kept = dumps.filter(isKept);
+  if (kept.length === dumps.length) return;
+  const filesOf = ({ core, copies }: Dump): string[] => [core ?? [], copies ?? []].flat();
+  const needed = new Set(kept.flatMap(filesOf));
+  for (const file of kept.length === 0 ? [CORES_FOLDER, STACKS_FILE] : dumps.flatMap(filesOf))
+    if (!needed.has(file)) rmSync(join(folder, file), { recursive: true, force: true });
+  if (kept.length > 0) writeDumps(folder, kept);
+}
+
+/** Removes the core files of a run, and keeps the list of its dumps. */
+export function dropCores(folder: string): void {
+  const dumps = readDumps(folder).map(({ core: _, copies: __, ...dump }) => dump);
+  rmSync(join(folder, CORES_FOLDER), { recursive: true, force: true });
+  if (dumps.length > 0) writeDumps(folder, dumps);
+}

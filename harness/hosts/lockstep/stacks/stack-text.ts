@@ -1,0 +1,68 @@
+/** Formats the dumps of a run. */
+import { basename, relative } from 'node:path';
+import { printableLine } from '../../../words/printable.ts';
+import { shellWord } from '../../../words/shell-words.ts';
+import { elided, moment, plural } from '../../../words/text.ts';
+import { STACKS_FILE, type Dump, type DumpedThread, type Frame } from './dump.ts';
+import { gdbArguments } from './unwinders.ts';
+
+const MAX = { dumps: 3, stacks: 6, frames: 16 } as const;
+/** The frames with which the C library and Go start a program or a thread. */
+const STARTUP =
+  /^(_start|_*libc_start_\w+|start_thread|_*(GI___)?clone3?|runtime\.(goexit|mstart\d?|rt0_go))$/;
+
+/** Returns the stacks of the threads involved, and the command that opens each core file. */
+export function stackLines(dumps: readonly Dump[], folder: string): readonly string[] {
+  const here = relative(process.cwd(), folder) || '.';
+  const more = dumps.length - MAX.dumps;
+  return [
+    ...dumps.slice(0, MAX.dumps).flatMap((dump) => dumpLines(dump, here)),
+    ...(more > 0 ? [`and ${more} more in ${here}/${STACKS_FILE}`] : []),
+    ...new Set(dumps.flatMap(({ problem }) => problem ?? [])),
+  ].map(printableLine);
+}
+
+function dumpLines(dump: Dump, folder: string): readonly string[] {
+  const { node, executable, pid, event, time, core } = dump;
+  const who =
+    node === undefined
+      ? `${basename(executable)} (process ${pid})`
+      : `${node} (${basename(executable)}, process ${pid})`;
+  const stacks = new Map<string, DumpedThread[]>();
+  for (const thread of dump.threads.filter(({ isInvolved }) => isInvolved)) {
+    const key = JSON.stringify([thread.call, thread.frames]);
+    stacks.set(key, [...(stacks.get(key) ?? []), thread]);
+  }
+  const more = stacks.size - MAX.stacks;
+  return [
+    `${who} ${event} at ${moment(time)}:`,
+    ...[...stacks.values()].slice(0, MAX.stacks).flatMap(threadLines),
+    ...(more > 0 ? [`  and ${plural(more, 'more stack')} in ${STACKS_FILE}`] : []),
+    ...(core === undefined
+      ? []
+      : [`  core file: ${['gdb', ...gdbArguments(dump, folder)].map(shellWord).join(' ')}`]),
+  ];
+}
+
+/** `threads` have the same stack. */
+function threadLines(threads: readonly DumpedThread[]): readonly string[] {
+  const { call, frames = [] } = threads[0]!;
+  const who = `${threads.length === 1 ? 'thread' : 'threads'} ${elided(threads.map(({ thread }) => thread).join(', '), 60)}`;
+  const own = frames.slice(0, frames.findLastIndex((frame) => !isStartup(frame)) + 1 || undefined);
+  const more = own.length - MAX.frames;
+  return [
+    `  ${who}${call === undefined ? '' : `, waiting in ${call}`}`,
+    ...own.slice(0, MAX.frames).map((frame) => `    ${frameText(frame)}`),
+    ...(more > 0 ? [`    and ${plural(more, 'more frame')}`] : []),
+  ];
+}
+
+function isStartup({ function: name, address = '' }: Frame): boolean {
+  return name === undefined ? address.startsWith('libc.so') : STARTUP.test(name);
+}
+
+function frameText({ function: name, file, line, address }: Frame): string {
+  const place = file === undefined ? address : `${basename(file)}:${line}`;
+  if (name === undefined) return place ?? '?';
+  return place === undefined ? elided(name, 120) : `${elided(name, 120)} (${place})`;
+}

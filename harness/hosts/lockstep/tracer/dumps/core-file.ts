@@ -1,0 +1,127 @@
+/**
+ * Writes the core file of a stopped process, in the format of Linux. The kernel's own would go wherever the machine's
+ * `core_pattern` says, and would end the process.
+ */
+import { closeSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import type { Mapping } from '../kernel/maps.ts';
+import { ints, longs, readLong, type Memory } from '../kernel/memory.ts';
+import { floatRegisters, generalRegisters, signalInfo } from '../kernel/registers.ts';
+import { REGISTER } from '../kernel/tracee.ts';
+import type { Thread } from '../world/thread.ts';
+import { maskerOf } from './secrets.ts';
+import { PAGE, segmentsOf, type Segment } from './segments.ts';
+
+const NOTE = {
+  status: 1,
+  floats: 2,
+  process: 3,
+  auxiliary: 6,
+  signal: 0x53494749,
+  files: 0x46494c45,
+} as const;
+const [PT_LOAD, PT_NOTE] = [1, 4];
+const [HEADER_SIZE, PROGRAM_HEADER_SIZE, MAX_SEGMENTS] = [64, 56, 65_000];
+/** The identity of a 64-bit ELF file, then `ET_CORE`, x86-64 and the version. */
+const HEADER_START = Buffer.from('7f454c4602010100000000000000000004003e0001000000', 'hex');
+/** Offsets in `elf_prstatus` and `elf_prpsinfo`, and their sizes. */
+const STATUS = { signal: 12, tid: 32, registers: 112, hasFloats: 328, size: 336 } as const;
+const PROCESS = { pid: 24, name: 40, command: 56, size: 136 } as const;
+const CHUNK = 4 * 2 ** 20;
+/** Chunks are masked with this much of the next one, so that a secret on the boundary is found. */
+const OVERLAP = 16 * PAGE;
+
+/** gdb selects the first of `threads`. `signal` is the one that this thread is stopped for, or 0. */
+export function writeCore(
+  file: string,
+  threads: readonly Thread[],
+  mappings: readonly Mapping[],
+  signal: number,
+): void {
+  const { process, memory } = threads[0]!;
+  const stopped = threads.flatMap(({ tid }) => {
+    const registers = generalRegisters(tid);
+    return registers === undefined ? [] : [{ tid, registers }];
+  });
+  const notes = Buffer.concat([
+    processNote(process.pid, memory.tid),
+    note(NOTE.auxiliary, readFileSync(`/proc/${memory.tid}/auxv`)),
+    filesNote(mappings),
+    ...stopped.flatMap(({ tid, registers }, index) => threadNotes(tid, registers, index === 0 ? signal : 0)),
+  ]);
+  const stacks = stopped.map(({ registers }) => readLong(registers, REGISTER.rsp * 8));
+  const segments = segmentsOf(memory.tid, mappings, stacks).slice(-MAX_SEGMENTS);
+  const fd = openSync(file, 'w', 0o644);
+  try {
+    const mask = maskerOf(memory.tid);
+    // Vector registers hold the strings that were last copied.
+    mask(notes, 0);
+    writeFileSync(fd, headOf(notes, segments));
+    for (const segment of segments) copy(memory, segment, fd, mask);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+function copy(memory: Memory, { start, size }: Segment, fd: number, mask: ReturnType<typeof maskerOf>): void {
+  let masked: Buffer = Buffer.alloc(0);
+  for (let at = 0; at < size; at += CHUNK) {
+    const bytes = memory.struct(start + at, Math.min(CHUNK + OVERLAP, size - at));
+    masked.copy(bytes);
+    mask(bytes, start + at);
+    writeFileSync(fd, bytes.subarray(0, CHUNK));
+    masked = bytes.subarray(CHUNK);
+  }
+}
+
+/** Returns everything before the memory. */
+function headOf(notes: Buffer, segments: readonly Segment[]): Buffer {
+  const notesAt = HEADER_SIZE + (segments.length + 1) * PROGRAM_HEADER_SIZE;
+  const size = Math.ceil((notesAt + notes.length) / PAGE) * PAGE;
+  const sizes = Uint16Array.of(HEADER_SIZE, PROGRAM_HEADER_SIZE, segments.length + 1, 0, 0, 0);
+  const parts = [HEADER_START, longs(0, HEADER_SIZE, 0), ints(0), Buffer.from(sizes.buffer)];
+  parts.push(ints(PT_NOTE, 0), longs(notesAt, 0, 0, notes.length, 0, 4));
+  let offset = size;
+  for (const { start, size: stored, length, permissions } of segments) {
+    const flags = 4 | (permissions[1] === 'w' ? 2 : 0) | (permissions[2] === 'x' ? 1 : 0);
+    parts.push(ints(PT_LOAD, flags), longs(offset, start, 0, stored, length, PAGE));
+    offset += stored;
+  }
+  return Buffer.concat([...parts, notes], size);
+}
+
+function note(type: number, body: Buffer): Buffer {
+  const head = Buffer.concat([ints(5, body.length, type), Buffer.from('CORE\0\0\0\0')]);
+  return Buffer.concat([head, body], head.length + Math.ceil(body.length / 4) * 4);
+}
+
+function threadNotes(tid: number, registers: Buffer, signal: number): Buffer[] {
+  const status = Buffer.alloc(STATUS.size);
+  status.writeInt32LE(signal);
+  status.writeInt16LE(signal, STATUS.signal);
+  status.writeInt32LE(tid, STATUS.tid);
+  registers.copy(status, STATUS.registers);
+  status.writeInt32LE(1, STATUS.hasFloats);
+  const info = signal === 0 ? undefined : signalInfo(tid);
+  return [
+    note(NOTE.status, status),
+    note(NOTE.floats, floatRegisters(tid)!),
+    ...(info === undefined ? [] : [note(NOTE.signal, info)]),
+  ];
+}
+
+function processNote(pid: number, tid: number): Buffer {
+  const info = Buffer.alloc(PROCESS.size);
+  const [program = ''] = readFileSync(`/proc/${tid}/cmdline`, 'utf8').split('\0');
+  info.writeInt32LE(pid, PROCESS.pid);
+  info.write(readFileSync(`/proc/${pid}/comm`, 'utf8').trim(), PROCESS.name, 15);
+  // The arguments may hold a password.
+  info.write(program, PROCESS.command, 79);
+  return note(NOTE.process, info);
+}
+
+function filesNote(mappings: readonly Mapping[]): Buffer {
+  const files = mappings.filter(({ path, permissions }) => path[0] === '/' && permissions[3] === 'p');
+  const ranges = files.map(({ start, end, offset }) => longs(start, end, offset / PAGE));
+  const paths = Buffer.from(files.map(({ path }) => `${path}\0`).join(''));
+  return note(NOTE.files, Buffer.concat([longs(files.length, PAGE), ...ranges, paths]));
+}

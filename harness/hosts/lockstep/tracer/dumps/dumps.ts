@@ -1,0 +1,154 @@
+/** Takes a dump of each process that crashes, deadlocks, spins or stalls. Other runs pay only for the checks here. */
+import { mkdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { CLIENTS } from '../../../../../nemesis/host.ts';
+import { isLauncher } from '../../launchers.ts';
+import type { TracerEnd } from '../../protocol.ts';
+import { CORES_FOLDER, writeDumps, type Dump } from '../../stacks/dump.ts';
+import { syscallName, syscallNumber } from '../../syscall-names.ts';
+import { executableOf, isCode, mappingsOf } from '../kernel/maps.ts';
+import type { Observer } from '../schedule/observer.ts';
+import { MILLISECOND } from '../world/clock.ts';
+import { CRASH_SIGNALS, masksOf, signalBit, signalName } from '../world/signals.ts';
+import type { Process, Thread } from '../world/thread.ts';
+import type { World } from '../world/world.ts';
+import { copyIfTransient } from './copies.ts';
+import { writeCore } from './core-file.ts';
+
+const [WRITE, LISTEN, EXIT_GROUP] = ['write', 'listen', 'exit_group'].map(syscallNumber);
+const STDERR = 2;
+/** How Go, Rust and the sanitizers begin to report a crash. They end the process with an exit code, not with a signal. */
+const REPORT =
+  /^(?:panic: $|fatal error: $|==\d+==ERROR: \w+Sanitizer|\n?thread '.*panicked at)|^' panicked at /;
+const REPORT_LENGTH = 200;
+/** A test suite may crash many children on purpose. The first process of a command is not subject to this limit. */
+const MAX_CRASHES = 4;
+/** The most processes that are dumped for one deadlock or stall. */
+const MAX_WAITING = 8;
+
+type Reason = Pick<Dump, 'cause' | 'event' | 'signal'>;
+
+export class Dumps implements Observer {
+  readonly #world: World;
+  readonly #folder: string;
+  readonly #isForNodes: boolean;
+  readonly #dumps: Dump[] = [];
+  readonly #servers = new WeakSet<Process>();
+  readonly #reported = new WeakSet<Process>();
+  /** The thread that last handled a crash signal. A handler often sends the signal again, to the whole process. */
+  readonly #handlers = new WeakMap<Process, Thread>();
+  #crashes = 0;
+
+  constructor(world: World, folder: string, isForNodes: boolean) {
+    this.#world = world;
+    this.#folder = folder;
+    this.#isForNodes = isForNodes;
+  }
+
+  onCall(thread: Thread): void {
+    const { syscall, process } = thread;
+    if (syscall === LISTEN && this.#isForNodes) this.#servers.add(process);
+    else if (syscall === EXIT_GROUP && thread.int(0) !== 0 && this.#servers.has(process))
+      this.#reportedCrash(thread, `exited with code ${thread.int(0) & 0xff}`);
+    else if (syscall === WRITE && thread.int(0) === STDERR && !thread.isDriver) {
+      const text = thread.memory.read(thread.arg(1), Math.min(thread.arg(2), REPORT_LENGTH));
+      if (REPORT.test(text.toString('latin1'))) this.#reportedCrash(thread, 'reported a crash');
+    }
+  }
+
+  onSignal(thread: Thread, signal: number): void {
+    if (!CRASH_SIGNALS.includes(signal)) return;
+    const { process } = thread;
+    const { caught, ignored } = masksOf(thread);
+    if (((caught | ignored) & signalBit(signal)) !== 0n) return void this.#handlers.set(process, thread);
+    const handler = this.#handlers.get(process);
+    const isSentAgain = handler?.hasEnded === false && /kill/.test(syscallName(handler.syscall));
+    this.#crash(isSentAgain ? handler : thread, `received ${signalName(signal)}`, signal);
+  }
+
+  onStall(thread: Thread, isSpinning: boolean): void {
+    const reason: Reason = isSpinning
+      ? { cause: 'spin', event: 'was spinning' }
+      : { cause: 'stall', event: 'was blocked in the kernel' };
+    this.#take(thread.process, reason, thread);
+  }
+
+  onEnd({ kind }: TracerEnd): void {
+    if (kind === 'deadlock') this.#takeAll({ cause: 'deadlock', event: 'was deadlocked' });
+    else if (kind === 'timeout') this.#takeAll({ cause: 'stall', event: 'was still running' });
+    if (this.#dumps.length > 0) writeDumps(this.#folder, this.#dumps);
+  }
+
+  /** Call when the nodes no longer answer. */
+  stalled(): void {
+    this.#takeAll({ cause: 'stall', event: 'was running while the system was stuck' });
+  }
+
+  #reportedCrash(thread: Thread, event: string): void {
+    if (!this.#reported.has(thread.process)) this.#crash(thread, event);
+    this.#reported.add(thread.process);
+  }
+
+  #crash(thread: Thread, event: string, signal?: number): void {
+    const { process } = thread;
+    if (this.#isTested(process) && (process === this.#world.root || this.#crashes++ < MAX_CRASHES))
+      this.#take(process, { cause: 'crash', event, signal }, thread);
+  }
+
+  #isTested({ group }: Process): boolean {
+    return !group.isDriver && group.name !== CLIENTS;
+  }
+
+  /** Takes the first process of each node, then the second, and so on. */
+  #takeAll(reason: Reason): void {
+    const all = [...this.#world.threads.processes.values()].filter((process) => this.#isTested(process));
+    const own = all.filter(({ memory }) => !isLauncher(executableOf(memory.tid)));
+    const processes = own.length > 0 ? own : all;
+    const rank = (process: Process): number =>
+      processes.filter(({ group }) => group === process.group).indexOf(process);
+    for (const process of processes.toSorted((one, other) => rank(one) - rank(other)).slice(0, MAX_WAITING))
+      this.#take(process, reason);
+  }
+
+  #take(process: Process, reason: Reason, culprit?: Thread): void {
+    try {
+      this.#dumps.push(this.#dumpOf(process, reason, culprit));
+    } catch (error) {
+      // A full disk, for example, must not change the result of the run.
+      if (!(error instanceof Error && 'syscall' in error)) throw error;
+    }
+  }
+
+  #dumpOf(process: Process, reason: Reason, culprit: Thread | undefined): Dump {
+    const { pid, memory, group } = process;
+    const threads = [...process.threads].sort(
+      (one, other) => Number(other === culprit) - Number(one === culprit),
+    );
+    const [executable, mappings] = [executableOf(memory.tid), mappingsOf(memory.tid)];
+    const code = mappings.filter(isCode).map(({ permissions: _, ...rest }) => rest);
+    const node = this.#isForNodes ? group.name : undefined;
+    const name = `${CORES_FOLDER}/${node ?? basename(executable)}`;
+    const [core, copies] = [`${name}-${this.#dumps.length + 1}.core`, `${name}-files`];
+    mkdirSync(join(this.#folder, CORES_FOLDER), { recursive: true });
+    writeCore(join(this.#folder, core), threads, mappings, reason.signal ?? 0);
+    const paths = [executable, ...code.map(({ path }) => path)];
+    return {
+      ...reason,
+      node,
+      pid,
+      executable,
+      time: this.#world.clock.now / MILLISECOND,
+      step: this.#world.log.steps + Number(culprit !== undefined),
+      core,
+      copies: copyIfTransient(memory.tid, paths, join(this.#folder, copies)) ? copies : undefined,
+      code,
+      threads: threads.map((thread) => ({
+        tid: thread.tid,
+        thread: thread.number,
+        name: readFileSync(`/proc/${pid}/task/${thread.tid}/comm`, 'utf8').trim(),
+        call: thread.task === undefined ? undefined : syscallName(thread.syscall),
+        isInvolved: culprit === undefined || thread === culprit,
+      })),
+    };
+  }
+}

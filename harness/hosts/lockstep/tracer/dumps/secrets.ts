@@ -1,0 +1,36 @@
+/** Keeps environment variables out of core files, which CI servers publish with the run's folder. */
+import { readFileSync } from 'node:fs';
+import { statFields } from '../kernel/stops.ts';
+
+const SECRET_NAME = /SECRET|TOKEN|PASS|KEY|CREDENTIAL|AUTH|PRIVATE|COOKIE|SESSION|DSN/i;
+const URL_WITH_PASSWORD = /:\/\/[^/\s]*:[^/\s]*@/;
+/** A shorter value would match unrelated memory. */
+const MIN_LENGTH = 6;
+/** The field of `stat` with the address of the environment. */
+const ENVIRONMENT_START = 47;
+const MASK = '*';
+
+/**
+ * Returns a function that masks a copy of the process's memory from `address` on: all values in the environment, and
+ * the program's own copies of those that look secret.
+ */
+export function maskerOf(tid: number): (bytes: Buffer, address: number) => void {
+  const environment = readFileSync(`/proc/${tid}/environ`, 'latin1');
+  const start = Number(statFields(`/proc/${tid}/stat`)[ENVIRONMENT_START]);
+  const variables = [...environment.matchAll(/([^\0=]+)=([^\0]*)/g)].map(({ 1: name, 2: value, index }) => ({
+    name: name!,
+    value: value!,
+    from: start + index + name!.length + 1,
+  }));
+  const secrets = variables
+    .filter(({ name, value }) => SECRET_NAME.test(name) || URL_WITH_PASSWORD.test(value))
+    // A path only says where a secret is, and gdb may need it to find a library.
+    .filter(({ value }) => value.length >= MIN_LENGTH && !/^\/[\w./-]*$/.test(value))
+    .map(({ value }) => Buffer.from(value, 'latin1'));
+  return (bytes, address) => {
+    const within = (at: number): number => Math.min(Math.max(0, at - address), bytes.length);
+    for (const { value, from } of variables) bytes.fill(MASK, within(from), within(from + value.length));
+    for (const secret of secrets)
+      for (let at = 0; (at = bytes.indexOf(secret, at)) >= 0;) bytes.fill(MASK, at, (at += secret.length));
+  };
+}
