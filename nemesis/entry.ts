@@ -9,8 +9,10 @@ export interface Span {
   readonly max: number;
 }
 
-/** When a fault is active. */
-export type Timing =
+/** When a fault is active. No fault of the entry starts or lasts past `until`. */
+export type Timing = Recurrence & { readonly until?: number };
+
+type Recurrence =
   /** Starts at intervals of `every` and lasts `for`. The first start is at `after`, or else after one interval. */
   | {
       readonly kind: 'clock';

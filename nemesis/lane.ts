@@ -225,6 +225,7 @@ export class Lane {
     if (reached && (faults[effect.fault].needsRunningNode || holds.wanted(reached.held.node) === 'down'))
       await reached.held.release();
     else if (reached) holds.atMoment.add(reached.held.node);
+    if (effect.fault === 'do') for (const node of effect.nodes) this.#context.actions.add(node);
     let active: Active;
     try {
       active = await start(effect, { host, holds, clients, clock, duration, waiting: reached?.held });

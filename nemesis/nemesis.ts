@@ -27,7 +27,7 @@ import { HAND, ManualFaultQueue, type ManualFaults } from './hand.ts';
 import { Holds } from './holds.ts';
 import type { NemesisHost } from './host.ts';
 import { Lane, type NemesisRecord } from './lane.ts';
-import type { Replies } from './moments/replies.ts';
+import { Occurrences } from './moments/occurrences.ts';
 import type { LaneName, RecordedFault } from './recorded.ts';
 
 export interface Setting {
@@ -43,7 +43,7 @@ export interface Setting {
   /** The `NodeStatus.role` of a leader. Defaults to `leader`. */
   readonly leaderRole?: string;
   /** The source of the moment `after: reply`. */
-  readonly replies?: Replies | undefined;
+  readonly replies?: Occurrences | undefined;
   /** Called with all cut or shaped links whenever they change. */
   readonly onLinks?: ((links: readonly BrokenLink[]) => void) | undefined;
   /** Receives the interface for manual faults. Not called if a replayed schedule already has manual faults. */
@@ -53,6 +53,8 @@ export interface Setting {
 export interface NemesisOptions extends Setting {
   readonly entries: readonly NemesisEntry[];
   readonly seed: number;
+  /** The number of the first entry's lane. Defaults to 0. */
+  readonly firstLane?: number;
 }
 
 export interface ReplayOptions extends Setting {
@@ -63,9 +65,14 @@ export interface ReplayOptions extends Setting {
  * Runs all lanes until the run's time is over or `signal` aborts, then heals everything. Resolves with the faults that
  * were injected. Rejects only after healing, and only if `record` or the clock throws.
  */
-export function runNemesis({ entries, seed, ...setting }: NemesisOptions): Promise<readonly RecordedFault[]> {
+export function runNemesis({
+  entries,
+  seed,
+  firstLane = 0,
+  ...setting
+}: NemesisOptions): Promise<readonly RecordedFault[]> {
   return withLanes(setting, (nemesis) =>
-    entries.map((entry, index) => nemesis.lane(index).follow(entry, seed)),
+    entries.map((entry, index) => nemesis.lane(firstLane + index, entry.timing.until).follow(entry, seed)),
   );
 }
 
@@ -110,6 +117,7 @@ class Nemesis {
   /** Aborts when the run's time is over, the run is ended early or a lane fails. */
   readonly signal: AbortSignal;
   readonly faults: RecordedFault[] = [];
+  readonly #actions = new Occurrences();
   readonly #over = new AbortController();
 
   constructor(setting: Setting) {
@@ -121,9 +129,25 @@ class Nemesis {
     void setting.clock.sleepUntil(setting.time, this.signal).then(() => this.end());
   }
 
-  lane(name: LaneName): Lane {
-    const { setting, host, holds, signal } = this;
-    return new Lane(name, { ...setting, host, holds, signal, onFault: (fault) => this.faults.push(fault) });
+  /** Returns a lane that ends at `until`, or else with the run. */
+  lane(name: LaneName, until = Infinity): Lane {
+    const { setting, host, holds } = this;
+    return new Lane(name, {
+      ...setting,
+      host,
+      holds,
+      actions: this.#actions,
+      time: Math.min(setting.time, until),
+      signal: until < setting.time ? this.#signalAt(until) : this.signal,
+      onFault: (fault) => this.faults.push(fault),
+    });
+  }
+
+  /** Returns a signal that aborts at `time`, or with the run. */
+  #signalAt(time: number): AbortSignal {
+    const over = new AbortController();
+    void this.setting.clock.sleepUntil(time, AbortSignal.any([this.signal])).then(() => over.abort('over'));
+    return AbortSignal.any([this.signal, over.signal]);
   }
 
   /** Starts the lane for manual faults, which lasts until the run ends. Returns no lane if `onHand` is not set. */

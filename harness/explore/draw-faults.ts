@@ -9,17 +9,27 @@ import { NODES_FOR_TARGET, type Timing } from '../../nemesis/entry.ts';
 import type { FaultName, NemesisEntry } from '../../nemesis/faults.ts';
 import { shapes } from '../../nemesis/grudge.ts';
 import { stream, type Random } from '../../nemesis/random.ts';
-import { duration, longestDelay, type DrawnFields, type FaultSpace, type Scene } from '../faults/drawing.ts';
+import {
+  duration,
+  longestDelay,
+  type Drawing,
+  type DrawnFields,
+  type FaultSpace,
+  type Scene,
+} from '../faults/drawing.ts';
 import { faultDefinitions } from '../faults/index.ts';
 import { nemesisEntry } from '../plan/index.ts';
 import { chance, magnitude, pick, wholeMagnitude } from '../faults/draw.ts';
 
 /** Generates up to `lanes` nemesis entries from `seed`. */
-export function drawFaults(seed: number, lanes: number, space: FaultSpace, scene: Scene): NemesisEntry[] {
-  const random = stream(seed, 'explore', 'families');
-  const drawn = space.families.filter(() => chance(50, random));
-  const families = drawn.length > 0 ? drawn : [pick(space.families, random)];
-  const first = lanes >= 2 ? drawCatchUp(space, scene, stream(seed, 'explore', 'catch-up')) : [];
+export function drawFaults(
+  seed: number,
+  lanes: number,
+  space: FaultSpace,
+  scene: Scene,
+  families = drawFamilies(space, stream(seed, 'explore', 'families')),
+): NemesisEntry[] {
+  const first = drawCatchUp(seed, lanes, space, scene);
   // A single further lane at most, because more would rarely let the others make progress without the node.
   const others = first.length > 0 ? Math.min(1, lanes - first.length) : lanes;
   const rest = Array.from({ length: others }, (_, lane) =>
@@ -28,19 +38,43 @@ export function drawFaults(seed: number, lanes: number, space: FaultSpace, scene
   return [...first, ...rest.flat()];
 }
 
+function drawFamilies({ families }: FaultSpace, random: Random): readonly FaultName[] {
+  const drawn = families.filter(() => chance(50, random));
+  return drawn.length > 0 ? drawn : [pick(families, random)];
+}
+
+/** Returns whether faults of a family stop nodes and start them again. */
+export function isRestart(family: FaultName): boolean {
+  return faultDefinitions[family].exploration.mayBeInstant === true;
+}
+
+/** Generates the fields of an entry other than its timing. */
+export function drawParameters(fault: FaultName, drawing: Drawing): DrawnFields {
+  for (;;) {
+    const parameters = faultDefinitions[fault].exploration.draw(drawing);
+    if (drawing.space.program?.hasRoles !== false || !needsRoles(parameters)) return parameters;
+  }
+}
+
 /**
  * Sometimes returns two entries: one node is cut off for half of the run, and meanwhile all nodes restart. The node must
  * then catch up from peers that have lost what they kept for it in memory, which usually takes a full state transfer.
  * Independent lanes rarely overlap in this way.
  */
-function drawCatchUp(
+export function drawCatchUp(
+  seed: number,
+  lanes: number,
   { families, program }: FaultSpace,
   { nodes, time }: Scene,
-  random: Random,
 ): NemesisEntry[] {
-  const restarts = families.filter((family) => faultDefinitions[family].exploration.mayBeInstant === true);
+  const random = stream(seed, 'explore', 'catch-up');
+  const restarts = families.filter(isRestart);
   const isAllowed =
-    program !== undefined && nodes >= 3 && families.includes('partition') && restarts.length > 0;
+    program !== undefined &&
+    lanes >= 2 &&
+    nodes >= 3 &&
+    families.includes('partition') &&
+    restarts.length > 0;
   if (!isAllowed || !chance(30, random)) return [];
   const percent = (least: number, most: number): string =>
     duration((time * (least + random.int(most - least + 1))) / 100);
@@ -73,7 +107,7 @@ export function drawLane(
   const fault = pick(able, random);
   const trigger =
     on ?? (space.triggers.length > 0 && chance(40, random) ? pick(space.triggers, random) : undefined);
-  const { mayBeAlways, mayBeInstant, isAtOnce, draw } = faultDefinitions[fault].exploration;
+  const { mayBeAlways, mayBeInstant, isAtOnce } = faultDefinitions[fault].exploration;
   const always = mayBeAlways === true && trigger === undefined && chance(25, random);
   // Stopping a node right after a reply reveals whether the node replied before the data was durable.
   const isAfterReply =
@@ -88,9 +122,7 @@ export function drawLane(
       : space.program === undefined
         ? byClock(least, scene, random)
         : seldom(scene, random, isAfterReply);
-  const drawParameters = (): DrawnFields => draw({ space, scene, triggered, always, random });
-  let parameters = drawParameters();
-  while (space.program?.hasRoles === false && needsRoles(parameters)) parameters = drawParameters();
+  let parameters = drawParameters(fault, { space, scene, triggered, always, random });
   // Sometimes target all nodes: recovery differs when no running node is left to copy data from.
   if (space.program !== undefined && mayBeInstant === true && !triggered && chance(15, random))
     parameters = { ...parameters, target: 'all' };

@@ -17,6 +17,7 @@ import { Coverage } from './coverage.ts';
 import { Failures } from './failures.ts';
 import { onFallback } from './fallback.ts';
 import { Meetings } from './met.ts';
+import { without } from './omissions.ts';
 import { folderOf, type JudgedSeed, type SeedOutcome } from './outcome.ts';
 import { ProgramSteering } from './program-steering.ts';
 import type { Space } from './space.ts';
@@ -69,6 +70,8 @@ export interface ExploreOptions {
   readonly onSeed?: (progress: Explored) => void;
   /** Called for each seed that ran on another host than its plan's. */
   readonly onFallback?: (fallback: NonNullable<JudgedSeed['fallback']>) => void;
+  /** Called for each seed that ran without its `startup` faults, because its nodes did not become ready with them. */
+  readonly onFailedStart?: (seed: number, why: string) => void;
   /** Saves the plan of a failing seed and returns the file's path. */
   readonly save: (plan: Plan) => string;
   /** Returns the current time in ms. */
@@ -203,6 +206,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
     tally = counted(tally, outcome, triaged.status);
     if (judged !== undefined) {
       if (judged.fallback !== undefined) options.onFallback?.(judged.fallback);
+      if (judged.omitted?.part === 'startup') options.onFailedStart?.(plan.seed, judged.omitted.why);
       coverage.add(judged.marks);
       code.add(judged.code ?? []);
       meetings.add(plan, judged.faults ?? [], variants);
@@ -210,7 +214,8 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
     const seed = { seed: plan.seed, folder: folderOf(outcome), ...(variants && { variants }) };
     const add = (groups: Failures, causes: readonly Finding[], saved?: string): boolean =>
       causes.length > 0 && groups.add(causes, { ...seed, plan: saved });
-    const ran = judged?.fallback === undefined ? plan : onFallback(plan, judged.fallback.host);
+    const hosted = judged?.fallback === undefined ? plan : onFallback(plan, judged.fallback.host);
+    const ran = judged?.omitted === undefined ? hosted : without(hosted, judged.omitted.part);
     const isFirst = [
       add(failures, triaged.failures, triaged.failures.length > 0 ? options.save(ran) : undefined),
       add(known, triaged.known),

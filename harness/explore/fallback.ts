@@ -1,4 +1,6 @@
 /** Runs a seed again in real time if the deterministic host cannot run its program. */
+import type { NemesisEntry } from '../../nemesis/faults.ts';
+import { isThreadMoment } from '../../nemesis/moments/moment.ts';
 import type { Plan } from '../plan/index.ts';
 import type { SeedOutcome } from './outcome.ts';
 import { spinPredictor } from './spinning.ts';
@@ -34,7 +36,17 @@ export function withFallback(run: Run, host: Plan['host'], discard: (outcome: Se
 
 /** Returns the plan as it runs on `host`, where threads cannot be held. */
 export function onFallback({ holds: _, ...plan }: Plan, host: Plan['host']): Plan {
-  return { ...plan, host };
+  const possible = (entries: readonly NemesisEntry[]): NemesisEntry[] =>
+    entries.filter(({ timing }) => timing.kind !== 'moment' || !isThreadMoment(timing.moment));
+  const { startup } = plan;
+  // A fault that the plan itself requires must not be dropped silently.
+  if (plan.require.faults !== 'some') return { ...plan, host };
+  return {
+    ...plan,
+    host,
+    nemesis: possible(plan.nemesis),
+    ...(startup?.forming && { startup: { ...startup, forming: possible(startup.forming) } }),
+  };
 }
 
 /** Returns why the host could not run the seed. A host reports unsupported behavior as a check named after the host. */

@@ -41,6 +41,8 @@ export interface JudgedSeed {
   readonly code?: RunCoverage;
   /** The host on which the seed ran instead of its plan's host, and the reason. */
   readonly fallback?: { readonly host: Plan['host']; readonly why: string };
+  /** The faults without which the seed ran, because it did not start with them, and the error. */
+  readonly omitted?: { readonly part: 'startup' | 'functions'; readonly why: string };
 }
 
 /** Checks that are often unknown only because another is. */

@@ -9,6 +9,7 @@ import type { Plan } from '../plan/index.ts';
 import { coveringTrials } from '../trial/covering.ts';
 import { userErrorText } from '../user-error.ts';
 import { withFallback } from './fallback.ts';
+import { withOmissions } from './omissions.ts';
 import { folderOf, outcomeOf, type SeedOutcome } from './outcome.ts';
 import type { Threads } from './threads.ts';
 
@@ -31,10 +32,9 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
   const closeTracers = keepTracers();
   const covering = coveringTrials();
   let isClosed = false;
-  const runSeed =
-    fallback === undefined
-      ? runLimited
-      : withFallback(runLimited, fallback, (outcome) => remove(folderOf(outcome)));
+  const discard = (outcome: SeedOutcome): void => remove(folderOf(outcome));
+  const runOnHost = withOmissions(runLimited, discard);
+  const runSeed = fallback === undefined ? runOnHost : withFallback(runOnHost, fallback, discard);
   return {
     run: (plan, signal) => whenFree(runSeed, plan, signal),
     async close() {

@@ -17,7 +17,7 @@ import { clamp, isRange, threeDigits } from '../faults/draw.ts';
 import type { FaultSpace } from '../faults/drawing.ts';
 import { faultDefinitions } from '../faults/index.ts';
 import { fits } from './draw-faults.ts';
-import { programDefaults } from './program-defaults.ts';
+import { programDefaults, programFaults } from './program-defaults.ts';
 import { revalidated } from './revalidate.ts';
 
 export interface Space {
@@ -36,6 +36,8 @@ export interface Space {
   readonly ops: { readonly [f: string]: Choice<number> };
   readonly sim: Required<NonNullable<Exploration['sim']>>;
   readonly lanes: Choice<number>;
+  /** The marks that can trigger faults, if the system declares any. */
+  readonly marks: readonly string[];
   /** Undefined if every seed uses the plan's own faults. */
   readonly faults: FaultSpace | undefined;
   /** Entries of `explore.nemesis` that are added to every variation of this space. */
@@ -82,13 +84,15 @@ export function spaceOf(given: Plan, catalogue: Catalogue, host: Plan['host'] = 
   const system = systemEntryOf(given, catalogue);
   const isProgram = system.isProgram === true;
   const able = catalogue.hosts[host]!;
-  const plan = isProgram ? { ...given, explore: programDefaults(given, system, able) } : given;
+  const plan = isProgram ? { ...given, explore: programDefaults({ ...given, host }, system, able) } : given;
   const { explore = {}, ...rest } = plan;
   // An empty `explore.faults` removes the plan's own faults.
   const base: Plan = { ...rest, host, ...(explore.faults?.length === 0 && { nemesis: [] }) };
   const { workload } = plan;
   const time = explore.time ?? [plan.time];
-  const faults = faultSpaceOf(plan, system, able);
+  const families = faultSpaceOf(plan, system, able);
+  const faults =
+    families && isProgram ? { ...families, program: programFaults({ ...given, host }, system) } : families;
   const { min, max } = system.nodes;
   const sizes = [...new Set([...NODES.map((n) => clamp(n, min, max)), plan.system.nodes])].sort(
     (a, b) => a - b,
@@ -117,6 +121,7 @@ export function spaceOf(given: Plan, catalogue: Catalogue, host: Plan['host'] = 
       ...explore.sim,
     },
     lanes: explore.lanes ?? LANES,
+    marks: Object.keys(system.marks ?? {}),
     faults,
     ...(isProgram && {
       sim: unvaried(plan.sim),
@@ -152,7 +157,6 @@ function faultSpaceOf(plan: Plan, system: SystemEntry, host: HostEntry): FaultSp
     families,
     modes: system.protocol === undefined ? host.modes : messageCutModes(plan),
     triggers: plan.explore?.triggers ?? [],
-    ...(system.isProgram === true && { program: { hasRoles: system.roles?.length !== 0 } }),
   };
 }
 

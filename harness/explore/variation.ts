@@ -11,6 +11,12 @@ import { canHoldThreads } from '../plan/holds-field.ts';
 import type { Choice, Plan } from '../plan/index.ts';
 import { chance, choose, clamp, isRange, magnitude, pick, threeDigits } from '../faults/draw.ts';
 import type { Scene } from '../faults/drawing.ts';
+import type { Burst } from '../plan/plan.ts';
+import type { Startup } from '../plan/startup-field.ts';
+import { drawBurst } from './dense/burst.ts';
+import { endingInTime } from './dense/calm.ts';
+import { drawDenseFaults } from './dense/dense-faults.ts';
+import { drawStartup } from './dense/startup-faults.ts';
 import { drawFaults, drawLane, fits } from './draw-faults.ts';
 import type { Space } from './space.ts';
 
@@ -25,11 +31,16 @@ export interface Variation {
   readonly ops: { readonly [f: string]: number };
   readonly sim: SimSettings;
   readonly nemesis: readonly NemesisEntry[];
+  /** Only variations with dense faults have these parts. */
+  readonly burst?: Burst | undefined;
+  readonly startup?: Startup | undefined;
 }
 type Part = keyof Variation;
 
 /** Limit on the nemesis entries that repeated mutation can accumulate. */
 const MAX_LANES = 10;
+/** The share of the operations that is expected to succeed under dense faults. */
+const DENSE_AVAILABILITY = 0.25;
 /** Functions that give an empty key a value. */
 const WRITES = ['put', 'write', 'append'];
 
@@ -37,17 +48,23 @@ const WRITES = ['put', 'write', 'append'];
 export function drawVariation(space: Space, seed: number): Variation {
   const nodes = whole(space.nodes, seed, 'nodes');
   const time = whole(space.time, seed, 'time');
+  const opTimeout = number(space.opTimeout, seed, 'opTimeout');
+  const [{ faults }, scene] = [space, { nodes, time, opTimeout }];
   return {
     nodes,
     clients: whole(space.clients, seed, 'clients'),
     rate: number(space.rate, seed, 'rate'),
     keys: whole(space.keys, seed, 'keys'),
-    opTimeout: number(space.opTimeout, seed, 'opTimeout'),
+    opTimeout,
     time,
     options: drawOptions(space, seed),
     ops: withWrites(space, drawOps(space, seed)),
     sim: drawSim(space, seed),
-    nemesis: drawNemesis(space, seed, { nodes, time }),
+    nemesis: drawNemesis(space, seed, scene),
+    ...(faults?.program?.dense && {
+      burst: faults.program.dense.hasBursts ? drawBurst(seed, time) : undefined,
+      startup: drawStartup(seed, faults, scene),
+    }),
   };
 }
 
@@ -67,6 +84,7 @@ export function mutate(space: Space, parent: Variation, seed: number, mark?: str
       child = { ...child, nemesis: mixedLanes(child.nemesis, fresh.nemesis, random.int) };
     else child = { ...child, [part]: fresh[part] };
   }
+  if (child.nodes !== parent.nodes && 'startup' in child) child = { ...child, startup: undefined };
   const nemesis = refitted(space, child, seed);
   const { faults } = space;
   if (mark === undefined || faults === undefined || !chance(50, random)) return { ...child, nemesis };
@@ -81,9 +99,10 @@ export function planOf(
   variation: Variation,
   seed: number,
 ): Plan {
-  const { nodes, options, ops, sim, nemesis, time, ...workload } = variation;
+  const { nodes, options, ops, sim, nemesis, time, burst, startup, ...workload } = variation;
+  const isDense = faults?.program?.dense !== undefined;
   const asked = base.workload.rate * base.time;
-  const share = (variation.rate * time) / asked;
+  const share = ((isDense ? DENSE_AVAILABILITY : 1) * variation.rate * time) / asked;
   // Scale the required number of successful operations down with the expected number of operations, but never up.
   const okOps =
     Number.isFinite(share) && share < 1
@@ -99,8 +118,9 @@ export function planOf(
     ...base,
     system: { ...base.system, nodes, options: { ...base.system.options, ...options } },
     sim: isProgram ? base.sim : sim,
-    workload: { ...base.workload, ...workload, ops },
-    nemesis: [...nemesis, ...extra],
+    workload: { ...base.workload, ...workload, ops, ...(burst && { burst }) },
+    nemesis: [...nemesis.map((entry) => (isDense ? endingInTime(entry, time) : entry)), ...extra],
+    ...(startup && { startup }),
     ...(canHoldThreads(base.host) && { holds: base.holds ?? true }),
     time,
     seed,
@@ -156,7 +176,9 @@ function drawSim({ sim }: Space, seed: number): SimSettings {
 
 function drawNemesis(space: Space, seed: number, scene: Scene): readonly NemesisEntry[] {
   const { base, faults, lanes } = space;
-  return faults ? drawFaults(seed, whole(lanes, seed, 'lanes'), faults, scene) : base.nemesis;
+  if (faults === undefined) return base.nemesis;
+  const draw = faults.program?.dense === undefined ? drawFaults : drawDenseFaults;
+  return draw(seed, whole(lanes, seed, 'lanes'), faults, scene);
 }
 
 /** Replaces the entries that no longer fit the variation. */

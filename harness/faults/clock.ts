@@ -19,6 +19,8 @@ import { spanWords, targetWords } from './words.ts';
 const { defaults } = faults.clock;
 /** The range of `drift` keeps a clock advancing, at no more than twice the real speed. */
 const drift = share({ min: -0.5, max: 1, such: 'a drift such as 2% or -0.5%' });
+/** The largest jump in ms if the plan has not asked for clock faults. Systems that rely on clocks tolerate this much. */
+const MILD_JUMP = 200;
 const SPEED = 'a positive number: clock ms per real ms';
 
 const written = fields({
@@ -119,6 +121,10 @@ export const clock: FaultDefinition<'clock', z.output<typeof written>, z.output<
   exploration: {
     draw(drawing): DrawnFields {
       const { random } = drawing;
+      if (drawing.space.program?.isMild === true) {
+        const jump = drawnDuration(magnitude(MILD_JUMP / 10, MILD_JUMP, random));
+        return { target: 'one', mode: 'bump', offset: chance(50, random) ? `-${jump}` : jump };
+      }
       const target = drawTarget(drawing);
       // Cover all modes in both directions, with offsets from tens of ms to seconds.
       const mode = pick(CLOCK_MODES, random);

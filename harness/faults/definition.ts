@@ -18,7 +18,7 @@ export interface FaultDefinition<N extends FaultName, Written, Scheduled> {
   /** Converts a parsed entry to a nemesis entry with all defaults filled in. */
   toEntry(written: Written, timing: Timing): EntryOf<N>;
   /** The inverse of `toEntry`, without the timing fields. */
-  toWritten(entry: EntryOf<N>): Omit<Written, 'every' | 'for' | 'after' | 'always' | 'on'>;
+  toWritten(entry: EntryOf<N>): Omit<Written, 'every' | 'for' | 'after' | 'always' | 'on' | 'until'>;
   /** Reports fields that conflict or would have no effect. `entry` is the raw user input. */
   mistakes(entry: object, around: ValidationContext): readonly Diagnostic[];
 

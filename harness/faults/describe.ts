@@ -11,7 +11,8 @@ import { momentText } from '../../nemesis/moments/moment.ts';
 
 /** Describes a nemesis entry, such as `pause the leader every 7 s for 1 s`. */
 export function describeNemesis(entry: NemesisEntry): string {
-  return `${definitionOf(entry.fault).describe(entry)}${entry.among ? ` among ${entry.among.join(', ')}` : ''} ${when(entry.timing)}`;
+  const end = entry.timing.until === undefined ? '' : ` until ${milliseconds(entry.timing.until)}`;
+  return `${definitionOf(entry.fault).describe(entry)}${entry.among ? ` among ${entry.among.join(', ')}` : ''} ${when(entry.timing)}${end}`;
 }
 
 function when(timing: Timing): string {

@@ -68,7 +68,13 @@ export const disk: FaultDefinition<'disk', z.output<typeof written>, z.output<ty
 
   exploration: {
     draw(drawing) {
-      const { scene, random } = drawing;
+      const { space, scene, random } = drawing;
+      if (space.program?.isMild === true)
+        return {
+          target: drawTarget(drawing),
+          trouble: 'slow',
+          delay: drawnDuration(magnitude(5, 1500, random)),
+        };
       const trouble = pick(TROUBLES, random);
       const delay = drawnDuration(magnitude(1, Math.min(300, scene.time / 20), random));
       return { target: drawTarget(drawing), trouble, ...(trouble === 'slow' && { delay }) };

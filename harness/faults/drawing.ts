@@ -17,6 +17,8 @@ export interface Scene {
   readonly nodes: number;
   /** The run's duration in ms. */
   readonly time: number;
+  /** The timeout of the run's clients in ms, if it is known. */
+  readonly opTimeout?: number;
 }
 
 export interface FaultSpace {
@@ -24,8 +26,26 @@ export interface FaultSpace {
   readonly modes: readonly CutMode[];
   /** Marks that a fault may wait for. */
   readonly triggers: readonly string[];
-  /** Present for an external program. `hasRoles` is false if no fault can find its leader. */
-  readonly program?: { readonly hasRoles: boolean };
+  /** Present for an external program. */
+  readonly program?: {
+    /** False if no fault can find the leader. */
+    readonly hasRoles: boolean;
+    /** Whether the plan has not asked for its faults. Disks are then only slow, and clocks jump only a little. */
+    readonly isMild?: boolean;
+    /** Present unless each seed is to have only a few faults. */
+    readonly dense?: DenseSpace;
+  };
+}
+
+/** What seeds with dense faults may contain besides faults of the families. */
+interface DenseSpace {
+  readonly actions: readonly string[];
+  /** Whether `explore.nemesis` runs actions. */
+  readonly hasOwnActions: boolean;
+  /** Whether the host has the network moments. */
+  readonly stopsThreads: boolean;
+  readonly hasStartup: boolean;
+  readonly hasBursts: boolean;
 }
 
 export interface Drawing {

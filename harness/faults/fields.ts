@@ -81,6 +81,9 @@ export function timing(fault: FaultName, lasts: DurationLimits = { positive: tru
       .describe(
         'Time of the first start; defaults to `every`. With `on`, the delay after the mark or moment; defaults to 0.',
       ),
+    until: duration({ positive: true })
+      .optional()
+      .describe('Time after which no fault of this entry is active. Defaults to the end of the run.'),
     always: z
       .boolean({ error: 'true or false' })
       .optional()

@@ -1,8 +1,10 @@
 import { z } from 'zod';
+import { isHarnessMoment } from '../../nemesis/moments/moment.ts';
 import { own, type Diagnostic } from '../fields/diagnostic.ts';
 import { fields } from '../fields/fields.ts';
 import type { FaultDefinition, ValidationContext } from './definition.ts';
 import { faultField, nodes, timing, when } from './fields.ts';
+import { operationIn } from './moment-fields.ts';
 import { struck } from './struck.ts';
 
 const written = fields({
@@ -15,9 +17,9 @@ const scheduled = fields({ ...when('hold'), nodes });
 
 function mistakes(entry: object, { path }: ValidationContext): readonly Diagnostic[] {
   const on = own(entry, 'on');
-  if (typeof on !== 'object' || own(on, 'after') === 'reply') {
+  if (typeof on !== 'object' || isHarnessMoment({ operation: operationIn(on) })) {
     const message =
-      '`hold` delays the thread that enters a function or changes a file, so it needs such a moment';
+      '`hold` delays the thread that enters a function, changes a file or uses a connection, so it needs such a moment';
     const field = on === undefined ? 'fault' : 'on';
     return [{ path: [...path, field], at: 'value', message, hint: 'for example, on: { enter: WAL.Save }' }];
   }

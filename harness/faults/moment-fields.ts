@@ -1,6 +1,7 @@
 /** The plan syntax of a moment, such as `{ before: sync, file: '*.wal', nth: 3 }`. */
 import { z } from 'zod';
 import { FILE_OPERATIONS, parseOperation, type Moment } from '../../nemesis/moments/moment.ts';
+import { own } from '../fields/diagnostic.ts';
 import { count, fields, text } from '../fields/fields.ts';
 import { GROUP_NAME } from '../fields/topology.ts';
 
@@ -15,9 +16,20 @@ const step = z
 export const momentFields = fields({
   before: z.enum(FILE_OPERATIONS).optional().describe('Holds a node just before this file operation.'),
   after: z
-    .enum([...FILE_OPERATIONS, 'reply'])
+    .enum([...FILE_OPERATIONS, 'reply', 'connect', 'accept', 'role-change', 'term-change'])
     .optional()
-    .describe('Holds a node just after this file operation. `reply`: a node has acknowledged a write.'),
+    .describe(
+      "Holds a node just after this file operation, or in lockstep after it has connected to or accepted another node. `reply`: a node has acknowledged a write. `role-change` and `term-change`: a node's status has changed.",
+    ),
+  during: z
+    .enum(['transfer', 'action'])
+    .optional()
+    .describe(
+      '`transfer` holds a node, in lockstep, between the parts of what it sends to another node. `action`: a `do` fault has begun on a node.',
+    ),
+  bytes: count(1, MAX_NTH)
+    .optional()
+    .describe('How much of a transfer is sent before the moment. Defaults to 4096.'),
   enter: text('the name of a function, such as WAL.Save')
     .optional()
     .describe(
@@ -30,7 +42,9 @@ export const momentFields = fields({
     ),
   to: text(PATTERN)
     .optional()
-    .describe('The destination of a rename. Without `to`, `file` matches either name.'),
+    .describe(
+      'The destination of a rename. Without `to`, `file` matches either name. For `role-change`, the new role.',
+    ),
   following: z
     .array(step, { error: 'a list of operations' })
     .optional()
@@ -45,9 +59,16 @@ export const momentFields = fields({
 
 export type WrittenMoment = z.output<typeof momentFields>;
 
-/** Converts a validated moment, which has one of `before`, `after` and `enter`. */
-export function momentOf({ before, after, enter, ...rest }: WrittenMoment): Moment {
+/** Returns the operation of a raw moment. */
+export function operationIn(moment: unknown): unknown {
+  if (own(moment, 'enter') !== undefined) return 'enter';
+  return own(moment, 'before') ?? own(moment, 'after') ?? own(moment, 'during');
+}
+
+/** Converts a validated moment, which has one of `before`, `after`, `during` and `enter`. */
+export function momentOf({ before, after, during, enter, ...rest }: WrittenMoment): Moment {
   if (enter !== undefined) return { when: 'before', operation: 'enter', function: enter, ...rest };
+  if (during !== undefined) return { when: 'during', operation: during, ...rest };
   return { when: before === undefined ? 'after' : 'before', operation: before ?? after!, ...rest };
 }
 

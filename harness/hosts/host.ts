@@ -14,6 +14,10 @@ import type {
 import type { ProgramVersion } from '../../systems/program.ts';
 import type { NemesisHost, NodeState, Onset } from '../../nemesis/host.ts';
 
+/** `forming` lasts from the start of a program's nodes until they are ready, and `preparing` while `prepare` runs. */
+export const STARTUP_PHASES = ['forming', 'preparing'] as const;
+export type StartupPhase = (typeof STARTUP_PHASES)[number];
+
 export interface HostOptions {
   /** Name of the system in `systems/index.ts`; or the path (`/…`, `./…`) or `file:` URL of a module that exports `system`. */
   readonly system: string;
@@ -48,6 +52,10 @@ export interface HostOptions {
   readonly onLost?: (reason: string) => void;
   /** Fires when the run is interrupted; the host then stops waiting for nodes to become ready. */
   readonly signal?: AbortSignal;
+  /** Runs `work`, a phase of the start of a program, and may inject faults meanwhile. */
+  readonly during?:
+    | ((phase: StartupPhase, host: NemesisHost, work: () => Promise<void>) => Promise<void>)
+    | undefined;
   /** Returns the time in ms since the start of the run. */
   readonly now?: () => number;
   /** Called for a node's first protocol error of each kind. */

@@ -23,6 +23,7 @@ export function exploredFrom(
   specs: { readonly [option: string]: OptionSpec },
 ): Exploration {
   const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown, coverage } = written;
+  const { actions, dense } = written;
   return {
     ...numbersOf<NumberField, Written<number>, Choice<number>>(NUMBERS, written, choiceOf),
     ...(options && {
@@ -39,6 +40,8 @@ export function exploredFrom(
     ...(faults && { faults }),
     ...(triggers && { triggers }),
     ...(finds && { finds }),
+    ...(actions && { actions: [...actions] }),
+    ...(dense !== undefined && { dense }),
     ...(realTime && { realTime }),
     ...(keepGoing && { keepGoing }),
     ...(maxUnknown !== undefined && { maxUnknown }),
@@ -50,6 +53,7 @@ export function exploredFrom(
 /** The inverse of `exploredFrom`. `durations` lists the system options that are durations. */
 export function exploredAsWritten(explore: Exploration, durations: readonly string[]): WellFormedExploration {
   const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown, coverage } = explore;
+  const { actions, dense } = explore;
   return {
     ...numbersOf<NumberField, Choice<number>, Written<number>>(NUMBERS, explore, writtenOf),
     ...(options && {
@@ -70,6 +74,8 @@ export function exploredAsWritten(explore: Exploration, durations: readonly stri
     ...(faults && { faults: faults === 'all' ? faults : [...faults] }),
     ...(triggers && { triggers: [...triggers] }),
     ...(finds && { finds: [...finds] }),
+    ...(actions && { actions: [...actions] }),
+    ...(dense !== undefined && { dense }),
     ...(realTime && { realTime }),
     ...(keepGoing && { keepGoing }),
     ...(maxUnknown !== undefined && { maxUnknown }),

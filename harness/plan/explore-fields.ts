@@ -88,6 +88,18 @@ export const exploreSchema = fields({
     .array(text('the name of a mark'), { error: 'a list of marks' })
     .optional()
     .describe('Marks that can trigger a generated fault instead of a timer. Defaults to none.'),
+  actions: z
+    .array(text('the name of an action'), { error: 'a list of actions' })
+    .optional()
+    .describe(
+      'Actions that seeds with dense faults run at random times. Defaults to those of `system.actions` if the plan names no faults.',
+    ),
+  dense: z
+    .boolean({ error: 'true or false' })
+    .optional()
+    .describe(
+      "Whether a program's seeds range up to a fault every second, with slow links, bursts, other timeouts and faults at moments. With `false`, a seed has a few faults. Defaults to true.",
+    ),
   realTime: z
     .boolean({ error: 'true or false' })
     .optional()

@@ -17,6 +17,7 @@ import { usualWeights } from './offered.ts';
 import { optionValue } from './option-value.ts';
 import type { CheckName, Plan, PlanWorkload } from './plan.ts';
 import { faultOf } from './schedule-fields.ts';
+import { mapStartup } from './startup-field.ts';
 import { writtenSchema } from '../faults/index.ts';
 import { DEFAULTS, isPlanName, type WellFormed } from './schema.ts';
 import { describedIn, entryOf } from './workload-entry.ts';
@@ -25,7 +26,7 @@ import { describedIn, entryOf } from './workload-entry.ts';
 const SEEDS = 2 ** 31;
 
 export function fillIn(wellFormed: WellFormed, file: string, { systems, workloads, hosts }: Catalogue): Plan {
-  const { schedule, extends: _, ...plan } = wellFormed;
+  const { schedule, startup, extends: _, ...plan } = wellFormed;
   const name = plan.name ?? nameOf(file);
   const { described, extension } = programOf(plan.system, plan.system.name ?? name);
   const known = entryOfSystem(plan.system, systems[plan.system.name ?? '']);
@@ -69,6 +70,7 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
       invariants: (checks ? asksForInvariants(plan.system) : hasInvariants(plan.system)) || undefined,
     }),
     ...(schedule !== undefined && { schedule: schedule.map(faultOf) }),
+    ...(startup && { startup: mapStartup(startup, fieldsToEntry) }),
     seed: plan.seed ?? randomInt(SEEDS),
     // Drop `explore` if the system's module is not loaded, because its option declarations are then unknown.
     ...(explore && known && { explore: exploredFrom(explore, known.options) }),

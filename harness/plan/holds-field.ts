@@ -1,7 +1,10 @@
 /** The plan's `holds`, and the host that thread holds and failpoints need. */
 import { z } from 'zod';
+import { isThreadMoment } from '../../nemesis/moments/moment.ts';
+import { operationIn } from '../faults/moment-fields.ts';
 import { own } from '../fields/diagnostic.ts';
 import { fields, oneOrMore } from '../fields/fields.ts';
+import { STARTUP_PHASES } from '../hosts/host.ts';
 import { holdSchema } from '../hosts/lockstep/holds/hold-schema.ts';
 import type { Hold, HoldOptions } from '../hosts/lockstep/holds/hold.ts';
 import { hostNamed, HOSTS } from '../hosts/registry.ts';
@@ -38,12 +41,18 @@ export const canHoldThreads = (host: string): boolean => hostNamed(host)?.faults
 /** The host that can hold threads. */
 export const holdingHost = HOSTS.find(canHoldThreads)!;
 
-/** Returns whether a raw plan has `holds`, a failpoint or the fault `hold`. */
+/** Returns whether a raw plan has `holds`, a moment that stops a thread, or the fault `hold`. */
 export function needsHoldingHost(data: unknown): boolean {
-  const entries: unknown[] = ['nemesis', 'schedule'].flatMap((field) => own(data, field) ?? []);
+  const entries: unknown[] = [
+    ...['nemesis', 'schedule'].flatMap((field) => own(data, field) ?? []),
+    ...STARTUP_PHASES.flatMap((phase) => own(own(data, 'startup'), phase) ?? []),
+  ];
   return (
     Boolean(own(data, 'holds')) ||
-    entries.some((entry) => own(entry, 'fault') === 'hold' || own(own(entry, 'on'), 'enter') !== undefined)
+    entries.some(
+      (entry) =>
+        own(entry, 'fault') === 'hold' || isThreadMoment({ operation: operationIn(own(entry, 'on')) }),
+    )
   );
 }
 

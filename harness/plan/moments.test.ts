@@ -18,6 +18,9 @@ const resolve = (faults: string, system = 'etcd', host = 'netns') =>
 test.each([
   "nemesis: [{ fault: crash, on: { before: rename, file: '*.tmp', to: db, nth: 2, node: n2, following: ['sync a'] } }]",
   'nemesis: [{ fault: partition, on: { after: reply }, after: 5ms }]',
+  'nemesis: [{ fault: crash, on: { after: role-change, to: leader }, until: 5s }]',
+  'nemesis: [{ fault: crash, on: { during: action } }]',
+  'startup: { forming: [{ fault: partition, target: n1, after: 0s }], preparing: [] }',
   "schedule: [{ fault: crash, at: 0s, on: { after: sync, file: '#.wal' }, for: 1s, nodes: [n1] }]",
 ])('%s is saved and read back unchanged', (faults) => {
   const resolved = resolve(faults);
@@ -27,7 +30,7 @@ test.each([
 });
 
 test.each([
-  ['{ file: a }', 'needs `before`, `after` or `enter`'],
+  ['{ file: a }', 'needs `before`, `after`, `during` or `enter`'],
   ['{ before: sync, after: sync }', 'mutually exclusive'],
   ['{ before: fsync }', 'fsync'],
   ['{ before: reply }', 'reply'],
@@ -37,6 +40,9 @@ test.each([
   ['{ before: sync, node: n9 }', 'no node `n9`'],
   ['{ before: sync, nth: 0 }', 'an integer from 1'],
   ["{ before: sync, following: ['write a'] }", 'other than write'],
+  ['{ after: connect }', 'cannot stop a thread that uses a connection'],
+  ['{ during: action, bytes: 9 }', 'takes no `bytes`'],
+  ['{ after: role-change, to: laeder }', 'did you mean `leader`'],
   ['{ before: sync, files: a }', 'unknown field `files`'],
 ])('on: %s is refused', (moment, message) => {
   expect(JSON.stringify(resolve(`nemesis: [{ fault: crash, on: ${moment} }]`))).toMatch(
@@ -56,4 +62,17 @@ test('a host without disks cannot start from a copy', () => {
   expect(resolve('fromCopy: true', 'raft-kv', 'sim')).toMatchObject({
     problems: [{ message: 'host `sim` cannot copy data folders' }],
   });
+});
+
+test.each([
+  ['nemesis: [{ fault: crash, after: 3s, until: 2s }]', 'this fault never happens'],
+  ['startup: { forming: [{ fault: crash, after: 1s }] }', 'cannot be injected before the workload begins'],
+  [
+    'startup: { forming: [{ fault: partition, on: { after: reply } }] }',
+    'only for a mark or a network moment',
+  ],
+  ['startup: { preparing: [{ fault: partition, target: n9, after: 0s }] }', 'n9'],
+  ['explore: { actions: [defrg] }', 'did you mean `defrag`'],
+])('%s is refused', (fields, message) => {
+  expect(JSON.stringify(resolve(fields))).toMatch(new RegExp(`"problems".*${message}`));
 });

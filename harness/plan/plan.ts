@@ -21,6 +21,7 @@ import type { Layout } from '../fields/topology.ts';
 import type { SimSettings } from '../hosts/sim/settings.ts';
 import type { NetworkSettings } from '../hosts/stdio/settings.ts';
 import type { HostName } from '../hosts/registry.ts';
+import type { Startup } from './startup-field.ts';
 import type { SwarmFields } from './swarm-fields.ts';
 import type { PlanOperation } from './operation-fields.ts';
 import type { Choice } from '../faults/draw.ts';
@@ -46,6 +47,8 @@ export interface Plan {
   readonly nemesis: readonly NemesisEntry[];
   /** Faults at exact times. If present, `nemesis` is empty. */
   readonly schedule?: readonly ScheduledFault[];
+  /** Faults while the nodes start and while `prepare` runs. */
+  readonly startup?: Startup | undefined;
   /** Duration of the workload and fault injection, in ms. */
   readonly time: number;
   /** Time allowed for the final reads after all faults are healed, in ms. Defaults to `SETTLE_MS`. */
@@ -132,6 +135,7 @@ export interface PlanWorkload {
   readonly clients: number;
   /** Total operations per second across all clients. Infinity means unthrottled. */
   readonly rate: number;
+  readonly burst?: Burst | undefined;
   readonly keys: number;
   /** Integer weight of each operation. Operations that are not listed are never invoked. */
   readonly ops: { readonly [f: string]: number };
@@ -145,6 +149,14 @@ export interface PlanWorkload {
   readonly openAhead?: number;
   /** An explicit list that replaces generated operations. `rate` and `ops` are then ignored. */
   readonly operations?: readonly PlanOperation[];
+}
+
+/** Periods with another rate of operations. Times are in ms. */
+export interface Burst {
+  readonly rate: number;
+  readonly after: number;
+  readonly every: number;
+  readonly for: number;
 }
 
 export type { Choice };
@@ -187,6 +199,10 @@ export interface Exploration {
   readonly triggers?: readonly string[];
   /** Seeded bugs that `npm run matrix` expects this plan to find. */
   readonly finds?: readonly string[];
+  /** The actions that generated faults may run. */
+  readonly actions?: readonly string[];
+  /** Whether the seeds of a program range up to frequent faults, bursts and faults at moments. Defaults to true. */
+  readonly dense?: boolean;
   readonly realTime?: boolean;
   readonly keepGoing?: boolean;
   /** The tolerated share of unknown seeds. */

@@ -62,7 +62,7 @@ export function resolvePlan(
   if ('mistakes' in content) return { problems: bounded([...syntax, ...content.mistakes], inText) };
 
   const given = withServices(withAbsolutePaths(emptyAsNone(content.data), dirname(file)), catalogue);
-  const written = discarding(isolatingTargets(targetingTriggers(given.data)));
+  const written = discarding(withDefaultTargets(given.data));
   const sets = (...fields: readonly string[]): boolean =>
     settings.some(({ path }) => fields.includes(String(path[0])));
   const isShortened = overrides.time !== undefined;
@@ -163,6 +163,18 @@ function emptyAsNone(data: unknown): unknown {
   const plan = without(data, 'nemesis', 'schedule');
   const system = own(plan, 'system');
   return system === undefined ? plan : { ...(plan as object), system: without(system, 'bugs', 'options') };
+}
+
+/** Applies the defaults that depend on other fields of a fault, in `nemesis` and in the phases of `startup`. */
+function withDefaultTargets(data: unknown): unknown {
+  const applied = (plan: unknown): unknown => isolatingTargets(targetingTriggers(plan));
+  const startup = own(data, 'startup');
+  if (typeof startup !== 'object' || startup === null || Array.isArray(startup)) return applied(data);
+  const phases = Object.entries(startup).map(([phase, nemesis]: [string, unknown]) => [
+    phase,
+    own(applied({ nemesis }), 'nemesis'),
+  ]);
+  return applied({ ...(data as object), startup: Object.fromEntries(phases) as unknown });
 }
 
 /** Defaults `shape` to `one` for a partition that has a `target`, because the default shape takes no target. */

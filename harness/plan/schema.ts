@@ -10,6 +10,7 @@ import { commandLine } from '../programs/command-line.ts';
 import { scheduledSchema, writtenSchema } from '../faults/index.ts';
 import { programFields } from '../programs/fields.ts';
 import { branchesSchema } from './branches-field.ts';
+import { startupSchema } from './startup-field.ts';
 import { holdsSchema } from './holds-field.ts';
 import { exploreSchema } from './explore-fields.ts';
 import {
@@ -127,6 +128,14 @@ export const planSchema = fields({
     rate: rate
       .optional()
       .describe('Total rate across all clients, or `max` for no limit. Defaults to 500/s.'),
+    burst: fields({
+      rate: rate.describe('Total rate during a burst.'),
+      after: duration().prefault('0s').describe('Start of the first burst.'),
+      every: duration({ positive: true }).describe('Time from one start to the next.'),
+      for: duration({ positive: true }).describe('Duration of each burst.'),
+    })
+      .optional()
+      .describe('Periods with another rate of operations.'),
     keys: count(1, MAX_KEYS).optional().describe('Number of keys. The default depends on the workload.'),
     ops: z
       .record(z.string(), count(0, MAX_WEIGHT), { error: 'a mapping of operations to weights' })
@@ -162,6 +171,7 @@ export const planSchema = fields({
     .array(scheduledSchema, { error: 'a list of faults with their times' })
     .optional()
     .describe('Faults at exact times on exact nodes and links. Replaces `nemesis`.'),
+  startup: startupSchema.optional(),
   time: duration({ positive: true })
     .prefault(DEFAULTS.time)
     .describe('Duration of the workload and fault injection.'),

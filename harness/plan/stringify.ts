@@ -13,10 +13,22 @@ import { writtenHolds } from './holds-field.ts';
 import type { Plan } from './plan.ts';
 import { writtenFault } from './schedule-fields.ts';
 import { planSchema, type WellFormed } from './schema.ts';
+import { mapStartup } from './startup-field.ts';
 import { formatDuration } from '../fields/units.ts';
 
 /** Fields that are written in flow style, on one line. */
-const ON_ONE_LINE = ['bugs', 'ops', 'checks', 'require', 'seeds', 'latency', 'fsync', 'network', 'names'];
+const ON_ONE_LINE = [
+  'bugs',
+  'ops',
+  'checks',
+  'require',
+  'seeds',
+  'latency',
+  'fsync',
+  'network',
+  'names',
+  'burst',
+];
 
 /** `folder` is the destination directory; module paths are made relative to it. */
 export function stringifyPlan(plan: Plan, folder?: string): string {
@@ -55,6 +67,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     },
     nemesis: plan.nemesis.map(entryToFields).map(withPlacedRelease),
     ...(plan.schedule !== undefined && { schedule: plan.schedule.map(writtenFault).map(withPlacedRelease) }),
+    ...(plan.startup && { startup: mapStartup(plan.startup, entryToFields) }),
     time: plan.time,
     ...(plan.settle !== undefined && { settle: plan.settle }),
     seed: plan.seed,

@@ -15,7 +15,7 @@ import {
   type RecordedFault,
 } from '../../nemesis/index.ts';
 import type { Setting } from '../../nemesis/nemesis.ts';
-import { Replies } from '../../nemesis/moments/replies.ts';
+import { Occurrences } from '../../nemesis/moments/occurrences.ts';
 import type { Invocation, SystemTraits } from '../../systems/contract.ts';
 import { isRead } from '../../systems/programs/kit/outcome.ts';
 import { isRealTime } from '../../checkers/transactions/levels.ts';
@@ -92,7 +92,7 @@ export async function experiment(
   const { signal, live, onEvent = ignore } = options;
   const ms = (): number => timeline.now();
   const seconds = options.onEvent && new Seconds();
-  const replies = new Replies();
+  const replies = new Occurrences();
   const { load, writes, succeeded } = makeLoad(
     plan,
     stage,
@@ -271,11 +271,11 @@ function makeLoad(
   plan: Plan,
   { system, workload: asked, host, timeline, history, statements }: RunContext,
   seconds: Seconds | undefined,
-  replies: Replies,
+  replies: Occurrences,
   onFirst: () => void,
   onFailure: ExperimentOptions['onFailure'],
 ): { readonly load: Load; readonly writes: Writes; readonly succeeded: ReadonlySet<string> } {
-  const { clients, rate, opTimeout, keys, operations } = plan.workload;
+  const { clients, rate, opTimeout, keys, operations, burst } = plan.workload;
   const workload = wordedFor(system, asked, keys);
   const clientSeed = seedOf(plan, 'workload', CLIENTS);
   const branching = branchingOf(plan.branches, () => timeline.now());
@@ -291,7 +291,7 @@ function makeLoad(
     workload,
     source: operations
       ? new ScriptedSource(operations, generator.final(), generator)
-      : new GeneratedSource(generator, rate, scatterOf(plan, branching)),
+      : new GeneratedSource(generator, rate, scatterOf(plan, branching), burst),
     clients,
     opTimeout,
     timeline,

@@ -9,6 +9,8 @@
 import type { Completion, Invocation } from '../../systems/contract.ts';
 import type { Random } from '../../nemesis/random.ts';
 import type { Generator } from '../../workloads/types.ts';
+import type { Burst } from '../plan/plan.ts';
+import { BurstClock } from './bursts.ts';
 import type { Idle, Next, Source } from './source.ts';
 
 const MAX_LAG_MS = 100;
@@ -24,6 +26,7 @@ export class GeneratedSource implements Source {
   #origin = 0;
   #started = 0;
   readonly #scatter: Random | undefined;
+  readonly #bursts: BurstClock | undefined;
   /** Offsets of the batch's remaining operations within its interval, latest first. */
   #places: number[] = [];
 
@@ -32,16 +35,18 @@ export class GeneratedSource implements Source {
    * operations are evenly spaced, and a few clients do all the work under low load unless the generator sets
    * `takesTurns`.
    */
-  constructor(generator: Generator, rate: number, scatter?: Random) {
+  constructor(generator: Generator, rate: number, scatter?: Random, burst?: Burst) {
+    this.#bursts = burst && new BurstClock(burst, rate);
     this.#generator = generator;
     this.#rate = rate;
     this.#scatter = scatter;
   }
 
-  next(now: number, idle: readonly Idle[]): Next {
+  next(time: number, idle: readonly Idle[]): Next {
     if (this.#rate !== Infinity) {
+      const now = this.#bursts?.at(time) ?? time;
       const due = this.#origin + (this.#place() * 1000) / this.#rate;
-      if (due > now) return { wait: due - now };
+      if (due > now) return { wait: this.#bursts?.wait(time, due - now) ?? due - now };
       if (now - due > MAX_LAG_MS) this.#origin += now - due - MAX_LAG_MS;
     }
     this.#started++;

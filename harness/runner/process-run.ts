@@ -25,6 +25,7 @@ import { seedOf } from './seeds.ts';
 import { OnlineThread } from '../judge/online-thread.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
 import { recordsStatuses, statusEntry } from './statuses.ts';
+import { startupFaults } from './startup-faults.ts';
 import { StatementLog } from './statement-log.ts';
 
 type StartHost = (system: SystemTraits, options: HostOptions, plan: Plan) => Promise<Host>;
@@ -140,6 +141,7 @@ export async function realRun(
       },
       onForeignConnection: () => strangers++,
       now: ms,
+      during: plan.startup && startupFaults(plan, { timeline, history, onEvent }),
       onMisfit: (node, what) => {
         history.record({ process: 'host', type: 'info', f: 'node.misfit', node, error: what });
         onEvent({ kind: 'misfit', node, what, ms: ms() });

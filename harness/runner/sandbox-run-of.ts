@@ -5,6 +5,7 @@ import type { SandboxRun, SandboxStart } from '../hosts/definition.ts';
 import { canHoldThreads, holdOptionsOf } from '../plan/holds-field.ts';
 import { executionOf } from '../hosts/execution.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
+import { startupEntries } from '../plan/startup-field.ts';
 import type { RunOptions } from './running.ts';
 import { seedOf } from './seeds.ts';
 
@@ -22,7 +23,11 @@ export function sandboxRunOf(
 ): SandboxRun {
   const { system, workload } = plan;
   // In a replay, include the plan's faults too: they determine what a crash loses even if they never started.
-  const faults = [...plan.nemesis, ...[...(plan.schedule ?? []), ...schedule].map(({ effect }) => effect)];
+  const faults = [
+    ...plan.nemesis,
+    ...startupEntries(plan.startup),
+    ...[...(plan.schedule ?? []), ...schedule].map(({ effect }) => effect),
+  ];
   const named = [
     system.name,
     system.program,

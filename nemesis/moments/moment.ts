@@ -3,6 +3,16 @@ import type { NodeId } from '../../systems/contract.ts';
 
 export const FILE_OPERATIONS = ['create', 'write', 'sync', 'rename', 'remove'] as const;
 
+/** Operations on connections between nodes. `transfer`: the node has sent `bytes` in a row, and is about to send more. */
+export const NETWORK_OPERATIONS = ['connect', 'accept', 'transfer'] as const;
+/** Events that the harness sees itself. `reply`: a client has received the acknowledgement of a write. */
+export const HARNESS_EVENTS = ['reply', 'action', 'role-change', 'term-change'] as const;
+/** `enter`: a thread has called `function`. */
+export const OPERATIONS = [...FILE_OPERATIONS, ...NETWORK_OPERATIONS, ...HARNESS_EVENTS, 'enter'] as const;
+
+/** The default of `Moment.bytes`. */
+export const TRANSFER_BYTES = 4096;
+
 /** A change to a node's data folder. Paths are relative to that folder, which is itself `.`. */
 export interface FileOperation {
   readonly operation: (typeof FILE_OPERATIONS)[number];
@@ -12,12 +22,13 @@ export interface FileOperation {
 }
 
 export interface Moment {
-  readonly when: 'before' | 'after';
-  /** `reply`: a client has received the acknowledgement of a write. `enter`: a thread has called `function`. */
-  readonly operation: FileOperation['operation'] | 'reply' | 'enter';
+  readonly when: 'before' | 'after' | 'during';
+  readonly operation: (typeof OPERATIONS)[number];
+  readonly bytes?: number | undefined;
   readonly function?: string | undefined;
   /** A file pattern (`file-pattern.ts`). Without `to`, it matches either name of a rename. */
   readonly file?: string | undefined;
+  /** The destination of a rename, or the new role. */
   readonly to?: string | undefined;
   /** The node's immediately preceding operations other than writes, oldest first, such as `sync *.wal`. */
   readonly following?: readonly string[] | undefined;
@@ -27,17 +38,28 @@ export interface Moment {
   readonly node?: string | undefined;
 }
 
-export const isFileMoment = ({ operation }: Moment): boolean =>
-  operation !== 'reply' && operation !== 'enter';
+const isAmong = (operations: readonly string[], operation: unknown): boolean =>
+  operations.some((one) => one === operation);
+
+/** These accept unvalidated moments too. */
+type Operated = { readonly operation: unknown };
+export const isFileMoment = ({ operation }: Operated): boolean => isAmong(FILE_OPERATIONS, operation);
+export const isHarnessMoment = ({ operation }: Operated): boolean => isAmong(HARNESS_EVENTS, operation);
+/** Returns whether the moment stops a single thread, which needs a host that schedules threads. */
+export const isThreadMoment = ({ operation }: Operated): boolean =>
+  operation === 'enter' || isAmong(NETWORK_OPERATIONS, operation);
 
 /** A node that has reached a moment and waits there. */
 export interface HeldNode {
   readonly node: NodeId;
-  /** The operation that matched. Undefined for a reply and for a function. */
+  /** The operation that matched. Defined only for file operations. */
   readonly at?: FileOperation;
   /** Lets the node continue. Idempotent, harmless if the node has ended, and never rejects. */
   release(): Promise<void>;
 }
+
+/** Returns a node that has reached a moment but does not wait there. */
+export const unheld = (node: NodeId): HeldNode => ({ node, release: () => Promise.resolve() });
 
 /** Formats an operation as `sync wal/0.wal` or `rename db.tmp to db`. */
 export function operationText({ operation, file, to }: Pick<Moment, 'operation' | 'file' | 'to'>): string {
@@ -65,6 +87,7 @@ export function momentText(moment: Moment): string {
   const { nth = 1, node, following = [] } = moment;
   return [
     pointText(moment),
+    moment.bytes === undefined ? '' : ` of more than ${moment.bytes} bytes`,
     nth > 1 ? ` (occurrence ${nth})` : '',
     node === undefined ? '' : ` on ${node}`,
     following.length > 0 ? ` following [${following.join(', ')}]` : '',

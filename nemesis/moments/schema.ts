@@ -3,12 +3,13 @@
  * loading zod.
  */
 import { z } from 'zod';
-import { FILE_OPERATIONS, type Moment } from './moment.ts';
+import { OPERATIONS, type Moment } from './moment.ts';
 
 export const momentSchema = z
   .strictObject({
-    when: z.enum(['before', 'after']),
-    operation: z.enum([...FILE_OPERATIONS, 'reply', 'enter']),
+    when: z.enum(['before', 'after', 'during']),
+    operation: z.enum(OPERATIONS),
+    bytes: z.int().positive().optional(),
     function: z.string().optional(),
     file: z.string().optional(),
     to: z.string().optional(),

@@ -3,33 +3,41 @@
  */
 import type { NemesisHost } from '../host.ts';
 import { kindsOf } from './file-trace.ts';
-import { momentText, operationText, type HeldNode, type Moment } from './moment.ts';
-import type { Replies } from './replies.ts';
+import { isFileMoment, momentText, operationText, type HeldNode, type Moment } from './moment.ts';
+import type { Occurrences } from './occurrences.ts';
+import { nextStatusChange, type StatusSource } from './status-changes.ts';
 
 /** The maximum number of operation kinds listed in the message about a moment that no node reached. */
 const MAX_LISTED = 30;
 
-export interface MomentSources {
-  readonly host: NemesisHost;
-  readonly replies?: Replies | undefined;
+export interface MomentSources extends StatusSource {
+  /** Acknowledged writes. */
+  readonly replies?: Occurrences | undefined;
+  /** Starts of actions. */
+  readonly actions: Occurrences;
 }
 
 /** Resolves with the first node to reach `moment`, or with undefined if `signal` aborts first. */
 export async function waitFor(
   moment: Moment,
-  { host, replies }: MomentSources,
+  sources: MomentSources,
   signal: AbortSignal,
   isUrgent = false,
 ): Promise<HeldNode | undefined> {
-  return moment.operation === 'reply'
-    ? replies?.next(moment, signal)
-    : host.holdAt?.(moment, signal, isUrgent);
+  const { operation } = moment;
+  if (operation === 'reply') return sources.replies?.next(moment, signal);
+  if (operation === 'action') return sources.actions.next(moment, signal);
+  if (operation === 'role-change' || operation === 'term-change')
+    return nextStatusChange(moment, sources, signal);
+  return sources.host.holdAt?.(moment, signal, isUrgent);
 }
 
 /** Returns the message for a fault whose moment no node reached. The message lists the moments that did occur. */
 export async function neverCame(moment: Moment, { host, replies }: MomentSources): Promise<string> {
   if (moment.operation === 'enter')
     return `the moment "${momentText(moment)}" never came; calls that the compiler has inlined do not count`;
+  if (!isFileMoment(moment) && moment.operation !== 'reply')
+    return `the moment "${momentText(moment)}" never came`;
   const isCounted = (node: string): boolean => (moment.node ?? node) === node;
   const traces = (await host.fileTraces?.().catch(() => undefined)) ?? {};
   const acknowledged = [...(replies?.counts ?? [])].flatMap(([node, count]) =>

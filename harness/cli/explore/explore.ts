@@ -112,6 +112,12 @@ export async function exploreFile(
           write(chalk.yellow(`running seeds on ${host} where ${plan.host} cannot: ${printableLine(why)}`));
         hasFallenBack = true;
       },
+      onFailedStart: (seed, why) =>
+        write(
+          chalk.dim(
+            printableLine(`· seed ${seed} ran without its startup faults, with which ${elidedSummary(why)}`),
+          ),
+        ),
       tell: (known) => {
         progress.tell(known, workerStatus());
         if (known === undefined) return;
@@ -213,7 +219,9 @@ export async function exploreFile(
   }
 }
 
-interface Callbacks extends Required<Pick<ExploreOptions, 'signal' | 'save' | 'onFallback'>> {
+interface Callbacks extends Required<
+  Pick<ExploreOptions, 'signal' | 'save' | 'onFallback' | 'onFailedStart'>
+> {
   readonly surveyed: Surveyed | undefined;
   readonly tell: (known: Explored | undefined) => void;
 }

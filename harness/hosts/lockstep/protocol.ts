@@ -168,9 +168,9 @@ export interface TracerControl {
   flip(node: string, where: number): Flipped | null;
   /** With `isUrgent`, the driver is told at once, before the node's other threads have run. */
   watch(node: string, id: number, moment: Moment, isUrgent: boolean): void;
-  /** Like `watch`, for the entry of a function. `takeMoments` reports it without an operation. */
-  watchFunction(node: string, id: number, moment: Moment, isUrgent: boolean): void;
-  releaseFunction(id: number): void;
+  /** Like `watch`, for a moment that stops one thread. `takeMoments` reports it without an operation. */
+  watchThreads(node: string, id: number, moment: Moment, isUrgent: boolean): void;
+  releaseThread(id: number): void;
   /** Returns null if one of the nodes has the function. */
   problemWithFunction(name: string, nodes: readonly string[]): string | null;
   /** Ends the watch `id` and releases the operation it holds. With null, releases all of the node's holds. */

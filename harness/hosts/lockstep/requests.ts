@@ -1,6 +1,6 @@
 /** The driver's end of `TracerControl`. */
 import { readSync, writeSync } from 'node:fs';
-import type { FileOperation, Moment } from '../../../nemesis/moments/moment.ts';
+import { isThreadMoment, type FileOperation, type Moment } from '../../../nemesis/moments/moment.ts';
 import { CONTROL_FD, MOMENT_SIGNAL, type TracerControl } from './protocol.ts';
 
 /** Sends a request to the tracer. Throws in a process that is not the driver. */
@@ -45,11 +45,11 @@ export class MomentWatches {
   ): { reached: Promise<FileOperation | null>; release: () => Promise<void> } {
     const id = this.#next++;
     const reached = new Promise<FileOperation | null>((resolve) => this.#pending.set(id, resolve));
-    const isFunction = moment.operation === 'enter';
-    request(isFunction ? 'watchFunction' : 'watch', node, id, moment, isUrgent);
+    const isThread = isThreadMoment(moment);
+    request(isThread ? 'watchThreads' : 'watch', node, id, moment, isUrgent);
     return {
       reached,
-      release: async () => (isFunction ? request('releaseFunction', id) : request('release', node, id)),
+      release: async () => (isThread ? request('releaseThread', id) : request('release', node, id)),
     };
   }
 }

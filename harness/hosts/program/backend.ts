@@ -25,9 +25,9 @@ export interface NodeDisk extends Pick<Disk, Exclude<keyof Disk, 'watch'>> {
 
 export type MomentWatch = ReturnType<Disk['watch']>;
 
-/** Stops threads where they enter a function. */
+/** Stops threads where they enter a function or use a connection. */
 export interface NodeFunctions {
-  /** `reached` resolves only if a thread enters the function, and then with null. */
+  /** `reached` resolves only if a thread reaches the moment, and then with null. */
   watch(node: NodeId, moment: Moment, isUrgent?: boolean): MomentWatch;
   /** Returns why the function cannot be watched on any of the running nodes, or undefined if it can. */
   problemWith(name: string, nodes: readonly NodeId[]): string | undefined;

@@ -17,8 +17,8 @@ import {
   type Skew,
 } from '../../../nemesis/host.ts';
 import type { FileTraces } from '../../../nemesis/moments/file-trace.ts';
-import type { HeldNode, Moment } from '../../../nemesis/moments/moment.ts';
 import type { ClientEnv, Json, NodeId } from '../../../systems/contract.ts';
+import { isFileMoment, type HeldNode, type Moment } from '../../../nemesis/moments/moment.ts';
 import type { Address, ProgramEnv, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
 import { topologyOf, type Topology } from '../../fields/topology.ts';
@@ -133,18 +133,21 @@ class ProgramHost implements Host {
   }
 
   async #startNodes(nodes: readonly ProgramNode[]): Promise<void> {
-    const { system, options, copy } = this.#options;
+    const { system, options, copy, during = (_phase, _host, work) => work() } = this.#options;
     const { program } = system;
     const steps = startupSteps(program, copy);
     const env = this.#env(0, 'harness');
     if (copy?.kind === 'save') await backdate(nodes, this.#backend);
-    await startInOrder(program, nodes, this.#readiness, this.#containers.runJob);
     const watching = async (step: Promise<void> | undefined): Promise<void> =>
       step && this.#readiness.during(prepared(step), nodes);
-    if (steps.settle) await watching(program.settle?.(env, this.#runOn, options));
-    await this.#readiness.atStart(nodes);
+    await during('forming', this, async () => {
+      await startInOrder(program, nodes, this.#readiness, this.#containers.runJob);
+      if (steps.settle) await watching(program.settle?.(env, this.#runOn, options));
+      await this.#readiness.atStart(nodes);
+    });
     const served = { ...env, nodes: this.#topology.clientNodes };
-    if (steps.prepare) await watching(program.prepare?.(served, this.#runOn, options));
+    if (steps.prepare && program.prepare !== undefined)
+      await during('preparing', this, () => watching(program.prepare?.(served, this.#runOn, options)));
     const ended = nodes.find(({ reason }) => reason !== undefined);
     if (ended !== undefined) throw new SetupError(`${ended.id} failed to start: ${ended.reason}`);
     if (copy?.kind === 'save') await Promise.all(nodes.map((node) => node.shutdown()));
@@ -302,14 +305,14 @@ class ProgramHost implements Host {
 
   holdAt(moment: Moment, signal: AbortSignal, isUrgent?: boolean): Promise<HeldNode | undefined> {
     const [{ functions }, disks] = [this.#backend, this.#disks];
-    if (moment.operation !== 'enter')
+    if (isFileMoment(moment))
       return holdFirstAt(
         [...disks.keys()],
         (node) => disks.get(node)!.watch(moment, isUrgent),
         moment,
         signal,
       );
-    if (functions === undefined) throw new Error('this host cannot stop a thread in a function');
+    if (functions === undefined) throw new Error('this host cannot stop a single thread');
     return holdFirstAt(this.nodes, (node) => functions.watch(node, moment, isUrgent), moment, signal);
   }
 

@@ -2,7 +2,7 @@
  * Watches the nodes until one node reaches a *moment*: a point in its execution that triggers a fault, such as
  * just before it syncs a given file.
  */
-import type { HeldNode, Moment } from '../../../nemesis/moments/moment.ts';
+import { isThreadMoment, type HeldNode, type Moment } from '../../../nemesis/moments/moment.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { MomentWatch } from './backend.ts';
 
@@ -31,7 +31,7 @@ export function holdFirstAt(
     for (const { node, reached, release } of watches) {
       void reached.then((at) => {
         if (at !== null) finish({ node, at, release });
-        else if (moment.operation === 'enter') finish({ node, release });
+        else if (isThreadMoment(moment)) finish({ node, release });
       });
     }
   });

@@ -34,6 +34,7 @@ export function checkExplore(
     ...(workload ? checkOps(own(explore, 'ops'), workload) : []),
     ...checkFaults(own(explore, 'faults'), exploredHost(data, system, catalogue), catalogue),
     ...(system ? checkFinds(own(explore, 'finds'), system) : []),
+    ...(system ? checkActions(own(explore, 'actions'), system) : []),
     ...(system ? checkMarks(['explore', 'triggers'], own(explore, 'triggers'), system) : []),
     ...(system ? checkMarks(['require', 'marks'], own(own(data, 'require'), 'marks'), system) : []),
   ];
@@ -146,6 +147,15 @@ function checkFinds(finds: unknown, { bugs }: SystemEntry): Diagnostic[] {
     typeof bug !== 'string' || bug === '' || lookup(bugs, bug) !== undefined
       ? []
       : [unknownWord(['explore', 'finds', index], 'bug', bug, Object.keys(bugs))],
+  );
+}
+
+function checkActions(named: unknown, { actions = [] }: SystemEntry): Diagnostic[] {
+  if (!Array.isArray(named)) return [];
+  return named.flatMap((action: unknown, index) =>
+    typeof action !== 'string' || action === '' || actions.includes(action)
+      ? []
+      : [unknownWord(['explore', 'actions', index], 'action', action, actions)],
   );
 }
 

@@ -16,6 +16,8 @@ import { checkHasDisks } from './moments.ts';
 import { checkNemesis, settingOf } from './nemesis.ts';
 import { checkOperations } from './operations.ts';
 import { checkSchedule } from './schedule.ts';
+import { checkStartup } from './startup.ts';
+import { checkBurst } from './burst.ts';
 import { checkMachines } from './machines.ts';
 import { checkLockstepPlatform, checkMaelstrom } from './maelstrom.ts';
 import { checkProgram } from './program.ts';
@@ -71,6 +73,8 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
     ),
     ...checkNemesis(data, knownSystem, catalogue),
     ...checkExplore(data, knownSystem, knownWorkload, catalogue, checkOption),
+    ...checkStartup(data, knownSystem, catalogue),
+    ...checkBurst(workload),
     ...checkSchedule(data, knownSystem, catalogue),
     ...Object.entries({ traceFiles: 'see file operations', fromCopy: 'copy data folders' }).flatMap(
       ([field, purpose]) =>

@@ -1,11 +1,13 @@
 /**
- * Validates the `on` field of faults that start at a *moment* (a file operation, a reply or a function's entry), and applies the default
+ * Validates the `on` field of faults that start at a *moment* (such as a file operation or a change of role), and applies the default
  * target of such faults.
  */
 import { faults } from '../../../nemesis/faults.ts';
+import { isFileMoment, isThreadMoment } from '../../../nemesis/moments/moment.ts';
+import { operationIn } from '../../faults/moment-fields.ts';
 import type { Catalogue } from '../../fields/catalogue.ts';
 import type { Topology } from '../../fields/topology.ts';
-import { lookup, own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { lookup, own, quoted, unknownWord, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import { canHoldThreads, holdingHost } from '../holds-field.ts';
 import { nodeRange } from '../node-names.ts';
 
@@ -13,7 +15,17 @@ interface Setting {
   readonly catalogue: Catalogue;
   readonly host: string;
   readonly topology: Topology | undefined;
+  /** Whether the nodes are known to report no status. */
+  readonly isSilent?: boolean | undefined;
+  readonly roles?: readonly string[] | undefined;
 }
+
+/** The optional fields that each operation takes, if it is not a plain file operation. */
+const OWN_FIELDS: { readonly [operation: string]: readonly string[] } = {
+  rename: ['file', 'to', 'following'],
+  transfer: ['bytes'],
+  'role-change': ['to'],
+};
 
 const isMapping = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
@@ -29,19 +41,24 @@ export function checkMoment(path: Path, entry: object, setting: Setting): Diagno
     message,
     hint,
   });
-  const [first, second] = ['before', 'after', 'enter'].filter(has);
+  const [first, second] = ['before', 'after', 'during', 'enter'].filter(has);
   if (second !== undefined)
     return [wrong(second, `\`${first}\` and \`${second}\` are mutually exclusive`, 'keep one of them')];
-  const isEntry = first === 'enter';
-  const operation = isEntry ? first : first && own(moment, first);
+  const operation = operationIn(moment);
   if (operation === undefined) {
     const hint = "for example, on: { before: sync, file: '*.wal' }";
     return [
-      { path: [...path, 'on'], at: 'value', message: 'a moment needs `before`, `after` or `enter`', hint },
+      {
+        path: [...path, 'on'],
+        at: 'value',
+        message: 'a moment needs `before`, `after`, `during` or `enter`',
+        hint,
+      },
     ];
   }
-  const isReply = operation === 'reply';
-  const unused = isReply || isEntry ? ['file', 'to', 'following'] : operation === 'rename' ? [] : ['to'];
+  const isFile = isFileMoment({ operation });
+  const taken = lookup(OWN_FIELDS, operation) ?? (isFile ? ['file', 'following'] : []);
+  const unused = ['file', 'to', 'following', 'bytes'].filter((field) => !taken.includes(field));
   const mistakes = unused
     .filter(has)
     .map((field) => wrong(field, `${quoted(String(operation))} takes no \`${field}\``, 'remove this field'));
@@ -60,11 +77,22 @@ export function checkMoment(path: Path, entry: object, setting: Setting): Diagno
       expected,
     });
   }
-  if (isEntry && !canHoldThreads(setting.host)) {
-    const message = `host ${quoted(setting.host)} cannot stop a thread in a function`;
-    mistakes.push(wrong('enter', message, `this works for programs on: ${holdingHost}`));
+  if (isThreadMoment({ operation }) && !canHoldThreads(setting.host)) {
+    const where = operation === 'enter' ? 'in a function' : 'that uses a connection';
+    const message = `host ${quoted(setting.host)} cannot stop a thread ${where}`;
+    mistakes.push(wrong(first!, message, `this works for programs on: ${holdingHost}`));
   }
-  return isReply || isEntry ? mistakes : [...mistakes, ...checkHasDisks([...path, 'on'], setting)];
+  const [role, { roles = [], isSilent }] = [own(moment, 'to'), setting];
+  if ((operation === 'role-change' || operation === 'term-change') && isSilent === true)
+    mistakes.push(wrong('after', 'the nodes report no status', 'add `system.status`'));
+  else if (
+    operation === 'role-change' &&
+    typeof role === 'string' &&
+    roles.length > 0 &&
+    !roles.includes(role)
+  )
+    mistakes.push(unknownWord([...path, 'on', 'to'], 'role', role, roles));
+  return isFile ? [...mistakes, ...checkHasDisks([...path, 'on'], setting)] : mistakes;
 }
 
 /** Reports a host that does not manage the nodes' disks, which only hosts with power losses do. `purpose` needs them. */

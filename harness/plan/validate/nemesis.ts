@@ -26,10 +26,19 @@ export function checkNemesis(
 ): Diagnostic[] {
   const entries = own(data, 'nemesis');
   if (!Array.isArray(entries)) return [];
-  const setting = settingOf(data, system, catalogue);
+  return checkEntries(['nemesis'], entries, settingOf(data, system, catalogue), own(data, 'time'));
+}
+
+/** Validates the list of raw entries at `list`. `time` is the raw duration in which they must start. */
+export function checkEntries(
+  list: Path,
+  entries: readonly unknown[],
+  setting: Setting,
+  time: unknown,
+): Diagnostic[] {
   return entries.flatMap((entry: unknown, index) => {
     const fault = meantFault(entry);
-    const path = ['nemesis', index];
+    const path = [...list, index];
     if (typeof entry !== 'object' || entry === null || fault === undefined) return [];
     return [
       ...checkHostCan(path, fault, entry, setting),
@@ -38,7 +47,7 @@ export function checkNemesis(
       // Do not validate the target of a `stall` against the nodes, because it names clients.
       ...(fault === 'stall' ? [] : checkTarget(path, fault, entry, setting)),
       ...checkMoment(path, entry, setting),
-      ...checkTiming(path, fault, entry, own(data, 'time')),
+      ...checkTiming(path, fault, entry, time),
     ];
   });
 }

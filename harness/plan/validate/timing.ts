@@ -7,8 +7,14 @@ import { momentOf, writtenMoment } from '../../faults/moment-fields.ts';
 import { DEFAULTS } from '../schema.ts';
 import { flat, formatDuration, parseDuration, spanOf } from '../../fields/units.ts';
 
+type TimingFields = Pick<WrittenEntry, 'every' | 'for' | 'after' | 'always' | 'on' | 'until'>;
+
 /** Returns the timing of a validated entry, using the fault's defaults for omitted fields. */
 export function timingOf(entry: WrittenEntry): Timing {
+  return { ...recurrenceOf(entry), ...(entry.until !== undefined && { until: entry.until }) };
+}
+
+function recurrenceOf(entry: WrittenEntry): Timing {
   if (entry.always) return { kind: 'always' };
   const { every, for: lasts } = faults[entry.fault].defaults;
   const spans = { every: spanOf(entry.every ?? every), for: spanOf(entry.for ?? lasts) };
@@ -22,7 +28,11 @@ export function timingOf(entry: WrittenEntry): Timing {
 }
 
 /** The inverse of `timingOf`. */
-export function fieldsOf(timing: Timing): Pick<WrittenEntry, 'every' | 'for' | 'after' | 'always' | 'on'> {
+export function fieldsOf(timing: Timing): TimingFields {
+  return { ...recurrenceFields(timing), ...(timing.until !== undefined && { until: timing.until }) };
+}
+
+function recurrenceFields(timing: Timing): TimingFields {
   if (timing.kind === 'always') return { always: true };
   const spans = { every: flat(timing.every), for: flat(timing.for) };
   const after = timing.after !== undefined && { after: timing.after };
@@ -73,6 +83,11 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
     wrong(field, 'value', message, hint);
   }
   const first = firstStart(entry, fault);
+  const until = lengthOf(own(entry, 'until'));
+  if (first !== undefined && until !== undefined && first >= until) {
+    const message = `this fault never happens: it would first start at ${formatDuration(first)}`;
+    wrong('until', 'value', message, `set \`until\` to more than ${formatDuration(first)}`);
+  }
   const end = read(time ?? DEFAULTS.time)?.min;
   if (first !== undefined && end !== undefined && first >= end) {
     const field = has('after') || !has('every') ? 'after' : 'every';

@@ -80,11 +80,17 @@ function methodsOf(world: World, memoryFolders: MemoryFolders, isDriverKept: boo
     flip: (node, where) => flipStored(disks.of(node).folder, where) ?? null,
     watch: (node, id, moment, isUrgent) =>
       disks.of(node).gate.observe(id, moment, (operation) => report(id, operation, isUrgent)),
-    watchFunction(node, id, { function: name = '', nth = 1 }, isUrgent) {
+    watchThreads(node, id, moment, isUrgent) {
+      const { function: name, nth = 1 } = moment;
+      if (name === undefined)
+        return network.moments.watch(id, node, moment, () => report(id, null, isUrgent));
       failpoints ??= new Failpoints(world.breakpoints);
       failpoints.watch(id, threads.group(node), name, nth, () => report(id, null, isUrgent));
     },
-    releaseFunction: (id) => failpoints?.release(id),
+    releaseThread(id) {
+      failpoints?.release(id);
+      network.moments.release(id);
+    },
     problemWithFunction(name, nodes) {
       failpoints ??= new Failpoints(world.breakpoints);
       const processes = [...threads.processes.values()].filter(({ group }) => nodes.includes(group.name));

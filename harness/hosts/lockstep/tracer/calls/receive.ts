@@ -164,7 +164,23 @@ function* receiveBatch(thread: Thread, world: World): Task {
   return count === 0 ? PASS : done;
 }
 
-function accept(thread: Thread, { clock }: World, flags: number): Outcome | Task {
+function accept(thread: Thread, world: World, flags: number): Outcome | Task {
+  const started = whenAcceptable(thread, world, flags);
+  const { moments } = world.network;
+  if (started === PASS && !moments.isWatched(thread, 'accept')) return PASS;
+  return (function* (): Task {
+    const outcome = typeof started === 'object' ? yield* started : started;
+    if (outcome !== PASS || !moments.isWatched(thread, 'accept')) return outcome;
+    const result = thread.execute();
+    const socket = result < 0 ? undefined : thread.process.descriptors.get(result);
+    if (socket !== undefined && typeOf(socket).isInternet)
+      yield* moments.established(thread, socket, 'accept');
+    return result;
+  })();
+}
+
+/** Gives `PASS` once the kernel can run `accept` without blocking. */
+function whenAcceptable(thread: Thread, { clock }: World, flags: number): Outcome | Task {
   const socket = thread.descriptor(0);
   if (!mayWait(socket, 0) || (flags & ~ACCEPT_FLAGS) !== 0 || !isListening(socket)) return PASS;
   const until = clock.after(timeoutOf(socket, 'receiveTimeout'));

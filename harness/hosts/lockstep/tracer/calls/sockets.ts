@@ -126,10 +126,19 @@ function connect(thread: Thread, world: World): Outcome | Task {
   if (link === undefined) return PASS;
   network.countHandshake(link);
   const obstacle = network.obstacle(link);
+  if (obstacle === undefined && network.moments.isWatched(thread, 'connect'))
+    return connectWatched(thread, world, socket);
   if (obstacle !== 'stall') return obstacle === undefined ? PASS : -errno.ECONNREFUSED;
   return socket.isBlocking
     ? connectWhenHealed(world, socket, link)
     : network.connectLater(socket, address, link);
+}
+
+function* connectWatched(thread: Thread, { network }: World, socket: Descriptor): Task {
+  const result = thread.execute();
+  if (result === 0 || result === -errno.EINPROGRESS)
+    yield* network.moments.established(thread, socket, 'connect');
+  return result;
 }
 
 function* connectWhenHealed({ network, clock }: World, socket: Descriptor, link: LinkState): Task {

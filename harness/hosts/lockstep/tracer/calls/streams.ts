@@ -9,7 +9,7 @@ import type { Descriptor } from '../world/descriptors.ts';
 import { MSG_DONTWAIT, send, timeoutOf, typeOf } from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { interrupted, untilReady } from './handler.ts';
+import { holding, interrupted, untilReady } from './handler.ts';
 import { SENDMSG, transferPart, type Envelope } from './messages.ts';
 
 /** A pipe that is writable takes this many bytes without blocking, and a local stream socket half as many. */
@@ -45,11 +45,32 @@ export function* writeStream(
   bytes: Buffer,
   flags = 0,
 ): Task {
-  const outcome = yield* inParts(thread, world, stream, { length: bytes.length, flags }, (done) =>
-    writeSome(thread, world, stream, bytes.subarray(done)),
-  );
+  const write = (part: Buffer): Task<number> =>
+    inParts(thread, world, stream, { length: part.length, flags }, (done) =>
+      writeSome(thread, world, stream, part.subarray(done)),
+    );
+  const { moments } = world.network;
+  const isWatched =
+    moments.isWatched(thread, 'transfer') && stream.kind === 'socket' && typeOf(stream).isInternet;
+  const pause = isWatched ? moments.interruption(thread, stream, bytes.length, world.clock.now) : undefined;
+  const outcome = yield* pause === undefined
+    ? write(bytes)
+    : holding(stream, writeAround(pause, bytes, write));
   // Let the kernel run the call, so that the thread also gets SIGPIPE.
   return outcome === -errno.EPIPE && !stream.isDetached ? PASS : outcome;
+}
+
+/** Writes the first `after` bytes, runs `task`, and writes the rest. */
+function* writeAround(
+  { after, task }: { readonly after: number; readonly task: Task<void> },
+  bytes: Buffer,
+  write: (part: Buffer) => Task<number>,
+): Task<number> {
+  const first = after === 0 ? 0 : yield* write(bytes.subarray(0, after));
+  if (first < after) return first;
+  yield* task;
+  const rest = yield* write(bytes.subarray(after));
+  return rest < 0 && first > 0 ? first : first + rest;
 }
 
 /** Returns the number of bytes that `stream` has taken without blocking, or a negative error number. */

@@ -9,6 +9,7 @@ import { MILLISECOND, type Clock } from './clock.ts';
 import type { Descriptor } from './descriptors.ts';
 import { errno, sys } from '../kernel/libc.ts';
 import { Links, type LinkState } from './links.ts';
+import { NetworkMoments } from './network-moments.ts';
 import { Outbox } from './outbox.ts';
 import { disconnect, hostOf, localOf, portOf, send, typeOf, withHost, withPort } from './sockets.ts';
 import type { Timers } from './timers.ts';
@@ -31,6 +32,7 @@ interface Attempt {
 
 export class Network {
   readonly links = new Links();
+  readonly moments = new NetworkMoments(this.links);
   readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #random: Random;

@@ -1,21 +1,20 @@
 /**
- * Implements the fault trigger `on: { after: reply }`. The runner reports each acknowledged write, so this trigger
- * needs no support from the host.
+ * Counts an event that the harness itself sees on each node, such as an acknowledged write or the start of an action.
+ * Moments at these events need no support from the host, and do not hold the node.
  */
 import type { NodeId } from '../../systems/contract.ts';
-import type { HeldNode, Moment } from './moment.ts';
+import { unheld, type HeldNode, type Moment } from './moment.ts';
 
-export class Replies {
+export class Occurrences {
   readonly #listeners = new Set<(node: NodeId) => void>();
   readonly #counts = new Map<NodeId, number>();
 
-  /** Call when `node` has acknowledged a write. */
   add(node: NodeId): void {
     this.#counts.set(node, (this.#counts.get(node) ?? 0) + 1);
     for (const listener of this.#listeners) listener(node);
   }
 
-  /** The number of writes that each node has acknowledged. */
+  /** How often the event has occurred on each node. */
   get counts(): ReadonlyMap<NodeId, number> {
     return this.#counts;
   }
@@ -33,7 +32,7 @@ export class Replies {
       const abort = (): void => finish();
       const listener = (node: NodeId): void => {
         const count = this.#counts.get(node)! - (before.get(node) ?? 0);
-        if (count === nth && (wanted ?? node) === node) finish({ node, release: () => Promise.resolve() });
+        if (count === nth && (wanted ?? node) === node) finish(unheld(node));
       };
       this.#listeners.add(listener);
       signal.addEventListener('abort', abort);

@@ -1,0 +1,70 @@
+/** The network moments and the faults of `startup`, on a real program in lockstep. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { readHistory } from '../../../history/reader.ts';
+import { loadCatalogue } from '../../plan/index.ts';
+import { faultlineIn } from '../testing/in-process.ts';
+
+const PLAN = fileURLToPath(new URL('fixtures/peers.yaml', import.meta.url));
+const { hosts } = await loadCatalogue();
+
+let folder: string;
+beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'faultline-dense-'))));
+afterEach(() => rmSync(folder, { recursive: true }));
+
+async function run(field: string, value: unknown): Promise<void> {
+  const { stdout, stderr, exitCode } = await faultlineIn(
+    folder,
+    'run',
+    PLAN,
+    '--set',
+    `${field}=${JSON.stringify(value)}`,
+  );
+  expect(exitCode, stdout + stderr).toBe(0);
+}
+
+const inRun = (...path: string[]): string => join(folder, 'results', 'latest', ...path);
+const outputOf = (node: string): string => readFileSync(inRun('nodes', node, 'output.log'), 'utf8');
+
+describe.skipIf(hosts['lockstep']?.available !== true)('in lockstep', { tags: ['deep'] }, () => {
+  const reset = { fault: 'partition', mode: 'reset', for: '20ms', every: '1h' };
+
+  test('a reset after a connect fails the first send, and the run replays', async () => {
+    await run('nemesis', [{ ...reset, on: { after: 'connect', node: 'n1' } }]);
+    expect(outputOf('n1')).toContain('failed to send');
+    expect((await faultlineIn(folder, 'replay')).stdout).toContain('identical, byte for byte');
+  });
+
+  test('a hold after an accept makes the peer time out while it waits for the reply', async () => {
+    await run('nemesis', [{ fault: 'hold', on: { after: 'accept', node: 'n2' }, for: '900ms', every: '1h' }]);
+    expect(outputOf('n1')).toContain('failed to receive');
+  });
+
+  test('a crash during a transfer leaves the peer with the first part', async () => {
+    const on = { during: 'transfer', bytes: 5000, node: 'n1' };
+    await run('nemesis', [{ fault: 'crash', on, for: '0s', every: '1h' }]);
+    expect(outputOf('n2')).toContain('received only 5000 bytes');
+  });
+
+  test('the faults of startup are active in their phase, and end before the first operation', async () => {
+    const forming = [{ fault: 'partition', target: 'n1', after: '0s', for: '2s', every: '1h' }];
+    await run('startup', { forming, preparing: [{ fault: 'pause', always: true }] });
+    const history = [...readHistory(inRun('history.jsonl'))];
+    const before = history.slice(
+      0,
+      history.findIndex(({ process }) => process === 0),
+    );
+    const steps = before.filter(({ type, f }) => type === 'ok' && /\.(start|stop)$/.test(f));
+    expect(steps.map(({ f }) => f)).toEqual([
+      'partition.start',
+      'partition.stop',
+      'pause.start',
+      'pause.stop',
+    ]);
+    expect(steps.map(({ time }) => Math.floor(time / 1e9))).toEqual([0, 2, 2, 3]);
+    expect(outputOf('n1')).toContain('failed to connect');
+  });
+});

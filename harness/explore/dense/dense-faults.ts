@@ -1,0 +1,150 @@
+/**
+ * Generates the faults of one seed of a program, from a few long faults to one every second. A seed combines up to four
+ * parts: periodic faults, slow or lossy links throughout, an action, and faults at moments.
+ */
+import type { FaultName, NemesisEntry } from '../../../nemesis/faults.ts';
+import { stream, type Random } from '../../../nemesis/random.ts';
+import { chance, magnitude, pick, threeDigits } from '../../faults/draw.ts';
+import { duration, type DrawnFields, type FaultSpace, type Scene } from '../../faults/drawing.ts';
+import { nemesisEntry } from '../../plan/index.ts';
+import { drawCatchUp, drawFaults, drawParameters, isRestart } from '../draw-faults.ts';
+import { calmFrom } from './calm.ts';
+import { drawAtMoment } from './moment-faults.ts';
+
+/** The mean time between the starts of faults in ms. A seed without one has a few faults at random times. */
+const PACES = [undefined, 3000, 2000, 1500, 1000, 1000, 700] as const;
+/** The percentage of seeds that may use a family. All that restart nodes share one draw, so many seeds have none. */
+const SHARES: { readonly [family in FaultName]?: number } = {
+  partition: 85,
+  pause: 50,
+  delay: 20,
+  packet: 10,
+  disk: 20,
+  clock: 12,
+};
+const OTHER_SHARE = 40;
+const RESTART_SHARE = 60;
+/** Families that have no effect on the one node of a cluster, other than on its clients. */
+const BETWEEN_NODES: readonly FaultName[] = ['partition', 'delay', 'packet'];
+/** Targets that leave no majority, so that nothing happens during the fault. */
+const WIDE: readonly unknown[] = ['majority', 'all', 'followers', 'random'];
+
+export function drawDenseFaults(
+  seed: number,
+  lanes: number,
+  space: FaultSpace,
+  scene: Scene,
+): NemesisEntry[] {
+  if (lanes === 0) return [];
+  const random = (...part: readonly (string | number)[]): Random => stream(seed, 'explore', 'dense', ...part);
+  const families = drawFamilies(space, scene, random('families'));
+  // While a node is cut off for long, frequent faults would keep the others from making progress.
+  const pace = drawCatchUp(seed, lanes, space, scene).length > 0 ? undefined : pick(PACES, random('pace'));
+  // Most seeds also begin calmly, since a system may need longer than the calm period at the end to recover.
+  const start = chance(20, random('start')) ? 0 : scene.time / 12;
+  const periodic =
+    pace === undefined
+      ? drawFaults(seed, lanes, space, scene, families)
+      : Array.from({ length: lanes }, (_, lane) =>
+          drawPeriodic(
+            pick(families, random('family', lane)),
+            { start, every: lanes * pace },
+            space,
+            scene,
+            random(lane),
+          ),
+        );
+  const actions = drawAction(space, scene, random('action'));
+  return [
+    ...periodic,
+    ...(pace === undefined ? [] : drawAbsence(families, scene, random('absence'))),
+    ...drawSlowLinks(space, scene, random('links')),
+    ...actions,
+    ...[50, 15].flatMap((percent, nth) => {
+      const source = random('moment', nth);
+      return chance(percent, source) ? drawAtMoment(families, actions.length > 0, space, scene, source) : [];
+    }),
+  ];
+}
+
+/** Returns the families of one seed. A family that is listed twice is drawn twice as often. */
+function drawFamilies({ families }: FaultSpace, { nodes }: Scene, random: Random): readonly FaultName[] {
+  const local = families.filter((family) => !BETWEEN_NODES.includes(family));
+  const able = nodes === 1 && local.length > 0 ? local : families;
+  const restarts = able.filter(isRestart);
+  const drawn = [
+    ...able.filter((family) => !isRestart(family) && chance(SHARES[family] ?? OTHER_SHARE, random)),
+    ...(restarts.length > 0 && (nodes === 1 || chance(RESTART_SHARE, random))
+      ? [pick(restarts, random), pick(restarts, random)]
+      : []),
+  ];
+  if (drawn.length === 0) return [able[0]!];
+  return drawn.includes('partition') ? [...drawn, 'partition'] : drawn;
+}
+
+function drawPeriodic(
+  fault: FaultName,
+  { start, every: mean }: { readonly start: number; readonly every: number },
+  space: FaultSpace,
+  scene: Scene,
+  random: Random,
+): NemesisEntry {
+  const window = calmFrom(scene.time) - start;
+  const every = Math.min(window, mean * magnitude(0.7, 1.5, random));
+  // Short faults break connections and lose messages. Long ones outlast election timeouts.
+  const longest = every * pick([0.1, 0.65, 0.65, 0.65], random);
+  const draw = (): DrawnFields =>
+    drawParameters(fault, { space, scene, triggered: false, always: false, random });
+  let parameters = draw();
+  for (let tries = 0; tries < 2 && WIDE.includes(parameters['target']); tries++) parameters = draw();
+  if (fault === 'partition' && scene.nodes > 1 && space.program?.hasRoles === true && chance(30, random))
+    parameters = { shape: 'isolate-leader', mode: pick(space.modes, random) };
+  return nemesisEntry({
+    fault,
+    ...parameters,
+    after: duration(start + (every * random.int(60)) / 100),
+    every: { min: duration(0.7 * every), max: duration(1.3 * every) },
+    for:
+      isRestart(fault) && chance(30, random) ? '0s' : { min: duration(longest / 5), max: duration(longest) },
+  });
+}
+
+/** Sometimes takes one node away for long, so that it needs a snapshot while the other faults continue. */
+function drawAbsence(families: readonly FaultName[], { nodes, time }: Scene, random: Random): NemesisEntry[] {
+  const able = families.filter((family) => family === 'partition' || isRestart(family));
+  if (nodes < 3 || able.length === 0 || !chance(20, random)) return [];
+  const fault = pick(able, random);
+  const share = (least: number, most: number): string =>
+    duration(calmFrom(time) * magnitude(least, most, random));
+  const timing = { after: share(0.1, 0.2), for: share(0.35, 0.6), every: duration(2 * time) };
+  return [nemesisEntry({ fault, ...(fault === 'partition' && { shape: 'one' }), target: 'one', ...timing })];
+}
+
+/** Sometimes returns constant jitter, and constant loss, duplication and reordering, between the nodes. */
+function drawSlowLinks(
+  { families }: FaultSpace,
+  { nodes, opTimeout = 1000 }: Scene,
+  random: Random,
+): NemesisEntry[] {
+  if (nodes === 1) return [];
+  // An operation needs several messages in a row within its timeout.
+  const most = Math.min(160, opTimeout / 6);
+  const share = (limit: number): string => `${threeDigits(magnitude(limit / 10, limit, random))}%`;
+  const delay = {
+    delay: duration(magnitude(most / 100, most / 8, random)),
+    jitter: duration(magnitude(most / 16, most, random)),
+  };
+  const packet = { loss: share(10), duplicate: share(15), reorder: share(30) };
+  return [
+    ...(families.includes('delay') && chance(55, random) ? [{ fault: 'delay', ...delay }] : []),
+    ...(families.includes('packet') && chance(30, random) ? [{ fault: 'packet', ...packet }] : []),
+  ].map((fields) => nemesisEntry({ ...fields, links: 'nodes', always: true }));
+}
+
+function drawAction({ program }: FaultSpace, { time }: Scene, random: Random): NemesisEntry[] {
+  const actions = program?.dense?.actions ?? [];
+  if (actions.length === 0 || !chance(50, random)) return [];
+  const every = calmFrom(time) * magnitude(0.15, 0.6, random);
+  const target = program?.hasRoles === true && chance(40, random) ? 'leader' : 'one';
+  return [nemesisEntry({ fault: 'do', run: pick(actions, random), target, every: duration(every) })];
+}

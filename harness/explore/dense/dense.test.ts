@@ -1,0 +1,114 @@
+/** The default faults of a program. */
+import { expect, test } from 'vitest';
+import type { NemesisEntry } from '../../../nemesis/faults.ts';
+import { stream } from '../../../nemesis/random.ts';
+import { slots } from '../../../nemesis/schedule.ts';
+import { formatProblems, type Plan } from '../../plan/index.ts';
+import { resolvePlan } from '../../plan/resolve.ts';
+import { onFallback } from '../fallback.ts';
+import { catalogue as loaded } from '../fixtures/plans.ts';
+import { withOmissions } from '../omissions.ts';
+import type { SeedOutcome } from '../outcome.ts';
+import { revalidated } from '../revalidate.ts';
+import { spaceOf } from '../space.ts';
+import { drawVariation, planOf } from '../variation.ts';
+
+const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
+
+function plansOf(set: readonly string[] = [], count = 150): Plan[] {
+  const text = `
+system:
+  nodes: 3
+  command: server
+  status: { http: 'GET :80/status', role: role, term: term }
+  actions: { compact: { command: compact } }
+  client: { program: client, operations: [get, put] }
+host: lockstep
+workload: { name: kv }
+time: 20s`;
+  const resolved = resolvePlan(text, 'p.yaml', { set }, catalogue);
+  if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
+  const space = spaceOf(resolved.plan, catalogue, resolved.plan.host);
+  return Array.from({ length: count }, (_, seed) => planOf(space, drawVariation(space, seed), seed));
+}
+
+const plans = plansOf();
+const entriesOf = (some: readonly Plan[]): NemesisEntry[] => some.flatMap(({ nemesis }) => nemesis);
+const distinct = (values: readonly string[]): string => [...new Set(values)].sort().join(' ');
+const momentsOf = (some: readonly Plan[]): string =>
+  distinct(
+    entriesOf(some).flatMap(({ timing }) => (timing.kind === 'moment' ? timing.moment.operation : [])),
+  );
+
+test('seeds range from one fault to more than one a second, and all end calmly', () => {
+  const counts = plans.map(
+    ({ nemesis }) =>
+      nemesis.flatMap(({ timing }) => (timing.kind === 'clock' ? [...slots(timing, 15_000, stream(1))] : []))
+        .length,
+  );
+  expect(Math.min(...counts)).toBeLessThanOrEqual(1);
+  expect(Math.max(...counts)).toBeGreaterThan(15);
+  expect(distinct(entriesOf(plans).map(({ timing }) => String(timing.until)))).toBe('15000');
+});
+
+test('seeds include every kind of moment, constant jitter, bursts, startup faults and other timeouts', () => {
+  expect(momentsOf(plans)).toBe('accept action connect reply role-change term-change transfer');
+  const constant = entriesOf(plans).filter(({ timing }) => timing.kind === 'always');
+  expect(distinct(constant.map(({ fault }) => fault))).toBe('delay packet');
+  expect(plans.some(({ workload }) => (workload.burst?.rate ?? 0) >= 200)).toBe(true);
+  expect(distinct(plans.flatMap(({ startup = {} }) => Object.keys(startup)))).toBe('forming preparing');
+  expect(distinct(plans.map(({ workload }) => String(workload.opTimeout)))).toBe('1000 3000 400 6000');
+});
+
+test('every generated plan is valid, also on the host that it falls back to', { tags: ['deep'] }, () => {
+  for (const plan of plans)
+    for (const one of [plan, onFallback(plan, 'netns')])
+      expect(revalidated(one, catalogue).problem).toBeUndefined();
+});
+
+test('unless the plan names them, disks are only slow and clocks jump only a little', () => {
+  const troublesOf = (some: readonly Plan[]): string =>
+    distinct(entriesOf(some).flatMap((entry) => (entry.fault === 'disk' ? entry.trouble : [])));
+  expect(troublesOf(plans)).toBe('slow');
+  expect(troublesOf(plansOf(['explore.faults=[disk]'], 20))).toBe('fail full slow');
+  const clocks = entriesOf(plans).filter((entry) => entry.fault === 'clock');
+  expect(clocks.length).toBeGreaterThan(0);
+  expect(clocks.every((entry) => entry.mode === 'bump' && Math.abs(entry.offset.max) <= 200)).toBe(true);
+});
+
+test('a plan whose check depends on time gets no clock faults, and keeps its timeout', () => {
+  const some = plansOf(['system={ name: redis }', 'workload={ name: set }', 'durableAfter=1s']);
+  expect(entriesOf(some).filter(({ fault }) => fault === 'clock')).toEqual([]);
+  expect(distinct(some.map(({ workload }) => String(workload.opTimeout)))).toBe('1000');
+});
+
+test('a plan that names its faults gets no others, not even at moments or at the start', () => {
+  const some = plansOf(['explore.faults=[pause]'], 60);
+  const entries = [...entriesOf(some), ...some.flatMap(({ startup }) => startup?.forming ?? [])];
+  expect(distinct(entries.map(({ fault }) => fault))).toBe('pause');
+});
+
+test('with `dense: false`, seeds have only a few faults of a durable server', () => {
+  const some = plansOf(['explore.dense=false'], 60);
+  expect(distinct(entriesOf(some).map(({ fault }) => fault))).toBe(
+    'crash partition pause power-loss shutdown',
+  );
+  expect(momentsOf(some)).toBe('reply');
+  expect(some.filter(({ startup, workload }) => startup ?? workload.burst)).toEqual([]);
+});
+
+test.each([
+  [
+    'n2 failed to start: exited with code 1: no peer answers',
+    { verdict: 'valid', omitted: { part: 'startup' } },
+  ],
+  ['n2 failed to start: killed by SIGSEGV', { kind: 'crashed' }],
+])('a seed whose startup faults cause "%s" has the outcome %j', async (error, expected) => {
+  const run = withOmissions(
+    async ({ startup }) =>
+      startup ? { kind: 'crashed', error } : ({ kind: 'judged', verdict: 'valid' } as SeedOutcome),
+    () => undefined,
+  );
+  const plan = plans.find(({ startup }) => startup !== undefined)!;
+  expect(await run(plan, new AbortController().signal)).toMatchObject(expected);
+});

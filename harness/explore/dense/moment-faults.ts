@@ -1,0 +1,87 @@
+/** Generates faults at the moments that every replicated program has, so that no run is needed to find them. */
+import type { FaultName, NemesisEntry } from '../../../nemesis/faults.ts';
+import type { Random } from '../../../nemesis/random.ts';
+import { chance, magnitude, pick, wholeMagnitude } from '../../faults/draw.ts';
+import { duration, type DrawnFields, type FaultSpace, type Scene } from '../../faults/drawing.ts';
+import { nemesisEntry } from '../../plan/index.ts';
+import { drawParameters, isRestart } from '../draw-faults.ts';
+
+interface Trigger {
+  /** The fields `on` and `after`. */
+  readonly fields: DrawnFields;
+  /** Whether a reset of the node's connections suits the moment best. */
+  readonly isNetwork?: true;
+}
+
+/** Returns a fault that interrupts the node that reaches a moment, or none if no family or moment fits. */
+export function drawAtMoment(
+  families: readonly FaultName[],
+  hasAction: boolean,
+  space: FaultSpace,
+  scene: Scene,
+  random: Random,
+): NemesisEntry[] {
+  const { hasRoles = false, dense } = space.program ?? {};
+  const able = families.filter(
+    (family) => isRestart(family) || family === 'pause' || (family === 'partition' && scene.nodes > 1),
+  );
+  if (able.length === 0) return [];
+  const drawn = pick(able, random);
+  const triggers: readonly Trigger[] = [
+    ...(hasRoles && scene.nodes > 1 ? statusTriggers(random) : []),
+    ...(dense?.stopsThreads === true && scene.nodes > 1 ? networkTriggers(random) : []),
+    ...(hasAction || dense?.hasOwnActions === true ? actionTriggers(random) : []),
+    // Stopping a node right after a reply reveals whether the node replied before the data was durable.
+    ...(isRestart(drawn) ? [{ fields: { on: { after: 'reply', nth: wholeMagnitude(1, 20, random) } } }] : []),
+  ];
+  if (triggers.length === 0) return [];
+  const { fields, isNetwork } = pick(triggers, random);
+  const isReset =
+    isNetwork && space.families.includes('partition') && space.modes.includes('reset') && chance(60, random);
+  const fault = isReset ? 'partition' : drawn;
+  const parameters = isReset ? { shape: 'one', mode: 'reset' } : atTrigger(fault, space, scene, random);
+  const longest = isReset ? 300 : Math.min(3000, scene.time / 4);
+  return [
+    nemesisEntry({
+      fault,
+      ...parameters,
+      ...fields,
+      for: isRestart(fault) && chance(40, random) ? '0s' : duration(magnitude(longest / 15, longest, random)),
+      every: duration(magnitude(scene.time / 30, scene.time / 4, random)),
+    }),
+  ];
+}
+
+/** Returns parameters with which a fault hits the node that has reached a moment or a mark. */
+export function atTrigger(fault: FaultName, space: FaultSpace, scene: Scene, random: Random): DrawnFields {
+  if (fault !== 'partition')
+    return {
+      ...drawParameters(fault, { space, scene, triggered: true, always: false, random }),
+      target: 'trigger',
+    };
+  const direction = pick(['both', 'both', 'in', 'out'], random);
+  return { shape: 'one', target: 'trigger', direction, mode: pick(space.modes, random) };
+}
+
+function statusTriggers(random: Random): Trigger[] {
+  // Without a delay, a new leader has replicated nothing yet. With one, its first entries have reached some nodes.
+  const delay = chance(50, random) && { after: duration(magnitude(5, 300, random)) };
+  return ['role-change', 'role-change', 'term-change'].map((after) => ({
+    fields: { on: { after }, ...delay },
+  }));
+}
+
+export function networkTriggers(random: Random): Trigger[] {
+  const nth = wholeMagnitude(1, 4, random);
+  const moments: readonly DrawnFields[string][] = [
+    { after: 'connect', nth },
+    { after: 'accept', nth },
+    { during: 'transfer', bytes: 2 ** (8 + random.int(7)) },
+  ];
+  return moments.map((on) => ({ fields: { on }, isNetwork: true }));
+}
+
+function actionTriggers(random: Random): Trigger[] {
+  const fields = { on: { during: 'action' }, after: duration(magnitude(0.5, 100, random)) };
+  return [{ fields }, { fields }, { fields }];
+}

@@ -1,0 +1,56 @@
+/** Generates faults for the time in which the cluster forms and `prepare` runs. */
+import type { NemesisEntry } from '../../../nemesis/faults.ts';
+import { stream, type Random } from '../../../nemesis/random.ts';
+import { chance, magnitude, pick } from '../../faults/draw.ts';
+import { duration, type FaultSpace, type Scene } from '../../faults/drawing.ts';
+import { nemesisEntry } from '../../plan/index.ts';
+import type { Startup } from '../../plan/startup-field.ts';
+import { drawParameters } from '../draw-faults.ts';
+import { networkTriggers } from './moment-faults.ts';
+
+/** The percentage of seeds with such faults. */
+const SHARE = 20;
+/** When the faults of a phase end, in ms. A program may give up on peers that stay away for longer. */
+const UNTIL = 5000;
+
+export function drawStartup(seed: number, space: FaultSpace, scene: Scene): Startup | undefined {
+  const random = stream(seed, 'explore', 'startup');
+  if (space.program?.dense?.hasStartup !== true || scene.nodes === 1 || !chance(SHARE, random))
+    return undefined;
+  // No node leads yet.
+  const leaderless = { ...space, program: { ...space.program, hasRoles: false } };
+  const forming = [...drawInterruption(leaderless, scene, random), ...drawReset(space, random)];
+  // `prepare` rarely retries, so it gets no resets.
+  const preparing = drawInterruption({ ...space, modes: ['stall'] }, scene, random);
+  if (forming.length === 0) return undefined;
+  return { forming, ...(preparing.length > 0 && chance(60, random) && { preparing }) };
+}
+
+function drawInterruption(space: FaultSpace, scene: Scene, random: Random): NemesisEntry[] {
+  const able = (['partition', 'partition', 'pause'] as const).filter((family) =>
+    space.families.includes(family),
+  );
+  if (able.length === 0) return [];
+  const fault = pick(able, random);
+  const length = magnitude(200, 2500, random);
+  return [
+    nemesisEntry({
+      fault,
+      ...drawParameters(fault, { space, scene, triggered: false, always: false, random }),
+      after: duration(magnitude(fault === 'pause' ? 10 : 0, 500, random)),
+      for: duration(length),
+      every: duration(length * magnitude(1.1, 2, random)),
+      until: duration(UNTIL),
+    }),
+  ];
+}
+
+/** Sometimes resets the first connections between nodes. */
+function drawReset({ families, modes, program }: FaultSpace, random: Random): NemesisEntry[] {
+  const isPossible =
+    program?.dense?.stopsThreads === true && families.includes('partition') && modes.includes('reset');
+  if (!isPossible || !chance(50, random)) return [];
+  const timing = { for: duration(magnitude(5, 200, random)), every: '300ms', until: duration(UNTIL) };
+  const { fields } = pick(networkTriggers(random), random);
+  return [nemesisEntry({ fault: 'partition', shape: 'one', mode: 'reset', ...fields, ...timing })];
+}

@@ -1,0 +1,40 @@
+/** Runs a seed again without a generated part of its plan, if that part has kept the run from starting. */
+import type { Plan } from '../plan/index.ts';
+import type { JudgedSeed, SeedOutcome } from './outcome.ts';
+
+type Run = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
+type Part = NonNullable<JudgedSeed['omitted']>['part'];
+
+/** A node may give up on peers that it cannot reach, but must not crash. */
+const CRASH = /\bSIG(SEGV|ABRT|BUS|ILL|FPE)\b|\bpanic(ked at|: )/;
+
+/** `discard` removes what the abandoned run left. */
+export function withOmissions(run: Run, discard: (outcome: SeedOutcome) => void): Run {
+  return async (plan, signal) => {
+    const outcome = await run(plan, signal);
+    const part = outcome.kind === 'crashed' ? obstacleIn(plan, outcome.error) : undefined;
+    if (outcome.kind !== 'crashed' || part === undefined) return outcome;
+    discard(outcome);
+    const again = await run(without(plan, part), signal);
+    return again.kind === 'judged'
+      ? { ...again, omitted: { part, why: outcome.error.split('\n', 1)[0]! } }
+      : again;
+  };
+}
+
+/** `functions` also omits `startup`, so that one more run is enough. */
+export function without({ startup: _, ...plan }: Plan, part: Part): Plan {
+  if (part === 'startup') return plan;
+  const nemesis = plan.nemesis.filter(
+    ({ timing }) => timing.kind !== 'moment' || timing.moment.operation !== 'enter',
+  );
+  return { ...plan, nemesis };
+}
+
+function obstacleIn({ startup, require }: Plan, error: string): Part | undefined {
+  // Only generated faults are optional.
+  if (require.faults !== 'some') return undefined;
+  // A function that an earlier seed reached may be in a library or a process that a ready node does not have yet.
+  if (error.includes('on.enter: ')) return 'functions';
+  return startup !== undefined && !CRASH.test(error) ? 'startup' : undefined;
+}

@@ -1,0 +1,19 @@
+/** Validates `workload.burst`. */
+import { own, type Diagnostic } from '../../fields/diagnostic.ts';
+import { lengthOf } from './timing.ts';
+
+export function checkBurst(workload: unknown): Diagnostic[] {
+  const burst = own(workload, 'burst');
+  if (burst === undefined) return [];
+  const wrong = (message: string, hint: string, ...field: string[]): Diagnostic[] => [
+    { path: ['workload', 'burst', ...field], at: 'value', message, hint },
+  ];
+  if (own(workload, 'operations') !== undefined)
+    return wrong('`burst` would have no effect: the operations are listed', 'remove this field');
+  if (own(workload, 'rate') === 'max' || own(burst, 'rate') === 'max')
+    return wrong('bursts need finite rates', 'give both rates as numbers, such as 500/s');
+  const [length, every] = [lengthOf(own(burst, 'for')), lengthOf(own(burst, 'every'))];
+  return length !== undefined && every !== undefined && length >= every
+    ? wrong('a burst must end before it starts again', 'make `for` shorter than `every`', 'for')
+    : [];
+}

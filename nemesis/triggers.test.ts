@@ -1,0 +1,68 @@
+/** The end of an entry, and the moments that the nemesis detects itself. */
+import { expect, test } from 'vitest';
+import type { Timing } from './entry.ts';
+import type { NemesisEntry } from './faults.ts';
+import type { Moment } from './moments/moment.ts';
+import { clockTiming, field, fixed, pauseOf, Scene } from './testing/scene.ts';
+
+const at = (moment: Moment, more: { readonly until?: number } = {}): Timing => ({
+  kind: 'moment',
+  moment,
+  every: fixed(100_000),
+  for: fixed(1000),
+  ...more,
+});
+const pausing = (timing: Timing): NemesisEntry => ({ fault: 'pause', target: 'trigger', timing });
+
+/** Returns a scene in which n3 takes over from n1 at 2 s. */
+function withElection(): Scene {
+  const scene = new Scene(5000, 3);
+  void scene.clock.sleepUntil(2000, scene.abort.signal).then(() => (scene.host.leader = 'n3'));
+  return scene;
+}
+
+test.each<[string, Timing]>([
+  ['periodic', { ...clockTiming(1000, 500), until: 3600 }],
+  ['constant', { kind: 'always', until: 3600 }],
+])('a %s fault is not active after `until`', async (_, timing) => {
+  const scene = new Scene();
+  const last = (await scene.run([pauseOf('n1', timing)])).at(-1)!;
+  expect(last.until).toBeGreaterThanOrEqual(3500);
+  expect(last.until).toBeLessThanOrEqual(3600);
+  scene.expectHealed();
+});
+
+test('a fault at a change of role hits the node that took the role, soon after the change', async () => {
+  const scene = withElection();
+  await scene.run([pausing(at({ when: 'after', operation: 'role-change', to: 'leader' }))]);
+  const [start] = scene.of('ok', 'pause.start');
+  expect(field(start!.value, 'targets')).toEqual(['n3']);
+  expect(start!.at - 2000).toBeGreaterThanOrEqual(0);
+  expect(start!.at - 2000).toBeLessThan(150);
+  scene.expectHealed();
+});
+
+test.each([
+  ['the term stays', at({ when: 'after', operation: 'term-change', node: 'n2' })],
+  ['the role changes after `until`', at({ when: 'after', operation: 'role-change' }, { until: 1500 })],
+])('a fault at a change of status is skipped if %s', async (_, timing) => {
+  const scene = withElection();
+  expect(await scene.run([pausing(timing)])).toEqual([]);
+  expect(field(scene.of('ok', 'pause.start')[0]!.value, 'skipped')).toMatch(/never came$/);
+});
+
+test('a fault during an action hits the node of the action before the action has ended', async () => {
+  const scene = new Scene(5000, 3);
+  const act = (): Promise<null> => scene.clock.sleepUntil(1500, scene.abort.signal).then(() => null);
+  Object.assign(scene.host, { act });
+  const action: NemesisEntry = {
+    fault: 'do',
+    run: 'compact',
+    target: { node: 'n2' },
+    timing: clockTiming(9000, 0, 1000),
+  };
+  await scene.run([action, pausing(at({ when: 'during', operation: 'action' }))]);
+  const [start] = scene.of('ok', 'pause.start');
+  expect(field(start!.value, 'targets')).toEqual(['n2']);
+  expect(start!.at).toBeLessThan(scene.of('ok', 'do.start')[0]!.at);
+});
