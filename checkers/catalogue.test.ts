@@ -75,12 +75,12 @@ function defined<T extends object>(object: T): T {
 describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
   const entry = checkersByName[name];
 
-  test('reports its own name in its results', async () => {
+  test('the checker reports its own name in its result', async () => {
     expect(entry.name).toBe(name);
     expect((await judge(entry.make(options), [])).checker).toBe(name);
   });
 
-  test('returns unknown for an empty history', async () => {
+  test('the checker returns unknown for an empty history', async () => {
     expect((await judge(entry.make(options), [])).verdict).toBe('unknown');
   });
 
@@ -97,7 +97,7 @@ describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
        1 0 info   read
        2 0 invoke read`,
     ],
-  ])('rejects a malformed history: %s', async (_, text) => {
+  ])('the checker rejects a malformed history: %s', async (_, text) => {
     const { verdict, summary } = await judge(entry.make(options), ops(text.replaceAll('read', wordOf(name))));
     expect({ verdict, summary }).toEqual({
       verdict: 'unknown',
@@ -106,16 +106,19 @@ describe.each<CheckerName>([...CHECKER_NAMES])('%s', (name) => {
   });
 
   // Skip checkers with a model: they may throw on an unknown function, and `CheckerSet` then reports `unknown`.
-  test.skipIf(entry.functions === undefined)('never throws, and its details are JSON', async () => {
-    await fc.assert(
-      fc.asyncProperty(fc.oneof(garbage, pairs), async (history) => {
-        const { summary, details } = await judge(entry.make(options), history);
-        expect(summary, transcript(history)).not.toBe('');
-        expect(JSON.parse(JSON.stringify(details))).toEqual(details);
-      }),
-      { numRuns: draws(500) },
-    );
-  });
+  test.skipIf(entry.functions === undefined)(
+    'the checker never throws, and its details are serializable as JSON',
+    async () => {
+      await fc.assert(
+        fc.asyncProperty(fc.oneof(garbage, pairs), async (history) => {
+          const { summary, details } = await judge(entry.make(options), history);
+          expect(summary, transcript(history)).not.toBe('');
+          expect(JSON.parse(JSON.stringify(details))).toEqual(details);
+        }),
+        { numRuns: draws(500) },
+      );
+    },
+  );
 });
 
 function wordOf(name: CheckerName): string {
@@ -123,7 +126,7 @@ function wordOf(name: CheckerName): string {
   return Array.isArray(functions) ? (functions[0] as string) : 'read';
 }
 
-test('functions that a checker does not support', () => {
+test('unsupportedFunctions lists the functions that a checker cannot handle', () => {
   expect(unsupportedFunctions('set', ['add', 'read'])).toEqual([]);
   expect(unsupportedFunctions('set', ['add', 'remove'])).toEqual(['remove']);
   expect(unsupportedFunctions('sequential', ['anything'])).toEqual([]);

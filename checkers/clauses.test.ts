@@ -263,13 +263,16 @@ const verdictOf = async (name: CheckerName, text: string, model: unknown): Promi
 describe.each(Object.entries(PROMISES))('%s', (name, { correct, broken, model }) => {
   const check = name as CheckerName;
 
-  test('a correct history', async () => {
+  test('a correct history is valid', async () => {
     expect(await verdictOf(check, correct, model)).toBe('valid');
   });
 
-  test.each(Object.entries(broken))('%s', async (_, [part, instead]) => {
-    const text = correct.replace(part, () => instead);
-    expect(text).not.toBe(correct);
-    expect(await verdictOf(check, text, model)).toBe('invalid');
-  });
+  test.each(Object.entries(broken))(
+    'a history that breaks one rule is invalid: %s',
+    async (_, [part, instead]) => {
+      const text = correct.replace(part, () => instead);
+      expect(text).not.toBe(correct);
+      expect(await verdictOf(check, text, model)).toBe('invalid');
+    },
+  );
 });

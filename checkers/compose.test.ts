@@ -38,4 +38,6 @@ test.each([
   [['valid', 'unknown'], 'unknown'],
   [['valid', 'valid'], 'valid'],
   [[], 'unknown'],
-] as const)('the worst of %j is %s', (verdicts, worst) => expect(composeVerdicts(verdicts)).toBe(worst));
+] as const)('the worst of the verdicts %j is %s', (verdicts, worst) =>
+  expect(composeVerdicts(verdicts)).toBe(worst),
+);

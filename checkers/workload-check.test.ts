@@ -15,7 +15,7 @@ function checked(check: unknown) {
   return checker.finish();
 }
 
-test('pairs the operations, and keeps those that the check cites', async () => {
+test("a workload's check receives paired operations, and the result keeps those that it cites", async () => {
   const check: HistoryCheck = (operations, { history }) => {
     expect(history).toHaveLength(4);
     expect(operations).toMatchObject([

@@ -30,7 +30,7 @@ async function started(name: string): Promise<string> {
   return url.href.slice(pathToFileURL(folder).href.length + 1);
 }
 
-test('uses the bundle if it is newer than the compiler output', async () => {
+test('a built module resolves to the bundle if that is newer than the compiler output', async () => {
   expect(await started('start')).toBe('dist/harness/cli/start.js');
   at(2, 'dist/bundled/start.js');
   expect(await started('start')).toBe('dist/bundled/start.js');

@@ -12,7 +12,7 @@ function pair<Server extends Api>(server: Server) {
   return connect<Server>(port1, {});
 }
 
-test('calls and events are handled in the order in which they were sent', async () => {
+test('RPC calls and events are handled in the order in which they were sent', async () => {
   const seen: number[] = [];
   const peer = pair({
     calls: { add: (value: number) => seen.push(value) },

@@ -9,7 +9,7 @@ const process = fc.oneof<fc.Arbitrary<ProcessId>[]>(
   fc.constantFrom<ProcessId>(-1, 0.5, 2 ** 20 - 1, 2 ** 20, 2 ** 53 - 1, '3', 'nemesis-0'),
 );
 
-test('behaves like a Map for any process ID', { tags: ['drawn'] }, () => {
+test('the table of processes behaves like a Map for any process ID', { tags: ['drawn'] }, () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(process, fc.option(fc.nat(), { nil: undefined }))), (steps) => {
       const found = new ByProcess<number>();

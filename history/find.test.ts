@@ -20,12 +20,12 @@ test.each([
   [['history.txt', 'jepsen.log', 'test.jepsen', 'history.edn'], 'history.edn'],
   [['jepsen.log', 'history.edn.gz'], 'history.edn.gz'],
   [['jepsen.log', 'results.edn'], 'jepsen.log'],
-])('in a folder with %j it is %s', (names, expected) => {
+])('the history of a folder that contains %j is %s', (names, expected) => {
   put(...names);
   expect(historyAt(folder)).toBe(join(folder, expected));
 });
 
-test("for Jepsen's binary file, it is the file beside it", () => {
+test("the path of Jepsen's binary file resolves to the history file beside it", () => {
   put('test.jepsen', 'history.edn');
   expect(historyAt(join(folder, 'test.jepsen'))).toBe(join(folder, 'history.edn'));
   rmSync(join(folder, 'history.edn'));
@@ -42,7 +42,7 @@ test('a file of any name is used as is, and a missing one is reported', () => {
   }
 });
 
-test('where each client has its own file, the folder is the history, and one file alone is refused', () => {
+test('if each client has its own file, the folder is read as one history, and a single file is rejected', () => {
   const part = (client: number): string => join(folder, `client-${client}`, 'operations.json');
   for (const client of [1, 2]) {
     mkdirSync(join(folder, `client-${client}`));

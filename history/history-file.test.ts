@@ -21,14 +21,14 @@ const line = (index: number): string =>
 const linesOf = (batch: number): string[] => Array.from({ length: LINES }, (_, i) => line(batch * LINES + i));
 const batchOf = (batch: number): Buffer => Buffer.from(`${linesOf(batch).join('\n')}\n`);
 
-test('a short history stays plain', () => {
+test('a short history is not compressed', () => {
   const file = new HistoryFile(path, 1e6);
   file.append(batchOf(0));
   file.close();
   expect(readdirSync(folder)).toEqual(['history.jsonl']);
 });
 
-test('before, during and after compression, the folder and a follower have every line', () => {
+test('the run folder and a live reader have every line before, during and after compression', () => {
   const file = new HistoryFile(path, 1e6);
   const follower = new AppendedLines(path);
   const listings = new Set<string>();

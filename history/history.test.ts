@@ -35,7 +35,7 @@ function written(times: readonly number[]): Op[] {
 }
 
 describe('what is written is read back', () => {
-  test('op for op, whatever the values hold', () => {
+  test('written ops are read back unchanged, for any values', () => {
     const ops = written([1, 2, 3, 4]);
     expect([...readHistory(file)]).toEqual(ops);
   });
@@ -58,7 +58,7 @@ describe('what is written is read back', () => {
     expect(readFileSync(file, 'utf8')).toBe('precious');
   });
 
-  test('a line across the reader’s chunk border stays whole', () => {
+  test('a line that spans two read chunks is read whole', () => {
     const writer = new HistoryWriter(file, () => 1, neverFails);
     const value = 'ä'.repeat(1000);
     for (let n = 0; n < 3000; n++) writer.record({ process: n, type: 'invoke', f: 'put', key: 'x', value });
@@ -72,8 +72,8 @@ describe('what is written is read back', () => {
   });
 });
 
-describe('whatever killed the harness, what was recorded can be read', () => {
-  test('cut at every byte: the ops before it, and a report of the torn line', () => {
+describe('a history of a killed harness', () => {
+  test('a history truncated at any byte yields the earlier ops and a report of the incomplete line', () => {
     const ops = written([1, 2, 3, 4]);
     const bytes = readFileSync(file);
     for (let size = bytes.length; size >= 0; size--) {
@@ -117,7 +117,7 @@ describe('a malformed history is rejected with its location', () => {
       /expected "key": a string, but found 7/,
     ],
   ];
-  test.each(table)('%s', (_, text, message) => {
+  test.each(table)('the error for a malformed history gives the location: %s', (_, text, message) => {
     writeFileSync(file, text);
     expect(() => [...readHistory(file)]).toThrow(HistoryFormatError);
     expect(() => [...readHistory(file)]).toThrow(message);

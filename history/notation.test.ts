@@ -17,7 +17,7 @@ const EDN = [
   '#inst "2026-03-01T09:00:00Z"',
 ];
 
-test.each(EDN)('%s is shown as it was written', (text) => {
+test.each(EDN)('the EDN value %s is displayed as it was written', (text) => {
   const value = exactJson(new EdnReader(text, 0, true).form());
   expect(formatValue(value)).toBe(text);
   const embedded = withoutTags(`read ${JSON.stringify(value)} → ${JSON.stringify(value)}`);
@@ -29,6 +29,6 @@ test('values without tags are shown as JSON', () => {
   expect(formatValue([1, null, { '#hashtag': 'a' }])).toBe('[1,null,{"#hashtag":"a"}]');
 });
 
-test('a text that was cut off inside a tagged value is kept', () => {
+test('text that was truncated inside a tagged value is left unchanged', () => {
   expect(withoutTags('{"#keyword":"a"} {"#set":[1,')).toBe(':a {"#set":[1,');
 });

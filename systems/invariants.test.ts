@@ -8,10 +8,10 @@ const all = loaded.flatMap(({ name, invariants }): [string, readonly (() => Inva
   invariants === undefined ? [] : [[name, invariants]],
 );
 
-test('some have invariants', () =>
+test('gfs, primary-backup, raft-kv and txn-kv declare invariants', () =>
   expect(all.map(([name]) => name).sort()).toEqual(['gfs', 'primary-backup', 'raft-kv', 'txn-kv']));
 
-test.each(all)('%s: each has a unique name and a description', (_, makers) => {
+test.each(all)('%s: each invariant has a unique name and a description', (_, makers) => {
   const made = makers.map((make) => make());
   expect(made.length).toBeGreaterThan(0);
   expect(new Set(made.map(({ name }) => name)).size).toBe(made.length);
@@ -21,7 +21,7 @@ test.each(all)('%s: each has a unique name and a description', (_, makers) => {
   }
 });
 
-test.each(all)('%s: meaningless facts violate nothing', (_, makers) => {
+test.each(all)('%s: malformed status facts violate no invariant', (_, makers) => {
   const made = makers.map((make) => make());
   const status = { role: 'x', term: 1, leader: null, logEnd: 0, commit: 0, applied: 0 };
   const meaningless: readonly Json[] = [null, 1, 'x', [], [[]], {}, { led: {}, committed: 7 }];

@@ -8,7 +8,7 @@ import { isProgram } from './program.ts';
 const STANDS_ON: { readonly [system: string]: readonly string[] } = { 'txn-kv': ['raft-kv'] };
 
 describe.each(Object.keys(systems))('%s', (name) => {
-  test('marks are declared, and reached somewhere', async () => {
+  test('every mark of the system is declared and appears in its code', async () => {
     const { system } = await systems[name]!();
     const { marks } = system;
     if (marks === undefined) return;

@@ -23,7 +23,7 @@ describe('generated jobs', () => {
     expect(drawn(generatorOf(2, 20, DEFAULT), 100)).not.toEqual(drawn(generatorOf(1, 20, DEFAULT), 100));
   });
 
-  test('are jobs that the system takes, of every kind', () => {
+  test('generated jobs are valid and cover every kind', () => {
     const runs = drawn(generatorOf(3, 100, { run: 1 }), 200);
     const kinds = new Set<Json>();
     for (const { value } of runs) {
@@ -44,7 +44,7 @@ describe('generated jobs', () => {
     expect([...jobs.keys()]).toEqual(Array.from({ length: 30 }, (_, at) => `k${at + 1}`));
   });
 
-  test('reads only the outputs of submitted jobs', () => {
+  test('the workload reads only the outputs of submitted jobs', () => {
     const asked = new Set<string>();
     for (const { f, key } of drawn(generatorOf(5, 30, { run: 1, output: 1 }), 200)) {
       if (f === 'run') asked.add(key!);
@@ -52,14 +52,14 @@ describe('generated jobs', () => {
     }
   });
 
-  test('rejects unknown functions and all-zero weights', () => {
+  test('the workload rejects unknown functions and all-zero weights', () => {
     expect(() => generatorOf(1, 1, { cas: 1 })).toThrow('no function cas');
     expect(() => generatorOf(1, 1, { run: 0 })).toThrow('no function has a weight');
   });
 });
 
 describe('the final reads', () => {
-  test('are the output and the sequential run of every job', () => {
+  test('the final reads fetch the output and the sequential result of every job', () => {
     const generator = generatorOf(6, 10, { run: 1 });
     const specs = new Map(drawn(generator, 50).map(({ key, value }) => [key, value]));
     expect(generator.final()).toEqual(
@@ -70,7 +70,7 @@ describe('the final reads', () => {
     );
   });
 
-  test('know the jobs that a plan lists', () => {
+  test('the final reads include the jobs that a plan lists', () => {
     const generator = generatorOf(7, 10, DEFAULT);
     const value = { kind: 'word-count', reducers: 1, seed: 1, size: 10, splits: 1 };
     generator.listed?.({ f: 'run', key: 'k7', value });
@@ -82,7 +82,7 @@ describe('the final reads', () => {
   });
 });
 
-test('the user module is sent to the client as a run', () => {
+test('a run-module operation is sent to the client as a run', () => {
   const invocation = { f: 'run-module', key: 'k1', value: { kind: 'module' } };
   expect(mapreduceJob.toClient(invocation)).toEqual({ ...invocation, f: 'run' });
 });

@@ -2,13 +2,13 @@ import { expect, test } from 'vitest';
 import { workloads } from './index.ts';
 import { objectTypeOf, objectTyper } from './object-type.ts';
 
-test('the type comes from the model or the checks, never from the name', () => {
+test("the object type is derived from the model or the checks, not from the workload's name", () => {
   const names = ['kv', 'register', 'set', 'counter', 'queue', 'lock', 'bank'];
   const types = names.map((name) => objectTypeOf({ ...workloads[name]!, name: './mine.js' }));
   expect(types).toEqual(['kv', 'kv', 'set', 'counter', 'queue', 'lock', 'bank']);
 });
 
-test('transactions of a workload that declares no type are on lists from the first append on', () => {
+test('transactions without a declared type are treated as list transactions after the first append', () => {
   const typeOf = objectTyper({ ...workloads['list-append']!, object: undefined });
   const read = { f: 'txn', value: [['r', 'k1', null]] };
   const append = { f: 'txn', value: [['append', 'k1', 1]] };

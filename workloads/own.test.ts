@@ -30,7 +30,7 @@ seed: 1
 
 const STACK = '{ model: stack, functions: { push: { word: put, weight: 2 }, pop: { word: take } } }';
 
-describe('a stack whose client says put and take', () => {
+describe('a stack whose client names its operations put and take', () => {
   test('a correct stack is valid, and is drained at the end', async () => {
     const { verdict, checks } = await simulate(planOf(STACK));
     expect(verdict, JSON.stringify(checks)).toBe('valid');
@@ -42,7 +42,7 @@ describe('a stack whose client says put and take', () => {
     expect(checks.find(({ checker }) => checker === 'linearizable')?.verdict).toBe('invalid');
   });
 
-  test('its plan is written and read as the same', () => {
+  test('a plan with its own workload round-trips through YAML', () => {
     const plan = planOf(STACK);
     const again = resolvePlan(stringifyPlan(plan), 'p.yaml', {}, catalogue);
     expect(again).toEqual({ plan });
@@ -58,7 +58,7 @@ test.each<[string, string]>([
   ['{ model: stack, functions: { push: { value: item } } }', 'a string with the counter {n}'],
   ['{ model: multi-register, functions: { txn: {} } }', 'missing field `value`'],
   ['{}', 'missing field `name`'],
-])('%s: %s', (workload, said) => {
+])('the workload %s is rejected with "%s"', (workload, said) => {
   expect(() => planOf(workload)).toThrow(said);
 });
 
@@ -84,7 +84,7 @@ describe.each(Object.keys(models).filter((name) => name !== 'multi-register'))('
   });
 });
 
-test('values look as the plan says', () => {
+test("generated values follow the plan's value specification", () => {
   const drawnWith = (value: OwnWorkload['functions'][string]['value']) => {
     const own: OwnWorkload = { model: 'set', functions: { add: { weight: 1, value } } };
     const workload = ownWorkload(own);

@@ -107,7 +107,7 @@ describe.each([kv, register])('$name', (workload) => {
     for (const count of counts.values()) expect(Math.abs(count - 1000)).toBeLessThan(150);
   });
 
-  test('a value is written to its key once, and a cas never writes what it expects', () => {
+  test('each value is written to its key only once, and a cas never writes its expected value', () => {
     const generator = workload.generator({ keys: 4, ops: everything(workload) }, randomOf(3));
     const seen = new Set<string>();
     for (const { invocation } of drive(workload, generator, 5000)) {
@@ -123,7 +123,7 @@ describe.each([kv, register])('$name', (workload) => {
     }
   });
 
-  test('a cas often succeeds and often does not', () => {
+  test('generated cas operations both succeed and mismatch frequently', () => {
     const generator = workload.generator({ keys: 5, ops: workload.functions }, randomOf(4));
     const done = drive(workload, generator, 5000).filter(({ invocation }) => invocation.f === 'cas');
     const ok = done.filter(({ completion }) => completion.type === 'ok').length / done.length;
@@ -132,7 +132,7 @@ describe.each([kv, register])('$name', (workload) => {
     expect(done.some(({ completion }) => completion.error === MISMATCH)).toBe(true);
   });
 
-  test('keeps generating without being notified of completions', () => {
+  test('the generator works without being notified of completions', () => {
     const generator = workload.generator({ keys: 2, ops: { cas: 1 } }, randomOf(5));
     for (let i = 0; i < 100; i++) expect(generator.next(0).f).toBe('cas');
   });
@@ -149,7 +149,7 @@ describe.each([kv, register])('$name', (workload) => {
     for (let i = 0; i < 500; i++) expect(known).toContain(workload.toClient(generator.next(0)).f);
   });
 
-  test('rejects unknown functions and all-zero weights', () => {
+  test('the workload rejects unknown functions and all-zero weights', () => {
     const make = (ops: { [f: string]: number }) => () => workload.generator({ keys: 1, ops }, randomOf(0));
     expect(make({ fly: 1 })).toThrow('no function fly');
     expect(make({ cas: 0 })).toThrow('no function has a weight');
@@ -188,7 +188,7 @@ describe('the register on a key-value client', () => {
       { f: 'cas', key: 'k2', value: [17, 18] },
       { f: 'cas', key: 'k2', value: ['17', '18'] },
     ],
-  ])('%j', (own, client) => {
+  ])('the register operation %j is translated to a key-value operation', (own, client) => {
     expect(register.toClient(own)).toEqual(client);
   });
 
@@ -197,13 +197,13 @@ describe('the register on a key-value client', () => {
     ['a missing key is null', null, null],
     ['digits that no register wrote stay text', '017', '017'],
     ['text stays text', '1e3', '1e3'],
-    ['nothing stays nothing', '', ''],
-  ])('%s', (_, value, expected) => {
+    ['an empty string stays empty', '', ''],
+  ])('a value from the client is converted for the register: %s', (_, value, expected) => {
     const completion = register.fromClient({ f: 'read', key: 'k1' }, { type: 'ok', value, node: 'n2' });
     expect(completion).toEqual({ type: 'ok', value: expected, node: 'n2' });
   });
 
-  test('every integer round-trips', () => {
+  test('every integer round-trips through the key-value client', () => {
     fc.assert(
       fc.property(fc.maxSafeInteger(), (value) => {
         const put = register.toClient({ f: 'write', key: 'k1', value });
@@ -216,7 +216,7 @@ describe('the register on a key-value client', () => {
 });
 
 test.each(Object.values(workloads))(
-  '$name: mismatches, failures and unknown outcomes are unchanged',
+  '$name: mismatches, failures and unknown outcomes from the client are passed on unchanged',
   (workload) => {
     for (const completion of [
       { type: 'fail', error: MISMATCH, node: 'n3' },

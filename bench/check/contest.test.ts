@@ -20,13 +20,13 @@ function program(lines: readonly object[], code = ''): readonly [string, ...stri
 }
 
 describe('a benchmarked program', () => {
-  test('its reported result is accepted', async () => {
+  test('the result that a program reports is accepted', async () => {
     const performed = await perform(program([LOADED, CHECKED]), LIMITS);
     expect(performed).toMatchObject({ loaded: LOADED, rounds: [CHECKED], end: { kind: 'finished' } });
   });
 
   test(
-    'is stopped when a check takes too long, and keeps its earlier results',
+    'a program whose check takes too long is stopped, and keeps its earlier results',
     { tags: ['deep'] },
     async () => {
       const performed = await perform(program([LOADED, CHECKED], 'setInterval(() => {}, 1000)'), LIMITS);
@@ -34,14 +34,14 @@ describe('a benchmarked program', () => {
     },
   );
 
-  test('is stopped when it grows too large', async () => {
+  test('a program that exceeds the memory limit is stopped', async () => {
     const grow = 'const all = []; setInterval(() => all.push(Buffer.alloc(2e7, 1)), 5)';
     const performed = await perform(program([LOADED], grow), { seconds: 60, bytes: 3e8 });
     expect(performed.end).toEqual({ kind: 'memory', bytes: 3e8 });
     expect(performed.peakBytes).toBeGreaterThan(3e8);
   });
 
-  test('counts as unfinished if it has no verdict, and gives the reason', async () => {
+  test('a program without a verdict counts as unfinished, with the reason', async () => {
     const unknown = { ...CHECKED, verdict: 'unknown' };
     const ends = [unknown, { ...unknown, reason: 'no memory' }].map(async (round) => {
       return (await perform(program([LOADED, round]), LIMITS)).end;
@@ -52,12 +52,12 @@ describe('a benchmarked program', () => {
     ]);
   });
 
-  test('counts as failed if it exits with an error, and gives the error line', async () => {
+  test('a program that exits with an error counts as failed, with the error line', async () => {
     const { end } = await perform(program([LOADED], 'throw new TypeError("no such thing")'), LIMITS);
     expect(end).toEqual({ kind: 'failed', message: 'ended with 1: TypeError: no such thing' });
   });
 
-  test('counts as failed if it does not exist', async () => {
+  test('a program that does not exist counts as failed', async () => {
     expect((await perform(['/no/such/program'], LIMITS)).end.kind).toBe('failed');
   });
 });

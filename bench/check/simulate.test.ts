@@ -69,7 +69,7 @@ describe.each(Object.entries(TRAFFIC))('%s', (_, traffic) => {
     }
   });
 
-  test('short histories are linearizable by brute force', () => {
+  test('short generated histories are linearizable according to brute force', () => {
     for (const seed of seeds(200)) {
       const history = [...simulate({ ...traffic, seed, operations: 10, unknown: 0.2 })];
       for (const operations of partitionsOf(history).values()) {
@@ -84,7 +84,7 @@ describe.each(Object.entries(TRAFFIC))('%s', (_, traffic) => {
     expect(run(1)).not.toEqual(run(2));
   });
 
-  test('generates the requested numbers of operations, keys, functions and unknown outcomes', () => {
+  test('a generated history has the requested numbers of operations, keys, functions and unknown outcomes', () => {
     const history = [...simulate({ ...traffic, seed: 1, operations: 20_000 })];
     const invocations = history.filter(({ type }) => type === 'invoke');
     expect(invocations).toHaveLength(20_000);
@@ -99,7 +99,7 @@ describe.each(Object.entries(TRAFFIC))('%s', (_, traffic) => {
 describe.each(Object.entries(TRAFFIC).filter(([, { values }]) => values === 'unique'))(
   'a stale read in %s',
   (_, traffic) => {
-    test('is not linearizable, by definition', () => {
+    test('a history with an injected stale read is not linearizable according to brute force', () => {
       let spoiltOnes = 0;
       for (const seed of seeds(300)) {
         let spoilt: number | undefined;
@@ -117,7 +117,7 @@ describe.each(Object.entries(TRAFFIC).filter(([, { values }]) => values === 'uni
       expect(spoiltOnes).toBeGreaterThan(50);
     });
 
-    test('is found in a long history, and changes nothing but that read', () => {
+    test('injecting a stale read into a long history changes only that read', () => {
       for (const seed of seeds(5)) {
         const valid = [...simulate({ ...traffic, seed, operations: 2000 })];
         let spoilt: number | undefined;

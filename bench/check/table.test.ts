@@ -45,7 +45,7 @@ test('a wrong verdict is highlighted', () => {
   expect(lineOf({ ...fast, wrong: 'the history is valid' })).toContain('WRONG: the history is valid');
 });
 
-test('a missing result has no distance to its goals, and an unfinished one an infinite distance', () => {
+test('the distance to a goal is undefined for a missing result, and infinite for an unfinished one', () => {
   expect(byDistance([fast, absent, slow, few])).toEqual([
     '',
     '0 of 3 cases with goals meet them; farthest from them:',

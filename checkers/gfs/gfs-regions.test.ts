@@ -309,13 +309,13 @@ const histories = fc
   });
 
 describe('gfs-regions', () => {
-  test.each(cases)('%s', (_, text, verdict, summary) => {
+  test.each(cases)('the check gives the expected verdict: %s', (_, text, verdict, summary) => {
     const result = judge(gfsRegions(), ops(text));
     expect(result, text).toMatchObject({ checker: 'gfs-regions', verdict });
     expect(result.summary).toMatch(summary);
   });
 
-  test('a linearizable register is valid', () => {
+  test('a history of a linearizable register is valid', () => {
     fc.assert(
       fc.property(histories, (history) => {
         const { verdict, summary } = judge(gfsRegions(), history);
@@ -324,7 +324,7 @@ describe('gfs-regions', () => {
     );
   });
 
-  test('is invalid exactly when the definition is violated, for any read results', () => {
+  test('the verdict is invalid exactly when the definition is violated, for any read results', () => {
     const verdicts = { valid: 0, invalid: 0, unknown: 0 };
     fc.assert(
       fc.property(
@@ -348,7 +348,7 @@ describe('gfs-regions', () => {
     expect(verdicts.invalid).toBeGreaterThan(100);
   });
 
-  test('reports the counts that the verdict is based on', () => {
+  test('the result includes the counts that the verdict is based on', () => {
     const { details } = judge(
       gfsRegions(),
       ops(`0 0 invoke write x "1"

@@ -198,7 +198,7 @@ const mutations: readonly ((op: Op, n: number) => Json)[] = [
 ];
 
 describe('record-append', () => {
-  test.each(cases)('%s', (_, text, verdict, summary) => {
+  test.each(cases)('the check gives the expected verdict: %s', (_, text, verdict, summary) => {
     const result = judge(recordAppend(), ops(text));
     expect(result, text).toMatchObject({ checker: 'record-append', verdict });
     expect(result.summary).toMatch(summary);
@@ -213,7 +213,7 @@ describe('record-append', () => {
     );
   });
 
-  test('is invalid exactly when the definition is violated', () => {
+  test('the verdict is invalid exactly when the definition is violated', () => {
     const verdicts = { valid: 0, invalid: 0, unknown: 0 };
     fc.assert(
       fc.property(
@@ -239,7 +239,7 @@ describe('record-append', () => {
     expect(verdicts.invalid).toBeGreaterThan(100);
   });
 
-  test('counts duplicates of the last read', () => {
+  test('the result counts the duplicate records in the last read', () => {
     const { details } = judge(
       recordAppend(),
       ops(`0 0 invoke append "1"

@@ -18,7 +18,7 @@ function look(index: number, node: string, facts?: Json, state = 'up'): Op {
 const RAFT: SystemInvariants = { system: 'raft-kv', invariants };
 const SAME = { led: [], committed: [[16, 1, 7]] };
 
-test('is valid with enough samples and no violation', () => {
+test('the verdict is valid if there are enough samples and no violation', () => {
   const { verdict, summary, details } = judge(new Invariants(RAFT), [
     look(0, 'n1', SAME),
     look(1, 'n2', SAME),
@@ -34,7 +34,7 @@ test('is valid with enough samples and no violation', () => {
 });
 
 test.each<[string, SystemInvariants | undefined, readonly Op[], RegExp]>([
-  ['no node asked', RAFT, [], /^no node status was sampled/],
+  ['no node was sampled', RAFT, [], /^no node status was sampled/],
   ['no answer', RAFT, [look(0, 'n1'), look(1, 'n2')], /^none of the 2 nodes reported/],
   ['one node answered', RAFT, [look(0, 'n1', SAME), look(1, 'n2')], /^only n1 reported/],
   [
@@ -50,19 +50,19 @@ test.each<[string, SystemInvariants | undefined, readonly Op[], RegExp]>([
     /^mine has no invariants$/,
   ],
   [
-    'invariants that are elsewhere',
+    "the system's invariants are not loaded",
     { system: 'mine', invariants: [], missing: 'in ./system' },
     [look(0, 'n1', SAME)],
     /^in .\/system$/,
   ],
   ['no system', undefined, [look(0, 'n1', SAME)], /^the history does not name its system/],
-])('too little to check: %s', (_, system, ops, summary) => {
+])('the verdict is unknown if there is too little to check: %s', (_, system, ops, summary) => {
   const result = judge(new Invariants(system), ops);
   expect(result.verdict).toBe('unknown');
   expect(result.summary).toMatch(summary);
 });
 
-test('reports the first violation and later ones', () => {
+test('the result reports the first violation and later ones', () => {
   const { verdict, summary, details } = judge(new Invariants(RAFT), [
     look(0, 'n1', { led: [4], committed: [[16, 1, 7]] }),
     look(1, 'n2', { led: [], committed: [[16, 1, 8]] }),
@@ -98,7 +98,7 @@ test('a violated invariant is not checked again, but the others are', () => {
   expect(asked).toEqual({ a: 1, b: 3 });
 });
 
-test('other ops do not count as status samples', () => {
+test('ops other than status samples are ignored', () => {
   const { verdict } = judge(new Invariants(RAFT), [
     look(0, 'n1', { led: [4] }),
     { ...look(1, 'n2', { led: [4] }), process: 'runner' },
@@ -119,24 +119,24 @@ describe('a buggy invariant', () => {
       ({ status }: { status: { facts: { nosuch: number[] } } }) => status.facts.nosuch.length,
       /^the invariant mine has a bug: TypeError: .*undefined.* \(checkers\/invariants\/invariants\.test\.ts:\d+\)$/,
     ],
-    ['throws something else', () => Promise.reject.call(undefined), /has a bug: TypeError/],
+    ['throws a value other than an Error', () => Promise.reject.call(undefined), /has a bug: TypeError/],
     ['is asynchronous', () => Promise.resolve(), /returned a promise; expected undefined or \{ what/],
-    ['returns a word', () => 'broken', /returned "broken"; expected/],
-    ['returns whether all is well', () => true, /returned true; expected/],
+    ['returns a string', () => 'broken', /returned "broken"; expected/],
+    ['returns a boolean', () => true, /returned true; expected/],
     ['returns null', () => null, /returned null; expected/],
-    ['has evidence that no file can hold', () => ({ what: 'x', nodes: [], evidence: 1n }), /BigInt/],
+    ['returns evidence that is not JSON', () => ({ what: 'x', nodes: [], evidence: 1n }), /BigInt/],
     [
-      'changes what it is shown',
+      'modifies its input',
       ({ status }: { status: { facts: { led: number[] } } }) => void status.facts.led.push(1),
       /has a bug: TypeError: Cannot add property/,
     ],
-  ])('%s: unknown, with the reason', (_, observe, summary) => {
+  ])('an invariant that %s gives unknown, with the reason', (_, observe, summary) => {
     const result = judge(new Invariants({ system: 'mine', invariants: [faulty(observe)] }), statuses);
     expect(result.verdict).toBe('unknown');
     expect(result.summary).toMatch(summary);
   });
 
-  test('does not hide the violation of another invariant', () => {
+  test('a buggy invariant does not hide the violation of another invariant', () => {
     const broken = faulty(() => ({ what: 'n2 is wrong' }));
     const throwing = faulty(() => {
       throw new Error('oops');

@@ -95,7 +95,7 @@ test.for([true, false])(
 );
 
 test.for([true, false])(
-  'instant operations are valid only if a correct server can produce them; tokens: %s',
+  'a history of instantaneous operations is valid only if a correct server can produce it; tokens: %s',
   { tags: ['drawn'] },
   (hasTokens) => {
     for (let seed = 1; seed <= draws(10_000); seed++) {
@@ -137,7 +137,7 @@ test.each<[string, Call[]]>([
   ],
   ['duplicate token: op 0 and op 2 both got token 7', [call(2, 'acquire', 6, 7)]],
   ['token went back: op 2 got token 3, although op 0 had already got 7', [call(2, 'acquire', 6, 3)]],
-])('%s', (summary, calls) => {
+])('the check reports %s', (summary, calls) => {
   const result = check([call(1, 'acquire', 1, 7), ...calls]);
   expect(result.summary).toBe(summary);
   expect((result.details as BreachDetails).breaches.count).toBe(1);
@@ -175,7 +175,7 @@ test.each([
   ['token', 7, /the guard refused 1 late write$/],
   ['token', undefined, /needs tokens/],
 ] as const)(
-  'a holder writes after its lease has ended, with guard %s and token %s',
+  "a write after the holder's lease has ended is judged according to the guard %s and the token %s",
   (guard, token, summary) => {
     const calls = [
       call(1, 'acquire', 1, token),

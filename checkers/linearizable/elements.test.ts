@@ -30,31 +30,35 @@ test('200 concurrent operations on 100 elements are decided element by element',
   expect(wrong.summary).toBe('not linearizable: no valid order allows contains 7 → true (op 600)');
 });
 
-test('the merged verdict and witness are those of the whole set', { tags: ['drawn'] }, async () => {
-  const step = fc.record({
-    process: fc.nat(3),
-    f: fc.constantFrom('add', 'remove', 'contains'),
-    element: fc.nat(2),
-    answer: fc.boolean(),
-  });
-  const agrees = fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 24 }), async (steps) => {
-    const open = new Map<number, string>();
-    const history = steps.map(({ process, f, element, answer }, index): Op => {
-      const doing = open.get(process);
-      const at = { index, time: index, process };
-      if (doing === undefined) {
-        open.set(process, f);
-        return { ...at, type: 'invoke', f, value: element };
-      }
-      open.delete(process);
-      return { ...at, type: 'ok', f: doing, ...(doing === 'contains' && { value: answer }) };
+test(
+  'checking a set by element gives the same verdict and witness as checking it as a whole',
+  { tags: ['drawn'] },
+  async () => {
+    const step = fc.record({
+      process: fc.nat(3),
+      f: fc.constantFrom('add', 'remove', 'contains'),
+      element: fc.nat(2),
+      answer: fc.boolean(),
     });
-    const operations = judge(new OperationPairing(model), history).recording.partitions[0]!.operations;
-    const { partition: _, ...unsplit } = model;
-    const [whole] = checkOperations(unsplit, operations).partitions;
-    const [key] = (await check(history)).keys;
-    expect([key!.verdict, key!.counterexample?.blocked]).toEqual([whole!.verdict, whole!.blocked]);
-    if (key!.verdict === 'valid') expect(verifyWitness(model, operations, key!.witness!)).toBeUndefined();
-  });
-  await fc.assert(agrees, { numRuns: draws(1000) });
-});
+    const agrees = fc.asyncProperty(fc.array(step, { minLength: 8, maxLength: 24 }), async (steps) => {
+      const open = new Map<number, string>();
+      const history = steps.map(({ process, f, element, answer }, index): Op => {
+        const doing = open.get(process);
+        const at = { index, time: index, process };
+        if (doing === undefined) {
+          open.set(process, f);
+          return { ...at, type: 'invoke', f, value: element };
+        }
+        open.delete(process);
+        return { ...at, type: 'ok', f: doing, ...(doing === 'contains' && { value: answer }) };
+      });
+      const operations = judge(new OperationPairing(model), history).recording.partitions[0]!.operations;
+      const { partition: _, ...unsplit } = model;
+      const [whole] = checkOperations(unsplit, operations).partitions;
+      const [key] = (await check(history)).keys;
+      expect([key!.verdict, key!.counterexample?.blocked]).toEqual([whole!.verdict, whole!.blocked]);
+      if (key!.verdict === 'valid') expect(verifyWitness(model, operations, key!.witness!)).toBeUndefined();
+    });
+    await fc.assert(agrees, { numRuns: draws(1000) });
+  },
+);

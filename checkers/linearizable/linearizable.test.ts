@@ -24,7 +24,7 @@ async function check(
   return { verdict, summary, details: JSON.parse(JSON.stringify(details)) as LinearizableDetails };
 }
 
-test('invalid: no counterexample unless an explanation is requested', async () => {
+test('an invalid result has no counterexample unless an explanation is requested', async () => {
   const { verdict, summary, details } = await judge(
     new Linearizable(kv() as Model, { explain: false }),
     ops(STALE),
@@ -34,7 +34,7 @@ test('invalid: no counterexample unless an explanation is requested', async () =
   expect((details as unknown as LinearizableDetails).keys[0]).not.toHaveProperty('counterexample');
 });
 
-test('valid: every key with its witness', async () => {
+test('a valid result lists every key with its witness', async () => {
   const { verdict, summary, details } = await check(`
     0 0 invoke put x "a"
     1 1 invoke get x
@@ -52,7 +52,7 @@ test('valid: every key with its witness', async () => {
   ]);
 });
 
-test('invalid: reports the key and a minimal counterexample with op indices', async () => {
+test('an invalid result has the key and a minimal counterexample with op indices', async () => {
   const { verdict, summary, details } = await check(STALE);
   expect(verdict).toBe('invalid');
   expect(summary).toBe('not linearizable on key "x": no valid order allows get x → "a" (op 5)');
@@ -115,15 +115,15 @@ test('invalid: reports the key and a minimal counterexample with op indices', as
   });
 });
 
-describe('unknown', () => {
-  test('no operation', async () => {
+describe('an unknown verdict', () => {
+  test('a history without operations gives unknown', async () => {
     expect(await check('0 nemesis-0 invoke pause.start')).toMatchObject({
       verdict: 'unknown',
       summary: 'no operation to check',
     });
   });
 
-  test('a malformed history, also when more of it follows', async () => {
+  test('a malformed history gives unknown, even if more ops follow', async () => {
     const { verdict, summary } = await check(`
       0 0 ok     get x "a"
       1 1 invoke get x
@@ -134,7 +134,7 @@ describe('unknown', () => {
     );
   });
 
-  test('a function that the model does not have', async () => {
+  test('a function that the model does not have gives unknown', async () => {
     const { verdict, summary } = await check(`
       0 0 invoke increment x
       1 0 ok     increment x`);
@@ -144,7 +144,7 @@ describe('unknown', () => {
     );
   });
 
-  test('no time budget', async () => {
+  test('an expired time limit gives unknown', async () => {
     const result = await judge(new Linearizable(kv() as Model, { timeout: -1 }), ops(STALE));
     expect(result).toMatchObject({
       verdict: 'unknown',

@@ -26,11 +26,11 @@ function firstViolation(ops: readonly Op[]): FoundViolation | undefined {
   return undefined;
 }
 
-test('a correct history shows no violation', () => {
+test('the online check reports no violation for a correct history', () => {
   expect(firstViolation(turns(500, String))).toBeUndefined();
 });
 
-test('a stale read shows while the history grows, with its key and its invocation', () => {
+test('a stale read is reported while the history grows, with its key and its invocation', () => {
   const stale = turns(500, (round) => String(round === 100 ? 98 : round));
   expect(firstViolation(stale)).toEqual({
     checker: 'linearizable',

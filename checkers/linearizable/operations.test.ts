@@ -26,13 +26,13 @@ function transcript(history: string): string[] {
 describe('pairing', () => {
   test.each<readonly [string, string, readonly string[]]>([
     [
-      'ok is known, with what came back',
+      'an ok operation has a known result',
       `0 0 invoke get x
        1 0 ok     get x "a"`,
       ['x: get → {"value":"a"} [0, 1]'],
     ],
     [
-      'positions are indices, whatever the time says',
+      'operations are ordered by index, not by time',
       `0 0 invoke put x "a"
        0 1 invoke get x
        0 0 ok     put x
@@ -40,13 +40,13 @@ describe('pairing', () => {
       ['x: put "a" → {} [0, 2]', 'x: get → {"value":null} [1, 3]'],
     ],
     [
-      'an echo of the argument says nothing',
+      'a result that echoes the argument is ignored',
       `0 0 invoke put x "a"
        1 0 ok     put x "a"`,
       ['x: put "a" → {} [0, 1]'],
     ],
     [
-      'fail is left out',
+      'a failed operation is omitted',
       `0 0 invoke put x "a"
        1 0 fail   put x !not-leader
        2 0 invoke cas x ["a","b"]
@@ -54,7 +54,7 @@ describe('pairing', () => {
       [],
     ],
     [
-      'a cas that failed with a mismatch is an observation, one that succeeded too',
+      'a cas is an observation whether it succeeded or mismatched',
       `0 0 invoke cas x ["a","b"]
        1 0 fail   cas x !mismatch
        2 0 invoke cas x ["a","b"]
@@ -62,13 +62,13 @@ describe('pairing', () => {
       ['x: cas ["a","b"] → {"ok":false} [0, 1]', 'x: cas ["a","b"] → {"ok":true} [2, 3]'],
     ],
     [
-      'a mismatch of anything but a cas is no observation',
+      'a mismatch of another function is not an observation',
       `0 0 invoke put x "a"
        1 0 fail   put x !mismatch`,
       [],
     ],
     [
-      'info and a missing completion are unknown; a read of those is left out',
+      'info and a missing completion are unknown outcomes; such reads are omitted',
       `0 0 invoke put x "a"
        1 1 invoke put x "b"
        2 2 invoke get x
@@ -78,7 +78,7 @@ describe('pairing', () => {
       ['x: put "a" → ? [0, Infinity]', 'x: put "b" → ? [1, Infinity]'],
     ],
     [
-      'keys apart, and ops without one together',
+      'operations are grouped by key, and those without a key form one group',
       `0 0 invoke put x 1
        1 0 ok     put x
        2 0 invoke put 2
@@ -92,9 +92,11 @@ describe('pairing', () => {
        2 runner    info   final-reads`,
       [],
     ],
-  ])('%s', (_, history, expected) => expect(transcript(history)).toEqual(expected));
+  ])('invocations and completions are paired into operations: %s', (_, history, expected) =>
+    expect(transcript(history)).toEqual(expected),
+  );
 
-  test('stores times and nodes with the operations', () => {
+  test('each operation keeps its times and its node', () => {
     const history = ops(`1 0 invoke put x 1
                          3 0 ok     put x @n2
                          4 0 invoke put x 2`);
@@ -141,33 +143,33 @@ describe('a malformed history is rejected, naming the op', () => {
       'process 0 invokes after an op of unknown outcome',
     ],
     [
-      'another function completed than invoked',
+      'a completion with a different function',
       `0 0 invoke put x 1
        1 0 ok     get x`,
       1,
       'it does not complete op 0, put',
     ],
     [
-      'another key completed than invoked',
+      'a completion with a different key',
       `0 0 invoke put x 1
        1 0 ok     put y`,
       1,
       'it does not complete op 0, put',
     ],
     [
-      'time that goes back',
+      'decreasing times',
       `5 0 invoke put x 1
        4 0 ok     put x`,
       1,
       'its time is before 5000000',
     ],
-  ])('%s', (_, text, index, problem) => {
+  ])('a history is rejected for %s', (_, text, index, problem) => {
     const thrown = expect(() => pair(ops(text)));
     thrown.toThrow(MalformedHistoryError);
     thrown.toThrow(`op ${index} (line ${index + 1} of the history): ${problem}`);
   });
 
-  test('decreasing indices', () => {
+  test('a history is rejected for decreasing indices', () => {
     const [op] = ops('0 0 invoke put x 1');
     expect(() => pair([op!, { ...op!, process: 1 }])).toThrow('its index does not follow 0');
   });

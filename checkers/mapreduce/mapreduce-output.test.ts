@@ -61,14 +61,14 @@ function good({
 const verdictOf = (ops: readonly Op[]) => judge(mapreduceOutput(), ops);
 const without = (part: TestPart, change: TestPart): TestPart => ({ ...part, ...change });
 
-test('is valid if every result equals that of the sequential run', () => {
+test('the verdict is valid if every result equals that of the sequential run', () => {
   expect(verdictOf(good())).toMatchObject({ verdict: 'valid' });
 });
 
 describe('one change to a valid history is reported as a violation', () => {
   test.each<[string, Parameters<typeof good>[0], string]>([
     [
-      'a word more in the output',
+      'an extra word in the output',
       { output: result([PART_0, without(PART_1, { text: 'b\t3\nc\t1\n' })]) },
       'output: partition 1, line 1: "b\\t3" instead of "b\\t2"',
     ],
@@ -78,34 +78,38 @@ describe('one change to a valid history is reported as a violation', () => {
       'output: partition 1, line 2: the end instead of "c\\t1"',
     ],
     [
-      'an output that goes on',
+      'an output with extra lines',
       { output: result([without(PART_0, { text: 'a\t1\nx\t1\n' }), PART_1]) },
       'output: partition 0, line 2: "x\\t1" instead of the end',
     ],
     [
-      'no end of line',
+      'a missing final newline',
       { output: result([without(PART_0, { text: 'a\t1' }), PART_1]) },
       'output: partition 0, line 2: an unfinished line instead of the end',
     ],
-    ['a partition less', { output: result([PART_0]) }, 'output: lacks partition 1'],
-    ['a partition twice', { output: result([PART_0, PART_1, PART_1]) }, 'output: has partition 1 2 times'],
+    ['a missing partition', { output: result([PART_0]) }, 'output: lacks partition 1'],
     [
-      'a partition from elsewhere',
+      'a duplicate partition',
+      { output: result([PART_0, PART_1, PART_1]) },
+      'output: has partition 1 2 times',
+    ],
+    [
+      'a partition number out of range',
       { output: result([PART_0, PART_1, without(PART_0, { partition: 2 })]) },
       'output: has partition 2, but there are only 2 partitions',
     ],
     [
-      'a checksum, told to the run',
+      "a wrong checksum in the run's result",
       { run: short([PART_0, without(PART_1, { crc: 23 })]) },
       'run: partition 1 has 8 bytes with checksum 23, the sequential run’s 8 bytes with checksum 22',
     ],
     [
-      'a length, told to the run',
+      "a wrong length in the run's result",
       { run: short([without(PART_0, { length: 5 }), PART_1]) },
       'run: partition 0 has 5 bytes with checksum 11, the sequential run’s 4 bytes with checksum 11',
     ],
     [
-      'a partition twice, told to the run',
+      "a duplicate partition in the run's result",
       { run: short([PART_0, PART_0, PART_1]) },
       'run: has partition 0 2 times',
     ],
@@ -125,14 +129,18 @@ describe('one change to a valid history is reported as a violation', () => {
       'output: counted 2 keys, the sequential run 3',
     ],
     [
-      'lines of output',
+      'a wrong count of output lines',
       { output: result(undefined, { ...COUNTERS, out: 2 }) },
       'output: counted 2 out, the sequential run 3',
     ],
     ['failed', { run: { failed: 'boom' } }, 'run: failed, though the sequential run does not: boom'],
-    ['did not fail', { sequential: { failed: 'boom' } }, 'output: has an output, though the job fails: boom'],
+    [
+      'an output of a job that should fail',
+      { sequential: { failed: 'boom' } },
+      'output: has an output, though the job fails: boom',
+    ],
     ['gone', { output: null }, 'is missing after it completed'],
-  ])('%s', (_, change, summary) => {
+  ])('a wrong job result is invalid: %s', (_, change, summary) => {
     const { verdict, summary: found } = verdictOf(good(change));
     expect({ verdict, found }).toEqual({
       verdict: 'invalid',
@@ -140,7 +148,7 @@ describe('one change to a valid history is reported as a violation', () => {
     });
   });
 
-  test('a wrong intermediate read, although later reads are correct', () => {
+  test('a wrong intermediate read is invalid, although later reads are correct', () => {
     const wrong = result([PART_0, without(PART_1, { text: 'b\t2\n' })]);
     const [run, answered, ...rest] = good();
     const look = history([2, 'invoke', 'output'], [2, 'ok', 'output', wrong]);
@@ -152,7 +160,7 @@ describe('one change to a valid history is reported as a violation', () => {
 describe('allowed histories', () => {
   test.each<[string, Op[]]>([
     [
-      'a job that fails fails everywhere, whatever it says',
+      'a job that fails in every run, with any message',
       good({ run: { failed: 'one' }, output: { failed: 'two' }, sequential: { failed: 'three' } }),
     ],
     [
@@ -191,14 +199,14 @@ describe('allowed histories', () => {
         [2, 'ok', 'output', result()],
       ),
     ],
-    ['a large output, of which only the checksums are told', good({ output: short() })],
-  ])('%s', (_, ops) => {
+    ['a large output that is reported only by checksums', good({ output: short() })],
+  ])('the verdict is valid for %s', (_, ops) => {
     expect(verdictOf(ops)).toMatchObject({ verdict: 'valid' });
   });
 });
 
 describe('impossible histories', () => {
-  test('an output before its run was invoked', () => {
+  test('an output that was read before its job was submitted is invalid', () => {
     const ops = history(
       [1, 'invoke', 'output'],
       [1, 'ok', 'output', result()],
@@ -211,7 +219,7 @@ describe('impossible histories', () => {
     });
   });
 
-  test('an output of a job that was refused', () => {
+  test('an output of a rejected job is invalid', () => {
     const ops = history(
       [0, 'invoke', 'run', SPEC],
       [0, 'fail', 'run', SPEC],
@@ -239,17 +247,17 @@ describe('inconclusive histories', () => {
       ),
       'the result of the sequential run is unknown',
     ],
-    ['no final look', good().filter(({ f }) => f !== 'output'), 'the output was not read after the last run'],
-    ['an answer that is no result', good({ run: 'yes' }), 'expected the result of a job'],
+    ['no final read', good().filter(({ f }) => f !== 'output'), 'the output was not read after the last run'],
+    ['a malformed result', good({ run: 'yes' }), 'expected the result of a job'],
     ['nothing', [], 'no operation to check'],
-  ])('%s', (_, ops, summary) => {
+  ])('the verdict is unknown for %s', (_, ops, summary) => {
     expect(verdictOf(ops)).toMatchObject({
       verdict: 'unknown',
       summary: expect.stringContaining(summary) as string,
     });
   });
 
-  test('two jobs under one id', () => {
+  test('two jobs with the same ID give unknown', () => {
     const ops = good();
     const other = history([3, 'invoke', 'run', { kind: 'grep' }], [3, 'fail', 'run', { kind: 'grep' }]);
     const both = [...other, ...ops].map((op, index) => ({ ...op, index, time: index }));

@@ -5,7 +5,7 @@ import { bank } from './bank.ts';
 
 test.each([
   [
-    'valid: money only moves, and an account that has none may be missing',
+    'valid: the total is constant, and an empty account may be omitted',
     `0 0 invoke transfer {"from":"a1","to":"a2","amount":3}
      1 0 ok     transfer
      2 0 invoke read
@@ -26,9 +26,14 @@ test.each([
     /the total changed: 20 \(op 1\), then 17 \(op 4\)$/,
   ],
   ['unknown: no read', '0 0 invoke transfer {}\n1 0 ok transfer', 'unknown', /never read/],
-  ['unknown: nothing moved', '0 0 invoke read\n1 0 ok read {"a1":10}', 'unknown', /no transfer succeeded/],
-  ['unknown: a balance that is no integer', '0 0 invoke read\n1 0 ok read {"a1":0.5}', 'unknown', /integers/],
-])('%s', async (_, history, verdict, summary) => {
+  [
+    'unknown: no transfer succeeded',
+    '0 0 invoke read\n1 0 ok read {"a1":10}',
+    'unknown',
+    /no transfer succeeded/,
+  ],
+  ['unknown: a balance is not an integer', '0 0 invoke read\n1 0 ok read {"a1":0.5}', 'unknown', /integers/],
+])('the bank check gives %s', async (_, history, verdict, summary) => {
   expect(await judge(bank(), ops(history))).toMatchObject({
     verdict,
     summary: expect.stringMatching(summary) as unknown,

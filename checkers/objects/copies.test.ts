@@ -35,7 +35,7 @@ describe('a replicated set', () => {
     [['[3,5]', '[3]'], 'invalid', '1 of 2 elements lost: 5 never reached n1'],
     [['[3,7]', '[3,7]'], 'invalid', 'refused element'],
     [['[3,9]', '[3,9]'], 'invalid', 'never added element'],
-  ])('read as %s is %s', (values, verdict, summary) => {
+  ])('a set whose replicas are read as %s is %s', (values, verdict, summary) => {
     const result = judge(new Everywhere(), reads(...values));
     expect(result.summary).toContain(summary);
     expect(result.verdict).toBe(verdict);
@@ -48,13 +48,13 @@ describe('a replicated counter', () => {
     [['3', '5'], 'invalid', 'final reads returned 5 on n1'],
     [['10'], 'invalid', 'final reads returned 10 on n0'],
     [[], 'unknown', 'has no final read'],
-  ])('read as %s is %s', (values, verdict, summary) => {
+  ])('a counter whose replicas are read as %s is %s', (values, verdict, summary) => {
     const result = judge(new FinalSum(), reads(...values));
     expect(result.summary).toContain(summary);
     expect(result.verdict).toBe(verdict);
   });
 
-  test('may total the acknowledged additions plus any of the unknown ones', () => {
+  test('the final sum may include any subset of the additions with an unknown outcome', () => {
     const additions = fc.array(fc.record({ delta: fc.integer({ min: -5, max: 5 }), isSure: fc.boolean() }), {
       maxLength: 8,
     });
@@ -73,7 +73,7 @@ describe('a replicated counter', () => {
   });
 });
 
-test('an echo equals its request', () => {
+test('the echo check requires each response to equal its request', () => {
   const said = (answer: string) => ops(`0 0 invoke echo "a"\n1 0 ok echo ${answer} @n1`);
   expect(judge(echo(), said('"a"')).verdict).toBe('valid');
   expect(judge(echo(), said('"b"'))).toMatchObject({

@@ -137,19 +137,19 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
 ];
 
 describe('counter', () => {
-  test.each(cases)('%s', (_, history, verdict, summary) => {
+  test.each(cases)('the counter check gives the expected verdict: %s', (_, history, verdict, summary) => {
     const result = judge(counterBounds(), ops(history));
     expect(result, history).toMatchObject({ checker: 'counter', verdict });
     expect(result.summary).toMatch(summary);
   });
 
-  test('starts at the given initial value', () => {
+  test('the counter starts at the given initial value', () => {
     const history = ops(`0 0 invoke read
                          1 0 ok     read 7`);
     expect(judge(counterBounds({ initial: 7 }), history).verdict).toBe('valid');
   });
 
-  test('errors are listed with their bounds', () => {
+  test('each read outside its bounds is listed with those bounds', () => {
     const { details } = judge(counterBounds(), ops(`${DECREMENT_AFTER} 6`));
     expect((details as ObjectsDetails<CounterDetails>).objects[0]!.details).toEqual({
       adds: 2,
@@ -201,7 +201,7 @@ describe('properties of counter', () => {
     );
   });
 
-  test('an invalid history has no valid order', () => {
+  test('brute force finds no valid order for a history that the check calls invalid', () => {
     const answers = fc.option(fc.constantFrom(-16, -2, 1, 3, 16), { nil: undefined, freq: 2 });
     let invalid = 0;
     fc.assert(
@@ -215,7 +215,7 @@ describe('properties of counter', () => {
     expect(invalid).toBeGreaterThan(runs.numRuns / 10);
   });
 
-  test('bounds are the least and the greatest that an order explains', () => {
+  test('the bounds of a read are the least and greatest values that any order allows', () => {
     fc.assert(
       fc.property(histories(fc.constant(undefined)), fc.nat(), (history, pick) => {
         const reads = history.filter(({ f, type }) => f === 'read' && type === 'ok');

@@ -10,7 +10,7 @@ import { simulate, transcript, type Call } from '../testing/simulate.ts';
 describe('draws', () => {
   test.each<[name: string, history: string, verdict: string, summary: RegExp]>([
     [
-      'valid: read what was drawn',
+      'valid: a read returns the drawn token',
       `0 0 invoke read x
        1 0 ok     read x null
        2 0 invoke draw x
@@ -21,7 +21,7 @@ describe('draws', () => {
       /1 token drawn; 3 operations/,
     ],
     [
-      'invalid: another replica knows another token',
+      'invalid: another replica returns a different token',
       `0 0 invoke draw x
        1 0 ok     draw x "a"
        2 1 invoke read x
@@ -30,7 +30,7 @@ describe('draws', () => {
       /"b", read in op 3, was never drawn/,
     ],
     [
-      'invalid: drawn twice',
+      'invalid: a token is drawn twice',
       `0 0 invoke draw x
        1 0 ok     draw x "a"
        2 1 invoke draw y
@@ -39,7 +39,7 @@ describe('draws', () => {
       /"a" was drawn twice \(ops 1, 3\)/,
     ],
     [
-      'invalid: drawn for another key',
+      'invalid: a read returns the token of another key',
       `0 0 invoke draw x
        1 0 ok     draw x "a"
        2 1 invoke read y
@@ -70,7 +70,7 @@ describe('draws', () => {
       /0 tokens drawn; 3 operations/,
     ],
     [
-      'invalid: it shows as two tokens',
+      'invalid: one draw is read as two different tokens',
       `0 0 invoke draw x
        1 0 info   draw x
        2 1 invoke read x
@@ -81,7 +81,7 @@ describe('draws', () => {
       /"b", read in op 5, was never drawn/,
     ],
     [
-      'invalid: it shows, is drawn over, and shows again',
+      'invalid: a token reappears after a later draw',
       `0 0 invoke draw x
        1 0 info   draw x
        2 1 invoke read x
@@ -103,7 +103,7 @@ describe('draws', () => {
       /"a", read in op 1, was never drawn/,
     ],
     [
-      'invalid: a draw that failed drew nothing',
+      'invalid: the token of a failed draw is read',
       `0 0 invoke draw x
        1 0 fail   draw x
        2 1 invoke read x
@@ -118,8 +118,8 @@ describe('draws', () => {
       'unknown',
       /op 1 .*expected a token/,
     ],
-    ['unknown: another function', '0 0 invoke write x 1', 'unknown', /op 0 .*expected read, draw/],
-  ])('%s', async (_, text, verdict, summary) => {
+    ['unknown: an unsupported function', '0 0 invoke write x 1', 'unknown', /op 0 .*expected read, draw/],
+  ])('the draws check gives %s', async (_, text, verdict, summary) => {
     const result = await judge(new Draws(), ops(text));
     expect(result, text).toMatchObject({ checker: 'draws', verdict });
     expect(result.summary).toMatch(summary);
@@ -146,7 +146,7 @@ describe('draws', () => {
     );
   });
 
-  test('is invalid exactly when no order explains it, for any read result', async () => {
+  test('the verdict is invalid exactly when brute force finds no valid order, for any read result', async () => {
     const verdicts = { valid: 0, invalid: 0 };
     await fc.assert(
       fc.asyncProperty(

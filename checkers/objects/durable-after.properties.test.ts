@@ -106,7 +106,7 @@ function bruteForce({ acknowledged, reads, faults }: Facts, limit: number): stri
 }
 
 describe.each(['set', 'set-full'] as const)('%s with durableAfter', (name) => {
-  test('gives the verdict of a brute-force search', { tags: ['drawn'] }, async () => {
+  test('the verdict equals that of a brute-force search', { tags: ['drawn'] }, async () => {
     const verdicts = new Set<string>();
     const property = fc.asyncProperty(scenario, async (drawn) => {
       const facts = play(drawn);

@@ -86,9 +86,12 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
       [...fault('crash', 'n1', 5500, 6000), ...sighting(7000, 'n1')],
       'invalid',
     ],
-  ])('an element is lost at a power loss, and %s', async (_, added, more, verdict) => {
-    expect((await resultOf(merged(historyOf(added, 'power-loss'), ...more), 2000)).verdict).toBe(verdict);
-  });
+  ])(
+    'whether a loss at a power failure is excused depends on what else happened: %s',
+    async (_, added, more, verdict) => {
+      expect((await resultOf(merged(historyOf(added, 'power-loss'), ...more), 2000)).verdict).toBe(verdict);
+    },
+  );
 
   const served = (node: string, history: readonly Op[]): readonly Op[] =>
     history.map((op) => (op.process === 0 && op.type === 'ok' ? { ...op, node } : op));
@@ -116,7 +119,7 @@ describe.each(['set', 'set-full'] as const)('%s', (name) => {
     expect((await resultOf(historyOf(8500, 'crash', { observed: false }), 2000)).verdict).toBe('invalid');
   });
 
-  test('reports the excused elements, and excuses none for a skipped fault or without the option', async () => {
+  test('excused elements are reported, and none is excused after a skipped fault or without durableAfter', async () => {
     expect((await resultOf(historyOf(8500, 'crash'), 2000)).summary).toContain(
       '1 lost within `durableAfter`',
     );

@@ -33,7 +33,7 @@ test('a message is lost if a poll that asked for it returned a later one', () =>
   );
 });
 
-test('a final read loses only messages of the keys that it read', () => {
+test('a final read counts messages as lost only for the keys that it read', () => {
   const polled = [...SENDS, assign(0), 'poll null {"k1":[[0,7],[1,8]]}'];
   expect(check(...polled, 'poll-all ["k2"] {}')).toMatch(/^valid/);
   expect(check(...polled, 'poll-all ["k1"] {"k1":null}')).toMatch(
@@ -48,7 +48,7 @@ test.each([
   ['phantom: 5 of k1', ['poll null {"k1":[[0,5]]}']],
   ['offset 0 after 0', [...SENDS, 'poll null {"k1":[[0,7]]}', 'poll null {"k1":[[0,7]]}']],
   ['offset 2 after 0, without 1', [...SENDS, 'poll null {"k1":[[0,7]]}', 'poll null {"k1":[[2,9]]}']],
-])('reports %s', (problem, steps) => {
+])('the logs check reports %s', (problem, steps) => {
   expect(check(...steps)).toMatch(new RegExp(`^invalid: .*${problem}`));
 });
 
@@ -63,6 +63,6 @@ test('offsets may be sparse and wider than a double', () => {
   );
 });
 
-test('a poll of another shape cannot be checked', () => {
+test('a poll with a malformed result gives unknown', () => {
   expect(check('poll null {"k1":[7]}')).toMatch(/^unknown: op 1, poll: expected/);
 });

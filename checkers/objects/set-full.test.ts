@@ -172,13 +172,16 @@ const cases: readonly [
 ];
 
 describe('set-full', () => {
-  test.each(cases)('%s (%#)', (_, history, linearizable, verdict, summary) => {
-    const result = judged(ops(history), { linearizable });
-    expect(result, history).toMatchObject({ verdict });
-    expect(result.summary).toMatch(summary);
-  });
+  test.each(cases)(
+    'the set-full check gives the expected verdict: %s (%#)',
+    (_, history, linearizable, verdict, summary) => {
+      const result = judged(ops(history), { linearizable });
+      expect(result, history).toMatchObject({ verdict });
+      expect(result.summary).toMatch(summary);
+    },
+  );
 
-  test('details of an element that was stale, and of one that was lost', () => {
+  test('the details describe each stale and each lost element', () => {
     const { details } = judged(
       ops(`0  0 invoke add 1
            1  0 ok     add
@@ -254,7 +257,7 @@ describe('properties of set-full', () => {
     );
   });
 
-  test('of distinct elements: invalid exactly when no order explains it', () => {
+  test('with distinct elements, the verdict is invalid exactly when brute force finds no valid order', () => {
     const answers = fc.option(contents, { nil: undefined, freq: 2 });
     let invalid = 0;
     fc.assert(
@@ -268,7 +271,7 @@ describe('properties of set-full', () => {
     expect(invalid).toBeGreaterThan(runs.numRuns / 10);
   });
 
-  test('with repeated elements, an invalid history has no valid order', () => {
+  test('with repeated elements, brute force finds no valid order for an invalid history', () => {
     const answers = fc.option(contents, { nil: undefined, freq: 2 });
     fc.assert(
       fc.property(histories(false, answers), (history) => {

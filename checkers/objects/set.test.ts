@@ -198,7 +198,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
 ];
 
 describe('set', () => {
-  test.each(cases)('%s', (_, history, verdict, summary) => {
+  test.each(cases)('the set check gives the expected verdict: %s', (_, history, verdict, summary) => {
     const result = judge(set(), ops(history));
     expect(result, history).toMatchObject({ checker: 'set', verdict });
     expect(result.summary).toMatch(summary);

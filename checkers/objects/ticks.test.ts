@@ -10,7 +10,7 @@ import { ticks } from './ticks.ts';
 describe('ticks', () => {
   test.each<[name: string, history: string, verdict: string, summary: RegExp]>([
     [
-      'valid: one after the other, some alike',
+      'valid: sequential requests get non-decreasing times',
       `0 0 invoke tick
        1 0 ok     tick 5
        2 1 invoke tick
@@ -21,7 +21,7 @@ describe('ticks', () => {
       /3 timestamps, none decreasing/,
     ],
     [
-      'invalid: asked later, told an earlier time',
+      'invalid: a later request gets an earlier time',
       `0 0 invoke tick
        1 0 ok     tick 7
        2 1 invoke tick
@@ -30,7 +30,7 @@ describe('ticks', () => {
       /5 \(op 3\) was returned to a request that began after 7 was returned \(op 1\)/,
     ],
     [
-      'valid: asked before the later time was told',
+      'valid: concurrent requests get times in any order',
       `0 0 invoke tick
        1 1 invoke tick
        2 0 ok     tick 7
@@ -39,7 +39,7 @@ describe('ticks', () => {
       /2 times/,
     ],
     [
-      'invalid: the latest told counts, not the last',
+      'invalid: a time is below the greatest earlier one',
       `0 0 invoke tick
        1 1 invoke tick
        2 0 ok     tick 7
@@ -50,7 +50,7 @@ describe('ticks', () => {
       /6 \(op 5\) .* 7 was returned \(op 2\)/,
     ],
     [
-      'valid: what failed and what is unknown told nothing',
+      'valid: failed and unknown requests are ignored',
       `0 0 invoke tick
        1 0 ok     tick 7
        2 1 invoke tick
@@ -61,21 +61,21 @@ describe('ticks', () => {
       'valid',
       /1 timestamp,/,
     ],
-    ['unknown: nothing told', '0 0 invoke tick', 'unknown', /no timestamp was returned/],
+    ['unknown: no time was returned', '0 0 invoke tick', 'unknown', /no timestamp was returned/],
     [
-      'unknown: no number',
+      'unknown: a time is not a number',
       `0 0 invoke tick
        1 0 ok     tick "noon"`,
       'unknown',
       /op 1 .*expected a time/,
     ],
-  ])('%s', (_, text, verdict, summary) => {
+  ])('the ticks check gives %s', (_, text, verdict, summary) => {
     const result = judge(ticks(), ops(text));
     expect(result, text).toMatchObject({ checker: 'ticks', verdict });
     expect(result.summary).toMatch(summary);
   });
 
-  test('invalid exactly when there is no order in which time does not run backwards', () => {
+  test('the verdict is invalid exactly when no order of the requests has non-decreasing times', () => {
     const verdicts = { valid: 0, invalid: 0 };
     fc.assert(
       fc.property(

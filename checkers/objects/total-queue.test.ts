@@ -200,13 +200,13 @@ function detailsOf(details: Json): TotalQueueDetails {
 }
 
 describe('total-queue', () => {
-  test.each(cases)('%s', (_, history, verdict, summary) => {
+  test.each(cases)('the total-queue check gives the expected verdict: %s', (_, history, verdict, summary) => {
     const result = judge(totalQueue(), ops(history));
     expect(result, history).toMatchObject({ checker: 'total-queue', verdict });
     expect(result.summary).toMatch(summary);
   });
 
-  test('duplicates are violations on request', () => {
+  test('duplicate dequeues are violations only on request', () => {
     const history = ops(`${PUT}
                          2 0 invoke drain
                          3 0 ok     drain [1,1,1]`);
@@ -286,7 +286,7 @@ describe('properties of total-queue', () => {
   const runs = { numRuns: 1000 };
   const strict = { duplicates: 'violation' } as const;
 
-  test('a correct queue is never invalid, and valid where every removal is known', () => {
+  test('a correct queue is never invalid, and is valid if every dequeue has a known outcome', () => {
     fc.assert(
       fc.property(drawn, (calls) => {
         const history = historyOf(calls);
@@ -316,7 +316,7 @@ describe('properties of total-queue', () => {
     );
   });
 
-  test('an invalid history has no valid order', () => {
+  test('brute force finds no valid order for a history that the check calls invalid', () => {
     const mutated = fc.record({ calls: drawnCalls(FEW, 5), value: fc.nat(4), at: fc.nat() });
     const explained = (history: readonly Op[]): boolean =>
       hasOrder({ content: [], mayTake: 0 }, bagStep, operationsOf(history, []), inRealTime);

@@ -58,13 +58,13 @@ function history(ids: readonly Json[]): Op[] {
 }
 
 describe('unique-ids', () => {
-  test.each(cases)('%s', (_, text, verdict, summary) => {
+  test.each(cases)('the unique-ids check gives the expected verdict: %s', (_, text, verdict, summary) => {
     const result = judge(uniqueIds(), ops(text));
     expect(result, text).toMatchObject({ checker: 'unique-ids', verdict });
     expect(result.summary).toMatch(summary);
   });
 
-  test('lists the duplicates, most frequent first', () => {
+  test('duplicate IDs are listed, most frequent first', () => {
     const { details } = judge(uniqueIds(), history([5, 'x', 5, 7, 7, 7]));
     expect(detailsOf(details)).toMatchObject({
       attempted: 6,
@@ -91,11 +91,11 @@ describe('unique-ids', () => {
     ],
     [['b', 1], null],
     [[1, { a: 1 }], null],
-  ])('the range of %j is %j', (ids, range) => {
+  ])('the reported range of the IDs %j is %j', (ids, range) => {
     expect(detailsOf(judge(uniqueIds(), history(ids)).details).range).toEqual(range);
   });
 
-  test('is invalid exactly when an ID is repeated', () => {
+  test('the verdict is invalid exactly when an ID is repeated', () => {
     fc.assert(
       fc.property(fc.array(fc.oneof(fc.nat(20), fc.string({ maxLength: 1 })), { minLength: 1 }), (ids) => {
         const { verdict } = judge(uniqueIds(), history(ids));

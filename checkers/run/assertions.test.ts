@@ -20,7 +20,7 @@ test.each(['always', 'reachability'])('a false condition of type %s is a violati
   });
 });
 
-test('declarations, a false `sometimes`, other events and a cut line are no violations', () => {
+test('declarations, a false `sometimes`, other events and a truncated line are not violations', () => {
   const lines = [line('always', 'declared', false, false), line('sometimes', 'rare', false)];
   const result = check('{"antithesis_sdk":{}}', 'null', ...lines, line('always', 'cut', false).slice(0, -3));
   expect(result).toMatchObject({ verdict: 'valid', details: { failed: [] } });

@@ -59,7 +59,7 @@ describe('windows', () => {
     expect(summary).toBe('1 fault: 0 ok in 0.5 s during faults, 2 ok in 0.4 s otherwise');
   });
 
-  test('the first ok is that of an op invoked after the start', () => {
+  test('the first success in a fault window counts only ops invoked after the fault started', () => {
     const { windows } = measure(`
         0 0         invoke put x 1
        10 nemesis-0 invoke pause.start
@@ -110,7 +110,7 @@ describe('windows', () => {
   );
 });
 
-test('paused time counts neither for rates nor for the first ok', () => {
+test('time with a paused workload is excluded from rates and from the time to the first success', () => {
   const { windows, inside, outside } = measure(`
        0 0            invoke put x 1
      100 0            ok     put x

@@ -86,7 +86,7 @@ test.each([
   expect(causesIn(output)).toEqual([]);
 });
 
-test('crashes that differ only in numbers and paths have one report, and other crashes have their own', () => {
+test('crashes that differ only in numbers and paths share one report, and other crashes have their own', () => {
   const reports = crashReportsIn([
     'panic: open /tmp/a/00af12.snap',
     'panic: open /var/b/00c123.snap',

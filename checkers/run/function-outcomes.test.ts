@@ -41,7 +41,7 @@ function check(calls: readonly Call[], workload: Partial<PlannedWorkload> = {}, 
 }
 
 describe('a function that never succeeded', () => {
-  test('makes the run unknown, and its most common error is named', () => {
+  test('a function that never succeeded makes the run unknown, and its most common error is named', () => {
     const errors = ['timeout', 'HTTP 404 for request 1', 'HTTP 500', 'HTTP 404 for request 22'];
     const { verdict, summary } = check([ok('get'), ...errors.map((error) => failed('put', error))]);
     expect(verdict).toBe('unknown');
@@ -50,11 +50,11 @@ describe('a function that never succeeded', () => {
     );
   });
 
-  test('one success is enough', () => {
+  test('a function that succeeded once does not make the run unknown', () => {
     expect(check([failed('put', 'timeout'), ok('put')]).verdict).toBe('valid');
   });
 
-  test('includes a cas that always mismatches, unless it was tried only a few times', () => {
+  test('a cas that always mismatches makes the run unknown, unless it was tried only a few times', () => {
     const mismatches = (times: number) =>
       check([ok('put'), ...Array<Call>(times).fill(failed('cas', 'mismatch'))]);
     expect(mismatches(10)).toMatchObject({
@@ -67,7 +67,7 @@ describe('a function that never succeeded', () => {
     });
   });
 
-  test('includes transactions with writes, if only read-only ones commit', () => {
+  test('the run is unknown if only read-only transactions commit', () => {
     const read = ['r', 'x', null];
     const writing = { value: [read, ['append', 'x', 1]] };
     const calls = [ok('txn', { value: [read] }), failed('txn', 'read-only database', writing)];
@@ -75,7 +75,7 @@ describe('a function that never succeeded', () => {
     expect(check([...calls, ok('txn', writing)]).verdict).toBe('valid');
   });
 
-  test('is only a warning if a listed operation mismatches, or fails after a fault', () => {
+  test('a listed operation that mismatches, or fails after a fault, causes only a warning', () => {
     const scripted = { isScripted: true };
     expect(check([ok('put'), failed('cas', 'mismatch')], scripted).verdict).toBe('valid');
     const calls = [ok('get'), failed('put', 'timeout')];
@@ -90,7 +90,7 @@ describe('a function that never succeeded', () => {
 describe('too few operations', () => {
   const few = [ok('put'), ok('put')];
 
-  test('are blamed on the load if nothing else explains them', () => {
+  test('too few operations are attributed to machine load if there is no other cause', () => {
     expect(check(few, {}, 10).summary).toContain('too busy');
   });
 
@@ -98,10 +98,13 @@ describe('too few operations', () => {
     ['errors', check([...few, ...Array<Call>(9).fill(failed('put', 'no quorum'))], {}, 10), 'no quorum'],
     ['a broken client', check([failed('put', 'no such module')], {}, 10), 'no such module'],
     ['the plan', check(few, { operations: 5 }, 10), 'allow only 5 operations'],
-  ])('are not blamed on the load if the cause is %s', (_, { summary, details }, cause) => {
-    expect(summary).toContain(cause);
-    expect(JSON.stringify(details)).not.toContain('too busy');
-  });
+  ])(
+    'too few operations are not attributed to machine load if the cause is %s',
+    (_, { summary, details }, cause) => {
+      expect(summary).toContain(cause);
+      expect(JSON.stringify(details)).not.toContain('too busy');
+    },
+  );
 });
 
 test('warnings name the nodes on which no operation succeeded', () => {

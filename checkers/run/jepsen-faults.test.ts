@@ -34,7 +34,7 @@ test("the faults of Jepsen's nemesis become fault windows", () => {
   ]);
 });
 
-test('an old test starts and stops a fault without a name', () => {
+test('the unnamed start and stop ops of an old Jepsen test become a fault window', () => {
   expect(
     windowsOf(`
       10 nemesis info start
@@ -45,7 +45,7 @@ test('an old test starts and stops a fault without a name', () => {
   ).toEqual([['nemesis', null, 10, 40]]);
 });
 
-test('their effect is neither required nor claimed', () => {
+test("an effect of Jepsen's faults is neither required nor reported", () => {
   const { verdict, summary } = judge(
     new NonVacuity({ okOps: 1, faults: 0 }),
     ops(`
@@ -64,7 +64,7 @@ test('a fault lasts until every node that left has joined again', () => {
   expect(windowsOf(actions.join('\n'))).toEqual([['membership', null, 10, 45]]);
 });
 
-test('a kill that threw is no fault, and an unknown action is named', () => {
+test('a kill that threw does not count as a fault, and an unknown action is named', () => {
   const history = ops(
     ['kill', 'kill', 'start', 'start', 'bitflip', 'bitflip']
       .map((f, at) => `${at} nemesis info ${f}`)

@@ -5,7 +5,7 @@ import { Latencies } from './latencies.ts';
 
 const SHARES = [0.1, 25, 50, 95, 99, 99.9, 100];
 
-test('percentiles and maximum are those of HdrHistogram, also of several together', () => {
+test('latency percentiles and the maximum equal those of HdrHistogram, also after merging', () => {
   const time = fc.oneof(
     fc.integer({ min: 1, max: 5000 }),
     fc.integer({ min: 1, max: 2 ** 40 }),
@@ -36,7 +36,7 @@ test('percentiles and maximum are those of HdrHistogram, also of several togethe
   );
 });
 
-test('handles no samples', () => {
+test('latency statistics can be computed without samples', () => {
   const latencies = new Latencies();
   expect([latencies.max, ...latencies.percentiles([50, 99])]).toEqual([0, 0, 0]);
 });

@@ -72,12 +72,15 @@ const cases: readonly [
 ];
 
 describe('log-pattern', () => {
-  test.each(cases)('%s', (_, pattern, logs, verdict, summary) => {
-    const result = new LogPattern(pattern, () => logs).finish();
-    expect(result).toMatchObject({ checker: 'log-pattern', verdict, summary });
-  });
+  test.each(cases)(
+    'the log-pattern check gives the expected result: %s',
+    (_, pattern, logs, verdict, summary) => {
+      const result = new LogPattern(pattern, () => logs).finish();
+      expect(result).toMatchObject({ checker: 'log-pattern', verdict, summary });
+    },
+  );
 
-  test('all matches are counted, the first are kept', () => {
+  test('all matching lines are counted, and only the first ones are kept', () => {
     const lines = Array.from({ length: 100 }, (_, n) => `panic ${n} ${'x'.repeat(1000)}`);
     const { details } = new LogPattern(/panic/, () => [log('n1', ...lines)]).finish();
     expect(details).toMatchObject({ logs: 1, lines: 100, matches: { count: 100 } });

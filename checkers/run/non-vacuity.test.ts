@@ -38,24 +38,26 @@ function check(require: Requirements, text: string): { verdict: string; lacks: r
   return { verdict, lacks: (details as NonVacuityDetails).lacks };
 }
 
-describe('shows something', () => {
+describe('a conclusive run', () => {
   test.each<readonly [string, Requirements, string]>([
     ['enough traffic, no fault planned', { okOps: 1, faults: 0 }, OK],
-    ['one lane of two, where some is enough', { okOps: 1, faults: 2, lanes: 'some' }, OK + FAULT],
+    ['faults on one lane of two, if some lanes suffice', { okOps: 1, faults: 2, lanes: 'some' }, OK + FAULT],
     [
       'traffic, and every mark that is required',
       { okOps: 1, faults: 0, marks: ['snapshot-installed', 'leader'] },
       OK + REACHED,
     ],
     ['traffic, and a fault that took effect', { okOps: 1, faults: 1 }, OK + FAULT],
-    ['one that was skipped, after one that took effect', { okOps: 1, faults: 1 }, OK + FAULT + SKIPPED],
+    ['a skipped fault after one that took effect', { okOps: 1, faults: 1 }, OK + FAULT + SKIPPED],
     [
-      'a fault that met the end of a pause of the workload',
+      'a fault that outlasted a pause of the workload',
       { okOps: 1, faults: 1 },
       OK + PAUSED + withIn(FAULT, 3, RESUMED),
     ],
-    ['one that was idle, after one that took effect', { okOps: 1, faults: 1 }, OK + FAULT + IDLE],
-  ])('%s', (_, require, text) => expect(check(require, text)).toEqual({ verdict: 'valid', lacks: [] }));
+    ['an idle fault after one that took effect', { okOps: 1, faults: 1 }, OK + FAULT + IDLE],
+  ])('a run is conclusive with %s', (_, require, text) =>
+    expect(check(require, text)).toEqual({ verdict: 'valid', lacks: [] }),
+  );
 });
 
 describe('an inconclusive run', () => {
@@ -73,19 +75,19 @@ describe('an inconclusive run', () => {
       ['nemesis-0 never injected a fault: the workload was paused for the whole fault'],
     ],
     [
-      'the same, where some lane is enough',
+      'a fault during a workload pause, if some lanes suffice',
       { okOps: 1, faults: 1, lanes: 'some' },
       OK + PAUSED + FAULT,
       ['nemesis-0 never injected a fault: the workload was paused for the whole fault'],
     ],
     [
-      'a fault by hand is none that the plan asked for',
+      'only a manual fault',
       { okOps: 1, faults: 1 },
       OK + FAULT.replaceAll('nemesis-0', 'nemesis-hand'),
       ['nemesis-0 never injected a fault'],
     ],
     [
-      'a fault by hand that was not seen to take effect',
+      'a manual fault without an observed effect',
       { okOps: 1, faults: 0 },
       OK + FAULT.replaceAll('nemesis-0', 'nemesis-hand').replace('true', 'false'),
       ['pause of nemesis-hand at 0.0 s was not observed to take effect'],
@@ -100,7 +102,7 @@ describe('an inconclusive run', () => {
     ['an empty history', { okOps: 0, faults: 0 }, '', ['0 ok ops, 1 required']],
     ['too little traffic', { okOps: 2, faults: 0 }, OK, ['1 ok ops, 2 required']],
     [
-      'a planned fault that only ever was idle',
+      'a planned fault that was always idle',
       { okOps: 1, faults: 1 },
       OK + IDLE,
       ['nemesis-0 never injected a fault: the fault had nothing to affect'],
@@ -118,7 +120,7 @@ describe('an inconclusive run', () => {
       ['nemesis-0 never injected a fault: no leader'],
     ],
     [
-      'no lane, where some is enough',
+      'no fault on any lane, if some lanes suffice',
       { okOps: 1, faults: 2, lanes: 'some' },
       OK + SKIPPED,
       ['nemesis-0 never injected a fault: no leader', 'nemesis-1 never injected a fault'],
@@ -129,7 +131,7 @@ describe('an inconclusive run', () => {
       OK + FAULT.replace('true', 'false'),
       ['pause of nemesis-0 at 0.0 s was not observed to take effect'],
     ],
-    ['one lane of two', { okOps: 1, faults: 2 }, OK + FAULT, ['nemesis-1 never injected a fault']],
+    ['faults on one lane of two', { okOps: 1, faults: 2 }, OK + FAULT, ['nemesis-1 never injected a fault']],
     [
       'a fault that did not take effect',
       { okOps: 1, faults: 1 },
@@ -156,7 +158,7 @@ describe('an inconclusive run', () => {
        1501 nemesis-0 info   pause.start !refused`,
       ['pause of nemesis-0 at 1.5 s failed: refused'],
     ],
-  ])('%s', (_, require, text, lacks) => {
+  ])('a run is inconclusive with %s', (_, require, text, lacks) => {
     const said = lacks.map((why) => expect.stringContaining(why) as string);
     expect(check(require, text)).toEqual({ verdict: 'unknown', lacks: said });
   });
@@ -175,7 +177,7 @@ test('manual interventions are reported', () => {
   expect(summary).toBe('1 ok ops; the workload was paused for 1.5 s; ended early, at 2.0 s');
 });
 
-test('final reads alone are inconclusive', () => {
+test('a run with only final reads is inconclusive', () => {
   const text = `
   0    0      invoke put x 1
   1000 0      info   put x
@@ -188,7 +190,7 @@ test('final reads alone are inconclusive', () => {
   });
 });
 
-test('too little traffic reports the rate reached, what to set, and whether the machine was busy', () => {
+test('with too little traffic, the summary gives the rate reached, the setting to change and the machine load', () => {
   const text = (idle: number): string => `
   0    0      invoke put x 1
   1000 0      ok     put x
@@ -204,7 +206,7 @@ test('too little traffic reports the rate reached, what to set, and whether the 
   ]);
 });
 
-test('a fault without effect says why, and what to change', () => {
+test('for a fault without effect, the summary gives the reason and the setting to change', () => {
   const stopped = FAULT.replace(
     '{"observed":true}',
     '{"observed":false,"evidence":{"asked":0,"answered":[]}}',

@@ -50,7 +50,7 @@ const recovery: [name: string, lines: readonly Line[], verdict: string, summary:
   ],
   ['a mark and nothing after it', [mark], 'unknown', /no final reads/],
 ];
-test.each(recovery)('recovery: %s', (_, lines, verdict, summary) => {
+test.each(recovery)('the recovery check gives the expected verdict: %s', (_, lines, verdict, summary) => {
   const result = judged(new Recovery(), lines);
   expect(result.verdict).toBe(verdict);
   expect(result.summary).toMatch(summary);
@@ -87,7 +87,7 @@ test('recovery: a system that never answered is not the violation that a plan ex
   expect(verdictOf(once, true)).toBe('invalid');
 });
 
-test('nodes: none exited unexpectedly', () => {
+test('the nodes check is valid if no node exited unexpectedly', () => {
   expect(judged(new Nodes(), [mark, invoke(0, 'a'), ok(0, 'a')]).verdict).toBe('valid');
 });
 
@@ -115,12 +115,12 @@ const over = (name: string, type: Line['type'] = 'ok'): Line[] => [
 test.each<readonly [string, readonly Line[], 'valid' | 'unknown']>([
   ['while its disk failed', [...on('disk'), halted('n1'), ...over('disk')], 'valid'],
   ['as its disk began to fail', [on('disk')[0]!, halted('n1'), on('disk')[1]!, ...over('disk')], 'valid'],
-  ['as its disk was made well', [...on('disk'), over('disk')[0]!, halted('n1'), over('disk')[1]!], 'valid'],
+  ['as its disk was healed', [...on('disk'), over('disk')[0]!, halted('n1'), over('disk')[1]!], 'valid'],
   ['while its disk failed, and the run ended', [...on('disk'), halted('n1')], 'valid'],
-  ['another while that disk failed', [...on('disk'), halted('n2'), ...over('disk')], 'unknown'],
+  ['while the disk of another node failed', [...on('disk'), halted('n2'), ...over('disk')], 'unknown'],
   ['before its disk failed', [halted('n1'), ...on('disk'), ...over('disk')], 'unknown'],
-  ['after its disk was well', [...on('disk'), ...over('disk'), halted('n1')], 'unknown'],
-  ['and was not brought back', [...on('disk'), halted('n1'), ...over('disk', 'info')], 'unknown'],
+  ['after its disk was healed', [...on('disk'), ...over('disk'), halted('n1')], 'unknown'],
+  ['the node was not restarted', [...on('disk'), halted('n1'), ...over('disk', 'info')], 'unknown'],
   [
     'while its disk was slow',
     [
@@ -137,22 +137,22 @@ test.each<readonly [string, readonly Line[], 'valid' | 'unknown']>([
     'unknown',
   ],
   [
-    'long after a bit of it was flipped',
+    'long after a bit was flipped on its disk',
     [...on('flip'), ...over('flip'), halted('n1'), halted('n1')],
     'valid',
   ],
-  ['before a bit of it was flipped', [halted('n1'), ...on('flip'), ...over('flip')], 'unknown'],
-])('nodes: one halted %s', (_, lines, verdict) => {
+  ['before a bit was flipped on its disk', [halted('n1'), ...on('flip'), ...over('flip')], 'unknown'],
+])('the nodes check excuses a halt only if a disk fault explains it: %s', (_, lines, verdict) => {
   expect(judged(new Nodes(), lines).verdict).toBe(verdict);
 });
 
-test('nodes: halts caused by a fault are reported', () => {
+test('the nodes check lists the halts that a fault caused', () => {
   expect(judged(new Nodes(), [...on('disk'), halted('n1'), ...over('disk')]).summary).toBe(
     'no node exited unexpectedly; 1 halted as expected after a fault: n1 (disk)',
   );
 });
 
-test('nodes: one that halted makes the run unknown, with its reason', () => {
+test('a node that halted without a fault makes the run unknown, with its reason', () => {
   const ended: Line = {
     process: 'host',
     type: 'info',

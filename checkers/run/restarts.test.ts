@@ -92,7 +92,7 @@ test('a failed restart is summarized and explained with its cause', () => {
   ]);
 });
 
-test('the summary keeps the output that an older history has on further lines', () => {
+test('the summary of a failed restart keeps multi-line output from an older history', () => {
   const { summary } = check([{ ...exited, error: 'it exited with code 1; its last lines:\none\ntwo' }]);
   expect(summary).toContain('its last lines: one | two;');
 });

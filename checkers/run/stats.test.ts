@@ -3,7 +3,7 @@ import { Stats, type StatsDetails } from './stats.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
 
-test('counts, latencies and throughput, in total and by function', () => {
+test('the statistics give counts, latencies and throughput, in total and by function', () => {
   const { verdict, summary, details } = judge(
     new Stats(),
     ops(`
@@ -36,7 +36,7 @@ test('counts, latencies and throughput, in total and by function', () => {
   }
 });
 
-test('a history without clients', () => {
+test('statistics can be computed for a history without client operations', () => {
   const { verdict, summary } = judge(new Stats(), ops('0 nemesis-0 invoke pause.start'));
   expect({ verdict, summary }).toEqual({ verdict: 'valid', summary: '0 ok, 0 fail, 0 unknown' });
 });

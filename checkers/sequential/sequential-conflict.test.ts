@@ -9,7 +9,7 @@ const conflicts = fc.array(fc.uniqueArray(fc.nat(19), { minLength: 1, maxLength:
   maxLength: 4,
 });
 
-test('the conflict found is contradictory and minimal', () => {
+test('the reported conflict is contradictory and minimal', () => {
   fc.assert(
     fc.property(conflicts, (sets) => {
       const contradict = (kept: ReadonlySet<number>): boolean =>
@@ -23,7 +23,7 @@ test('the conflict found is contradictory and minimal', () => {
   );
 });
 
-test('a small conflict among many operations takes few queries', () => {
+test('a small conflict among many operations is found with few queries', () => {
   let asked = 0;
   const many = Array.from({ length: 10_000 }, (_, n) => n);
   const found = smallestConflict(many, (kept) => {
@@ -34,7 +34,7 @@ test('a small conflict among many operations takes few queries', () => {
   expect(asked).toBeLessThan(50);
 });
 
-test('the conflict is empty if the rest is already contradictory', () => {
+test('the conflict is empty if the fixed operations are already contradictory', () => {
   expect(smallestConflict(numbers, () => true)).toEqual([]);
 });
 

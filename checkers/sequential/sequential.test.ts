@@ -133,13 +133,13 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
 ];
 
 describe('sequential', () => {
-  test.each(cases)('%s', (_, history, verdict, summary) => {
+  test.each(cases)('the sequential check gives the expected verdict: %s', (_, history, verdict, summary) => {
     const result = judge(new Sequential(register()), ops(history));
     expect(result, history).toMatchObject({ checker: 'sequential', verdict });
     expect(result.summary).toMatch(summary);
   });
 
-  test('unknown: the search is too large', () => {
+  test('the verdict is unknown if the search is too large', () => {
     const { verdict, summary } = judge(new Sequential(kv(), { configurations: 0 }), ops(APPENDS));
     expect({ verdict, summary }).toEqual({
       verdict: 'unknown',
@@ -148,7 +148,7 @@ describe('sequential', () => {
     });
   });
 
-  test('the order of a stale read puts it before the write', () => {
+  test('the reported order places a stale read before the write that it missed', () => {
     const { details } = judge(new Sequential(register()), ops(STALE));
     expect(details).toMatchObject({ by: 'search', order: [2, 0], operations: 2, keys: 1, processes: 2 });
   });
@@ -257,7 +257,7 @@ describe('properties of sequential', () => {
     count.set(decided, (count.get(decided) ?? 0) + 1);
   }
 
-  test('invalid exactly when no order explains it', () => {
+  test('the verdict is invalid exactly when brute force finds no valid order', () => {
     const count = new Map<string, number>();
     const some = fc.option(fc.nat(2), { nil: undefined, freq: 3 });
     fc.assert(
@@ -268,7 +268,7 @@ describe('properties of sequential', () => {
     expect(count.get('valid by linearizability')).toBeGreaterThan(draws(100));
   });
 
-  test('invalid exactly when no order explains it, real time aside', () => {
+  test('the verdict is invalid exactly when brute force finds no valid order, ignoring real time', () => {
     const count = new Map<string, number>();
     fc.assert(
       fc.property(oneAfterTheOther, (history) => agrees(history, count)),
@@ -279,7 +279,7 @@ describe('properties of sequential', () => {
     if (draws(5000) === 5000) expect(count.get('invalid by search')).toBeGreaterThan(5);
   });
 
-  test('the reported order is valid', () => {
+  test('the order reported for a valid history is legal', () => {
     fc.assert(
       fc.property(oneAfterTheOther, (history) => {
         const { verdict, details } = judge(new Sequential(register()), history);
@@ -301,7 +301,7 @@ describe('properties of sequential', () => {
     );
   });
 
-  test('the reported results contradict each other and are minimal', () => {
+  test('the results reported for an invalid history contradict each other and are minimal', () => {
     fc.assert(
       fc.property(oneAfterTheOther, (history) => {
         const { verdict, details } = judge(new Sequential(register()), history);

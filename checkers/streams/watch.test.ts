@@ -72,7 +72,7 @@ test.each([
   [`0 trim 5; 0 ok; ${poll(A, B, { ended: true, oldest: 5 })}`, 'wrong end of stream'],
   ['0 put @x "c"; 0 ok 4', 'position went back: op 6 got position 4, although op 2 had already got 5'],
   ['0 put @x "c"; 2 put @x "d"; 0 ok 7; 2 ok 7', 'position reused'],
-])('after two puts, %s: %s', (rest, expected) => {
+])('after two puts, the stream %s is judged: %s', (rest, expected) => {
   expect(judged(historyOf(`${START}; ${rest}`.split('; '))).slice(0, expected.length)).toBe(expected);
 });
 
@@ -97,7 +97,7 @@ test.each<[Delivery, string, string]>([
   ['latest', `2 delete @x; 2 fail; ${poll(B)}`, 'missed event'],
   ['latest', `${BATCH}; 0 put @y "e"; 0 ok 7; ${poll(C, event(7, 'y', 'e'))}`, 'valid'],
   ['latest', `${BATCH}; 0 put @x "e"; 0 ok 7; ${poll(C, event(7, 'x', 'e'))}`, 'partial batch'],
-])('with the delivery %s, after two puts, %s: %s', (delivery, rest, expected) => {
+])('with the delivery %s and two puts, the stream %s is judged: %s', (delivery, rest, expected) => {
   const history = historyOf(`${START}; ${rest}`.split('; '));
   expect(judged(history, delivery).slice(0, expected.length)).toBe(expected);
 });
@@ -125,7 +125,7 @@ test('the summary names every further kind of anomaly once', () => {
   );
 });
 
-test('a conflicting event is not also a partial batch', () => {
+test('a conflicting event is not also reported as a partial batch', () => {
   const history = `${START}; ${poll(event(2, 'y', 'b'))}`;
   expect(judged(historyOf(history.split('; ')))).toMatch(/^conflicting event: .* has x="a"$/);
 });
@@ -183,18 +183,22 @@ test.for<[string, (batches: Json[]) => Json[], RegExp]>([
   ['drops a change', (batches) => batches.toSpliced(1, 1), /^(missed event|progress past a gap)/],
   ['repeats a change', (batches) => [...batches, ...batches.slice(0, 1)], /^event out of order/],
   ['splits batches', (batches) => batches.flat(), /^(partial batch|event out of order)/],
-])('the workload against a store that %s', { tags: ['drawn'] }, ([, damage, expected]) => {
-  let checked = 0;
-  for (let seed = 1; seed <= draws(300); seed++) {
-    let polls = 0;
-    const ops = simulate(seed, (batches) => (polls++, damage(batches)));
-    // In a few runs, compaction ends the streams before they deliver enough for the damage to show.
-    if (polls < 3) continue;
-    checked++;
-    expect(judged(ops), `seed ${seed}`).toMatch(expected);
-  }
-  expect(checked).toBeGreaterThan(0.8 * draws(300));
-});
+])(
+  'the watch workload gets the expected verdict against a store that %s',
+  { tags: ['drawn'] },
+  ([, damage, expected]) => {
+    let checked = 0;
+    for (let seed = 1; seed <= draws(300); seed++) {
+      let polls = 0;
+      const ops = simulate(seed, (batches) => (polls++, damage(batches)));
+      // In a few runs, compaction ends the streams before they deliver enough for the damage to show.
+      if (polls < 3) continue;
+      checked++;
+      expect(judged(ops), `seed ${seed}`).toMatch(expected);
+    }
+    expect(checked).toBeGreaterThan(0.8 * draws(300));
+  },
+);
 
 test('with openAhead, streams start after the newest change, and a correct store is still valid', () => {
   for (const seed of [1, 2, 3, 4, 5]) {

@@ -79,18 +79,22 @@ function check(transactions: readonly Transaction[]) {
   return checker.finish();
 }
 
-test.for<Write>(['append', 'w'])('agrees with the definition (%s)', { tags: ['drawn'] }, (write) => {
-  const summaries: string[] = [];
-  for (let seed = 1; seed <= draws(5000); seed++) {
-    const transactions = randomHistory(seed, write);
-    const { verdict, summary } = check(transactions);
-    const expected = holds(write, transactions) ? 'valid' : 'invalid';
-    expect(verdict, `${summary}\n${JSON.stringify(transactions)}`).toBe(expected);
-    summaries.push(summary);
-  }
-  for (const kind of ['non-monotonic view', 'own write not seen', 'are monotonic-atomic-view'])
-    expect(summaries).toContainEqual(expect.stringContaining(kind));
-});
+test.for<Write>(['append', 'w'])(
+  'the verdict on monotonic atomic view equals that of brute force (%s)',
+  { tags: ['drawn'] },
+  (write) => {
+    const summaries: string[] = [];
+    for (let seed = 1; seed <= draws(5000); seed++) {
+      const transactions = randomHistory(seed, write);
+      const { verdict, summary } = check(transactions);
+      const expected = holds(write, transactions) ? 'valid' : 'invalid';
+      expect(verdict, `${summary}\n${JSON.stringify(transactions)}`).toBe(expected);
+      summaries.push(summary);
+    }
+    for (const kind of ['non-monotonic view', 'own write not seen', 'are monotonic-atomic-view'])
+      expect(summaries).toContainEqual(expect.stringContaining(kind));
+  },
+);
 
 test('a deletion does not hide a violation on other keys, and cannot cause one', () => {
   const writer: Transaction = [

@@ -4,7 +4,7 @@ import { misjudged } from './testing/known.ts';
 import { simulate } from './testing/store.ts';
 
 test(
-  'stores of known isolation: promised levels hold, and stronger ones are violated',
+  'for stores of known isolation, the promised levels hold and stronger ones are violated',
   { tags: ['deep'] },
   () => {
     for (let seed = 1; seed <= 3; seed++) expect(misjudged(seed)).toBeUndefined();

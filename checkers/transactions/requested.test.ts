@@ -152,7 +152,7 @@ test.each<[Steps, string]>([
     ],
     'with row 3 before it inserted that row itself',
   ],
-])('selects %j are explained', (steps, sentence) => {
+])('an anomaly in the selects %j gets an explanation', (steps, sentence) => {
   const { verdict, proofs } = check(
     concurrent(
       [
@@ -167,7 +167,7 @@ test.each<[Steps, string]>([
   expect(proofs.flatMap(({ sentences }) => sentences).join('\n')).toContain(`T1 selected g ${sentence}`);
 });
 
-test('predicates that cannot be checked are refused', () => {
+test('a history whose predicates cannot be checked is rejected', () => {
   const twice = concurrent([['insert', 'g', 1]], [['insert', 'g', 1]]);
   expect(check(twice, 'serializable')).toMatchObject({
     verdict: 'unknown',

@@ -101,12 +101,15 @@ const CASES: readonly (readonly [
 
 describe('anomalies and the levels that still hold', () => {
   const cases = CASES.map(([what, ops, holds, name]) => ({ what, ops, holds, name }));
-  test.each(cases)('$what', ({ ops, holds, name }) => {
-    const { details, verdict, summary } = judged(ops);
-    expect([...details!.holds].sort(), summary).toEqual([...holds].sort());
-    expect(details!.broken[0]?.name).toBe(name);
-    expect(verdict).toBe(name === undefined ? 'valid' : 'invalid');
-  });
+  test.each(cases)(
+    'the check reports the anomaly and the levels that still hold: $what',
+    ({ ops, holds, name }) => {
+      const { details, verdict, summary } = judged(ops);
+      expect([...details!.holds].sort(), summary).toEqual([...holds].sort());
+      expect(details!.broken[0]?.name).toBe(name);
+      expect(verdict).toBe(name === undefined ? 'valid' : 'invalid');
+    },
+  );
 });
 
 test('the text of a proof refers to the transactions that it lists', () => {
@@ -127,7 +130,7 @@ test.each([
   ['a x 3, r x', 'own write not seen', 'T1 appended 3 to x and then read x without it.'],
   ['r x, r x 1', 'non-repeatable read', 'T1 read x twice, and 1 appeared between the two reads.'],
   ['r x, a x 2, r x 1 2', 'non-repeatable read', 'T1 read x twice, and 1 appeared between the two reads.'],
-])('a transaction that disagrees with itself: %s', (steps, title, sentence) => {
+])('a transaction whose reads contradict its own steps is an anomaly: %s', (steps, title, sentence) => {
   const { summary, details } = judged(history('+0 a x 1', `+2 ${steps}`, '-2 ok'));
   expect(details!.broken[0]).toMatchObject({ name: 'internal', title });
   expect(details!.broken[0]!.sentences[0]).toBe(sentence);
@@ -197,7 +200,7 @@ test('elements are compared by content', () => {
   expect(judged(ops)).toMatchObject({ verdict: 'valid' });
 });
 
-test('meeting the requested level is enough', () => {
+test('a history that satisfies the requested level is valid, although stronger levels fail', () => {
   const skew = history('+0 r x, a y 1', '+1 r y, a x 1');
   expect(judged(skew, 'snapshot-isolation').verdict).toBe('valid');
   expect(judged(skew, 'serializable').verdict).toBe('invalid');
@@ -210,14 +213,14 @@ test.each([
     [{ index: 0, time: 0, process: 0, type: 'invoke' as const, f: 'txn', value: [['inc', 'x', 1]] }],
     /expected steps r with append \(lists\) or w \(registers\), but found inc/,
   ],
-])('cannot be checked: %s', (_, ops, summary) => {
+])('the verdict is unknown for a history that cannot be checked: %s', (_, ops, summary) => {
   expect(judged(ops)).toMatchObject({
     verdict: 'unknown',
     summary: expect.stringMatching(summary) as string,
   });
 });
 
-test('levels imply each other as they should', () => {
+test('each isolation level implies the weaker ones', () => {
   expect(strongest(LEVELS)).toEqual(['strict-serializable']);
   expect(weakest(LEVELS)).toEqual(['read-uncommitted']);
 });
@@ -225,23 +228,27 @@ test('levels imply each other as they should', () => {
 /** The number of small random histories, enough for each level to be both satisfied and violated. */
 const HISTORIES = draws(15_000);
 
-test('random histories, against every order of their transactions', { tags: ['drawn'] }, () => {
-  const seen = new Map<string, number>();
-  for (let seed = 1; seed <= HISTORIES; seed++) {
-    const ops = randomTransactions(seed);
-    const found = compared(ops, 'lists');
-    expect(differenceIn(ops, found), `seed ${seed}`).toBeUndefined();
-    for (const { level, holds } of found) {
-      seen.set(`${level} ${holds}`, (seen.get(`${level} ${holds}`) ?? 0) + 1);
+test(
+  'the levels of random list histories equal those found by trying every order of transactions',
+  { tags: ['drawn'] },
+  () => {
+    const seen = new Map<string, number>();
+    for (let seed = 1; seed <= HISTORIES; seed++) {
+      const ops = randomTransactions(seed);
+      const found = compared(ops, 'lists');
+      expect(differenceIn(ops, found), `seed ${seed}`).toBeUndefined();
+      for (const { level, holds } of found) {
+        seen.set(`${level} ${holds}`, (seen.get(`${level} ${holds}`) ?? 0) + 1);
+      }
     }
-  }
-  for (const level of [
-    'serializable',
-    'strict-serializable',
-    'snapshot-isolation',
-    'strong-snapshot-isolation',
-  ]) {
-    for (const holds of [true, false])
-      expect(seen.get(`${level} ${holds}`), `${level} ${holds}`).toBeGreaterThan(50);
-  }
-});
+    for (const level of [
+      'serializable',
+      'strict-serializable',
+      'snapshot-isolation',
+      'strong-snapshot-isolation',
+    ]) {
+      for (const holds of [true, false])
+        expect(seen.get(`${level} ${holds}`), `${level} ${holds}`).toBeGreaterThan(50);
+    }
+  },
+);

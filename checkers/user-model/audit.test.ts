@@ -27,16 +27,16 @@ describe.each(['linearizable', 'sequential'] as const)('%s with a user model', (
   }
 
   test.each([
-    ['this copy', ILLEGAL],
-    ['another copy', Symbol.for('porcupine-ts.illegal')],
+    ['this copy of the package', ILLEGAL],
+    ['another copy of the package', Symbol.for('porcupine-ts.illegal')],
     ['an earlier release', Symbol('illegal')],
-  ])('ILLEGAL from %s rejects', async (_, illegal) => {
+  ])('a model rejects a result by returning ILLEGAL from %s', async (_, illegal) => {
     expect((await check(register(illegal), history(1))).verdict).toBe('valid');
     expect((await check(register(illegal), history(7))).verdict).toBe('invalid');
   });
 
   test.each([[false], [null], [undefined], ['ILLEGAL'], [Symbol('no')], [[false, 0]]])(
-    'a model that returns %s instead of ILLEGAL proves nothing',
+    'a model that returns %s instead of ILLEGAL gives unknown',
     async (rejection) => {
       expect(await check(register(rejection), history(7))).toMatchObject({
         verdict: 'unknown',
@@ -56,7 +56,7 @@ describe.each(['linearizable', 'sequential'] as const)('%s with a user model', (
     [undefined, undefined],
     [null, false],
   ])(
-    'a model from %s whose reads return %s for a wrong or unknown result proves nothing',
+    'a model from %s whose reads return %s for a wrong or unknown result gives unknown',
     async (initial, rejection) => {
       const model: Model<unknown, Input, Output> = {
         name: 'register',
@@ -89,12 +89,12 @@ describe.each(['linearizable', 'sequential'] as const)('%s with a user model', (
     });
   });
 
-  test('an async step() proves nothing', async () => {
+  test('a model with an async step() is reported as returning a Promise', async () => {
     const model = { ...register(ILLEGAL), step: async () => ILLEGAL };
     expect((await check(model, history(7))).summary).toContain('it returned a Promise');
   });
 
-  test('an exception is reported with its text and location', async () => {
+  test('an exception in a model is reported with its text and location', async () => {
     const step = () => {
       throw new RangeError('no such function');
     };
@@ -105,7 +105,7 @@ describe.each(['linearizable', 'sequential'] as const)('%s with a user model', (
     );
   });
 
-  test('a step() that modifies its state proves nothing', async () => {
+  test('a step() that modifies its state gives unknown', async () => {
     const step = (state: unknown[], { f, value }: Input, output?: Output) => {
       if (f === 'write') state.push(value);
       return f === 'write' || output?.value === state.at(-1) ? state : ILLEGAL;
@@ -114,7 +114,7 @@ describe.each(['linearizable', 'sequential'] as const)('%s with a user model', (
     expect([verdict, summary]).toEqual(['unknown', expect.stringContaining('modified its state')]);
   });
 
-  test('symbols are legal states, and a class may have private fields', async () => {
+  test("a model's state may be a symbol or a class instance with private fields", async () => {
     class Mutex {
       readonly #free = Symbol('free');
       readonly #held = Symbol('held');

@@ -114,13 +114,16 @@ describe('a history in a test', () => {
     [wroteThenRead(1), undefined, 'expected a model'],
     [wroteThenRead(1).map((op) => ({ ...op, index: 3 })), 'register', 'op 1: index: expected more than 3'],
     ['nowhere.jsonl', 'register', 'no history at nowhere.jsonl'],
-  ])('a malformed history is an error, not a verdict: %#', async (history, model, message) => {
-    const given = history as readonly GivenOp[];
-    await expect(assertLinearizable(given, model, { keepIn })).rejects.toMatchObject({
-      name: 'HistoryMistake',
-      message: expect.stringContaining(message) as unknown,
-    });
-  });
+  ])(
+    'a malformed history throws an error instead of giving a verdict: %#',
+    async (history, model, message) => {
+      const given = history as readonly GivenOp[];
+      await expect(assertLinearizable(given, model, { keepIn })).rejects.toMatchObject({
+        name: 'HistoryMistake',
+        message: expect.stringContaining(message) as unknown,
+      });
+    },
+  );
 });
 
 describe('a plan in a test', () => {
@@ -175,7 +178,7 @@ describe('in a user project', () => {
     );
   });
 
-  test('vitest: expect(history).toBeLinearizable(model)', { tags: ['deep'] }, async () => {
+  test('expect(history).toBeLinearizable(model) works in a Vitest project', { tags: ['deep'] }, async () => {
     writeFileSync(
       join(folder, 'register.test.ts'),
       `import { expect, test } from 'vitest';
@@ -219,7 +222,7 @@ test('plan', async () => {
     expect(failure).toMatch(/faultline check results\/histories\/\w+\.jsonl --model register/);
   });
 
-  test('node:test: assertLinearizable(history, model)', { tags: ['deep'] }, async () => {
+  test('assertLinearizable(history, model) works in a node:test project', { tags: ['deep'] }, async () => {
     writeFileSync(
       join(folder, 'register.test.js'),
       `import { test } from 'node:test';

@@ -41,7 +41,7 @@ const skew: readonly GivenOp[] = [
   },
 ];
 
-test('write skew meets only snapshot isolation, and a failed matcher gives the reason', async () => {
+test('a history with write skew satisfies only snapshot isolation, and the failed matcher gives the reason', async () => {
   await expect(skew).toSatisfyLevel('snapshot-isolation');
   await expect(skew).not.toBeSerializable();
   await expect(expect(skew).toBeSerializable()).rejects.toThrow(

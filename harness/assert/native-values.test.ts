@@ -17,7 +17,7 @@ test.each<[string, unknown, unknown, unknown]>([
   ['Buffer', Buffer.from('ab'), new Uint8Array([97, 98]), Buffer.from('ac')],
   ['Date', new Date(5), new Date(5), new Date(6)],
   ['bigint', 2n ** 64n, 2n ** 64n, 2n ** 64n + 1n],
-])('a %s is compared by its content', async (_, written, same, other) => {
+])('a recorded %s is compared by its content', async (_, written, same, other) => {
   expect((await judgeHistory(history(written, same), 'register', OPTIONS)).verdict).toBe('valid');
   const { verdict, message } = await judgeHistory(history(written, other), 'register', OPTIONS);
   expect(verdict).toBe('invalid');
@@ -29,7 +29,7 @@ test('a set may be read as a Set, and a counter as a bigint', async () => {
   expect((await judgeHistory(history(2n, 2n, 'add'), 'counter', OPTIONS)).verdict).toBe('valid');
 });
 
-test('a custom model receives the recorded types', async () => {
+test('a custom model receives values with their recorded JavaScript types', async () => {
   const sum: Model<bigint, { f: string; value?: bigint }, { value?: Set<bigint> }> = {
     name: 'sum',
     init: () => 0n,
@@ -41,7 +41,7 @@ test('a custom model receives the recorded types', async () => {
   expect([await verdictOf(2n), await verdictOf(3n)]).toEqual(['valid', 'invalid']);
 });
 
-test('another value is refused by name', async () => {
+test('a value of an unsupported type is rejected, and the error names it', async () => {
   await expect(judgeHistory(history(/a/, 1), 'register', OPTIONS)).rejects.toThrow(
     /op 0: value: .*found \/a\//,
   );

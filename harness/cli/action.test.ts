@@ -69,7 +69,7 @@ async function job(
 }
 
 test(
-  'every shard runs, and the last job checks that all are present and as expected',
+  'the action runs every shard, and its last job checks that all are present and as expected',
   { tags: ['deep'] },
   async () => {
     for (const shard of [1, 2, 3, 4]) {

@@ -163,7 +163,7 @@ describe('run', () => {
     expect(existsSync(join(folder, 'results'))).toBe(false);
   });
 
-  test('one bad plan among several: none is run', async () => {
+  test('no plan runs if one of several is invalid', async () => {
     const run = await faultline('run', plan(), plan('name: [', 'bad.yaml'));
     expect(run.exitCode).toBe(254);
     expect(existsSync(join(folder, 'results'))).toBe(false);
@@ -226,7 +226,7 @@ describe('run', () => {
     ['--repeat', '0'],
     ['--budget', 'soon'],
     ['--reporter', 'junit'],
-  ])('%s %s: refused before anything starts', async (option, value) => {
+  ])('the option %s %s is rejected before anything starts', async (option, value) => {
     const run = await faultline('run', plan(), option, value);
     expect(run.exitCode).toBe(254);
     expect(run.stderr).toContain('expected');
@@ -244,7 +244,7 @@ describe('run', () => {
     expect(readdirSync(join(folder, 'results', 'small'))).toHaveLength(2);
   });
 
-  test('results that can’t be written: a clear error, exit 255', async () => {
+  test('an unwritable results folder gives a clear error and exit code 255', async () => {
     writeFileSync(join(folder, 'taken'), '');
     const run = await start('run', plan(), '--out', 'taken/results');
     expect(run.exitCode).toBe(255);
@@ -281,7 +281,7 @@ describe('check', () => {
     expect(check.stdout).toMatch(/✗ linearizable/);
   });
 
-  test('a run gets the checks of its plan; a bare history has no invariants', async () => {
+  test('checking a run folder uses the checks of its plan, and a bare history gets no invariants', async () => {
     const leads = (index: number, node: string): string => {
       const said = { role: 'leader', term: 3, leader: node, logEnd: 0, commit: 0, applied: 0 };
       const value = { state: 'up', ...said, facts: { led: [3], committed: [] } };
@@ -393,7 +393,7 @@ describe('check', () => {
     expect([await verdict(pairs), await verdict(pairs, '--key', 'none')]).toEqual(['valid', 'invalid']);
   });
 
-  test('a read says what it saw, even where its invocation says the same', async () => {
+  test("a read's result is used even if it equals the value of its invocation", async () => {
     const check = await faultline(
       'check',
       write('h.edn', ...writes, op(1, 'invoke', 'read', '1'), op(1, 'ok', 'read', '1')),
@@ -402,8 +402,8 @@ describe('check', () => {
   });
 });
 
-describe('the rest', () => {
-  test('help and version: exit 0; a misspelt command: the nearest, exit 254', async () => {
+describe('other commands', () => {
+  test('help and version exit with 0, and a misspelled command suggests the nearest one and exits with 254', async () => {
     expect((await start('--help')).exitCode).toBe(0);
     expect((await faultline('run', '--help')).stdout).toContain('Examples:');
     const wrong = await start('rnu');
@@ -411,7 +411,7 @@ describe('the rest', () => {
     expect(wrong.stderr).toContain('Did you mean run?');
   });
 
-  test('list, validate and schema answer in JSON', async () => {
+  test('list, validate and schema print JSON with --json', async () => {
     const [list, validate, schema] = await Promise.all([
       faultline('list', 'bugs', '--json'),
       faultline('validate', plan(), '--json'),

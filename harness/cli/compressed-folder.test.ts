@@ -55,13 +55,13 @@ describe.each([
     [['inspect', 'run'], 0],
     [['inspect', 'run', '--process', '1'], 0],
     [['inspect', 'run', '--ops', '--time', '0.5s..0.6s'], 0],
-  ])('%j prints the same', async (args, exitCode) => {
+  ])('the command %j prints the same output for a compressed history', async (args, exitCode) => {
     const [expected, found] = [await faultlineIn(plain, ...args), await faultlineIn(compressed, ...args)];
     expect(found).toMatchObject({ exitCode, stderr: expected.stderr });
     expect(found.stdout.replaceAll('.jsonl.gz', '.jsonl')).toBe(expected.stdout);
   });
 
-  test('report writes the same page', async () => {
+  test('report writes the same page for a compressed history', async () => {
     for (const folder of [plain, compressed])
       expect((await faultlineIn(folder, 'report', 'run')).exitCode).toBe(0);
     const [expected, found] = [plain, compressed].map((folder) =>
@@ -70,12 +70,12 @@ describe.each([
     expect(found).toBe(expected);
   });
 
-  test('replay repeats the run', async () => {
+  test('replay repeats a run whose history is compressed', async () => {
     expect((await faultlineIn(compressed, 'replay', 'run')).stdout).toContain('identical, byte for byte');
     expect((await faultlineIn(compressed, 'replay', 'run', '--host', 'sim')).stdout).toContain('1 of 1 run');
   });
 
-  test('shrink finds a smaller run', async () => {
+  test('shrink reduces a run whose history is compressed', async () => {
     const { exitCode, stdout } = await faultlineIn(
       compressed,
       'shrink',

@@ -34,20 +34,20 @@ const commands = [...(await help()).matchAll(/^ {2}([a-z][a-z-]*)(?: .*)?$/gm)]
   .filter((name) => !['help', 'faultline'].includes(name));
 
 describe('every command', () => {
-  test('is known here', () =>
+  test('the top-level help lists the main commands', () =>
     expect(commands).toEqual(expect.arrayContaining(['run', 'check', 'init', 'doctor', 'complete'])));
 
-  test('printed commands can be pasted, whichever subcommand they use', () => {
+  test('the subcommands that printed command lines recognize match those in the help', () => {
     expect(SUBCOMMANDS.toSorted()).toEqual(commands.toSorted());
   });
 
-  test.each(commands)('%s has a help with examples that name it', async (command) => {
+  test.each(commands)('the help of %s has examples that use the command', async (command) => {
     const said = await help(command);
     const [, examples] = /Examples:\n((?: {2}.*\n?)+)/.exec(said) ?? [];
     expect(examples, said).toContain(`faultline ${command}`);
   });
 
-  test('is in docs/reference/commands.md', () => {
+  test('every command is listed in docs/reference/commands.md', () => {
     const page = readFileSync(join(root, 'docs/reference/commands.md'), 'utf8');
     for (const command of commands) expect(page).toMatch(new RegExp(`^\\| \`faultline ${command}\\b`, 'm'));
   });

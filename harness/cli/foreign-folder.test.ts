@@ -24,7 +24,7 @@ time: 2s
 seed: 1
 `;
 
-describe.skipIf(process.platform === 'win32')('a folder from elsewhere', () => {
+describe.skipIf(process.platform === 'win32')('an untrusted run folder', () => {
   let root: string;
   const at = (path: string): string => join(root, path);
   const faultline = (...args: string[]): Promise<Answer> => faultlineIn(root, ...args);
@@ -51,7 +51,7 @@ describe.skipIf(process.platform === 'win32')('a folder from elsewhere', () => {
 
   describe.each(Object.entries(KINDS))('with a %s', (_kind, make) => {
     test.each(['history.jsonl', 'plan.yaml', 'schedule.json', 'verdict.json', 'run.json'])(
-      'as %s is refused',
+      'a special file in place of %s is rejected by every command',
       async (file) => {
         replace(`run/${file}`, make);
         for (const command of ['check', 'inspect', 'report', 'replay', 'shrink']) {
@@ -62,7 +62,7 @@ describe.skipIf(process.platform === 'win32')('a folder from elsewhere', () => {
       },
     );
 
-    test('as a log, or in place of the report, opens without touching it', async () => {
+    test('a special file in place of a log or the report is left untouched, and the folder opens', async () => {
       for (const file of ['nodes/n1/node.log', 'messages.jsonl', 'report.html', 'report.html.draft'])
         replace(`run/${file}`, make);
       expect((await faultline('report', 'run')).exitCode).toBe(0);
@@ -74,7 +74,7 @@ describe.skipIf(process.platform === 'win32')('a folder from elsewhere', () => {
     });
   });
 
-  test('whose shard record names other places is merged only into --out', async () => {
+  test('a shard whose record names other paths is merged only into --out', async () => {
     replace('shard', (path) => cpSync(at('made'), path, { recursive: true }));
     const file = at(`shard/shards/${readdirSync(at('shard/shards'))[0]}`);
     const record = JSON.parse(readFileSync(file, 'utf8')) as {

@@ -73,16 +73,19 @@ describe('an error in a stage of a run', () => {
     const check = await faultline('', 'check', kept!, '--checker', 'linearizable');
     expect(check.stdout, check.stderr).toMatch(/[✓?] linearizable/);
   };
-  test.each([['recording to', 'in its listener']] as const)('%s, %s', ends);
+  test.each([['recording to', 'in its listener']] as const)(
+    'an error thrown at "%s", %s, ends the run with a message',
+    ends,
+  );
   test.each([
     ['all nodes up', 'in an event'],
     ['▼ partition', 'in its listener'],
     ['final reads', 'in an event'],
     ['checking the history', 'in its listener'],
     ['to reproduce', 'in an event'],
-  ] as const)('%s, %s', { tags: ['deep'] }, ends);
+  ] as const)('an error thrown at "%s", %s, ends the run with a message', { tags: ['deep'] }, ends);
 
-  test('no memory left', { tags: ['deep'] }, async () => {
+  test('a run that exhausts the heap ends with a message', { tags: ['deep'] }, async () => {
     const fill = `
       const held = [];
       const hold = () => { for (let i = 0; i < 1e5; i++) held.push({ i, in: [i] }); setImmediate(hold); };
@@ -99,8 +102,11 @@ describe('an error in a stage of a run', () => {
   test.each([
     ['links', 'proxy-worker'],
     ['online check', 'online-worker'],
-  ])('in the thread of the %s', { tags: ['deep'] }, async (_, module) => {
-    const preload = `
+  ])(
+    'an error in the thread of the %s ends the run with a message',
+    { tags: ['deep'] },
+    async (_, module) => {
+      const preload = `
       import threads from 'node:worker_threads';
       import { syncBuiltinESMExports } from 'node:module';
       threads.Worker = class extends threads.Worker {
@@ -111,11 +117,12 @@ describe('an error in a stage of a run', () => {
         }
       };
       syncBuiltinESMExports();`;
-    const run = await faultline(preload, 'run', 'small.yaml', '--time', '10m');
-    expect(run.exitCode, run.stdout).toBe(255);
-    expect(run.stderr.split('\n')).toHaveLength(1);
-    expect(run.stderr).toContain('thrown there');
-  });
+      const run = await faultline(preload, 'run', 'small.yaml', '--time', '10m');
+      expect(run.exitCode, run.stdout).toBe(255);
+      expect(run.stderr.split('\n')).toHaveLength(1);
+      expect(run.stderr).toContain('thrown there');
+    },
+  );
 });
 
 /** Returns preload code that replaces the CLI module `name` with `source`. */
@@ -150,13 +157,13 @@ describe('an error in a check', { tags: ['deep'] }, () => {
 
   test.each([
     [
-      'in it',
+      'in a checker',
       ops,
       '/run/stats.js',
       `(source) => source.replace('push(op) {', '$&' + ${JSON.stringify(THROW)})`,
     ],
     [
-      'in its thread',
+      "in a checker's thread",
       phantom,
       '/linearizable/parallel.js',
       `(source) => source
@@ -164,7 +171,7 @@ describe('an error in a check', { tags: ['deep'] }, () => {
         .replace('startThreads(threads', 'brokenThreads(threads') +
         "\\nfunction brokenThreads() { return { run: async () => { ${THROW} }, destroy() {} }; }"`,
     ],
-  ])('%s', async (_, history, module, change) => {
+  ])('an error thrown %s is reported without a verdict', async (_, history, module, change) => {
     writeFileSync(join(folder, 'puts.jsonl'), history.map((op) => `${JSON.stringify(op)}\n`).join(''));
     const check = await faultline(changed(module, change), 'check', 'puts.jsonl');
     expect(check.exitCode, check.stdout).toBe(255);
@@ -174,21 +181,21 @@ describe('an error in a check', { tags: ['deep'] }, () => {
   });
 });
 
-test('an error while a command is loaded', async () => {
+test('an error while loading a command is printed on one line, with exit code 255', async () => {
   const list = await faultline(replaced('list/list', 'throw new Error("thrown here")'), 'list', 'bugs');
   expect(list.exitCode).toBe(255);
   expect(list.stderr.split('\n')).toHaveLength(1);
   expect(list.stderr).toContain('thrown here');
 });
 
-test('a folder that is gone', async () => {
+test('a deleted working directory is reported, with exit code 255', async () => {
   const gone = ['-c', 'mkdir gone; cd gone; rmdir ../gone; exec "$@"', 'sh', process.execPath, program];
   const run = await execa('sh', [...gone, 'run', join(folder, 'small.yaml')], { cwd: folder, reject: false });
   expect(run.exitCode).toBe(255);
   expect(run.stderr).toMatch(/^faultline: the working directory no longer exists; .*$/);
 });
 
-test('a command that waits forever', async () => {
+test('a command that never finishes is reported, with exit code 255', async () => {
   const list = await faultline(
     replaced('program', 'export const main = () => new Promise(() => {})'),
     'list',
@@ -197,24 +204,30 @@ test('a command that waits forever', async () => {
   expect(list.stderr).toMatch(/^faultline: .*the command exited before it finished.*$/);
 });
 
-test.runIf(process.platform === 'linux')('a full stdout', async () => {
-  const full = ['-c', 'exec "$@" >/dev/full', 'sh', process.execPath, program, 'list', 'bugs'];
-  const list = await execa('sh', full, { reject: false });
-  expect(list.exitCode).toBe(255);
-  expect(list.stderr).toMatch(/^faultline: cannot write the output: ENOSPC.*try again$/);
-});
+test.runIf(process.platform === 'linux')(
+  'a write error on stdout is reported, with exit code 255',
+  async () => {
+    const full = ['-c', 'exec "$@" >/dev/full', 'sh', process.execPath, program, 'list', 'bugs'];
+    const list = await execa('sh', full, { reject: false });
+    expect(list.exitCode).toBe(255);
+    expect(list.stderr).toMatch(/^faultline: cannot write the output: ENOSPC.*try again$/);
+  },
+);
 
-test.runIf(process.platform === 'linux').each([25, 40])('no file handles left of %i', async (handles) => {
-  const limited = [
-    '-c',
-    `ulimit -n ${handles}; exec "$@"`,
-    'sh',
-    process.execPath,
-    program,
-    'run',
-    'small.yaml',
-  ];
-  const run = await execa('sh', limited, { cwd: folder, reject: false });
-  expect(run.exitCode).toBe(255);
-  expect(run.stderr).toMatch(/^faultline: too many files are open: .*"ulimit -n 4096" and try again/);
-});
+test.runIf(process.platform === 'linux').each([25, 40])(
+  'a run that exhausts a limit of %i file descriptors reports the cause',
+  async (handles) => {
+    const limited = [
+      '-c',
+      `ulimit -n ${handles}; exec "$@"`,
+      'sh',
+      process.execPath,
+      program,
+      'run',
+      'small.yaml',
+    ];
+    const run = await execa('sh', limited, { cwd: folder, reject: false });
+    expect(run.exitCode).toBe(255);
+    expect(run.stderr).toMatch(/^faultline: too many files are open: .*"ulimit -n 4096" and try again/);
+  },
+);

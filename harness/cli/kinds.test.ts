@@ -41,7 +41,7 @@ require: { faults: some }
 `;
 
 test.runIf(works).for(['netns', 'proxies'])(
-  'starts kinds in order, keeps one process down across a restart of its node, and upgrades a node on %s',
+  'kinds of node start in order, a stopped process stays down when its node restarts, and a node is upgraded on %s',
   { tags: ['deep'] },
   async (host) => {
     const folder = mkdtempSync(join(tmpdir(), 'faultline-kinds-'));

@@ -11,7 +11,7 @@ const RUN = ['run', 'plan.yaml', '--host', 'lockstep', '--seed', '1'];
 const ONCE = { for: '100ms', every: '1h' };
 
 describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
-  test('finds a window of one system call, and replays the run exactly', async () => {
+  test('lockstep finds a bug whose window is one system call, and replays the run exactly', async () => {
     const nemesis = [
       { fault: 'pause', for: '200ms', every: '1h', after: '10ms' },
       { fault: 'crash', on: { after: 'remove', file: 'set', nth: 9 }, ...ONCE },
@@ -25,7 +25,7 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
     expect(again.exitCode).toBe(0);
   });
 
-  test('does not call a replay identical if the recording has lost its hash', async () => {
+  test('a replay is not reported as identical if the recording has no hash', async () => {
     const out = mkdtempSync(join(tmpdir(), 'faultline-out-'));
     onTestFinished(() => rmSync(out, { recursive: true }));
     const faultline = smallStore({ plan: { time: '200ms', require: { okOps: 1 } } });
@@ -36,7 +36,7 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
     expect(exitCode).toBe(2);
   });
 
-  test('does not call a replay exact in which only the output of a setup command differs', async () => {
+  test('a replay is not reported as exact if the output of a setup command differs', async () => {
     const input = join(mkdtempSync(join(tmpdir(), 'faultline-input-')), 'input');
     onTestFinished(() => rmSync(dirname(input), { recursive: true }));
     writeFileSync(input, 'one');
@@ -53,7 +53,7 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
     expect(exitCode).toBe(2);
   });
 
-  test("a node's device is up from the start, and has nothing that the kernel would add in real time", async () => {
+  test("a node's network device is up from the start, without state that the kernel adds in real time", async () => {
     const check = 'ip link show eth0 | grep "state UP" && ! ip -6 addr show eth0 | grep inet6';
     const faultline = smallStore({
       system: { setup: ['sh', '-c', check] },
@@ -63,7 +63,7 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
     expect(exitCode, all).toBe(0);
   });
 
-  test('ends a run as unknown at a system call that it does not know', async () => {
+  test('an unsupported system call ends the run as unknown', async () => {
     const faultline = smallStore({ system: { command: ['perl', '-e', 'sleep 1; msgget 0, 0600'] } });
     const { stdout, all, exitCode } = await faultline(...RUN);
     expect(stdout.replaceAll(/\s+/g, ' '), all).toMatch(

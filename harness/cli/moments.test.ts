@@ -7,7 +7,7 @@ const canMount = worksInSandbox('[ -c /dev/fuse ]; exec 3<>/dev/fuse');
 const ONCE = { for: '100ms', every: '1h' };
 
 describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
-  test('finds a window of one system call, also in a replay', async () => {
+  test('a fault at a moment hits a window of one system call, also in a replay', async () => {
     const nemesis = [{ fault: 'crash', on: { after: 'remove', file: 'set', nth: 2 }, ...ONCE }];
     const faultline = smallStore({ isCareless: true, plan: { nemesis } });
     const { stdout, all } = await faultline('run', 'plan.yaml', '--out', 'out');
@@ -16,7 +16,7 @@ describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
     expect((await faultline('replay', 'out/latest', '--out', 'again')).stdout).toContain('elements are lost');
   });
 
-  test('explore --moments finds that window without being told', async () => {
+  test('explore --moments finds a window of one system call without a hint', async () => {
     const faultline = smallStore({ isCareless: true, plan: { time: '1500ms', checks: ['set'] } });
     const options = ['--moments', '--loses', 'nothing', '--no-shrink', '--host', 'netns', '--jobs', '2'];
     const { stdout, all, exitCode } = await faultline('explore', 'plan.yaml', ...options);
@@ -33,7 +33,7 @@ describe.runIf(canMount)('a fault at a moment', { tags: ['deep'] }, () => {
     );
   });
 
-  test('other faults start on a held node, and a moment that never comes is reported', async () => {
+  test('other faults can start on a held node, and a moment that is never reached is reported', async () => {
     const nemesis = [
       { fault: 'pause', on: { before: 'sync' }, ...ONCE },
       { fault: 'clock', mode: 'bump', offset: '5s', on: { before: 'write', nth: 4 }, ...ONCE },

@@ -40,7 +40,7 @@ test.each([
   ['client', "createClient() { throw new Error('my mistake'); }"],
   ['prepare', "async prepare() { throw new Error('my mistake'); }"],
   ['invariant', "invariants: [() => { throw new Error('my mistake'); }]"],
-])('an error in its %s is reported as the user’s', async (name, members) => {
+])("an error in a custom system's %s is attributed to the user's code", async (name, members) => {
   const plan = project(name, members);
   for (const command of [['run'], ['shrink'], ['explore', '--seeds', '1', '--jobs', '1']]) {
     const { stdout, stderr, exitCode } = await faultlineIn(folder, ...command, plan);
@@ -77,7 +77,7 @@ test(
   },
 );
 
-test('a stuck simulation is a violation however long it may settle', async () => {
+test('a stuck simulation is a violation, however large `settle` is', async () => {
   const members = `createNode: (env, config) => Object.assign(base.createNode(env, config), { onRequest() {} })`;
   const run = await faultlineIn(folder, 'run', project('stuck', members, '{}', 'time: 1s\nsettle: 6m'));
   expect(run.stdout, run.stderr).toContain('within 360 s of virtual time');
@@ -85,7 +85,7 @@ test('a stuck simulation is a violation however long it may settle', async () =>
 });
 
 test.each(['explore', 'shrink', 'repeat'])(
-  '%s of real programs does not blame an option',
+  'the error of %s for a plan with real programs does not blame an option',
   { tags: ['deep'] },
   async (command) => {
     writeFileSync(
@@ -99,8 +99,10 @@ test.each(['explore', 'shrink', 'repeat'])(
 );
 
 describe('SIGTERM ends a simulation that would take hours', { tags: ['deep'] }, () => {
-  test.each(['run', 'explore', 'shrink', 'repeat'])('in %s', async (command) => {
-    const members = `createNode(env, config) {
+  test.each(['run', 'explore', 'shrink', 'repeat'])(
+    'SIGTERM ends a very long simulation in the command %s',
+    async (command) => {
+      const members = `createNode(env, config) {
       const node = base.createNode(env, config);
       const onRequest = node.onRequest.bind(node);
       node.onRequest = (...args) => {
@@ -110,18 +112,19 @@ describe('SIGTERM ends a simulation that would take hours', { tags: ['deep'] }, 
       };
       return node;
     }`;
-    const args = [command, project(`slow-${command}`, members, '{}', 'time: 1h')];
-    const main = fileURLToPath(dist('harness/cli/main.js'));
-    const harness = execaNode(main, args, {
-      cwd: folder,
-      reject: false,
-      ipc: false,
-      nodeOptions: [],
-      forceKillAfterDelay: 60_000,
-    });
-    await vi.waitFor(() => expect(existsSync(join(folder, `${command}.started`))).toBe(true), 60_000);
-    harness.kill();
-    const { exitCode, stderr } = await harness;
-    expect(exitCode, stderr).toBe(130);
-  });
+      const args = [command, project(`slow-${command}`, members, '{}', 'time: 1h')];
+      const main = fileURLToPath(dist('harness/cli/main.js'));
+      const harness = execaNode(main, args, {
+        cwd: folder,
+        reject: false,
+        ipc: false,
+        nodeOptions: [],
+        forceKillAfterDelay: 60_000,
+      });
+      await vi.waitFor(() => expect(existsSync(join(folder, `${command}.started`))).toBe(true), 60_000);
+      harness.kill();
+      const { exitCode, stderr } = await harness;
+      expect(exitCode, stderr).toBe(130);
+    },
+  );
 });

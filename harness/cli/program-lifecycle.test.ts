@@ -57,22 +57,19 @@ function timeOf(f: string, type: string): number {
 
 // Where a test says "without waiting", the wait would exceed the test's timeout.
 describe.skipIf(!works)('a program', { tags: ['deep'] }, () => {
-  test.each(['netns', 'proxies'])(
-    'is stopped by SIGTERM during start-up without waiting, on %s',
-    async (host) => {
-      const harness = run(
-        'touch "$3/started"; exec sleep 3600',
-        { ready: { port: 8080, within: '1h' } },
-        { host },
-      );
-      await vi.waitFor(() => expect(existsSync(join(folder, 'started'))).toBe(true), { timeout: 120_000 });
-      harness.kill('SIGTERM');
-      const { all, exitCode } = await harness;
-      expect(exitCode, all).toBe(130);
-    },
-  );
+  test.each(['netns', 'proxies'])('SIGTERM during start-up stops a program at once, on %s', async (host) => {
+    const harness = run(
+      'touch "$3/started"; exec sleep 3600',
+      { ready: { port: 8080, within: '1h' } },
+      { host },
+    );
+    await vi.waitFor(() => expect(existsSync(join(folder, 'started'))).toBe(true), { timeout: 120_000 });
+    harness.kill('SIGTERM');
+    const { all, exitCode } = await harness;
+    expect(exitCode, all).toBe(130);
+  });
 
-  test('that never serves is reported with the last readiness error', async () => {
+  test('a program that never serves is reported with the last readiness error', async () => {
     const ready = { command: ['sh', '-c', 'echo still loading >&2; exit 3'], within: '3s' };
     const { all } = await run('echo warming up; exec sleep 3600', { ready });
     expect(all).toMatch(/did not serve after 3 s: .*still loading/);
@@ -80,7 +77,7 @@ describe.skipIf(!works)('a program', { tags: ['deep'] }, () => {
   });
 
   test.each([{ port: 8080 }, { log: 'recovered' }])(
-    'must be ready again after a restart: %o',
+    'a restarted program must pass its readiness check again: %o',
     async (ready) => {
       const script = `[ -e "$2/used" ] && sleep 2; touch "$2/used"; echo recovered; ${SERVE}`;
       const { all } = await run(script, { ready }, { nemesis: [{ ...CRASH, after: '500ms' }] });
@@ -88,7 +85,7 @@ describe.skipIf(!works)('a program', { tags: ['deep'] }, () => {
     },
   );
 
-  test('that cannot restart on its own data is invalid, without waiting for `settle`', async () => {
+  test('a program that cannot restart on its own data is invalid, without waiting for `settle`', async () => {
     const panic = 'echo "panic: log is corrupt"; for i in $(seq 40); do echo "  frame $i"; done; exit 2';
     const script = `if [ -e "$2/used" ]; then ${panic}; fi; touch "$2/used"; ${SERVE}`;
     const { all, exitCode } = await run(
@@ -101,7 +98,7 @@ describe.skipIf(!works)('a program', { tags: ['deep'] }, () => {
     expect(exitCode).toBe(1);
   });
 
-  test('has its own IPC namespace and /dev/shm', async () => {
+  test('a program has its own IPC namespace and /dev/shm', async () => {
     const file = `/dev/shm/${basename(folder)}`;
     const { all } = await run(`touch ${file} && readlink /proc/self/ns/ipc >"$3/ipc"; ${SERVE}`, {});
     const ours = readlinkSync('/proc/self/ns/ipc');
@@ -110,7 +107,7 @@ describe.skipIf(!works)('a program', { tags: ['deep'] }, () => {
     expect(existsSync(file)).toBe(false);
   });
 
-  test('is hit `after` the mark in `on`', async () => {
+  test('a fault with `on` and `after` starts that long after the mark', async () => {
     const nemesis = [
       { fault: 'pause', target: 'trigger', on: 'read', after: '1500ms', for: '100ms', every: '1h' },
     ];

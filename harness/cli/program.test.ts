@@ -28,7 +28,7 @@ const run = (...args: string[]) =>
   });
 
 describe.skipIf(!works)('a server in Python', () => {
-  test('is valid, and its seeded bug is found', { tags: ['deep'] }, async () => {
+  test('the Python example server is valid, and its seeded bug is found', { tags: ['deep'] }, async () => {
     const valid = await run('plan.yaml', '--time', '5s', '--set', 'require.okOps=20');
     expect(valid.stdout, valid.stderr).toContain('VALID, as expected');
     expect(valid.stdout).toContain('3 nodes on host netns');
@@ -74,7 +74,7 @@ describe.skipIf(!works)('a server in Python', () => {
   );
 
   test(
-    'without namespaces it runs behind proxies, and unsupported faults are rejected with the reason',
+    'without namespaces, a program runs behind proxies, and unsupported faults are rejected with the reason',
     { tags: ['deep'] },
     async () => {
       const refused =

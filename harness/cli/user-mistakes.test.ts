@@ -15,7 +15,7 @@ describe.skipIf(!works)('a run ends with exit code 254', { tags: ['deep'] }, () 
     ['leaves a rejection unhandled', "Promise.reject(new Error('ignored'))", /threw Error: ignored/],
     ['calls process.exit', 'process.exit(3)', /called process\.exit\(3\)/],
     ['calls process.exit in a timer', 'setTimeout(() => process.exit(0))', /called process\.exit\(0\)/],
-  ])('if a client module %s', async (_, statement, message) => {
+  ])('a run exits with 254 if a client module %s', async (_, statement, message) => {
     const faultline = smallStore({
       system: { client: { module: './mine.mjs', operations: ['add', 'read'] } },
       plan: { time: '10m' },
@@ -28,7 +28,7 @@ describe.skipIf(!works)('a run ends with exit code 254', { tags: ['deep'] }, () 
   });
 
   test.each(['no-such-status-tool', './no-such-script.sh'])(
-    'if the status command %s is missing',
+    'a run exits with 254 if the status command %s is missing',
     async (name) => {
       const faultline = smallStore({ system: { status: { command: `${name} {ip}`, role: 'role' } } });
       const { exitCode, stderr, all } = await faultline('run', 'plan.yaml');

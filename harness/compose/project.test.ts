@@ -22,7 +22,7 @@ const IMAGE: Image = {
 const launch = (service: object, rest?: object) =>
   launchOfService(project({ db: service }, rest).services[0]!, IMAGE, { cache: ['cache-1', 'cache-2'] });
 
-test('lists each ignored key once, and omits services without replicas', () => {
+test('each ignored compose key is listed once, and services without replicas are omitted', () => {
   const { notes, services } = project({
     a: { ports: [{ target: 80 }], restart: 'always', networks: { front: null }, labels: { a: 'b' } },
     b: { ports: [{ target: 81 }], restart: 'no', networks: { back: null }, privileged: false },
@@ -53,7 +53,7 @@ test.each([
   [{ ipc: 'host' }, '`ipc`'],
   [{ volumes: [{ type: 'bind', source: '/dev/sda', target: '/dev/random' }] }, 'the bind mount of /dev/sda'],
   [{ secrets: [{ source: 'key' }] }, '`secrets: key` (/missing/key does not exist)'],
-])('refuses %j by name', (service, words) => {
+])('the compose setting %j is rejected by name', (service, words) => {
   const rest = { secrets: { key: { file: '/missing/key' } } };
   expect(() => project({ db: service }, rest)).toThrow(`service db: ${words}`);
 });
@@ -85,7 +85,7 @@ test.each([
   [{ command: [] }, ['/entry']],
   [{ entrypoint: ['/other'] }, ['/other']],
   [{ entrypoint: [], command: ['check'] }, ['check']],
-])('%j runs %j', (service, argv) => {
+])('a service with %j runs the command %j', (service, argv) => {
   const { entrypoint, command } = launch(service);
   expect([...entrypoint, ...command]).toEqual(argv);
 });

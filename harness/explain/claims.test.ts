@@ -348,7 +348,7 @@ function citationsHold(sentence: string, records: readonly Record[]): boolean {
 const HISTORIES = draws(1000);
 
 describe.each(Object.keys(models))('%s', (model) => {
-  test('no sentence contradicts the history', { tags: ['drawn'] }, async () => {
+  test('no sentence of an explanation contradicts the history', { tags: ['drawn'] }, async () => {
     const patterns = new Map<string, number>();
     for (let seed = 0; seed < HISTORIES; seed++) {
       const ops = withFaults(randomOps(model, seed), seed);

@@ -89,13 +89,13 @@ test('a history without times gets an explanation without times', async () => {
   expect(sentences.join(' ')).not.toMatch(/\d m?s\b/);
 });
 
-describe('each pattern, in words', () => {
+describe('the explanation of each anomaly', () => {
   test.each<[string, string[]]>([
     ['a stale read', ['0 put k1 a', '0 ok', '0 put k1 b', '0 ok', '1 get k1', '1 ok a @n2']],
-    ['a stale read of nothing', ['0 put k1 a', '0 ok', '1 get k1', '1 ok']],
+    ['a stale read of an absent key', ['0 put k1 a', '0 ok', '1 get k1', '1 ok']],
     ['a stale read after a delete', ['0 put k1 a', '0 ok', '0 delete k1', '0 ok', '1 get k1', '1 ok a']],
     [
-      'a stale read of an appended text',
+      'a stale read of an appended string',
       ['0 put k1 a', '0 ok', '0 append k1 b', '0 ok', '1 get k1', '1 ok a'],
     ],
     ['a stale compare-and-set', ['0 put k1 a', '0 ok', '0 put k1 b', '0 ok', '1 cas k1 a c', '1 ok']],
@@ -104,12 +104,12 @@ describe('each pattern, in words', () => {
       ['0 put k1 a', '0 ok', '0 put k1 b', '0 ok', 'final', '1 get k1', '1 ok a', '2 get k1', '2 ok a'],
     ],
     [
-      'not lost where it is read later',
+      'a missed write that a later read returns',
       ['0 put k1 a', '0 ok', '0 put k1 b', '0 ok', 'final', '1 get k1', '1 ok a', '2 get k1', '2 ok b'],
     ],
     ['a phantom value', ['0 put k1 a', '0 ok', '1 get k1', '1 ok c']],
     ['a value of another key', ['0 put k2 c', '0 ok', '1 get k1', '1 ok c']],
-    ['a value too early', ['1 get k1', '1 ok c', '0 put k1 c', '0 ok']],
+    ['a value read before its write', ['1 get k1', '1 ok c', '0 put k1 c', '0 ok']],
     ['a dirty read', ['0 put k1 c', '0 fail no-leader', '1 get k1', '1 ok c']],
     ['a duplicate append', ['0 append k1 a', '0 ok', '1 get k1', '1 ok  a a']],
     [
@@ -132,12 +132,12 @@ describe('each pattern, in words', () => {
       ],
     ],
     ['a lost update', ['0 put k1 a', '0 ok', '1 cas k1 a b', '2 cas k1 a c', '1 ok', '2 ok']],
-  ])('%s', async (_, lines) => {
+  ])('the explanation matches its snapshot for %s', async (_, lines) => {
     expect(await explained(...lines)).toMatchSnapshot();
   });
 });
 
-describe('what was broken at the time', () => {
+describe('faults during the violation', () => {
   test.each([
     ['is lost if no read returns it', [], 'lost write'],
     ['is late if a later read returns it', ['1 get k1', '1 ok a b'], 'stale read'],
@@ -148,7 +148,7 @@ describe('what was broken at the time', () => {
     expect(found?.sentences).toContain('n1 had lost power by 0.050 s.');
   });
 
-  test('a node that was cut off, and still believed itself leader', async () => {
+  test('the explanation names a partitioned node that still reported itself as leader', async () => {
     const found = await explained(
       '0 put k1 a',
       '0 ok @n3',
@@ -167,7 +167,7 @@ describe('what was broken at the time', () => {
     expect(found!.pattern).toBe('split brain: stale read');
   });
 
-  test('omits faults that ended before the first operation of the counterexample', async () => {
+  test('the explanation omits faults that ended before the first operation of the counterexample', async () => {
     const found = await explained(
       'cut n3',
       'cut n3 on',
@@ -184,7 +184,7 @@ describe('what was broken at the time', () => {
   });
 });
 
-describe('what does not follow is not claimed', () => {
+describe('unproven claims', () => {
   test('a value that may have been written again is not called stale', async () => {
     // The second put of "a" has an unknown outcome, so it may take effect at any later time.
     const lines = ['0 put k1 a', '0 ok', '2 put k1 a', '2 info', '0 put k1 b', '0 ok', '1 get k1', '1 ok a'];

@@ -9,12 +9,15 @@ import { versionsOf } from './versions.ts';
 const HISTORY =
   '0 write 60; 1 read; 5 read; 2 write 65; 1 ok 60; 5 ok 60; 3 read; 2 ok; 0 ok; 4 read; 3 ok 65; 4 ok 60';
 
-test.each([1, 2])('two values at once: cites op %d if the counterexample lists it', (read) => {
-  const scene = new Scene('');
-  for (const op of historyOf(HISTORY.split('; '))) scene.push(op);
-  const proof = [0, read, 3, 6, 9];
-  const acts = scene.happenings.map(actOf).map((act) => ({ ...act, isInProof: proof.includes(act.op) }));
-  const { sentences } = overlapping({ act: acts.at(-1)!, saw: 60 }, versionsOf(acts, null))!;
-  const cited = [...sentences.join(' ').matchAll(/\(op (\d+)\)/g)].map(([, op]) => Number(op));
-  expect(cited).toEqual([read, 9, 6, 3]);
-});
+test.each([1, 2])(
+  'the explanation of two values at once cites op %d if the counterexample lists it',
+  (read) => {
+    const scene = new Scene('');
+    for (const op of historyOf(HISTORY.split('; '))) scene.push(op);
+    const proof = [0, read, 3, 6, 9];
+    const acts = scene.happenings.map(actOf).map((act) => ({ ...act, isInProof: proof.includes(act.op) }));
+    const { sentences } = overlapping({ act: acts.at(-1)!, saw: 60 }, versionsOf(acts, null))!;
+    const cited = [...sentences.join(' ').matchAll(/\(op (\d+)\)/g)].map(([, op]) => Number(op));
+    expect(cited).toEqual([read, 9, 6, 3]);
+  },
+);

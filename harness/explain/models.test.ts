@@ -106,7 +106,7 @@ test.each(
   Object.entries(HISTORIES).flatMap(([model, histories]) =>
     Object.entries(histories).map(([pattern, history]) => [model, pattern, history] as const),
   ),
-)('%s: %s', async (model, _, history) => {
+)('a violation of the model %s is explained: %s', async (model, _, history) => {
   const found = await explain(model, historyOf(history.split('; ')));
   expect(found?.pattern).not.toBe('no order explains it');
   expect([found!.pattern, ...found!.sentences].join('\n')).toMatchSnapshot();

@@ -19,7 +19,7 @@ test.each([
   [4.2, 4.8, ['2', '3', '4'], '1'],
   [0.1, 0.9, [], undefined],
 ])(
-  'a violation from %d s to %d s mentions only power losses that precede it',
+  'the explanation of a violation from %d s to %d s mentions only earlier power losses',
   (from, until, shown, others) => {
     const text = powerLossSentences([nodes], { from: from * 1e9, until: until * 1e9 }).join('\n');
     expect(Array.from(text.matchAll(/(\d) bytes? of log/g), ([, bytes]) => bytes)).toEqual(shown);

@@ -11,8 +11,9 @@ test.each([
   ['client', 'clients'],
   ['majority', 'majority-minority'],
   ['on', 'one'],
-])('%s is %s', (word, meant) => expect(nearest(word, SHAPES)).toBe(meant));
+])('the suggestion for %s is %s', (word, meant) => expect(nearest(word, SHAPES)).toBe(meant));
 
-test.each(['minorities', 'x', '', 'completely-different', 'l'.repeat(1000)])('%.20s has no match', (word) =>
-  expect(nearest(word, SHAPES)).toBeUndefined(),
+test.each(['minorities', 'x', '', 'completely-different', 'l'.repeat(1000)])(
+  'no suggestion is made for %.20s',
+  (word) => expect(nearest(word, SHAPES)).toBeUndefined(),
 );

@@ -34,7 +34,7 @@ describe('durations', () => {
     [0, 0],
     ['0ms', 0],
     ['168h', MAX_DURATION],
-  ])('%j is %d ms', (text, ms) => expect(parseDuration(text)).toEqual({ value: ms }));
+  ])('the duration %j is parsed as %d ms', (text, ms) => expect(parseDuration(text)).toEqual({ value: ms }));
 
   test.each<[unknown, string]>([
     [30, 'expected a duration such as 1s or 150ms, found the number 30 (did you mean `30s`?)'],
@@ -67,9 +67,11 @@ describe('durations', () => {
     [{}, 'expected a duration such as 1s or 150ms, found a mapping'],
     ['169h', 'expected a duration of at most 168h, found `169h`'],
     [`${'9'.repeat(400)}s`, `expected a duration of at most 168h, found \`${'9'.repeat(60)}…\``],
-  ])('%j: %s', (text, problem) => expect(told(parseDuration(text))).toBe(problem));
+  ])('the duration %j is rejected with: %s', (text, problem) =>
+    expect(told(parseDuration(text))).toBe(problem),
+  );
 
-  test('limits', () => {
+  test('a duration outside its limits is rejected, and the error states the limits', () => {
     expect(told(parseDuration('5s', { min: 10, max: 2000 }))).toBe(
       'expected a duration from 10ms to 2s, found `5s`',
     );
@@ -79,7 +81,7 @@ describe('durations', () => {
     expect(told(parseDuration('10ms', { min: 10 }))).toBe(10);
   });
 
-  test('parsing and formatting round-trip', () => {
+  test('durations round-trip through formatting and parsing', () => {
     const text = fc
       .tuple(fc.double({ min: 0, max: 1e5, noNaN: true }), fc.constantFrom('h', 'm', 's', 'ms', 'us'))
       .map(([number, unit]) => `${number.toFixed(9)}${unit}`);
@@ -98,7 +100,7 @@ describe('durations', () => {
     [120_000, '2m'],
     [0.5, '0.5ms'],
     [86_400_000, '24h'],
-  ])('%d ms is %s', (ms, text) => expect(formatDuration(ms)).toBe(text));
+  ])('%d ms is formatted as %s', (ms, text) => expect(formatDuration(ms)).toBe(text));
 });
 
 describe('rates', () => {
@@ -108,7 +110,9 @@ describe('rates', () => {
     ['30/m', 0.5],
     [' 500 / s ', 500],
     ['max', Infinity],
-  ])('%j is %d a second', (text, rate) => expect(parseRate(text)).toEqual({ value: rate }));
+  ])('the rate %j is parsed as %d per second', (text, rate) =>
+    expect(parseRate(text)).toEqual({ value: rate }),
+  );
 
   test.each<[unknown, string]>([
     [500, 'expected a rate such as 500/s, or max, found the number 500 (did you mean `500/s`?)'],
@@ -128,9 +132,9 @@ describe('rates', () => {
     ['1e400/s', 'expected a rate such as 500/s, or max, found `1e400/s`'],
     ['fast', 'expected a rate such as 500/s, or max, found `fast`'],
     [null, 'expected a rate such as 500/s, or max, found nothing'],
-  ])('%j: %s', (text, problem) => expect(told(parseRate(text))).toBe(problem));
+  ])('the rate %j is rejected with: %s', (text, problem) => expect(told(parseRate(text))).toBe(problem));
 
-  test('parsing and formatting round-trip', () => {
+  test('rates round-trip through formatting and parsing', () => {
     const text = fc
       .tuple(fc.double({ min: 0.001, max: 1e6, noNaN: true }), fc.constantFrom('s', 'm'))
       .map(([number, unit]) => `${number.toFixed(6)}/${unit}`);
@@ -154,14 +158,16 @@ describe('durations that may be negative', () => {
     [-2, 'expected a duration such as 500ms or -2s, found the number -2 (did you mean `-2s`?)'],
     ['-6s', 'expected a duration from -5s to 5s, found `-6s`'],
     ['6s', 'expected a duration from -5s to 5s, found `6s`'],
-  ])('%j: %s', (text, expected) => expect(told(parseDuration(text, limits))).toBe(expected));
+  ])('parsing the signed duration %j gives %s', (text, expected) =>
+    expect(told(parseDuration(text, limits))).toBe(expected),
+  );
 
-  test('round-trip through formatting', () => {
+  test('signed durations round-trip through formatting and parsing', () => {
     expect([-2000, -1500, -0.5].map(formatDuration)).toEqual(['-2s', '-1500ms', '-0.5ms']);
   });
 });
 
-describe('shares', () => {
+describe('fractions', () => {
   const limits = { min: 0, max: 1, such: 'a probability such as 5% or 0.05' };
   test.each<[unknown, number | string]>([
     ['5%', 0.05],
@@ -180,13 +186,15 @@ describe('shares', () => {
     [NaN, 'expected a probability such as 5% or 0.05, from 0% to 100%, found the number NaN'],
     ['often', 'expected a probability such as 5% or 0.05, found `often`'],
     [null, 'expected a probability such as 5% or 0.05, found nothing'],
-  ])('%j: %s', (input, expected) => expect(told(parseShare(input, limits))).toBe(expected));
+  ])('parsing the fraction %j gives %s', (input, expected) =>
+    expect(told(parseShare(input, limits))).toBe(expected),
+  );
 
-  test('may be negative where that is allowed', () => {
+  test('a fraction may be negative if the field allows it', () => {
     expect(parseShare('-0.5%', { ...limits, min: -1 })).toEqual({ value: -0.005 });
   });
 
-  test('every value round-trips', () => {
+  test('fractions round-trip through formatting and parsing', () => {
     fc.assert(
       fc.property(fc.double({ min: -1, max: 1, noNaN: true }), (share) => {
         const value = share === 0 ? 0 : share;

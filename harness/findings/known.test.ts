@@ -29,7 +29,7 @@ test.each([
   ['known:\n  - "set: a"', /expected a YAML list/],
   ['- "set: a"\n- note: only', /entry 2 has no signature/],
   ['- signature: "set: a"\n  note: see: here', /put text that contains ": " in quotes/],
-])('the file %j is refused with its cause', (content, message) => {
+])('the known-findings file %j is rejected with the cause', (content, message) => {
   expect(readKnown(fileWith(content))).toEqual({ problem: expect.stringMatching(message) });
 });
 

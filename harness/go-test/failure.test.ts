@@ -14,7 +14,7 @@ test.each([
     { message: 'one(7) failed', place: 'config.go:601' },
   ],
   [
-    'the tester of 2025',
+    'the output of the 2025 course tester',
     'Fatal: no leader\n        /home/lab/raft1/test.go:120\n        /home/lab/raft1/raft_test.go:9\n--- FAIL: TestA (1s)\n',
     { message: 'no leader', place: 'test.go:120' },
   ],
@@ -25,17 +25,17 @@ test.each([
   ],
   ['log.Fatalf', '=== RUN   TestA\n2024/01/02 03:04:05 apply error: 5\n', { message: 'apply error: 5' }],
   ['os.Exit', '=== RUN   TestA\n', { message: 'exited without a message' }],
-])('finds the reason in %s', (_, output, failure) => {
+])('the reason for a failed Go test is taken from %s', (_, output, failure) => {
   expect(failureOf({ status: 'failed', output })).toEqual(failure);
 });
 
-test('messages that differ only in values have one pattern', () => {
+test('failure messages that differ only in values share one pattern', () => {
   expect(messagePattern('one(-7) got [1 2], "a" and x 0 1 y')).toBe(
     messagePattern('one(4096) got [], "bc" and x 0 1 yx 0 2 y'),
   );
   expect(messagePattern('expected 1 leader')).not.toBe(messagePattern('expected 1 term'));
 });
 
-test('a pattern is split at its first slash outside brackets', () => {
+test('a test name pattern is split at its first slash outside brackets', () => {
   expect(splitPattern('Test(A|[/])/sub/case')).toEqual(['Test(A|[/])', '/sub/case']);
 });

@@ -11,7 +11,7 @@ test.each<[Executed, string, string]>([
     'isVirtual isDeterministic isTraced ordersMessages',
     'processes',
   ],
-])('a plan with %j has exactly the properties "%s"', (plan, properties, cost) => {
+])('the execution mode of a plan with %j has exactly the properties "%s"', (plan, properties, cost) => {
   const execution = executionOf(plan);
   const held = Object.entries(execution).flatMap(([name, value]) => (value === true ? [name] : []));
   expect([held.join(' '), execution.cost]).toEqual([properties, cost]);

@@ -17,7 +17,7 @@ function started() {
   return { life, exit, report };
 }
 
-test('a process that is gone without a fault has exited, even before that is reported', () => {
+test('a node whose process ended without a fault counts as exited, even before the exit is reported', () => {
   const { life, exit } = started();
   exit();
   expect(life.state).toBe('exited');

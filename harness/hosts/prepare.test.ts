@@ -23,7 +23,7 @@ test('a user module is loaded before the system is created', async () => {
   expect(moduleAt(join(folder, 'good.mjs'))).toBeDefined();
 });
 
-test('without one nothing is loaded', async () => {
+test('no module is loaded if the plan names none', async () => {
   await prepareSystem(system, { bugs: [], options: { module: '' } });
   expect(moduleAt('')).toBeUndefined();
 });
@@ -33,7 +33,7 @@ describe('an invalid module is reported with its path and the reason', () => {
     ['none.mjs', undefined, /can't load the module .*none\.mjs/],
     ['broken.mjs', 'export function map( {', /can't load the module .*broken\.mjs: /],
     ['no-reduce.mjs', 'export function map() {}', /no-reduce\.mjs exports no function `reduce/],
-  ])('%s', async (name, source, why) => {
+  ])('the invalid module %s is reported with its path and the reason', async (name, source, why) => {
     await expect(prepared(name, source)).rejects.toThrow(why);
     await expect(prepared(name, source)).rejects.toMatchObject({ name: 'SetupError' });
   });

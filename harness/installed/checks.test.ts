@@ -123,7 +123,7 @@ const CASES: readonly Case[] = [
   ...(process.platform === 'linux' ? PROGRAM_CASES : []),
 ];
 
-test('every checker has a case', () => {
+test('every checker has a test case for the installed package', () => {
   expect(new Set(CASES.map(([, check]) => check))).toEqual(new Set(CHECKER_NAMES));
 });
 

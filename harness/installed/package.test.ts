@@ -37,16 +37,16 @@ describe('the installed package', { tags: ['deep'] }, () => {
         })),
       );
 
-  test('has fewer than 600 files and less than 8.5 MB', () => {
+  test('the package has fewer than 600 files and less than 8.5 MB', () => {
     expect(files.length).toBeLessThan(600);
     expect(files.reduce((sum, file) => sum + statSync(join(installed, file)).size, 0)).toBeLessThan(8.5e6);
   });
 
-  test('does not contain the path of the checkout that built it', () => {
+  test('the package does not contain the path of the checkout that built it', () => {
     expect(files.filter((file) => read(file).includes(`${root}/dist`))).toEqual([]);
   });
 
-  test('contains every file that its code imports', () => {
+  test('the package contains every file that its code imports', () => {
     const imports = inCode(
       /(?:^import |^(?:import|export) .* from |\bimport\()["'](\.\.?\/[^"']+\.js)["']/gm,
     );
@@ -55,7 +55,7 @@ describe('the installed package', { tags: ['deep'] }, () => {
     expect(missing.map(({ match }) => match[1])).toEqual([]);
   });
 
-  test('contains every child process and worker thread that its code starts', async () => {
+  test('the package contains every child process and worker thread that its code starts', async () => {
     const built = pathToFileURL(join(installed, 'dist/harness/built.js')).href;
     const locators = (await import(/* @vite-ignore */ built)) as typeof Built;
     const calls = inCode(
@@ -71,7 +71,7 @@ describe('the installed package', { tags: ['deep'] }, () => {
     expect(missing.map(({ match }) => match[0])).toEqual([]);
   });
 
-  test('contains every file that its code locates with a relative URL', () => {
+  test('the package contains every file that its code locates with a relative URL', () => {
     const urls = inCode(
       /new URL\("([^"]+)", new URL\("(\.\.\/(?!\.\.\/node_modules)[^"]+)", [\w.]+\)\.href\)/g,
     );
@@ -102,7 +102,7 @@ describe('the installed package', { tags: ['deep'] }, () => {
     return (await run([join(root, 'node_modules/@typescript/native/bin/tsc'), '-p', '.'])).all;
   }
 
-  test('its types accept correct code and reject incorrect code', async () => {
+  test("the package's types accept correct code and reject incorrect code", async () => {
     writeFileSync(
       join(project, 'typed.ts'),
       `import { expect } from 'vitest';
@@ -129,13 +129,13 @@ await expect(history).toBeLinearizable('register', { timout: 1 });
     expect(await typeErrors('typed.ts', { types: [], skipLibCheck: true })).toBe('');
   });
 
-  test('its declaration files compile without errors', async () => {
+  test("the package's declaration files compile without errors", async () => {
     writeFileSync(join(project, 'all.ts'), "import 'faultline';\nimport 'faultline/porcupine';\n");
     const typeRoots = [join(root, 'node_modules/@types')];
     expect(await typeErrors('all.ts', { types: ['node'], typeRoots })).toBe('');
   });
 
-  test('its types accept the system from `faultline init`, and reject a wrong field', async () => {
+  test("the package's types accept the system from `faultline init`, and reject a wrong field", async () => {
     cpSync(join(installed, 'templates/primary-kv/system'), join(project, 'system'), { recursive: true });
     const check = () => typeErrors('system/*.js', { checkJs: true, types: [], skipLibCheck: true });
     expect(await check()).toBe('');

@@ -84,15 +84,19 @@ const subjects: readonly (readonly [options: TextOptions, functions: readonly st
   ),
 ];
 
-test.for(subjects)('%j', { tags: ['drawn'] }, async ([options, functions]) => {
-  await fc.assert(
-    fc.asyncProperty(
-      histories(functions),
-      fc.constantFrom({}, { key: 'none' }, { key: 'value' }),
-      async (history, key) => {
-        expect(await checkText(history, { ...options, ...key })).not.toMatch(/"#[a-z]+\\?":/);
-      },
-    ),
-    { numRuns: draws(100, 3) },
-  );
-});
+test.for(subjects)(
+  'with the options %j, the report on an arbitrary history shows no internal EDN tags',
+  { tags: ['drawn'] },
+  async ([options, functions]) => {
+    await fc.assert(
+      fc.asyncProperty(
+        histories(functions),
+        fc.constantFrom({}, { key: 'none' }, { key: 'value' }),
+        async (history, key) => {
+          expect(await checkText(history, { ...options, ...key })).not.toMatch(/"#[a-z]+\\?":/);
+        },
+      ),
+      { numRuns: draws(100, 3) },
+    );
+  },
+);

@@ -72,7 +72,7 @@ describe.each<[string, (all: Events) => string]>([
     [3, 'valid'],
     [2, 'valid'],
     [1, 'invalid'],
-  ])('and a final read of %d is %s', async (read, verdict) => {
+  ])('a history of call and return events with a final read of %d is %s', async (read, verdict) => {
     expect((await checkText(format(events(read)))).split(':')[0]).toBe(verdict);
   });
 });
@@ -90,7 +90,7 @@ test.each([
     'expected one call with the id 0',
   ],
   ['two open calls without IDs', named(events(3)).map(({ id: _, ...rest }) => rest), 'add a field id'],
-])('%s is refused', async (_, records, message) => {
+])('a history with %s is rejected', async (_, records, message) => {
   expect(await checkText(lines(...records))).toContain(message);
 });
 
@@ -117,7 +117,7 @@ describe.each([{ checker: 'counter' }, { model: 'counter' }] as const)('with %o'
   });
 });
 
-test('a keyed history of additions and numeric reads is offered the counter', async () => {
+test('the counter model is suggested for a keyed history of additions and numeric reads', async () => {
   const history = edn(...op('add', '[1 4]'), ...op('read', '[1 nil]', '[1 4]'));
   expect(await checkText(history)).toContain('--model counter or --checker counter');
 });
@@ -125,7 +125,7 @@ test('a keyed history of additions and numeric reads is offered the counter', as
 describe('a read of nil after a write', () => {
   const lost = [...op('write', '1'), ...op('read', 'nil')];
 
-  test('gets the hint --nil-reads in a Jepsen history without failed reads', async () => {
+  test('a nil read after a write gets the hint --nil-reads in a Jepsen history without failed reads', async () => {
     expect(await checkText(edn(...lost))).toContain('--nil-reads');
   });
 
@@ -135,7 +135,7 @@ describe('a read of nil after a write', () => {
       'JSON',
       lines(...lost.map(([type, f, value]) => ({ process: 0, type, f, value: value === 'nil' ? null : 1 }))),
     ],
-  ])('gets no hint in %s', async (_, history) => {
+  ])('a nil read after a write gets no hint in %s', async (_, history) => {
     const output = await checkText(history);
     expect(output).toMatch(/^invalid/);
     expect(output).not.toContain('--nil-reads');

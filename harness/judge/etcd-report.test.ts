@@ -101,7 +101,7 @@ test.each<[string, Pair[]]>([
       [list(), listed(2, [{ Key: 'a', Value: { Hash: 684236440 }, ModRevision: 2 }])],
     ],
   ],
-])('a report with %s is valid', async (_, pairs) => {
+])('an etcd report with %s is valid', async (_, pairs) => {
   expect(await check(pairs)).toMatch(/^valid: JSON lines, etcd/);
 });
 
@@ -147,7 +147,7 @@ test.each<[string, Pair[], string]>([
     [created, [txn(at('a', 1), [put('a', '2')]), TIMEOUT], [list(), listed(3, [kv('a', '2', 3)])]],
     'a=2@3',
   ],
-])('a report with %s is invalid', async (_, pairs, text) => {
+])('an etcd report with %s is invalid', async (_, pairs, text) => {
   const output = await check(pairs);
   expect(output).toMatch(/^invalid/);
   expect(output).toContain(text);

@@ -99,7 +99,7 @@ test.each<[string, CheckerName, readonly Step[], readonly boolean[]]>([
     [true, true],
   ],
 ])(
-  'the former signature %j covers only the findings that it described',
+  'the signature %j of an earlier release matches only the findings that it described',
   async (signature, check, steps, listed) => {
     const findings = await findingsIn(check, steps);
     expect(

@@ -69,7 +69,7 @@ describe('the model', () => {
     ['r and w', 'edn', [...done(0, 'w', '1'), ...done(1, 'r', 'nil', '2')], {}, /^invalid .*register/],
     ['locks', 'edn', done(0, 'acquire'), {}, /refused.*--model mutex, --model owned-mutex/],
     [
-      'locks of another name',
+      'lock operations with other names',
       'log',
       [...done(0, 'lock'), ...done(1, 'lock')],
       { model: 'mutex' },
@@ -91,7 +91,7 @@ describe('the model', () => {
       /refused.*--model set/,
     ],
     [
-      'the same, as maps',
+      'rows written one by one, as maps',
       'edn',
       [...done(0, 'write', '1'), ...done(1, 'read', 'nil', '{:a 1}')],
       {},
@@ -105,7 +105,7 @@ describe('the model', () => {
       /^valid .*register/,
     ],
     [
-      'a name that only the user knows',
+      'an unknown function name',
       'edn',
       [...done(0, 'shout', '1'), ...done(1, 'look', 'nil', '#{}')],
       {
@@ -125,33 +125,41 @@ describe('the model', () => {
       /refused: .*set has no function put/,
     ],
     [
-      'the one that is left',
+      'the only remaining model',
       'json',
       [...done(0, 'publish', '1'), ...done(1, 'read', undefined, '[]')],
       { checker: 'set-full' },
       /^invalid .*publish is add/,
     ],
     [
-      'functions of no set',
+      'functions that fit no model',
       'json',
       [...done(0, 'up'), ...done(1, 'down')],
       { checker: 'set-full' },
       /refused: .*--map add=up/,
     ],
-  ])('%s', async (_, format, lines, said, expected) => {
-    expect(await verdictOf(format, lines, said)).toMatch(expected);
-  });
+  ])(
+    'the model is inferred from the function names, or the history is rejected: %s',
+    async (_, format, lines, said, expected) => {
+      expect(await verdictOf(format, lines, said)).toMatch(expected);
+    },
+  );
 });
 
 describe('transactions', () => {
   test.each<[string, readonly Line[], Partial<CheckRequest>, RegExp]>([
     [
-      'of one step are operations of a register',
+      'single-step transactions become register operations',
       [...done(0, 'txn', '[[:w :x 1]]'), ...done(1, 'txn', '[[:r :x nil]]', '[[:r :x 1]]')],
       {},
       /^valid .*register/,
     ],
-    ['a key each', [...done(0, 'txn', '[[:w :x 1]]'), ...done(1, 'txn', '[[:r :y nil]]')], {}, /^valid/],
+    [
+      'one key for each transaction',
+      [...done(0, 'txn', '[[:w :x 1]]'), ...done(1, 'txn', '[[:r :y nil]]')],
+      {},
+      /^valid/,
+    ],
     [
       'an outcome without its steps',
       [
@@ -164,15 +172,20 @@ describe('transactions', () => {
     ],
     ['appends', done(0, 'txn', '[[:append :x 1]]'), {}, /^valid.*transactions on lists/],
     ['several reads', done(0, 'txn', '[[:r :x nil] [:r :y nil]]'), {}, /^valid.*transactions on registers/],
-    ['of counters', done(0, 'txn', '[[:inc :x 1] [:r :y nil]]'), {}, /refused.*their steps are r and append/],
     [
-      'of one step, as a level asks for',
+      'transactions on counters',
+      done(0, 'txn', '[[:inc :x 1] [:r :y nil]]'),
+      {},
+      /refused.*their steps are r and append/,
+    ],
+    [
+      'single-step transactions with a requested isolation level',
       done(0, 'txn', '[[:w :x 1]]'),
       { level: 'serializable' },
       /^valid.*transactions on registers, expected to be serializable/,
     ],
     [
-      'several reads, as the user says',
+      'several reads, with an explicit model',
       [
         ...done(0, 'txn', '[[:w :x 1] [:w :y 2]]'),
         ...done(1, 'txn', '[[:r :x nil] [:r :y nil]]', '[[:r :x 1] [:r :y nil]]'),
@@ -181,13 +194,18 @@ describe('transactions', () => {
       /^invalid/,
     ],
     [
-      'what keywords held at first',
+      'initial values of keyword keys',
       done(1, 'txn', '[[:r :x nil] [:r :y nil]]', '[[:r :x 5] [:r :y nil]]'),
       { model: 'multi-register', init: { x: 5 } },
       /^valid/,
     ],
-    ['the same of one step', done(1, 'txn', '[[:r :x nil]]', '[[:r :x 5]]'), { init: { x: 5 } }, /^valid/],
-  ])('%s', async (_, lines, said, expected) => {
+    [
+      'initial values with single-step transactions',
+      done(1, 'txn', '[[:r :x nil]]', '[[:r :x 5]]'),
+      { init: { x: 5 } },
+      /^valid/,
+    ],
+  ])('transactions are mapped to a model: %s', async (_, lines, said, expected) => {
     expect(await verdictOf('edn', lines, said)).toMatch(expected);
   });
 });
@@ -202,20 +220,20 @@ describe('keys', () => {
     ['edn', pairs(' ', 'nil')],
     ['log', pairs(' ', 'nil')],
     ['json', pairs(',', 'null')],
-  ])('in values, in %s', async (format, lines) => {
+  ])('keys are detected inside values in the format %s', async (format, lines) => {
     expect(await verdictOf(format, lines)).toMatch(/^valid .*keys from values/);
   });
 
   test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
     [
-      'of locks',
+      'keys of locks',
       'json',
       [...done(0, 'acquire', '["a",null]'), ...done(1, 'acquire', '["b",null]')],
       { model: 'mutex' },
       /^valid/,
     ],
     [
-      'of sets',
+      'keys of sets',
       'edn',
       [...done(0, 'add', '[:a 1]'), ...done(1, 'read', '[:b nil]', '[:b #{}]')],
       { model: 'set' },
@@ -229,14 +247,14 @@ describe('keys', () => {
       /refused.*--key value.*--key none/,
     ],
     [
-      'the same, said',
+      'a lock named by its value, with an option',
       'json',
       [...done(0, 'acquire', '"a"'), ...done(1, 'acquire', '"b"')],
       { model: 'mutex', key: 'value' },
       /^valid/,
     ],
     [
-      'said only by the answer',
+      'a key that appears only in the result',
       'json',
       [
         ...done(0, 'write', '["x",1]'),
@@ -247,7 +265,7 @@ describe('keys', () => {
       /refused.*--key value/,
     ],
     [
-      'the same, told',
+      'a key only in the result, with an option',
       'json',
       [
         ...done(0, 'write', '["x",1]'),
@@ -264,7 +282,7 @@ describe('keys', () => {
       { key: 'none' },
       /^valid .*one object/,
     ],
-  ])('%s', async (_, format, lines, said, expected) => {
+  ])('keys are detected or requested: %s', async (_, format, lines, said, expected) => {
     expect(await verdictOf(format, lines, said)).toMatch(expected);
   });
 });
@@ -274,16 +292,16 @@ describe('initial values, nil and results', () => {
   test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
     ['nil after a write', 'edn', lost, {}, /^invalid .*--nil-reads unknown$/],
     [
-      'the same where nil says nothing',
+      'nil after a write, with --nil-reads unknown',
       'edn',
       lost,
       { nilReads: 'unknown' },
       /^valid .*--nil-reads initial$/,
     ],
-    ['what it held before', 'edn', done(1, 'read', 'nil', '5'), {}, /^invalid .*--init 5$/],
-    ['a cas that expects it', 'edn', done(1, 'cas', '[5 6]'), {}, /^invalid .*--init 5$/],
+    ['a read of the initial value', 'edn', done(1, 'read', 'nil', '5'), {}, /^invalid .*--init 5$/],
+    ['a cas that expects the initial value', 'edn', done(1, 'cas', '[5 6]'), {}, /^invalid .*--init 5$/],
     [
-      'a stale read, which no first value explains',
+      'a stale read, which no initial value explains',
       'edn',
       [...done(0, 'write', '1'), ...done(0, 'write', '2'), ...done(1, 'read', 'nil', '1')],
       {},
@@ -297,7 +315,7 @@ describe('initial values, nil and results', () => {
       /^valid/,
     ],
     [
-      'the same without its value',
+      'a client-chosen argument without its value',
       'json',
       [
         [0, 'invoke', 'write'],
@@ -307,7 +325,7 @@ describe('initial values, nil and results', () => {
       /refused.*expected a value for write/,
     ],
     [
-      'one that never was known',
+      'an argument that was never known',
       'edn',
       [
         ...done(0, 'write', 'nil', '4'),
@@ -326,7 +344,7 @@ describe('initial values, nil and results', () => {
       /^valid/,
     ],
     [
-      'one that answers true and could not',
+      'a cas that returns true but cannot have succeeded',
       'json',
       [...done(0, 'write', '1'), ...done(0, 'cas', '[3,2]', 'true')],
       {},
@@ -354,9 +372,12 @@ describe('initial values, nil and results', () => {
       {},
       /^valid/,
     ],
-  ])('%s', async (_, format, lines, said, expected) => {
-    expect(await verdictOf(format, lines, said)).toMatch(expected);
-  });
+  ])(
+    'initial values, nil and boolean results are interpreted: %s',
+    async (_, format, lines, said, expected) => {
+      expect(await verdictOf(format, lines, said)).toMatch(expected);
+    },
+  );
 });
 
 test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
@@ -375,7 +396,7 @@ test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
     /^valid .*register/,
   ],
   [
-    'a name that is nowhere',
+    'a function name that does not occur',
     'edn',
     done(0, 'add', '1'),
     { model: 'set', map: new Map([['ad', 'add']]) },
@@ -388,12 +409,12 @@ test.each<[string, string, readonly Line[], Partial<CheckRequest>, RegExp]>([
     { model: 'kv' },
     /^invalid/,
   ],
-])('%s', async (_, format, lines, said, expected) => {
+])('an ambiguous history is interpreted or rejected: %s', async (_, format, lines, said, expected) => {
   expect(await verdictOf(format, lines, said)).toMatch(expected);
 });
 
 test.each(['k', 'lock', 'accountId', 'file-name'])(
-  'a member that may be the key is named: %s',
+  'a member that may be the key is named in the message: %s',
   async (name) => {
     const file = join(folder, 'history.edn');
     writeFileSync(file, `{:process 0, :type :invoke, :f :put, :${name} "a", :value 1}\n`);
@@ -404,7 +425,7 @@ test.each(['k', 'lock', 'accountId', 'file-name'])(
   },
 );
 
-test('detects properties that appear only at the end of a long history', async () => {
+test('properties that appear only at the end of a long history are detected', async () => {
   const writes = Array.from({ length: 600 }, (_, n) => done(0, 'add', String(n))).flat();
   const all = `[${Array.from({ length: 599 }, (_, n) => n).join(',')}]`;
   const lines = [...writes, ...done(1, 'read', undefined, all)];
@@ -412,7 +433,7 @@ test('detects properties that appear only at the end of a long history', async (
   expect(await verdictOf('json', lines, { model: 'set' })).toMatch(/^invalid/);
 });
 
-test('a plan that cannot be read does not lose its checks', async () => {
+test("a run whose plan cannot be fully read is still checked with the plan's checks", async () => {
   writeFileSync(join(folder, 'plan.yaml'), 'name: x\nnonsense: 1\n');
   const line = FORMATS['json']!;
   writeFileSync(join(folder, 'history.jsonl'), `${done(0, 'write', '1').map(line).join('\n')}\n`);
@@ -422,7 +443,7 @@ test('a plan that cannot be read does not lose its checks', async () => {
   expect((await prepare(folder, said, false, silent)).model).toBe('register');
 });
 
-test('a workload of transactions is judged as such', async () => {
+test('a run of a transactional workload is checked as transactions', async () => {
   const lines: readonly Line[] = [
     [0, 'invoke', 'txn', '[[:append :x 1] [:r :y nil]]'],
     [0, 'ok', 'txn', '[[:append :x 1] [:r :y []]]'],

@@ -8,7 +8,7 @@ const FINAL = '| :final? true';
 
 function cases(shared: TextOptions, all: readonly Case[]): void {
   test.each(all.map(([name, operations, expected, options]) => ({ name, operations, expected, options })))(
-    '$name',
+    'a Jepsen history gets the expected result: $name',
     async ({ operations, expected, options }) => {
       const text = await checkText(edn(...operations), { ...shared, ...options });
       expect(text).toMatch(expected);
@@ -73,7 +73,7 @@ describe('counters', () => {
     ['results that are old values', ['0 inc nil -> 0', '0 inc nil -> 1'], /^valid/],
     ['a repeated result', ['0 add 5 -> 15', '0 add 5 -> 15'], /^invalid/, { model: 'counter', init: 10 }],
   ]);
-  test('history.txt', async () => {
+  test("a counter history in Jepsen's history.txt format is checked", async () => {
     const history = (last: number): string =>
       asText(edn(...adds, '1 read nil -> 0', '0 read nil -> -3', `1 read nil -> ${last}`));
     expect(await checkText(history(-3), { workload: 'g-counter' })).toMatch(/^valid: Jepsen/);
@@ -257,6 +257,6 @@ test.each<[TextOptions, RegExp]>([
   [{ model: 'set', key: 'shard' }, /no op has a field named shard/],
   [{ model: 'set', map: 'fail=x' }, /--map fail=… has no effect/],
   [{ checker: 'linearizable', workload: 'broadcast' }, /use --checker everywhere/],
-])('%j is refused', async (options, expected) => {
+])('the options %j are rejected', async (options, expected) => {
   expect(await checkText(edn('0 add 1', '0 read nil -> [1]'), options)).toMatch(expected);
 });

@@ -34,17 +34,17 @@ test.each([
   ['Rust', "thread 'main' panicked at src/main.rs:4:5:"],
   ['Java', 'Exception in thread "main" java.lang.IllegalStateException'],
   ['C', 'store.c:71: put: Assertion `size > 0` failed.'],
-])('a panic of a program in %s is found in what it printed', async (_, line) => {
+])("a program's panic in %s is found by the log check", async (_, line) => {
   expect(await judged(`started\r\n${line}\r\nexit status 2`)).toBe(
     `invalid: n2 logged, on line 2 of output.log: ${line}`,
   );
 });
 
-test('a pattern of the plan takes the place of panics', async () => {
+test("a plan's log pattern replaces the default pattern for panics", async () => {
   expect(await judged('panic: no\nstopped', '^stopped$')).toMatch(/^invalid: n2 logged, on line 2/);
   expect(await judged(`${'x'.repeat(200_000)}\nlast`, 'corrupt')).toMatch(/^valid: .* \(2 lines in 1 log\)$/);
 });
 
-test('without a log the verdict is unknown', async () => {
+test('the log check is unknown if there is no log', async () => {
   expect(await judged(undefined)).toBe('unknown: there are no logs');
 });

@@ -38,9 +38,9 @@ const firstPut = (isSameKey: boolean): string =>
 
 test.each([
   ['a stale read', [...withStaleRead(correct, 5000)]],
-  ['a value from the beginning', answering(firstPut(true))],
+  ['a value from the start of the history', answering(firstPut(true))],
   ['a value of another key', answering(firstPut(false))],
-])('%s is explained in segments as it is in memory', async (_, history) => {
+])('%s gets the same explanation whether it is checked in segments or in memory', async (_, history) => {
   const file = join(folder, 'history.jsonl');
   writeHistory(file, history);
   const expected = await explainFile(file, (await judge(file, judgeOptions)).checks as CheckResult[]);

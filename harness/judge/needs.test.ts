@@ -13,7 +13,7 @@ async function needs(set: readonly string[], available: Partial<Available> = {})
   return needsOf(loaded.plan, () => ({ disk: 100 * GB, memory: 16 * GB, heap: 4 * GB, ...available }));
 }
 
-test('a short run has no special needs', async () => {
+test('a short run gets no warning about memory or disk space', async () => {
   expect(await needs([])).toBeUndefined();
 });
 
@@ -22,7 +22,7 @@ test('a soak of kv needs disk space, but bounded memory', async () => {
   expect((await needs(SOAK, { disk: GB }))!.lines.at(-1)).toMatch(/^warning: .* disk, which has 1.0 GB free/);
 });
 
-test('a check that holds the history is compared with the memory and the heap', async () => {
+test('the memory estimate of a check that holds the whole history is compared with the memory and heap limits', async () => {
   const held = [...SOAK, 'checks=[linearizable,sequential]'];
   const { lines, fits } = (await needs(held))!;
   expect(fits).toBe(false);

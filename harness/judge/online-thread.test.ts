@@ -60,7 +60,7 @@ const get = (type: 'invoke' | 'ok', value?: string): Entry => ({
   value,
 });
 
-test('a violation shows while the history is still being written', async () => {
+test('a violation is reported while the history is still being written', async () => {
   const rounds = Array.from({ length: 100 }, (_, i) => String(i)).flatMap((value) => [
     put('invoke', value),
     put('ok', value),
@@ -105,7 +105,7 @@ test('a violated invariant is reported too, if the plan checks invariants', asyn
   expect(await watched('kv', entries, ['linearizable', 'invariants'])).toEqual({ violation });
 });
 
-test('with `tells` it reports its progress and explains a violation', async () => {
+test('the online checker reports its progress and explains a violation on request', async () => {
   const file = join(folder, 'history.jsonl');
   const entries = ['a', 'b', 'c'].flatMap((value, round) => [
     put('invoke', value),
@@ -145,7 +145,7 @@ test('with `tells` it reports its progress and explains a violation', async () =
   expect(explanation.sentences.join(' ')).toContain('read "a"');
 });
 
-test('reports transactions that violate their level, with the proof', async () => {
+test('the online checker reports transactions that violate their level, with the proof', async () => {
   const entries = simulate({
     transactions: 1000,
     on: 'lists',

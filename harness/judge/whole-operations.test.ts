@@ -31,7 +31,7 @@ async function verdicts(history: (read: number) => string, options?: TextOptions
 /** After a write of 1 and a write of 2 with this outcome: the verdicts if a read returns 1, and if it returns 2. */
 const EXPECTED = { ok: 'invalid valid', fail: 'valid invalid', info: 'valid valid' };
 
-test('a duration in place of an end is refused by name', async () => {
+test('a table with a duration column instead of an end time is rejected, naming the column', async () => {
   expect(await checkText('client,start,latency_ms,f,value\n0,10,3,write,1')).toMatch(/^refused.*latency_ms/);
 });
 
@@ -43,10 +43,13 @@ describe('the outcome of a write', () => {
     ['lost_in_transit', 'no', 'yes'],
     ['http', '200', '503'],
     ['message', '', 'connection reset by peer'],
-  ])('column %s: %s, then %s is refused by name', async (column, good, second) => {
-    const history = table(`f,value,${column}`, `write,1,${good}`, `write,2,${second}`, `read,1,${good}`);
-    expect(await checkText(history)).toMatch(new RegExp(`^refused.*field ${column}`));
-  });
+  ])(
+    'a column %s with the ambiguous values %s and %s is rejected, naming the column',
+    async (column, good, second) => {
+      const history = table(`f,value,${column}`, `write,1,${good}`, `write,2,${second}`, `read,1,${good}`);
+      expect(await checkText(history)).toMatch(new RegExp(`^refused.*field ${column}`));
+    },
+  );
 
   test.each<[string, string, string, keyof typeof EXPECTED, string?]>([
     ['type', 'ok', 'ok', 'ok'],
@@ -76,11 +79,14 @@ describe('the outcome of a write', () => {
     ['latency_ms', '200', '503', 'ok'],
     ['http', '200', '503', 'info', 'info=503'],
     ['message', '', 'connection reset by peer', 'info', 'info=message'],
-  ])('column %s: %s, then %s is %s', async (column, good, second, outcome, map) => {
-    const history = (read: number): string =>
-      table(`f,value,${column}`, `write,1,${good}`, `write,2,${second}`, `read,${read},${good}`);
-    expect(await verdicts(history, map === undefined ? {} : { map })).toBe(EXPECTED[outcome]);
-  });
+  ])(
+    'in a column %s, after the value %s, the value %s is read as the outcome %s',
+    async (column, good, second, outcome, map) => {
+      const history = (read: number): string =>
+        table(`f,value,${column}`, `write,1,${good}`, `write,2,${second}`, `read,${read},${good}`);
+      expect(await verdicts(history, map === undefined ? {} : { map })).toBe(EXPECTED[outcome]);
+    },
+  );
 
   test.each<[object, object, keyof typeof EXPECTED]>([
     [{ Err: 'OK' }, { Err: 'OK' }, 'ok'],
@@ -91,11 +97,14 @@ describe('the outcome of a write', () => {
     [{ Ok: true, Error: '' }, { Ok: false, Error: 'deadline exceeded' }, 'info'],
     [{ Ok: false, Exists: true }, { Ok: false, Exists: false }, 'ok'],
     [{}, { Timeout: true }, 'info'],
-  ])('Output %j, then %j is %s', async (good, second, outcome) => {
-    const history = (read: number): string =>
-      porcupine([put('1'), good], [put('2'), second], [GET, { ...good, Value: String(read) }]);
-    expect(await verdicts(history)).toBe(EXPECTED[outcome]);
-  });
+  ])(
+    'after the Porcupine output %j, the output %j is read as the outcome %s',
+    async (good, second, outcome) => {
+      const history = (read: number): string =>
+        porcupine([put('1'), good], [put('2'), second], [GET, { ...good, Value: String(read) }]);
+      expect(await verdicts(history)).toBe(EXPECTED[outcome]);
+    },
+  );
 
   test('a row without an end may have taken effect', async () => {
     const history = (read: number): string =>
@@ -105,7 +114,7 @@ describe('the outcome of a write', () => {
 });
 
 test.each<[string, string, RegExp, TextOptions?]>([
-  ['a read that failed says nothing', table('f,value,status', 'write,1,ok', 'read,,error'), /^valid/],
+  ['a failed read is ignored', table('f,value,status', 'write,1,ok', 'read,,error'), /^valid/],
   ['a read whose result is a status', table('f,value,result', 'write,1,ok', 'read,,timeout'), /^valid/],
   [
     'a status word that was written',
@@ -171,11 +180,11 @@ test.each<[string, string, RegExp, TextOptions?]>([
     { map: 'fail=409' },
   ],
   ['a key under another name', table('f,k,value', 'write,a,1', 'read,b,'), /^valid/, { key: 'k' }],
-])('%s', async (_, history, expected, options) => {
+])('a table of whole operations is interpreted or rejected: %s', async (_, history, expected, options) => {
   expect(await checkText(history, options)).toMatch(expected);
 });
 
-test('numeric codes are refused until --map names them', async () => {
+test('numeric status codes are rejected until --map defines them', async () => {
   const history = (read: number): string =>
     porcupine(
       [{ Op: 1, Key: 'k', Value: '1' }, { Value: '' }],
@@ -186,7 +195,7 @@ test('numeric codes are refused until --map names them', async () => {
   expect(await verdicts(history, { map: 'get=0,put=1' })).toBe(EXPECTED.ok);
 });
 
-test('the serial dates of a spreadsheet are days', async () => {
+test("a spreadsheet's serial dates are read as days", async () => {
   const history =
     'client,start,end,f,value\n0,46082.375,46082.3751157407,write,1\n0,46082.3752,46082.3752314815,read,1';
   expect(await checkText(history)).toMatch(/2 ok in 20\.0 s/);

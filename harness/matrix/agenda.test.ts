@@ -33,7 +33,7 @@ function agenda(files: { readonly [path: string]: string }) {
   };
 }
 
-test('searches for each bug with its own plan and with the swarm of its system', () => {
+test('the matrix searches for each bug with its own plan and with the swarm of its system', () => {
   expect(
     agenda({
       'bugs/raft-kv/stale-read.yaml': 'host: sim\n',
@@ -49,7 +49,7 @@ test('searches for each bug with its own plan and with the swarm of its system',
   });
 });
 
-test('a swarm that is made to find a bug, and a plan that is a swarm of its own', () => {
+test("a swarm that names a bug in `finds` is used for it, and a bug's own plan may be a swarm", () => {
   expect(
     agenda({
       'bugs/raft-kv/stale-read.yaml': 'explore: { nodes: [3, 5] }\n',
@@ -62,7 +62,7 @@ test('a swarm that is made to find a bug, and a plan that is a swarm of its own'
   ]);
 });
 
-test('a bug without a plan of its own is not left out', () => {
+test('a bug without its own plan is still listed in the matrix', () => {
   expect(agenda({}).aims).toEqual([
     ['stale-read', undefined, undefined, undefined],
     ['vote-not-persisted', undefined, undefined, undefined],
@@ -78,7 +78,7 @@ test('a swarm that expects a violation or enables a bug is not used for the corr
   ).toEqual(['explore/b.yaml']);
 });
 
-test('a plan with mistakes is refused', () => {
+test('the matrix rejects an invalid plan', () => {
   const folder = plans({ 'explore/a.yaml': 'seed: none\n' });
   expect(() => agendaOf(folder, catalogue)).toThrow(BadPlan);
 });

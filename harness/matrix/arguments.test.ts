@@ -8,7 +8,7 @@ const given = (text: string) =>
     catalogue,
   );
 
-test('defaults to everything except seeds of correct systems', () => {
+test('by default the matrix runs everything except seeds of correct systems', () => {
   const { sections, seeds, tries, duration, isAsked, systems, json } = given('');
   expect({ sections, seeds, tries, duration, json }).toEqual({
     sections: ['plan', 'processes', 'swarm'],
@@ -21,7 +21,7 @@ test('defaults to everything except seeds of correct systems', () => {
   expect(isAsked({ system: 'raft-kv', bug: 'stale-read' })).toBe(true);
 });
 
-test('selects only what is requested', () => {
+test('the matrix options select only the requested systems, bugs and methods', () => {
   const { isAsked, systems, sections, seed, duration, correct } = given(
     '--system raft-kv --bug stale-read --only swarm --only plan --seed 0 --for 4m',
   );
@@ -51,7 +51,7 @@ test.each([
   ['--for long', '--for: '],
   ['--frobnicate', '--frobnicate'],
   ['plan.yaml', 'plan.yaml'],
-])('%s', (text, problem) => {
+])('the matrix rejects the arguments %s', (text, problem) => {
   expect(() => given(text)).toThrow(BadArguments);
   expect(() => given(text)).toThrow(problem);
 });

@@ -56,7 +56,7 @@ function scene(options: Partial<SearchOptions> = {}): { aim: Aim; options: Searc
 }
 
 test.each(['plan', 'swarm'] as const)(
-  'a bug is found, by its %s; the plan that is saved shows it',
+  'a bug is found with its %s, and the saved plan reproduces it',
   async (way) => {
     const { aim, options } = scene();
     const row = await look(aim, way, 'sim', options);
@@ -69,7 +69,7 @@ test.each(['plan', 'swarm'] as const)(
   },
 );
 
-test('a bug that does not appear within the seed limit is not found', async () => {
+test('a bug that does not appear within the seed limit is reported as not found', async () => {
   const { aim, options } = scene({ seeds: 3 });
   const heard: number[] = [];
   const row = await look({ ...aim, bug: 'snapshot-loses-tail' }, 'plan', 'sim', {
@@ -80,7 +80,7 @@ test('a bug that does not appear within the seed limit is not found', async () =
   expect(heard).toEqual([1, 2, 3]);
 });
 
-test('a bug without a plan is not found', async () => {
+test('a bug without a plan is reported as not found', async () => {
   const { aim, options } = scene();
   expect(await look({ ...aim, own: undefined }, 'plan', 'sim', options)).toMatchObject({
     found: false,
@@ -89,7 +89,7 @@ test('a bug without a plan is not found', async () => {
   });
 });
 
-test('seeds of a correct system are clean', async () => {
+test('seeds of a correct system show no violation', async () => {
   const { file, options } = scene({ seeds: 5 });
   const row = await correctSeeds({ system: 'raft-kv', file }, options);
   expect(row).toMatchObject({ seeds: 5, invalid: 0, failed: 0, summaries: [] });

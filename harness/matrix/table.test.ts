@@ -43,7 +43,7 @@ const matrix = (bugs: readonly Row[], clean: readonly CorrectRow[] = []): Matrix
   correct: clean,
 });
 
-test('prints one table per system, one row per bug and one column per search method', () => {
+test('the matrix prints one table per system, one row per bug and one column per search method', () => {
   const text = matrixTable(
     matrix(
       [
@@ -81,7 +81,7 @@ test.each<[string, readonly Row[], readonly CorrectRow[], boolean]>([
   ['one not found', [row({}), row({ found: false })], [], false],
   ['a violation of a correct system', [row({})], [correct({ invalid: 1 })], false],
   ['a seed that crashed', [], [correct({ failed: 1 })], false],
-  ['no seed that shows anything', [], [correct({ valid: 0, unknown: 2000 })], false],
-])('whether a matrix holds: %s', (_, bugs, clean, is) => {
+  ['no conclusive seed', [], [correct({ valid: 0, unknown: 2000 })], false],
+])('the matrix passes only if all bugs are found and correct systems are valid: %s', (_, bugs, clean, is) => {
   expect(holds({ bugs, correct: clean })).toBe(is);
 });

@@ -47,7 +47,7 @@ const drawn = (way: MessageTrace | undefined, width = 100): string[] =>
   drawTrace(way!, width).map(({ text }) => text);
 
 test.each(['ok', 'fail'] as const)(
-  'of two clients that invoke at once, traces the one that was answered: %s',
+  'of two clients that invoke at once, the trace follows the one that was answered: %s',
   async (type) => {
     const file = recorded(`
     10 c1 n0 {"type":"write"}
@@ -58,7 +58,7 @@ test.each(['ok', 'fail'] as const)(
   },
 );
 
-test('traces a value to every node that lacked it, and ignores similar values', async () => {
+test('a value is traced to every node that lacked it, and similar values are ignored', async () => {
   const file = recorded(`
     5  c1 n0 {"type":"broadcast","message":1,"msg_id":1}
     7  n0 n1 {"type":"gossip","round":7,"seen":[1]}
@@ -83,7 +83,7 @@ test('traces a value to every node that lacked it, and ignores similar values', 
   ]);
 });
 
-test('shows the requests of a node to a service, and omits lanes in a narrow terminal', async () => {
+test("the diagram shows a node's requests to a service, and omits columns in a narrow terminal", async () => {
   const file = recorded(`
     10 c1 n0 {"type":"add","delta":3,"msg_id":1}
     11 n0 seq-kv {"type":"read","key":"sum","msg_id":7}
@@ -151,11 +151,18 @@ describe('the messages show that a write reached a majority before Raft acknowle
       expect(had.length, `op ${operation.invocation.index}`).toBeGreaterThanOrEqual(2);
     }
   };
-  test.each(['sim'])('%s', wasWithMajority);
-  test.each(['process'])('%s', { tags: ['deep'] }, wasWithMajority);
+  test.each(['sim'])(
+    'on host %s, the trace shows a write reaching a majority before its acknowledgement',
+    wasWithMajority,
+  );
+  test.each(['process'])(
+    'on host %s, the trace shows a write reaching a majority before its acknowledgement',
+    { tags: ['deep'] },
+    wasWithMajority,
+  );
 });
 
-test('a stale read shows a leader that contacted no other node', async () => {
+test('the trace of a stale read shows a leader that contacted no other node', async () => {
   const { folder: path, telling } = await run(
     readFileSync('plans/bugs/raft-kv/stale-read.yaml', 'utf8'),
     'host=sim',

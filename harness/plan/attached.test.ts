@@ -26,7 +26,7 @@ test.each([
   { name: 'redis-sentinel', at, options: { group: 'mymaster' } },
   { name: 'seaweedfs', at, login: { token: '${T}' } },
   { at, client, faults: { crash: commands } },
-])('%j runs on host attached, and is read back from a run folder', (system) => {
+])('the system %j runs on host attached, and is read back from a run folder', (system) => {
   const resolved = resolve(system);
   if ('problems' in resolved) throw new Error(JSON.stringify(resolved.problems));
   expect(resolved.plan.host).toBe('attached');
@@ -58,7 +58,7 @@ test.each<[object, object, string]>([
   [{ name: 'rabbitmq', at }, { nemesis: [{ fault: 'do', target: 'leader' }] }, 'role'],
   [{ name: 'mongodb', at, options: { shards: 3 } }, {}, 'configures the servers'],
   [{ at, client: { ...client, get: { do: 'GET /value', ok: { 200: 'text' } } } }, {}, 'has no `{key}`'],
-])('%j with %j is refused', (system, fields, message) => {
+])('the running system %j with %j is rejected', (system, fields, message) => {
   const resolved = resolve(system, fields);
   expect(JSON.stringify('problems' in resolved && resolved.problems)).toContain(message);
 });

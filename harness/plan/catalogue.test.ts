@@ -17,19 +17,19 @@ const files = readdirSync('plans', { recursive: true, encoding: 'utf8' }).filter
 );
 
 describe.each(files)('%s', (file) => {
-  test('is a valid plan', () => {
+  test('the built-in plan is valid', () => {
     const loaded = loadPlan(join('plans', file), {}, catalogue);
     expect('problems' in loaded ? formatProblems(loaded.problems) : '').toBe('');
   });
 
-  test('also satisfies the JSON Schema', () => {
+  test('the built-in plan satisfies the JSON Schema', () => {
     expect(schema.safeParse(parse(readFileSync(join('plans', file), 'utf8'))).error?.issues ?? []).toEqual(
       [],
     );
   });
 });
 
-test('a duration of 0 needs no unit by the JSON Schema', () => {
+test('the JSON Schema accepts a duration of 0 without a unit', () => {
   expect(schema.safeParse({ ...good, nemesis: [{ fault: 'crash', for: 0 }] }).success).toBe(true);
 });
 
@@ -39,7 +39,7 @@ test.each([
   { nemesis: [{ fault: 'clock', offset: '-2s' }] },
   { nemesis: [{ fault: 'disk', trouble: 'slow', delay: '200ms' }] },
   { nemesis: [{ fault: 'flip', for: 0 }] },
-])('%j satisfies the JSON Schema', (more) => {
+])('the plan %j satisfies the JSON Schema', (more) => {
   expect(schema.safeParse({ ...good, ...more }).error?.issues ?? []).toEqual([]);
 });
 
@@ -57,7 +57,7 @@ test.each([
   { nemesis: [{ fault: 'packet', loss: '-5%' }] },
   { nemesis: [{ fault: 'clock', offset: 5 }] },
   { nemesis: [{ fault: 'disk', trouble: 'sick' }] },
-])('%j violates the JSON Schema', (wrong) => {
+])('the plan %j violates the JSON Schema', (wrong) => {
   expect(schema.safeParse(good).success).toBe(true);
   expect(schema.safeParse({ ...good, ...wrong }).success).toBe(false);
 });

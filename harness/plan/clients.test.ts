@@ -42,7 +42,7 @@ test.each([
     "program: 'python3 client.py {ip}', operations: [get, put]",
     /^system.client.program: `\{ip\}` is not replaced/,
   ],
-])('client: { %s }', async (client, expected) => {
+])('the client { %s } is validated with the expected errors', async (client, expected) => {
   expect(await problems(`{ command: ./server, client: { ${client} } }`)).toMatch(expected);
 });
 
@@ -60,9 +60,12 @@ test.each([
   ['etcd, options: { reads: serializable }', '{ name: lock }', /^system.options.reads: /],
   ['redis', '{ model: string-append }', /^$/],
   ['redis', '{ model: log }', /^workload.model: .* no `read` for an object of type `log`$/],
-])('{ name: %s } with %s', async (system, workload, expected) => {
-  expect(await problems(`{ name: ${system} }`, workload)).toMatch(expected);
-});
+])(
+  'the system { name: %s } with the workload %s is validated with the expected errors',
+  async (system, workload, expected) => {
+    expect(await problems(`{ name: ${system} }`, workload)).toMatch(expected);
+  },
+);
 
 const GENERATOR = "generator: () => ({ next: () => ({ f: 'read' }), final: () => [{ f: 'read' }] })";
 let modules = 0;
@@ -81,11 +84,14 @@ test.each([
   ],
   ["model: 'set', generator: () => ({ next() {}, final: () => [] })", /next\(\) of .* returned undefined/],
   ["model: 'set', generator: () => ({ next: () => ({ f: 'read' }) })", /expected \{ next\(\), final\(\) \}/],
-])('on Redis, a workload module with `add`, `read` and %s', async (members, expected) => {
-  const file = `workload-${++modules}.mjs`;
-  writeFileSync(
-    join(folder, file),
-    `export const workload = { functions: { add: 1, read: 1 }, ${members} };`,
-  );
-  expect(await problems('{ name: redis }', `{ name: ./${file} }`)).toMatch(expected);
-});
+])(
+  'a workload module for Redis with `add`, `read` and %s is validated with the expected errors',
+  async (members, expected) => {
+    const file = `workload-${++modules}.mjs`;
+    writeFileSync(
+      join(folder, file),
+      `export const workload = { functions: { add: 1, read: 1 }, ${members} };`,
+    );
+    expect(await problems('{ name: redis }', `{ name: ./${file} }`)).toMatch(expected);
+  },
+);

@@ -19,7 +19,7 @@ test.each([
   [`image: store, nodes: 2, data: /var/db, ${CLIENT}`, ['n1', 'n2']],
   [`kinds: { a: { image: one }, b: { command: sleep 9 } }, ${CLIENT}`, ['a1', 'b1']],
   ['name: etcd, image: etcd', ['n1', 'n2', 'n3']],
-])('%s is written and read again', (system, nodes) => {
+])('the container plan %s round-trips through YAML', (system, nodes) => {
   const result = read(planOf(system));
   if (!('plan' in result)) throw new Error(errorsOf(planOf(system)));
   expect([result.plan.host, nodeNames(result.plan)]).toEqual(['netns', nodes]);
@@ -41,6 +41,6 @@ test.each([
   [`name: etcd, ${KINDS}, login: { password: literal }`, '', 'an environment variable such as'],
   [`name: redis, ${KINDS}`, '', 'clients would talk to 3 nodes'],
   [`name: etcd, ${KINDS}, options: { auth: true }`, '', 'option `auth` configures the servers'],
-])('%s %s is refused', (system, rest, message) => {
+])('the container plan %s %s is rejected', (system, rest, message) => {
   expect(errorsOf(planOf(system, rest))).toContain(message);
 });

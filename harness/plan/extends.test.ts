@@ -32,7 +32,7 @@ nemesis: [{ fault: pause, every: 5s, for: 1s }]
 settle: 3s
 `;
 
-test('merges mappings, replaces lists and weights, removes a field with null, and applies --set last', async () => {
+test('`extends` merges mappings, replaces lists and weights, removes a field with null, and applies --set last', async () => {
   const plan = 'extends: base.yaml\nsystem: { bugs: [] }\nworkload: { ops: { put: 2 } }\nsettle: null';
   const merged = await planIn(folderWith({ 'base.yaml': BASE, 'plan.yaml': plan }), {
     set: ['nemesis.0.for=2s'],
@@ -43,7 +43,7 @@ test('merges mappings, replaces lists and weights, removes a field with null, an
   expect(merged.settle).toBeUndefined();
 });
 
-test('prefers later bases, follows chains, and drops an alternative that the plan replaces', async () => {
+test('`extends` prefers later bases, follows chains, and drops an alternative that the plan replaces', async () => {
   const folder = folderWith({
     'base.yaml': BASE,
     'middle.yaml': 'extends: base.yaml\ntime: 9s\nseed: 1',
@@ -59,12 +59,12 @@ test('prefers later bases, follows chains, and drops an alternative that the pla
   ]);
 });
 
-test('extends a built-in plan', async () => {
+test('a plan can extend a built-in plan', async () => {
   const plan = await planIn(folderWith({ 'plan.yaml': 'extends: raft-kv\ntime: 99s' }));
   expect(plan).toMatchObject({ time: 99_000, system: { name: 'raft-kv' } });
 });
 
-test('resolves each path against the file that contains it, and replaces a client of another type', async () => {
+test('`extends` resolves each path against the file that contains it, and replaces a client of another type', async () => {
   const folder = folderWith({
     'shared/server.py': '',
     'shared/cluster.yaml': `system:
@@ -92,7 +92,7 @@ test.each([
   ['extends: plan.yaml', /^base.yaml:1 `plan.yaml` extends itself/],
   ['extends: gone.yaml', /^base.yaml:1 no file or built-in plan `gone.yaml`/],
   ['- 1', /^plan.yaml:1 `base.yaml` is not a mapping/],
-])('reports an error where it is written: %j', async (base, expected) => {
+])('an error in an extended plan is reported in the file that contains it: %j', async (base, expected) => {
   const loaded = await load(folderWith({ 'base.yaml': base, 'plan.yaml': 'extends: base.yaml' }));
   const problems = 'problems' in loaded ? loaded.problems : [];
   expect(problems.map(({ file, line, message }) => `${basename(file)}:${line} ${message}`)[0]).toMatch(

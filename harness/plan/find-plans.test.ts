@@ -37,14 +37,14 @@ describe('with no plan named', () => {
     expect(find()).toEqual(['faultline.yaml']);
   });
 
-  test('all of plans/, or none', () => {
+  test('without a default file, all plans directly in plans/ are selected', () => {
     expect(find()).toEqual([]);
     files('plans/b.yaml', 'plans/a.yml', 'plans/bugs/c.yaml', 'other.yaml');
     expect(find()).toEqual(['plans/a.yml', 'plans/b.yaml']);
   });
 });
 
-test('a folder stands for the plans in it, and not for other YAML', () => {
+test('a folder argument selects the plans in it and ignores other YAML files', () => {
   files('mine/plan.yaml', 'mine/bug.yaml', 'mine/docker-compose.yaml', 'mine/deep/one.yaml');
   expect(find('mine')).toEqual(['mine/bug.yaml', 'mine/plan.yaml']);
   writeFileSync(join(folder, 'mine', 'broken.yaml'), 'system: [');
@@ -73,7 +73,7 @@ test('a missing path is reported instead of matching a built-in plan', () => {
   expect(hintOf('zzzzzzzz')).toContain('faultline list plans');
 });
 
-test('each listed name can be run and has a description', () => {
+test('each listed plan name can be run and has a description', () => {
   const all = planNames();
   expect(all.map(({ name }) => name)).toEqual(
     expect.arrayContaining(['raft-kv', 'real/etcd', 'explore/gfs']),

@@ -9,7 +9,7 @@ function formatted(text: string, set: readonly string[] = []): string {
   return 'plan' in resolved ? 'a plan' : formatProblems(resolved.problems);
 }
 
-test('formats a problem in a file and a problem in an option', () => {
+test('a problem is formatted with its location, in a file or in an option', () => {
   const text = `system: { name: raft-kv }
 workload: { name: kv }
 nemesis:
@@ -32,7 +32,7 @@ error: --set workload.raet=100/s: unknown field \`raet\`
 `);
 });
 
-test('the gutter is as wide as the line number', () => {
+test('the gutter of a source excerpt is as wide as the line number', () => {
   const text = `${'#\n'.repeat(9)}system: { name: log }\nworkload: { name: queue }\nseed: -1\n`;
   expect(formatted(text)).toBe(`error: seed: expected an integer from 0 to 4294967295, found the number -1
   --> plans/p.yaml:12:7
@@ -44,7 +44,7 @@ test('the gutter is as wide as the line number', () => {
 `);
 });
 
-test('shows only a window of a long line', () => {
+test('a source excerpt shows only part of a long line', () => {
   const faults = '{ fault: pause }, '.repeat(20);
   const text = `system: { name: raft-kv }\nworkload: { name: kv }\nnemesis: [${faults}{ fault: puase }, ${faults}]\n`;
   expect(formatted(text)).toBe(`error: nemesis.20.fault: unknown fault \`puase\`
@@ -84,7 +84,7 @@ test('the caret is aligned after tabs and escaped characters', () => {
   ]);
 });
 
-test('problems of several files, and too many of them', () => {
+test('problems are grouped by file, and their number is limited', () => {
   const problem = { line: undefined, column: undefined, path: '', message: 'file not found' };
   const many = Array.from({ length: 60 }, (_, i) => ({ ...problem, file: `${i % 2}.yaml` }));
   const text = formatProblems(many);
@@ -93,7 +93,7 @@ test('problems of several files, and too many of them', () => {
   expect(formatProblems([])).toBe('');
 });
 
-test('the caller supplies the colours', () => {
+test('problems are formatted with the colours that the caller supplies', () => {
   const paint = (name: string) => (text: string) => `<${name}>${text}</${name}>`;
   const problems = [
     { file: 'p', line: 1, column: 1, path: 'seed', message: 'no', excerpt: { text: 'x', length: 1 } },

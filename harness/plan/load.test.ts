@@ -27,13 +27,13 @@ function problemAt(file: string): PlanProblem {
   return loaded.problems[0]!;
 }
 
-test('a good file, with a byte order mark and Windows line ends', () => {
+test('a plan with a byte order mark and Windows line endings is loaded', () => {
   const file = join(folder, 'mine.yaml');
   writeFileSync(file, `\ufeff${GOOD.replaceAll('\n', '\r\n')}`);
   expect(loadPlan(file, { seed: '7' }, catalogue)).toMatchObject({ plan: { name: 'mine', seed: 7 } });
 });
 
-test('suggests a similar name for a missing file', () => {
+test('a similar name is suggested for a missing plan file', () => {
   writeFileSync(join(folder, 'raft-kv.yaml'), GOOD);
   expect(problemAt(join(folder, 'raftkv.yaml'))).toEqual({
     file: join(folder, 'raftkv.yaml'),
@@ -46,7 +46,7 @@ test('suggests a similar name for a missing file', () => {
   expect(problemAt(join(folder, 'nowhere', 'p.yaml')).message).toBe('file not found');
 });
 
-test('a folder, a device and an invalid name', () => {
+test('a folder, a device or an invalid path is reported as such instead of being read', () => {
   mkdirSync(join(folder, 'plans'));
   expect(problemAt(join(folder, 'plans')).message).toBe('this is a directory');
   expect(problemAt('/dev/zero').message).toBe('this is a device');
@@ -54,29 +54,29 @@ test('a folder, a device and an invalid name', () => {
   expect(problemAt('').message).toBe('file not found');
 });
 
-test.skipIf(process.getuid?.() === 0)('a file that may not be read', () => {
+test.skipIf(process.getuid?.() === 0)('a plan file without read permission is reported', () => {
   const file = join(folder, 'p.yaml');
   writeFileSync(file, GOOD);
   chmodSync(file, 0);
   expect(problemAt(file).message).toBe('permission denied');
 });
 
-test('bytes that are not UTF-8, with their place', () => {
+test('bytes that are not UTF-8 are reported with their position', () => {
   const latin1 = Buffer.from(`${GOOD}name: caf\u00e9\n`, 'latin1');
   expect(problemOf(latin1)).toMatchObject({ line: 3, column: 10, message: 'the file is not valid UTF-8' });
 });
 
 test.each([
-  ['UTF-16 with its mark', Buffer.from(`\ufeff${GOOD}`, 'utf16le')],
+  ['UTF-16LE', Buffer.from(`\ufeff${GOOD}`, 'utf16le')],
   ['UTF-16 without', Buffer.from(GOOD, 'utf16le')],
-  ['UTF-16 the other way round', Buffer.from(`\ufeff${GOOD}`, 'utf16le').swap16()],
-])('a good file in %s', (_, bytes) => {
+  ['UTF-16BE', Buffer.from(`\ufeff${GOOD}`, 'utf16le').swap16()],
+])('a plan encoded in %s is loaded', (_, bytes) => {
   const file = join(folder, 'mine.yaml');
   writeFileSync(file, bytes);
   expect(loadPlan(file, {}, catalogue)).toMatchObject({ plan: { name: 'mine' } });
 });
 
-test('a file that holds only the path of another plan stands for it, as a link does', () => {
+test('a file that contains only the path of another plan is followed like a link', () => {
   mkdirSync(join(folder, 'bugs'));
   writeFileSync(join(folder, 'real.yaml'), `name: real\n${GOOD}`);
   writeFileSync(join(folder, 'bugs', 'one.yaml'), '../real.yaml');
@@ -93,22 +93,28 @@ test.each([
     1,
     /non-breaking space/,
   ],
-  ['one behind a colon', GOOD.replace('workload: ', 'workload:\u00a0'), 2, 10, /non-breaking space/],
+  [
+    'a non-breaking space after a colon',
+    GOOD.replace('workload: ', 'workload:\u00a0'),
+    2,
+    10,
+    /non-breaking space/,
+  ],
   ['a quote from a word processor', `${GOOD}name: \u201cmine\u201d\n`, 3, 7, /typographic quote \(U\+201C\)/],
   ['a merge key', `${GOOD}<<: { seed: 3 }\n`, 3, 1, /^merge keys \(`<<`\) are not supported/],
-])('%s is named as the cause', (_, text, line, column, message) => {
+])('%s is named as the cause of a syntax error', (_, text, line, column, message) => {
   const problem = problemOf(text);
   expect(problem).toMatchObject({ line, column });
   expect(problem.message).toMatch(message);
 });
 
-test('such characters are allowed inside strings and comments', () => {
+test('typographic characters are allowed inside strings and comments', () => {
   expect(problemOf(`${GOOD}name: "a\u00a0b" # \u201cquoted\u201d\n`).message).toMatch(
     /^expected a name made of/,
   );
 });
 
-test('a huge file is not even read', () => {
+test('an oversized plan file is rejected without being read', () => {
   expect(problemOf('#'.repeat(5_000_000)).message).toBe(
     'a plan has at most 1048576 characters; this file has 5000000 bytes',
   );

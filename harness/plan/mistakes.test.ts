@@ -23,42 +23,42 @@ const withGood = (more: string): string => said(GOOD + more);
 /** Returns a valid plan with this single `nemesis` entry, which starts at line 3, column 10. */
 const withFault = (entry: string): string => withGood(`nemesis: [${entry}]\n`);
 
-test('a good plan', () => expect(said(GOOD)).toBe('a plan'));
+test('a valid plan produces no errors', () => expect(said(GOOD)).toBe('a plan'));
 
-describe('the text', () => {
+describe('YAML syntax', () => {
   test.each([
     ['empty', ''],
     ['comments only', '# nothing\n'],
     ['a list', '- a\n'],
-    ['a text', 'hello\n'],
+    ['a string', 'hello\n'],
     ['two documents', `${GOOD}---\n${GOOD}`],
     ['a tab', 'system:\n\tname: raft-kv\n'],
     ['an open quote', 'name: "x\n'],
     ['an open bracket', 'checks: [linearizable\nname: x\n'],
     ['a reserved character', 'name: @x\n'],
-    ['a colon too many', 'name: a: b\n'],
+    ['an extra colon', 'name: a: b\n'],
     ['the same field twice', `${GOOD}seed: 1\nseed: 2\n`],
     ['the same field twice, and another mistake', `${GOOD}seed: 1\nseed: 2\nhots: process\n`],
     ['a tag that would run code', `${GOOD}name: !!js/function "function () {}"\n`],
-    ['a tag of no schema', `${GOOD}seed: !seed 7\n`],
+    ['an unknown tag', `${GOOD}seed: !seed 7\n`],
     ['bytes', `${GOOD}name: !!binary aGVsbG8=\n`],
-    ['an alias to nothing', `${GOOD}nemesis: *faults\n`],
+    ['an undefined alias', `${GOOD}nemesis: *faults\n`],
     ['a list that holds itself', `${GOOD}nemesis: &all [*all]\n`],
     ['nested deeply', `name: ${'['.repeat(15_000)}`],
-    ['nested deeply otherwise', `${'- '.repeat(15_000)}`],
-    ['a mapping of thousands', Array.from({ length: 1001 }, (_, i) => `f${i}: 1\n`).join('')],
+    ['deep nesting in another style', `${'- '.repeat(15_000)}`],
+    ['thousands of keys', Array.from({ length: 1001 }, (_, i) => `f${i}: 1\n`).join('')],
     ['too long', `# ${'x'.repeat(1_100_000)}`],
     ['a merge key', `${GOOD}<<: { seed: 1 }\n`],
     ['a list as the name of a field', `${GOOD}? [a]\n: 1\n`],
     ['__proto__', `${GOOD}__proto__: { seed: 1 }\n`],
-  ])('%s', (_, text) => expect(said(text)).toMatchSnapshot());
+  ])('invalid YAML is reported: %s', (_, text) => expect(said(text)).toMatchSnapshot());
 
-  test('limits the number of reported errors', () => {
+  test('the number of reported errors is limited', () => {
     const fields = Array.from({ length: 600 }, (_, i) => `x${i}: 1\n`).join('');
     expect(withGood(fields).split('\n').slice(-1)).toEqual(['503:1  100 more errors are not listed']);
   });
 
-  test('aliases are fine in moderation', () => {
+  test('a plan may use a moderate number of YAML aliases', () => {
     expect(withGood('nemesis: [&p { fault: pause }, *p]\n')).toBe('a plan');
   });
 
@@ -76,40 +76,46 @@ describe('the text', () => {
 
 describe('fields', () => {
   test.each([
-    ['nothing in it', '{}'],
+    ['an empty plan', '{}'],
     ['no system', 'workload: { name: kv }'],
     ['no names', 'system: { nodes: 3 }\nworkload:\n  rate: max\n'],
     ['a system that is no mapping', 'system: raft-kv\nworkload: [kv]\n'],
-    ['nothing in the system', 'system:\nworkload: { name: kv }\n'],
+    ['an empty system', 'system:\nworkload: { name: kv }\n'],
     ['unknown names', 'system: { name: raftkv }\nworkload: { name: vk }\n'],
-    ['names like what every object has', 'system: { name: constructor }\nworkload: { name: __proto__ }\n'],
+    ['names of Object.prototype members', 'system: { name: constructor }\nworkload: { name: __proto__ }\n'],
     ['a workload that does not fit', 'system: { name: raft-kv }\nworkload: { name: queue }\n'],
     [
-      'mistakes behind an unknown system',
+      'further errors after an unknown system',
       'system: { name: raft-vk, bugs: [stale-raed] }\nworkload: { name: kv }\n',
     ],
     [
-      'mistakes behind an unknown workload',
+      'further errors after an unknown workload',
       'system: { name: log }\nworkload: { name: quue, ops: { enq: 1 } }\n',
     ],
     ['nodes', 'system: { name: raft-kv, nodes: 12 }\nworkload: { name: kv }\n'],
     ['no nodes', 'system: { name: raft-kv, nodes: 0 }\nworkload: { name: kv }\n'],
     [
-      'too many nodes for anything',
+      'too many nodes for any system',
       'system: { name: raft-kv, nodes: 1e9 }\nworkload: { name: kv }\nnemesis: [{ fault: pause, target: n7 }]\n',
     ],
-    ['nodes by the half', 'system: { name: raft-kv, nodes: 2.5 }\nworkload: { name: kv }\n'],
+    ['a fractional number of nodes', 'system: { name: raft-kv, nodes: 2.5 }\nworkload: { name: kv }\n'],
     ['nodes in quotes', 'system: { name: raft-kv, nodes: "5" }\nworkload: { name: kv }\n'],
-    ['nodes where there is no choice', 'system: { name: log, nodes: 5 }\nworkload: { name: queue }\n'],
+    [
+      'a node count for a system of fixed size',
+      'system: { name: log, nodes: 5 }\nworkload: { name: queue }\n',
+    ],
     [
       'bugs',
       'system: { name: raft-kv, bugs: [stale-red, 7, stale-read, stale-read] }\nworkload: { name: kv }\n',
     ],
     [
-      'invariants of a system without',
+      'invariants for a system that has none',
       'system: { name: log }\nworkload: { name: queue }\nchecks: [total-queue, invariants]\n',
     ],
-    ['bugs of a system without', 'system: { name: log, bugs: [stale-read] }\nworkload: { name: queue }\n'],
+    [
+      'bugs for a system that has none',
+      'system: { name: log, bugs: [stale-read] }\nworkload: { name: queue }\n',
+    ],
     ['one bug', 'system: { name: raft-kv, bugs: stale-read }\nworkload: { name: kv }\n'],
     [
       'options',
@@ -127,7 +133,7 @@ describe('fields', () => {
       'options out of range',
       'system: { name: raft-kv, options: { electionTimeout: 5ms, preVote: [] } }\nworkload: { name: kv }\n',
     ],
-  ])('%s', (_, text) => expect(said(text)).toMatchSnapshot());
+  ])('an invalid system or workload is reported: %s', (_, text) => expect(said(text)).toMatchSnapshot());
 
   test.each([
     ['name', 'name: a/b'],
@@ -141,7 +147,7 @@ describe('fields', () => {
     ['time, none', 'time: 0s'],
     ['time, a list', 'time: [1s]'],
     ['seed', 'seed: -1'],
-    ['seed, a text', 'seed: abc'],
+    ['seed, a string', 'seed: abc'],
     ['seed, too large', 'seed: 99999999999999999999'],
     ['checks', 'checks: [linearisable, serializable]'],
     ['a check of other objects', 'checks: [linearizable, set-full]'],
@@ -151,9 +157,11 @@ describe('fields', () => {
     ['require, a number', 'require: { okOps: 1_000 }'],
     ['require nothing', 'require: { okOps: 0 }'],
     ['expect', 'expect: violation'],
-    ['expect, no text', 'expect: true'],
+    ['expect, not a string', 'expect: true'],
     ['nemesis', 'nemesis: { fault: pause }'],
-  ])('%s', (_, line) => expect(withGood(`${line}\n`)).toMatchSnapshot());
+  ])('an invalid top-level field is reported: %s', (_, line) =>
+    expect(withGood(`${line}\n`)).toMatchSnapshot(),
+  );
 
   test.each([
     ['clients', 'clients: 0'],
@@ -170,7 +178,7 @@ describe('fields', () => {
     ['ops, none', 'ops: { get: 0 }'],
     ['ops, nothing', 'ops: {}'],
     ['opTimeout', 'timeout: 1s'],
-  ])('workload: %s', (_, line) =>
+  ])('an invalid workload field is reported: %s', (_, line) =>
     expect(said(`system: { name: raft-kv }\nworkload:\n  name: kv\n  ${line}\n`)).toMatchSnapshot(),
   );
 });
@@ -180,58 +188,58 @@ describe('nemesis', () => {
     ['no mapping', 'pause'],
     ['no fault', '{ target: one }'],
     ['an unknown fault', '{ fault: teleport }'],
-    ['an unknown fault, and what is behind it', '{ fault: partiton, shape: rign, every: 1s, for: 2s }'],
+    ['further errors after an unknown fault', '{ fault: partiton, shape: rign, every: 1s, for: 2s }'],
     ['a field of another fault', '{ fault: pause, shape: one }'],
-    ['a shape', '{ fault: partition, shape: majority-ring }'],
-    ['a direction', '{ fault: partition, shape: one, direction: inwards }'],
-    ['a direction of what has none', '{ fault: partition, shape: majorities-ring, direction: in }'],
-    ['a mode', '{ fault: partition, mode: stal }'],
-    ['a mode that the host has not', '{ fault: partition, mode: discard }'],
-    ['a target of a shape without', '{ fault: partition, shape: bridge, target: n1 }'],
-    ['a target', '{ fault: pause, target: leaders }'],
-    ['a role that the system has not', '{ fault: pause, target: backup }'],
+    ['an unknown shape', '{ fault: partition, shape: majority-ring }'],
+    ['an unknown direction', '{ fault: partition, shape: one, direction: inwards }'],
+    ['a direction for a shape that has none', '{ fault: partition, shape: majorities-ring, direction: in }'],
+    ['an unknown mode', '{ fault: partition, mode: stal }'],
+    ['a mode that the host does not support', '{ fault: partition, mode: discard }'],
+    ['a target for a shape that has none', '{ fault: partition, shape: bridge, target: n1 }'],
+    ['an unknown target', '{ fault: pause, target: leaders }'],
+    ['an unknown role', '{ fault: pause, target: backup }'],
     ['a target that is no word', '{ fault: pause, target: The Leader }'],
     ['a target, a list', '{ fault: pause, target: [n1] }'],
-    ['a node that is not there', '{ fault: pause, target: n6 }'],
+    ['an unknown node', '{ fault: pause, target: n6 }'],
     ['a trigger without a mark', '{ fault: crash, target: trigger }'],
     ['links', '{ fault: delay, links: node }'],
-    ['a delay of nothing', '{ fault: delay, delay: 0, jitter: 0 }'],
+    ['a delay of zero', '{ fault: delay, delay: 0, jitter: 0 }'],
     ['a delay without a unit', '{ fault: delay, delay: 30 }'],
-    ['a fault that the host has not', '{ fault: packet, loss: 5% }'],
-    ['no chance at all', '{ fault: packet, loss: 0, reorder: 0% }'],
-    ['a chance that is none', '{ fault: packet, loss: 5, duplicate: often, reorder: -1% }'],
-    ['a clock mode', '{ fault: clock, mode: bumb }'],
+    ['a fault that the host does not support', '{ fault: packet, loss: 5% }'],
+    ['all probabilities zero', '{ fault: packet, loss: 0, reorder: 0% }'],
+    ['an invalid probability', '{ fault: packet, loss: 5, duplicate: often, reorder: -1% }'],
+    ['an unknown clock mode', '{ fault: clock, mode: bumb }'],
     ['fields of another clock mode', '{ fault: clock, drift: 2%, period: 1s }'],
     ['an offset of a drift', '{ fault: clock, mode: drift, offset: 1s }'],
     ['an offset without a unit', '{ fault: clock, offset: -30 }'],
-    ['an offset of nothing', '{ fault: clock, offset: 0 }'],
+    ['an offset of zero', '{ fault: clock, offset: 0 }'],
     ['an offset of days', '{ fault: clock, offset: 48h }'],
-    ['an offset upside down', '{ fault: clock, offset: { min: 1s, max: -1s } }'],
-    ['a drift of nothing', '{ fault: clock, mode: drift, drift: 0% }'],
+    ['a reversed offset range', '{ fault: clock, offset: { min: 1s, max: -1s } }'],
+    ['a drift of zero', '{ fault: clock, mode: drift, drift: 0% }'],
     ['a drift that stops the clock', '{ fault: clock, mode: drift, drift: -100% }'],
     ['a strobe without a period', '{ fault: clock, mode: strobe, period: 0 }'],
-    ['a trouble', '{ fault: disk, trouble: slwo }'],
+    ['an unknown disk mode', '{ fault: disk, trouble: slwo }'],
     ['a delay of a disk that fails', '{ fault: disk, trouble: fail, delay: 1s }'],
     ['no delay of a slow disk', '{ fault: disk, delay: 0 }'],
-    ['a flip with more', '{ fault: flip, where: 0.5 }'],
-    ['for as long as every', '{ fault: pause, every: 5s, for: 5s }'],
-    ['for by default longer than every', '{ fault: pause, every: 2s }'],
-    ['for longer than every by default', '{ fault: pause, for: 11s }'],
-    ['spans that overlap', '{ fault: pause, every: { min: 1s, max: 9s }, for: { min: 500ms, max: 2s } }'],
-    ['a span upside down', '{ fault: pause, every: { min: 9s, max: 5s }, for: 1s }'],
-    ['half a span', '{ fault: pause, every: { min: 9s }, for: 1s }'],
-    ['a span with more', '{ fault: pause, every: { min: 5s, max: 9s, mean: 7s }, for: 1s }'],
-    ['a span of a list', '{ fault: pause, every: [5s, 9s], for: 1s }'],
-    ['a span of bad units', '{ fault: pause, every: { min: 5, max: x }, for: 1s }'],
-    ['no time at all', '{ fault: pause, every: 5s, for: 0s }'],
-    ['every now', '{ fault: pause, every: 0, for: 1s }'],
+    ['a flip with extra fields', '{ fault: flip, where: 0.5 }'],
+    ['`for` equal to `every`', '{ fault: pause, every: 5s, for: 5s }'],
+    ['a default `for` longer than `every`', '{ fault: pause, every: 2s }'],
+    ['`for` longer than the default `every`', '{ fault: pause, for: 11s }'],
+    ['overlapping ranges', '{ fault: pause, every: { min: 1s, max: 9s }, for: { min: 500ms, max: 2s } }'],
+    ['a reversed range', '{ fault: pause, every: { min: 9s, max: 5s }, for: 1s }'],
+    ['an incomplete range', '{ fault: pause, every: { min: 9s }, for: 1s }'],
+    ['a range with extra fields', '{ fault: pause, every: { min: 5s, max: 9s, mean: 7s }, for: 1s }'],
+    ['a range given as a list', '{ fault: pause, every: [5s, 9s], for: 1s }'],
+    ['a range with invalid units', '{ fault: pause, every: { min: 5, max: x }, for: 1s }'],
+    ['a duration of zero', '{ fault: pause, every: 5s, for: 0s }'],
+    ['an interval of zero', '{ fault: pause, every: 0, for: 1s }'],
     ['always and sometimes', '{ fault: pause, always: true, every: 5s, after: 1s, on: voted }'],
     ['always, maybe', '{ fault: pause, always: maybe }'],
     ['after the end', '{ fault: pause, every: 5s, for: 1s, after: 30s }'],
     ['first after the end', '{ fault: pause, every: 45s, for: 1s }'],
-  ])('%s', (_, entry) => expect(withFault(entry)).toMatchSnapshot());
+  ])('an invalid nemesis entry is reported: %s', (_, entry) => expect(withFault(entry)).toMatchSnapshot());
 
-  test('too few nodes', () => {
+  test('a fault that needs more nodes than the plan has is reported', () => {
     const faults = [
       'partition, shape: bridge',
       'partition, shape: one',
@@ -254,7 +262,7 @@ describe('nemesis', () => {
       `);
   });
 
-  test('too many', () => {
+  test('more than 100 faults are rejected', () => {
     expect(withFault('{ fault: pause },'.repeat(101))).toMatchInlineSnapshot(
       `"3:10 nemesis expected at most 100 faults, found a list"`,
     );
@@ -270,30 +278,36 @@ describe('schedule', () => {
     ['no mapping', 'pause'],
     ['no times', '{ fault: pause, nodes: [n1] }'],
     ['times without a unit', '{ at: 1, for: 300, fault: pause, nodes: [n1] }'],
-    ['an unknown fault, and what is behind it', '{ at: 1s, for: 1s, fault: puase, nodes: n1 }'],
-    ['a fault that is drawn', '{ at: 1s, for: 1s, fault: pause, target: leader }'],
+    ['further errors after an unknown fault', '{ at: 1s, for: 1s, fault: puase, nodes: n1 }'],
+    ['fields of a generated fault', '{ at: 1s, for: 1s, fault: pause, target: leader }'],
     ['an empty list of nodes', '{ at: 1s, for: 1s, fault: crash, nodes: [] }'],
-    ['a node that is not there', '{ at: 1s, for: 1s, fault: crash, nodes: [n1, n6] }'],
+    ['an unknown node', '{ at: 1s, for: 1s, fault: crash, nodes: [n1, n6] }'],
     ['no node', '{ at: 1s, for: 1s, fault: crash, nodes: [leader] }'],
-    ['a link to a node that is not there', '{ at: 1s, for: 1s, fault: partition, links: [n1-n2, n7>n1] }'],
-    ['links that are none', '{ at: 1s, for: 1s, fault: partition, links: [n1, n1>n1, "n1 > n2", 7] }'],
+    ['a link to an unknown node', '{ at: 1s, for: 1s, fault: partition, links: [n1-n2, n7>n1] }'],
+    ['malformed links', '{ at: 1s, for: 1s, fault: partition, links: [n1, n1>n1, "n1 > n2", 7] }'],
     ['one link', '{ at: 1s, for: 1s, fault: partition, links: n1-n2 }'],
-    ['a mode that the host has not', '{ at: 1s, for: 1s, fault: partition, links: [n1-n2], mode: discard }'],
-    ['no time at all', '{ at: 1s, for: 0s, fault: pause, nodes: [n1] }'],
+    [
+      'a mode that the host does not support',
+      '{ at: 1s, for: 1s, fault: partition, links: [n1-n2], mode: discard }',
+    ],
+    ['a duration of zero', '{ at: 1s, for: 0s, fault: pause, nodes: [n1] }'],
     ['after the end', '{ at: 30s, for: 1s, fault: pause, nodes: [n1] }'],
     ['beyond the end', '{ at: 29s, for: 1001ms, fault: pause, nodes: [n1] }'],
-  ])('%s', (_, fault) => expect(withGood(`schedule: [${fault}]\n`)).toMatchSnapshot());
+  ])('an invalid schedule entry is reported: %s', (_, fault) =>
+    expect(withGood(`schedule: [${fault}]\n`)).toMatchSnapshot(),
+  );
 
-  test('a schedule is no list', () => expect(withGood('schedule: { at: 1s }\n')).toMatchSnapshot());
+  test('a schedule that is not a list is reported', () =>
+    expect(withGood('schedule: { at: 1s }\n')).toMatchSnapshot());
 
-  test('faults that are drawn, and faults that are listed', () => {
+  test('`nemesis` and `schedule` are rejected together', () => {
     expect(withGood('nemesis: [{ fault: pause }]\nschedule: []\n')).toMatchInlineSnapshot(`
       "4:1 schedule \`nemesis\` and \`schedule\` are mutually exclusive: one generates faults, the other lists them
           keep one of them"
     `);
   });
 
-  test('what ends with the run, a crash that is over at once, clients', () => {
+  test('a schedule may have a fault that ends with the run, an instant crash and links to clients', () => {
     const faults = [
       '{ at: 29s, for: 1s, fault: pause, nodes: [n5] }',
       '{ at: 1s, for: 0, fault: crash, nodes: [n1] }',
@@ -308,28 +322,30 @@ describe('operations', () => {
     said(`system: { name: raft-kv }\nworkload:\n  name: kv\n${more}  operations: ${operations}\ntime: 10s\n`);
   test.each([
     ['no mapping', '[get]'],
-    ['not when and by whom', '[{ f: get, key: k1 }]'],
+    ['a missing time and client', '[{ f: get, key: k1 }]'],
     ['an unknown function', '[{ at: 0s, client: 0, f: gte, key: k1 }]'],
     ['no such client', '[{ at: 0s, client: -1, f: get, key: k1 }]'],
     ['another kind of key', '[{ at: 0s, client: 0, f: get, key: x }]'],
-    ['a value that is none', '[{ at: 0s, client: 0, f: put, key: k1, value: .nan }]'],
+    ['an invalid value', '[{ at: 0s, client: 0, f: put, key: k1, value: .nan }]'],
     ['a value in a field of another name', '[{ at: 0s, client: 0, f: put, key: k1, val: "7" }]'],
     ['after the end', '[{ at: 10s, client: 0, f: get, key: k1 }]'],
     ['no list', '{ at: 0s }'],
-  ])('%s', (_, operations) => expect(withOperations(operations)).toMatchSnapshot());
+  ])('an invalid listed operation is reported: %s', (_, operations) =>
+    expect(withOperations(operations)).toMatchSnapshot(),
+  );
 
-  test('by more clients, and on more keys, than there are', () => {
+  test('operations that use more clients or keys than the workload has are reported', () => {
     const operations = '[{ at: 0s, client: 3, f: get, key: k3 }]';
     expect(withOperations(operations, '  clients: 3\n  keys: 2\n')).toMatchSnapshot();
     expect(withOperations(operations, '  clients: 1\n  keys: 1\n')).toMatchSnapshot();
     expect(withOperations(operations, '  clients: 4\n  keys: 3\n')).toBe('a plan');
   });
 
-  test('what is drawn, and what is listed', () => {
+  test('listed operations are rejected together with a rate or weights', () => {
     expect(withOperations('[]', '  rate: 5/s\n  ops: { get: 1 }\n')).toMatchSnapshot();
   });
 
-  test('a check is held against what they invoke', () => {
+  test('a check is validated against the functions that the listed operations use', () => {
     const queue = (f: string): string =>
       said(
         `system: { name: log }\nworkload: { name: queue, operations: [{ at: 0s, client: 0, f: ${f} }] }\nchecks: [set]\n`,
@@ -349,24 +365,24 @@ describe('options of the command line', () => {
     ['a bad value', 'workload.rate=100'],
     ['a value that is no YAML', 'system.bugs=[stale-read'],
     ['a bug', 'system.bugs=[stale-red]'],
-    ['into a text', 'system.name.first=x'],
-    ['a fault that is not there', 'nemesis.3.for=1s'],
-    ['no number of a fault', 'nemesis.first.for=1s'],
+    ['a path into a string', 'system.name.first=x'],
+    ['a fault index out of range', 'nemesis.3.for=1s'],
+    ['a fault index that is not a number', 'nemesis.first.for=1s'],
     ['a field of a fault', 'nemesis.0.fro=1s'],
     ['a time of a fault', 'nemesis.0.for=10s'],
-    ['a fault more', 'nemesis.1={ fault: paus }'],
+    ['an additional fault', 'nemesis.1={ fault: paus }'],
     ['a field is missing', 'workload={}'],
     ['escape sequences', 'seed=\u001b[31mred'],
     ['a tag', 'seed=!!js/function x'],
     ['far too deep', 'a.b.c.d.e.f.g.h.i.j.k=1'],
-    ['a list of which the first is missing', 'system.bugs.1=stale-read'],
-  ])('%s', (_, set) =>
+    ['a list without its first item', 'system.bugs.1=stale-read'],
+  ])('an invalid --set option is reported: %s', (_, set) =>
     expect(
       said(`${GOOD}nemesis: [{ fault: pause, every: 5s, for: 1s }]\n`, { set: [set] }),
     ).toMatchSnapshot(),
   );
 
-  test('seed, time and host', () => {
+  test('invalid --seed, --time and --host values are reported', () => {
     expect(said(GOOD, { seed: 'x', time: '10', host: 'netns' })).toMatchInlineSnapshot(`
       "--time 10: expected a duration such as 1s or 150ms, found \`10\`
           did you mean \`10s\`?
@@ -376,7 +392,7 @@ describe('options of the command line', () => {
     `);
   });
 
-  test('reports errors of the file before errors of options', () => {
+  test('errors in the file are reported before errors in options', () => {
     expect(said(`${GOOD}hots: process\n`, { set: ['workload.rate=fast'], seed: '-1' }))
       .toMatchInlineSnapshot(`
         "3:1 hots unknown field \`hots\`
@@ -388,9 +404,9 @@ describe('options of the command line', () => {
   });
 });
 
-describe('what an exploration may vary', () => {
+describe('the explore section', () => {
   test.each([
-    ['a field that is none', '{ node: 3 }', 'unknown field `node`'],
+    ['an unknown field', '{ node: 3 }', 'unknown field `node`'],
     ['an empty list', '{ nodes: [] }', 'expected at least one number of nodes'],
     ['one of a list', '{ nodes: [3, "5"] }', 'explore.nodes.1 expected an integer'],
     [
@@ -398,16 +414,16 @@ describe('what an exploration may vary', () => {
       '{ nodes: { min: 3, max: 12 } }',
       'explore.nodes.max expected 1 to 9 nodes',
     ],
-    ['half a range', '{ clients: { min: 3 } }', 'explore.clients.max missing field `max`'],
-    ['a range upside down', '{ time: { min: 9s, max: 1s } }', 'min is greater than max'],
+    ['an incomplete range', '{ clients: { min: 3 } }', 'explore.clients.max missing field `max`'],
+    ['a reversed range', '{ time: { min: 9s, max: 1s } }', 'min is greater than max'],
     ['a range without an end', '{ rate: { min: 1/s, max: max } }', 'a range must be finite'],
     [
-      'a weight upside down',
+      'a reversed weight range',
       '{ ops: { get: { min: 3, max: 1 } } }',
       'explore.ops.get min is greater than max',
     ],
     ['an unknown function', '{ ops: { gte: 1 } }', 'unknown function `gte`'],
-    ['nothing ever invoked', '{ ops: { get: 0, put: [0] } }', 'no operation ever has a weight above 0'],
+    ['all weights zero', '{ ops: { get: 0, put: [0] } }', 'no operation ever has a weight above 0'],
     ['an unknown option', '{ options: { prevote: true } }', 'did you mean `preVote`?'],
     [
       'an option out of range',
@@ -420,27 +436,21 @@ describe('what an exploration may vary', () => {
       'expected true, false, or [true, false]',
     ],
     ['an unknown fault', '{ faults: [pause, crush] }', 'explore.faults'],
-    [
-      'a probability that is none',
-      '{ sim: { loss: 2 } }',
-      'a probability such as 5% or 0.05, from 0% to 90%',
-    ],
-    ['latencies upside down', '{ sim: { latency: { min: 3ms, max: 1ms } } }', 'a min that is at most max'],
-    [
-      'a bug that the system has not',
-      '{ finds: [stale-read, vote-not-persistd] }',
-      'did you mean `vote-not-persisted`?',
-    ],
+    ['an invalid probability', '{ sim: { loss: 2 } }', 'a probability such as 5% or 0.05, from 0% to 90%'],
+    ['a reversed latency range', '{ sim: { latency: { min: 3ms, max: 1ms } } }', 'a min that is at most max'],
+    ['an unknown bug', '{ finds: [stale-read, vote-not-persistd] }', 'did you mean `vote-not-persisted`?'],
     ['a mark that no node reaches', '{ triggers: [leader, votd] }', 'did you mean `voted`?'],
-  ])('%s', (_, explore, problem) => expect(withGood(`explore: ${explore}\n`)).toContain(problem));
+  ])('an invalid explore field is reported: %s', (_, explore, problem) =>
+    expect(withGood(`explore: ${explore}\n`)).toContain(problem),
+  );
 
-  test('marks that a run must reach', () => {
+  test('required marks must be known and the list must not be empty', () => {
     expect(withGood('require: { marks: [leadr] }\n')).toContain('unknown mark `leadr`');
     expect(withGood('require: { marks: [] }\n')).toContain('at least one mark');
     expect(withGood('require: { marks: [leader] }\n')).toBe('a plan');
   });
 
-  test('all of it', () =>
+  test('an explore section with every field is valid', () =>
     expect(
       withGood(
         'explore: { nodes: 3, clients: [1, 2], rate: [5/s, max], keys: { min: 1, max: 9 }, ops: { get: 1 }, opTimeout: 1s, time: { min: 1s, max: 2s }, options: { preVote: [true, false] }, sim: { fsync: { min: 0, max: 1ms }, loss: 0.1 }, faults: all, lanes: { min: 0, max: 3 }, triggers: [voted], finds: [stale-read] }\n',

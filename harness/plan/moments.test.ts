@@ -22,7 +22,7 @@ test.each([
   'nemesis: [{ fault: crash, on: { during: action } }]',
   'startup: { forming: [{ fault: partition, target: n1, after: 0s }], preparing: [] }',
   "schedule: [{ fault: crash, at: 0s, on: { after: sync, file: '#.wal' }, for: 1s, nodes: [n1] }]",
-])('%s is saved and read back unchanged', (faults) => {
+])('the moment %s is saved and read back unchanged', (faults) => {
   const resolved = resolve(faults);
   if ('problems' in resolved) throw new Error(JSON.stringify(resolved.problems));
   for (const entry of resolved.plan.nemesis) expect(entry).toMatchObject({ target: 'trigger' });
@@ -44,13 +44,13 @@ test.each([
   ['{ during: action, bytes: 9 }', 'takes no `bytes`'],
   ['{ after: role-change, to: laeder }', 'did you mean `leader`'],
   ['{ before: sync, files: a }', 'unknown field `files`'],
-])('on: %s is refused', (moment, message) => {
+])('the moment `on: %s` is rejected', (moment, message) => {
   expect(JSON.stringify(resolve(`nemesis: [{ fault: crash, on: ${moment} }]`))).toMatch(
     new RegExp(`"problems".*${message}`),
   );
 });
 
-test('a host without disks has only the moment after a reply', () => {
+test('a host without disks supports only the moment after a reply', () => {
   const on = (moment: string) => resolve(`nemesis: [{ fault: crash, on: ${moment} }]`, 'raft-kv', 'sim');
   expect(on('{ after: reply }')).toHaveProperty('plan');
   expect(on('{ after: sync }')).toMatchObject({

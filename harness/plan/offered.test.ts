@@ -19,7 +19,7 @@ function said(workload: string): unknown {
   return 'problems' in resolved ? formatProblems(resolved.problems) : resolved.plan.workload.ops;
 }
 
-test('a store without cas is not asked for any', () => {
+test('no cas is generated for a store that does not support it', () => {
   expect(said('name: kv')).toEqual({ get: 5, put: 3, append: 0 });
   expect(said('name: kv, ops: { get: 1, put: 1 }')).toEqual({ get: 1, put: 1 });
   expect(said('name: kv, ops: { get: 1, put: 1, cas: 0 }')).toEqual({ get: 1, put: 1, cas: 0 });

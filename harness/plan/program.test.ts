@@ -40,7 +40,7 @@ async function said(from: string, to: string): Promise<readonly string[]> {
   return result.problems.map(({ path, message, hint }) => `${path}: ${message}${hint ? ` (${hint})` : ''}`);
 }
 
-test('a run keeps all of it, and can be run again from its folder', async () => {
+test("a program's plan is saved completely, and can be run again from its folder", async () => {
   const result = await read(GOOD);
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
   const { plan } = result;
@@ -69,7 +69,7 @@ test('a run keeps all of it, and can be run again from its folder', async () => 
   expect(again).toEqual({ plan });
 });
 
-test('a shipped program keeps its `user` in the run folder', async () => {
+test('a built-in program keeps its `user` in the run folder', async () => {
   const result = await read('system: { name: redis, user: nobody }\nworkload: { name: kv }\nseed: 1');
   if ('problems' in result) throw new Error(JSON.stringify(result.problems));
   expect(result.plan.system.user).toBe('nobody');
@@ -77,18 +77,18 @@ test('a shipped program keeps its `user` in the run folder', async () => {
 });
 
 test.each([
-  ['a word that nothing is put for', '{data}', '{dta}'],
-  ['a word of another request', "'GET /kv/{key}'", "'GET /kv/{node}'"],
+  ['an unknown placeholder', '{data}', '{dta}'],
+  ['a placeholder of another request', "'GET /kv/{key}'", "'GET /kv/{node}'"],
   ['no such operation', 'put: {', 'putt: {'],
   ['a request without its path', "'GET :8080/status'", "'GET /status'"],
-  ['a pattern that is none', 'became primary', 'became (primary'],
-  ['an action that is not there', 'run: promote', 'run: promot'],
+  ['an invalid pattern', 'became primary', 'became (primary'],
+  ['an unknown action', 'run: promote', 'run: promot'],
   ['two bodies', "body: '{value}'", "body: '{value}', json: 1"],
   ['two clients', 'http: :8080', 'http: :8080, module: ./client.js'.replace(', ', '\n    ')],
-  ['a role as target, and no way to ask for it', "  status: { http: 'GET :8080/status', role: role }\n", ''],
+  ['a role as target without a status probe', "  status: { http: 'GET :8080/status', role: role }\n", ''],
   ['a host that runs no programs', 'seed: 1', 'host: sim'],
   ['an open quote', "'two words'", "'two words"],
   ['fields without a command', '  command: ./server', '  name: raft-kv\n  user: ./server'],
-])('%s', async (_, from, to) => {
+])('an invalid program description is reported: %s', async (_, from, to) => {
   expect(await said(from, to)).toMatchSnapshot();
 });

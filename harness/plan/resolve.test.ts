@@ -49,7 +49,7 @@ function planOf(text: string, overrides: Overrides = {}, file = 'plans/small.yam
   throw new Error(formatProblems(resolved.problems));
 }
 
-test('a plan with every field', () => {
+test('a plan with every field resolves to the given values', () => {
   const fixed = (ms: number) => ({ min: ms, max: ms });
   expect(planOf(FULL)).toEqual({
     name: 'raft-kv-partitions',
@@ -164,7 +164,7 @@ test('listed faults name every link, and are described like generated ones', () 
   ]);
 });
 
-test('checks that judge what the workload does', () => {
+test('a plan may select any checks that apply to its workload', () => {
   const queue = 'system: { name: log }\nworkload: { name: queue }\nchecks: [total-queue]\n';
   expect(planOf(queue).checks).toEqual(['total-queue']);
   expect(planOf(`${SMALL}checks: [linearizable, sequential]\n`).checks).toEqual([
@@ -173,7 +173,7 @@ test('checks that judge what the workload does', () => {
   ]);
 });
 
-test('a minimal plan', () => {
+test('a minimal plan is completed with defaults', () => {
   const { seed, ...plan } = planOf(SMALL);
   expect(seed).toBeGreaterThanOrEqual(0);
   expect(seed).toBeLessThan(2 ** 31);
@@ -206,7 +206,7 @@ test('a minimal plan', () => {
   });
 });
 
-test('a plan without a seed gets another one each time', () => {
+test('a plan without a seed gets a different one each time', () => {
   expect(new Set(Array.from({ length: 20 }, () => planOf(SMALL).seed)).size).toBeGreaterThan(10);
 });
 
@@ -219,7 +219,7 @@ test.each([
   ['latest.yaml', 'plan'],
   ['/dev/fd/63', '63'],
   [`${'x'.repeat(200)}.yaml`, 'x'.repeat(100)],
-])('the plan of %s is named %s', (file, name) => expect(planOf(SMALL, {}, file).name).toBe(name));
+])('the plan in the file %s is named %s', (file, name) => expect(planOf(SMALL, {}, file).name).toBe(name));
 
 test('empty fields are treated as absent', () => {
   const plan = planOf(
@@ -229,7 +229,7 @@ test('empty fields are treated as absent', () => {
 });
 
 describe('overrides', () => {
-  test('change, add and remove', () => {
+  test('overrides can change, add and remove fields', () => {
     const plan = planOf(FULL, {
       set: [
         'workload.rate=1000/s',
@@ -253,7 +253,7 @@ describe('overrides', () => {
     expect(plan).toMatchObject({ require: { okOps: 5 }, seed: 7, time: 90_000 });
   });
 
-  test('create missing fields', () => {
+  test('overrides create missing fields', () => {
     const plan = planOf(SMALL, {
       set: ['require.okOps=9', 'nemesis.0.fault=pause', 'system.options.preVote=false'],
     });
@@ -261,7 +261,7 @@ describe('overrides', () => {
     expect(plan.system.options['preVote']).toBe(false);
   });
 
-  test('can fix an error in the file', () => {
+  test('an override can fix an error in the file', () => {
     expect(planOf(`${SMALL}time: 5 apples\n`, { time: '5s' }).time).toBe(5000);
   });
 });
@@ -316,7 +316,7 @@ describe('any text gives a plan or a problem with a location', () => {
   );
   const edit = fc.record({ at: fc.nat(FULL.length), drop: fc.oneof(fc.constant(0), fc.nat(12)), put: scrap });
 
-  test('after a few edits of a good one', () => {
+  test('a randomly edited plan resolves or gives a problem with a location', () => {
     fc.assert(
       fc.property(fc.array(edit, { minLength: 1, maxLength: 4 }), (edits) => {
         const text = edits.reduce(
@@ -329,14 +329,14 @@ describe('any text gives a plan or a problem with a location', () => {
     );
   });
 
-  test('made of random fragments', () => {
+  test('random text resolves or gives a problem with a location', () => {
     fc.assert(
       fc.property(fc.array(scrap, { maxLength: 30 }), (scraps) => holds(scraps.join(''), {})),
       { numRuns: draws(300) },
     );
   });
 
-  test('of the right form with any values', () => {
+  test('a plan with arbitrary values resolves or gives a problem with a location', () => {
     const words = fc.constantFrom(...(FULL.match(/[\w-]+/g) ?? []));
     const value = fc.letrec((tie) => ({
       any: fc.oneof(
@@ -353,7 +353,7 @@ describe('any text gives a plan or a problem with a location', () => {
     );
   });
 
-  test('with any overrides', () => {
+  test('a plan with arbitrary overrides resolves or gives a problem with a location', () => {
     const paths = fc.constantFrom(
       'system',
       'system.bugs',
@@ -392,7 +392,7 @@ test.each<[string, object]>([
   ['disk', { fault: 'disk', target: 'one', trouble: 'slow', delay: 100 }],
   ['disk, trouble: full, target: n2', { fault: 'disk', target: { node: 'n2' }, trouble: 'full' }],
   ['flip', { fault: 'flip', target: 'one' }],
-])('defaults of a fault: %s', (fault, expected) => {
+])('the fault "%s" is completed with its defaults', (fault, expected) => {
   const { timing: _, ...entry } = planOf(`${SMALL}nemesis: [{ fault: ${fault} }]\n`).nemesis[0]!;
   expect(entry).toEqual(expected);
 });
@@ -402,22 +402,25 @@ test.each<[string, number, number, number]>([
   [', loss: 1%', 0.01, 0, 0],
   [', duplicate: 0.5', 0, 0.5, 0],
   [', reorder: 10%, loss: 20%', 0.2, 0, 0.1],
-])('packet probabilities: %s', (fields, loss, duplicate, reorder) => {
-  const all = {
-    ...catalogue,
-    hosts: { ...catalogue.hosts, process: { ...catalogue.hosts.process, faults: ['packet'] } },
-  };
-  const resolved = resolvePlan(
-    `${SMALL}nemesis: [{ fault: packet${fields} }]\n`,
-    'p.yaml',
-    {},
-    all as Catalogue,
-  );
-  if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
-  expect(resolved.plan.nemesis).toMatchObject([
-    { fault: 'packet', links: 'nodes', loss, duplicate, reorder },
-  ]);
-});
+])(
+  'a packet fault with the fields "%s" gets the expected probabilities',
+  (fields, loss, duplicate, reorder) => {
+    const all = {
+      ...catalogue,
+      hosts: { ...catalogue.hosts, process: { ...catalogue.hosts.process, faults: ['packet'] } },
+    };
+    const resolved = resolvePlan(
+      `${SMALL}nemesis: [{ fault: packet${fields} }]\n`,
+      'p.yaml',
+      {},
+      all as Catalogue,
+    );
+    if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
+    expect(resolved.plan.nemesis).toMatchObject([
+      { fault: 'packet', links: 'nodes', loss, duplicate, reorder },
+    ]);
+  },
+);
 
 describe('less time than the plan was written for', () => {
   const LATE = `${SMALL}time: 30s
@@ -430,7 +433,7 @@ nemesis:
   const timings = (text: string, overrides: Overrides) =>
     planOf(text, overrides).nemesis.map(({ timing }) => ('after' in timing ? timing.after : undefined));
 
-  test('faults that would start too late are scaled earlier, with a notice', () => {
+  test('with a shorter time, faults that would start too late are moved earlier, with a notice', () => {
     expect(timings(LATE, { time: '6s' })).toEqual([1000, 2200, 1200, undefined]);
     const resolved = resolvePlan(LATE, 'late.yaml', { time: '6s' }, catalogue);
     expect(resolved).toMatchObject({
@@ -438,7 +441,7 @@ nemesis:
     });
   });
 
-  test('faults that come in time stay where they are', () => {
+  test('with a shorter time, faults that still fit are not moved', () => {
     expect(timings(LATE, { time: '12s' })).toEqual([undefined, undefined, 6000, undefined]);
   });
 
@@ -447,7 +450,7 @@ nemesis:
     expect(resolved).toHaveProperty('problems');
   });
 
-  test('listed faults keep their order', () => {
+  test('with a shorter time, listed faults keep their order', () => {
     const text = `${SMALL}time: 10s\nschedule:\n  - { at: 2s, for: 1s, fault: pause, nodes: [n1] }\n  - { at: 8s, for: 2s, fault: pause, nodes: [n2] }\n`;
     expect(planOf(text, { time: '5s' }).schedule).toMatchObject([
       { at: 1000, until: 1500 },

@@ -9,15 +9,18 @@ function countingLexemes(): () => number {
   return () => next.mock.calls.length;
 }
 
-test.each(['[', '{a: ', '- ', '? '])('a megabyte of "%s" is refused after its first levels', (level) => {
-  const lexemes = countingLexemes();
-  const { mistakes } = parseYaml(level.repeat(1e6 / level.length));
-  expect(mistakes).toMatchObject([{ message: 'nested more than 50 levels deep' }]);
-  expect(lexemes()).toBeGreaterThan(50);
-  expect(lexemes()).toBeLessThan(1000);
-});
+test.each(['[', '{a: ', '- ', '? '])(
+  'a megabyte of nested "%s" is rejected after its first levels',
+  (level) => {
+    const lexemes = countingLexemes();
+    const { mistakes } = parseYaml(level.repeat(1e6 / level.length));
+    expect(mistakes).toMatchObject([{ message: 'nested more than 50 levels deep' }]);
+    expect(lexemes()).toBeGreaterThan(50);
+    expect(lexemes()).toBeLessThan(1000);
+  },
+);
 
-test('a text that is asked for twice is parsed once, and each caller gets its own document', () => {
+test('the same text is parsed only once, and each caller gets its own document', () => {
   const text = 'name: parsed-once';
   const lexemes = countingLexemes();
   parseYaml(text).doc!.set('name', 'changed');

@@ -227,7 +227,7 @@ onViolation: continue
 `);
 });
 
-test('a name like a number stays a name', () => {
+test('a name that looks like a number is written as a string', () => {
   expect(stringifyPlan({ ...plan, name: '42' })).toMatch(/^name: "42"$/m);
 });
 
@@ -482,7 +482,7 @@ const plans: fc.Arbitrary<Plan> = fc
     }),
   }));
 
-test('every plan parses back to itself', () => {
+test('every printed plan parses back to an equal plan', () => {
   fc.assert(
     fc.property(plans, (plan) => {
       const text = stringifyPlan(plan);

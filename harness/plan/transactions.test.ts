@@ -14,7 +14,7 @@ function resolved(more: string, workload = 'list-append') {
   return result.problems.map(({ path, message }) => `${path}: ${message}`);
 }
 
-test('the level stands beside the check, or in its own field', () => {
+test('the isolation level can be given with the check or in its own field', () => {
   const serializable = { checks: ['transactions'], isolation: 'serializable' };
   expect(resolved('checks: [{ transactions: serializable }]')).toEqual(serializable);
   expect(resolved('isolation: serializable')).toEqual({
@@ -25,8 +25,12 @@ test('the level stands beside the check, or in its own field', () => {
 });
 
 test.each([
-  ['a level that there is not', 'checks: [{ transactions: serialisable }]', /serialisable/],
-  ['two levels', 'checks: [{ transactions: serializable }]\nisolation: causal', /already set to `causal`/],
+  ['an unknown isolation level', 'checks: [{ transactions: serialisable }]', /serialisable/],
+  [
+    'giving two isolation levels',
+    'checks: [{ transactions: serializable }]\nisolation: causal',
+    /already set to `causal`/,
+  ],
 ])('%s is an error', (_, more, said) => {
   expect(resolved(more)).toEqual([expect.stringMatching(said)]);
 });

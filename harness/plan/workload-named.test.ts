@@ -34,7 +34,7 @@ async function planOf(workload: string, bugs = ''): Promise<Plan> {
   throw new Error(formatProblems(found.problems));
 }
 
-test('generates the operations, and its model checks them', async () => {
+test('a workload module generates the operations, and its model checks them', async () => {
   const right = await simulate(await planOf('./own-stack'));
   expect(right.verdict, JSON.stringify(right.checks)).toBe('valid');
   expect(right.ops).toBeGreaterThan(200);
@@ -46,7 +46,7 @@ test('generates the operations, and its model checks them', async () => {
   });
 });
 
-test('is saved with a path relative to the plan', async () => {
+test('a workload module is saved with a path relative to the plan', async () => {
   const plan = await planOf('./own-stack');
   const written = stringifyPlan(plan, join(testing, 'below'));
   expect(written).toContain('name: ../own-stack\n');
@@ -76,7 +76,7 @@ describe('a module that exports no valid workload', () => {
       'export const workload = { functions: { a: 1 }, model: "set", generator() { throw new Error("oh no"); } };',
       'threw Error: oh no',
     ],
-  ])('%s: reported with its location', async (name, code, message) => {
+  ])('an invalid workload module is reported with its location: %s', async (name, code, message) => {
     const file = join(folder, `${name.replaceAll(' ', '-')}.mjs`);
     if (code !== undefined) writeFileSync(file, code);
     const found = await resolved(file);

@@ -38,7 +38,7 @@ test.each<[string, StatusFields, object]>([
   ['x 0\nis_leader 1\n', { match: '^is_leader 1$' }, leads],
   ['is_leader 0\n', { match: '^is_leader 1$' }, follows(null)],
   ['anything', {}, { role: 'up', leader: null }],
-])('reads %j with %j', (answer, fields, expected) => {
+])('the status response %j is parsed with the fields %j', (answer, fields, expected) => {
   expect(statusIn(answer, fields, context)).toEqual(expected);
 });
 
@@ -46,11 +46,11 @@ test.each<[string, StatusFields, string]>([
   ['role: leader', { role: 'role' }, 'is not JSON'],
   ['{"state":"leader"}', { role: 'role' }, 'has no field role'],
   ['busy', { match: 'Mode: (\\w+)' }, 'does not match'],
-])('says why %j has no role', (answer, fields, expected) => {
+])('the status response %j is reported as having no role, with the reason', (answer, fields, expected) => {
   expect(() => statusIn(answer, fields, context)).toThrow(expected);
 });
 
-test('reads text from a server that greets first and keeps the connection open', async () => {
+test('a status probe reads from a server that sends a greeting and keeps the connection open', async () => {
   const server = createServer((socket) => {
     socket.on('error', () => undefined).write('welcome\n');
     socket.on('data', (line) => socket.write(String(line) === 'INFO\n' ? 'role:master\r\n' : 'what?\n'));

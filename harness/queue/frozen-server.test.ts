@@ -22,7 +22,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     rmSync(folder, { recursive: true });
   });
 
-  test('is given up after the timeout, at the start or later', async () => {
+  test('an unresponsive queue server causes a timeout, on connecting or later', async () => {
     const server = await openServer(redis.url, { timeout: 4000 });
     redis.freeze();
     await expect(openServer(redis.url, { timeout: 500 })).rejects.toThrow('did not respond within');
@@ -30,7 +30,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     expect(String(server.lost.reason)).toContain('did not respond for 4 s');
   });
 
-  test('does not keep explore or a worker from ending on SIGTERM', async () => {
+  test('an unresponsive queue server does not keep explore or a worker from ending on SIGTERM', async () => {
     // The forced kill comes before the one-minute Redis timeout could end the processes.
     const options = { cwd: folder, reject: false, ipc: false, nodeOptions: [], forceKillAfterDelay: 45_000 };
     const explore = execaNode(main, ['explore', 'raft-kv', '--for', '1h', '--queue', redis.url], options);

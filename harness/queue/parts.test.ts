@@ -21,7 +21,7 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 const plan: Plan = { ...planFrom(SMALL), host: 'sim' };
 
-test('plans round-trip, including an unlimited rate', () => {
+test('plans round-trip through the queue, including an unlimited rate', () => {
   const space = spaceOf(plan, catalogue);
   for (let seed = 0; seed < 50; seed++) {
     const drawn = planOf(space, drawVariation(space, seed), seed);
@@ -36,7 +36,7 @@ describe('a run’s folder', () => {
     writeFileSync(join(folder, 'run', name), text);
   };
 
-  test('comes back whole', () => {
+  test('a packed run folder is unpacked completely', () => {
     write('plan.yaml', 'name: x');
     write('nodes/log', 'é\n'.repeat(1000));
     const packed = packFolder(join(folder, 'run'));
@@ -61,7 +61,7 @@ describe('a run’s folder', () => {
     expect(Object.keys(packFolder(join(folder, 'run'), room).files)).toEqual(['history.jsonl']);
   });
 
-  test('writes nowhere else', () => {
+  test('unpacking rejects paths outside the run folder', () => {
     const { files } = packFolder((write('a', 'x'), join(folder, 'run')));
     expect(() => unpackFolder({ files: { '../b': files['a']! }, left: {} }, join(folder, 'back'))).toThrow(
       /refusing to write/,
@@ -86,7 +86,7 @@ describe('worker eligibility', () => {
     return { ...campaign, module: { path: 'system', digest: digestOf(join(folder, 'project/system')) } };
   };
 
-  test('requires the same build, and names both versions', () => {
+  test('a worker rejects a job from a different build, and names both versions', () => {
     expect(whyUnfit(campaign, able)).toBeUndefined();
     expect(whyUnfit(campaign, { ...able, faultline: '2 (b)' })).toMatch(/1 \(a\).*2 \(b\)/);
   });
@@ -129,7 +129,7 @@ describe('worker eligibility', () => {
     });
   });
 
-  test('rejects paths outside the allowed folder, including through links', () => {
+  test('a worker rejects paths outside the allowed folder, including through links', () => {
     const asked = own();
     mkdirSync(join(folder, 'allowed'));
     symlinkSync(join(folder, 'project/system'), join(folder, 'allowed/system'));
@@ -142,7 +142,7 @@ describe('worker eligibility', () => {
       ).toMatch(/there is no/);
   });
 
-  test('a plan that names a program, a module or a folder of its own is not run', () => {
+  test('a worker does not run a plan that names its own program, module or folder without permission', () => {
     const odd: readonly Plan[] = [
       { ...plan, name: '../../x' },
       { ...plan, host: 'process' },
@@ -162,4 +162,6 @@ test.each([
   [Object.assign(new Error('self-signed certificate'), { code: 'X' }), /NODE_EXTRA_CA_CERTS/],
   [new Error("OOM command not allowed when used memory > 'maxmemory'."), /out of memory/],
   [new Error('something new'), /^Redis at h:1: something new$/],
-])('%s is reported with advice', (error, said) => expect(reasonOf(error, 'h:1')).toMatch(said));
+])('the connection error %s is reported with advice', (error, said) =>
+  expect(reasonOf(error, 'h:1')).toMatch(said),
+);

@@ -42,7 +42,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
   const queueClient = (): QueueClient =>
     new QueueClient({ server, campaign, onRefusal: () => undefined, onRun: () => '' });
 
-  test('an answer that came while the client was down is kept until its seed is asked for again', async () => {
+  test('a result that arrived while the client was down is kept until its seed is requested again', async () => {
     const ran: number[] = [];
     const first = queueClient();
     void first.run(plan(1), signal);

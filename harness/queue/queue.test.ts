@@ -54,7 +54,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
   };
   const EXPLORE = ['explore', 'small.yaml', '--seeds', '9', '--keep-going', '--json'];
 
-  test('workers find what one machine finds; a failing run is returned whole and shrunk', async () => {
+  test('workers find the same failures as one machine, and a failing run is returned whole and shrunk', async () => {
     const worker = start('worker', '--jobs', '1');
     const asked = await start(...EXPLORE);
     worker.kill('SIGTERM');
@@ -100,7 +100,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     ]);
   });
 
-  test('workers are stopped during a run on processes, three times: the next result counts', async () => {
+  test('a run whose worker is stopped three times is retried, and the next result counts', async () => {
     const correct = ['--set', 'system.bugs=[]', '--out', 'handed-over'];
     const asked = start('explore', 'small.yaml', '--host', 'process', '--seeds', '1', '--json', ...correct);
     // Stop a worker three times, which is as many attempts as a job has.
@@ -124,7 +124,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     expect(report.tally).toMatchObject({ seeds: 1, crashed: 0 });
   });
 
-  test('without a worker it explains how to start one, and ends at --for without passing', async () => {
+  test('without a worker, explore explains how to start one and ends at --for without passing', async () => {
     const files = ['--out', 'unattended', '--trend', 'trend.jsonl'];
     const asked = await start('explore', 'small.yaml', '--for', '6s', '--json', ...files);
     expect(asked.stderr).toMatch(/0 seeds · no worker: .* worker --queue redis:/);
@@ -133,7 +133,7 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     expect([asked.exitCode, reportIn(asked).tally.seeds]).toEqual([2, 0]);
   });
 
-  test('after --for a run on processes is finished, and the queued ones are not begun', async () => {
+  test('when --for expires, a running seed finishes and queued seeds do not start', async () => {
     const worker = start('worker');
     await once(worker.stdout, 'data');
     const correct = ['--set', 'system.bugs=[]', '--time', '8s', '--out', 'timed'];
@@ -157,16 +157,19 @@ describe.skipIf(!hasRedis)(needsRedis, { tags: ['deep'] }, () => {
     expect([run.exitCode, run.stderr]).toEqual([255, expect.stringMatching(/no database with that number/)]);
   });
 
-  test('TLS to a server without it: the message names the scheme', async () => {
+  test('using TLS with a server that lacks it gives an error that names the scheme', async () => {
     const run = await start('worker', '--queue', server.url.replace('redis:', 'rediss:'));
     expect([run.exitCode, run.stderr]).toEqual([255, expect.stringContaining('use redis:// instead')]);
   });
 
-  test.each(['/', '?', '#', '%'])('a password with a bare %s is refused and not shown', async (sign) => {
-    const run = await start('worker', '--queue', server.url.replace('//', `//:top${sign}secret@`));
-    expect([run.exitCode, run.stderr]).toEqual([254, expect.stringContaining(encodeURIComponent(sign))]);
-    expect(run.stderr).not.toContain('secret');
-  });
+  test.each(['/', '?', '#', '%'])(
+    'a password with an unescaped %s is rejected and not printed',
+    async (sign) => {
+      const run = await start('worker', '--queue', server.url.replace('//', `//:top${sign}secret@`));
+      expect([run.exitCode, run.stderr]).toEqual([254, expect.stringContaining(encodeURIComponent(sign))]);
+      expect(run.stderr).not.toContain('secret');
+    },
+  );
 
   test('an out-of-memory server is reported', async () => {
     const full = await startRedis(folder, '--maxmemory', '1mb');

@@ -19,16 +19,16 @@ function fileOf(name: string, lines: readonly string[]): string {
 
 const SAME = Array.from({ length: 20 }, (_, n) => `line ${n}`);
 
-test('identical traces', async () => {
+test('identical traces have no divergence', async () => {
   expect(await firstDivergence(fileOf('a', SAME), fileOf('b', SAME))).toBeUndefined();
 });
 
-test('the first line that differs, and what led to it', async () => {
+test('a divergence reports the first differing line and the lines before it', async () => {
   const [a, b] = [fileOf('a', [...SAME, 'x', 'same again']), fileOf('b', [...SAME, 'y', 'same again'])];
   expect(await firstDivergence(a, b)).toEqual({ line: 21, first: 'x', second: 'y', before: SAME.slice(-5) });
 });
 
-test('one that ends before the other', async () => {
+test('a trace that ends early diverges at its end', async () => {
   expect(await firstDivergence(fileOf('a', SAME), fileOf('b', [...SAME, 'more']))).toEqual({
     line: 21,
     first: undefined,

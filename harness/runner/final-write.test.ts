@@ -28,7 +28,7 @@ function attempt(
   });
 }
 
-test('a healthy system gets one write, of a function that has succeeded before', async () => {
+test('a healthy system gets one final write, with a function that has succeeded before', async () => {
   expect(await attempt(['get', 'delete', 'put'], () => OK)).toEqual({
     invocation: { f: 'put' },
     completion: OK,
@@ -36,12 +36,12 @@ test('a healthy system gets one write, of a function that has succeeded before',
   });
 });
 
-test('the write succeeds if the system recovers within the limit, and only one client can reach its leader', async () => {
+test('the final write succeeds if the system recovers within the limit, even if only one client can reach the leader', async () => {
   const write = await attempt(['put'], (_, client, now) => (client === 2 && now > 9000 ? OK : REFUSED));
   expect(write?.completion).toBe(OK);
 });
 
-test('a system that answers compare-and-set with a mismatch but refuses every put has not committed', async () => {
+test('a mismatched compare-and-set does not count as the final write if every put is rejected', async () => {
   const write = await attempt(['cas', 'put'], (f) =>
     f === 'cas' ? { type: 'fail', error: 'mismatch' } : REFUSED,
   );

@@ -83,7 +83,7 @@ function expectWellFormed(ops: readonly Op[]): void {
   }
 }
 
-test('the rate is kept without drift, whatever each operation takes', async () => {
+test('the load keeps its rate without drift, however long each operation takes', async () => {
   const load = loadOf(after(7, { type: 'ok', value: null }));
   load.start();
   await vi.advanceTimersByTimeAsync(10_000);
@@ -144,7 +144,7 @@ test('operations missed while all clients were busy do not cause a burst', async
   expect(inSecondAfter.length).toBeLessThan(570);
 });
 
-test('after an unknown outcome the worker goes on under a new process number', async () => {
+test('after an unknown outcome, a client continues under a new process number', async () => {
   const load = loadOf(
     (_, done, nth) =>
       void setTimeout(
@@ -233,7 +233,7 @@ test('unanswered final reads are returned after the time limit', async () => {
   load.close();
 });
 
-test('draining waits for what is under way and starts nothing more', async () => {
+test('draining waits for pending operations and starts no new ones', async () => {
   const load = loadOf(after(300, { type: 'ok', value: null }), { rate: Infinity });
   load.start();
   await vi.advanceTimersByTimeAsync(100);
@@ -251,7 +251,7 @@ test('draining waits for what is under way and starts nothing more', async () =>
 
 const put = (at: number, client: number, value: string) => ({ at, client, f: 'put', key: 'k1', value });
 
-test('listed operations come at their times, by their clients, whatever their order in the list', async () => {
+test('listed operations are invoked at their times by their clients, whatever their order in the list', async () => {
   const operations = [put(250, 2, 'c'), put(0, 1, 'a'), put(100, 0, 'b'), put(100, 2, 'b2')];
   const load = loadOf(after(10, { type: 'ok' }), { clients: 3, source: new ScriptedSource(operations, []) });
   load.start();
@@ -271,7 +271,7 @@ test('listed operations come at their times, by their clients, whatever their or
   ]);
 });
 
-test('a listed operation waits for its own client and for no other; an unknown outcome keeps the client', async () => {
+test('a listed operation waits only for its own client, which stays usable after an unknown outcome', async () => {
   const operations = [put(0, 0, 'a'), put(10, 0, 'b'), put(20, 1, 'c'), put(30, 0, 'd')];
   const load = loadOf(after(100, { type: 'info' }), {
     clients: 2,
@@ -351,7 +351,7 @@ test('listed operations are delayed by the length of the pause', async () => {
   expect(invocations(recorded()).map(({ time }) => Math.round(time / 1e6 - start))).toEqual([100, 1300]);
 });
 
-test('a paused load that is drained is over, and its final reads are read', async () => {
+test('draining a paused load ends it, and its final reads still run', async () => {
   const load = loadOf(after(5, { type: 'ok', value: null }), { rate: 100 });
   load.start();
   await vi.advanceTimersByTimeAsync(100);

@@ -18,29 +18,33 @@ async function fingerprints(first: number, count: number, ...flags: string[]): P
   return stdout.split('\n');
 }
 
-test('many seeds, in two processes and in a folder', { tags: ['deep'] }, async () => {
-  const seeds = draws(50);
-  // The second process has other heap and JIT settings and starts at a later seed. None of that may affect a history.
-  const [one, two] = await Promise.all([
-    fingerprints(1, seeds),
-    fingerprints(3, seeds - 2, '--max-semi-space-size=2', '--no-turbo-inlining'),
-  ]);
-  expect(one).toHaveLength(seeds);
-  expect(two).toEqual(one.slice(2));
-  // Every seed gives a different history of substantial length.
-  expect(new Set(one.map((line) => line.split(' ')[1])).size).toBe(seeds);
-  for (const line of one) expect(Number(line.split(' ')[2]), line).toBeGreaterThan(200);
+test(
+  'each seed gives the same history in two different processes and in a run folder',
+  { tags: ['deep'] },
+  async () => {
+    const seeds = draws(50);
+    // The second process has other heap and JIT settings and starts at a later seed. None of that may affect a history.
+    const [one, two] = await Promise.all([
+      fingerprints(1, seeds),
+      fingerprints(3, seeds - 2, '--max-semi-space-size=2', '--no-turbo-inlining'),
+    ]);
+    expect(one).toHaveLength(seeds);
+    expect(two).toEqual(one.slice(2));
+    // Every seed gives a different history of substantial length.
+    expect(new Set(one.map((line) => line.split(' ')[1])).size).toBe(seeds);
+    for (const line of one) expect(Number(line.split(' ')[2]), line).toBeGreaterThan(200);
 
-  const out = mkdtempSync(join(tmpdir(), 'repetition-'));
-  onTestFinished(() => rmSync(out, { recursive: true }));
-  const loaded = loadPlan(PLAN, { set: [], seed: '4' }, await loadCatalogue());
-  if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
-  const { folder } = await runPlan(loaded.plan, {
-    out,
-    signal: new AbortController().signal,
-    onEvent: () => undefined,
-    reproduce: () => [],
-  });
-  const text = readFileSync(join(folder, 'history.jsonl'));
-  expect(createHash('sha256').update(text).digest('hex')).toBe(one[3]!.split(' ')[1]);
-});
+    const out = mkdtempSync(join(tmpdir(), 'repetition-'));
+    onTestFinished(() => rmSync(out, { recursive: true }));
+    const loaded = loadPlan(PLAN, { set: [], seed: '4' }, await loadCatalogue());
+    if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));
+    const { folder } = await runPlan(loaded.plan, {
+      out,
+      signal: new AbortController().signal,
+      onEvent: () => undefined,
+      reproduce: () => [],
+    });
+    const text = readFileSync(join(folder, 'history.jsonl'));
+    expect(createHash('sha256').update(text).digest('hex')).toBe(one[3]!.split(' ')[1]);
+  },
+);

@@ -72,7 +72,7 @@ const plans = fc.record(
   { requiredKeys: ['system', 'workload'] },
 );
 
-test('what loads is written, run and replayed', async () => {
+test('any plan that loads can be saved, run and replayed', async () => {
   await fc.assert(
     fc.asyncProperty(plans, async (fields) => {
       const text = JSON.stringify({ ...fields, host: 'sim', time: '500ms', seed: 7 });
@@ -98,7 +98,7 @@ const listing = (count: number): string =>
     },
   });
 
-test('thousands of listed operations are read again', { tags: ['deep'] }, () => {
+test('a saved plan with thousands of listed operations can be loaded again', { tags: ['deep'] }, () => {
   const first = resolvePlan(listing(3000), 'plan.yaml', { seed: '1' }, catalogue);
   if ('problems' in first) throw new Error(JSON.stringify(first.problems));
   expect(resolvePlan(stringifyPlan(first.plan), 'plan.yaml', {}, catalogue)).toEqual(first);

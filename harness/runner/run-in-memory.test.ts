@@ -29,7 +29,7 @@ function planOf(...set: string[]): Plan {
 
 const textOf = (ops: readonly unknown[]): string => ops.map((op) => JSON.stringify(op)).join('\n');
 
-test('the same plan and seed give the same run; another seed another', async () => {
+test('the same plan and seed give the same run, and another seed a different one', async () => {
   const [first, again, other] = [
     await simulate(planOf()),
     await simulate(planOf()),
@@ -58,7 +58,7 @@ test('a correct system is valid under all faults', async () => {
   }
 });
 
-test('another seed for the network alone leaves the operations and the faults as they were', async () => {
+test('changing only the network seed leaves the operations and the faults unchanged', async () => {
   const quiet = 'nemesis=[{ fault: crash, target: n2, every: 2s, for: 500ms }]';
   const [one, two] = [await simulate(planOf(quiet)), await simulate(planOf(quiet, 'seeds.network=7'))];
   const asked = ({ history }: typeof one): unknown[] =>
@@ -82,7 +82,7 @@ test('a seeded bug is found, and the run ends there', async () => {
   expect(found).toContain(true);
 });
 
-test('members are added and removed, and a system without such actions is refused', async () => {
+test('membership actions add and remove nodes, and are rejected for a system without them', async () => {
   const change = (run: string): string => `{ fault: do, run: ${run}, target: one, every: 300ms }`;
   const members = `nemesis=[${change('add-member')}, ${change('remove-member')}]`;
   const { verdict, checks, history } = await simulate(planOf('system.options.members=3', members));

@@ -69,7 +69,7 @@ test('every node is sampled during and after the run, except while paused or dow
   });
 });
 
-test('a correct system breaks none', async () => {
+test('a correct system violates no invariant', async () => {
   for (let seed = 1; seed <= 8; seed++) {
     const { checks } = await simulate(planOf(`seed=${seed}`, BOTH));
     const invariants = checks.find(({ checker }) => checker === 'invariants');
@@ -105,7 +105,7 @@ test.each([
   ['one-lease-at-a-time', 'gfs/overlapping-leases'],
   ['replicas-equal', 'gfs/secondaries-unordered'],
   ['committed-mutations-survive', 'gfs/ack-before-secondaries'],
-])('%s is broken by %s, and that alone is seen', async (invariant, bug) => {
+])('the invariant %s is the only check that the bug %s violates', async (invariant, bug) => {
   const file = fileURLToPath(new URL(`../../plans/bugs/${bug}.yaml`, import.meta.url));
   const loaded = loadPlan(file, { host: 'sim', set: ['checks=[invariants]'] }, catalogue);
   if ('problems' in loaded) throw new Error(JSON.stringify(loaded.problems));

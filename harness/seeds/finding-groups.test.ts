@@ -11,7 +11,7 @@ function groupsOf(seeds: readonly number[]) {
   return groups.sorted;
 }
 
-test('groups do not depend on the order in which runs finish', () => {
+test('groups of findings do not depend on the order in which runs finish', () => {
   expect(groupsOf([9, 5, 2, 4])).toMatchObject([
     { finding: { summary: 'value 2' }, seeds: [2, 4, 9], isKnown: false },
     { finding: { kind: 'other' }, seeds: [5], isKnown: true },

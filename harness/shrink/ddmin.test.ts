@@ -5,7 +5,7 @@ import { ddmin } from './ddmin.ts';
 const numbers = (count: number): number[] => Array.from({ length: count }, (_, i) => i);
 
 describe('keeps exactly the required items', () => {
-  test('for any set of them', async () => {
+  test('ddmin keeps exactly the required items, for any set of them', async () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(60), fc.array(fc.nat(60)), async (count, needed) => {
         const all = numbers(count);
@@ -16,7 +16,7 @@ describe('keeps exactly the required items', () => {
     );
   });
 
-  test('a thousand items of which three matter take far fewer attempts than items', async () => {
+  test('ddmin finds three required items among a thousand with far fewer attempts than items', async () => {
     let attempts = 0;
     const kept = await ddmin(numbers(1000), (rest) => {
       attempts++;
@@ -27,7 +27,7 @@ describe('keeps exactly the required items', () => {
   });
 });
 
-test('for a monotonic test, the result is 1-minimal', async () => {
+test('the result of ddmin is 1-minimal if the test is monotonic', async () => {
   await fc.assert(
     fc.asyncProperty(fc.nat(30), fc.integer(), async (count, seed) => {
       // An arbitrary predicate that depends only on the remaining items.
@@ -47,14 +47,14 @@ test('for a monotonic test, the result is 1-minimal', async () => {
   );
 });
 
-test('an item that only matters while another is there goes as well', async () => {
+test('ddmin removes an item that is needed only while a removable item remains', async () => {
   // 7 is needed only while 3 remains, and 3 is not needed.
   const fails = (rest: readonly number[]): boolean =>
     rest.includes(1) && (!rest.includes(3) || rest.includes(7));
   expect(await ddmin(numbers(10), (rest) => Promise.resolve(fails(rest)))).toEqual([1]);
 });
 
-test('coarse: no piece is smaller than asked', async () => {
+test('ddmin removes no chunk smaller than `finest`', async () => {
   const removed: number[] = [];
   const kept = await ddmin(
     numbers(16),
@@ -68,6 +68,6 @@ test('coarse: no piece is smaller than asked', async () => {
   expect(Math.min(...removed)).toBe(4);
 });
 
-test('an empty list runs no test', async () => {
+test('ddmin runs no test for an empty list', async () => {
   expect(await ddmin([], () => Promise.reject(new Error('asked')))).toEqual([]);
 });

@@ -49,20 +49,20 @@ const expectSame = async (nemesis: string): Promise<number> => {
 };
 
 test.each([
-  ['by the clock, on a leader', '{ fault: partition, shape: isolate-leader, every: 1500ms, for: 600ms }'],
   [
-    'several at once',
-    '{ fault: pause, every: 1200ms, for: 400ms }, { fault: crash, every: 900ms, for: 100ms }',
+    'on a timer, aimed at the leader',
+    '{ fault: partition, shape: isolate-leader, every: 1500ms, for: 600ms }',
   ],
-])('faults %s: the same operations give the same results at the same times', async (_, nemesis) => {
+  ['that overlap', '{ fault: pause, every: 1200ms, for: 400ms }, { fault: crash, every: 900ms, for: 100ms }'],
+])('an explicit plan with faults %s repeats the same operations, results and times', async (_, nemesis) => {
   // Some clients must have continued under new process numbers, to test that they are still recognized.
   expect(await expectSame(nemesis)).toBeGreaterThan(0);
 });
 
-test('faults that waited for a mark, too', () =>
+test('an explicit plan repeats faults that were triggered by a mark', () =>
   expectSame('{ fault: crash, target: trigger, on: leader, every: 1s, for: 100ms }'));
 
-test('it is written to a file and read again as the same plan', async () => {
+test('an explicit plan round-trips through a file', async () => {
   const plan = drawn(1, '{ fault: partition, every: 1s, for: 500ms }');
   const explicit = explicitPlan({ plan, run: await simulate(plan) });
   // `rate` and `ops` have no effect on listed operations, so they are not saved and come back as defaults.

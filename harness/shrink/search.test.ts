@@ -46,7 +46,7 @@ async function shrunk(from: Plan, { judge, ...options }: Options): Promise<Found
 const verdict = (plan: Plan, fails: boolean): Simulated => runOf(plan, fails ? 'invalid' : 'valid');
 const needsThree = (plan: Plan): boolean => has(plan, 'v300') && has(plan, 'v1700') && hasCut(plan);
 
-test('two operations and a fault that are needed are all that is left', async () => {
+test('shrinking leaves only the two operations and the fault that the failure needs', async () => {
   const found = await shrunk(start, { judge: (plan) => verdict(plan, needsThree(plan)) });
   const { plan } = found.smallest;
   expect(plan.workload.operations).toEqual([operation(300, 0, 'k1'), operation(1700, 1, 'k2')]);
@@ -56,7 +56,7 @@ test('two operations and a fault that are needed are all that is left', async ()
   expect(found.tried).toBe(found.runs);
 });
 
-test('the steps lead from the first to the last, and say what each took', async () => {
+test('the recorded steps lead from the original plan to the smallest, each with its cost', async () => {
   const { steps, smallest, tried } = await shrunk(start, {
     judge: (plan) => verdict(plan, needsThree(plan)),
   });
@@ -72,7 +72,7 @@ test('the steps lead from the first to the last, and say what each took', async 
   expect(steps.reduce((sum, step) => sum + step.tried, 0)).toBeLessThanOrEqual(tried);
 });
 
-test('repeats the passes until none makes progress', async () => {
+test('the search repeats the passes until none makes progress', async () => {
   // The partition is needed only while the write of v0 remains, and that write only while the pause of n2 remains.
   const judge = (plan: Plan): Simulated =>
     verdict(
@@ -86,7 +86,7 @@ test('repeats the passes until none makes progress', async () => {
   expect(smallest.plan.workload.operations).toHaveLength(1);
 });
 
-describe('another draw', () => {
+describe('retrying with another network seed', () => {
   /** Returns a fake run that fails only with a `lucky` network seed, or if nothing has been removed yet. */
   const flaky = (lucky: (draw: number) => boolean) => (plan: Plan) =>
     verdict(
@@ -96,24 +96,24 @@ describe('another draw', () => {
           lucky(plan.seeds.network ?? 0)),
     );
 
-  test('finds what a candidate lost by its draw, and is kept in the plan', async () => {
+  test('a candidate that fails only with another network seed is kept with that seed', async () => {
     const { smallest } = await shrunk(start, { judge: flaky((draw) => draw === 7) });
     expect(smallest.plan.workload.operations).toHaveLength(2);
     expect(smallest.plan.seeds.network).toBe(7);
   });
 
-  test('is not looked for where the first will do', async () => {
+  test('no other network seed is tried if the first one fails', async () => {
     const { smallest } = await shrunk(start, { judge: flaky((draw) => draw === 0) });
     expect(smallest.plan.seeds).toEqual({});
   });
 
-  test('that does not help leaves everything as it was', async () => {
+  test('the plan keeps its seeds if no other network seed helps', async () => {
     const { smallest, minimal, steps } = await shrunk(start, { judge: flaky(() => false) });
     expect(smallest.plan).toEqual(start);
     expect([minimal, steps]).toEqual([true, []]);
   });
 
-  test('no candidate is run twice under the same draws', async () => {
+  test('no candidate is run twice with the same seeds', async () => {
     const seen = new Set<string>();
     await shrunk(start, {
       judge: (plan) => {
@@ -128,7 +128,7 @@ describe('another draw', () => {
   });
 });
 
-test('a different kind of violation does not count, and neither does unknown', async () => {
+test('a candidate with a different violation or an unknown verdict is not accepted', async () => {
   const { smallest } = await shrunk(start, {
     judge: (plan) => {
       if (needsThree(plan)) return runOf(plan, 'invalid');
@@ -141,7 +141,7 @@ test('a different kind of violation does not count, and neither does unknown', a
   expect(smallest.plan.workload.operations).toHaveLength(2);
 });
 
-test('when the time is over the smallest so far is kept, and it is not called minimal', async () => {
+test('when the time limit is reached, the smallest plan so far is kept and is not called minimal', async () => {
   let left = 6;
   const { smallest, minimal, runs } = await shrunk(start, {
     judge: (plan) => verdict(plan, needsThree(plan)),
@@ -167,7 +167,7 @@ test('Ctrl-C during a run keeps the smallest plan so far, whatever the result of
   expect(needsThree(smallest.plan)).toBe(true);
 });
 
-test('the same start gives the same result; progress counts up and never grows', async () => {
+test('the same input gives the same result, and the reported size never grows', async () => {
   const once = async (): Promise<[Plan, Progress[]]> => {
     const progress: Progress[] = [];
     const { smallest } = await shrunk(start, {

@@ -27,7 +27,7 @@ function planOf(file: string, seed: number): Plan {
 }
 
 test(
-  'a seeded bug: a few operations and one fault, in a plan file that fails by itself',
+  'a seeded bug shrinks to a few operations and one fault, in a plan file that fails by itself',
   { tags: ['deep'] },
   async () => {
     const shrunk = await shrinkRun(planOf('plans/bugs/raft-kv/no-dedup.yaml', 1), {
@@ -72,13 +72,13 @@ test('shrinking is deterministic', async () => {
   expect(await once()).toEqual(await once());
 });
 
-test('what does not fail is not shrunk', async () => {
+test('a plan that does not fail is not shrunk', async () => {
   const plan = planOf('plans/bugs/raft-kv/no-dedup.yaml', 1);
   const correct = { ...plan, system: { ...plan.system, bugs: [] } };
   expect(await shrinkRun(correct, { catalogue, budget: HOUR })).toBeUndefined();
 });
 
-test('one that is shrunk already stays as it is', async () => {
+test('a plan that is already minimal is unchanged', async () => {
   const first = await shrinkRun(planOf('plans/bugs/raft-kv/ack-before-commit.yaml', 1), {
     catalogue,
     budget: HOUR,

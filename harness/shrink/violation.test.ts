@@ -30,6 +30,6 @@ test.each([
   ['linearizable', 'stale read', 'phantom value', false],
   ['linearizable', 'duplicate append', 'lost write', false],
   ['watch', 'missed event', 'wrong order', false],
-])('in real time, whether %s (%s) is reproduced by %s is %s', (checker, kind, shown, expected) => {
+])('in real time, a finding of %s (%s) counts as reproduced by %s: %s', (checker, kind, shown, expected) => {
   expect(findingLike(run(checker, shown), { checker, kind }) !== undefined).toBe(expected);
 });

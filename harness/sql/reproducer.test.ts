@@ -45,7 +45,7 @@ function toyServer(): Server {
   return { dialect: postgres, connect };
 }
 
-test('a script continues past a statement that waits, whose session resumes before the next step', async () => {
+test('a script continues past a blocked statement, whose session resumes before the next step', async () => {
   const lines = ['T1 lock', 'T2 lock', 'T2 append x 2', 'T2 commit', 'T3 read x', 'T1 commit', 'T3 read x'];
   const played = await play(
     toyServer(),

@@ -45,7 +45,7 @@ test.each(
   ]
     .map((comment) => ` -- ${comment}`)
     .concat(' /* T2 */', ' # T2', ' // T2', ' — T2', ' --> (1)'),
-)('the comment%s is reported with its line', (comment) => {
+)('the malformed comment%s is reported with its line', (comment) => {
   expect(() => parseScript(`select 'a\nb'; -- T1\nselect 1;${comment}\n`)).toThrow(
     /^line 3: .*"-- T1 → RESULT"/,
   );
@@ -65,7 +65,7 @@ test.each([
   ['1 row', 'waits, then 1 row', false],
   ['waits, then error 40001: new text', 'waits, then error 40001: old text', true],
   ['(1)', '(2)', false],
-])('whether the result "%s" meets "%s" is %s', (actual, expected, isMet) => {
+])('the result "%s" meets the expectation "%s": %s', (actual, expected, isMet) => {
   expect(meets(actual, expected)).toBe(isMet);
 });
 
@@ -79,7 +79,7 @@ test('a printed script parses to the same steps', () => {
   expect(parseScript(scriptLines(STEPS).join('\n'))).toEqual(STEPS);
 });
 
-test('the specification has one permutation in the order of the script', () => {
+test('the generated isolation test specification has one permutation, in the order of the script', () => {
   expect(isolationSpec(STEPS)).toMatch(
     /^setup \{ create table t \(\); \}\n\nsession "T2"\nstep "s1" \{ a; \}\n[^]*permutation "s1" "s2"\n$/,
   );

@@ -20,13 +20,13 @@ afterEach(() => rmSync(out, { recursive: true }));
 
 const start = new Date('2026-01-02T03:04:05.678Z');
 
-test('a run lands in <out>/<plan>/<time>-<seed>, and latest points to it', () => {
+test('a run is stored in <out>/<plan>/<time>-<seed>, and `latest` points to it', () => {
   const folder = createRunFolder(out, 'raft-kv', 42, start);
   expect(folder.path).toBe(join(out, 'raft-kv', '2026-01-02T030405Z-42'));
   expect(readlinkSync(join(out, 'latest'))).toBe('raft-kv/2026-01-02T030405Z-42');
 });
 
-test('a second run of the same second gets a folder of its own', () => {
+test('a second run in the same second gets its own folder', () => {
   const first = createRunFolder(out, 'raft-kv', 42, start);
   first.write(first.verdict, 'the first');
   const second = createRunFolder(out, 'raft-kv', 42, start);
@@ -35,7 +35,7 @@ test('a second run of the same second gets a folder of its own', () => {
   expect(readlinkSync(join(out, 'latest'))).toBe('raft-kv/2026-01-02T030405Z-42-2');
 });
 
-test('a user’s own folder named latest stays, and the run goes on', () => {
+test("a user's own folder named `latest` is left untouched, and the run continues", () => {
   mkdirSync(join(out, 'latest'));
   writeFileSync(join(out, 'latest', 'mine'), 'mine');
   createRunFolder(out, 'raft-kv', 1, start);

@@ -34,7 +34,7 @@ test('the commands of a moved folder use its new path', () => {
   ]);
 });
 
-test('commands that cannot work here are omitted', () => {
+test('suggested commands that cannot work on this machine are omitted', () => {
   const folder = run('run');
   const replay = `faultline replay ${shown(folder.path)}`;
   const written = [replay, 'faultline run plans/that-went-away.yaml --seed 7'];
@@ -71,7 +71,7 @@ test.each([
   expect(seeAgain(folder, [`faultline replay ${shown(folder.path)}${ending}`])).toEqual([]);
 });
 
-test('only known verbs are offered, and values stay quoted', () => {
+test('only stored commands with a known subcommand are suggested, and their values stay quoted', () => {
   const folder = run('run');
   const command = `faultline run ${shown(folder.plan)} --set 'name=it'\\''s; $x' --seed 7`;
   expect(seeAgain(folder, [command, `faultline init ${shown(folder.path)}`])).toEqual([command]);

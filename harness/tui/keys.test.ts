@@ -28,9 +28,11 @@ const NONE: Key = {
 test.each<readonly [string, string, Partial<Key>, readonly string[]]>([
   ['a character', 'p', {}, ['p']],
   ['an arrow', '', { upArrow: true }, ['up']],
-  ['back through the panels', '', { tab: true, shift: true }, ['shift-tab']],
+  ['Shift-Tab', '', { tab: true, shift: true }, ['shift-tab']],
   ['ctrl-c', 'c', { ctrl: true }, ['ctrl-c']],
-  ['two keys before they were read', '2\r', {}, ['2', 'return']],
+  ['two buffered keys', '2\r', {}, ['2', 'return']],
   ['a key and ctrl-c', 'p\x03', {}, ['p', 'ctrl-c']],
-  ['what is pasted is no keys', 'every word of it', {}, []],
-])('%s', (_, input, key, names) => expect(keyNames(input, { ...NONE, ...key })).toEqual(names));
+  ['pasted text is ignored', 'every word of it', {}, []],
+])('terminal input is decoded into key names: %s', (_, input, key, names) =>
+  expect(keyNames(input, { ...NONE, ...key })).toEqual(names),
+);

@@ -14,7 +14,7 @@ function painted(): { readonly painter: Painter; readonly written: () => string[
   };
 }
 
-test('writes only changed lines, in one write, and nothing if nothing changed', () => {
+test('the painter writes only changed lines, in one write, and nothing if nothing changed', () => {
   const { painter, written } = painted();
   painter.enter();
   written();
@@ -30,7 +30,7 @@ test('writes only changed lines, in one write, and nothing if nothing changed', 
   painter.leave();
 });
 
-test('the terminal is given back once, also when the process exits, and nothing is drawn after that', () => {
+test('the terminal is restored once, also when the process exits, and nothing is drawn afterwards', () => {
   const { painter, written } = painted();
   const before = process.listenerCount('exit');
   painter.enter();

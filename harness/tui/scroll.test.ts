@@ -4,11 +4,13 @@ import { FOLLOW, scrolled, TOP, topOf, type Scroll } from './scroll.ts';
 const at = (top: number): Scroll => ({ kind: 'at', top });
 
 test.each<readonly [string, Scroll, number, number, number]>([
-  ['what follows shows the end', FOLLOW, 100, 10, 90],
-  ['of a short list everything', FOLLOW, 3, 10, 0],
-  ['a place', at(20), 100, 10, 20],
-  ['a place beyond the end', at(99), 100, 10, 90],
-])('%s', (_, scroll, length, height, top) => expect(topOf(scroll, length, height)).toBe(top));
+  ['a list that follows its end', FOLLOW, 100, 10, 90],
+  ['a short list', FOLLOW, 3, 10, 0],
+  ['a fixed position', at(20), 100, 10, 20],
+  ['a position beyond the end', at(99), 100, 10, 90],
+])('the top row of a scrolled list is computed for %s', (_, scroll, length, height, top) =>
+  expect(topOf(scroll, length, height)).toBe(top),
+);
 
 test.each<readonly [string, Scroll, Scroll | undefined]>([
   ['up', FOLLOW, at(89)],
@@ -21,8 +23,10 @@ test.each<readonly [string, Scroll, Scroll | undefined]>([
   ['end', at(3), FOLLOW],
   ['down', FOLLOW, FOLLOW],
   ['x', FOLLOW, undefined],
-])('%s from %o', (key, from, to) => expect(scrolled(from, key, 100, 10)).toEqual(to));
+])('the key %s scrolls correctly from the position %o', (key, from, to) =>
+  expect(scrolled(from, key, 100, 10)).toEqual(to),
+);
 
-test('a list that is shorter than its room does not move', () => {
+test('a list that is shorter than its pane does not scroll', () => {
   expect(scrolled(TOP, 'up', 3, 10)).toEqual(TOP);
 });

@@ -15,11 +15,11 @@ test.each([
   ['日本語', 5, '日本…'],
   ['日本語', 4, '日… '],
   ['anything', 0, ''],
-])('%s in %i cells', (given, width, shown) => {
+])('the text "%s" is padded or truncated to %i cells', (given, width, shown) => {
   expect(text(fit(line(given), width))).toBe(shown);
 });
 
-test('any text takes exactly the cells it is given, and none of it is a control character', () => {
+test('any text fits exactly the given cells and contains no control character', () => {
   fc.assert(
     fc.property(fc.array(fc.string({ unit: 'binary' }), { maxLength: 4 }), fc.nat(40), (texts, width) => {
       const shown = fit(
@@ -32,7 +32,7 @@ test('any text takes exactly the cells it is given, and none of it is a control 
   );
 });
 
-test('columns: text to the left, numbers to the right, each in its own width', () => {
+test('table columns align text left and numbers right, each in its own width', () => {
   expect(text([cell('n1', 4), numberCell('42', 5), cell('candidate', 5)])).toBe('n1     42cand…');
   const lines = beside([
     { lines: [line('a'), line('bb')], width: 3 },
@@ -41,7 +41,7 @@ test('columns: text to the left, numbers to the right, each in its own width', (
   expect(lines.map(text)).toEqual(['a  right', 'bb      ']);
 });
 
-test('sentences are broken at blanks, and words that are longer than a line anywhere', () => {
+test('text wraps at spaces, and words longer than a line are split', () => {
   expect(wrapped('the key could only have been "abcdefghijkl"', 10).map(text)).toEqual([
     'the key',
     'could only',

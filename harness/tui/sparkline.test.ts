@@ -6,15 +6,15 @@ const columns = (values: readonly (number | undefined)[]): Column[] =>
 const text = (lines: ReturnType<typeof sparkline>): string[] =>
   lines.map((line) => line.map((span) => span.text).join(''));
 
-test('scales from zero to the maximum; unknown values are dots, and small values stay visible', () => {
+test('a sparkline scales from zero to the maximum, shows unknown values as dots, and keeps small values visible', () => {
   expect(text(sparkline(columns([0, 1, 25, 50, 100, undefined, 0.001]), 100))).toEqual([' ▁▂▄█·▁']);
 });
 
-test('two lines double the resolution', () => {
+test('a sparkline of two lines has twice the resolution', () => {
   expect(text(sparkline(columns([0, 25, 50, 75, 100, undefined]), 100, 2))).toEqual(['   ▄█ ', ' ▄███·']);
 });
 
-test('neighbours of one style are one span', () => {
+test('adjacent cells of the same style are merged into one span', () => {
   const mixed: Column[] = [
     { value: 1, style: 'chart' },
     { value: 1, style: 'shaded' },

@@ -61,17 +61,17 @@ test.each([
     'FATAL:  could not open file "base"',
   ],
   ['a shell', 'starting\nsh: 1: dbd: not found', 'sh: 1: dbd: not found'],
-])('finds the cause in the output of %s', (_name, output, cause) => {
+])('the cause of a failure is found in the output of %s', (_name, output, cause) => {
   expect(failureCause(output.split('\n'))).toBe(cause);
 });
 
-test('ignores an error that the program survived', () => {
+test('an error that the program survived is not reported as the cause', () => {
   const served = Array.from({ length: 20 }, (_, index) => `request ${index}`);
   expect(describeFailure('it was killed by SIGKILL', ['BrokenPipeError: [Errno 32]', ...served])).toBe(
     'it was killed by SIGKILL; last output: request 17 | request 18 | request 19',
   );
 });
 
-test('adds nothing for a program without output', () => {
+test('no cause is added for a program without output', () => {
   expect(describeFailure('it exited with code 1', [''])).toBe('it exited with code 1');
 });

@@ -40,13 +40,13 @@ test('any text becomes one line without terminal or CI commands', () => {
   );
 });
 
-test('of escape sequences only colours and weights stay', () => {
+test('only escape sequences for colour and weight are kept', () => {
   expect(styledLine('\u001b[31mred\u001b[39m \u001b[2J\u001b[8mhidden')).toBe(
     '\u001b[31mred\u001b[39m \\x1b[2J\\x1b[8mhidden',
   );
 });
 
-test('JSON parses to what it was, and holds no command and no character that a terminal obeys', () => {
+test('printable JSON parses to the same value, and contains no terminal or CI commands', () => {
   fc.assert(
     fc.property(fc.oneof(nasty, fc.string({ unit: 'binary' })), (text) => {
       const json = printableJson(JSON.stringify({ [text]: [text] }, null, 2));

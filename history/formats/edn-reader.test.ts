@@ -49,7 +49,7 @@ describe('values that differ in EDN stay distinct', () => {
     ['#:x{:a 1}', { '#map': [[{ '#keyword': 'x/a' }, 1]] }],
     ['#inst "2020-01-01"', { '#tagged': ['inst', '2020-01-01'] }],
     ['^{:type :a} [1 #_2 #_ #_ 3 4 5] ; end', [1, 5]],
-  ])('%s', (text, value) => {
+  ])('values that differ in EDN are read as distinct: %s', (text, value) => {
     expect(exactJson(read(text))).toEqual(value);
   });
 });
@@ -75,7 +75,7 @@ describe('invalid EDN is rejected', () => {
     ['##Foo', '##NaN'],
     ['@x', 'a value'],
     ['['.repeat(5000), 'levels of nesting'],
-  ])('%s', (text, message) => {
+  ])('the reader rejects invalid EDN: %s', (text, message) => {
     expect(() => read(text)).toThrow(FormError);
     expect(() => read(text)).toThrow(message);
   });
@@ -96,7 +96,7 @@ test('thousands of keywords and strings keep their values, also when read again'
   for (const _ of ['first', 'again']) expect(exactJson(read(text))).toEqual(expected);
 });
 
-test('any text is read or refused, in time', () => {
+test('arbitrary text is parsed or rejected without hanging', () => {
   const piece = fc.constantFrom(...'[](){}"\\#_^:;,/.-+0123456789aeNMnil \n', '#{', '#_', '##', '#:a{');
   fc.assert(
     fc.property(fc.array(piece, { maxLength: 40 }), fc.boolean(), (pieces, final) => {

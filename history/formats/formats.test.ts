@@ -101,7 +101,7 @@ describe('each format is detected', () => {
     ['our own', JSONL, 'jsonl', ['0 invoke put x "1"', '0 fail put x - no leader']],
     ['nothing at all', '', 'jsonl', []],
   ];
-  test.each(table)('%s', async (_, text, format, ops) => {
+  test.each(table)('the format is detected from the content: %s', async (_, text, format, ops) => {
     for (const bytes of [Buffer.from(text), gzipSync(text)]) {
       const found = await read(bytes);
       expect(found.format).toBe(format);
@@ -109,7 +109,7 @@ describe('each format is detected', () => {
     }
   });
 
-  test('indices and times are those of the history where it has them', async () => {
+  test('indices and times are taken from the history if it has them', async () => {
     const { ops } = await read(EDN);
     expect(ops.map(({ index, time }) => [index, time])).toEqual([
       [0, 10],
@@ -126,7 +126,7 @@ describe('each format is detected', () => {
     ]);
   });
 
-  test('normalizations are reported', async () => {
+  test('changes made while normalizing a history are reported', async () => {
     const changes: string[] = [];
     const lines = [
       '{"process":"reader","type":"ok","f":"read","time":30}',
@@ -145,12 +145,12 @@ describe('each format is detected', () => {
     expect(changes).toHaveLength(3);
   });
 
-  test('times that raced a little keep the order of the file', async () => {
+  test('ops whose times are slightly out of order keep the order of the file', async () => {
     const { ops } = await read(EDN.replace(':time 15', ':time 11'));
     expect(ops.map(({ time }) => time)).toEqual([10, 12, 12, 16, 17]);
   });
 
-  test('a torn last line of ours is reported, in gzip too', async () => {
+  test('a truncated last line of a native history is reported, also in gzip', async () => {
     const torn: TornLine[] = [];
     const { ops } = await read(gzipSync(JSONL.slice(0, -20)), { onTorn: (line) => torn.push(line) });
     expect(ops).toHaveLength(1);
@@ -176,7 +176,7 @@ describe('each format is detected', () => {
   });
 });
 
-test('a table with remarks above it, line ends of two kinds and numbers as a spreadsheet has them', async () => {
+test('a CSV table is read despite leading comments, mixed line endings and spreadsheet number formats', async () => {
   const text =
     '# run 7\n\nprocess,type,f,value\r\n0E+00,invoke,write,1.5E+01\n0,ok,write,\r\n1,invoke,write,"[1,2]"\n';
   expect((await read(text)).ops.map(brief)).toEqual([
@@ -192,12 +192,12 @@ test('a table with remarks above it, line ends of two kinds and numbers as a spr
 describe('keys', () => {
   const tuples = `[{:process 0 :type :invoke :f :write :value #jepsen.independent.Tuple{:key 1, :value 5}}
     {:process 1 :type :invoke :f :write :value #clojure.lang.MapEntry ["1" 6]}]`;
-  test('tagged tuples are keys; a number and a string are different keys', async () => {
+  test('tagged tuples are read as keys, and a number differs from its string', async () => {
     expect((await read(tuples)).ops.map(brief)).toEqual(['0 invoke write 1 5', '1 invoke write "1" 6']);
   });
 
   const pairs = `{:process 0 :type :invoke :f :read :value [a nil]}\n{:process 0 :type :ok :f :read :value [a [1 2]]}`;
-  test('pairs are keys on request', async () => {
+  test('pairs are read as key and value on request', async () => {
     const { ops } = await read(pairs, { key: { from: 'value' } });
     expect(ops.map(({ key, value }) => [key, value])).toEqual([
       ['a', undefined],
@@ -207,7 +207,7 @@ describe('keys', () => {
     await expect(wrong).rejects.toThrow(/history:2:1: expected a value \[key value\]/);
   });
 
-  test('a member of another name, or none, in each format', async () => {
+  test('the key can be taken from a differently named member, or ignored, in each format', async () => {
     const shard = { from: 'member', name: 'shard' } as const;
     const edn = await read('[{:process 0 :type :invoke :f :get :key 1 :shard "s"}]', { key: shard });
     expect(edn.ops.map(({ key }) => key)).toEqual(['s']);
@@ -284,7 +284,7 @@ describe('a malformed history is rejected with its location', () => {
     ['a name twice', JSONL.replace('"1"', '{"a":1,"a":2}'), /:1:84: expected each name of an object once/],
     ['JSON that is no text', Buffer.from(JSONL.replace('"1"', '"\xff"'), 'latin1'), /:1:78: expected UTF-8/],
   ];
-  test.each(table)('%s', async (_, text, message) => {
+  test.each(table)('the error for a malformed history gives the location: %s', async (_, text, message) => {
     await expect(read(text)).rejects.toThrow(HistoryFormatError);
     await expect(read(text)).rejects.toThrow(message);
   });
@@ -330,7 +330,7 @@ const inEdn = (value: Json): string =>
         : String(value);
 
 describe('printed histories round-trip', () => {
-  test('as EDN, across the borders of chunks', async () => {
+  test('a history round-trips as EDN across chunk boundaries', async () => {
     await fc.assert(
       fc.asyncProperty(history, fc.boolean(), async (ops, asList) => {
         const maps = ops.map(
@@ -352,7 +352,7 @@ describe('printed histories round-trip', () => {
     expect(ops.map(({ value }) => value)).toEqual(long.map((_, n) => 'ä'.repeat(n % 97)));
   });
 
-  test('as JSON lines, with the fast and the full parser', async () => {
+  test('a history round-trips as JSON lines with the fast and the full parser', async () => {
     await fc.assert(
       fc.asyncProperty(history, async (ops) => {
         const lines = ops.map((op) => JSON.stringify(op));
@@ -369,7 +369,7 @@ describe('printed histories round-trip', () => {
     );
   });
 
-  test('keys that are numbers and keys that are texts stay apart, whichever way a line is read', async () => {
+  test('numeric and string keys stay distinct with either parser', async () => {
     const key = fc.constantFrom<Json>(1, '1', 2, '2', 'a', 1.5, ':a', { '#keyword': 'a' });
     const line = fc.record({ key, isPlain: fc.boolean() });
     await fc.assert(
@@ -440,7 +440,7 @@ describe('printed histories round-trip', () => {
     );
   });
 
-  test('keys that are numbers stand beside others that are words', async () => {
+  test('numeric keys can be mixed with string keys', async () => {
     const keys = [1, 'a', 1, 'b'];
     const lines = keys.map((key, index) =>
       JSON.stringify({ index, time: index, process: index, type: 'invoke', f: 'read', key }),
@@ -491,7 +491,7 @@ describe('printed histories round-trip', () => {
   });
 });
 
-test('any bytes are read or refused', async () => {
+test('arbitrary bytes are read or rejected without a crash', async () => {
   const starts = [EDN, LOG, PORCUPINE, JSONL];
   await fc.assert(
     fc.asyncProperty(
@@ -512,7 +512,7 @@ test('any bytes are read or refused', async () => {
   );
 });
 
-test('an object around a history may be longer than an op, and an op may not', async () => {
+test('the size limit applies to one op, not to the object that wraps the history', async () => {
   const long = 'x'.repeat(1000);
   const rows = Array.from({ length: 9000 }, (_, i) =>
     ['invoke', 'ok'].map((type) => ({ process: 0, type, f: 'write', value: `${i} ${long}`, time: i })),

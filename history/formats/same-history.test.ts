@@ -110,7 +110,7 @@ async function opsIn(file: string): Promise<readonly string[]> {
   return ops;
 }
 
-test('packed with zstd, and through a pipe as often as it is asked for', async () => {
+test('a zstd-compressed history is read from a file, and repeatedly from a pipe', async () => {
   const packed = Buffer.from(
     'KLUv/QRYFQIAhAN7InByb2Nlc3MiOjAsInR5cGUiOiJpbnZva2UiLCJmIjoid3JpdGUiLCJ2YWx1ZSI6MX0Kb2t9CgIAUx2Y7qegI81UCQ==',
     'base64',
@@ -124,14 +124,17 @@ test('packed with zstd, and through a pipe as often as it is asked for', async (
   await writing;
 });
 
-test.each(Object.keys(formats))('%s', async (name) => {
-  await fc.assert(
-    fc.asyncProperty(history, fc.constantFrom(...Object.keys(ways)), async (rows, way) => {
-      const expected = rows.map(({ process, type, f, value }, at) =>
-        [at, process, type, f, value ?? '-'].join(' '),
-      );
-      expect(await read(ways[way]!(formats[name]!(rows)))).toEqual(expected);
-    }),
-    { numRuns: draws(40) },
-  );
-});
+test.each(Object.keys(formats))(
+  'the format %s gives the same ops however the file is encoded',
+  async (name) => {
+    await fc.assert(
+      fc.asyncProperty(history, fc.constantFrom(...Object.keys(ways)), async (rows, way) => {
+        const expected = rows.map(({ process, type, f, value }, at) =>
+          [at, process, type, f, value ?? '-'].join(' '),
+        );
+        expect(await read(ways[way]!(formats[name]!(rows)))).toEqual(expected);
+      }),
+      { numRuns: draws(40) },
+    );
+  },
+);

@@ -53,12 +53,12 @@ const READ: Invocation = { f: 'read', key: '/a', value: { offset: 0, length: 4 }
 describe.each<[string, Script, Invocation, Completion]>([
   ['a write that is answered', [HERE, PUSHED, DONE], WRITE, { type: 'ok' }],
   [
-    'a write to no file',
+    'a write to a missing file',
     [{ refused: 'no-such-file' }],
     WRITE,
     { type: 'fail', error: 'no-such-file', node: 'n1' },
   ],
-  ['a write when the master is away', [SILENCE], WRITE, { type: 'fail', error: 'timeout' }],
+  ['a write while the master is unreachable', [SILENCE], WRITE, { type: 'fail', error: 'timeout' }],
   [
     'a write without an answer from the primary',
     [HERE, PUSHED, SILENCE],
@@ -66,19 +66,19 @@ describe.each<[string, Script, Invocation, Completion]>([
     { type: 'info', error: 'timeout' },
   ],
   [
-    'a write that the primary refuses, time after time',
+    'a write that the primary rejects repeatedly',
     [HERE, PUSHED, { refused: 'not-primary' }, { refused: 'unavailable' }],
     WRITE,
     { type: 'fail', error: 'unavailable' },
   ],
   [
-    'a write in doubt, whose file is gone then',
+    'a write of unknown outcome whose file is then deleted',
     [HERE, PUSHED, { unknown: 'the lease ended' }, { refused: 'no-such-file' }],
     WRITE,
     { type: 'info', error: 'no-such-file', node: 'n1' },
   ],
   [
-    'a write in doubt that is answered in the end',
+    'a write of unknown outcome that is answered on retry',
     [HERE, PUSHED, SILENCE, HERE, PUSHED, DONE],
     WRITE,
     { type: 'ok' },
@@ -86,20 +86,20 @@ describe.each<[string, Script, Invocation, Completion]>([
   ['data that could not be pushed', [HERE, SILENCE, DONE], WRITE, { type: 'ok' }],
   ['a creation', [PUSHED], CREATE, { type: 'ok', node: 'n1' }],
   [
-    'a creation of what is there',
+    'a creation of an existing file',
     [{ refused: 'exists' }],
     CREATE,
     { type: 'fail', error: 'exists', node: 'n1' },
   ],
   [
-    'a creation asked for twice and refused: the master remembers which',
+    'a retried creation that the master rejects',
     [SILENCE, { refused: 'exists' }],
     CREATE,
     { type: 'fail', error: 'exists', node: 'n1' },
   ],
   ['a creation without an answer', [SILENCE], CREATE, { type: 'info', error: 'timeout' }],
-  ['a creation that never left', [NOT_SENT], CREATE, { type: 'fail', error: 'unreachable' }],
-  ['an answer that makes no sense', ['what?'], CREATE, { type: 'info', error: 'timeout' }],
+  ['a creation that was never sent', [NOT_SENT], CREATE, { type: 'fail', error: 'unreachable' }],
+  ['a malformed response', ['what?'], CREATE, { type: 'info', error: 'timeout' }],
   [
     'a read',
     [HERE, { ok: { length: 9 }, bytes: bytesOf('text') }],
@@ -113,9 +113,9 @@ describe.each<[string, Script, Invocation, Completion]>([
     { f: 'append', key: '/a', value: { data: 'x'.repeat(300) } },
     { type: 'fail', error: 'record-too-large' },
   ],
-  ['an operation that there is not', [HERE], { f: 'fly', key: '/a' }, { type: 'fail', error: 'bad-request' }],
+  ['an unknown operation', [HERE], { f: 'fly', key: '/a' }, { type: 'fail', error: 'bad-request' }],
 ])('%s', (_, script, invocation, completion) => {
-  test(`is ${completion.type}`, () => {
+  test(`the client reports the outcome ${completion.type}`, () => {
     expect(play(script, invocation).completion).toEqual(completion);
   });
 });
@@ -131,7 +131,7 @@ test('a retry sends the same request later', () => {
   ]);
 });
 
-test('closing ends what is under way, once', () => {
+test('closing the client completes each pending operation exactly once', () => {
   const queue = new EventQueue();
   const timeline = new VirtualTimeline(queue);
   const env: ClientEnv = {

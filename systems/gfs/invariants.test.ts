@@ -145,11 +145,11 @@ const cases: readonly [name: string, words: readonly Word[], broken: { readonly 
   ];
 
 describe('violations of the GFS invariants', () => {
-  test.each(cases)('%s', (_, words, broken) => {
+  test.each(cases)('the GFS invariants detect a violation: %s', (_, words, broken) => {
     expect(brokenBy(words)).toEqual(broken);
   });
 
-  test('replicas that were compared are counted', () => {
+  test('the invariants count the replicas that they compared', () => {
     const replicas = invariants.map((make) => make()).find(({ name }) => name === 'replicas-equal')!;
     const say = (node: string, hash: number): void => {
       const chunk = { ...WORD, hash };
@@ -165,7 +165,7 @@ describe('violations of the GFS invariants', () => {
   });
 
   test.each<Json>([null, {}, { chunks: null }, { chunks: [] }, { chunks: { 7: null, 8: { version: 'x' } } }])(
-    'meaningless facts violate nothing: %j',
+    'malformed status facts violate no invariant: %j',
     (facts) => {
       const status = { role: '', term: 0, leader: null, logEnd: 0, commit: 0, applied: 0, facts };
       for (const make of invariants) {

@@ -19,33 +19,37 @@ const OPTIONS = {
 
 const SEEDS = Array.from({ length: draws(12, 1) }, (_, before) => before + 1);
 
-test.each(SEEDS)('seed %i', { tags: ['drawn'] }, (seed) => {
-  const cluster = startedCluster({
-    seed,
-    options: { ...OPTIONS, pushBuffer: seed % 2 === 0 ? 1_500_000 : 67_108_864 },
-    settings: { loss: 0.02, duplicate: 0.05, reorder: 0.1, latency: { min: 1, max: 5 } },
-  });
-  let crashes = 0;
-  const crash = (): void => {
-    const id = cluster.nodes[1 + (crashes++ % (cluster.nodes.length - 1))]!;
-    cluster.crashNow(id, (pending) => ({ operations: crashes % (pending + 1), torn: 0 }));
-    cluster.at(id).start();
-  };
-  const written = (data: string): Completion => {
-    const write = begin(cluster.client(), 'write', '/a', { offset: 7, data, create: true }, 30_000);
-    for (let event = 1; write.completion === undefined; event++) {
-      if (event % 120 === 0 && crashes < 12) crash();
-      cluster.queue.step();
-    }
-    return write.completion;
-  };
+test.each(SEEDS)(
+  'long writes stay correct under message loss and chunkserver crashes (seed %i)',
+  { tags: ['drawn'] },
+  (seed) => {
+    const cluster = startedCluster({
+      seed,
+      options: { ...OPTIONS, pushBuffer: seed % 2 === 0 ? 1_500_000 : 67_108_864 },
+      settings: { loss: 0.02, duplicate: 0.05, reorder: 0.1, latency: { min: 1, max: 5 } },
+    });
+    let crashes = 0;
+    const crash = (): void => {
+      const id = cluster.nodes[1 + (crashes++ % (cluster.nodes.length - 1))]!;
+      cluster.crashNow(id, (pending) => ({ operations: crashes % (pending + 1), torn: 0 }));
+      cluster.at(id).start();
+    };
+    const written = (data: string): Completion => {
+      const write = begin(cluster.client(), 'write', '/a', { offset: 7, data, create: true }, 30_000);
+      for (let event = 1; write.completion === undefined; event++) {
+        if (event % 120 === 0 && crashes < 12) crash();
+        cluster.queue.step();
+      }
+      return write.completion;
+    };
 
-  for (const letter of ['a', 'b', 'c']) {
-    expect(written(letter.repeat(SIZE))).toMatchObject({ type: 'ok' });
-    const read = ended(cluster, begin(cluster.client(), 'read', '/a', { offset: 7, length: SIZE }, 30_000));
-    const found = typeof read.value === 'string' ? read.value : '';
-    expect(found.length).toBe(SIZE);
-    expect(found === letter.repeat(SIZE)).toBe(true);
-  }
-  expect(crashes).toBeGreaterThan(2);
-});
+    for (const letter of ['a', 'b', 'c']) {
+      expect(written(letter.repeat(SIZE))).toMatchObject({ type: 'ok' });
+      const read = ended(cluster, begin(cluster.client(), 'read', '/a', { offset: 7, length: SIZE }, 30_000));
+      const found = typeof read.value === 'string' ? read.value : '';
+      expect(found.length).toBe(SIZE);
+      expect(found === letter.repeat(SIZE)).toBe(true);
+    }
+    expect(crashes).toBeGreaterThan(2);
+  },
+);

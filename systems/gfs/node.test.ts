@@ -4,7 +4,7 @@ import { Chunkserver } from './chunkserver/chunkserver.ts';
 import { parseMessage } from './messages.ts';
 import { begin, done, ended, startedCluster } from './testing/drive.ts';
 
-test.each(['strong', 'relaxed'])('%s: a file is made, written, appended to and read', (mode) => {
+test.each(['strong', 'relaxed'])('%s: a file can be created, written, appended to and read', (mode) => {
   const cluster = startedCluster({ options: { mode } });
   expect(done(cluster, 'create', '/a')).toEqual({ type: 'ok', node: 'n1' });
   expect(done(cluster, 'create', '/a')).toEqual({ type: 'fail', error: 'exists', node: 'n1' });
@@ -28,7 +28,7 @@ test.each(['strong', 'relaxed'])('%s: a file is made, written, appended to and r
   expect(done(cluster, 'stat', '/none')).toMatchObject({ type: 'ok', value: null });
 });
 
-test('what crosses the border of a chunk is split and joined', () => {
+test('reads and writes across a chunk boundary are split and joined', () => {
   const cluster = startedCluster({ options: { chunkSize: 128 } });
   const data = Array.from({ length: 500 }, (_, at) => String.fromCharCode(at % 256)).join('');
   expect(done(cluster, 'write', '/a', { offset: 100, data, create: true })).toMatchObject({ type: 'ok' });
@@ -38,7 +38,7 @@ test('what crosses the border of a chunk is split and joined', () => {
   expect(done(cluster, 'stat', '/a')).toMatchObject({ value: { length: 600 } });
 });
 
-test('a record that does not fit goes to the next chunk, behind padding', () => {
+test('a record that does not fit is written to the next chunk, after padding', () => {
   const cluster = startedCluster({ options: { chunkSize: 128 } });
   const records = ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(32));
   const offsets = records.map((data) => done(cluster, 'append', '/log', { data, create: true }).value);
@@ -48,7 +48,7 @@ test('a record that does not fit goes to the next chunk, behind padding', () => 
   expect(cluster.marks['chunk-padded']).toBe(1);
 });
 
-test('a snapshot shows what was there, and writes to either file do not show in the other', () => {
+test('a snapshot keeps the earlier content, and writes to either file do not affect the other', () => {
   const cluster = startedCluster();
   done(cluster, 'write', '/a', { offset: 0, data: 'before', create: true });
   expect(done(cluster, 'snapshot', '/a', '/b')).toMatchObject({ type: 'ok' });
@@ -60,7 +60,7 @@ test('a snapshot shows what was there, and writes to either file do not show in 
   expect(done(cluster, 'read', '/b', { offset: 0, length: 9 })).toMatchObject({ value: 'be!ore' });
 });
 
-test('names are changed, and what is deleted is collected some time later', () => {
+test('files can be renamed, and deleted files are garbage-collected later', () => {
   const cluster = startedCluster({ options: { trash: 500 } });
   done(cluster, 'write', '/a', { offset: 0, data: 'text', create: true });
   expect(done(cluster, 'rename', '/a', '/b')).toMatchObject({ type: 'ok' });
@@ -87,7 +87,7 @@ describe('a write that is longer than a mutation', () => {
   const options = { chunkSize: 4_194_304, compactAfter: 16_777_216 };
   const data = long(2_700_000);
 
-  test('is pushed ahead of its order, and read as it was written', () => {
+  test('a long write is pushed before it is ordered, and is read back unchanged', () => {
     const cluster = startedCluster({ options });
     const pushes: string[] = [];
     cluster.onArriving = ({ parcel }) => {
@@ -116,7 +116,7 @@ describe('a write that is longer than a mutation', () => {
     expect(read.value === `\0\0\0\0\0${data}`).toBe(true);
   });
 
-  test('is ordered where there is no room for what is pushed ahead', () => {
+  test('a long write succeeds even if the push buffer is too small for it', () => {
     const cluster = startedCluster({ options: { ...options, pushBuffer: 1_500_000 } });
     expect(done(cluster, 'write', '/a', { offset: 5, data, create: true })).toMatchObject({ type: 'ok' });
     expect(cluster.marks['data-evicted']).toBeGreaterThan(0);
@@ -124,7 +124,7 @@ describe('a write that is longer than a mutation', () => {
     expect(read.value === data).toBe(true);
   });
 
-  test('is there after all nodes crashed', () => {
+  test('a long write survives a crash of all nodes', () => {
     const cluster = startedCluster({ options });
     done(cluster, 'write', '/a', { offset: 0, data, create: true });
     for (const id of cluster.nodes) cluster.crashNow(id, () => ({ operations: 0, torn: 0 }));

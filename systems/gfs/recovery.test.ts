@@ -69,28 +69,32 @@ const WHO: { readonly [who: string]: readonly string[] } = {
 const EVENTS = 420;
 const STEP = Number(process.env['STEP'] ?? 12);
 
-test.each(Object.keys(WHO))('%s', { timeout: 600_000 }, (who) => {
-  let met = 0;
-  for (let point = 1; point <= EVENTS; point += STEP) {
-    const cluster = startedCluster({ nodes: 4, options: OPTIONS });
-    const story = told(cluster);
-    for (let event = 0; event < point; event++) cluster.queue.step();
-    if (!story.isOver) met++;
-    crashAndRestart(cluster, WHO[who]!, (point % 5) / 4);
-    while (!story.isOver) if (!cluster.queue.step()) throw new Error('nothing is left to happen');
-    const where = `after event ${point}`;
-    expect(
-      story.completions.map(({ type, error = '' }) => type + error),
-      where,
-    ).toEqual(STORY.map(() => 'ok'));
-    expect(done(cluster, 'list').value, where).toEqual(['/b', '/c', '/log']);
-    expect(done(cluster, 'read', '/b', { offset: 0, length: 9 }).value, where).toBe('first');
-    expect(done(cluster, 'read', '/c', { offset: 0, length: 9 }).value, where).toBe('second');
-    const appended = STORY.flatMap(([f, , value], at) =>
-      f === 'append' ? [[story.completions[at]!.value, (value as { data: string }).data]] : [],
-    );
-    expect(done(cluster, 'records', '/log').value, where).toEqual(appended);
-  }
-  // Most crashes must have happened before the scenario ended.
-  expect(met).toBeGreaterThan((EVENTS / STEP) * 0.6);
-});
+test.each(Object.keys(WHO))(
+  'acknowledged operations survive a crash of %s after any event',
+  { timeout: 600_000 },
+  (who) => {
+    let met = 0;
+    for (let point = 1; point <= EVENTS; point += STEP) {
+      const cluster = startedCluster({ nodes: 4, options: OPTIONS });
+      const story = told(cluster);
+      for (let event = 0; event < point; event++) cluster.queue.step();
+      if (!story.isOver) met++;
+      crashAndRestart(cluster, WHO[who]!, (point % 5) / 4);
+      while (!story.isOver) if (!cluster.queue.step()) throw new Error('nothing is left to happen');
+      const where = `after event ${point}`;
+      expect(
+        story.completions.map(({ type, error = '' }) => type + error),
+        where,
+      ).toEqual(STORY.map(() => 'ok'));
+      expect(done(cluster, 'list').value, where).toEqual(['/b', '/c', '/log']);
+      expect(done(cluster, 'read', '/b', { offset: 0, length: 9 }).value, where).toBe('first');
+      expect(done(cluster, 'read', '/c', { offset: 0, length: 9 }).value, where).toBe('second');
+      const appended = STORY.flatMap(([f, , value], at) =>
+        f === 'append' ? [[story.completions[at]!.value, (value as { data: string }).data]] : [],
+      );
+      expect(done(cluster, 'records', '/log').value, where).toEqual(appended);
+    }
+    // Most crashes must have happened before the scenario ended.
+    expect(met).toBeGreaterThan((EVENTS / STEP) * 0.6);
+  },
+);

@@ -198,8 +198,11 @@ const stories: { readonly [bug in Bug]: Story } = {
   },
 };
 
-test.each(Object.keys(bugs) as Bug[])('%s', (bug) => {
-  const { options = {}, tell } = stories[bug];
-  expect(tell(startedCluster({ nodes: 4, options })), 'without the bug').toBeUndefined();
-  expect(tell(startedCluster({ nodes: 4, options, bugs: [bug] })), 'with the bug').toBeDefined();
-});
+test.each(Object.keys(bugs) as Bug[])(
+  'the scenario of the bug %s fails with the bug and passes without it',
+  (bug) => {
+    const { options = {}, tell } = stories[bug];
+    expect(tell(startedCluster({ nodes: 4, options })), 'without the bug').toBeUndefined();
+    expect(tell(startedCluster({ nodes: 4, options, bugs: [bug] })), 'with the bug').toBeDefined();
+  },
+);

@@ -14,12 +14,12 @@ function plain(bytes: Uint8Array): number {
   return ~sum >>> 0;
 }
 
-test('matches the checksum of zlib', () => {
+test('crc32 equals the checksum of zlib', () => {
   expect(crc32(text('123456789'), 0, 9)).toBe(0xcbf43926);
   expect(crc32(text('The quick brown fox jumps over the lazy dog'), 0, 43)).toBe(0x414fa339);
 });
 
-test('matches the definition for any byte range, in one step or two', () => {
+test('crc32 equals a bitwise implementation for any byte range, computed in one step or two', () => {
   const bytes = fc.uint8Array({ maxLength: 2000, size: 'max' });
   fc.assert(
     fc.property(bytes, fc.nat(7), fc.nat(), (whole, from, where) => {

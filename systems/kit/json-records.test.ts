@@ -17,7 +17,7 @@ const plain = fc.letrec<{ json: Json }>((tie) => ({
   ),
 })).json;
 
-test('the record of JSON is that of its text, plain or not, short or long', () => {
+test('encodeJson gives the same record as encoding the JSON text, for any value and length', () => {
   fc.assert(
     fc.property(
       fc.array(fc.oneof(plain, fc.jsonValue() as fc.Arbitrary<Json>), { maxLength: 6 }),
@@ -40,7 +40,7 @@ test('the record of JSON is that of its text, plain or not, short or long', () =
   }
 });
 
-test('many are read at once, or none where one of them is no JSON', () => {
+test('JSON records are decoded as a batch, and one invalid record fails the batch', () => {
   const parsed = (texts: readonly string[]): readonly Json[] | undefined => {
     // Insert empty records between the values. Parsing must skip them.
     const file = Buffer.concat(['', ...texts.flatMap((text) => [text, ''])].map(encodeTextRecord));

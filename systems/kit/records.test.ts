@@ -10,7 +10,7 @@ function fileOf(payloads: readonly Uint8Array[]): Uint8Array {
 
 const payloads = fc.array(fc.uint8Array({ maxLength: 40 }), { minLength: 1, maxLength: 6 });
 
-test('what is written is read back', () => {
+test('encoded records are decoded unchanged', () => {
   fc.assert(
     fc.property(payloads, (written) => {
       const scan = scanRecords(fileOf(written));
@@ -20,7 +20,7 @@ test('what is written is read back', () => {
   );
 });
 
-test('the record of a text is that of its UTF-8, ASCII or not', () => {
+test('encoding a string gives the same record as encoding its UTF-8 bytes', () => {
   fc.assert(
     fc.property(fc.string(), fc.array(fc.nat(0xffff), { maxLength: 3 }), (ascii, units) => {
       const written = ascii + String.fromCharCode(...units);
@@ -29,7 +29,7 @@ test('the record of a text is that of its UTF-8, ASCII or not', () => {
   );
 });
 
-test('a file cut off anywhere has a torn end, and keeps every record before it', () => {
+test('a file truncated at any byte is reported as torn, and keeps every earlier record', () => {
   fc.assert(
     fc.property(payloads, fc.nat(), (written, at) => {
       const whole = fileOf(written);
@@ -42,7 +42,7 @@ test('a file cut off anywhere has a torn end, and keeps every record before it',
   );
 });
 
-test('a flipped byte before the last record is corruption at the record that holds it; in the last, a torn end', () => {
+test('a flipped byte is reported as corruption, or as a torn end if it is in the last record', () => {
   fc.assert(
     fc.property(payloads, fc.nat(), fc.integer({ min: 1, max: 255 }), (written, at, flip) => {
       const bytes = fileOf(written);

@@ -3,7 +3,7 @@ import type { Json } from '../contract.ts';
 import { encodeJson } from './json-records.ts';
 import { recordOf } from './run-record.ts';
 
-test('replicas that write the same share a record, and any other run has its own', () => {
+test('the record cache shares identical runs of entries and keeps different ones apart', () => {
   const runs: readonly (readonly Json[])[] = [
     [[1, ['put', 1, 'a']]],
     [[1, ['put', 1, 'b']]],

@@ -46,60 +46,60 @@ function play(script: Script, invocation: Invocation = { f: 'append', key: 'x', 
 describe.each<[string, Script, Completion]>([
   ['answered', [SESSION, DONE], { type: 'ok', node: 'n1' }],
   [
-    'answered after a hint',
+    'a request answered after a redirect',
     [{ refused: 'not-leader', leader: 'n3' }, SESSION, DONE],
     { type: 'ok', node: 'n3' },
   ],
-  ['no answer, then one to the repeated request', [SESSION, SILENCE, DONE], { type: 'ok', node: 'n2' }],
+  ['a request answered only on retry', [SESSION, SILENCE, DONE], { type: 'ok', node: 'n2' }],
   ['no node leads', [SESSION, NOBODY], { type: 'fail', error: 'no-leader' }],
   ['no node can be reached', [NOT_SENT], { type: 'fail', error: 'unreachable' }],
   ['the registration is never answered', [SILENCE], { type: 'fail', error: 'timeout' }],
   [
-    'a registration was in the log of a leader that lost its place',
+    'a registration whose leader was deposed',
     [{ unknown: 'lost-leadership' }, SESSION, DONE],
     { type: 'ok', node: 'n2' },
   ],
   ['never answered', [SESSION, SILENCE], { type: 'info', error: 'timeout' }],
   [
-    'once not answered, then refused for good',
+    'a timeout followed by a definite rejection',
     [SESSION, SILENCE, NOBODY],
     { type: 'info', error: 'timeout' },
   ],
   [
-    'the leader lost its place with it',
+    'a request whose leader was deposed',
     [SESSION, { unknown: 'lost-leadership' }, NOBODY],
     { type: 'info', error: 'timeout' },
   ],
   ['overloaded all the time', [SESSION, { refused: 'overloaded' }], { type: 'fail', error: 'overloaded' }],
   ['overloaded once', [SESSION, { refused: 'overloaded' }, DONE], { type: 'ok', node: 'n1' }],
   [
-    'its session is gone',
+    'an expired session',
     [SESSION, { refused: 'session-expired' }, { ok: 9 }, DONE],
     { type: 'ok', node: 'n1' },
   ],
   [
-    'its session went after an attempt in doubt',
+    'a session that expired after an attempt of unknown outcome',
     [SESSION, SILENCE, { refused: 'session-expired' }],
     { type: 'info', error: 'session-expired', node: 'n2' },
   ],
-  ['an answer that makes no sense', [SESSION, 'what?'], { type: 'info', error: 'timeout' }],
+  ['a malformed response', [SESSION, 'what?'], { type: 'info', error: 'timeout' }],
   [
-    'told that it grew too large',
+    'a value rejected as too large',
     [SESSION, { refused: 'value-too-large' }],
     { type: 'fail', error: 'value-too-large', node: 'n1' },
   ],
   [
-    'told that it is malformed',
+    'a request rejected as malformed',
     [SESSION, { refused: 'bad-request', why: 'it is' }],
     { type: 'fail', error: 'bad-request', node: 'n1' },
   ],
 ])('%s', (_, script, completion) => {
-  test(`is ${completion.type}`, () => {
+  test(`the client reports the outcome ${completion.type}`, () => {
     expect(play(script).completion).toEqual(completion);
   });
 });
 
-test('a repeated request is the same request', () => {
+test('a retry sends an identical request', () => {
   const { asked } = play([SESSION, SILENCE, SILENCE, DONE]);
   const body = { f: 'append', session: 7, seq: 1, key: 'x', value: 'a' };
   expect(asked).toEqual([
@@ -110,13 +110,13 @@ test('a repeated request is the same request', () => {
   ]);
 });
 
-test('a read needs no session, and what it found is its value', () => {
+test('a read needs no session and returns the value that it found', () => {
   const { completion, asked } = play([{ ok: 'a' }], { f: 'get', key: 'x' });
   expect(asked).toEqual([{ node: 'n1', body: { f: 'get', key: 'x' } }]);
   expect(completion).toEqual({ type: 'ok', value: 'a', node: 'n1' });
 });
 
-test('a cas that found another value is a mismatch, even after an attempt in doubt', () => {
+test('a cas that found another value is a mismatch, even after an attempt of unknown outcome', () => {
   const cas = { f: 'cas', key: 'x', value: ['a', 'b'] };
   expect(play([SESSION, SILENCE, { mismatch: true }], cas).completion).toEqual({
     type: 'fail',
@@ -125,7 +125,7 @@ test('a cas that found another value is a mismatch, even after an attempt in dou
   });
 });
 
-test('two nodes that name each other are not asked in a tight loop', () => {
+test('the client backs off if two nodes redirect to each other', () => {
   const { completion, asked } = play([
     ...Array.from({ length: 200 }, (_, at) => ({
       refused: 'not-leader',
@@ -137,7 +137,7 @@ test('two nodes that name each other are not asked in a tight loop', () => {
   expect(asked.length).toBeLessThan(110);
 });
 
-test('closing ends what is under way, once', () => {
+test('closing the client completes each pending operation exactly once', () => {
   const queue = new EventQueue();
   const timeline = new VirtualTimeline(queue);
   const env: ClientEnv = {

@@ -36,7 +36,7 @@ test('the output of a job that was never run is null', () => {
   });
 });
 
-test('several jobs at once, of every kind', () => {
+test('several concurrent jobs of every kind complete', () => {
   const cluster = startJobs();
   const kinds: Json[] = [{ kind: 'word-count' }, { kind: 'inverted-index' }, { kind: 'grep', pattern: 'ka' }];
   const jobs = kinds.map((kind) => ({ ...(JOB as object), ...(kind as object) }) as Json);
@@ -45,7 +45,7 @@ test('several jobs at once, of every kind', () => {
   for (const [at, job] of jobs.entries()) expectRight(cluster, `j${at}`, job);
 });
 
-test('a job is run once, however often it is asked for', () => {
+test('a job that is submitted repeatedly runs only once', () => {
   const cluster = startJobs();
   const asked = [invoke(cluster, 'run', 'j', JOB), invoke(cluster, 'run', 'j', JOB)];
   const first = asked.map((one) => answered(cluster, one).value);
@@ -55,7 +55,7 @@ test('a job is run once, however often it is asked for', () => {
   expect(cluster.marks['reduce-done']).toBe(3);
 });
 
-test('another job under the same id is refused', () => {
+test('a different job with the same ID is rejected', () => {
   const cluster = startJobs();
   answered(cluster, invoke(cluster, 'run', 'j', JOB));
   expect(answered(cluster, invoke(cluster, 'run', 'j', COUNT))).toMatchObject({
@@ -71,7 +71,7 @@ test('an invalid job is rejected', () => {
 });
 
 describe('a worker', () => {
-  test('that dies takes its maps with it, and they are run elsewhere', () => {
+  test('the map tasks of a dead worker are run again elsewhere', () => {
     const cluster = startJobs();
     const job = invoke(cluster, 'run', 'j', JOB);
     until(cluster, 'map-done', 5);
@@ -82,7 +82,7 @@ describe('a worker', () => {
     expectRight(cluster);
   });
 
-  test('that comes back without its files says so', () => {
+  test('a worker that restarts without its files reports their loss', () => {
     const cluster = startJobs();
     const job = invoke(cluster, 'run', 'j', JOB);
     until(cluster, 'map-done', 6);
@@ -95,7 +95,7 @@ describe('a worker', () => {
     expectRight(cluster);
   });
 
-  test('that returns with truncated files is detected', () => {
+  test('a worker that restarts with truncated files is detected', () => {
     const cluster = startJobs();
     const job = invoke(cluster, 'run', 'j', JOB);
     until(cluster, 'map-done', 6);
@@ -108,7 +108,7 @@ describe('a worker', () => {
     expectRight(cluster);
   });
 
-  test('that only the coordinator can reach has its maps rerun', () => {
+  test('the map tasks of a worker that only the coordinator can reach are run again', () => {
     const cluster = startJobs();
     const job = invoke(cluster, 'run', 'j', JOB);
     until(cluster, 'map-done', 6);
@@ -121,7 +121,7 @@ describe('a worker', () => {
     expectRight(cluster);
   });
 
-  test('that is slow gets a backup, and does not count when it wakes up', () => {
+  test('a slow worker gets a backup task, and its late result is ignored', () => {
     const cluster = startJobs({ options: { workerTimeout: 60_000 } });
     const job = invoke(cluster, 'run', 'j', JOB);
     until(cluster, 'map-done', 6);
@@ -135,7 +135,7 @@ describe('a worker', () => {
     expectRight(cluster);
   });
 
-  test('forgets the files of a job that is over', () => {
+  test('a worker deletes the files of a finished job', () => {
     const cluster = startJobs();
     answered(cluster, invoke(cluster, 'run', 'j', JOB));
     cluster.queue.run(200);
@@ -146,7 +146,7 @@ describe('a worker', () => {
 describe('the coordinator', () => {
   const loseAll = (): { operations: number; torn: number } => ({ operations: 0, torn: 0 });
 
-  test.each([1, 4, 6])('that restarts after %i maps goes on with what was done', (maps) => {
+  test.each([1, 4, 6])('a coordinator that restarts after %i map tasks keeps the completed ones', (maps) => {
     const cluster = startJobs();
     const job = invoke(cluster, 'run', 'j', JOB);
     until(cluster, 'map-done', maps);
@@ -161,7 +161,7 @@ describe('the coordinator', () => {
     expectRight(cluster);
   });
 
-  test('that restarts lets workers finish what they do', () => {
+  test('a coordinator that restarts lets workers finish their running tasks', () => {
     const cluster = startJobs();
     const job = invoke(cluster, 'run', 'j', JOB);
     until(cluster, 'map-done', 1);
@@ -172,7 +172,7 @@ describe('the coordinator', () => {
     expectRight(cluster);
   });
 
-  test('has every job that was over after any number of restarts and checkpoints', () => {
+  test('the coordinator remembers finished jobs after any number of restarts and checkpoints', () => {
     const cluster = startJobs({ options: { checkpointEvery: 5 } });
     for (let at = 0; at < 5; at++) {
       answered(cluster, invoke(cluster, 'run', `j${at}`, JOB));
@@ -191,7 +191,7 @@ describe('the coordinator', () => {
     ).toHaveLength(1);
   });
 
-  test('cuts off a torn end of its log', () => {
+  test('the coordinator drops a torn end of its log', () => {
     const cluster = startJobs();
     answered(cluster, invoke(cluster, 'run', 'j', JOB));
     cluster.at('n1').disk.append('log-0', new Uint8Array(30));
@@ -204,7 +204,7 @@ describe('the coordinator', () => {
     expectRight(cluster);
   });
 
-  test.each(['log-0', 'out'])('with damage in %s does not serve', (prefix) => {
+  test.each(['log-0', 'out'])('a coordinator with damage in %s does not serve requests', (prefix) => {
     const cluster = startJobs();
     answered(cluster, invoke(cluster, 'run', 'j', JOB));
     cluster.crashNow('n1', loseAll);
@@ -217,7 +217,7 @@ describe('the coordinator', () => {
     expect(cluster.halted('n1')).toBe(`${file}: damaged record at byte 0`);
   });
 
-  test('whose disk fails halts', async () => {
+  test('the coordinator halts if its disk fails', async () => {
     const cluster = startJobs();
     await cluster.trouble('n1', { kind: 'fail' });
     invoke(cluster, 'run', 'j', JOB);
@@ -229,7 +229,7 @@ describe('the coordinator', () => {
 describe('a user module', () => {
   const job: Json = { ...(JOB as object), kind: 'module' } as Json;
 
-  test('runs as any other job', () => {
+  test('a job with a user module runs like a built-in job', () => {
     addModule('lengths', {
       map: (line: string, _split: number, _number: number, emit: (key: string, value: Json) => void) => {
         for (const word of line.split(' ')) emit(String(word.length), word);
@@ -261,7 +261,7 @@ describe('a user module', () => {
         },
       },
     ],
-  ])('that throws in %s ends its job, and no worker', (where, module) => {
+  ])('a user module that throws in %s fails its job and crashes no worker', (where, module) => {
     addModule(`throws in ${where}`, module);
     const cluster = startJobs({ options: { module: `throws in ${where}` } });
     expect(answered(cluster, invoke(cluster, 'run', 'j', job))).toMatchObject({

@@ -22,11 +22,15 @@ const failed = async (plan: Plan): Promise<string[]> =>
     .filter(({ verdict }) => verdict === 'invalid')
     .map(({ checker, summary }) => `${checker}: ${summary}`);
 
-test.each(Object.keys(bugs))('%s', { tags: ['deep'] }, async (bug) => {
-  expect(planOf(bug, 1).system.bugs).toEqual([bug]);
-  const found: string[] = [];
-  for (let seed = 1; seed <= SEEDS && found.length === 0; seed++)
-    found.push(...(await failed(planOf(bug, seed))));
-  expect(found, `${bug} within ${SEEDS} seeds`).not.toEqual([]);
-  expect(await failed(planOf(bug, 1, ['system.bugs=[]']))).toEqual([]);
-});
+test.each(Object.keys(bugs))(
+  'the seeded bug %s is found, and the run passes without it',
+  { tags: ['deep'] },
+  async (bug) => {
+    expect(planOf(bug, 1).system.bugs).toEqual([bug]);
+    const found: string[] = [];
+    for (let seed = 1; seed <= SEEDS && found.length === 0; seed++)
+      found.push(...(await failed(planOf(bug, seed))));
+    expect(found, `${bug} within ${SEEDS} seeds`).not.toEqual([]);
+    expect(await failed(planOf(bug, 1, ['system.bugs=[]']))).toEqual([]);
+  },
+);

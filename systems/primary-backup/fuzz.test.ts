@@ -7,7 +7,7 @@ import { fuzz } from './testing/fuzz.ts';
 const all = seeds(150);
 
 test(
-  'under all faults at once: one primary per epoch, replicas agree, histories are linearizable, and it recovers',
+  'under all faults at once, each epoch has one primary, replicas agree, histories are linearizable and the system recovers',
   { tags: ['drawn'], timeout: 1e9 },
   () => {
     const reached = new Set<string>();

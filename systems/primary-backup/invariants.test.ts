@@ -19,7 +19,7 @@ function broken(looks: readonly Look[]): string[][] {
 describe('no violation', () => {
   test.each<[string, readonly Look[]]>([
     [
-      'epochs of one node, and of others between them; asked often',
+      'repeated samples of epochs with different primaries',
       [
         ['n2', { served: [1, 3] }],
         ['n2', { served: [1, 3, 7] }],
@@ -27,7 +27,7 @@ describe('no violation', () => {
       ],
     ],
     [
-      'the backup at the same position, and behind, and ahead of what was told',
+      'a backup at, behind or ahead of the reported position',
       [
         [
           'n2',
@@ -51,26 +51,26 @@ describe('no violation', () => {
       ],
     ],
     [
-      'the same position in the log of another primary: what the old one had there was never seen',
+      'the same position in the log of a new primary',
       [
         ['n2', { digests: [[1, 8, 12]] }],
         ['n3', { digests: [[2, 8, 99]] }],
       ],
     ],
     [
-      'a node that starts again says less, and then the same',
+      'a restarted node that reports an earlier position and catches up',
       [
         ['n2', { served: [1], digests: [[1, 4, 11]] }],
         ['n2', { served: [], digests: [] }],
         ['n2', { served: [2], digests: [[1, 4, 11]] }],
       ],
     ],
-  ])('%s', (_, looks) => {
+  ])('the invariants hold for %s', (_, looks) => {
     expect(broken(looks).flat()).toEqual([]);
   });
 });
 
-test('two nodes in one epoch: violated when the second one reports it', () => {
+test('two primaries in one epoch are a violation once the second reports it', () => {
   expect(
     broken([
       ['n2', { served: [1, 2] }],
@@ -80,7 +80,7 @@ test('two nodes in one epoch: violated when the second one reports it', () => {
   ).toEqual([[], [], ['one-primary-an-epoch']]);
 });
 
-test('another state at the same position', () => {
+test('different states at the same log position are a violation', () => {
   expect(
     broken([
       [
@@ -105,7 +105,7 @@ test('another state at the same position', () => {
   ).toEqual([[], ['states-agree']]);
 });
 
-test('a node that replays its log to another state than before', () => {
+test('a node that replays its log to a different state is a violation', () => {
   expect(
     broken([
       ['n3', { digests: [[1, 4, 11]] }],

@@ -33,7 +33,7 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
 
 const ENOUGH = 300;
 
-test.each(Object.keys(bugs) as Bug[])('%s', { timeout: 1e9 }, (bug) => {
+test.each(Object.keys(bugs) as Bug[])('fuzzing finds the seeded bug %s', { timeout: 1e9 }, (bug) => {
   const all = process.env['SEEDS'];
   const found = { byClients: 0, byPromises: 0 };
   const runs = Number(all ?? ENOUGH);
@@ -48,7 +48,7 @@ test.each(Object.keys(bugs) as Bug[])('%s', { timeout: 1e9 }, (bug) => {
   expect(found.byClients + found.byPromises, `${bug}: runs in which it was seen`).toBeGreaterThan(0);
 });
 
-test.each(Object.keys(bugs) as Bug[])('without %s, its runs are right', (bug) => {
+test.each(Object.keys(bugs) as Bug[])('the runs that find %s pass without the bug', (bug) => {
   for (let seed = 0; seed < 3; seed++) {
     const { broken, violations, halted } = fuzz({ seed: `bug ${seed}`, ...plans[bug] });
     expect({ broken, violations, halted }).toEqual({ broken: [], violations: [], halted: [] });

@@ -41,7 +41,7 @@ test.each(['4.4.29', '5.0.26', '6.0.16'])('MongoDB %s gets no flag for free moni
   expect(mongodb.program.command!(nodeOf(mongodb, version)).argv.join(' ')).not.toMatch(/FreeMonitoring/);
 });
 
-test('RabbitMQ gets no startup delay, with which 4.0 does not boot', () => {
+test('RabbitMQ is started without the startup delay that keeps 4.0 from booting', () => {
   expect(rabbitmq.program.files!(nodeOf(rabbitmq, undefined))['rabbitmq.conf']).not.toMatch(/startup_delay/);
 });
 

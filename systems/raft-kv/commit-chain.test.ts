@@ -10,7 +10,7 @@ function chainOf(upTo: number, change: (index: number) => Entry = entry): Commit
   return chain;
 }
 
-test('the same entries, the same hashes; one other entry, and all that follow it differ', () => {
+test('equal logs have equal hashes, and one different entry changes all later hashes', () => {
   const [one, same] = [chainOf(40), chainOf(40)];
   expect(same.claims).toEqual(one.claims);
   for (const other of [7, 16, 17]) {
@@ -23,7 +23,7 @@ test('the same entries, the same hashes; one other entry, and all that follow it
   }
 });
 
-test('no entry can take the place of two, or of none', () => {
+test('the hash of one entry differs from that of two entries or none', () => {
   const noOp: Entry = [1, null];
   const hashes = [[noOp], [noOp, noOp], [noOp, entry(2)], [entry(2), noOp]].map((entries) => {
     const chain = new CommitChain();
@@ -33,7 +33,7 @@ test('no entry can take the place of two, or of none', () => {
   expect(new Set(hashes).size).toBe(hashes.length);
 });
 
-test('reports a few recent hashes, a few older ones and its position', () => {
+test('the chain reports its position, a few recent hashes and a few older ones', () => {
   const indices = chainOf(2000).claims.map(([index]) => index);
   expect(indices).toEqual([
     1888, 1904, 1920, 1936, 1952, 1968, 1984, 2000, 256, 512, 768, 1024, 1280, 1536, 1792, 2000,

@@ -10,7 +10,7 @@ const all = seeds(300);
 const WITH_LEASES: readonly string[] = ['lease-read', 'promise-kept'];
 
 test(
-  'under all faults at once: the Raft properties hold, histories are linearizable, and it recovers',
+  'under all faults at once, the Raft properties hold, histories are linearizable and the system recovers',
   { tags: ['drawn'], timeout: 1e9 },
   () => {
     const reached = new Set<string>();
@@ -29,7 +29,7 @@ test(
   },
 );
 
-test('the properties hold during membership changes', { tags: ['deep'], timeout: 1e9 }, () => {
+test('the Raft properties hold during membership changes', { tags: ['deep'], timeout: 1e9 }, () => {
   let changes = 0;
   for (const seed of all) {
     const options = { members: 3 };
@@ -62,7 +62,7 @@ function withLeases(
 }
 
 test(
-  'leases: as long as clocks keep to the bound, reads are linearizable',
+  'lease reads are linearizable while clock drift stays within the bound',
   { tags: ['deep'], timeout: 1e9 },
   () => {
     const counts = new Map<string, number>();
@@ -77,17 +77,13 @@ test(
   },
 );
 
-test(
-  'leases: when clocks are off by more than the bound, clients see it',
-  { tags: ['drawn'], timeout: 1e9 },
-  () => {
-    const tries = Array.from({ length: 200 }, (_, seed) => seed);
-    // The violation needs an isolated leader that still trusts its lease after the others have elected a new leader.
-    const troubles = { ...NO_TROUBLE, isolateLeader: 6, heal: 5 };
-    const off = { clockBound: 0, clockError: 200, troubles };
-    expect(tries.some((seed) => withLeases(seed, off).broken.length > 0)).toBe(true);
-  },
-);
+test('lease reads can be stale when clock drift exceeds the bound', { tags: ['drawn'], timeout: 1e9 }, () => {
+  const tries = Array.from({ length: 200 }, (_, seed) => seed);
+  // The violation needs an isolated leader that still trusts its lease after the others have elected a new leader.
+  const troubles = { ...NO_TROUBLE, isolateLeader: 6, heal: 5 };
+  const off = { clockBound: 0, clockError: 200, troubles };
+  expect(tries.some((seed) => withLeases(seed, off).broken.length > 0)).toBe(true);
+});
 
 test('the same seed gives the same run', () => {
   expect(fuzz({ seed: 'again' }).log).toEqual(fuzz({ seed: 'again' }).log);

@@ -25,7 +25,7 @@ const A = [16, 2, 111];
 describe('no violation', () => {
   test.each<[string, readonly Look[]]>([
     [
-      'one node leads many terms, and is asked often',
+      'repeated samples of one node that leads many terms',
       [
         ['n1', { led: [1, 3] }],
         ['n1', { led: [1, 3, 7] }],
@@ -40,7 +40,7 @@ describe('no violation', () => {
       ],
     ],
     [
-      'one node is behind',
+      'a node that is behind',
       [
         ['n1', { committed: [A, [32, 2, 222], [40, 3, 333]] }],
         ['n2', { committed: [A, [20, 2, 444]] }],
@@ -48,14 +48,14 @@ describe('no violation', () => {
       ],
     ],
     [
-      'a snapshot up to where another node was',
+      "a snapshot that matches another node's log",
       [
         ['n1', { committed: [A] }],
         ['n2', { committed: [[20, 2, 444]], snapshot: A }],
       ],
     ],
     [
-      'a node that starts again says less',
+      'a restarted node that reports an earlier position',
       [
         ['n1', { led: [5], committed: [A, [20, 2, 444]] }],
         ['n1', { led: [], committed: [], snapshot: null }],
@@ -63,19 +63,19 @@ describe('no violation', () => {
       ],
     ],
     [
-      'no facts, and none that mean anything',
+      'missing or malformed facts',
       [
         ['n1', { led: 'all', committed: { of: 'them' }, snapshot: [1] }],
         ['n2', null],
         ['n3', { led: ['x', null], committed: [[1, 2], ['a', 'b', 'c'], 7] }],
       ],
     ],
-  ])('%s', (_, looks) => {
+  ])('the invariants hold for %s', (_, looks) => {
     expect(broken(looks).flat()).toEqual([]);
   });
 });
 
-describe('broken', () => {
+describe('violations', () => {
   test.each<[string, readonly Look[], readonly string[]]>([
     [
       'a term that two nodes led, though at different times',
@@ -87,7 +87,7 @@ describe('broken', () => {
       ['one-leader-a-term'],
     ],
     [
-      'the same index and term, another log before it',
+      'different logs before the same index and term',
       [
         ['n1', { committed: [A] }],
         ['n2', { committed: [[16, 2, 999]] }],
@@ -95,7 +95,7 @@ describe('broken', () => {
       ['logs-match', 'committed-entries-survive'],
     ],
     [
-      'another entry where one was committed',
+      'a different entry at a committed index',
       [
         ['n1', { committed: [A] }],
         ['n2', { committed: [[16, 3, 999]] }],
@@ -103,7 +103,7 @@ describe('broken', () => {
       ['committed-entries-survive'],
     ],
     [
-      'another entry after a restart of the same node',
+      'a different entry after a restart of the same node',
       [
         ['n1', { committed: [A] }],
         ['n1', { committed: [] }],
@@ -112,20 +112,20 @@ describe('broken', () => {
       ['committed-entries-survive'],
     ],
     [
-      'a snapshot of something else',
+      'a snapshot that differs from the log',
       [
         ['n1', { committed: [A] }],
         ['n2', { committed: [], snapshot: [16, 2, 555] }],
       ],
       ['logs-match', 'committed-entries-survive'],
     ],
-  ])('%s', (_, looks, names) => {
+  ])('the invariants detect %s', (_, looks, names) => {
     const found = broken(looks);
     expect(found.slice(0, -1).flat()).toEqual([]);
     expect(found.at(-1)).toEqual(names);
   });
 
-  test('describes the violation', () => {
+  test('a violation comes with a description', () => {
     const [one, , stays] = invariants.map((make) => make());
     one!.observe(sample(['n1', { led: [5] }], 0));
     expect(one!.observe(sample(['n4', { led: [5] }], 1))).toEqual({
@@ -142,7 +142,7 @@ describe('broken', () => {
   });
 });
 
-test('only what another node said counts as compared', () => {
+test('only statuses of different nodes count as compared', () => {
   const [, match, stays] = invariants.map((make) => make());
   for (const invariant of [match!, stays!]) {
     invariant.observe(sample(['n1', { committed: [A] }], 0));

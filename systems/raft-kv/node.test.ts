@@ -72,7 +72,7 @@ const garbage = fc.oneof(
   ) as unknown as fc.Arbitrary<Json>,
 );
 
-test('whatever comes in, no node throws', () => {
+test('no node throws, whatever message it receives', () => {
   fc.assert(
     fc.property(fc.array(garbage, { maxLength: 30 }), (messages) => {
       const cluster = clusterOf(3);
@@ -92,7 +92,7 @@ test('whatever comes in, no node throws', () => {
 });
 
 test.each<[string, Json]>([
-  ['no object', 'put'],
+  ['a body that is not an object', 'put'],
   ['an unknown operation', { f: 'incr', key: 'x' }],
   ['no key', { f: 'get' }],
   ['a key of 1025 characters', { f: 'get', key: 'k'.repeat(1025) }],
@@ -116,7 +116,7 @@ test('a malformed message is logged and ignored', () => {
   expect(cluster.at('n1').node!.status().term).toBeLessThan(99);
 });
 
-test('what an append would make too long is refused, and remembered as refused', () => {
+test('an append that would make a value too long is rejected, also on retry', () => {
   const cluster = clusterOf(1);
   ask(cluster, { f: 'register' });
   const append = (seq: number): Message | undefined =>
@@ -142,7 +142,7 @@ test('beyond maxPending, writes and reads are refused as overloaded', () => {
   expect(replies).toEqual(Array(6).fill({ refused: 'overloaded' }));
 });
 
-test('a follower that is cut off holds up no more than maxInFlight appends', () => {
+test('the leader keeps at most maxInFlight appends pending for a partitioned follower', () => {
   const cluster = clusterOf(3, { maxInFlight: 4, maxBatch: 1 });
   const leader = leaderOf(cluster);
   const slow = cluster.nodes.find((id) => id !== leader)!;
@@ -160,7 +160,7 @@ test('a follower that is cut off holds up no more than maxInFlight appends', () 
   expect(cluster.at(slow).node!.status()).toMatchObject({ logEnd: 51, commit: 51 });
 });
 
-test('fifty requests at once take two syncs of the leader, not fifty', () => {
+test('the leader batches fifty concurrent requests into two syncs', () => {
   const cluster = clusterOf(3);
   const leader = leaderOf(cluster);
   const { disk } = cluster.at(leader);
@@ -171,7 +171,7 @@ test('fifty requests at once take two syncs of the leader, not fifty', () => {
   expect({ answered, syncs: disk.counters.syncs - before }).toEqual({ answered: 50, syncs: 2 });
 });
 
-test('a disk that fails ends the node', () => {
+test('a node halts if its disk fails', () => {
   const cluster = clusterOf(3);
   const leader = leaderOf(cluster);
   cluster.at(leader).disk.trouble = { kind: 'fail' };
@@ -181,7 +181,7 @@ test('a disk that fails ends the node', () => {
   expect(ask(cluster, { f: 'register' })).toHaveProperty('ok');
 });
 
-test('the least recently used session is evicted, on every node alike', () => {
+test('every node evicts the same least recently used session', () => {
   const cluster = clusterOf(3, { maxSessions: 2 });
   const sessions = [1, 2].map(() => (ask(cluster, { f: 'register' }) as { ok: number }).ok);
   const put = (session: number, seq: number): Message | undefined =>
@@ -198,7 +198,7 @@ test('the least recently used session is evicted, on every node alike', () => {
   expect(new Set(states).size).toBe(1);
 });
 
-test('a log whose suffix was deleted during a sync does not take that sync for the new suffix’s', () => {
+test('a sync that began before the log was truncated does not make the new entries durable', () => {
   const finishes: (() => void)[] = [];
   const log: Log<Entry> = new Log(
     new SimDisk({

@@ -101,7 +101,7 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
  */
 const ENOUGH = 150;
 
-test.each(Object.keys(bugs) as Bug[])('%s', { timeout: 1e9 }, (bug) => {
+test.each(Object.keys(bugs) as Bug[])('fuzzing finds the seeded bug %s', { timeout: 1e9 }, (bug) => {
   const all = process.env['SEEDS'];
   const found = { byClients: 0, byInvariants: 0 };
   const runs = Number(all ?? ENOUGH);
@@ -118,7 +118,7 @@ test.each(Object.keys(bugs) as Bug[])('%s', { timeout: 1e9 }, (bug) => {
   expect(found.byClients, `${bug}: runs in which clients saw it, of ${runs}`).toBeGreaterThan(0);
 });
 
-test.each(Object.keys(bugs) as Bug[])('without %s, its runs are right', (bug) => {
+test.each(Object.keys(bugs) as Bug[])('the runs that find %s pass without the bug', (bug) => {
   for (let seed = 0; seed < 5; seed++) {
     const { broken, violations, halted } = fuzz({ seed: `bug ${seed}`, ...plans[bug] });
     expect({ broken, violations, halted }).toEqual({ broken: [], violations: [], halted: [] });

@@ -12,7 +12,7 @@ function leaderOf(cluster: Cluster): NodeId | undefined {
   return cluster.nodes.find((id) => cluster.at(id).node?.status().role === 'leader');
 }
 
-test('three nodes elect a leader and a write is on every disk, one event at a time', () => {
+test('stepping a three-node cluster elects a leader and stores a write on every disk', () => {
   const cluster = new Cluster({ system, nodes: 3, seed: 1 });
   cluster.start();
   expect(roles(cluster)).toEqual(['follower', 'follower', 'follower']);
@@ -51,7 +51,7 @@ test('the same seed gives the same run', () => {
   expect(run()).toEqual(run());
 });
 
-test('a crash loses what was not synced, and keeps what was', () => {
+test('a crash loses unsynced data and keeps synced data', () => {
   const cluster = new Cluster({ system, nodes: 1, seed: 3 });
   cluster.start();
   cluster.queue.run(1000);

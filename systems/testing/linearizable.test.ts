@@ -17,16 +17,16 @@ function op(
 }
 
 test.each<[string, boolean, Observed[]]>([
-  ['nothing at all', true, []],
+  ['an empty history', true, []],
   ['a read of what was written', true, [op('put', '1', 0, 1, 'ok'), op('get', null, 2, 3, 'ok', '1')]],
   ['a stale read', false, [op('put', '1', 0, 1, 'ok'), op('get', null, 2, 3, 'ok', null)]],
   [
-    'a read while it is written, old value',
+    'a read of the old value during a write',
     true,
     [op('put', '1', 0, 3, 'ok'), op('get', null, 1, 2, 'ok', null)],
   ],
   [
-    'a read goes back in time',
+    'a read that returns an older value',
     false,
     [op('put', '1', 0, 9, 'ok'), op('get', null, 1, 2, 'ok', '1'), op('get', null, 3, 4, 'ok', null)],
   ],
@@ -37,13 +37,13 @@ test.each<[string, boolean, Observed[]]>([
     false,
     [op('put', '1', 0, 1, 'info'), op('get', null, 4, 5, 'ok', '1'), op('get', null, 8, 9, 'ok', null)],
   ],
-  ['an append twice', false, [op('append', 'a', 0, 1, 'ok'), op('get', null, 2, 3, 'ok', 'aa')]],
+  ['a duplicated append', false, [op('append', 'a', 0, 1, 'ok'), op('get', null, 2, 3, 'ok', 'aa')]],
   [
     'a cas that matched',
     true,
     [op('put', '1', 0, 1, 'ok'), op('cas', ['1', '2'], 2, 3, 'ok'), op('get', null, 4, 5, 'ok', '2')],
   ],
-  ['a mismatch that was none', false, [op('put', '1', 0, 1, 'ok'), op('cas', ['1', '2'], 2, 3, 'mismatch')]],
+  ['a false mismatch', false, [op('put', '1', 0, 1, 'ok'), op('cas', ['1', '2'], 2, 3, 'mismatch')]],
   [
     'an unanswered put, an unanswered cas of it, and what the cas wrote is seen',
     true,
@@ -59,6 +59,6 @@ test.each<[string, boolean, Observed[]]>([
     false,
     [op('put', '1', 0, 1, 'ok'), op('delete', null, 2, 3, 'ok'), op('get', null, 4, 5, 'ok', '1')],
   ],
-])('%s: %s', (_, verdict, history) => {
+])('the reference checker judges %s as linearizable: %s', (_, verdict, history) => {
   expect(isLinearizable(history)).toBe(verdict);
 });

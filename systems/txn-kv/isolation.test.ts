@@ -27,7 +27,7 @@ function planOf(path: string, ...set: string[]): Plan {
 const SHORT = ['time=8s', 'require.okOps=50'];
 
 test.each(['txn-kv', 'txn-kv-snapshot-isolation', 'txn-kv-read-committed', 'txn-kv-bank'])(
-  '%s keeps what it promises',
+  'the plan %s satisfies its isolation level',
   { tags: ['drawn'] },
   async (path) => {
     for (let seed = 1; seed <= draws(3); seed++) {
@@ -40,20 +40,20 @@ test.each(['txn-kv', 'txn-kv-snapshot-isolation', 'txn-kv-read-committed', 'txn-
 test.each([
   ['snapshot-isolation', 'serializable'],
   ['read-committed', 'read-atomic'],
-])('%s is no stronger: %s is violated', async (isolation, stronger) => {
+])('the mode %s violates the stronger level %s', async (isolation, stronger) => {
   const { checks } = await simulate(planOf(`txn-kv-${isolation}`, 'seed=1', ...SHORT));
   const { details } = checks.find(({ checker }) => checker === 'transactions')!;
   const broken = (details as unknown as TransactionsDetails).broken.map(({ level }) => level);
   expect(broken).toContain(stronger);
 });
 
-test.each(Object.keys(bugs))('%s is found', { tags: ['deep'] }, async (bug) => {
+test.each(Object.keys(bugs))('the seeded bug %s is found', { tags: ['deep'] }, async (bug) => {
   const { checks } = await simulate(planOf(`bugs/txn-kv/${bug}`));
   const { verdict } = checks.find(({ checker }) => checker === 'transactions')!;
   expect(verdict, JSON.stringify(checks)).toBe('invalid');
 });
 
-test('a bank whose readers see half of a transfer has another total', { tags: ['deep'] }, async () => {
+test('the bank total changes if readers see half of a transfer', { tags: ['deep'] }, async () => {
   const plan = planOf('txn-kv-bank', 'seed=1', 'system.bugs=[snapshot-moves]', 'workload.rate=200/s');
   const { checks } = await simulate(plan);
   const { verdict, summary } = checks.find(({ checker }) => checker === 'bank')!;

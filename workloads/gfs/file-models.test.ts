@@ -121,7 +121,7 @@ function suite<S>(name: string, { model, init, options, functions, reads, silent
       return fitting ? fitting[1] : ILLEGAL;
     };
 
-    test('what works is linearizable', async () => {
+    test('a history of a correct file system is never invalid', async () => {
       await fc.assert(
         fc.asyncProperty(histories, async (history) => {
           expect(await verdictOf(model(), history), transcript(history)).not.toBe('invalid');
@@ -130,7 +130,7 @@ function suite<S>(name: string, { model, init, options, functions, reads, silent
       );
     });
 
-    test('whatever is answered, linearizable exactly where some order is allowed', async () => {
+    test('with arbitrary results, a history is linearizable exactly when brute force finds an order', async () => {
       const counts = { valid: 0, invalid: 0 };
       await fc.assert(
         fc.asyncProperty(histories, wrong, fc.nat(13), async (history, answer, at) => {
@@ -152,7 +152,7 @@ function suite<S>(name: string, { model, init, options, functions, reads, silent
       expect(counts.invalid).toBeGreaterThan(30);
     });
 
-    test('rejects unknown operations', () => {
+    test('the model rejects unknown operations', () => {
       expect(() => model().step(model().init(), { f: 'fly' }, undefined)).toThrow('no');
     });
   });
@@ -283,11 +283,11 @@ const cases: readonly [name: string, model: Model, history: string, verdict: str
   ],
 ];
 
-test.each(cases)('%s', async (_, model, text, verdict) => {
+test.each(cases)('the model gives the expected verdict: %s', async (_, model, text, verdict) => {
   expect(await verdictOf(model, ops(text)), text).toBe(verdict);
 });
 
-test('in words', () => {
+test('operations on records and namespaces have readable descriptions', () => {
   const input = { f: 'records', key: 'k1' };
   const read = {
     value: ['1', '2', '3', '4', '5', '6'].map((record, n): [number, string] => [20 * n, record]),

@@ -143,7 +143,7 @@ async function verdictOf(workload: Workload, check: Check, history: readonly Op[
 const all = [gfsFile, gfsAppend, gfsNamespace, gfsSnapshot];
 
 describe.each(all)('$name', (workload) => {
-  test('the same seed gives the same operations, another one others', () => {
+  test('the same seed generates the same operations, and another seed different ones', () => {
     const run = (seed: number): Op[] =>
       historyOf(workload, workload.generator({ keys: 3, ops: workload.functions }, randomOf(seed)), 60);
     expect(run(1)).toEqual(run(1));
@@ -163,14 +163,14 @@ describe.each(all)('$name', (workload) => {
     expect(Math.abs(drawn.filter((f) => f === first).length / 4000 - 0.75)).toBeLessThan(0.04);
   });
 
-  test('rejects unknown functions and all-zero weights', () => {
+  test('the workload rejects unknown functions and all-zero weights', () => {
     const make = (ops: { [f: string]: number }) => () => workload.generator({ keys: 1, ops }, randomOf(0));
     expect(make({ fly: 1 })).toThrow('no function fly');
     expect(make({ read: 0 })).toThrow('no function has a weight');
     expect(() => workload.toClient({ f: 'fly', key: 'k1' })).toThrow('no function fly');
   });
 
-  test('failures without information and unknown outcomes are unchanged', () => {
+  test('failures and unknown outcomes from the client are passed on unchanged', () => {
     const [f] = Object.keys(workload.functions) as [string];
     for (const completion of [
       { type: 'fail', error: 'no-primary' },
@@ -194,7 +194,7 @@ describe.each(all)('$name', (workload) => {
   });
 });
 
-test('gfs-file also passes gfs-regions', async () => {
+test('a correct run of gfs-file also passes the gfs-regions check', async () => {
   const generator = gfsFile.generator({ keys: 4, ops: gfsFile.functions }, randomOf(1));
   expect(await verdictOf(gfsFile, 'gfs-regions', historyOf(gfsFile, generator, 200))).toBe('valid');
 });
@@ -210,7 +210,7 @@ test.each<[Breakage, Workload, Check]>([
   ['lost-record', gfsAppend, 'linearizable'],
   ['lost-record', gfsAppend, 'record-append'],
   ['doubled-record', gfsAppend, 'linearizable'],
-])('%s: found by $name', async (broken, workload, check) => {
+])('the defect %s is found by the workload $name', async (broken, workload, check) => {
   const generator = workload.generator({ keys: 3, ops: workload.functions }, randomOf(11));
   expect(await verdictOf(workload, check, historyOf(workload, generator, 200, broken))).toBe('invalid');
 });
@@ -222,7 +222,7 @@ test('a duplicated record satisfies at-least-once', async () => {
 });
 
 describe('regions', () => {
-  test('reads are often wide, never before the beginning of the file, and find their region', () => {
+  test("generated reads often span several regions, stay inside the file and return their region's value", () => {
     const generator = gfsFile.generator({ keys: 16, ops: { read: 1 } }, randomOf(3));
     const places = Array.from({ length: 300 }, () => gfsFile.toClient(generator.next(0)));
     const spans = places.map(({ value }) => value as { offset: number; length: number });
@@ -233,11 +233,11 @@ describe('regions', () => {
   });
 
   test.each<[string, Json, Json]>([
-    ['nothing there', '', null],
+    ['an empty string', '', null],
     ['a hole', '\0'.repeat(64), null],
     ['part of a hole', '\0'.repeat(10), { torn: '\0'.repeat(10) }],
-    ['no bytes at all', null, { torn: null }],
-  ])('%s', (_, value, expected) => {
+    ['null', null, { torn: null }],
+  ])('a region that is read as %s is decoded as empty or torn', (_, value, expected) => {
     expect(gfsFile.fromClient({ f: 'read', key: 'k2' }, { type: 'ok', value })).toEqual({
       type: 'ok',
       value: expected,

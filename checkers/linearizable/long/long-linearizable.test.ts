@@ -48,7 +48,7 @@ function traffic(count: number): string {
   return Array.from({ length: count }, (_, n) => pair(n)).join('\n');
 }
 
-test('a valid history with unique values takes one pass', async () => {
+test('a valid history with unique values is checked in one pass', async () => {
   expect(await inSegments([...simulate(SOAK)], 500)).toMatchObject({ verdict: 'valid', passes: 0 });
 });
 
@@ -63,7 +63,7 @@ test('a stale read near the end gets the same counterexample as in memory', asyn
   );
 });
 
-test('a value from the first segment that comes back is shown with its write', async () => {
+test('a stale read of a value from the first segment is shown with the write of that value', async () => {
   const { verdict, keys } = await inSegments(ops(`${traffic(200)}\n2 0 invoke get x\n2 0 ok get x "v0"`), 20);
   expect(verdict).toBe('invalid');
   expect(keys[0]!.counterexample!.operations.map(({ invoke }) => invoke)).toContain(0);
@@ -85,52 +85,59 @@ test('a write that was read and fails many segments later is a violation', async
   for (const end of ['ok', 'info']) expect((await inSegments(history(end), 20)).verdict).toBe('valid');
 });
 
-test('gives no verdict without a time budget', async () => {
+test('a time limit of zero gives unknown', async () => {
   const { verdict, summary } = await inSegments([...simulate(SOAK)], 500, KV, 0);
   expect(verdict).toBe('unknown');
   expect(summary).toContain('no verdict within 0 s');
 });
 
-test('every key gets the verdict that it gets in memory', { tags: ['deep'] }, async () => {
-  const drawn = fc.record({
-    seed: fc.nat(),
-    clients: fc.integer({ min: 1, max: 5 }),
-    keys: fc.integer({ min: 1, max: 3 }),
-    values: fc.constantFrom<Traffic['values']>('unique', 3, 12),
-    unknown: fc.constantFrom(0, 0.02, 0.1),
-    weights: fc.constantFrom<Traffic['weights']>(
-      SOAK.weights,
-      { read: 2, write: 1, cas: 1 },
-      { read: 1, cas: 2 },
-    ),
-    size: fc.integer({ min: 1, max: 30 }),
-    // Each change gives a completion the value of an earlier one, turns it into a failure, or removes it.
-    changes: fc.array(fc.tuple(fc.nat(399), fc.nat(150), fc.constantFrom('value', 'value', 'fail', 'open')), {
-      maxLength: 3,
-    }),
-  });
-  const verdicts = ({ keys }: LinearizableDetails): object =>
-    Object.fromEntries(keys.map(({ key, verdict, operations }) => [key, [verdict, operations]]));
-  const agrees = fc.asyncProperty(drawn, async ({ size, changes, ...rest }) => {
-    let history = [...simulate({ ...rest, operations: 200 })];
-    for (const [from, back, change] of changes) {
-      const op = history.find(({ index, type }) => index >= from && (type === 'ok' || type === 'info'));
-      if (op === undefined) continue;
-      const earlier = history.findLast(
-        ({ index, type, f }) => index < from - back && type === 'ok' && f === op.f,
+test(
+  'checking in segments gives every key the same verdict as checking in memory',
+  { tags: ['deep'] },
+  async () => {
+    const drawn = fc.record({
+      seed: fc.nat(),
+      clients: fc.integer({ min: 1, max: 5 }),
+      keys: fc.integer({ min: 1, max: 3 }),
+      values: fc.constantFrom<Traffic['values']>('unique', 3, 12),
+      unknown: fc.constantFrom(0, 0.02, 0.1),
+      weights: fc.constantFrom<Traffic['weights']>(
+        SOAK.weights,
+        { read: 2, write: 1, cas: 1 },
+        { read: 1, cas: 2 },
+      ),
+      size: fc.integer({ min: 1, max: 30 }),
+      // Each change gives a completion the value of an earlier one, turns it into a failure, or removes it.
+      changes: fc.array(
+        fc.tuple(fc.nat(399), fc.nat(150), fc.constantFrom('value', 'value', 'fail', 'open')),
+        {
+          maxLength: 3,
+        },
+      ),
+    });
+    const verdicts = ({ keys }: LinearizableDetails): object =>
+      Object.fromEntries(keys.map(({ key, verdict, operations }) => [key, [verdict, operations]]));
+    const agrees = fc.asyncProperty(drawn, async ({ size, changes, ...rest }) => {
+      let history = [...simulate({ ...rest, operations: 200 })];
+      for (const [from, back, change] of changes) {
+        const op = history.find(({ index, type }) => index >= from && (type === 'ok' || type === 'info'));
+        if (op === undefined) continue;
+        const earlier = history.findLast(
+          ({ index, type, f }) => index < from - back && type === 'ok' && f === op.f,
+        );
+        const changed: Op =
+          change === 'fail' ? { ...op, type: 'fail' } : { ...op, value: earlier?.value ?? null };
+        history =
+          change === 'open'
+            ? history.filter(({ index, process }) => index < op.index || process !== op.process)
+            : history.with(history.indexOf(op), changed);
+      }
+      const model = 'get' in rest.weights ? KV : (register() as Model);
+      const whole = await judge(new Linearizable(model, { explain: false }), history);
+      expect(verdicts(await inSegments(history, size, model))).toEqual(
+        verdicts(whole.details as unknown as LinearizableDetails),
       );
-      const changed: Op =
-        change === 'fail' ? { ...op, type: 'fail' } : { ...op, value: earlier?.value ?? null };
-      history =
-        change === 'open'
-          ? history.filter(({ index, process }) => index < op.index || process !== op.process)
-          : history.with(history.indexOf(op), changed);
-    }
-    const model = 'get' in rest.weights ? KV : (register() as Model);
-    const whole = await judge(new Linearizable(model, { explain: false }), history);
-    expect(verdicts(await inSegments(history, size, model))).toEqual(
-      verdicts(whole.details as unknown as LinearizableDetails),
-    );
-  });
-  await fc.assert(agrees, { numRuns: draws(600) });
-});
+    });
+    await fc.assert(agrees, { numRuns: draws(600) });
+  },
+);

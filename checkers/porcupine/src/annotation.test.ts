@@ -7,7 +7,7 @@ const check = (annotations: readonly Annotation[]): readonly Annotation[] =>
   checkOperations(register(), [], { annotations }).annotations;
 
 describe('annotations', () => {
-  test('are returned unchanged', () => {
+  test('annotations are returned unchanged in the result', () => {
     const annotations = [
       { process: 'nemesis', start: 3, end: 8, description: 'n1 is cut off' },
       { process: 2, start: 4, description: 'n2 leads' },
@@ -15,14 +15,15 @@ describe('annotations', () => {
     expect(check(annotations)).toEqual(annotations);
   });
 
-  test('there are none by default', () => expect(checkOperations(register(), []).annotations).toEqual([]));
+  test('a result has no annotations by default', () =>
+    expect(checkOperations(register(), []).annotations).toEqual([]));
 
   test.each<[string, Annotation]>([
     ['ends before it starts', { process: 0, start: 2, end: 1, description: 'x' }],
     ['has no time', { process: 0, start: NaN, description: 'x' }],
     ['never ends', { process: 0, start: 0, end: Infinity, description: 'x' }],
-    ['says nothing', { process: 0, start: 0, description: '' }],
-  ])('one that %s is refused', (_, malformed) => {
+    ['has no description', { process: 0, start: 0, description: '' }],
+  ])('an annotation that %s is rejected', (_, malformed) => {
     const good = { process: 0, start: 0, description: 'x' };
     expect(() => check([good, malformed])).toThrow(MalformedAnnotation);
     expect(() => check([good, malformed])).toThrow('annotation 1 ');

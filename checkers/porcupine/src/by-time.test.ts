@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { sortByTime } from './by-time.ts';
 
 describe('sorted by time', () => {
-  test('the sort is stable', () => {
+  test('sorting by time keeps the order of equal times', () => {
     const times = fc.oneof(
       fc.array(fc.integer({ min: 0, max: 20 })),
       // Long arrays in reverse order, which trigger the fallback to the built-in sort.

@@ -174,32 +174,32 @@ function violationHolds<S, I, O>(
 }
 
 describe('random histories', () => {
-  test('register', () =>
+  test('the verdict of a random register history equals that of brute force', () =>
     fc.assert(
       fc.property(histories(registerStep), (history) => holds(register(), history)),
       { numRuns: RUNS },
     ));
-  test('kv', () =>
+  test('the verdict of a random kv history equals that of brute force', () =>
     fc.assert(
       fc.property(histories(kvStep), (history) => holds(kv(), history)),
       { numRuns: RUNS },
     ));
-  test('register without hints', () =>
+  test('without model hints, the verdict of a random register history equals that of brute force', () =>
     fc.assert(
       fc.property(histories(registerStep), (history) => holds(plain(register()), history)),
       { numRuns: RUNS / 4 },
     ));
-  test('kv without hints', () =>
+  test('without model hints, the verdict of a random kv history equals that of brute force', () =>
     fc.assert(
       fc.property(histories(kvStep), (history) => holds(plain(kv()), history)),
       { numRuns: RUNS / 4 },
     ));
-  test('queue', () =>
+  test('the verdict of a random queue history equals that of brute force', () =>
     fc.assert(
       fc.property(histories(queueStep), (history) => holds(queue, history)),
       { numRuns: RUNS },
     ));
-  test('counter', () =>
+  test('the verdict of a random counter history equals that of brute force', () =>
     fc.assert(
       fc.property(histories(counterStep), (history) => holds(counter, history)),
       { numRuns: RUNS },
@@ -216,7 +216,7 @@ describe('histories of a correct store, with one answer changed', () => {
     appends: fc.boolean(),
   });
 
-  test('agree with the definition', () => {
+  test('the verdict of a history with one changed result equals that of brute force', () => {
     let invalid = 0;
     fc.assert(
       fc.property(settings, ({ appends, ...options }) => {
@@ -233,7 +233,7 @@ describe('histories of a correct store, with one answer changed', () => {
     expect(invalid).toBeGreaterThan(RUNS / 20);
   });
 
-  test('longer ones: with and without hints', () => {
+  test('a longer history gets the same verdict with and without model hints', () => {
     fc.assert(
       fc.property(settings, ({ appends, ...options }) => {
         const weights = { get: 3, put: 2, cas: 3, append: appends ? 2 : 0, delete: appends ? 1 : 0 };

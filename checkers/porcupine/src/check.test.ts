@@ -185,7 +185,7 @@ describe.each([
   ['register', register(), REGISTER],
   ['kv', kv(), KV],
 ])('%s', (_, model, rows) => {
-  test.each(rows)('%s: %s', (_name, verdict, drawing) => {
+  test.each(rows)('the history with %s is %s', (_name, verdict, drawing) => {
     const result = checkOperations(model as Model, timeline(drawing), {
       witness: true,
       counterexample: true,
@@ -194,7 +194,7 @@ describe.each([
   });
 });
 
-test('keys are independent, and each has its verdict', () => {
+test('keys are checked independently, and each gets its own verdict', () => {
   const history = [
     { id: 7, process: 0, input: { f: 'put', key: 'a', value: 1 } as const, output: {}, call: 0, return: 1 },
     { id: 8, process: 0, input: { f: 'get', key: 'b' } as const, output: { value: 1 }, call: 2, return: 3 },
@@ -210,7 +210,7 @@ test('keys are independent, and each has its verdict', () => {
   expect(partitions[1]!.blocked).toBe(8);
 });
 
-test('accepts the same history as events', () => {
+test('a history given as events gets the same verdict as one given as operations', () => {
   const { verdict } = checkEvents(register(), [
     { kind: 'call', id: 0, process: 0, input: { f: 'write', value: 1 } },
     { kind: 'call', id: 1, process: 1, input: { f: 'read' } },
@@ -230,9 +230,9 @@ describe('a malformed history is refused', () => {
       ],
     ],
     ['a return before the call', [{ ...read, id: 1, call: 2, return: 1 }]],
-    ['no time', [{ ...read, id: 1, call: NaN, return: 1 }]],
-    ['an answer that never came', [{ ...read, id: 1, call: 0, return: Infinity }]],
-  ])('%s', (_, history) => {
+    ['a missing time', [{ ...read, id: 1, call: NaN, return: 1 }]],
+    ['an output without a return', [{ ...read, id: 1, call: 0, return: Infinity }]],
+  ])('a history is rejected for %s', (_, history) => {
     expect(() => checkOperations(register(), history)).toThrow(MalformedHistory);
   });
 });
@@ -260,7 +260,7 @@ describe('an exhausted budget gives unknown, with the partial result', () => {
     ['timeout', { timeout: 20 }],
     ['memory', { memory: 500_000 }],
     ['aborted', { signal: { aborted: true } }],
-  ])('%s', (kind, options) => {
+  ])('an exhausted budget gives unknown: %s', (kind, options) => {
     useSteppingClock();
     const { verdict, partitions } = checkOperations(bag, hard, options);
     expect(verdict).toBe('unknown');
@@ -280,7 +280,7 @@ describe('an exhausted budget gives unknown, with the partial result', () => {
     expect(checkOperations(register(), history, { memory: 1 }).verdict).toBe('valid');
   });
 
-  test('a model that throws', () => {
+  test('a model that throws gives unknown', () => {
     const broken: Model<number, string, string> = {
       name: 'broken',
       init: () => 0,
@@ -328,7 +328,7 @@ describe('the counterexample', () => {
     };
   };
 
-  test('omits unneeded operations and lists the possible register values', () => {
+  test('a counterexample omits unneeded operations and lists the possible register values', () => {
     expect(
       explain(`write 7   |--|
                read → 7       |--|
@@ -347,7 +347,7 @@ describe('the counterexample', () => {
     });
   });
 
-  test('keeps an operation of unknown outcome that may have taken effect', () => {
+  test('a counterexample keeps an operation of unknown outcome that may have taken effect', () => {
     expect(
       explain(`write 1              |--|
                write 3 → ?           |---
@@ -367,7 +367,7 @@ describe('the counterexample', () => {
     });
   });
 
-  test('keeps the writes that its reads observed', () => {
+  test('a counterexample keeps the writes that its reads observed', () => {
     // The read alone proves the violation. But the failed cas completes first and depends on the other cas, which would
     // be illegal without the write of 1, so that write must be kept too.
     const { operations } = explain(`write nil             ||
@@ -379,7 +379,7 @@ describe('the counterexample', () => {
     expect(ids.includes(1) && !ids.includes(3)).toBe(false);
   });
 
-  test('finds the first unexplained completion, although the search looks ahead', () => {
+  test('a counterexample ends at the first illegal completion, although the search looks ahead', () => {
     const { partitions } = checkOperations(
       register(),
       timeline(`write 1   |--|
@@ -420,15 +420,18 @@ describe('a model with its own handling of unknown outputs', () => {
   // While the second write is pending, it explains the read if it may write 9. Once it has returned, nothing explains
   // the read.
   test.each([
-    ['as it is', (value: number) => value, true, 2],
-    ['as another one', (value: number) => value + 4, true, 1],
-    ['as another one, and does not say so', (value: number) => value + 4, false, 1],
-  ])('%s', (_, lost, said, blocked) => {
-    for (const algorithm of ['auto', 'zones', 'jit', 'general'] as const) {
-      const { partitions } = checkOperations(model(lost, said), timeline(drawing), { algorithm });
-      expect(partitions.map((one) => [one.verdict, one.blocked])).toEqual([['invalid', blocked]]);
-    }
-  });
+    ['unchanged', (value: number) => value, true, 2],
+    ['modified', (value: number) => value + 4, true, 1],
+    ['modified, and the hints omit that', (value: number) => value + 4, false, 1],
+  ])(
+    'every algorithm finds the violation if a write with an unknown output stores its value %s',
+    (_, lost, said, blocked) => {
+      for (const algorithm of ['auto', 'zones', 'jit', 'general'] as const) {
+        const { partitions } = checkOperations(model(lost, said), timeline(drawing), { algorithm });
+        expect(partitions.map((one) => [one.verdict, one.blocked])).toEqual([['invalid', blocked]]);
+      }
+    },
+  );
 });
 
 test('a cas with an unknown outcome may never have happened, even if the model describes it as a cas', () => {
@@ -475,17 +478,20 @@ describe('stopping early', () => {
   // The smallest partition is checked first.
   const history = [put('a', 0), ...stale('b', 10), ...stale('c', 20), put('c', 30)];
 
-  test.each(['auto', 'jit', 'general'] as const)('returns only the verdict, with %s', (algorithm) => {
-    const { verdict, partitions } = checkOperations(kv(), history, { algorithm, longest: false });
-    expect(verdict).toBe('invalid');
-    expect(partitions.map((one) => [one.label, one.verdict, one.longest, one.blocked])).toEqual([
-      ['a', 'valid', undefined, undefined],
-      ['b', 'invalid', undefined, undefined],
-      ['c', 'invalid', undefined, undefined],
-    ]);
-  });
+  test.each(['auto', 'jit', 'general'] as const)(
+    'a check that stops early returns only the verdict, with %s',
+    (algorithm) => {
+      const { verdict, partitions } = checkOperations(kv(), history, { algorithm, longest: false });
+      expect(verdict).toBe('invalid');
+      expect(partitions.map((one) => [one.label, one.verdict, one.longest, one.blocked])).toEqual([
+        ['a', 'valid', undefined, undefined],
+        ['b', 'invalid', undefined, undefined],
+        ['c', 'invalid', undefined, undefined],
+      ]);
+    },
+  );
 
-  test('stops at the first invalid partition', () => {
+  test('a check that stops early ends at the first invalid partition', () => {
     const { verdict, partitions } = checkOperations(kv(), history, { exhaustive: false });
     expect(verdict).toBe('invalid');
     expect(partitions.map((one) => [one.label, one.verdict, one.longest, one.blocked])).toEqual([
@@ -494,13 +500,13 @@ describe('stopping early', () => {
     ]);
   });
 
-  test('checks all of a valid history', () => {
+  test('a check that stops early still covers all of a valid history', () => {
     const options = { exhaustive: false, longest: false };
     const { verdict, partitions } = checkOperations(kv(), [put('a', 0), put('b', 1)], options);
     expect([verdict, partitions.length]).toEqual(['valid', 2]);
   });
 
-  test('still finds a requested counterexample', () => {
+  test('a check that stops early still finds a requested counterexample', () => {
     const { partitions } = checkOperations(kv(), history, { longest: false, counterexample: true });
     expect(partitions.map(({ counterexample }) => counterexample?.operations.length)).toEqual([
       undefined,
@@ -571,7 +577,7 @@ test('an intractable partition is not retried if an invalid one suffices', () =>
   expect(heard.at(-1)).toBe('broken');
 });
 
-test('zones stops reading a history that it cannot decide', () => {
+test('the zones algorithm stops reading a history that it cannot decide', () => {
   const plain = set();
   let asked = 0;
   const model: typeof plain = {
@@ -596,7 +602,7 @@ test('zones stops reading a history that it cannot decide', () => {
   expect(asked).toBe(1);
 });
 
-test('reports progress during the check and after each round', () => {
+test('progress is reported during the check and after each round', () => {
   const easy = Array.from({ length: 3 }, (_, i) => ({
     label: `easy ${i}`,
     operations: [

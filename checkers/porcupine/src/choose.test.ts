@@ -13,12 +13,12 @@ const stale = timeline<RegisterInput, RegisterOutput>(`write 1   |--|
                                                        read → 1                 |--|`);
 
 describe('the algorithm', () => {
-  test('is chosen, and reported with the reason', () => {
+  test('the result names the algorithm that was chosen, and the reason', () => {
     const { partitions } = checkOperations(register(), stale);
     expect(partitions[0]!.algorithm).toEqual({ name: 'zones', why: 'all written values are distinct' });
   });
 
-  test.each(['general', 'jit', 'zones'] as const)('is %s on request', (name) => {
+  test.each(['general', 'jit', 'zones'] as const)('the algorithm %s is used on request', (name) => {
     const { verdict, partitions } = checkOperations(register(), stale, { algorithm: name });
     expect(verdict).toBe('invalid');
     expect(partitions[0]).toMatchObject({ algorithm: { name, why: 'requested explicitly' }, blocked: 3 });
@@ -49,7 +49,7 @@ describe('the algorithm', () => {
     });
   });
 
-  test('also decides prefixes, with a fallback', () => {
+  test('prefixes of a history are decided too, with a fallback algorithm', () => {
     expect(again(choose('general')[0]!).map(({ name }) => name)).toEqual(['general', 'jit']);
     expect(again(choose('zones')[0]!).map(({ name }) => name)).toEqual(['zones', 'jit']);
     expect(again(choose('jit')[0]!).map(({ name }) => name)).toEqual(['jit']);

@@ -13,7 +13,7 @@ import { Random } from './testing/random.ts';
 const HISTORIES = 300;
 
 describe.each(Object.keys(models))('%s', (name) => {
-  test('each operation of a counterexample is needed, and all of them are enough', () => {
+  test('a counterexample is invalid, and becomes valid if any operation is removed', () => {
     const model = modelOf(name);
     const random = new Random(7);
     let violations = 0;
@@ -82,12 +82,15 @@ describe('a violation at the end of a long history shows in two operations', () 
       ]),
       [100, 400],
     ],
-  ])('%s', (name, history, needed) => {
-    const { partitions } = checkOperations(models[name]!.make(), history, { counterexample: true });
-    const { operations, minimal } = partitions[0]!.counterexample!;
-    expect(minimal).toBe(true);
-    expect(operations.flatMap((operation) => (operation.needed ? [operation.id] : []))).toEqual(needed);
-  });
+  ])(
+    'a violation at the end of a long history has a counterexample of two operations: %s',
+    (name, history, needed) => {
+      const { partitions } = checkOperations(models[name]!.make(), history, { counterexample: true });
+      const { operations, minimal } = partitions[0]!.counterexample!;
+      expect(minimal).toBe(true);
+      expect(operations.flatMap((operation) => (operation.needed ? [operation.id] : []))).toEqual(needed);
+    },
+  );
 });
 
 test('a wrong mismatch after a long history has a proof of two operations, despite old unknown outcomes', () => {

@@ -16,7 +16,7 @@ const SPREADS: readonly (readonly [string, () => number])[] = [
 ];
 
 describe.each(SPREADS)('ids %s', (_, draw) => {
-  test('finds the last position of each ID, and no other IDs', () => {
+  test('a lookup returns the last position of a known ID, and UNKNOWN_ID for any other', () => {
     for (let run = 0; run < 500; run++) {
       const ids = Array.from({ length: random.int(20) }, draw);
       const found = idsOf(operationsOf(ids));

@@ -10,18 +10,18 @@ const point = new Point();
 
 describe('the key', () => {
   test.each<[string, unknown, unknown]>([
-    ['equal texts', 'ab', 'a' + 'b'],
-    ['not a number', NaN, NaN],
+    ['equal strings', 'ab', 'a' + 'b'],
+    ['both NaN', NaN, NaN],
     ['equal lists', [1, [2, null]], [1, [2, null]]],
     ['equal records', { f: 'cas', value: [1, 2] }, { f: 'cas', value: [1, 2] }],
     ['records without a prototype', Object.assign(Object.create(null), { a: 1 }), { a: 1 }],
     ['the same object', point, point],
-  ])('is equal for %s', (_, a, b) => {
+  ])('two values have the same key if they are %s', (_, a, b) => {
     const keys = new Keys();
     expect(keys.of(a)).toBe(keys.of(b));
   });
 
-  test('differs for all other values', () => {
+  test('different values have different keys', () => {
     const different: unknown[] = [
       undefined,
       null,

@@ -44,7 +44,7 @@ function isLegal<S, I, O>(
 }
 
 describe.each(['jit', 'general'] as const)('%s', (algorithm) => {
-  test('agrees with the definition', () => {
+  test('the verdict with a nondeterministic model equals that of brute force', () => {
     const verdicts = new Map<string, number>();
     for (let seed = 0; seed < RUNS; seed++) {
       const history = randomHistory(new Random(seed), 6, registerStep);
@@ -55,7 +55,7 @@ describe.each(['jit', 'general'] as const)('%s', (algorithm) => {
     expect(Math.min(verdicts.get('valid') ?? 0, verdicts.get('invalid') ?? 0)).toBeGreaterThan(RUNS / 10);
   });
 
-  test('a wrapped deterministic model behaves the same', () => {
+  test('a deterministic model gives the same verdict when wrapped as nondeterministic', () => {
     for (let seed = 0; seed < RUNS; seed++) {
       const history = randomHistory(new Random(seed), 6, registerStep);
       const { verdict } = checkOperations(toModel(startingIn([null], register())), history, { algorithm });
@@ -68,8 +68,9 @@ describe('a log that begins in the middle', () => {
   const anywhere = toModel(startingIn<Value, RegisterInput, RegisterOutput>([null, 1, 2], register()));
   const verdictOf = (drawing: string): string => checkOperations(anywhere, timeline(drawing)).verdict;
 
-  test('may begin with any value', () => expect(verdictOf('read → 2 |--|')).toBe('valid'));
-  test('has only one initial value', () =>
+  test('a history with an unknown initial state may begin with any value', () =>
+    expect(verdictOf('read → 2 |--|')).toBe('valid'));
+  test('a history with an unknown initial state cannot observe two initial values', () =>
     expect(
       verdictOf(`read → 2  |--|
                  read → 1       |--|`),
@@ -79,7 +80,7 @@ describe('a log that begins in the middle', () => {
       verdictOf(`cas 2 1 → mismatch  |--|
                  read → 2                 |--|`),
     ).toBe('invalid'));
-  test('describes the remaining states', () => {
+  test('a set of possible states is described by listing the remaining ones', () => {
     const { partitions } = checkOperations(
       anywhere,
       timeline<RegisterInput, RegisterOutput>(`cas 2 1 → mismatch  |--|
@@ -99,18 +100,18 @@ describe('sets of states', () => {
     step: (state, input) => (input === 0 ? [] : [state, state + input]),
   });
 
-  test('have each state once', () => expect(model.init()).toEqual([2, 1]));
-  test('are equal in any order', () => {
+  test('a set of states contains each state once', () => expect(model.init()).toEqual([2, 1]));
+  test('two sets of states are equal regardless of order', () => {
     expect(model.equal!([1, 2, 3], [13, 1, 22])).toBe(true);
     expect(model.hash!([1, 2, 3])).toBe(model.hash!([13, 1, 22]));
     expect(model.equal!([1, 2], [1, 3])).toBe(false);
     expect(model.equal!([1, 2], [1])).toBe(false);
   });
-  test('are stepped one by one', () => {
+  test('a step is applied to each state of a set', () => {
     expect(model.step([1, 2], 1, 0)).toEqual([1, 2, 3]);
     expect(model.step([1, 2], 0, 0)).toBe(ILLEGAL);
   });
-  test('must not be empty initially', () => {
+  test('an empty set of initial states is rejected', () => {
     const none = toModel<number, number, number>({ name: 'none', init: () => [], step: () => [] });
     const { verdict, partitions } = checkOperations(none, []);
     expect(verdict).toBe('unknown');

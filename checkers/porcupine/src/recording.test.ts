@@ -49,7 +49,7 @@ describe.each<readonly [string, Partial<Simulation>]>([
   ['appends', { operations: 40, weights: { get: 4, put: 0, append: 4, cas: 0, delete: 0 } }],
 ])('a history of %s', (_, some) => {
   test(
-    'has the same verdict whether it is partitioned in advance, by its model or during recording',
+    'the verdict is the same whether a history is partitioned in advance, by its model or during recording',
     { tags: ['deep'] },
     () => {
       const random = new Random(7);
@@ -77,7 +77,7 @@ describe.each<readonly [string, Partial<Simulation>]>([
     },
   );
 
-  test('has the same verdict in return order and with every algorithm', () => {
+  test('the verdict is the same in return order and with every algorithm', () => {
     for (let seed = 0; seed < 20; seed++) {
       const good = simulate({
         seed,
@@ -136,14 +136,14 @@ test('a recording can continue after a check and be checked again', () => {
   expect(recording.length).toBe(3002);
 });
 
-test('nothing was recorded', () => {
+test('an empty recording is valid and has no partitions', () => {
   expect(checkRecording(new Recording(register()))).toMatchObject({ verdict: 'valid', partitions: [] });
 });
 
 describe('the partition of an operation', () => {
   const operation = { id: 0, process: 0, input: { f: 'get' }, output: {}, call: 0, return: 1 } as const;
 
-  test('is the same for all operations if the model has no partitions', () => {
+  test('all operations share one partition if the model defines none', () => {
     const { keyOf: _, partition: __, ...whole } = kv();
     const recording = new Recording(whole);
     recording.add({ ...operation, input: { f: 'get', key: 'x' } });
@@ -151,7 +151,7 @@ describe('the partition of an operation', () => {
     expect(checkRecording(recording).partitions).toMatchObject([{ label: '', operations: 2 }]);
   });
 
-  test('must be given if the model has a custom partition function', () => {
+  test("an operation's partition must be passed if the model has a custom partition function", () => {
     const recording = new Recording({ ...kv(), keyOf: undefined } as unknown as Model);
     expect(() => recording.add(operation)).toThrow(
       'the model kv has no keyOf: pass the partition explicitly',
@@ -187,11 +187,15 @@ describe('a model whose hints contradict its step function', () => {
     ['of a write', write(1, 1), { kind: 'write', state: 5 }],
     ['of a cas', cas(1, { ok: true }), { kind: 'cas', from: 1, to: 3 }],
     ['of a cas that failed', cas(1, { ok: false }), { kind: 'reject', state: 4 }],
-    ['of an attempt', cas(1, undefined), { kind: 'attempt', from: 1, to: 3 }],
-    ['of an attempt that changes more', write(1, 2), { kind: 'attempt', from: 5, to: 2 }],
+    ['of a conditional update', cas(1, undefined), { kind: 'attempt', from: 1, to: 3 }],
+    [
+      'of a conditional update that changes more than declared',
+      write(1, 2),
+      { kind: 'attempt', from: 5, to: 2 },
+    ],
     ['of a rejection that changes something', write(1, 2), { kind: 'reject', state: 5 }],
-    ['of one that looks', write(1, 2), { kind: 'noop' }],
-  ])('%s gets no verdict', (_, operation, lie) => {
+    ['of an operation that observes the state', write(1, 2), { kind: 'noop' }],
+  ])('a wrong hint %s gives no verdict', (_, operation, lie) => {
     const effect: Model['effect'] = (input, output) =>
       input === operation.input ? lie : honest.effect!(input, output);
     const model: Model = { ...honest, effect };
@@ -217,7 +221,7 @@ describe('a malformed history is rejected in every input form', () => {
     ['an id twice', [put(5, 0, 1), put(4, 2, 3), put(5, 4, 5)]],
     ['an id twice, one after the other', [put(0, 0, 1), put(0, 2, 3)]],
     ['a return before its call', [put(0, 0, 1), put(1, 3, 2)]],
-  ])('%s', (_, history) => {
+  ])('a recording is rejected for %s', (_, history) => {
     const whole: Operations<KvInput, KvOutput> = history;
     for (const algorithm of ['auto', 'jit'] as const) {
       expect(() => checkOperations(kv(), whole, { algorithm })).toThrow(MalformedHistory);
@@ -227,7 +231,7 @@ describe('a malformed history is rejected in every input form', () => {
     }
   });
 
-  test('ids may be in any order', () => {
+  test('operation IDs may arrive in any order', () => {
     const history = [put(5, 0, 1), put(6, 2, 3), put(4, 4, 5)];
     expect(checkOperations(kv(), history).verdict).toBe('valid');
     expect(checkRecording(recorded(history)).verdict).toBe('valid');

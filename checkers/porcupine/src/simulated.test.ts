@@ -33,7 +33,7 @@ const CASES: readonly (readonly [name: string, options: Omit<Simulation, 'seed'>
 ];
 
 describe.each(CASES)('%s', (_, options) => {
-  test.each([1, 2, 3])('seed %i: valid', (seed) => {
+  test.each([1, 2, 3])('a generated history of a correct store is valid (seed %i)', (seed) => {
     const { verdict, partitions } = checkOperations(kv(), simulate({ ...options, seed }), LIMIT);
     expect(partitions.filter((partition) => partition.verdict !== 'valid')).toEqual([]);
     expect(verdict).toBe('valid');
@@ -43,14 +43,17 @@ describe.each(CASES)('%s', (_, options) => {
 describe.each(CASES.filter(([, { weights, values }]) => weights === PLAIN && values === undefined))(
   '%s',
   (_, options) => {
-    test.each([0.1, 0.5, 0.9])('a stale read after %d of it: invalid', (part) => {
-      const history = withStaleRead(simulate({ ...options, seed: 4 }), part)!;
-      const { verdict, partitions } = checkOperations(kv(), history, { ...LIMIT, counterexample: true });
-      expect(verdict).toBe('invalid');
-      const { counterexample } = partitions.find((partition) => partition.verdict === 'invalid')!;
-      expect(counterexample).toMatchObject({ minimal: true, confirmed: true });
-      expect(counterexample!.operations.length).toBeLessThan(30);
-    });
+    test.each([0.1, 0.5, 0.9])(
+      'a stale read at fraction %d of a generated history is found, with a counterexample',
+      (part) => {
+        const history = withStaleRead(simulate({ ...options, seed: 4 }), part)!;
+        const { verdict, partitions } = checkOperations(kv(), history, { ...LIMIT, counterexample: true });
+        expect(verdict).toBe('invalid');
+        const { counterexample } = partitions.find((partition) => partition.verdict === 'invalid')!;
+        expect(counterexample).toMatchObject({ minimal: true, confirmed: true });
+        expect(counterexample!.operations.length).toBeLessThan(30);
+      },
+    );
   },
 );
 
@@ -67,7 +70,7 @@ test('the cost of a chain of appends is linear in the appended data', () => {
   expect(checkOperations(kv(), history, { timeout: 300_000, memory: 100_000_000 }).verdict).toBe('valid');
 });
 
-test('the speed check shows the verdict and the figures', () => {
+test('the benchmark line shows the verdict, the times and the memory', () => {
   const history = simulate({ seed: 1, operations: 10, clients: 2, keys: 1, weights: PLAIN, unknown: 0 });
   expect(measure('tiny', history)).toMatch(
     /^tiny: +10 ops, 0 unknown +valid +\d+ ms +\d+ ms CPU +\+-?\d+ MB peak \d+ MB$/,

@@ -21,11 +21,11 @@ function decidedOf(needs: readonly number[], timeout: number): number[] {
 const easy = (count: number): number[] => Array.from({ length: count }, () => 0.25);
 
 test.each<readonly [string, readonly number[], number]>([
-  ['thousands that take less than a pause of the machine', easy(4000), 2000],
-  ['one among them that needs almost all the time', [...easy(1000), 1200], 2000],
-  ['some among them that need a hundred times their part', [...easy(1000), 100, 100, 100, 100], 2000],
-  ['the first, though it needs more than its part', [600, ...easy(100)], 1000],
-])('all are decided: %s', (_, needs, timeout) => {
+  ['thousands of quick partitions', easy(4000), 2000],
+  ['one partition needs almost all the time', [...easy(1000), 1200], 2000],
+  ['some partitions need a hundred times their share', [...easy(1000), 100, 100, 100, 100], 2000],
+  ['the first partition needs more than its share', [600, ...easy(100)], 1000],
+])('every partition is decided within the timeout: %s', (_, needs, timeout) => {
   expect(decidedOf(needs, timeout)).toEqual([...needs.keys()]);
 });
 
@@ -36,7 +36,7 @@ test('intractable partitions do not block the verdicts of others', () => {
   );
 });
 
-test('stops at the deadline, after each partition has had a turn', () => {
+test('the check stops at the deadline, after each partition has had a turn', () => {
   const turns = new Set<number>();
   const budget = new Budget({ timeout: 10 });
   inTurns([0, 1, 2], budget, (part, share) => {

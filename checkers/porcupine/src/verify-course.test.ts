@@ -33,22 +33,32 @@ describe('a linearization', () => {
     ['of the known operations', WRITES_AND_A_READ, [0, 2, 1], undefined],
     ['with one of unknown outcome', WRITES_AND_A_READ, [0, 2, 3, 1], undefined],
     ['with an illegal read', WRITES_AND_A_READ, [0, 1, 2], { operation: 2, kind: 'illegal' }],
-    ['that does not begin at the beginning', WRITES_AND_A_READ, [2, 0, 1], { operation: 2, kind: 'illegal' }],
+    ['that reads a value before its write', WRITES_AND_A_READ, [2, 0, 1], { operation: 2, kind: 'illegal' }],
     ['with a known operation left out', WRITES_AND_A_READ, [0, 2], { operation: 1, kind: 'missing' }],
     ['with an operation twice', WRITES_AND_A_READ, [0, 2, 0, 1], { operation: 0, kind: 'occursTwice' }],
-    ['with a stranger', WRITES_AND_A_READ, [0, 2, 9, 1], { operation: 9, kind: 'occursTwice' }],
-    ['with one before the first', WRITES_AND_A_READ, [0, -1, 2, 1], { operation: -1, kind: 'occursTwice' }],
-    ['against real time', WRITES_AND_A_READ, [3, 0, 2, 1], { operation: 0, kind: 'tooLate' }],
+    [
+      'with an operation that is not in the history',
+      WRITES_AND_A_READ,
+      [0, 2, 9, 1],
+      { operation: 9, kind: 'occursTwice' },
+    ],
+    [
+      'with a negative operation index',
+      WRITES_AND_A_READ,
+      [0, -1, 2, 1],
+      { operation: -1, kind: 'occursTwice' },
+    ],
+    ['that violates real-time order', WRITES_AND_A_READ, [3, 0, 2, 1], { operation: 0, kind: 'tooLate' }],
     ['of cas', CAS, [0, 1, 2], undefined],
     ['of cas, with one of unknown outcome', CAS, [0, 1, 2, 3], undefined],
     ['with one of unknown outcome that changes nothing', CAS, [0, 1, 3, 2], undefined],
     ['with an illegal cas', CAS, [0, 2, 1], { operation: 2, kind: 'illegal' }],
     ['with a cas that should have succeeded', CAS, [1, 0, 2], { operation: 0, kind: 'tooLate' }],
-  ])('%s', (_, drawing, order, fault) => {
+  ])('verification accepts or rejects a linearization %s', (_, drawing, order, fault) => {
     expect(faultIn(drawing, order)).toEqual(fault);
   });
 
-  test('with a cas that should have succeeded', () => {
+  test('verification rejects a mismatched cas that should have succeeded', () => {
     const drawing = `write 1             |------|
                      cas 1 2 → mismatch  |------|`;
     expect(faultIn(drawing, [0, 1])).toEqual({ operation: 1, kind: 'illegal' });
@@ -56,7 +66,7 @@ describe('a linearization', () => {
   });
 });
 
-test('agrees with stepping through the model', () => {
+test('fast verification agrees with stepping through the model', () => {
   const drawings = [WRITES_AND_A_READ, CAS];
   let right = 0;
   for (const drawing of drawings) {

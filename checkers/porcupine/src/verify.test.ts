@@ -16,9 +16,13 @@ describe('a linearization', () => {
     ['with an illegal step', [0, 1, 2], 'operation 2 is not legal in its place'],
     ['with a known operation left out', [0, 2], 'operation 1 is missing'],
     ['with an operation twice', [0, 0, 2, 1], 'operation 0 occurs twice or is not in the history'],
-    ['with a stranger', [0, 2, 1, 9], 'operation 9 occurs twice or is not in the history'],
-    ['against real time', [1, 0, 2], 'operation 1 was called after a later one returned'],
-  ])('%s', (_, order, wrong) => {
+    [
+      'with an operation that is not in the history',
+      [0, 2, 1, 9],
+      'operation 9 occurs twice or is not in the history',
+    ],
+    ['that violates real-time order', [1, 0, 2], 'operation 1 was called after a later one returned'],
+  ])('verification accepts or rejects a linearization %s', (_, order, wrong) => {
     const model = register() as Model;
     const found = verifyWitness(model, timeline(DRAWING), order);
     expect(found).toBe(wrong);

@@ -68,19 +68,23 @@ test('lists and registers cannot be checked together', () => {
 
 const HISTORIES = draws(4000);
 
-test('random histories, against every schedule and every order of writes', { tags: ['drawn'] }, () => {
-  const seen = new Map<string, number>();
-  for (let seed = 1; seed <= HISTORIES; seed++) {
-    const ops = randomTransactions(seed, 'registers');
-    const all = compared(ops, 'registers');
-    expect(differenceIn(ops, all), `seed ${seed}`).toBeUndefined();
-    for (const { level, holds, found } of all) {
-      expect(found, `seed ${seed}`).not.toBe('undecided');
-      seen.set(`${level} ${holds}`, (seen.get(`${level} ${holds}`) ?? 0) + 1);
+test(
+  'the levels of random register histories equal those found by trying every schedule and write order',
+  { tags: ['drawn'] },
+  () => {
+    const seen = new Map<string, number>();
+    for (let seed = 1; seed <= HISTORIES; seed++) {
+      const ops = randomTransactions(seed, 'registers');
+      const all = compared(ops, 'registers');
+      expect(differenceIn(ops, all), `seed ${seed}`).toBeUndefined();
+      for (const { level, holds, found } of all) {
+        expect(found, `seed ${seed}`).not.toBe('undecided');
+        seen.set(`${level} ${holds}`, (seen.get(`${level} ${holds}`) ?? 0) + 1);
+      }
     }
-  }
-  for (const level of LEVELS.slice(2)) {
-    for (const holds of [true, false])
-      expect(seen.get(`${level} ${holds}`), `${level} ${holds}`).toBeGreaterThan(10);
-  }
-});
+    for (const level of LEVELS.slice(2)) {
+      for (const holds of [true, false])
+        expect(seen.get(`${level} ${holds}`), `${level} ${holds}`).toBeGreaterThan(10);
+    }
+  },
+);

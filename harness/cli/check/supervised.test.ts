@@ -22,7 +22,7 @@ const operation = (f: string, value: number): string =>
 const STALE = operation('write', 1) + operation('write', 2) + operation('read', 1);
 writeFileSync(join(folder, 'stale.jsonl'), STALE);
 
-test('limits that are not reached change nothing, also for standard input', async () => {
+test('limits that are not reached do not change the result, also for standard input', async () => {
   const [plain, limited] = await Promise.all([
     check(['-'], STALE),
     check(['-', '--timeout', '1m', '--memory', '1GB'], STALE),
@@ -48,7 +48,7 @@ test('--timeout ends a check whose input never ends', async () => {
   });
 });
 
-test('--memory ends a check while it reads', async () => {
+test('--memory ends a check that exceeds the limit while reading', async () => {
   // Records of whole operations are held in memory for sorting, so reading this file exceeds the limit.
   const rows = Array.from({ length: 400_000 }, (_, at) => `0,${2 * at},${2 * at + 1},write,${at}`);
   writeFileSync(join(folder, 'large.csv'), `client,start,end,op,value\n${rows.join('\n')}`);
@@ -62,11 +62,14 @@ test.each([
   ['invariants', 'invalid', ['linearizable'], 'invalid', true],
   ['invariants', 'valid', ['linearizable'], 'unknown', false],
   ['transactions', 'valid', [], 'valid', false],
-] as const)('at a limit, %s %s with %j pending is %s', (checker, verdict, pending, expected, isOmitted) => {
-  const checks = [{ checker, verdict, summary: '', details: null }];
-  const judged = { ops: 1, checks, torn: undefined, format: 'jsonl', changes: [] } as const;
-  const partial: PartialReport = { prepared: undefined, explanation: undefined, judged, pending };
-  const report = reportAtLimit('h', { limit: 'timeout', partial, bytes: 0 }, { timeout: 5000, memory: 1 });
-  expect(report.judged.verdict).toBe(expected);
-  expect(reportLines(report).join('\n').includes('The explanation did not finish')).toBe(isOmitted);
-});
+] as const)(
+  'at a limit, a %s result of %s with %j still pending gives the verdict %s',
+  (checker, verdict, pending, expected, isOmitted) => {
+    const checks = [{ checker, verdict, summary: '', details: null }];
+    const judged = { ops: 1, checks, torn: undefined, format: 'jsonl', changes: [] } as const;
+    const partial: PartialReport = { prepared: undefined, explanation: undefined, judged, pending };
+    const report = reportAtLimit('h', { limit: 'timeout', partial, bytes: 0 }, { timeout: 5000, memory: 1 });
+    expect(report.judged.verdict).toBe(expected);
+    expect(reportLines(report).join('\n').includes('The explanation did not finish')).toBe(isOmitted);
+  },
+);

@@ -43,25 +43,25 @@ async function next(...words: string[]): Promise<readonly string[]> {
 }
 
 describe('completions', () => {
-  test('commands and options', async () => {
+  test('commands and options are completed', async () => {
     expect(await next('')).toEqual(expect.arrayContaining(['run', 'check', 'explore', 'init', 'list']));
     expect(await next('re')).toEqual(['replay', 'report', 'repeat']);
     expect(await next('run', 'plan.yaml', '--re')).toEqual(['--repeat', '--reporter']);
     expect(await next('run', '--jo')).toEqual(['--jobs']);
   });
 
-  test('plan files, also in folders, but no installed files or other files', async () => {
+  test('plan files are completed, also in folders, but not installed or unrelated files', async () => {
     expect(await next('run', '')).toEqual(['plan.yaml', 'plans/a.yaml', 'plans/deep/b.yml']);
     expect(await next('validate', 'plan.yaml', 'plans/d')).toEqual(['plans/deep/b.yml']);
   });
 
-  test('runs, the newest first; histories to check', async () => {
+  test('run folders are completed newest first, and history files are completed for check', async () => {
     const runs = ['results/b/2026-01-02T000000Z-1', 'results/a/2026-01-01T000000Z-1'];
     expect(await next('replay', '')).toEqual(runs);
     expect(await next('check', '')).toEqual([...runs, 'old.jsonl']);
   });
 
-  test('names that options and plans take', async () => {
+  test('names are completed for options and plan arguments', async () => {
     expect(await next('check', 'old.jsonl', '--model', 'kv')).toEqual(['kv']);
     expect(await next('run', 'plan.yaml', '--host', '')).toEqual(HOSTS);
     expect(await next('run', 'plan.yaml', '--set', 'system.bugs')).toContain('system.bugs=[stale-read]');
@@ -70,19 +70,19 @@ describe('completions', () => {
     expect(await next('complete', '')).toEqual(['bash', 'zsh', 'fish', 'powershell']);
   });
 
-  test('the value after --option=, and files where an option takes one', async () => {
+  test('a value is completed after --option=, and a file if the option takes one', async () => {
     expect(await next('run', 'plan.yaml', '--host=s')).toEqual(['sim', 'stdio', 'ssh']);
     expect(await next('check', '--out')).toEqual([]);
     const { stdout } = await execa(process.execPath, [program, 'complete', '--', 'run', '--out', '']);
     expect(stdout).toBe(':0');
   });
 
-  test('options after a redirection; a built-in name if no file matches', async () => {
+  test('options are completed after a redirection, and a built-in name if no file matches', async () => {
     expect(await next('list', 'bugs', '>', 'notes.md', '--js')).toEqual(['--json']);
     expect(await next('run', 'raft-kv-c')).toEqual(['raft-kv-clock', 'raft-kv-crash']);
   });
 
-  test('nothing where nothing is known', async () => {
+  test('nothing is suggested for an unknown command or value', async () => {
     expect(await next('init', '')).toEqual([]);
     expect(await next('nonsense', '')).toEqual([]);
   });
@@ -133,7 +133,10 @@ test('the bash script completes without executing typed text or writing files', 
   expect(readFileSync(join(folder, 'notes.md'), 'utf8')).toBe('mine');
 });
 
-test.each(['bash', 'zsh', 'fish', 'powershell'])('a script for %s', async (shell) => {
-  const { stdout } = await execa(process.execPath, [program, 'complete', shell]);
-  expect(stdout).toMatch(/faultline complete -- /);
-});
+test.each(['bash', 'zsh', 'fish', 'powershell'])(
+  'complete prints a completion script for %s',
+  async (shell) => {
+    const { stdout } = await execa(process.execPath, [program, 'complete', shell]);
+    expect(stdout).toMatch(/faultline complete -- /);
+  },
+);

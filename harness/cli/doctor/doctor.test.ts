@@ -24,40 +24,44 @@ function doctor(...args: string[]) {
   });
 }
 
-test('reports each finding with a figure or a reason, and leaves no files', { tags: ['deep'] }, async () => {
-  const run = await doctor('--json');
-  const { works, sections } = JSON.parse(run.stdout) as { works: boolean; sections: Section[] };
-  expect(run.exitCode, run.stdout).toBe(0);
-  expect(works).toBe(true);
-  const findings = sections.flatMap((section) => section.findings);
-  const names = [
-    'Node',
-    'processors',
-    'memory',
-    'clock',
-    'open files',
-    '/proc',
-    'loopback addresses',
-    'ports',
-    'network namespaces',
-    'results',
-    'fsync',
-    'terminal',
-    'characters',
-    'engine',
-    ...HOSTS.map((host) => `host ${host}`),
-  ];
-  expect(findings.map(({ name }) => name)).toEqual(names);
-  for (const { name, state, found, hint } of findings) {
-    expect(found, name).not.toBe('');
-    if (state === 'poor' || state === 'missing') expect(hint, name).toBeTruthy();
-  }
-  expect(findings.find(({ name }) => name === 'host sim')).toMatchObject({
-    state: 'ok',
-    found: expect.stringContaining('faults: partition, pause') as unknown,
-  });
-  expect(readdirSync(folder)).toEqual([]);
-});
+test(
+  'doctor reports each finding with a figure or a reason, and leaves no files',
+  { tags: ['deep'] },
+  async () => {
+    const run = await doctor('--json');
+    const { works, sections } = JSON.parse(run.stdout) as { works: boolean; sections: Section[] };
+    expect(run.exitCode, run.stdout).toBe(0);
+    expect(works).toBe(true);
+    const findings = sections.flatMap((section) => section.findings);
+    const names = [
+      'Node',
+      'processors',
+      'memory',
+      'clock',
+      'open files',
+      '/proc',
+      'loopback addresses',
+      'ports',
+      'network namespaces',
+      'results',
+      'fsync',
+      'terminal',
+      'characters',
+      'engine',
+      ...HOSTS.map((host) => `host ${host}`),
+    ];
+    expect(findings.map(({ name }) => name)).toEqual(names);
+    for (const { name, state, found, hint } of findings) {
+      expect(found, name).not.toBe('');
+      if (state === 'poor' || state === 'missing') expect(hint, name).toBeTruthy();
+    }
+    expect(findings.find(({ name }) => name === 'host sim')).toMatchObject({
+      state: 'ok',
+      found: expect.stringContaining('faults: partition, pause') as unknown,
+    });
+    expect(readdirSync(folder)).toEqual([]);
+  },
+);
 
 test('the text output ends with a summary line', { tags: ['deep'] }, async () => {
   const run = await doctor();
@@ -66,13 +70,19 @@ test('the text output ends with a summary line', { tags: ['deep'] }, async () =>
   expect(run.stdout.trimEnd().split('\n').at(-1)).toContain('process and sim work here');
 });
 
-test('an unwritable results folder is reported with advice, exit 255', { tags: ['deep'] }, async () => {
-  writeFileSync(join(folder, 'file'), '');
-  const run = await doctor('--out', join(folder, 'file', 'results'));
-  expect(run.exitCode).toBe(255);
-  expect(run.stdout).toContain('→ choose another directory with --out DIR');
-  expect(run.stdout.trimEnd().split('\n').at(-1)).toBe('some features do not work on this machine: results');
-});
+test(
+  'an unwritable results folder is reported with advice and exit code 255',
+  { tags: ['deep'] },
+  async () => {
+    writeFileSync(join(folder, 'file'), '');
+    const run = await doctor('--out', join(folder, 'file', 'results'));
+    expect(run.exitCode).toBe(255);
+    expect(run.stdout).toContain('→ choose another directory with --out DIR');
+    expect(run.stdout.trimEnd().split('\n').at(-1)).toBe(
+      'some features do not work on this machine: results',
+    );
+  },
+);
 
 test('a failed probe is reported as a finding', async () => {
   const failing = () => Promise.reject(new Error('no such thing\n    at somewhere'));

@@ -17,35 +17,39 @@ add & add & wait
 read -r n <n; echo "count $n"; [ "$n" = 2 ]`;
 
 describe.runIf(available)('faultline exec', () => {
-  test('lists the failing seeds, and one of them fails again the same way', { tags: ['deep'] }, async () => {
-    const campaign = await exec('--seeds', '12', '--jobs', '2', '--json', '--', 'sh', '-c', RACE);
-    expect(campaign.exitCode, campaign.stderr).toBe(1);
-    const { runs, failures } = JSON.parse(campaign.stdout);
-    expect(runs).toBe(12);
-    expect(failures.length).toBeLessThan(12);
-    const output = join(folder, failures[0].output);
-    expect(readFileSync(output, 'utf8')).toBe('count 1\n');
-    expect(readdirSync(dirname(dirname(output))), 'only failing seeds are kept').toHaveLength(
-      failures.length,
-    );
+  test(
+    'exec lists the failing seeds, and rerunning one fails in the same way',
+    { tags: ['deep'] },
+    async () => {
+      const campaign = await exec('--seeds', '12', '--jobs', '2', '--json', '--', 'sh', '-c', RACE);
+      expect(campaign.exitCode, campaign.stderr).toBe(1);
+      const { runs, failures } = JSON.parse(campaign.stdout);
+      expect(runs).toBe(12);
+      expect(failures.length).toBeLessThan(12);
+      const output = join(folder, failures[0].output);
+      expect(readFileSync(output, 'utf8')).toBe('count 1\n');
+      expect(readdirSync(dirname(dirname(output))), 'only failing seeds are kept').toHaveLength(
+        failures.length,
+      );
 
-    const again = await exec('--seed', String(failures[0].seed), '--', 'sh', '-c', RACE);
-    expect(again.stdout).toMatch(
-      /^count 1\n\nFAILED seed \d+ · exit code 1 .*\nthe same \d+ steps and the same bytes/,
-    );
-  });
+      const again = await exec('--seed', String(failures[0].seed), '--', 'sh', '-c', RACE);
+      expect(again.stdout).toMatch(
+        /^count 1\n\nFAILED seed \d+ · exit code 1 .*\nthe same \d+ steps and the same bytes/,
+      );
+    },
+  );
 
-  test('passes on the output and the working directory', async () => {
+  test("exec forwards the command's output and keeps the working directory", async () => {
     const { stdout, exitCode } = await exec('--', 'sh', '-c', 'sleep 600; echo done | tee made');
     expect(stdout).toMatch(/^done\n\nPASSED seed 1 · exit code 0 · /);
     expect([exitCode, existsSync(join(folder, 'made'))]).toEqual([0, true]);
   });
 
-  test('keeps the tabs in the output, and still escapes control characters', async () => {
+  test('exec keeps tabs in the output and escapes other control characters', async () => {
     expect((await exec('--', 'printf', String.raw`a\tb\033c\n`)).stdout).toMatch(/^a\tb\\x1bc\n/);
   });
 
-  test('fails on a failed assertion, even if a later process truncates the file of the SDK', async () => {
+  test("exec fails on a failed assertion, even if a later process truncates the SDK's output file", async () => {
     const line = (message: string, condition: boolean): string =>
       JSON.stringify({ antithesis_assert: { hit: true, assert_type: 'always', message, condition } });
     const script = 'for line; do echo "$line" >"$ANTITHESIS_SDK_LOCAL_OUTPUT"; done';
@@ -80,19 +84,23 @@ describe.runIf(available)('faultline exec', () => {
     },
   );
 
-  test('tolerates the share of unknown seeds that --max-unknown states', { tags: ['deep'] }, async () => {
-    const once = ['--', 'perl', '-e', 'unlink "marker" and msgget 0, 0600'];
-    const codes: number[] = [];
-    for (const option of [[], ['--max-unknown', '10%']]) {
-      writeFileSync(join(folder, 'marker'), '');
-      const { exitCode, stdout } = await exec('--seeds', '5', ...option, ...once);
-      expect(stdout).toMatch(/1 seed was unknown, such as seed 1: .*msgget/);
-      codes.push(exitCode);
-    }
-    expect(codes).toEqual([0, 2]);
-  });
+  test(
+    'exec tolerates the fraction of unknown seeds that --max-unknown allows',
+    { tags: ['deep'] },
+    async () => {
+      const once = ['--', 'perl', '-e', 'unlink "marker" and msgget 0, 0600'];
+      const codes: number[] = [];
+      for (const option of [[], ['--max-unknown', '10%']]) {
+        writeFileSync(join(folder, 'marker'), '');
+        const { exitCode, stdout } = await exec('--seeds', '5', ...option, ...once);
+        expect(stdout).toMatch(/1 seed was unknown, such as seed 1: .*msgget/);
+        codes.push(exitCode);
+      }
+      expect(codes).toEqual([0, 2]);
+    },
+  );
 
-  test('does not report a command as failed if it cannot run it', async () => {
+  test('a command that cannot be started is not reported as a failing test', async () => {
     const unsupported = await exec('--seeds', '50', '--', 'perl', '-e', 'msgget 0, 0600');
     expect(unsupported.stdout).toContain('UNKNOWN 5 of 5 seeds');
     const missing = await exec('--', './missing');

@@ -11,7 +11,7 @@ const SEARCH = ['--seeds', '300', '--fail-fast'];
 const WORKERS = 'cc -O2 -pthread -o workers workers.c counter.c';
 
 describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
-  test('names the line of a lost update, and the shrunk holds repeat the failure', async () => {
+  test('exec names the line of a lost update, and the shrunk holds reproduce the failure', async () => {
     const cwd = await built(`${WORKERS} -g`);
     const found = await faultlineIn(cwd, 'exec', ...SEARCH, '--json', '--', './workers', 'threads');
     expect(found.stderr).toMatch(
@@ -31,7 +31,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     expect([later.exitCode, later.stdout]).toEqual([0, expect.stringContaining('counter.c:7')]);
   });
 
-  test('names the file and address in a stripped program, and finds nothing with --no-holds', async () => {
+  test('exec names the file and address in a stripped program, and finds nothing with --no-holds', async () => {
     const cwd = await built(`${WORKERS} -s`);
     const found = await faultlineIn(cwd, 'exec', ...SEARCH, '--', './workers', 'forks');
     expect(found.stdout).toMatch(/ms at workers\+0x[\da-f]+, while (another process|other processes) ran/);
@@ -39,13 +39,13 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     expect([found.exitCode, plain.exitCode]).toEqual([1, 0]);
   });
 
-  test('passes the corrected program', async () => {
+  test('exec passes the program once its race is fixed', async () => {
     const cwd = await built(`${WORKERS} -DFIXED`);
     const { stdout } = await faultlineIn(cwd, 'exec', '--seeds', '60', '--', './workers', 'threads');
     expect(stdout).toMatch(/^PASSED 60 seeds[^\n]*$/);
   });
 
-  test('holds threads only where --holds-in says, and rejects a name that matches nothing', async () => {
+  test('exec holds threads only in the code that --holds-in names, and rejects a name that matches nothing', async () => {
     const cwd = await built(WORKERS);
     const exec = (name: string) =>
       faultlineIn(
@@ -69,7 +69,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
   test.each([
     ['own-code', 'the program notices breakpoints'],
     ['counting-spin-lock', 'a thread waited for a held thread in a loop'],
-  ])('passes the correct program "%s" without holds, and says why', async (name, reason) => {
+  ])('exec passes the correct program "%s" without holds, and gives the reason', async (name, reason) => {
     const cwd = await built('cc -O2 -pthread -o correct correct.c');
     const { stdout, exitCode } = await faultlineIn(
       cwd,
@@ -85,7 +85,7 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     expect([exitCode, stdout]).toEqual([0, expect.stringContaining(`ran without holds, because ${reason}`)]);
   });
 
-  test('slows a loop that polls the clock, unless the seed then fails', async () => {
+  test('exec slows a loop that polls the clock, unless that makes the seed fail', async () => {
     const cwd = await built('cc -O2 -pthread -o correct correct.c');
     const polling = await faultlineIn(cwd, 'exec', '--', './correct', 'polling');
     expect(polling.stdout).toMatch(/^\nPASSED seed 1 .*, \d{1,3} steps/);
@@ -93,20 +93,23 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     expect(timed.stdout).toMatch(/error: seconds[^]*without slowing busy loops:\n+PASSED/);
   });
 
-  test.runIf(isInstalled('go'))('builds Go tests once, and runs each package in its folder', async () => {
-    const cwd = join(await built(), 'go');
-    const { stdout, exitCode } = await faultlineIn(cwd, 'exec', ...SEARCH, '--', 'go', 'test', './...');
-    expect(stdout).toMatch(
-      /sold twice[^]*FAIL ticket.test in ticket[^]* ms in .*ticket\..*\(ticket_test\.go:\d+\)/,
-    );
-    expect([exitCode, stdout.includes('FAIL other')]).toEqual([1, false]);
+  test.runIf(isInstalled('go'))(
+    'exec builds Go tests once, and runs each package in its folder',
+    async () => {
+      const cwd = join(await built(), 'go');
+      const { stdout, exitCode } = await faultlineIn(cwd, 'exec', ...SEARCH, '--', 'go', 'test', './...');
+      expect(stdout).toMatch(
+        /sold twice[^]*FAIL ticket.test in ticket[^]* ms in .*ticket\..*\(ticket_test\.go:\d+\)/,
+      );
+      expect([exitCode, stdout.includes('FAIL other')]).toEqual([1, false]);
 
-    writeFileSync(join(cwd, 'other', 'broken.go'), 'package other\nfunc {');
-    const broken = await faultlineIn(cwd, 'exec', '--', 'go', 'test', './...');
-    expect([broken.exitCode, broken.stderr]).toEqual([254, expect.stringContaining('broken.go:2')]);
-  });
+      writeFileSync(join(cwd, 'other', 'broken.go'), 'package other\nfunc {');
+      const broken = await faultlineIn(cwd, 'exec', '--', 'go', 'test', './...');
+      expect([broken.exitCode, broken.stderr]).toEqual([254, expect.stringContaining('broken.go:2')]);
+    },
+  );
 
-  test.runIf(isInstalled('go'))('lets go-test find a race with --holds', async () => {
+  test.runIf(isInstalled('go'))('go-test finds a race with --holds', async () => {
     const cwd = join(await built(), 'go');
     const { stdout, exitCode } = await faultlineIn(
       cwd,
@@ -121,11 +124,23 @@ describe.runIf(canRun)('faultline exec with holds', { tags: ['deep'] }, () => {
     expect(exitCode).toBe(1);
   });
 
-  test.runIf(isInstalled('cargo'))('builds Rust tests once, and names the line', async () => {
-    const cwd = join(await built(), 'rust');
-    const { stdout } = await faultlineIn(cwd, 'exec', ...SEARCH, '--', 'cargo', 'test', '--offline', '--lib');
-    expect(stdout).toMatch(/The failure needs[^]* ms in /);
-  });
+  test.runIf(isInstalled('cargo'))(
+    'exec builds Rust tests once, and names the line of the race',
+    async () => {
+      const cwd = join(await built(), 'rust');
+      const { stdout } = await faultlineIn(
+        cwd,
+        'exec',
+        ...SEARCH,
+        '--',
+        'cargo',
+        'test',
+        '--offline',
+        '--lib',
+      );
+      expect(stdout).toMatch(/The failure needs[^]* ms in /);
+    },
+  );
 });
 
 describe.runIf(canRun)('plans with holds and failpoints', { tags: ['deep'] }, () => {

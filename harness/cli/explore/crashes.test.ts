@@ -35,7 +35,7 @@ describe.skipIf(!available)('a program', { tags: ['deep'] }, () => {
     ['io-uring', 'lockstep', 2, []],
     ['handled, slow', 'lockstep', 0, []],
   ])(
-    'with the failure %s on %s exits with %i and has the findings %j',
+    'exploring a program with the failure %s on %s exits with %i and has the findings %j',
     async (failures, host, exit, signatures) => {
       const { stdout, exitCode } = await faultline('run', ...failing(failures, host), '--json');
       const { findings } = (JSON.parse(stdout) as { verdict: RunVerdict }).verdict;
@@ -43,7 +43,7 @@ describe.skipIf(!available)('a program', { tags: ['deep'] }, () => {
     },
   );
 
-  test('with a known lost element still fails on a crash, which is reported and shrunk', async () => {
+  test('a crash fails the exploration and is shrunk, although a lost element is a known finding', async () => {
     const explore = (failures: string, ...args: string[]) =>
       faultline(
         'explore',

@@ -42,7 +42,7 @@ function shown(live: boolean, columns: number, earlier = 0): { at(ms: number): s
   };
 }
 
-test('on a terminal, overwrites one line that fits the width', () => {
+test('on a terminal, progress overwrites one line that fits the width', () => {
   const { at, clear } = shown(true, 40);
   expect(clear()).toBe('');
   expect(at(50)).toBe('');
@@ -52,7 +52,7 @@ test('on a terminal, overwrites one line that fits the width', () => {
   expect(clear()).toBe('');
 });
 
-test('elsewhere a line every five seconds', () => {
+test('without a terminal, progress prints a line every five seconds', () => {
   const { at, clear } = shown(false, 0);
   expect(at(4999)).toBe('');
   expect(at(10_000)).toBe('1,234 seeds · 123/s · 150 virtual s/s · 1 violation · 3 unknown · marks 1/2\n');
@@ -60,6 +60,6 @@ test('elsewhere a line every five seconds', () => {
   expect(clear()).toBe('');
 });
 
-test('the rates of a resumed campaign include the time before', () => {
+test('the rates of a resumed campaign include the time before the interruption', () => {
   expect(shown(false, 0, 90_000).at(10_000)).toMatch(/^1,234 seeds · 12\/s · 15 virtual s\/s/);
 });

@@ -54,7 +54,7 @@ function plan(text = PLAN): string {
 }
 
 describe('a correct system', () => {
-  test('exits with 0, counts every seed and reports marks', async () => {
+  test('exploring a correct system exits with 0, counts every seed and reports marks', async () => {
     const run = await faultline('explore', plan(), '--seeds', '4', '--json');
     const report = reportOf(run);
     expect(run.exitCode).toBe(0);
@@ -81,7 +81,7 @@ describe('a correct system', () => {
 
 describe('a seeded bug', () => {
   test(
-    'is found and recorded, and its saved plan reproduces it byte for byte',
+    'a seeded bug is found and recorded, and its saved plan reproduces it byte for byte',
     { tags: ['deep'] },
     async () => {
       const run = await faultline('explore', plan(BUGGY), '--set', 'expect=invalid', '--json');
@@ -137,12 +137,12 @@ describe('a seeded bug', () => {
   );
 });
 
-test('an expected violation that no seed shows: exit 1', { tags: ['deep'] }, async () => {
+test('explore exits with 1 if no seed shows the expected violation', { tags: ['deep'] }, async () => {
   const run = await faultline('explore', plan(), '--seeds', '3', '--set', 'expect=invalid');
   expect(run.exitCode, run.stdout).toBe(1);
 });
 
-test('only unknown seeds: exit 2, with the reason', { tags: ['deep'] }, async () => {
+test('explore exits with 2 and gives the reason if all seeds are unknown', { tags: ['deep'] }, async () => {
   const text = PLAN.replace('explore:', 'require: { marks: [torn-tail] }\nexplore:').replace('crash, ', '');
   const run = await faultline('explore', plan(text), '--seeds', '3');
   expect(run.exitCode, run.stdout).toBe(2);
@@ -151,12 +151,16 @@ test('only unknown seeds: exit 2, with the reason', { tags: ['deep'] }, async ()
   );
 });
 
-test('the reason for unknown seeds has the numbers of its example', { tags: ['deep'] }, async () => {
-  const run = await faultline('explore', plan(), '--seeds', '1', '--set', 'require.okOps=1000000');
-  expect(run.stdout).toMatch(
-    /\? 1 seed unknown: .* [\d,]+ required.* set require\.okOps=\d+.*\(e\.g\. seed \d+\)/,
-  );
-});
+test(
+  'the reason given for unknown seeds keeps the numbers of its example run',
+  { tags: ['deep'] },
+  async () => {
+    const run = await faultline('explore', plan(), '--seeds', '1', '--set', 'require.okOps=1000000');
+    expect(run.stdout).toMatch(
+      /\? 1 seed unknown: .* [\d,]+ required.* set require\.okOps=\d+.*\(e\.g\. seed \d+\)/,
+    );
+  },
+);
 
 test('Ctrl-C stops immediately and reports the partial result', async () => {
   const running = start('explore', plan(PLAN.replace('2s', '60s')), '--seeds', '100000', '--json');
@@ -167,29 +171,21 @@ test('Ctrl-C stops immediately and reports the partial result', async () => {
   expect(reportOf(run)).toMatchObject({ interrupted: true, recorded: [] });
 });
 
-describe('refused, nothing started', () => {
+describe('invalid arguments', () => {
   test.each([
-    ['no such plan', ['nothing.yaml'], /file not found/],
-    ['a seed that is none', ['small.yaml', '--seed', 'x'], /--seed x/],
-    ['no seeds', ['small.yaml', '--seeds', '0'], /expected a positive integer/],
-    [
-      'more threads than seeds that are under way',
-      ['small.yaml', '--jobs', String(AHEAD + 1)],
-      /at most 128/,
-    ],
+    ['a missing plan', ['nothing.yaml'], /file not found/],
+    ['an invalid seed', ['small.yaml', '--seed', 'x'], /--seed x/],
+    ['zero seeds', ['small.yaml', '--seeds', '0'], /expected a positive integer/],
+    ['more threads than concurrent seeds', ['small.yaml', '--jobs', String(AHEAD + 1)], /at most 128/],
     ['a bare number for a duration', ['small.yaml', '--for', '10'], /a duration such as/],
+    ['an empty range', ['small.yaml', '--set', 'explore.keys={min: 5, max: 2}'], /min is greater than max/],
     [
-      'a range that nothing is in',
-      ['small.yaml', '--set', 'explore.keys={min: 5, max: 2}'],
-      /min is greater than max/,
-    ],
-    [
-      'an option that is none',
+      'an unknown option',
       ['small.yaml', '--set', 'explore.options={preVoet: true}'],
       /did you mean `preVote`/,
     ],
     [
-      'faults of its own that cannot happen',
+      'a plan whose faults cannot happen',
       [
         'small.yaml',
         '--set',
@@ -199,7 +195,7 @@ describe('refused, nothing started', () => {
       ],
       /explore.faults/,
     ],
-  ])('%s', async (_, args, said) => {
+  ])('explore starts nothing if given %s', async (_, args, said) => {
     plan();
     const run = await faultline('explore', ...args);
     expect(run.exitCode, run.stderr).toBe(254);

@@ -39,19 +39,23 @@ async function explore(...args: string[]): Promise<ExplorationReport & { exitCod
 }
 
 describe.skipIf(!works)('a server that does not sync', () => {
-  test('loses a write, and the shrunk run is tried again in real time', DEEP, async () => {
-    const found = await explore('--seeds', '12', '--jobs', '1');
-    expect(found).toMatchObject({ exitCode: 1, failures: [{ checker: 'linearizable' }] });
-    expect(found.marks).toMatchObject([{ mark: 'started' }]);
-    const args = ['--host', 'netns', '--budget', '20s', '--confirm', '1', '--json'];
-    const shrunk = await faultline('shrink', found.recorded[0]!.folder, ...args);
-    const { report } = JSON.parse(shrunk.stdout) as { report: ShrinkReport };
-    expect(report.to.faults).toBeLessThanOrEqual(report.from.faults);
-    expect(report.confirmation).toMatchObject({ host: 'netns', runs: 1 });
-    expect(runsOf('store-shrunk')).toHaveLength(1);
-  });
+  test(
+    'a server that does not sync loses a write, and the shrunk run is retried in real time',
+    DEEP,
+    async () => {
+      const found = await explore('--seeds', '12', '--jobs', '1');
+      expect(found).toMatchObject({ exitCode: 1, failures: [{ checker: 'linearizable' }] });
+      expect(found.marks).toMatchObject([{ mark: 'started' }]);
+      const args = ['--host', 'netns', '--budget', '20s', '--confirm', '1', '--json'];
+      const shrunk = await faultline('shrink', found.recorded[0]!.folder, ...args);
+      const { report } = JSON.parse(shrunk.stdout) as { report: ShrinkReport };
+      expect(report.to.faults).toBeLessThanOrEqual(report.from.faults);
+      expect(report.confirmation).toMatchObject({ host: 'netns', runs: 1 });
+      expect(runsOf('store-shrunk')).toHaveLength(1);
+    },
+  );
 
-  test('passes with --sync, and valid runs leave no folder', DEEP, async () => {
+  test('the server passes with --sync, and valid runs leave no folder', DEEP, async () => {
     const { tally, unknowns } = await explore('--seeds', '3', '--set', 'system.args=[--sync]');
     expect(tally).toMatchObject({ seeds: 3, invalid: 0, crashed: 0 });
     expect(runsOf('store')).toHaveLength(unknowns.length);

@@ -9,19 +9,19 @@ import { campaignMismatch, headOf } from './journal-head.ts';
 import { howToJoin } from './queue-executor.ts';
 
 test.each(['redis://queue:6379', 'rediss://queue:6380/2'])(
-  'the command for a worker keeps the scheme and database of %s',
+  'the printed worker command keeps the scheme and database of the queue URL %s',
   (url) => expect(howToJoin(url)).toBe(`faultline worker --queue ${url}`),
 );
 
 test.each(['redis://:secret@queue', 'redis://ci:secret@queue', 'redis://queue?password=secret'])(
-  'the password of %s is not shown',
+  'the password of the queue URL %s is not printed',
   (url) => {
     expect(howToJoin(url)).toContain('FAULTLINE_QUEUE');
     expect(howToJoin(url)).not.toContain('secret');
   },
 );
 
-describe('a campaign is resumed', () => {
+describe('resuming a campaign', () => {
   let folder: string;
   let plan: Plan;
   let journal: Journal;
@@ -35,16 +35,17 @@ describe('a campaign is resumed', () => {
   });
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  test('where nothing changed', () => expect(campaignMismatch(journal, plan, options)).toBeUndefined());
+  test('a campaign is resumed if nothing has changed', () =>
+    expect(campaignMismatch(journal, plan, options)).toBeUndefined());
 
-  test('not after the system’s code changed: the known seeds say nothing about the new code', () => {
+  test("a campaign is not resumed after the system's code has changed", () => {
     writeFileSync(join(folder, 'index.js'), 'export const system = 2;');
     expect(campaignMismatch(journal, plan, options)).toMatch(
       /^the code of your system is \w+, and \w+ when it began$/,
     );
   });
 
-  test('not as another shard, whose steering draws other plans for the same seeds', () => {
+  test('a campaign is not resumed as a different shard, which generates other plans for the same seeds', () => {
     expect(campaignMismatch(journal, plan, { ...options, shard: undefined })).toBe(
       'the shard is none, and 1/2 when it began',
     );

@@ -90,7 +90,7 @@ describe('with Go', { tags: ['deep'] }, () => {
     expect(readFileSync(join(folder, summary.failures[0]!.output), 'utf8')).toContain('before the loop');
   });
 
-  test('failures keep their schedule after prints are added', async () => {
+  test('a failing seed keeps its schedule after print statements are added', async () => {
     const folder = folderWith('cases');
     const args = ['cases', '--run', 'Sometimes', '--seeds', '8'];
     const before = await goTest(folder, ...args);
@@ -131,7 +131,7 @@ describe('with Go', { tags: ['deep'] }, () => {
     expect(await goTest(folder, 'src/raft', '--seeds', '1')).toMatchObject({ exitCode: 0, runs: 1 });
   });
 
-  test('a required module is needed only if the tests import it', async () => {
+  test('a module required by go.mod is needed only if the tests import it', async () => {
     const folder = folderWith();
     const files = {
       'go.mod': 'module lab\ngo 1.21\nrequire (\n\tunused.invalid/x v1.0.0\n)\n',
@@ -201,7 +201,7 @@ describe('with Go', { tags: ['deep'] }, () => {
   });
 
   test.runIf(process.platform === 'linux' && process.arch === 'x64')(
-    'a test in a file for Linux runs natively',
+    'a test in a Linux-only file runs natively instead of in WebAssembly',
     async () => {
       const folder = packageWith({ 'a_linux_test.go': 'func TestLinux(t *testing.T) { t.Fatal("lost") }' });
       expect(await goTest(folder, '.', '--seeds', '1')).toMatchObject({
@@ -212,7 +212,7 @@ describe('with Go', { tags: ['deep'] }, () => {
     },
   );
 
-  test('the correct Raft passes', async () => {
+  test('the correct Raft passes its tests', async () => {
     expect(await goTest(folderWith('lab'), 'lab/raft', '--seeds', '10')).toMatchObject({
       runs: 30,
       failures: [],

@@ -107,7 +107,7 @@ describe('init', () => {
     },
   );
 
-  test('results outside of the project name its system by an absolute path', async () => {
+  test('a run folder outside the project refers to its system by an absolute path', async () => {
     await made();
     const out = join(folder, 'out');
     await faultline('demo', 'run', 'bug.yaml', '--host', 'sim', '--out', out);
@@ -121,7 +121,7 @@ describe('init', () => {
     ['.', 'already exists'],
     ['a b', 'expected a name'],
     ['latest', 'expected a name'],
-  ])('refuses %s and writes nothing', async (name, why) => {
+  ])('init rejects the name %s and writes nothing', async (name, why) => {
     mkdirSync(join(folder, 'demo'));
     writeFileSync(join(folder, 'demo', 'plan.yaml'), 'mine');
     const init = await faultline('', 'init', name);
@@ -170,7 +170,7 @@ describe('invariants of a custom system', () => {
   }
 
   test(
-    'are listed, hold on real processes and in simulation, and no module is loaded to check again',
+    'custom invariants are listed, hold on processes and in simulation, and are checked again without loading the module',
     { tags: ['deep'] },
     async () => {
       await made();
@@ -195,21 +195,26 @@ describe('invariants of a custom system', () => {
     },
   );
 
-  test('a violation ends the run, is found by explore, and is shrunk', { tags: ['deep'] }, async () => {
-    await made();
-    change('follower.js', 'if (at <= this.#log.writes.length) ', '');
-    const broken = /✗ invariants +same-log was broken at .*: n\d and n\d store different writes at place \d+/;
-    const explored = await faultline('demo', 'explore', 'explore.yaml', '--seed', '1', '--seeds', '60');
-    expect(explored.stdout, explored.stderr).toMatch(broken);
-    expect(explored.stdout).toContain('shrunk to ');
-    expect(explored.exitCode).toBe(1);
-    const stored = 'writes.slice(this.#log.writes.length - at)';
-    await faultline('', 'init', 'other');
-    change('follower.js', stored, `${stored}.map((write) => ({ ...write, key: this.#env.id }))`, 'other');
-    const run = await faultline('other', 'run', 'plan.yaml', ...ASKED);
-    expect(run.stdout, run.stderr).toMatch(broken);
-    expect(run.exitCode).toBe(1);
-  });
+  test(
+    'a violated custom invariant ends the run, is found by explore, and is shrunk',
+    { tags: ['deep'] },
+    async () => {
+      await made();
+      change('follower.js', 'if (at <= this.#log.writes.length) ', '');
+      const broken =
+        /✗ invariants +same-log was broken at .*: n\d and n\d store different writes at place \d+/;
+      const explored = await faultline('demo', 'explore', 'explore.yaml', '--seed', '1', '--seeds', '60');
+      expect(explored.stdout, explored.stderr).toMatch(broken);
+      expect(explored.stdout).toContain('shrunk to ');
+      expect(explored.exitCode).toBe(1);
+      const stored = 'writes.slice(this.#log.writes.length - at)';
+      await faultline('', 'init', 'other');
+      change('follower.js', stored, `${stored}.map((write) => ({ ...write, key: this.#env.id }))`, 'other');
+      const run = await faultline('other', 'run', 'plan.yaml', ...ASKED);
+      expect(run.stdout, run.stderr).toMatch(broken);
+      expect(run.exitCode).toBe(1);
+    },
+  );
 
   test('a buggy invariant is reported and gives no verdict', { tags: ['deep'] }, async () => {
     await made();
@@ -236,22 +241,25 @@ describe('a module that exports no valid system', () => {
     ['throws', 'export const a = 1;\nthrow new Error("no such thing");', 'Error: no such thing (./own.js:2)'],
     ['no JavaScript', 'export const a = 1;\n\nconst = 2;', "SyntaxError: Unexpected token '=' (./own.js:3)"],
     [
-      'wrong shape',
+      'the wrong shape',
       'export const system = { name: "x", roles: "r" };',
       'system.roles: expected a list of strings',
     ],
-  ])('%s: reported with its location, nothing started, exit 254', async (_, code, message) => {
-    if (code !== undefined) writeFileSync(join(folder, 'own.js'), code);
-    writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-    writeFileSync(join(folder, 'p.yaml'), 'system: { name: ./own.js }\nworkload: { name: kv }\n');
-    for (const command of ['validate', 'run', 'explore', 'repeat', 'shrink']) {
-      const run = await faultline('', command, 'p.yaml');
-      expect(run.exitCode, command + run.stdout).toBe(254);
-      expect(run.stderr).toContain(message);
-      expect(run.stderr).toContain('p.yaml:1:17');
-    }
-    expect(readdirSync(folder).filter((name) => name === 'results')).toEqual([]);
-  });
+  ])(
+    'a system module with %s is reported with its location, starts nothing and exits with 254',
+    async (_, code, message) => {
+      if (code !== undefined) writeFileSync(join(folder, 'own.js'), code);
+      writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
+      writeFileSync(join(folder, 'p.yaml'), 'system: { name: ./own.js }\nworkload: { name: kv }\n');
+      for (const command of ['validate', 'run', 'explore', 'repeat', 'shrink']) {
+        const run = await faultline('', command, 'p.yaml');
+        expect(run.exitCode, command + run.stdout).toBe(254);
+        expect(run.stderr).toContain(message);
+        expect(run.stderr).toContain('p.yaml:1:17');
+      }
+      expect(readdirSync(folder).filter((name) => name === 'results')).toEqual([]);
+    },
+  );
 
   test('the plan is validated against the bugs, options, roles and marks of the system', async () => {
     await made();

@@ -17,7 +17,7 @@ const usual: MaelstromOptions = {
   settle: 15,
 };
 
-test('five nodes, and two clients a node', () => {
+test('the default Maelstrom plan has five nodes and two clients for each node', () => {
   expect(planOf(usual, ['--fast'])).toMatchObject({
     system: { names: ['n1', 'n2', 'n3', 'n4', 'n5'], command: [expect.stringMatching(/\/node$/), '--fast'] },
     workload: { clients: 10, rate: '10/s' },
@@ -29,12 +29,15 @@ test.each([
   ['lin-kv', '8n', 4],
   ['kafka', '1', 2],
   ['txn-list-append', '8n', 3],
-])('%s with %s clients: few keys, so that operations contend', (workload, concurrency, keys) => {
-  expect(planOf({ ...usual, workload, concurrency }, [])).toMatchObject({ workload: { keys } });
-  expect(planOf({ ...usual, workload, concurrency, keyCount: 9 }, [])).toMatchObject({
-    workload: { keys: 9 },
-  });
-});
+])(
+  'the workload %s with %s clients uses few keys, so that operations contend',
+  (workload, concurrency, keys) => {
+    expect(planOf({ ...usual, workload, concurrency }, [])).toMatchObject({ workload: { keys } });
+    expect(planOf({ ...usual, workload, concurrency, keyCount: 9 }, [])).toMatchObject({
+      workload: { keys: 9 },
+    });
+  },
+);
 
 test.each([
   ['read-committed', 'read-committed'],
@@ -43,7 +46,7 @@ test.each([
   // Neither level implies the other, so both are passed on and plan validation rejects them.
   ['serializable session-causal', 'serializable session-causal'],
   ['repeatable-read', 'repeatable-read'],
-])('transactions that must be %s', (consistencyModels, isolation) => {
+])('the consistency models "%s" are translated to an isolation level', (consistencyModels, isolation) => {
   expect(planOf({ ...usual, consistencyModels }, [])).toMatchObject({ isolation });
 });
 
@@ -60,7 +63,7 @@ test('every challenge is a valid plan', async () => {
   });
 });
 
-test('short transactions on fresh keys', async () => {
+test('--max-txn-length and --max-writes-per-key limit the generated transactions', async () => {
   const plan = planOf({ ...usual, maxTxnLength: 2, maxWritesPerKey: 3 }, []);
   const resolved = resolvePlan(JSON.stringify(plan), 'plan.yaml', {}, await loadCatalogue());
   if (!('plan' in resolved)) throw new Error(JSON.stringify(resolved.problems));
@@ -91,12 +94,12 @@ test('short transactions on fresh keys', async () => {
 test.each([
   [undefined, '5000ms'],
   [12, '12000ms'],
-])('a nemesis interval of %s in a run of 20 s', (nemesisInterval, length) => {
+])('a nemesis interval of %s sets the length of faults in a run of 20 s', (nemesisInterval, length) => {
   const { nemesisInterval: _, ...options } = { ...usual, nemesis: 'partition' };
   const plan = planOf({ ...options, ...(nemesisInterval && { nemesisInterval }) }, []);
   expect(plan).toMatchObject({ nemesis: [{ after: length, for: length }] });
 });
 
-test('a share of requests that must succeed', () => {
+test("--availability becomes the plan's required fraction of successful requests", () => {
   expect(planOf({ ...usual, availability: 1 }, [])).toMatchObject({ require: { availability: 1 } });
 });

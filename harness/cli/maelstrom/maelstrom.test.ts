@@ -77,7 +77,7 @@ const start = (...args: string[]) =>
   });
 
 describe('a node that speaks the protocol', () => {
-  test("is tested with Maelstrom's own options", async () => {
+  test("a Maelstrom node can be tested with Maelstrom's own options", async () => {
     const options = ['--node-count', '1', '--time-limit', '0.5', '--rate', '50', '--log-stderr'];
     const echo = await start('maelstrom', 'test', '-w', 'echo', '--bin', 'node.mjs', ...options, '--', 'x');
     expect(echo.stdout, echo.stderr).toContain('VALID, as expected');
@@ -87,7 +87,7 @@ describe('a node that speaks the protocol', () => {
     expect(readFileSync(join(folder, 'results/latest/nodes/n0/node.log'), 'utf8')).toBe('started with "x"\n');
   });
 
-  test('is reported with its panic if it ends before it is ready', async () => {
+  test('a node that exits before it is ready is reported with its panic', async () => {
     const run = await start(
       'maelstrom',
       'test',
@@ -113,20 +113,24 @@ describe('a node that speaks the protocol', () => {
     ['--latency-dist uniform', 'no effect without --latency'],
     ['--nodes a,b --node-count 3', 'cannot be used together'],
     ['--plan --test-count 3', '--test-count has no effect with --plan'],
-  ])('refuses %s', async (options, message) => {
+  ])('the maelstrom command rejects %s', async (options, message) => {
     const run = await faultlineIn(folder, 'maelstrom', '--bin', 'node.mjs', ...options.split(' '));
     expect(run.stderr).toContain(message);
     expect(run.exitCode).toBe(254);
   });
 
-  test('that does not retry is caught, and its log output is harmless', { tags: ['deep'] }, async () => {
-    const run = await start('run', 'plan.yaml', '--verbose');
-    expect(run.stdout, run.stderr).toMatch(/✗ everywhere +\d+ of \d+ elements lost: \d+ never reached n/);
-    expect(run.exitCode).toBe(1);
-    expect(run.stdout).toMatch(/! n0: got \d+: it is not JSON/);
-    expect(run.stdout).toContain('✓ answers');
-    expect(readFileSync(join(folder, 'results/latest/nodes/n0/node.log'), 'utf8')).toContain('got ');
-  });
+  test(
+    'a node that does not retry lost messages is invalid, and its log output does no harm',
+    { tags: ['deep'] },
+    async () => {
+      const run = await start('run', 'plan.yaml', '--verbose');
+      expect(run.stdout, run.stderr).toMatch(/✗ everywhere +\d+ of \d+ elements lost: \d+ never reached n/);
+      expect(run.exitCode).toBe(1);
+      expect(run.stdout).toMatch(/! n0: got \d+: it is not JSON/);
+      expect(run.stdout).toContain('✓ answers');
+      expect(readFileSync(join(folder, 'results/latest/nodes/n0/node.log'), 'utf8')).toContain('got ');
+    },
+  );
 
   describe('in lockstep', () => {
     const lockstep = (...set: string[]) =>
@@ -138,13 +142,17 @@ describe('a node that speaks the protocol', () => {
         ...['network.lockstep=true', ...set].flatMap((one) => ['--set', one]),
       );
 
-    test('repeats exactly, even if it uses random numbers', { tags: ['deep'] }, async () => {
-      const run = await lockstep('system.command=[./node.mjs, luck]');
-      expect(run.exitCode, run.stderr).toBe(1);
-      const again = await start('replay');
-      expect(again.stdout, again.stderr).toMatch(/the same [\d,]+ steps .*\nidentical, byte for byte$/);
-      expect(again.exitCode).toBe(0);
-    });
+    test(
+      'a run in lockstep repeats exactly, even if the node uses random numbers',
+      { tags: ['deep'] },
+      async () => {
+        const run = await lockstep('system.command=[./node.mjs, luck]');
+        expect(run.exitCode, run.stderr).toBe(1);
+        const again = await start('replay');
+        expect(again.stdout, again.stderr).toMatch(/the same [\d,]+ steps .*\nidentical, byte for byte$/);
+        expect(again.exitCode).toBe(0);
+      },
+    );
 
     test.for([
       ['plain', /the same \d{3,} messages in the same order$/],
@@ -153,7 +161,7 @@ describe('a node that speaks the protocol', () => {
         /diverged from the recording after \d+ messages.*\n +recorded: .* luck 0\.\d+.*\n +now: .* luck 0\.\d+/,
       ],
     ] as const)(
-      'that was recorded without the tracer is compared by its messages: %s',
+      'a run recorded without the tracer is compared by its messages on replay: %s',
       { tags: ['deep'] },
       async ([mode, expected]) => {
         const file = join(folder, 'plan.yaml');
@@ -174,7 +182,7 @@ describe('a node that speaks the protocol', () => {
       },
     );
 
-    test('shrinks to one message and the partition that lost it', { tags: ['deep'] }, async () => {
+    test('a failure shrinks to one message and the partition that lost it', { tags: ['deep'] }, async () => {
       const run = await lockstep();
       expect(run.exitCode, run.stderr).toBe(1);
       const shrunk = await start('shrink', '--budget', '3m');
@@ -184,13 +192,17 @@ describe('a node that speaks the protocol', () => {
       expect(shrunk.stdout).toContain('1 of 1 element lost');
     });
 
-    test('that retries lost messages has enough time to do so', { tags: ['deep'] }, async () => {
-      const run = await lockstep('system.command=[./node.mjs, again]', 'settle=20s');
-      expect(run.stdout, run.stderr).toContain('VALID, as expected');
-    });
+    test(
+      'a node that retries lost messages gets enough virtual time to do so',
+      { tags: ['deep'] },
+      async () => {
+        const run = await lockstep('system.command=[./node.mjs, again]', 'settle=20s');
+        expect(run.stdout, run.stderr).toContain('VALID, as expected');
+      },
+    );
   });
 
-  test('that cannot be started is reported with advice', async () => {
+  test('a node that cannot be started is reported with advice', async () => {
     const missing = await faultlineIn(folder, 'maelstrom', '-w', 'echo', '--bin', 'nodes.mjs');
     const plain = await faultlineIn(folder, 'maelstrom', '-w', 'echo', '--bin', 'plain.py');
     const ruby = await faultlineIn(folder, 'maelstrom', '-w', 'echo', '--bin', 'node.rb');
@@ -200,7 +212,7 @@ describe('a node that speaks the protocol', () => {
     expect([missing.exitCode, plain.exitCode]).toEqual([254, 254]);
   });
 
-  test('exits when the harness is killed', { tags: ['deep'] }, async () => {
+  test('the nodes exit when the harness is killed', { tags: ['deep'] }, async () => {
     const harness = start('run', 'plan.yaml', '--time', '10m');
     const nodes = (): readonly string[] =>
       readdirSync('/proc').filter((pid) => {

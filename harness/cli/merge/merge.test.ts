@@ -69,7 +69,7 @@ const answer = (run: Answer): Merged => {
 };
 
 describe('an exploration', () => {
-  test('the shards together equal a single-machine campaign, and their files are merged', async () => {
+  test('merged shards give the same result as a campaign on one machine, and their files are combined', async () => {
     const merged = await faultline(
       'merge',
       'e1',
@@ -112,7 +112,7 @@ describe('an exploration', () => {
     expect([runs.exitCode, runs.stderr]).toEqual([254, expect.stringMatching(/records no coverage/)]);
   });
 
-  test('advice on reaching a mark is the best of all shards, and only for marks that all of them missed', async () => {
+  test('the merged advice on reaching a mark is the best of all shards, and is given only if all of them missed it', async () => {
     const report = answer(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
     const shard = (reached: number, reach: readonly Reach[]): ExplorationReport => ({
       ...report,
@@ -127,7 +127,7 @@ describe('an exploration', () => {
     expect(mergedReport([shard(0, noWay), shard(1, [way])]).reach).toEqual([way]);
   });
 
-  test('the seed that a summary describes stays first, though another shard has a lower one', async () => {
+  test('the example seed of a failure stays first after a merge, even if another shard has a lower one', async () => {
     const report = answer(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
     const failingAt = (...seeds: number[]): ExplorationReport => {
       const group = { checker: 'linearizable', kind: 'stale read', summary: `of seed ${seeds[0]}` };
@@ -141,14 +141,14 @@ describe('an exploration', () => {
 });
 
 describe('runs', () => {
-  test('each repetition runs once, and the merge passes when all are present', async () => {
+  test('sharded repetitions each run once, and the merge passes when all shards are present', async () => {
     const merged = await faultline('merge', 'r1', 'r2', '--json');
     const { runs, exit } = answer(merged);
     expect(runs!.map(({ seed }) => seed).sort()).toEqual([5, 6, 7]);
     expect([merged.exitCode, exit]).toEqual([0, 0]);
   });
 
-  test('a missing shard fails, also in JUnit', async () => {
+  test('a missing shard fails the merge, also in the JUnit report', async () => {
     const merged = await faultline('merge', 'r2', '--reporter', 'junit=missing.xml');
     expect(merged.exitCode).toBe(2);
     expect(merged.stdout).toMatch(/missing: 1\/2/);
@@ -164,7 +164,7 @@ describe('runs', () => {
     expect(merged.stdout).toMatch(/from a different campaign than the others: seed \d instead of \d/);
   });
 
-  test('rejects a duplicate shard, no shards and a missing folder', async () => {
+  test('merge rejects a duplicate shard, an empty list and a missing folder', async () => {
     cpSync(join(folder, 'r1'), join(folder, 'copy'), { recursive: true });
     const twice = await faultline('merge', 'r1', 'copy', 'r2');
     expect([twice.exitCode, twice.stderr]).toEqual([254, expect.stringMatching(/shard 1\/2 is given twice/)]);
@@ -173,7 +173,7 @@ describe('runs', () => {
     expect((await faultline('merge', 'nowhere')).exitCode).toBe(254);
   });
 
-  test('a shard needs a seed that all of them share', async () => {
+  test('--shard requires a seed that all shards share', async () => {
     const run = await faultline('run', 'small.yaml', '--shard', '1/2');
     expect([run.exitCode, run.stderr]).toEqual([
       254,

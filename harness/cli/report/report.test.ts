@@ -18,7 +18,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-test('--open gives the page to the browser', async () => {
+test('--open passes the report to the browser', async () => {
   const browser = join(folder, 'browser');
   writeFileSync(browser, '#!/bin/sh\necho "$1" >given.txt\n', { mode: 0o755 });
   vi.stubEnv('BROWSER', browser);

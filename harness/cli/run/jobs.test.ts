@@ -127,12 +127,14 @@ async function endsAll(signal: 'SIGINT' | 'SIGKILL', code: number | undefined): 
   await expect.poll(left).toEqual([]);
 }
 
-describe.runIf(process.platform === 'linux')('all jobs and their child processes end on', () => {
-  test('Ctrl-C', { tags: ['deep'] }, () => endsAll('SIGINT', 130));
-  test('a SIGKILL', { tags: ['deep'] }, () => endsAll('SIGKILL', undefined));
+describe.runIf(process.platform === 'linux')('ending parallel jobs', () => {
+  test('Ctrl-C ends all jobs and their child processes', { tags: ['deep'] }, () => endsAll('SIGINT', 130));
+  test('SIGKILL of the command ends all jobs and their child processes', { tags: ['deep'] }, () =>
+    endsAll('SIGKILL', undefined),
+  );
 });
 
-test('unknown passes only if the plan allows it', async () => {
+test('an unknown verdict passes only if the plan allows it', async () => {
   const asks = 'host: sim\nrequire: { okOps: 1000000 }\n';
   const [strict, lenient] = [plan('strict', asks), plan('lenient', `${asks}onUnknown: pass`)];
   expect((await faultlineIn(folder, 'run', strict)).exitCode).toBe(2);

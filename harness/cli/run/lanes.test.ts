@@ -6,7 +6,7 @@ import { turnsOf } from './turns.ts';
 const turns = turnsOf([{ file: 'p.yaml', plan: planFrom(SMALL) }], 4);
 const nameOf = ({ round }: { round: number }): string => `run ${round}`;
 
-test('limits concurrency, and returns outcomes in input order', async () => {
+test('parallel runs respect the job limit, and their outcomes are returned in input order', async () => {
   const ends: (() => void)[] = [];
   let running = 0;
   const done = inLanes(turns, {
@@ -28,7 +28,7 @@ test('limits concurrency, and returns outcomes in input order', async () => {
   expect(await done).toEqual(['run 0', 'run 1', 'run 2', 'run 3']);
 });
 
-test('decides whether to start a run only when its turn comes', async () => {
+test('whether a queued run starts is decided only when a job becomes free', async () => {
   let over = 0;
   const outcomes = await inLanes(turns, {
     jobs: 1,

@@ -192,7 +192,7 @@ test(
 
 describe.runIf(process.platform === 'linux')('ctrl-c', () => {
   test(
-    'aborts immediately, even with paused nodes, cleans up and restores the terminal',
+    'Ctrl-C aborts at once, even with paused nodes, cleans up and restores the terminal',
     { tags: ['deep'] },
     async () => {
       const terminal = faultline(
@@ -211,7 +211,7 @@ describe.runIf(process.platform === 'linux')('ctrl-c', () => {
   );
 });
 
-test('prints plain lines on request', { tags: ['deep'] }, async () => {
+test('a run prints plain lines instead of the dashboard on request', { tags: ['deep'] }, async () => {
   const terminal = faultline('small.yaml', '--plain', '--time', '2s');
   await terminal.until('first operation answered');
   terminal.type('\x03');
@@ -228,12 +228,14 @@ describe('the dashboard needs an interactive terminal and a real-time run', asyn
   };
   const tty = { isTTY: true };
   test.each([
-    ['both ends are terminals', true, 'process', { stdin: tty, stdout: tty, env: { TERM: 'xterm' } }],
-    ['CI=false is no CI', true, 'process', { stdin: tty, stdout: tty, env: { CI: 'false' } }],
+    ['input and output are terminals', true, 'process', { stdin: tty, stdout: tty, env: { TERM: 'xterm' } }],
+    ['CI is set to false', true, 'process', { stdin: tty, stdout: tty, env: { CI: 'false' } }],
     ['output to a file', false, 'process', { stdin: tty, stdout: {}, env: {} }],
-    ['input from no terminal', false, 'process', { stdin: {}, stdout: tty, env: {} }],
+    ['input is not a terminal', false, 'process', { stdin: {}, stdout: tty, env: {} }],
     ['CI', false, 'process', { stdin: tty, stdout: tty, env: { CI: 'true' } }],
     ['a dumb terminal', false, 'process', { stdin: tty, stdout: tty, env: { TERM: 'dumb' } }],
     ['a simulation', false, 'sim', { stdin: tty, stdout: tty, env: {} }],
-  ])('%s: %s', (_, can, host, terminal) => expect(canDashboard(planOn(host), terminal)).toBe(can));
+  ])('for the case "%s", the dashboard is shown: %s', (_, can, host, terminal) =>
+    expect(canDashboard(planOn(host), terminal)).toBe(can),
+  );
 });

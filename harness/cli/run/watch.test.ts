@@ -18,7 +18,7 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true }));
 
 test(
-  'reruns when the system or the plan changes, even after an invalid edit',
+  '--watch reruns when the system or the plan changes, even after an invalid edit',
   { tags: ['deep'] },
   async () => {
     await faultlineIn(folder, 'init', 'demo');
@@ -75,7 +75,7 @@ test(
   },
 );
 
-test('watches the plan and the source files of its system', () => {
+test('--watch observes the plan and the source files of its system', () => {
   const files = ['plan.yaml', 'server.py', 'lib/log.py', 'notes.md', 'results/x.py', 'node_modules/y.py'];
   for (const file of files) {
     mkdirSync(join(folder, file, '..'), { recursive: true });

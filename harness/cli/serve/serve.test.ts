@@ -11,7 +11,7 @@ import { faultlineIn } from '../testing/in-process.ts';
 const PLAN =
   'system: { name: raft-kv, nodes: 3 }\nhost: sim\nworkload: { name: kv, rate: 100/s }\ntime: 3s\nseed: 1';
 
-test('lists runs and campaigns, and serves only their reports and logs', async () => {
+test('serve lists runs and campaigns, and serves only their reports and logs', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-serve-'));
   const server = resultsServer(join(folder, 'results')).listen(0, '127.0.0.1');
   onTestFinished(() => {
@@ -54,7 +54,7 @@ test.each([
   ['serve --rate 5', '--rate has no effect'],
   ['test --bin node --port 80', '--port applies only'],
   ['test', "required option '--bin <path>'"],
-])('maelstrom %s is refused', async (words, message) => {
+])('the command maelstrom %s is rejected', async (words, message) => {
   const { stderr, exitCode } = await faultlineIn(tmpdir(), 'maelstrom', ...words.split(' '));
   expect(stderr).toContain(message);
   expect(exitCode).toBe(254);

@@ -17,7 +17,7 @@ const op = (rest: Partial<Op>): Op => ({
   ...rest,
 });
 
-test('prints the start, end and problems of a fault', () => {
+test('plain output shows the start, end and problems of a fault', () => {
   expect(describeFault(op({ type: 'invoke', value: { target: 'one' } }))).toBeUndefined();
   expect(describeFault(op({ value: { about: 'n1' } }))).toBe('▼ pause n1');
   expect(describeFault(op({ value: { skipped: 'no node leads' } }))).toBe('· pause skipped: no node leads');
@@ -32,7 +32,7 @@ test('prints the start, end and problems of a fault', () => {
   );
 });
 
-test('a plan’s faults in words', () => {
+test("a plan's faults are described with their target and timing", () => {
   const timing = {
     kind: 'clock',
     every: { min: 2000, max: 4000 },
@@ -95,9 +95,9 @@ test.each<[Parameters<typeof describeNemesis>[0], string]>([
     { fault: 'flip', target: 'one', timing: { kind: 'always' } },
     'flip a bit on the disk of a node all the time',
   ],
-])('%j in words', (entry, words) => expect(describeNemesis(entry)).toBe(words));
+])('the fault %j has a readable description', (entry, words) => expect(describeNemesis(entry)).toBe(words));
 
-test('what the end of a fault shows', () => {
+test('the line for the end of a fault includes its observed effect', () => {
   const told = (f: string, value: Op['value']): string | undefined =>
     describeFault(op({ f, value: value ?? null }));
   expect(told('packet.stop', { observed: true, evidence: { offered: 5, mangled: 1234 } })).toBe(
@@ -195,7 +195,7 @@ test('escape sequences from the system under test never reach the terminal', () 
   expect(lines.join('\n')).toContain('\\x1b[2J');
 });
 
-test('the exit code of several plans: 1 beats 255 beats 2 beats 0', () => {
+test('with several plans, the exit code has the precedence 1, 255, 2, 0', () => {
   expect(worstExit([EXIT.met, EXIT.unknown])).toBe(2);
   expect(worstExit([EXIT.unknown, EXIT.harness, EXIT.met])).toBe(255);
   expect(worstExit([EXIT.harness, EXIT.violated, EXIT.met])).toBe(1);

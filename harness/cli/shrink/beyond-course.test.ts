@@ -33,16 +33,22 @@ test.each([
   ['labrpc', 'fault: packet, duplicate: 5%', 'duplicate a message'],
   ['labrpc', 'fault: packet, reorder: 5%', 'delay a request by more than 27 ms'],
   ['maelstrom', 'fault: crash', 'crash a server'],
-])('%s with %s: the note names %s', async (protocol, fault, note) => {
-  const { plan } = await load(protocol, fault);
-  expect(beyondCourseLines(plan, true)).toEqual(note === undefined ? [] : [expect.stringContaining(note)]);
-});
+])(
+  'for the protocol %s with %s, the note on faults beyond the course names: %s',
+  async (protocol, fault, note) => {
+    const { plan } = await load(protocol, fault);
+    expect(beyondCourseLines(plan, true)).toEqual(note === undefined ? [] : [expect.stringContaining(note)]);
+  },
+);
 
 test.each([
   ['labrpc', 'fault: partition', ['discard']],
   ['maelstrom', 'fault: partition', ['discard']],
   ['labrpc', 'fault: partition, mode: stall', ['discard', 'stall']],
-])('%s with %s: explore generates partitions with %j', async (protocol, fault, modes) => {
-  const { plan, catalogue } = await load(protocol, fault);
-  expect(spaceOf(plan, catalogue, plan.host).faults?.modes).toEqual(modes);
-});
+])(
+  'for the protocol %s with %s, explore generates partitions with the modes %j',
+  async (protocol, fault, modes) => {
+    const { plan, catalogue } = await load(protocol, fault);
+    expect(spaceOf(plan, catalogue, plan.host).faults?.modes).toEqual(modes);
+  },
+);

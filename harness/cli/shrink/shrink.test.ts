@@ -74,7 +74,7 @@ describe('shrink', () => {
     expect(byItself.exitCode).toBe(0);
   });
 
-  test('--json: the report and the verdict on stdout, nothing else', async () => {
+  test('shrink --json prints only the report and the verdict on stdout', async () => {
     const shrunk = await faultline('shrink', plan(LISTED), '--json', '--out', 'elsewhere');
     const answer = JSON.parse(shrunk.stdout!) as { folder: string; report: { violation: string } };
     expect(answer.report.violation).toBe('linearizable (lost write)');
@@ -82,7 +82,7 @@ describe('shrink', () => {
     expect(shrunk.exitCode).toBe(0);
   });
 
-  test('a plan that does not fail: exit 2, and no folder', async () => {
+  test('shrinking a plan that does not fail exits with 2 and creates no folder', async () => {
     const correct = await faultline('shrink', plan(DRAWN.replace('bugs: [ack-before-commit]', 'bugs: []')));
     expect(correct.stderr).toContain('does not fail in simulation with seed 1');
     expect(correct.exitCode).toBe(2);
@@ -90,10 +90,10 @@ describe('shrink', () => {
   });
 
   test.each([
-    ['no such run', ['shrink', 'nowhere'], 'neither a run folder nor a plan'],
+    ['a missing run', ['shrink', 'nowhere'], 'neither a run folder nor a plan'],
     ['a budget without a unit', ['shrink', 'small.yaml', '--budget', '60'], 'did you mean `60s`?'],
-    ['a plan with a mistake', ['shrink', 'small.yaml', '--seed', 'x'], '--seed x'],
-  ])('%s: exit 254', async (_, args, said) => {
+    ['an invalid plan', ['shrink', 'small.yaml', '--seed', 'x'], '--seed x'],
+  ])('shrink exits with 254 for %s', async (_, args, said) => {
     plan(DRAWN);
     const run = await faultline(...args);
     expect(run.stderr).toContain(said);
@@ -102,7 +102,7 @@ describe('shrink', () => {
 });
 
 describe('replay', () => {
-  test('a diverging history exits with 255 and prints the first differing line', async () => {
+  test('a replay whose history diverges exits with 255 and prints the first differing line', async () => {
     await faultline('run', plan(LISTED));
     const recorded = latest();
     const run = join(folder, 'results', readlinkSync(join(folder, 'results', 'latest')));
@@ -124,7 +124,7 @@ describe('replay', () => {
   });
 
   test(
-    'replays a simulated failure on real processes and reports how often it occurs',
+    'a simulated failure can be replayed on real processes, with the rate at which it recurs',
     { tags: ['deep'] },
     async () => {
       await faultline('run', plan(LISTED));
@@ -138,7 +138,7 @@ describe('replay', () => {
     },
   );
 
-  test('never reproduced: exit 1', { tags: ['deep'] }, async () => {
+  test('replay exits with 1 if the failure is never reproduced', { tags: ['deep'] }, async () => {
     await faultline('run', plan(LISTED));
     const run = join(folder, 'results', readlinkSync(join(folder, 'results', 'latest')));
     // Replay the same operations and faults on the system without the bug.
@@ -154,9 +154,9 @@ describe('replay', () => {
   });
 
   test.each([
-    ['a host that is not there', ['--host', 'netns'], 'netns'],
-    ['no number of times', ['-n', '0'], 'expected an integer from 1'],
-  ])('%s: refused before anything starts', async (_, args, said) => {
+    ['an unknown host', ['--host', 'netns'], 'netns'],
+    ['an invalid number of repetitions', ['-n', '0'], 'expected an integer from 1'],
+  ])('replay rejects %s before anything starts', async (_, args, said) => {
     await faultline('run', plan(LISTED));
     const before = readlinkSync(join(folder, 'results', 'latest'));
     const refused = await faultline('replay', latest(), ...args);

@@ -31,17 +31,20 @@ async function judged(name: CheckerName, before: string, after: string): Promise
 const APPEND = '0 txn [["append","x",1]]; 0 ok [["append","x",1]]';
 const read = (list: string): string => `1 txn [["r","x",null]]; 1 ok [["r","x",${list}]]`;
 
-test.each(['set', 'set-full'] as const)('%s: lost elements', async (name) => {
-  expect(
-    (await judged(name, '0 add 1; 0 ok; 0 add 2; 0 ok; 0 add 3; 0 ok', '1 read; 1 ok [1]')).split('\n'),
-  ).toEqual([
-    'lost element',
-    '2 acknowledged elements are lost: 2 and 3.',
-    "They were acknowledged by n1 from 0.030 s to 0.050 s, starting with process 0's add of 2 (op 2).",
-    "The last read lacks all of them: process 1's read (op 11), answered by n1 at 0.120 s.",
-    'n1 had been killed by 0.070 s and was started again at 0.080 s.',
-  ]);
-});
+test.each(['set', 'set-full'] as const)(
+  'the explanation of the check %s lists the lost elements',
+  async (name) => {
+    expect(
+      (await judged(name, '0 add 1; 0 ok; 0 add 2; 0 ok; 0 add 3; 0 ok', '1 read; 1 ok [1]')).split('\n'),
+    ).toEqual([
+      'lost element',
+      '2 acknowledged elements are lost: 2 and 3.',
+      "They were acknowledged by n1 from 0.030 s to 0.050 s, starting with process 0's add of 2 (op 2).",
+      "The last read lacks all of them: process 1's read (op 11), answered by n1 at 0.120 s.",
+      'n1 had been killed by 0.070 s and was started again at 0.080 s.',
+    ]);
+  },
+);
 
 test.each<[CheckerName, string, string, RegExp]>([
   [
@@ -78,6 +81,9 @@ test.each<[CheckerName, string, string, RegExp]>([
   ],
   ['durability', APPEND, `${read('[]')}; ${read('[1]')}`, /^valid$/],
   ['durability', '0 txn [["append","x",1]]; 0 info', read('[]'), /^valid$/],
-])('%s: %s, then %s', async (name, before, after, expected) => {
-  expect(await judged(name, before, after)).toMatch(expected);
-});
+])(
+  'the explanation of the check %s names the anomaly in "%s" followed by "%s"',
+  async (name, before, after, expected) => {
+    expect(await judged(name, before, after)).toMatch(expected);
+  },
+);

@@ -258,7 +258,7 @@ const CLAIMS: readonly Claim<Context>[] = [
 const HISTORIES = { lists: draws(15_000), registers: draws(4000) };
 
 test.for(['lists', 'registers'] as const)(
-  'proofs on %s say only what the history shows',
+  'proofs of anomalies on %s state only what the history shows',
   { tags: ['drawn'] },
   (on) => {
     const titles = new Set<string>();

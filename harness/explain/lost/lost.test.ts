@@ -45,7 +45,7 @@ const MESSAGES = [
   '{"sent":1',
 ];
 
-test('traces each lost element from the messages alone', async () => {
+test('each lost element is traced using only the recorded messages', async () => {
   const file = join(folder, 'history.jsonl');
   writeFileSync(file, HISTORY.map((op) => `${JSON.stringify(op)}\n`).join(''));
   writeFileSync(join(folder, 'messages.jsonl'), MESSAGES.join('\n'));
@@ -66,7 +66,7 @@ test.each([
   [102.5, 'after the last read of n1 began at 0.103 s'],
   [110, 'arrived from n0 at 0.111 s, after the last read of n1 ended at 0.104 s'],
 ])(
-  'distinguishes a message sent at %d ms from one that arrived after the last read',
+  'the explanation distinguishes a message sent at %d ms from one that arrived after the last read',
   async (ms, sentence) => {
     const file = join(folder, 'history.jsonl');
     writeFileSync(file, HISTORY.map((op) => `${JSON.stringify(op)}\n`).join(''));
@@ -76,7 +76,7 @@ test.each([
   },
 );
 
-test('names a power loss as the reason why a node forgot an element', async () => {
+test('the explanation names the power loss in which a node lost an element', async () => {
   const file = join(folder, 'history.jsonl');
   const history = HISTORY.map((op) => ({ ...op, f: op.f.replace('crash', 'power-loss') }));
   writeFileSync(file, history.map((op) => `${JSON.stringify(op)}\n`).join(''));

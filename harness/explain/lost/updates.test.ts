@@ -31,7 +31,7 @@ async function explained(messages: readonly (readonly [number, string, string, o
   return (await explainFile(file, [judge(new FinalSum(), HISTORY)])) satisfies Explanation | undefined;
 }
 
-test('explains a low counter by an update that another node overwrote unseen', async () => {
+test('a low counter is explained by an update that another node overwrote without reading it', async () => {
   expect(
     await explained([
       [11, 'n0', 'seq-kv', { type: 'read', key: 'all', msg_id: 1 }],
@@ -49,7 +49,7 @@ test('explains a low counter by an update that another node overwrote unseen', a
   });
 });
 
-test('a node that writes only its own key, or has seen what it replaces, lost nothing', async () => {
+test('no lost update is reported for a node that writes only its own key or has read what it replaces', async () => {
   expect(
     await explained([
       [11, 'n0', 'seq-kv', { type: 'read', key: 'n0', msg_id: 1 }],

@@ -43,7 +43,7 @@ async function check(
 }
 
 describe('built-in clients', { tags: ['deep'] }, () => {
-  test.runIf(isInstalled('etcd'))('etcd', async () => {
+  test.runIf(isInstalled('etcd'))('the built-in etcd client works against a running server', async () => {
     const site = new Site();
     const [port, peer] = [await freePort(), `http://127.0.0.1:${await freePort()}`];
     const url = `https://127.0.0.1:${port}`;
@@ -63,61 +63,74 @@ describe('built-in clients', { tags: ['deep'] }, () => {
     await check(site, 'etcd', port, 'root', 'list-append', /authentication failed/);
   });
 
-  test.runIf(isInstalled('redis-server'))('redis', async () => {
-    const site = new Site();
-    const port = await freePort();
-    const flags = `--bind 127.0.0.1 --port 0 --tls-port ${port} --tls-cert-file cert.pem --tls-key-file key.pem --tls-auth-clients no --requirepass ${SECRET}`;
-    await site.serve(port, ['redis-server', ...flags.split(' ')]);
-    await check(site, 'redis', port, 'default', 'bank', /WRONGPASS/);
-  });
+  test.runIf(isInstalled('redis-server'))(
+    'the built-in Redis client works against a running server',
+    async () => {
+      const site = new Site();
+      const port = await freePort();
+      const flags = `--bind 127.0.0.1 --port 0 --tls-port ${port} --tls-cert-file cert.pem --tls-key-file key.pem --tls-auth-clients no --requirepass ${SECRET}`;
+      await site.serve(port, ['redis-server', ...flags.split(' ')]);
+      await check(site, 'redis', port, 'default', 'bank', /WRONGPASS/);
+    },
+  );
 
-  test.runIf(existsSync(POSTGRES))('postgres', async () => {
-    const site = new Site();
-    const port = await freePort();
-    const bin = join(POSTGRES, readdirSync(POSTGRES)[0]!, 'bin');
-    writeFileSync(join(site.folder, 'password'), SECRET);
-    const user = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : {};
-    if (user.uid !== undefined) execaSync('chown', ['-hR', '65534', site.folder]);
-    execaSync(`${bin}/initdb`, '-D pg -U tester -A scram-sha-256 --pwfile password --no-sync'.split(' '), {
-      cwd: site.folder,
-      ...user,
-    });
-    writeFileSync(join(site.folder, 'pg/pg_hba.conf'), 'hostssl all all all scram-sha-256\n');
-    const settings = [
-      'ssl=on',
-      'ssl_cert_file=../cert.pem',
-      'ssl_key_file=../key.pem',
-      'listen_addresses=127.0.0.1',
-      `port=${port}`,
-      'unix_socket_directories=',
-    ];
-    await site.serve(port, [`${bin}/postgres`, '-D', 'pg', ...settings.flatMap((one) => ['-c', one])], user);
-    await check(site, 'postgres', port, 'tester', 'list-append', /password authentication failed/);
-  });
+  test.runIf(existsSync(POSTGRES))(
+    'the built-in PostgreSQL client works against a running server',
+    async () => {
+      const site = new Site();
+      const port = await freePort();
+      const bin = join(POSTGRES, readdirSync(POSTGRES)[0]!, 'bin');
+      writeFileSync(join(site.folder, 'password'), SECRET);
+      const user = process.getuid?.() === 0 ? { uid: 65534, gid: 65534 } : {};
+      if (user.uid !== undefined) execaSync('chown', ['-hR', '65534', site.folder]);
+      execaSync(`${bin}/initdb`, '-D pg -U tester -A scram-sha-256 --pwfile password --no-sync'.split(' '), {
+        cwd: site.folder,
+        ...user,
+      });
+      writeFileSync(join(site.folder, 'pg/pg_hba.conf'), 'hostssl all all all scram-sha-256\n');
+      const settings = [
+        'ssl=on',
+        'ssl_cert_file=../cert.pem',
+        'ssl_key_file=../key.pem',
+        'listen_addresses=127.0.0.1',
+        `port=${port}`,
+        'unix_socket_directories=',
+      ];
+      await site.serve(
+        port,
+        [`${bin}/postgres`, '-D', 'pg', ...settings.flatMap((one) => ['-c', one])],
+        user,
+      );
+      await check(site, 'postgres', port, 'tester', 'list-append', /password authentication failed/);
+    },
+  );
 
-  test.runIf(isInstalled('mariadbd'))('mysql', async () => {
-    const site = new Site();
-    const port = await freePort();
-    const common = ['--no-defaults', '--user=root', `--datadir=${site.folder}/my`];
-    execaSync('mariadb-install-db', [...common, '--skip-test-db']);
-    writeFileSync(
-      join(site.folder, 'init.sql'),
-      `create user tester@'127.0.0.1' identified by '${SECRET}' require ssl;\ngrant all on *.* to tester@'127.0.0.1';\n`,
-    );
-    const files = Object.entries({
-      'ssl-cert': 'cert.pem',
-      'ssl-key': 'key.pem',
-      'init-file': 'init.sql',
-      socket: 'socket',
-    });
-    await site.serve(port, [
-      'mariadbd',
-      ...common,
-      '--bind-address=127.0.0.1',
-      '--skip-name-resolve',
-      `--port=${port}`,
-      ...files.map(([flag, file]) => `--${flag}=${site.folder}/${file}`),
-    ]);
-    await check(site, 'mysql', port, 'tester', 'list-append', /Access denied/);
-  });
+  test.runIf(isInstalled('mariadbd'))(
+    'the built-in MySQL client works against a running server',
+    async () => {
+      const site = new Site();
+      const port = await freePort();
+      const common = ['--no-defaults', '--user=root', `--datadir=${site.folder}/my`];
+      execaSync('mariadb-install-db', [...common, '--skip-test-db']);
+      writeFileSync(
+        join(site.folder, 'init.sql'),
+        `create user tester@'127.0.0.1' identified by '${SECRET}' require ssl;\ngrant all on *.* to tester@'127.0.0.1';\n`,
+      );
+      const files = Object.entries({
+        'ssl-cert': 'cert.pem',
+        'ssl-key': 'key.pem',
+        'init-file': 'init.sql',
+        socket: 'socket',
+      });
+      await site.serve(port, [
+        'mariadbd',
+        ...common,
+        '--bind-address=127.0.0.1',
+        '--skip-name-resolve',
+        `--port=${port}`,
+        ...files.map(([flag, file]) => `--${flag}=${site.folder}/${file}`),
+      ]);
+      await check(site, 'mysql', port, 'tester', 'list-append', /Access denied/);
+    },
+  );
 });

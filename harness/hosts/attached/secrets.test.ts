@@ -21,9 +21,11 @@ test.each([
     expect.stringMatching(/^sent \*{3} … [\d,]+ characters … \*{3} twice$/),
   ],
   ['no secret … here…', 'no secret … here…'],
-])('case %# is redacted', (text, expected) => expect(redactorOf(settings)(text)).toEqual(expected));
+])('a secret in a message is redacted (case %#)', (text, expected) =>
+  expect(redactorOf(settings)(text)).toEqual(expected),
+);
 
-test('a secret is hidden wherever a chunk ends', () => {
+test('a secret is redacted even if it spans two chunks of output', () => {
   const text = `login with ${PASSWORD} failed\n`;
   for (let at = 0; at <= text.length; at++) {
     const redact = streamRedactorOf(settings);

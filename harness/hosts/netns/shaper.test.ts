@@ -102,31 +102,34 @@ describe.runIf(canShape)('packets of a link', () => {
     { from: 'clients', to: 'n1' },
     { from: 'n2', to: 'clients' },
   ];
-  test.each(links)('are delayed by the requested time, in order: $from to $to', async (link) => {
-    const arrivals = await send(link, 100, { delay: 60, jitter: 20 });
-    expect(numbers(arrivals)).toEqual(inOrder(100));
-    expect(Math.min(...times(arrivals))).toBeGreaterThanOrEqual(60);
-    // The reverse link is not delayed: at least one of its packets takes less than the delay.
-    const back = await send({ from: link.to, to: link.from }, 100, null);
-    expect(Math.min(...times(back))).toBeLessThan(60);
-  });
+  test.each(links)(
+    'packets from $from to $to are delayed by the requested time and stay in order',
+    async (link) => {
+      const arrivals = await send(link, 100, { delay: 60, jitter: 20 });
+      expect(numbers(arrivals)).toEqual(inOrder(100));
+      expect(Math.min(...times(arrivals))).toBeGreaterThanOrEqual(60);
+      // The reverse link is not delayed: at least one of its packets takes less than the delay.
+      const back = await send({ from: link.to, to: link.from }, 100, null);
+      expect(Math.min(...times(back))).toBeLessThan(60);
+    },
+  );
 
   const now = { delay: 0, jitter: 0 };
-  test('are lost, and each is counted', async () => {
+  test('packet loss drops packets and counts each one', async () => {
     const arrivals = await send(links[0]!, 400, { ...now, loss: 0.3 }, (came, lost) => came + lost === 400);
     expect(arrivals.length).toBeGreaterThan(220);
     expect(arrivals.length).toBeLessThan(340);
     expect(numbers(arrivals)).toEqual(numbers(arrivals).sort((a, b) => a - b));
   });
 
-  test('are duplicated, except those of clients', async () => {
+  test("packet duplication affects nodes' packets but not clients'", async () => {
     const twice = await send(links[0]!, 200, { ...now, duplicate: 0.5 }, (came, more) => came === 200 + more);
     expect(new Set(numbers(twice)).size).toBe(200);
     expect(twice.length).toBeGreaterThan(250);
     expect(await send(links[1]!, 300, { ...now, duplicate: 0.5 })).toHaveLength(300);
   });
 
-  test('are overtaken, and none is lost', async () => {
+  test('packet reordering changes the order and loses nothing', async () => {
     const arrivals = numbers(await send(links[0]!, 300, { ...now, reorder: 0.1 }));
     expect(arrivals).not.toEqual(inOrder(300));
     expect(arrivals.sort((a, b) => a - b)).toEqual(inOrder(300));
@@ -148,7 +151,7 @@ describe.runIf(canShape)('packets of a link', () => {
   });
 });
 
-test('missing requirements are reported', async () => {
+test('missing requirements for shaping links are reported', async () => {
   vi.stubEnv('PATH', '');
   onTestFinished(() => void vi.unstubAllEnvs());
   await expect(Shaper.start(ADDRESSES)).rejects.toThrow(

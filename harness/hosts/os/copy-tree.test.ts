@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { copyTree } from './copy-tree.ts';
 
-test('copies contents, modes and links, and keeps holes', () => {
+test('copying a tree preserves contents, modes, links and holes', () => {
   const root = fs.mkdtempSync(join(tmpdir(), 'faultline-copy-'));
   onTestFinished(() => fs.rmSync(root, { recursive: true }));
   const [from, to] = [join(root, 'from'), join(root, 'to')];

@@ -22,7 +22,7 @@ function follow(
   return { file, log, follower };
 }
 
-test('reads a burst completely, and yields to other work meanwhile', async () => {
+test('the output log reads a burst completely, and yields to other work meanwhile', async () => {
   let lines = 0;
   const linesAtFirstYield = await new Promise<number>((resolve) => {
     follow(NOISE.repeat(5000), () => lines++ === 0 && setImmediate(() => resolve(lines)));
@@ -31,7 +31,7 @@ test('reads a burst completely, and yields to other work meanwhile', async () =>
   await expect.poll(() => lines).toBe(5000);
 });
 
-test('skips the middle of a flood, bounds the file, and follows what comes after', async () => {
+test('the output log skips the middle of a flood, limits the file size, and records later output', async () => {
   const lines = new Set<string>();
   const flood = NOISE.repeat(MAX_OUTPUT / NOISE.length + 1000);
   const { file, log, follower } = follow(`first\n${flood}last\n`, (line) => lines.add(line));

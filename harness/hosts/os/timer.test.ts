@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { setTimer } from './timer.ts';
 
-test('no timer fires early, whatever the fraction', async () => {
+test('a timer with a fractional delay never fires early', async () => {
   const early: number[] = [];
   const waits = Array.from({ length: 400 }, (_, i) => {
     const delay = i * 0.37;
@@ -18,7 +18,7 @@ test('no timer fires early, whatever the fraction', async () => {
   expect(early).toEqual([]);
 });
 
-test('a cancelled timer does not fire, also not when it was armed again', async () => {
+test('a cancelled timer does not fire, even if it had been rearmed', async () => {
   let fired = 0;
   const cancels = [0, 5, 30].map((delay) => setTimer(delay, () => fired++));
   for (const cancel of cancels) cancel();

@@ -28,11 +28,14 @@ function table(plans: readonly (readonly [HostName, readonly Row[]])[]): void {
   }, 900_000);
   for (const [host, rows] of plans) {
     for (const row of rows) {
-      test.skipIf(!available.includes(host))(`${host}: ${row.name}`, async () => {
-        const { errors, control } = await runs.get(host)!;
-        if (errors.has(row)) throw errors.get(row);
-        expect(() => checkDuring(row, control), 'the check fails without the fault').toThrow();
-      });
+      test.skipIf(!available.includes(host))(
+        `on host ${host}, nodes observe the documented effect of the fault: ${row.name}`,
+        async () => {
+          const { errors, control } = await runs.get(host)!;
+          if (errors.has(row)) throw errors.get(row);
+          expect(() => checkDuring(row, control), 'the check fails without the fault').toThrow();
+        },
+      );
     }
   }
 }

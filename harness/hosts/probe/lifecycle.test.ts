@@ -51,7 +51,7 @@ describe.each(PROBED)('host %s', (host: HostName) => {
     beforeAll(() => exercise((probe = new ProbeRun(host))));
     afterAll(() => probe.remove());
 
-    test('starts each node once and delivers the requests of clients', () => {
+    test('the host starts each node once and delivers the requests of clients', () => {
       expect(starts('n2')).toHaveLength(1);
       const received = probe.observations().flatMap(({ kind, text }) => (kind === 'put' ? [text] : []));
       const acknowledged = entries('put').filter(({ type }) => type === 'ok');
@@ -61,24 +61,24 @@ describe.each(PROBED)('host %s', (host: HostName) => {
       );
     });
 
-    test('kills and restarts a paused node, and does not report that as an exit', () => {
+    test('the host kills and restarts a paused node without reporting an exit', () => {
       expect(entries('crash.stop')).toMatchObject([{ type: 'ok', value: { observed: true } }]);
       expect(starts('n1')).toHaveLength(2);
       expect(entries('node.exited').filter(({ node }) => node !== 'n3')).toEqual([]);
     });
 
-    test("reports a node that exits by itself with the node's own error, and leaves it down", () => {
+    test("the host reports a node that exits by itself with the node's own error, and leaves it down", () => {
       expect(entries('node.exited')).toMatchObject([
         { node: 'n3', error: expect.stringContaining('the probe gives up') },
       ]);
       expect(starts('n3')).toHaveLength(1);
     });
 
-    test.skipIf(hosts[host].runs === 'maelstrom')('reports a required mark once', () => {
+    test.skipIf(hosts[host].runs === 'maelstrom')('the host reports a required mark once', () => {
       expect(entries('reached')).toMatchObject([{ node: 'n1' }]);
     });
 
-    test('leaves no process behind, not even a paused one', async () => {
+    test('the host leaves no process behind, not even a paused one', async () => {
       await expect
         .poll(() => [...withArgument(probe.folder), ...childrenOf(process.pid)].filter(isAlive), {
           timeout: 10_000,
@@ -86,7 +86,7 @@ describe.each(PROBED)('host %s', (host: HostName) => {
         .toEqual([]);
     });
 
-    test.runIf(hosts[host].isDeterministic)('repeats the history exactly', async () => {
+    test.runIf(hosts[host].isDeterministic)('a deterministic host repeats the history exactly', async () => {
       const again = new ProbeRun(host);
       try {
         await exercise(again);

@@ -21,7 +21,7 @@ async function follower(): Promise<string> {
 const BLUR = 0.1;
 
 describe('clocks', () => {
-  test('a bump has the requested offset, survives a restart and ends immediately', async () => {
+  test('a clock bump has the requested offset, survives a restart and ends at once when healed', async () => {
     expect(Math.abs((await trio.host.clockError!('n1'))!)).toBeLessThan(BLUR);
     await trio.host.skew!('n1', { offset: -750, rate: 1 });
     expect(Math.abs((await trio.host.clockError!('n1'))! + 750)).toBeLessThan(BLUR);
@@ -34,7 +34,7 @@ describe('clocks', () => {
     expect(Math.abs((await trio.host.clockError!('n1'))!)).toBeLessThan(BLUR);
   });
 
-  test('a drift grows with elapsed time, also across a restart', async () => {
+  test('a clock drift grows with elapsed time, also across a restart', async () => {
     const asked = performance.now();
     await trio.host.skew!('n1', { offset: 0, rate: 1.5 });
     const begin = performance.now();
@@ -47,7 +47,7 @@ describe('clocks', () => {
     expect(error).toBeLessThanOrEqual((after - asked) * 0.5 + BLUR);
   });
 
-  test('a paused node is skewed when it resumes', async () => {
+  test('a clock fault on a paused node applies when it resumes', async () => {
     await trio.host.pause('n1');
     await trio.host.skew!('n1', { offset: 100, rate: 1 });
     await trio.host.resume('n1');
@@ -76,7 +76,7 @@ describe('disks', () => {
   });
 
   test.each(['fail', 'full'] as const)(
-    '%s: the node halts, the others serve, and it restarts on a healthy disk',
+    'with the disk fault %s, the node halts, the others keep serving, and it restarts on a healthy disk',
     async (kind) => {
       await trio.write(3);
       const node = await follower();
@@ -105,7 +105,7 @@ describe('disks', () => {
     await expect.poll(() => trio.host.state(node)).toBe('halted');
   });
 
-  test('when the fault ends, a node that it made halt has already halted', async () => {
+  test('a node that a disk fault halts has exited by the time the fault ends', async () => {
     await trio.write(3);
     const node = await follower();
     for (let round = 0; round < 5; round++) {
@@ -130,7 +130,7 @@ test('a request to a starting node is answered once it has started', async () =>
 });
 
 describe('a flipped bit', () => {
-  test('in the middle of the log: the node halts, and the others serve on', async () => {
+  test('a flipped bit in the middle of the log halts the node, and the others keep serving', async () => {
     await trio.write(20);
     await trio.replicated(20);
     const node = await follower();

@@ -20,7 +20,7 @@ function logOf(node: string): string {
   return files.sort((a, b) => statSync(b).size - statSync(a).size)[0]!;
 }
 
-test('a torn tail is cut off, and the node serves on', async () => {
+test('a node drops a torn end of its log and keeps serving', async () => {
   await trio.write(ENOUGH);
   await trio.replicated(ENOUGH);
   await trio.host.crash('n1');
@@ -37,7 +37,7 @@ test('a torn tail is cut off, and the node serves on', async () => {
   expect(trio.events).toEqual([]);
 });
 
-test('a flipped bit in the middle: the node halts with file and offset, and the others serve on', async () => {
+test('a node with a flipped bit in its log halts with the file and offset, and the others keep serving', async () => {
   await trio.write(ENOUGH);
   await trio.replicated(ENOUGH);
   await trio.host.crash('n1');

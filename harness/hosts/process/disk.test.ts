@@ -65,7 +65,7 @@ describe('append and sync', () => {
     expect(readdirSync(directory)).toEqual(['elsewhere']);
   });
 
-  test('a sync never completes in the call that asks for it, and then the bytes are in the file', async () => {
+  test('a sync completes asynchronously, and the data is then in the file', async () => {
     const { disk, completed, done } = open();
     disk.append('log', bytes('one;'));
     const token = disk.sync('log');
@@ -74,7 +74,7 @@ describe('append and sync', () => {
     expect(onDisk('log')).toBe('one;');
   });
 
-  test('syncs of one turn are answered in order', async () => {
+  test('syncs requested in one turn complete in order', async () => {
     const { disk, completed, done } = open();
     const tokens = ['a', 'b', 'c'].map((letter) => {
       disk.append('log', bytes(letter));
@@ -98,7 +98,7 @@ describe('append and sync', () => {
     expect([onDisk('log'), text('log')]).toEqual(['ab', 'ab']);
   });
 
-  test('a sync of a file that does not exist completes and makes none', async () => {
+  test('a sync of a missing file completes without creating it', async () => {
     const { disk, done } = open();
     const token = disk.sync('nothing');
     expect(await done(token)).toEqual({ token });
@@ -119,7 +119,7 @@ describe('append and sync', () => {
     expect(readFileSync(join(directory, 'log')).equals(Buffer.concat(pieces))).toBe(true);
   });
 
-  test('more unsynced bytes than are held back are written', async () => {
+  test('unsynced data beyond the buffer limit is written to the file', async () => {
     const { disk, done } = open();
     disk.append('big', new Uint8Array(5 * 1024 * 1024));
     await elsewhere(disk, done);
@@ -128,7 +128,7 @@ describe('append and sync', () => {
 });
 
 describe('replace', () => {
-  test('is read back at once, and is in place of the whole file when it completes', async () => {
+  test('a replace is readable at once, and replaces the whole file when it completes', async () => {
     writeFileSync(join(directory, 'meta'), 'old and long');
     const { disk, done, text } = open();
     const token = disk.replace('meta', bytes('new'));
@@ -139,7 +139,7 @@ describe('replace', () => {
     expect(readdirSync(directory)).toEqual(['meta']);
   });
 
-  test('several in a row complete in order; the last content stays, appends go behind it', async () => {
+  test('consecutive replaces complete in order, the last content stays, and appends follow it', async () => {
     const { disk, completed, done } = open();
     const first = disk.replace('meta', bytes('1'));
     const second = disk.replace('meta', bytes('2'));
@@ -162,7 +162,7 @@ describe('replace', () => {
 
 describe('errors', () => {
   test.runIf(process.platform === 'linux')(
-    'a full disk: the sync says so, and so does every later one',
+    'on a full disk, a sync and all later syncs report the error',
     async () => {
       symlinkSync('/dev/full', join(directory, 'log'));
       const { disk, done } = open();
@@ -205,11 +205,11 @@ describe('errors', () => {
   );
 });
 
-describe('in trouble', () => {
+describe('disk faults', () => {
   const EIO = { error: 'EIO: i/o error, fsync' };
   const ENOSPC = { error: 'ENOSPC: no space left on device, write' };
 
-  test('failing: nothing becomes durable, everything stays readable, and the first healthy sync writes it', async () => {
+  test('on a failing disk nothing becomes durable, all data stays readable, and the first healthy sync writes it', async () => {
     const { disk, health, done, text } = open();
     disk.append('log', bytes('one;'));
     await done(disk.sync('log'));
@@ -226,18 +226,21 @@ describe('in trouble', () => {
     expect(health.counters).toEqual({ syncs: 4, slowed: 0, failed: 2 });
   });
 
-  test.each(['fail', 'full'] as const)('%s: a replace leaves what was there, or nothing', async (kind) => {
-    const { disk, health, done, text } = open();
-    await done(disk.replace('meta', bytes('old')));
-    health.set({ kind });
-    const error = kind === 'fail' ? EIO : ENOSPC;
-    expect(await done(disk.replace('meta', bytes('new')))).toMatchObject(error);
-    expect(await done(disk.replace('other', bytes('new')))).toMatchObject(error);
-    expect([onDisk('meta'), text('meta'), text('other')]).toEqual(['old', 'old', undefined]);
-    expect(disk.list()).toEqual(['meta']);
-  });
+  test.each(['fail', 'full'] as const)(
+    'with the disk fault %s, a failed replace leaves the old content or no file',
+    async (kind) => {
+      const { disk, health, done, text } = open();
+      await done(disk.replace('meta', bytes('old')));
+      health.set({ kind });
+      const error = kind === 'fail' ? EIO : ENOSPC;
+      expect(await done(disk.replace('meta', bytes('new')))).toMatchObject(error);
+      expect(await done(disk.replace('other', bytes('new')))).toMatchObject(error);
+      expect([onDisk('meta'), text('meta'), text('other')]).toEqual(['old', 'old', undefined]);
+      expect(disk.list()).toEqual(['meta']);
+    },
+  );
 
-  test('full: reads and operations that add no data still work', async () => {
+  test('on a full disk, reads and operations that add no data still work', async () => {
     const { disk, health, done, text } = open();
     disk.append('log', bytes('one;two;'));
     await done(disk.sync('log'));
@@ -275,7 +278,7 @@ describe('in trouble', () => {
     expect(completed).toMatchObject([EIO]);
   });
 
-  test('slow: a sync is delayed, and continues immediately when the fault ends', async () => {
+  test('on a slow disk a sync is delayed, and continues at once when the fault ends', async () => {
     const { disk, health, completed, done } = open();
     health.set({ kind: 'slow', delay: 30 });
     const begin = performance.now();
@@ -318,7 +321,7 @@ describe('a flipped bit', () => {
       return sum;
     }, 0);
 
-  test('flips one bit at the given position across all files in name order, excluding harness files', () => {
+  test('a bit flip changes one bit at the given position across all files in name order, excluding harness files', () => {
     const all = { a: 'aaaa', b: '', c: 'c'.repeat(12), '.a.new': 'x'.repeat(100) };
     for (const where of [0, 0.2, 0.25, 0.6, 1 - 2 ** -30]) {
       for (const [name, content] of Object.entries(all)) writeFileSync(join(directory, name), content);
@@ -333,7 +336,7 @@ describe('a flipped bit', () => {
     }
   });
 
-  test('flips nothing if nothing is stored', () => {
+  test('a bit flip changes nothing if the disk is empty', () => {
     expect(flipBit(directory, 0.5)).toBeUndefined();
     expect(flipBit(join(directory, 'missing'), 0.5)).toBeUndefined();
   });
@@ -357,7 +360,7 @@ describe('against a model', () => {
   );
 
   test(
-    'reads see every step at once; a sync or replace makes all before it durable',
+    'reads see every write at once, and a sync or replace makes all earlier writes durable',
     { tags: ['drawn'] },
     async () => {
       let runs = 0;

@@ -62,7 +62,7 @@ const pidOf = (node: string): number =>
   withArgument(`"directory":${JSON.stringify(join(directory, node))}`)[0] ?? NaN;
 
 describe('a healthy system', () => {
-  test('answers clients, passes messages, runs timers and generates random numbers', async () => {
+  test('a healthy node answers clients, sends messages, runs timers and generates random numbers', async () => {
     await start();
     expect(clients.nodes).toEqual(['n1', 'n2', 'n3']);
     expect(await ask('n1', ['echo', { text: 'ü\u0000\u001b[31m', list: [1.5, null, true] }])).toEqual(
@@ -85,7 +85,7 @@ describe('a healthy system', () => {
     expect(answers).toEqual(bodies.map(reply));
   });
 
-  test('a large message passes; one beyond the limit is not sent', { tags: ['deep'] }, async () => {
+  test('a large message is delivered, and one beyond the limit is not sent', { tags: ['deep'] }, async () => {
     await start();
     const large = 'x'.repeat(5_000_000);
     expect(await ask('n1', ['relay', 'n2', large])).toEqual(reply(large));
@@ -115,7 +115,7 @@ describe('a healthy system', () => {
     expect(await answer).toBe(true);
   });
 
-  test('what goes to the log stays data', { tags: ['deep'] }, async () => {
+  test("control characters in a node's log are escaped", { tags: ['deep'] }, async () => {
     await start();
     await ask('n1', ['log', 'a\u001b[2J\u009b31m\n\u007f\u2028b']);
     const text = readFileSync(join(directory, 'n1', 'node.log'), 'utf8');
@@ -144,7 +144,7 @@ describe('crash and restart', () => {
     expect(events).toEqual([]); // no node exited on its own
   });
 
-  test('a torn tail is what the node finds', { tags: ['deep'] }, async () => {
+  test('a restarted node finds the torn end that its crash left', { tags: ['deep'] }, async () => {
     await start();
     await ask('n1', ['increment']);
     await ask('n1', ['increment']);
@@ -164,7 +164,7 @@ describe('crash and restart', () => {
     expect(await pending).toEqual({ kind: 'no-answer', why: 'closed' });
   });
 
-  test('the others reach a restarted node again', { tags: ['deep'] }, async () => {
+  test('the other nodes reconnect to a restarted node', { tags: ['deep'] }, async () => {
     await start();
     expect(await ask('n2', ['relay', 'n1', 1])).toEqual(reply(1));
     await host.crash('n1');
@@ -173,17 +173,21 @@ describe('crash and restart', () => {
     await expect.poll(() => ask('n2', ['relay', 'n1', 2], 200)).toEqual(reply(2));
   });
 
-  test('crashes of all nodes at once, and invalid transitions', { tags: ['deep'] }, async () => {
-    await start();
-    await expect(host.restart('n1')).rejects.toThrow('n1 is up');
-    await Promise.all(host.nodes.map((node) => host.crash(node)));
-    await host.crash('n1'); // crashing a node that is down does nothing
-    await expect(host.pause('n1')).rejects.toThrow('n1 is down');
-    await expect(host.resume('n1')).rejects.toThrow('n1 is down');
-    await Promise.all(host.nodes.map((node) => host.restart(node)));
-    expect(await ask('n1', ['relay', 'n3', 'again'])).toEqual(reply('again'));
-    await expect(host.crash('n9')).rejects.toThrow('no node is named "n9"');
-  });
+  test(
+    'all nodes can crash at once, and invalid state transitions are rejected',
+    { tags: ['deep'] },
+    async () => {
+      await start();
+      await expect(host.restart('n1')).rejects.toThrow('n1 is up');
+      await Promise.all(host.nodes.map((node) => host.crash(node)));
+      await host.crash('n1'); // crashing a node that is down does nothing
+      await expect(host.pause('n1')).rejects.toThrow('n1 is down');
+      await expect(host.resume('n1')).rejects.toThrow('n1 is down');
+      await Promise.all(host.nodes.map((node) => host.restart(node)));
+      expect(await ask('n1', ['relay', 'n3', 'again'])).toEqual(reply('again'));
+      await expect(host.crash('n9')).rejects.toThrow('no node is named "n9"');
+    },
+  );
 
   test(
     'a crash in the middle of increments never loses an acknowledged one',
@@ -215,7 +219,7 @@ describe('crash and restart', () => {
 });
 
 describe('pause and resume', { tags: ['deep'] }, () => {
-  test('a paused node answers nothing, then everything', async () => {
+  test('a paused node answers no request until it resumes, and then answers all of them', async () => {
     await start();
     await ask('n1', ['echo', 1]);
     await host.pause('n1');
@@ -249,20 +253,23 @@ describe('pause and resume', { tags: ['deep'] }, () => {
     expect(await ask('n1', ['echo', 1])).toEqual(reply(1));
   });
 
-  test.runIf(process.platform === 'linux')('a node that another process stopped is paused, too', async () => {
-    await start();
-    process.kill(pidOf('n1'), 'SIGSTOP');
-    await expect.poll(() => host.state('n1')).toBe('paused');
-    expect(await host.status('n1', 50)).toBeUndefined();
-    await host.resume('n1');
-    expect(await host.status('n1', PATIENCE)).toMatchObject({ role: 'counter' });
-  });
+  test.runIf(process.platform === 'linux')(
+    'a node that another process stopped is reported as paused',
+    async () => {
+      await start();
+      process.kill(pidOf('n1'), 'SIGSTOP');
+      await expect.poll(() => host.state('n1')).toBe('paused');
+      expect(await host.status('n1', 50)).toBeUndefined();
+      await host.resume('n1');
+      expect(await host.status('n1', PATIENCE)).toMatchObject({ role: 'counter' });
+    },
+  );
 });
 
 describe('links', { tags: ['deep'] }, () => {
   const link: Link = { from: 'n1', to: 'n2' };
 
-  test('a stalled link carries nothing, its answers come after the heal', async () => {
+  test('a stalled link delivers nothing until it is healed', async () => {
     await start();
     await ask('n1', ['relay', 'n2', 1]);
     await host.cut([link], 'stall');
@@ -311,7 +318,7 @@ describe('links', { tags: ['deep'] }, () => {
     expect(await ask('n1', ['echo', 4])).toEqual(reply(4));
   });
 
-  test('a delay slows messages down, and ends', async () => {
+  test('a delay fault slows messages until it is healed', async () => {
     await start();
     await ask('n1', ['relay', 'n2', 1]);
     await host.shape([link, { from: 'n2', to: 'n1' }], { delay: 40, jitter: 0 });
@@ -381,7 +388,7 @@ describe('nodes that exit unexpectedly', { tags: ['deep'] }, () => {
     expect(await ask('n1', ['echo', 'back'])).toEqual(reply('back'));
   });
 
-  test('an exception: exited, with its stack in the log', async () => {
+  test('a node that throws is reported as exited, with the stack in its log', async () => {
     await start();
     expect(await ask('n1', ['throw'])).toEqual({ kind: 'no-answer', why: 'closed' });
     await expect.poll(() => events).toMatchObject([{ node: 'n1', state: 'exited' }]);
@@ -390,7 +397,7 @@ describe('nodes that exit unexpectedly', { tags: ['deep'] }, () => {
     expect(await ask('n2', ['echo', 'unharmed'])).toEqual(reply('unharmed'));
   });
 
-  test('a node handles a failing disk', async () => {
+  test('a node receives an error if its data folder is deleted', async () => {
     await start();
     await host.crash('n1');
     rmSync(join(directory, 'n1', 'data'), { recursive: true });
@@ -401,18 +408,21 @@ describe('nodes that exit unexpectedly', { tags: ['deep'] }, () => {
     expect(events[0]?.reason).toMatch(/^disk: ENOENT/);
   });
 
-  test.runIf(process.platform === 'linux')('killed by another process', async () => {
-    await start();
-    process.kill(pidOf('n1'), 'SIGKILL');
-    await expect
-      .poll(() => events)
-      .toEqual([{ node: 'n1', state: 'exited', reason: 'it was killed by SIGKILL' }]);
-    expect(host.state('n1')).toBe('exited');
-  });
+  test.runIf(process.platform === 'linux')(
+    'a node that another process killed is reported as exited',
+    async () => {
+      await start();
+      process.kill(pidOf('n1'), 'SIGKILL');
+      await expect
+        .poll(() => events)
+        .toEqual([{ node: 'n1', state: 'exited', reason: 'it was killed by SIGKILL' }]);
+      expect(host.state('n1')).toBe('exited');
+    },
+  );
 });
 
 describe('marks', { tags: ['deep'] }, () => {
-  test('reports the next node that reaches a mark after the request', async () => {
+  test('a wait for a mark reports the next node that reaches it', async () => {
     await start();
     const signal = new AbortController().signal;
     await ask('n1', ['mark', 'elected']);
@@ -429,7 +439,7 @@ describe('marks', { tags: ['deep'] }, () => {
     expect(await host.reached('elected', other.signal)).toBeUndefined();
   });
 
-  test('are also watched on a node that starts later', async () => {
+  test('marks are also observed on a node that starts later', async () => {
     await start();
     await host.crash('n1');
     const next = host.reached('elected', new AbortController().signal);
@@ -438,7 +448,7 @@ describe('marks', { tags: ['deep'] }, () => {
     expect(await next).toBe('n1');
   });
 
-  test('are never reached after the host stops', async () => {
+  test('no mark is reported after the host stops', async () => {
     await start();
     const next = host.reached('elected', new AbortController().signal);
     await host.stop();
@@ -475,7 +485,7 @@ describe.runIf(process.platform === 'linux')('garbage at a node’s port', { tag
     ['a deep nesting', frames(`["request",1,${'['.repeat(100_000)}]`)],
   ];
 
-  test('closes its own connection and no other', async () => {
+  test("invalid data at a node's port closes only that connection", async () => {
     await start({ nodes: ['n1', 'n2'] });
     await ask('n1', ['echo', 1]);
     const pending = ask('n1', ['timer', 300]);
@@ -508,7 +518,7 @@ describe.runIf(process.platform === 'linux')('garbage at a node’s port', { tag
     expect(events).toEqual([]);
   });
 
-  test('half a frame, and then nothing, does the node no harm', async () => {
+  test('a connection that sends half a frame and stalls does not affect the node', async () => {
     await start({ nodes: ['n1', 'n2'] });
     const socket = connect(listeningAt(pidOf('n1'))[0]!);
     socket.on('error', () => undefined);
@@ -520,7 +530,7 @@ describe.runIf(process.platform === 'linux')('garbage at a node’s port', { tag
 });
 
 describe('start and stop', () => {
-  test('a start that fails says why and leaves nothing', { tags: ['deep'] }, async () => {
+  test('a failed start reports the reason and leaves nothing running', { tags: ['deep'] }, async () => {
     await start({ nodes: ['n1'] }); // start a host, so that the cleanup after the test has one to stop
     await host.stop();
     await expect(start({ system: 'no-such-system' })).rejects.toThrow('no system named "no-such-system"');

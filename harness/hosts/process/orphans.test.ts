@@ -31,7 +31,7 @@ async function doomed(end: string) {
 
 const alive = (pids: readonly number[]) => pids.filter(isAlive);
 
-describe.runIf(process.platform === 'linux')('nothing is left after', () => {
+describe.runIf(process.platform === 'linux')('cleanup', () => {
   const ends: readonly [string, string, (harness: { pid: number; tell: () => void }) => void][] = [
     ['SIGKILL', 'wait', ({ pid }) => process.kill(pid, 'SIGKILL')],
     ['an exception', 'exception', ({ tell }) => tell()],
@@ -54,10 +54,10 @@ describe.runIf(process.platform === 'linux')('nothing is left after', () => {
     await expect.poll(() => [alive(children), stillListening(ports)]).toEqual([[], []]);
     expect(withArgument(directory)).toEqual([]);
   };
-  test.each(ends.slice(0, 2))('%s', leavesNothing);
-  test.each(ends.slice(2))('%s', { tags: ['deep'] }, leavesNothing);
+  test.each(ends.slice(0, 2))('no process remains after %s', leavesNothing);
+  test.each(ends.slice(2))('no process remains after %s', { tags: ['deep'] }, leavesNothing);
 
-  test('a SIGKILL after the supervisor was killed: another had taken over', async () => {
+  test('no process remains after a SIGKILL, even if the supervisor was killed first', async () => {
     const { pid, children, ports, ended } = await doomed('wait');
     const nodes = children.filter((child) => withArgument(directory).includes(child));
     const [supervisor] = children.filter((child) => !nodes.includes(child));
@@ -68,7 +68,7 @@ describe.runIf(process.platform === 'linux')('nothing is left after', () => {
     await expect.poll(() => [alive(nodes), stillListening(ports)]).toEqual([[], []]);
   });
 
-  test('a SIGKILL in the middle of the start', async () => {
+  test('no process remains after a SIGKILL during start-up', async () => {
     for (const delay of [50, 100, 150, 200, 250]) {
       const harness = spawn(process.execPath, [built('fixtures/doomed-harness.js'), directory, 'wait'], {
         detached: true,
@@ -88,18 +88,18 @@ describe('a registration', () => {
   test.each([
     { group: 4711, alive: true, started: '12345' },
     { group: 4711, alive: false, started: '' },
-  ])('round-trips: %j', (registration) => {
+  ])('the registration %j round-trips through its encoding', (registration) => {
     expect(readRegistration(writeRegistration(registration))).toEqual(registration);
   });
 
   test.each(['', '+', '+ ', '+ 1 2', '+ 0 2', '+ -5 2', '+ 12', '* 12 3', '+ 12 3 4', '+ 12 x', '+ 1e3 1'])(
-    'is ignored if malformed: %j',
+    'the malformed registration %j is ignored',
     (line) => expect(readRegistration(line)).toBeUndefined(),
   );
 });
 
 describe('a folder to be removed', () => {
-  test('round-trips', () => {
+  test('a folder registered for removal round-trips through its encoding', () => {
     const ours = join(tmpdir(), 'faultline-x y');
     expect(readFolder(writeFolder(ours))).toBe(ours);
   });
@@ -111,7 +111,7 @@ describe('a folder to be removed', () => {
     join(tmpdir(), 'other'),
     join(tmpdir(), 'faultline-1/..'),
     join(tmpdir(), 'a/faultline-1'),
-  ])('is ignored unless a run could have created it: %s', (path) =>
+  ])('a folder that no run could have created is not removed: %s', (path) =>
     expect(readFolder(writeFolder(path))).toBeUndefined(),
   );
 });

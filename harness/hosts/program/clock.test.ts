@@ -53,7 +53,7 @@ const about = ([least, most]: readonly [number, number], wanted: number): void =
 };
 
 describe.runIf(isSupported)('a program’s clock', () => {
-  test('has the requested offset, to a fraction of a second, and can be reset', async () => {
+  test('a clock fault applies the requested offset to a fraction of a second, and can be reset', async () => {
     const programs = [bash(), node()];
     const clock = clockOf(() => programs.map(({ pid }) => pid));
     for (const { error } of programs) about(await error(), 0);
@@ -68,14 +68,14 @@ describe.runIf(isSupported)('a program’s clock', () => {
     expect(await clock.error()).toBe(0);
   });
 
-  test('is off for programs that read whole seconds', async () => {
+  test('a clock fault also affects programs that read whole seconds', async () => {
     const { pid, error } = bash("printf '%(%s)T\\n' -1");
     await clockOf(() => [pid]).set({ offset: -100_000, rate: 1 });
     const [least, most] = await error();
     about([least, most + 1000], -100_000);
   });
 
-  test('drifts from the moment of the request', async () => {
+  test('a clock drift starts at the moment of the request', async () => {
     const { pid, error } = bash();
     const clock = clockOf(() => [pid]);
     for (const rate of [3, 0.25]) {
@@ -91,7 +91,7 @@ describe.runIf(isSupported)('a program’s clock', () => {
     }
   });
 
-  test('leaves timers and the monotonic clock alone', async () => {
+  test('a clock fault does not affect timers or the monotonic clock', async () => {
     const { pid, error } = program(
       process.execPath,
       '-e',
@@ -104,7 +104,7 @@ describe.runIf(isSupported)('a program’s clock', () => {
     about([least - (after - wall) - 5, most - (before - wall) + 5], 0);
   });
 
-  test('is the same in processes that it forks, and in programs that it starts later', async () => {
+  test('a clock fault also applies to forked processes and to programs started later', async () => {
     const forks = bash('(echo $EPOCHREALTIME)');
     const executes = program(
       'bash',
@@ -120,7 +120,7 @@ describe.runIf(isSupported)('a program’s clock', () => {
     expect(await clock.error()).toBe(-3_600_000);
   });
 
-  test('can be set in programs that read it all the time', async () => {
+  test('the clock can be changed while a program reads it continuously', async () => {
     const busy = Array.from(
       { length: 12 },
       () => program('bash', '--norc', '-c', 'while :; do : $EPOCHREALTIME; done').pid,

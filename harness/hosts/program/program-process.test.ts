@@ -35,19 +35,19 @@ async function started(script: string): Promise<{ process: ProgramProcess; ends:
 
 const WAITING = 'echo up; while :; do sleep 0.01; done';
 
-test('runs its signal handler, and the exit is not reported as unexpected', async () => {
+test('a program that is shut down runs its signal handler, and its exit is not reported as unexpected', async () => {
   const { process, ends } = await started(`trap 'exit 3' INT; ${WAITING}`);
   expect(await process.end('SIGINT', 10_000)).toEqual({ how: 'it exited with code 3', isKilled: false });
   expect(ends).toEqual([undefined]);
 });
 
-test('a paused program receives the signal', async () => {
+test('a paused program receives the shutdown signal', async () => {
   const { process } = await started(`trap 'exit 0' TERM; ${WAITING}`);
   await process.pause();
   expect(await process.end('SIGTERM', 10_000)).toEqual({ how: 'it exited with code 0', isKilled: false });
 });
 
-test('a program that ignores the signal is killed', async () => {
+test('a program that ignores the shutdown signal is killed', async () => {
   const { process, ends } = await started(`trap '' TERM; ${WAITING}`);
   expect(await process.end('SIGTERM', 50)).toEqual({ how: 'it was killed by SIGKILL', isKilled: true });
   expect(ends).toEqual([undefined]);

@@ -24,28 +24,31 @@ test.each([
   ['db version v4.2.6', '4.2.6'],
   ['version 30GB 4.18 linux amd64', '4.18'],
   ['usage: server [options]', undefined],
-])('finds the version in %j', (output, version) => {
+])('the version is parsed from the output %j', (output, version) => {
   expect(versionIn(output)).toBe(version);
 });
 
-test('compares versions by number, and takes an unknown version for the newest', () => {
+test('versions are compared numerically, and an unknown version counts as the newest', () => {
   const versions = ['9.5.4', '9.6', '10.1', '18beta1', undefined];
   expect(versions.map((version) => isAtLeast(version, '9.6'))).toEqual([false, true, true, true, true]);
 });
 
-test.each(['', 'bin'])('looks up executables and aliases in the release folder %j', async (below) => {
-  const prefix = folderWith({ 'bin/fork': 'echo fork 2.1.0' });
-  const needs = [
-    { name: 'server', aliases: ['fork'], version: ['-v'] },
-    { name: 'sh', isTool: true },
-  ];
-  const { programs, version, env } = await releaseOf(needs, { bin: join(prefix, below) });
-  expect(programs).toEqual([{ name: 'fork', path: join(prefix, 'bin/fork'), version: '2.1.0' }]);
-  expect(version).toBe('2.1.0');
-  expect(env['PATH']?.split(':')[0]).toBe(join(prefix, 'bin'));
-});
+test.each(['', 'bin'])(
+  'executables and their aliases are looked up in the release folder %j',
+  async (below) => {
+    const prefix = folderWith({ 'bin/fork': 'echo fork 2.1.0' });
+    const needs = [
+      { name: 'server', aliases: ['fork'], version: ['-v'] },
+      { name: 'sh', isTool: true },
+    ];
+    const { programs, version, env } = await releaseOf(needs, { bin: join(prefix, below) });
+    expect(programs).toEqual([{ name: 'fork', path: join(prefix, 'bin/fork'), version: '2.1.0' }]);
+    expect(version).toBe('2.1.0');
+    expect(env['PATH']?.split(':')[0]).toBe(join(prefix, 'bin'));
+  },
+);
 
-test('never takes a missing executable of the release from PATH', async () => {
+test('an executable that is missing from the release is never taken from PATH', async () => {
   const bin = folderWith({ server: '' });
   await expect(releaseOf([{ name: 'server' }, { name: 'ls' }], { bin })).rejects.toThrow(
     `${bin} has no executable ls`,
@@ -53,7 +56,7 @@ test('never takes a missing executable of the release from PATH', async () => {
   await expect(releaseOf([], { bin: join(bin, 'server') })).rejects.toThrow('is not a folder');
 });
 
-test('identifies a script by its digest, without running it', async () => {
+test('a script is identified by its digest, without being run', async () => {
   const bin = folderWith({ server: 'touch "$0.ran"; echo 1.0' });
   const { programs, version } = await releaseOf([{ name: 'server' }], { bin });
   expect(programs[0]?.version).toMatch(/^sha256:[0-9a-f]{12}$/);

@@ -38,7 +38,7 @@ const shell = (script: string, env: NodeJS.ProcessEnv = {}): void =>
 const isLinux = process.platform === 'linux';
 
 test.runIf(isLinux).each(['127.0.0.1', '::ffff:127.0.0.1'])(
-  'the harness itself, by a socket of %s',
+  'a connection from the harness to %s is attributed to the clients',
   async (host) => {
     const near = accepted();
     sockets.push(connect({ host, port }));
@@ -46,17 +46,20 @@ test.runIf(isLinux).each(['127.0.0.1', '::ffff:127.0.0.1'])(
   },
 );
 
-test.runIf(isLinux)('a program of a node, one of the clients, and one of neither', async () => {
-  const mark = newSecret();
-  const diallers = new Diallers({ n1: `OF_NODE=${mark}` });
-  const dialled = async (script: string, env?: NodeJS.ProcessEnv): Promise<string | undefined> => {
-    const near = accepted();
-    shell(script, env);
-    return diallers.whoDialled(await near);
-  };
-  expect(await dialled(DIAL, { OF_NODE: mark })).toBe('n1');
-  expect(await dialled(DIAL)).toBe(CLIENTS);
-  // This process connects only after its parent has exited, so it no longer descends from a node or the harness.
-  const orphan = `(while kill -0 $$ 2>/dev/null; do sleep 0.01; done; ${DIAL}) &`;
-  expect(await dialled(orphan)).toBe(STRANGER);
-});
+test.runIf(isLinux)(
+  'a connection is attributed to the node or client whose process opened it, or to neither',
+  async () => {
+    const mark = newSecret();
+    const diallers = new Diallers({ n1: `OF_NODE=${mark}` });
+    const dialled = async (script: string, env?: NodeJS.ProcessEnv): Promise<string | undefined> => {
+      const near = accepted();
+      shell(script, env);
+      return diallers.whoDialled(await near);
+    };
+    expect(await dialled(DIAL, { OF_NODE: mark })).toBe('n1');
+    expect(await dialled(DIAL)).toBe(CLIENTS);
+    // This process connects only after its parent has exited, so it no longer descends from a node or the harness.
+    const orphan = `(while kill -0 $$ 2>/dev/null; do sleep 0.01; done; ${DIAL}) &`;
+    expect(await dialled(orphan)).toBe(STRANGER);
+  },
+);

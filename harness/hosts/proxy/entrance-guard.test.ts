@@ -59,10 +59,10 @@ test('a connection with the secret is passed on with all its data, however it is
 
 test.each([
   ['a hello with another secret', frames(hello('a', newSecret()), message('one'))],
-  ['a hello with none', frames('["hello","a"]')],
+  ['a hello without a secret', frames('["hello","a"]')],
   ['a message', frames(message('one'))],
-  ['a web browser', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
-])('%s is closed and counted, and is on no link', async (_, said) => {
+  ['an HTTP request', Buffer.from('GET / HTTP/1.1\r\n\r\n')],
+])('a connection that sends %s is closed and counted, and belongs to no link', async (_, said) => {
   const socket = dial();
   const closed = new Promise((resolve) => socket.once('close', resolve));
   socket.write(said);
@@ -73,14 +73,14 @@ test.each([
   expect(arrived.length).toBe(0);
 });
 
-test('silent connections are closed once there are too many, and keep no node out', async () => {
+test('idle connections are closed once there are too many, and do not block nodes', async () => {
   const silent = Array.from({ length: 80 }, dial);
   await expect.poll(() => silent.filter(({ closed }) => closed).length).toBeGreaterThanOrEqual(16);
   dial().write(frames(hello('a', secret)));
   await expect.poll(() => arrived.length).toBeGreaterThan(0);
 });
 
-test('messages to a node that is down are recorded with that fate', async () => {
+test('messages to a node that is down are recorded as undelivered', async () => {
   await proxy.ask({ kind: 'address', node: 'b', address: null });
   const socket = dial();
   const closed = new Promise((resolve) => socket.once('close', resolve));

@@ -34,7 +34,7 @@ test('frames round-trip, however they are chunked', { tags: ['deep'] }, () => {
   );
 });
 
-test('returned buffers are not overwritten', () => {
+test('buffers that the frame writer has returned are not overwritten', () => {
   const writer = new FrameWriter();
   const taken: Uint8Array[] = [];
   const copies: Buffer[] = [];
@@ -49,7 +49,7 @@ test('returned buffers are not overwritten', () => {
   expect(Buffer.concat(taken).equals(Buffer.concat(copies))).toBe(true);
 });
 
-test('a frame longer than the limit is not written, one of just the limit is', () => {
+test('a frame of exactly the maximum length is written, and a longer one is not', () => {
   const writer = new FrameWriter();
   expect(writer.push('x'.repeat(MAX_FRAME + 1))).toBe(false);
   expect(writer.push('€'.repeat(MAX_FRAME / 2))).toBe(false);
@@ -58,7 +58,7 @@ test('a frame longer than the limit is not written, one of just the limit is', (
   expect(writer.size).toBe(HEADER + MAX_FRAME);
 });
 
-test('an oversize length ends the framing; the frames before it are given out, the bytes are kept', () => {
+test('an oversized length ends the framing, after the earlier frames are returned, and the bytes are kept', () => {
   const good = frames('a', 'b');
   const garbage = Buffer.from('GET / HTTP/1.1\r\n');
   const assembler = new FrameAssembler();
@@ -109,17 +109,17 @@ test('binary data travels beside the JSON of a message, however it is chunked', 
   );
 });
 
-test('a frame with bytes that is not longer than the limit is written, another is not', () => {
+test('the frame size limit also counts binary data', () => {
   const room = MAX_FRAME - 5 - '["message",{"bytes":null}]'.length;
   expect(new FrameWriter().push(message({ bytes: new Uint8Array(room) }))).toBe(true);
   expect(new FrameWriter().push(message({ bytes: new Uint8Array(room + 1) }))).toBe(false);
 });
 
 test.each([
-  ['a text longer than its frame', [0, 0, 0, 0, 9, 0x22], 'truncated text'],
+  ['text that is longer than its frame', [0, 0, 0, 0, 9, 0x22], 'truncated text'],
   ['no length', [0, 0, 0], 'truncated text'],
   ['bytes with a list', [0, 0, 0, 0, 14, ...Buffer.from('["message",[]]'), 7], 'not an object'],
-])('refused: %s', (_name, content, why) => {
+])('a binary frame is rejected for %s', (_name, content, why) => {
   const head = Buffer.from([0, 0, 0, content.length]);
   const read = () => new FrameReader().push(Buffer.concat([head, Buffer.from(content)]), () => true);
   expect(read).toThrow(WireError);
@@ -137,8 +137,8 @@ test.each([
   ['a request without a number', '["request","1",{}]', 'malformed request'],
   ['a request with a fraction', '["request",1.5,{}]', 'malformed request'],
   ['a reply without a body', '["reply",1]', 'malformed reply'],
-  ['a message with too much', '["message",1,2]', 'malformed message'],
-])('refused: %s', (_name, text, why) => {
+  ['a message with extra elements', '["message",1,2]', 'malformed message'],
+])('the frame reader rejects %s', (_name, text, why) => {
   const seen: Frame[] = [];
   const read = () => new FrameReader().push(frames(welcome, text, welcome), (frame) => seen.push(frame) > 0);
   expect(read).toThrow(WireError);

@@ -14,7 +14,7 @@ const inPieces = (run: Buffer, size: number): Buffer[] =>
 const said = (kept: KeptMessages): unknown[] =>
   [...messagesIn(kept.take())].map(({ message }) => JSON.parse(message) as unknown);
 
-test('records messages with their endpoints, fate and times, but not handshakes', () => {
+test('messages are recorded with their endpoints, fate and times, but handshakes are not', () => {
   const kept = new KeptMessages();
   const [there, back, between] = [
     { from: 'clients', to: 'n1' },
@@ -38,28 +38,31 @@ test('records messages with their endpoints, fate and times, but not handshakes'
   ]);
 });
 
-test.each([1_000_000, 70_000, 6])('records only the length of binary data, in chunks of %d', (size) => {
-  const bodies: Message[] = [
-    { f: 'store', bytes: new Uint8Array(300_000), to: 'x' },
-    { f: 'short' },
-    { f: 'few', bytes: new Uint8Array(3) },
-    { f: 'none', bytes: new Uint8Array(0) },
-    { f: 'long', text: 'x'.repeat(100_000) },
-  ];
-  const kept = new KeptMessages();
-  const link = kept.add({ from: 'n1', to: 'n2' });
-  const [large, ...others] = bodies.map((body) => frames(wire.message(body)));
-  // Pass the frames as the proxy does: only the first frame spans several buffers.
-  const pieces = inPieces(large!, size);
-  kept.keep(link, 'ok', 0, 0, [...pieces.slice(0, -1), Buffer.concat([pieces.at(-1)!, ...others])]);
-  const lengths = bodies.map((body) => {
-    const { bytes, ...rest } = body as { bytes?: Uint8Array };
-    return { src: 'n1', dest: 'n2', body: { ...rest, ...(bytes && { bytes: bytes.length }) } };
-  });
-  expect(said(kept)).toEqual(lengths);
-});
+test.each([1_000_000, 70_000, 6])(
+  'only the length of binary data is recorded, with chunks of %d bytes',
+  (size) => {
+    const bodies: Message[] = [
+      { f: 'store', bytes: new Uint8Array(300_000), to: 'x' },
+      { f: 'short' },
+      { f: 'few', bytes: new Uint8Array(3) },
+      { f: 'none', bytes: new Uint8Array(0) },
+      { f: 'long', text: 'x'.repeat(100_000) },
+    ];
+    const kept = new KeptMessages();
+    const link = kept.add({ from: 'n1', to: 'n2' });
+    const [large, ...others] = bodies.map((body) => frames(wire.message(body)));
+    // Pass the frames as the proxy does: only the first frame spans several buffers.
+    const pieces = inPieces(large!, size);
+    kept.keep(link, 'ok', 0, 0, [...pieces.slice(0, -1), Buffer.concat([pieces.at(-1)!, ...others])]);
+    const lengths = bodies.map((body) => {
+      const { bytes, ...rest } = body as { bytes?: Uint8Array };
+      return { src: 'n1', dest: 'n2', body: { ...rest, ...(bytes && { bytes: bytes.length }) } };
+    });
+    expect(said(kept)).toEqual(lengths);
+  },
+);
 
-test('keeps the latest messages, up to the limit', () => {
+test('only the latest messages are kept, up to the limit', () => {
   const kept = new KeptMessages();
   const link = kept.add({ from: 'n1', to: 'n2' });
   const text = 'x'.repeat(100_000);

@@ -117,7 +117,7 @@ afterEach(async () => {
   await proxy.stop();
 });
 
-test('an open link carries both ways, and counts', async () => {
+test('an open link forwards and counts traffic in both directions', async () => {
   const { near, far } = await connected();
   near.send('one', 'two');
   far.send('back');
@@ -130,7 +130,7 @@ test('an open link carries both ways, and counts', async () => {
   expect(await counters({ from: 'a', to: 'c' })).toEqual({ offered: 0, delivered: 0, mangled: 0 });
 });
 
-test('a frame in pieces arrives whole', async () => {
+test('a frame that is sent in pieces arrives whole', async () => {
   const { near, far } = await connected();
   const bytes = frames('x'.repeat(300_000));
   for (let at = 0; at < bytes.length; at += 70_001) {
@@ -141,7 +141,7 @@ test('a frame in pieces arrives whole', async () => {
   expect(far.frames[1]).toHaveLength(300_000);
 });
 
-test('a stream that is not framed passes as it comes', async () => {
+test('an unframed stream is forwarded unchanged', async () => {
   const near = await dial('a', 'b');
   near.socket.write('GET / HTTP/1.1\r\n');
   await expect.poll(() => accepted['b']![0]?.bytes).toBe(16);
@@ -149,7 +149,7 @@ test('a stream that is not framed passes as it comes', async () => {
   await expect.poll(() => accepted['b']![0]?.bytes).toBe(18);
 });
 
-test('FIN passes, and the other direction goes on', async () => {
+test('a FIN is forwarded, and the other direction stays open', async () => {
   const { near, far } = await connected();
   near.socket.end(frames('last'));
   await expect.poll(() => far.ended).toBe('fin');
@@ -160,27 +160,27 @@ test('FIN passes, and the other direction goes on', async () => {
 });
 
 describe('a node that is down', () => {
-  test('refuses by reset', async () => {
+  test('a connection to a node that is down is reset', async () => {
     await proxy.ask({ kind: 'address', node: 'b', address: null });
     const near = await dial('a', 'b');
     await expect.poll(() => near.ended).toBe('reset');
     expect(accepted['b']).toEqual([]);
   });
 
-  test('no process listens at its address: refuses by reset', async () => {
+  test("a connection is reset if no process listens at the node's address", async () => {
     await proxy.ask({ kind: 'address', node: 'b', address: { host: '127.0.0.1', port: await closedPort() } });
     const near = await dial('a', 'b');
     await expect.poll(() => near.ended).toBe('reset');
   });
 
-  test('is reached at its new address after a restart', async () => {
+  test('a restarted node is reached at its new address', async () => {
     await proxy.ask({ kind: 'address', node: 'b', address: null });
     await listen('b');
     const { far } = await connected();
     expect(far.frames).toEqual(['hello']);
   });
 
-  test('its refusal does not pass a cut link back', async () => {
+  test('the reset from a node that is down does not cross a cut link', async () => {
     await proxy.ask({ kind: 'address', node: 'b', address: null });
     await cut([ba], 'stall');
     const near = await dial('a', 'b');
@@ -192,7 +192,7 @@ describe('a node that is down', () => {
   });
 });
 
-test('records messages with their fate', async () => {
+test('the proxy records each message with its fate', async () => {
   const { near, far } = await connected();
   const say = (text: string): string => JSON.stringify(['message', text]);
   near.send(say('one'));
@@ -223,7 +223,7 @@ test('records messages with their fate', async () => {
 });
 
 describe('stall', () => {
-  test('holds one direction and not the other; the heal delivers all, in order', async () => {
+  test('a one-way stall holds only that direction, and the heal delivers everything in order', async () => {
     const { near, far } = await connected();
     await cut([ab], 'stall');
     const before = await counters(ab);
@@ -238,7 +238,7 @@ describe('stall', () => {
     await expect.poll(() => far.frames).toEqual(['hello', ...numbers]);
   });
 
-  test('holds data that flows towards the connecting side', async () => {
+  test('a stall holds data that flows towards the connecting side', async () => {
     const { near, far } = await connected();
     await cut([ba], 'stall');
     const before = await counters(ba);
@@ -252,14 +252,14 @@ describe('stall', () => {
     await expect.poll(() => near.frames).toEqual(['welcome', 'answer']);
   });
 
-  test('of one pair leaves the other pairs alone', async () => {
+  test('a stall between two nodes does not affect other links', async () => {
     await cut([ab, ba], 'stall');
     const { far } = await connected('a', 'c');
     expect(far.frames).toEqual(['hello']);
     expect((await connected(CLIENTS, 'b')).far.frames).toEqual(['hello']);
   });
 
-  test('holds new connections and their data until the heal', async () => {
+  test('a stall holds new connections and their data until the heal', async () => {
     await cut([ab], 'stall');
     const near = await dial('a', 'b');
     near.send('hello', 'one');
@@ -279,7 +279,7 @@ describe('stall', () => {
     expect(accepted['b']![0]?.frames).toEqual(['hello', 'last words']);
   });
 
-  test('holds the end of a connection until the heal', async () => {
+  test('a stall holds the end of a connection until the heal', async () => {
     const { near, far } = await connected();
     await cut([ab], 'stall');
     near.socket.end(frames('last'));
@@ -292,7 +292,7 @@ describe('stall', () => {
     expect(far.frames).toEqual(['hello', 'last']);
   });
 
-  test('holds half a frame, too', async () => {
+  test('a stall holds a partial frame', async () => {
     const { near, far } = await connected();
     const bytes = frames('in two halves');
     near.socket.write(bytes.subarray(0, 7));
@@ -306,7 +306,7 @@ describe('stall', () => {
   });
 
   test(
-    'is bounded: it stops reading, the sender gets backpressure, and nothing is lost',
+    'a full stall buffer applies backpressure to the sender and loses nothing',
     { tags: ['deep'] },
     async () => {
       const { near, far } = await connected();
@@ -323,7 +323,7 @@ describe('stall', () => {
     },
   );
 
-  test('survives the death of both ends while it holds', async () => {
+  test('the proxy keeps working if both ends of a stalled connection close', async () => {
     const { near, far } = await connected();
     await cut([ab, ba], 'stall');
     near.send('x');
@@ -337,7 +337,7 @@ describe('stall', () => {
 });
 
 describe('reset', () => {
-  test('ends connections over the link, and refuses new ones', async () => {
+  test("a reset ends the link's connections and refuses new ones", async () => {
     const { near, far } = await connected();
     await cut([ab], 'reset');
     await expect.poll(() => [near.ended, far.ended]).toEqual(['reset', 'reset']);
@@ -348,7 +348,7 @@ describe('reset', () => {
     expect((await connected()).far.frames).toEqual(['hello']);
   });
 
-  test('one-way: a connection opened from the other side survives until data flows in the cut direction', async () => {
+  test('after a one-way reset, a connection from the other side survives until data flows in the cut direction', async () => {
     const near = await dial('b', 'a');
     near.send('hello');
     await expect.poll(() => accepted['a']![0]?.frames).toEqual(['hello']);
@@ -376,7 +376,7 @@ describe('reset', () => {
     },
   );
 
-  test('closes stalled connections', async () => {
+  test('a reset closes stalled connections', async () => {
     const { near, far } = await connected();
     await cut([ab], 'stall');
     const held = await dial('a', 'b');
@@ -386,7 +386,7 @@ describe('reset', () => {
 });
 
 describe('discard', () => {
-  test('permanently drops whole messages in one direction', async () => {
+  test('a discard permanently drops whole messages in one direction', async () => {
     const { near, far } = await connected();
     await cut([ab], 'discard');
     const before = await counters(ab);
@@ -400,7 +400,7 @@ describe('discard', () => {
     await expect.poll(() => far.frames).toEqual(['hello', 'kept']);
   });
 
-  test('keeps the handshake of a new connection, so that it works after the heal', async () => {
+  test('a discard keeps the handshake of a new connection, so that it works after the heal', async () => {
     await cut([ab, ba], 'discard');
     const near = await dial('a', 'b');
     near.send('hello', 'lost');
@@ -411,7 +411,7 @@ describe('discard', () => {
     await expect.poll(() => accepted['b']![0]?.frames).toEqual(['hello', 'kept']);
   });
 
-  test('holds the end of a connection until the heal', async () => {
+  test('a discard holds the end of a connection until the heal', async () => {
     const { near, far } = await connected();
     await cut([ab], 'discard');
     near.socket.end(frames('lost'));
@@ -424,7 +424,7 @@ describe('discard', () => {
     expect(far.frames).toEqual(['hello']);
   });
 
-  test('drops what a stall or a delay had buffered', async () => {
+  test('a discard drops what a stall or a delay had buffered', async () => {
     const { near, far } = await connected();
     await cut([ab], 'stall');
     near.send('held');
@@ -435,7 +435,7 @@ describe('discard', () => {
     await expect.poll(() => far.frames).toEqual(['hello', 'kept']);
   });
 
-  test('stays frame aligned, wherever in the stream cuts and heals fall', async () => {
+  test('a discard keeps the stream aligned to frames, wherever cuts and heals occur', async () => {
     const { near, far } = await connected();
     const sent = Array.from({ length: 200 }, (_, i) => `${i}:${'y'.repeat((i * 37) % 90)}`);
     const bytes = frames(...sent);
@@ -460,7 +460,7 @@ describe('discard', () => {
     expect(sent.filter((frame) => arrived.includes(frame))).toEqual(arrived);
   });
 
-  test('resets an unframed stream, because dropping bytes would corrupt it', async () => {
+  test('a discard resets an unframed stream, because dropping bytes would corrupt it', async () => {
     const near = await dial('a', 'b');
     near.socket.write('GET / HTTP/1.1\r\n');
     await expect.poll(() => accepted['b']![0]?.bytes).toBe(16);
@@ -475,7 +475,7 @@ describe('shape', () => {
   const shape = (link: Link, delay: number, jitter: number) =>
     proxy.ask({ kind: 'shape', links: [link], shape: { delay, jitter } });
 
-  test('delays each message by at least the delay, one way only, and keeps the order', async () => {
+  test('a delay slows each message in one direction by at least its length, and keeps the order', async () => {
     const { near, far } = await connected();
     await shape(ab, 60, 40);
     const arrivals: number[] = [];
@@ -496,7 +496,7 @@ describe('shape', () => {
     await expect.poll(back).toBeLessThan(60);
   });
 
-  test('delivers a stream that is not framed while the delay is still on', async () => {
+  test('a delayed link delivers an unframed stream while the fault is active', async () => {
     const near = await dial('a', 'b');
     near.socket.write('GET / HTTP/1.1\r\n');
     await expect.poll(() => accepted['b']![0]?.bytes).toBe(16);
@@ -547,7 +547,7 @@ describe('single messages', { tags: ['deep'] }, () => {
     proxy.ask({ kind: 'shape', links: [link], shape: { delay: 0, jitter: 0, ...chances } });
   const sent = Array.from({ length: 200 }, (_, i) => `${i}`);
 
-  test('the random fate of each message', () => {
+  test('random numbers decide whether each message is lost, duplicated or reordered', () => {
     // The random numbers for each message decide loss, duplication and reordering, then the jitter, then how long it is
     // held back.
     const draws = [
@@ -597,7 +597,7 @@ describe('single messages', { tags: ['deep'] }, () => {
     await expect.poll(() => accepted['b']![0]?.frames).toEqual(['hello']);
   });
 
-  test('drops about the requested fraction', async () => {
+  test('packet loss drops about the requested fraction of messages', async () => {
     const { near, far } = await connected();
     await mangle(ab, { loss: 0.3 });
     near.send(...sent);
@@ -645,7 +645,7 @@ describe('single messages', { tags: ['deep'] }, () => {
     expect(first).toEqual([...first].sort((a, b) => Number(a) - Number(b)));
   });
 
-  test('a stream without framing is passed on as it is', async () => {
+  test('packet faults do not affect an unframed stream', async () => {
     await mangle(ab, { loss: 1, duplicate: 1, reorder: 1 });
     const near = await dial('a', 'b');
     near.socket.write('GET / HTTP/1.1\r\n');
@@ -663,7 +663,7 @@ describe('control', { tags: ['deep'] }, () => {
     await expect.poll(() => far.frames).toEqual(['hello', 'through']);
   });
 
-  test('is acknowledged in milliseconds while traffic flows', async () => {
+  test('a control command is acknowledged promptly while traffic flows', async () => {
     const { near, far } = await connected();
     let flowing = true;
     const flood = () => {
@@ -685,7 +685,7 @@ describe('control', { tags: ['deep'] }, () => {
     flowing = false;
   });
 
-  test('after the stop every command is refused, and its ports are closed', async () => {
+  test('a stopped proxy rejects every command and closes its ports', async () => {
     const entrance = proxy.entrances('a')['b']!;
     await proxy.stop();
     await expect(heal([ab])).rejects.toThrow('stopped');
@@ -715,7 +715,7 @@ describe('proxy addresses', { tags: ['deep'] }, () => {
   });
   const clients: Link = { from: CLIENTS, to: 'b' };
 
-  test('forwards bytes, and holds them while the connecting side is cut off', async () => {
+  test('a proxy address forwards bytes, and holds them while the connecting side is cut off', async () => {
     const near = connect({ host: front, port });
     // The first bytes of a PostgreSQL client. Its length field includes itself, so the data would never form a complete
     // frame.
@@ -734,7 +734,7 @@ describe('proxy addresses', { tags: ['deep'] }, () => {
     watch.destroy();
   });
 
-  test('identifies a node by its processes, even those in a separate session', async () => {
+  test('a proxy address identifies a node by its processes, even those in a separate session', async () => {
     const dial = `require('net').connect(${port}, '${front}').write('from a')`;
     const started = spawn(process.execPath, ['-e', dial], {
       env: { OF: 'a' },

@@ -5,10 +5,10 @@ const kept = { PATH: '/bin', LANG: 'C', ETCD_SNAPSHOT_COUNT: '5' };
 const vendor = { PGHOST: 'db', PGSSLMODE: 'require', ETCD_DATA_DIR: '/d', RABBITMQ_NODE_PORT: '1' };
 const env = { ...kept, ...vendor, HTTP_PROXY: 'p', https_proxy: 'p', ALL_PROXY: 'p' };
 
-test('a shipped system inherits neither proxies nor the addresses of other servers', () => {
+test('a built-in system inherits neither proxy variables nor the addresses of other servers', () => {
   expect(withoutRedirections(env, { isShipped: true })).toEqual(kept);
 });
 
-test('a user program inherits everything except proxies', () => {
+test("a user's program inherits every environment variable except the proxy settings", () => {
   expect(withoutRedirections(env, { isShipped: false })).toEqual({ ...kept, ...vendor });
 });

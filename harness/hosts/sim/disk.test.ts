@@ -36,7 +36,7 @@ test('written data is readable immediately, and durable only after a sync', () =
   expect(text('log')).toBe('one');
 });
 
-test('a crash before the sync is done loses all of it, the file itself included', () => {
+test('a crash before a sync completes loses the unsynced data and a newly created file', () => {
   const { queue, disk, text } = rig();
   disk.append('log', bytes('one'));
   disk.sync('log');
@@ -46,7 +46,7 @@ test('a crash before the sync is done loses all of it, the file itself included'
   expect(disk.list()).toEqual([]);
 });
 
-test('a crash may keep a prefix, and tear the append after it', () => {
+test('a crash may keep a prefix of the unsynced appends and tear the next one', () => {
   const { disk, text } = rig();
   disk.append('log', bytes('one'));
   disk.append('log', bytes('two'));
@@ -87,7 +87,7 @@ test('operations take effect in the order they were asked for', () => {
   expect(disk.list()).toEqual(['log']);
 });
 
-test('never modifies the buffers that a node passes in', () => {
+test('the simulated disk never modifies the buffers that a node passes in', () => {
   const { queue, disk, text } = rig();
   const given = bytes('given');
   disk.replace('file', given);
@@ -114,7 +114,7 @@ test('syncs of one file end in the order they were asked for', () => {
   expect(ended).toEqual([first, second]);
 });
 
-test('slow: every sync takes longer; counted', () => {
+test('a slow disk delays and counts every sync', () => {
   const { queue, completions, disk } = rig();
   disk.trouble = { kind: 'slow', delay: 100 };
   disk.sync('log');
@@ -125,7 +125,7 @@ test('slow: every sync takes longer; counted', () => {
   expect(disk.counters).toEqual({ syncs: 1, slowed: 1, failed: 0 });
 });
 
-test('failing: the sync says so, and nothing is durable', () => {
+test('a failing disk reports an error for each sync, and nothing becomes durable', () => {
   const { queue, completions, disk, text } = rig();
   disk.trouble = { kind: 'fail' };
   disk.append('log', bytes('one'));
@@ -137,7 +137,7 @@ test('failing: the sync says so, and nothing is durable', () => {
   expect(disk.counters).toEqual({ syncs: 1, slowed: 0, failed: 1 });
 });
 
-test('full: growing a file fails, shortening it works', () => {
+test('on a full disk, growing a file fails and shortening it works', () => {
   const { queue, completions, disk } = rig();
   disk.append('log', bytes('one'));
   disk.sync('log');
@@ -157,7 +157,7 @@ test('full: growing a file fails, shortening it works', () => {
   expect(errorOf(replaced)).toMatch(/ENOSPC/);
 });
 
-test('flips one bit at the sampled position', () => {
+test('a bit flip changes one bit at the sampled position', () => {
   const { queue, disk } = rig();
   disk.append('a', new Uint8Array(10));
   disk.append('b', new Uint8Array(30));
@@ -171,7 +171,7 @@ test('flips one bit at the sampled position', () => {
   expect(disk.read('b')![29]).toBe(128);
 });
 
-test('flips a bit of a given byte, if that byte is durable', () => {
+test('a bit flip at a given byte applies only if that byte is durable', () => {
   const { queue, disk } = rig();
   disk.append('log', new Uint8Array(10));
   disk.sync('log');

@@ -25,11 +25,11 @@ const escapes: readonly [what: string, code: () => unknown][] = [
   ['an async handler', async () => undefined],
 ];
 
-test.each(escapes)('%s', (_, code) => {
+test.each(escapes)('node code that uses %s throws a NondeterminismError', (_, code) => {
   expect(() => asNode('n1', code, undefined)).toThrow(NondeterminismError);
 });
 
-test.each(escapes.slice(0, -1))('%s, even if the node catches the error', (_, code) => {
+test.each(escapes.slice(0, -1))('the use of %s is reported even if the node catches the error', (_, code) => {
   const deaf = (): void => {
     try {
       void code();
@@ -40,7 +40,7 @@ test.each(escapes.slice(0, -1))('%s, even if the node catches the error', (_, co
   expect(() => asNode('n1', deaf, undefined)).toThrow(NondeterminismError);
 });
 
-test('a guarded function stays guarded when it is replaced, and when it is put back', () => {
+test('a guarded global function stays guarded after it is replaced or restored', () => {
   asNode('n1', () => undefined, undefined);
   const found = process.nextTick;
   const other = ((): void => undefined) as typeof process.nextTick;
@@ -89,7 +89,7 @@ function start(escape: (env: Env) => void): SimHost {
   return host;
 }
 
-test('a node that reads the clock ends the run and is not taken for one that crashed', () => {
+test('a node that reads the real clock ends the run and is not reported as crashed', () => {
   expect(() => start(() => void Date.now())).toThrow(/n1 used Date\.now\(\).*env\.now\(\)/);
 });
 

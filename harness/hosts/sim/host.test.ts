@@ -96,7 +96,7 @@ const toAndFrom = (node: string) => [
   { from: node, to: CLIENTS },
 ];
 
-test('requests are answered, messages arrive, timers fire', () => {
+test('a simulated node answers requests, receives messages and runs timers', () => {
   const { ask, run, seen } = rig();
   const answers = ask('tell');
   expect(answers).toEqual([]); // the callback never runs before `request` has returned
@@ -134,7 +134,7 @@ test('pending disk writes become durable while a node is paused', async () => {
   expect(seen()[0]).toBe('start saved');
 });
 
-test('a crash loses state, timers and what was under way; the disk stays', async () => {
+test("a crash loses a node's state, timers and pending operations, but keeps its disk", async () => {
   const { host, ask, run, seen } = rig();
   ask('save');
   run(30);
@@ -217,7 +217,7 @@ test('a disk failure reaches the node before any other event, including a simult
   expect(seen()).toContain('synced');
 });
 
-test('a skewed clock shows in env.now, and only there', async () => {
+test('a clock fault affects env.now and nothing else', async () => {
   const { host, run, seen } = rig();
   await host.skew('n1', { offset: 1000, rate: 2 });
   run(20);

@@ -52,18 +52,21 @@ test('stall holds messages, and the heal delivers them in order, before newer on
   expect(network.counters([LINK])).toEqual([{ offered: 30, delivered: 30, mangled: 0 }]);
 });
 
-test.each(['discard', 'reset'] as const)('%s loses what would arrive, and only that', (mode) => {
-  const { queue, network, arrived, send } = rig();
-  network.cut([LINK], mode);
-  send();
-  queue.run(100);
-  network.heal([LINK]);
-  send();
-  queue.run(100);
-  expect(arrived).toEqual([2]);
-});
+test.each(['discard', 'reset'] as const)(
+  'a cut in the mode %s loses only the messages that would arrive during it',
+  (mode) => {
+    const { queue, network, arrived, send } = rig();
+    network.cut([LINK], mode);
+    send();
+    queue.run(100);
+    network.heal([LINK]);
+    send();
+    queue.run(100);
+    expect(arrived).toEqual([2]);
+  },
+);
 
-test('a message at a gate arrives when it is released, unless its link is cut then', () => {
+test('a held message arrives when it is released, unless its link is cut by then', () => {
   const { queue, network, arrived, send } = rig();
   const waiting: (() => void)[] = [];
   network.gate = (link, parcel) => waiting.push(() => network.admit(link, parcel));
@@ -78,7 +81,7 @@ test('a message at a gate arrives when it is released, unless its link is cut th
   expect(arrived).toEqual([3, 2]);
 });
 
-test('a cut is one-way', () => {
+test('a cut affects only one direction of a link', () => {
   const { queue, network, arrived, send } = rig();
   network.cut([BACK], 'discard');
   send();
@@ -187,7 +190,7 @@ test('a delay applies until it is removed', () => {
   expect(times).toHaveLength(2);
 });
 
-test('an extra message on one link does not affect another', () => {
+test('an extra message on one link does not change the timing of another', () => {
   const timesOn = (extra: number): number[] => {
     const queue = new EventQueue();
     const network = new Network(queue, QUIET, [LINK, BACK], 3, undefined);
@@ -202,7 +205,7 @@ test('an extra message on one link does not affect another', () => {
   expect(timesOn(5)).toEqual(timesOn(0));
 });
 
-test('a calmed network has no faults', () => {
+test('a network has no random faults after it is calmed', () => {
   const { queue, network, arrived, times, send } = rig({ loss: 0.9, latency: { min: 500, max: 900 } });
   network.calm();
   for (let i = 0; i < 50; i++) send();

@@ -13,7 +13,7 @@ const anything = fc.anything({
   withSparseArray: true,
 });
 
-test('a message arrives as it would through JSON', () => {
+test('a simulated message arrives as if it had been serialized as JSON', () => {
   fc.assert(
     fc.property(anything, (value) => {
       const text = JSON.stringify(value) as string | undefined;
@@ -39,7 +39,7 @@ test('-0, NaN and undefined behave as in JSON', () => {
   expect(Object.is((json as { a: number }).a, 0)).toBe(true);
 });
 
-test('no object is shared, however deep', () => {
+test('a delivered message shares no object with the original, at any depth', () => {
   fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       // Copy the value, because mutating fast-check's own object would make its shrinking loop forever.
@@ -51,7 +51,7 @@ test('no object is shared, however deep', () => {
   );
 });
 
-test('the size is about that of its JSON', () => {
+test('the estimated size of a message is close to the length of its JSON', () => {
   const message = { type: 'append', term: 12, entries: [[1, ['put', 2, 1, 'x', 'y'.repeat(100)]]] };
   const { length } = JSON.stringify(message);
   expect(serialise(message).size).toBeGreaterThan(length * 0.8);

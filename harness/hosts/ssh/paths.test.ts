@@ -16,12 +16,12 @@ test.each([
   ['/my app/../build/a+b', '/R/upload/build/a+b'],
   ['cd "/my app"; run', 'cd "/R/upload/my app"; run'],
   ['/my app/out/nodes/n1/data', '/R/data'],
-])('%s becomes %s', (text, expected) => {
+])('the local path %s is translated to %s', (text, expected) => {
   expect(translate(text)).toBe(expected);
   expect(translate(expected)).toBe(expected);
 });
 
 test.each(['/my app/server2', '/my app/installed', '/opt/my app/server', 'http://host/build/a+b'])(
-  '%s was not uploaded, and stays as it is',
+  'the path %s is not translated, because it was not uploaded',
   (text) => expect(translate(text)).toBe(text),
 );

@@ -16,7 +16,7 @@ function setUp(): { readonly lab: LabRpc; readonly failures: string[] } {
 const request = (src: string, dest: string, id: number) => ({ src, dest, body: { msg_id: id } });
 const reply = (src: string, dest: string, id: number) => ({ src, dest, body: { in_reply_to: id } });
 
-test('the caller learns of a lost request or reply as soon as in the course', () => {
+test("a labrpc caller learns of a lost request or reply as quickly as in the course's network", () => {
   const { lab, failures } = setUp();
   lab.onFate('lost', request('clerks', 'n0', 1));
   lab.onFate('down', request('n1', 'n0', 2));
@@ -26,7 +26,7 @@ test('the caller learns of a lost request or reply as soon as in the course', ()
   expect(failures).toEqual(['clerks 1 after 27', 'n1 2 after 100', 'n1 3 after 100']);
 });
 
-test('a crash or a partition fails the calls that are being handled, once, and no others', () => {
+test('a crash or a partition fails exactly the calls in progress, once each', () => {
   const { lab, failures } = setUp();
   for (const [id, dest] of ['n0', 'n0', 'n2', 'n3'].entries()) lab.onFate('ok', request('n1', dest, id));
   lab.onFate('ok', reply('n0', 'n1', 0));
@@ -52,7 +52,7 @@ test('a delay holds a reply for its whole length, and a request only as long as 
   expect(arrivals).toEqual([27, 500]);
 });
 
-test('a status does not outlive its process', () => {
+test("a node's status is discarded when its process exits", () => {
   const { lab } = setUp();
   lab.onStatus('n0', { src: 'n0', dest: 'faultline', body: { role: 'leader', term: 3 } });
   expect(lab.status('n0')).toEqual({ role: 'leader', leader: 'n0', term: 3 });

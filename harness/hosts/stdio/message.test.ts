@@ -13,7 +13,7 @@ test.each([
   ['0.10000000000000000001', { '#decimal': '0.10000000000000000001' }],
   ['1e999', { '#decimal': '1e999' }],
   ['"\\" 12345678901234567890"', '" 12345678901234567890'],
-])('%s keeps its value', (text, value) => {
+])('the number %s keeps its exact value when a message is parsed', (text, value) => {
   expect(parseExact(text)).toEqual(value);
 });
 
@@ -37,7 +37,7 @@ test.each(['', '"id":3,'])('a delivered message has a new id, given %j', (id) =>
   expect(withId(9, readMessage(line) as Message, line)).toBe(`{"id":9,${rest}`);
 });
 
-test('a line is split after each object', () => {
+test('a line with several JSON objects is split into messages', () => {
   expect(splitObjects('{"a":"}"}{"b":{}} done')).toEqual(['{"a":"}"}', '{"b":{}}', 'done']);
   expect(splitObjects('got {"a":1} {"b":2}')).toHaveLength(1);
 });

@@ -40,7 +40,7 @@ describe('the network between nodes', () => {
     expect(delivered / offered).toBeCloseTo(2 / 3);
   });
 
-  test('applies the given latency, and a partition affects messages in transit', () => {
+  test('the network applies the given latency, and a partition affects messages in transit', () => {
     vi.useFakeTimers();
     try {
       const { network, say, heard } = between({ latency: 100 });
@@ -58,7 +58,7 @@ describe('the network between nodes', () => {
     }
   });
 
-  test('draws the same losses for the same seed, whatever other links carry', () => {
+  test('the same seed loses the same messages on a link, whatever other links carry', () => {
     const [one, other] = [between({ loss: 0.5 }), between({ loss: 0.5 })];
     for (let n = 0; n < 100; n++) {
       one.say(n);
@@ -71,7 +71,7 @@ describe('the network between nodes', () => {
   });
 });
 
-test('explains why a line is not a valid message', () => {
+test('an invalid message line is reported with the reason', () => {
   expect(readMessage('{"src":"n0","dest":"n1","body":{"type":"x"}}')).toMatchObject({ dest: 'n1' });
   expect(readMessage('got 17')).toContain('not JSON');
   expect(readMessage('17')).toContain('not a message');
@@ -79,7 +79,7 @@ test('explains why a line is not a valid message', () => {
   expect(readMessage('{"src":"n0","dest":"n1","body":[]}')).toContain('"body"');
 });
 
-test("suggests Maelstrom's neighbours", () => {
+test("the suggested topology has the same neighbours as Maelstrom's", () => {
   const nodes = ['n0', 'n1', 'n2', 'n3', 'n4'];
   expect(topology('line', nodes)['n1']).toEqual(['n0', 'n2']);
   expect(topology('grid', nodes)['n1']).toEqual(['n4', 'n0', 'n2']);

@@ -12,7 +12,7 @@ const ask = (name: string, seed = 1) => {
 };
 
 describe('lin-kv', () => {
-  test('answers as Maelstrom does, with its error codes', () => {
+  test("lin-kv responds as Maelstrom's service does, with the same error codes", () => {
     const linKv = ask('lin-kv');
     expect(linKv({ type: 'read', key: 'a' })).toMatchObject({ type: 'error', code: 20 });
     expect(linKv({ type: 'cas', key: 'a', from: 1, to: 2 })).toMatchObject({ type: 'error', code: 20 });
@@ -27,7 +27,7 @@ describe('lin-kv', () => {
 });
 
 describe('seq-kv', () => {
-  test('shows no client an older value than it saw, however long that client was away', () => {
+  test('seq-kv never shows a client an older value than it has seen, however long it was idle', () => {
     fc.assert(
       fc.property(
         fc.array(fc.constantFrom('writer', 'a', 'b'), { maxLength: 200 }),
@@ -50,7 +50,7 @@ describe('seq-kv', () => {
     );
   });
 
-  test('may return stale values, but a writer always sees its own write', () => {
+  test('seq-kv may return stale values, but a writer always sees its own write', () => {
     const seqKv = ask('seq-kv');
     const stale = Array.from({ length: 50 }, (_, value) => {
       seqKv({ type: 'write', key: 'k', value }, 'writer');
@@ -61,7 +61,7 @@ describe('seq-kv', () => {
   });
 });
 
-test('lww-kv forgets writes for a while, and its replicas agree in the end', () => {
+test('lww-kv may miss writes for a while, and its replicas eventually agree', () => {
   const lwwKv = ask('lww-kv');
   lwwKv({ type: 'write', key: 'k', value: 1 });
   const answers = Array.from({ length: 200 }, () => lwwKv({ type: 'read', key: 'k' })['type']);
@@ -69,7 +69,7 @@ test('lww-kv forgets writes for a while, and its replicas agree in the end', () 
   expect(answers.slice(150)).not.toContain('error');
 });
 
-test('lin-tso counts from 0', () => {
+test('lin-tso returns increasing timestamps from 0', () => {
   const tso = ask('lin-tso');
   expect([1, 2, 3].map(() => tso({ type: 'ts' })['ts'])).toEqual([0, 1, 2]);
 });

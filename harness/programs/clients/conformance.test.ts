@@ -156,7 +156,7 @@ function envWithDeadline(port: number): { readonly env: ProgramEnv; expire(): vo
   return { env: { ...envOf(port), after }, expire: () => [...timers][0]!() };
 }
 
-test('every shipped program is a subject', async () => {
+test('the conformance tests cover the client of every built-in program', async () => {
   for (const [name, load] of Object.entries(systems)) {
     if (isProgram((await load()).system)) expect(Object.keys(SUBJECTS)).toContain(name);
   }

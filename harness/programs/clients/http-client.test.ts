@@ -36,7 +36,7 @@ test.each<[Invocation, Omit<HttpOperation, 'ok'>, RegExp]>([
     { do: 'POST /', json: { ops: '{value}' } },
     /\{"ops":\[\["r","k1",null\]\]\}$/,
   ],
-])('%j fills in %j', async (invocation, operation, expected) => {
+])('the invocation %j is substituted into the request %j', async (invocation, operation, expected) => {
   expect((await exchange(invocation, { ...operation, ok: 204 }, 204)).request).toMatch(expected);
 });
 
@@ -73,13 +73,16 @@ test.each<[string, string | null, string, Completion]>([
   ['dequeue', 'json.item', '{}', info('the response has no json.item')],
   ['generate', 'text', 'id-1', ok('id-1')],
   ['pop', 'json', '[5]', ok([5])],
-])('%s with `ok: { 200: %s }` and the body %j', async (name, part, body, expected) => {
-  const [f = '', object] = name.split(' ');
-  const invocation = { f, value: [1, 2], ...(object && { object }) };
-  expect((await exchange(invocation, { do: 'POST /', ok: { 200: part } }, 200, body)).completion).toEqual(
-    expected,
-  );
-});
+])(
+  'the response to %s with `ok: { 200: %s }` and the body %j is mapped to a completion',
+  async (name, part, body, expected) => {
+    const [f = '', object] = name.split(' ');
+    const invocation = { f, value: [1, 2], ...(object && { object }) };
+    expect((await exchange(invocation, { do: 'POST /', ok: { 200: part } }, 200, body)).completion).toEqual(
+      expected,
+    );
+  },
+);
 
 test.each<[string, number, string, Completion]>([
   ['cas', 409, '', fail('mismatch')],
@@ -87,7 +90,7 @@ test.each<[string, number, string, Completion]>([
   ['put', 503, 'not the\nleader', fail('status 503: not the leader')],
   ['put', 500, '<html>', info('status 500')],
   ['get', 500, '', fail('status 500')],
-])('%s with status %i', async (f, status, body, expected) => {
+])('the response to %s with status %i is mapped to fail or info', async (f, status, body, expected) => {
   expect((await exchange({ f }, { do: 'POST /', ok: 200, mismatch: 409 }, status, body)).completion).toEqual(
     expected,
   );

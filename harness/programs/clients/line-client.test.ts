@@ -44,27 +44,30 @@ const put = (client: Client, value: Json, timeout = 60_000) =>
 const finalRead = (client: Client) =>
   void invoked(client, { f: 'get', value: 'silent', final: true }, 60_000);
 
-test.each([true, false])('requests and answers, shared: %s', async (isShared) => {
-  const { newClient } = obedient(isShared);
-  const [first, second] = [newClient(), newClient()];
-  expect(
-    await invoked(second, { f: 'read', key: 'k1', value: 'echo', object: 'set', final: true }, 60_000),
-  ).toMatchObject({
-    value: { client: 1, node: 'n1', address: '127.0.0.1', key: 'k1', object: 'set', final: true },
-  });
-  expect(await put(first, { type: 'fail', error: 'mismatch' })).toEqual({
-    type: 'fail',
-    error: 'mismatch',
-    node: 'n1',
-  });
-  expect(await put(first, { type: 'ok', node: 'n2' })).toEqual({ type: 'ok', node: 'n2' });
-  expect(await put(first, 'silent', 20)).toMatchObject({ type: 'info', error: 'timeout' });
-  expect(await put(first, 'throw')).toMatchObject({
-    type: 'info',
-    error: expect.stringMatching(/ended \(exit code 1\).*no such table/),
-  });
-  expect((await put(first, 'echo')).type).toBe('ok');
-});
+test.each([true, false])(
+  'a client program receives requests and its answers become completions (shared: %s)',
+  async (isShared) => {
+    const { newClient } = obedient(isShared);
+    const [first, second] = [newClient(), newClient()];
+    expect(
+      await invoked(second, { f: 'read', key: 'k1', value: 'echo', object: 'set', final: true }, 60_000),
+    ).toMatchObject({
+      value: { client: 1, node: 'n1', address: '127.0.0.1', key: 'k1', object: 'set', final: true },
+    });
+    expect(await put(first, { type: 'fail', error: 'mismatch' })).toEqual({
+      type: 'fail',
+      error: 'mismatch',
+      node: 'n1',
+    });
+    expect(await put(first, { type: 'ok', node: 'n2' })).toEqual({ type: 'ok', node: 'n2' });
+    expect(await put(first, 'silent', 20)).toMatchObject({ type: 'info', error: 'timeout' });
+    expect(await put(first, 'throw')).toMatchObject({
+      type: 'info',
+      error: expect.stringMatching(/ended \(exit code 1\).*no such table/),
+    });
+    expect((await put(first, 'echo')).type).toBe('ok');
+  },
+);
 
 test.each([
   ['exits', 'echo no module named redis >&2; exit 1', /ended \(exit code 1\).*no module named redis/],

@@ -57,7 +57,7 @@ test.each<[string, string, Partial<Completion>]>([
     { error: 'lost' },
   ],
   ['put', withInvoke("invoke: async () => ({ type: 'ok' })"), { type: 'ok' }],
-])('%s by `%s`', async (f, source, expected) => {
+])('the result of %s in the module `%s` becomes the completion', async (f, source, expected) => {
   expect(await perform(source, { f })).toMatchObject(expected);
 });
 
@@ -84,9 +84,12 @@ test.each([
   ],
   ['put', withInvoke("invoke: (op, ms, done) => done('ok')"), /completed put with 'ok': expected \{ type/],
   ['put', withInvoke("invoke: (op, ms, done) => done({ type: 'ok', value: [1n] })"), /contains a bigint/],
-])('%s by `%s` is reported as a mistake in the module', async (f, source, message) => {
-  await expect(perform(source, { f })).rejects.toMatchObject({
-    name: 'SetupError',
-    message: expect.stringMatching(message),
-  });
-});
+])(
+  'the result of %s in the module `%s` is reported as an error in the module',
+  async (f, source, message) => {
+    await expect(perform(source, { f })).rejects.toMatchObject({
+      name: 'SetupError',
+      message: expect.stringMatching(message),
+    });
+  },
+);

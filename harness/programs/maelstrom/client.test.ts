@@ -43,7 +43,7 @@ test.each<[Invocation, Body, Json]>([
   ],
   [{ f: 'poll' }, { msgs: null }, {}],
   [{ f: 'poll' }, { msgs: { 1: null } }, { k1: [] }],
-])('%j accepts %j', (invocation, response, value) => {
+])('the Maelstrom operation %j accepts the reply %j', (invocation, response, value) => {
   expect(connect(() => response)(invocation)).toEqual({ type: 'ok', value, node: 'n0' });
 });
 
@@ -55,7 +55,7 @@ test.each<[Invocation, Body]>([
   [{ f: 'assign', value: ['k1'] }, { offsets: [0] }],
   [{ f: 'poll' }, { msgs: { 1: [5] } }],
   [{ f: 'txn', value: [['r', 1, null]] }, { txn: null }],
-])('%j rejects %j', (invocation, response) => {
+])('the Maelstrom operation %j rejects the reply %j', (invocation, response) => {
   const { error } = connect(() => response)(invocation);
   expect(error).toMatch(/^wrong answer/);
   expect(error).not.toContain('#int');
@@ -102,12 +102,12 @@ function runKafka(loses: number | undefined): {
   };
 }
 
-test('kafka replaces full keys and passes a correct node', () => {
+test('the kafka workload replaces full keys and passes a correct node', () => {
   const { verdict, lengths } = runKafka(undefined);
   expect(verdict).toBe('valid');
   expect(Math.max(...lengths)).toBe(5);
 });
 
-test.each([1, 7, 60])('kafka finds that message %d is lost', (message) => {
+test.each([1, 7, 60])('the kafka workload detects the loss of message %d', (message) => {
   expect(runKafka(message).verdict).toBe('invalid');
 });

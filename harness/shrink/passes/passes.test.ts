@@ -69,7 +69,7 @@ test.each([
   sooner,
   fewerLanes,
   lessLoad,
-])('$name: keeps everything if no smaller plan fails', async (pass) => {
+])('the pass $name keeps everything if no smaller plan fails', async (pass) => {
   expect(await after(pass, plan, () => false)).toBe(plan);
 });
 
@@ -110,32 +110,32 @@ describe('operations', () => {
     await thinnedAround.shrink(from, attempt);
     expect(operations(tried[0]!)).toEqual([0, 5, 9, 17].map((index) => operations(plan)[index]));
   });
-  test('of some clients', async () => {
+  test('shrinking removes the operations of unneeded clients', async () => {
     const left = await after(fewerClients, plan, (p) =>
       [1, 3].every((client) => clients(p).includes(client)),
     );
     expect(clients(left)).toEqual([1, 3]);
     expect(operations(left)).toHaveLength(8);
   });
-  test('on some keys', async () => {
+  test('shrinking removes the operations on unneeded keys', async () => {
     expect(keys(await after(fewerKeys, plan, (p) => keys(p).includes('k3')))).toEqual(['k3']);
   });
-  test('one by one', async () => {
+  test('shrinking removes operations one by one', async () => {
     const needed = ['v700', 'v1500'];
     const left = await after(fewerOperations, plan, (p) =>
       needed.every((value) => operations(p).some((op) => op.value === value)),
     );
     expect(operations(left).map(({ value }) => value)).toEqual(needed);
   });
-  test('by fewer clients, who keep their times', async () => {
+  test('shrinking merges clients and keeps the times of their operations', async () => {
     const left = await after(mergedClients, plan, (p) => clients(p).length >= 2);
     expect(clients(left)).toHaveLength(2);
     expect(operations(left).map(({ at }) => at)).toEqual(operations(plan).map(({ at }) => at));
   });
-  test('every second one, repeatedly', async () => {
+  test('shrinking repeatedly removes every second operation', async () => {
     expect(operations(await after(thinned, plan, (p) => operations(p).length >= 4))).toHaveLength(5);
   });
-  test('clients and keys that no operation uses', async () => {
+  test('shrinking removes clients and keys that no operation uses', async () => {
     const few = {
       ...plan,
       workload: { ...plan.workload, operations: [operation(0, 3, 'k2'), operation(1, 7, 'k9')] },
@@ -150,11 +150,11 @@ describe('operations', () => {
 });
 
 describe('faults', () => {
-  test('fewer', async () => {
+  test('shrinking removes unneeded faults', async () => {
     const left = await after(fewerFaults, plan, (p) => faults(p).some(({ at }) => at === 1000));
     expect(faults(left)).toEqual([faults(plan)[1]]);
   });
-  test('shorter, each for itself', async () => {
+  test('shrinking shortens each fault independently', async () => {
     const left = await after(shorterFaults, plan, (p) =>
       faults(p).every(({ at, until, effect }) => until - at >= (effect.fault === 'pause' ? 100 : 400)),
     );
@@ -165,7 +165,7 @@ describe('faults', () => {
       expect(until - at).toBeLessThanOrEqual(needed * 1.34 + 2);
     }
   });
-  test('on fewer nodes and links, and then one way of a link', async () => {
+  test('shrinking narrows faults to fewer nodes and links, and then to one direction', async () => {
     const left = await after(
       simplerFaults,
       plan,
@@ -183,13 +183,13 @@ describe('faults', () => {
 });
 
 describe('nodes', () => {
-  test('as few as needed; the rest are renamed, and faults on removed nodes are dropped', async () => {
+  test('shrinking removes unneeded nodes, renames the rest, and drops faults on removed nodes', async () => {
     const left = await after(fewerNodes(1), plan, (p) => JSON.stringify(p.schedule).includes('partition'));
     expect(left.system.nodes).toBe(2);
     expect(faults(left).filter(({ effect }) => effect.fault === 'partition')).toHaveLength(1);
     expect(JSON.stringify(faults(left))).not.toMatch(/n[3-9]/);
   });
-  test('clocks that are wrong keep their nodes under their new names', async () => {
+  test('clock faults follow their nodes when those are renamed', async () => {
     const skewed = withSchedule(plan, [
       scheduledFault({
         at: 0,
@@ -207,13 +207,13 @@ describe('nodes', () => {
     expect(left.system.nodes).toBe(1);
     expect(faults(left)[0]!.effect).toMatchObject({ nodes: ['n1'], skews: { n1: { offset: -7, rate: 1 } } });
   });
-  test('never fewer than the system needs', async () => {
+  test("shrinking never goes below the system's minimum number of nodes", async () => {
     expect((await after(fewerNodes(3), plan, () => true)).system.nodes).toBe(3);
   });
 });
 
 describe('times', () => {
-  test('gaps are closed, and what is needed of one is kept', async () => {
+  test('shrinking closes idle gaps, and keeps the part of a gap that the failure needs', async () => {
     const apart = (p: Plan): boolean => {
       const [first, second] = operations(p).map(({ at }) => at);
       return second! - first! >= 100;
@@ -250,16 +250,16 @@ describe('times', () => {
       expect(momentsOf(await after(roundTimes, closed, () => true))).toEqual([0]);
     }
   });
-  test('only large ones, where only those are asked for', async () => {
+  test('with a threshold, shrinking closes only large gaps', async () => {
     const three = planOf({ operations: [0, 50, 8000].map((at) => operation(at, 0, 'k1')), schedule: [] });
     const left = await after(closedGaps(0.1), three, () => true);
     expect(operations(left).map(({ at }) => at)).toEqual([0, 50, 50]);
   });
-  test('the run ends with the last of what is listed, or as soon as it may', async () => {
+  test('shrinking ends the run after the last listed event, or as early as allowed', async () => {
     expect((await after(shorterRun, plan, () => true)).time).toBe(4001);
     expect((await after(shorterRun, plan, (p) => p.time >= 5000)).time).toBe(5000);
   });
-  test('rounds times if the plan still fails', async () => {
+  test('shrinking rounds times if the plan still fails', async () => {
     const odd = planOf({
       operations: [operation(123.456, 0, 'k1'), operation(987.654321, 0, 'k1')],
       schedule: [],
@@ -277,12 +277,12 @@ describe('settings', () => {
     ...plan,
     system: { ...plan.system, options: { ...plan.system.options, ...values } },
   });
-  test('options at their defaults, but for those that matter', async () => {
+  test('shrinking resets options to their defaults unless the failure needs them', async () => {
     const odd = set({ electionTimeout: 80, snapshotEvery: 50, preVote: false });
     const left = await after(defaultOptions(options), odd, (p) => p.system.options['snapshotEvery'] === 50);
     expect(left.system.options).toEqual({ electionTimeout: 150, snapshotEvery: 50, preVote: true });
   });
-  test('counts that were set, as low as they go; those at their default stay', async () => {
+  test('shrinking lowers counts that the plan set, and leaves default counts unchanged', async () => {
     const low = await after(
       lowCounts(options),
       set({ snapshotEvery: 50 }),
@@ -292,12 +292,12 @@ describe('settings', () => {
     const usual = set({ snapshotEvery: 1000 });
     expect(await after(lowCounts(options), usual, () => true)).toBe(usual);
   });
-  test('one bug always stays', async () => {
+  test('shrinking always keeps at least one seeded bug', async () => {
     const two = { ...plan, system: { ...plan.system, bugs: ['stale-read', 'vote-not-persisted'] } };
     expect((await after(fewerBugs, two, () => true)).system.bugs).toHaveLength(1);
     expect(await after(fewerBugs, plan, () => true)).toBe(plan);
   });
-  test('a fault-free network, if the plan still fails', async () => {
+  test('shrinking removes random network faults if the plan still fails', async () => {
     const steady = { min: 1, max: 1 };
     expect((await after(plainNetwork, plan, () => true)).sim).toEqual({
       latency: steady,
@@ -312,14 +312,14 @@ describe('settings', () => {
       latency: steady,
     });
   });
-  test('only the failing check', async () => {
+  test('shrinking keeps only the failing check', async () => {
     const both: Plan = { ...plan, checks: ['linearizable', 'sequential'] };
     expect((await after(onlyCheck('sequential'), both, () => true)).checks).toEqual(['sequential']);
     expect(await after(onlyCheck('stuck'), both, () => true)).toBe(both);
   });
 });
 
-describe('drawn', () => {
+describe('generated operations and faults', () => {
   const { operations: _, ...workload } = plan.workload;
   const timing = { kind: 'always' } as const;
   const drawn: Plan = {
@@ -331,11 +331,11 @@ describe('drawn', () => {
     ],
     time: 32_000,
   };
-  test('another seed fails in a sixteenth of the time', async () => {
+  test('shrinking switches to a seed that fails in a sixteenth of the time', async () => {
     const left = await after(sooner, drawn, (p) => p.seed === 21 && p.time >= 2000);
     expect([left.seed, left.time]).toEqual([21, 2000]);
   });
-  test('half the load, and half of that', async () => {
+  test('shrinking halves the load repeatedly while the plan fails', async () => {
     const left = await after(
       lessLoad,
       drawn,
@@ -344,11 +344,11 @@ describe('drawn', () => {
     const { rate, clients, keys } = left.workload;
     expect([rate, clients, keys]).toEqual([25, 8, 4]);
   });
-  test('lanes of the nemesis', async () => {
+  test('shrinking removes unneeded nemesis lanes', async () => {
     const left = await after(fewerLanes, drawn, (p) => p.nemesis.some(({ fault }) => fault === 'crash'));
     expect(left.nemesis.map(({ fault }) => fault)).toEqual(['crash']);
   });
-  test('fewer nodes: a lane that targets a node is removed or renamed with it', async () => {
+  test('when nodes are removed, a lane that targets one is removed or renamed with it', async () => {
     const left = await after(fewerNodes(1), drawn, (p) => p.nemesis.length === 2);
     expect(left.system.nodes).toBe(1);
     expect(left.nemesis[0]).toMatchObject({ target: { node: 'n1' } });

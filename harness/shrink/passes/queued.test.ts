@@ -45,7 +45,7 @@ async function queuedBeforeCrash(): Promise<Plan> {
   return listed(2000 + Math.ceil(((ends.at(-1)! - begin) / 1e6) * 10) / 10);
 }
 
-test('operations that a crash waits for are left out, and it comes sooner by the time they took', async () => {
+test('shrinking removes operations queued before a crash, and moves the crash earlier by their duration', async () => {
   const plan = await queuedBeforeCrash();
   const run = await simulate(plan);
   expect(run.verdict).toBe('invalid');

@@ -50,7 +50,7 @@ describe('screens', () => {
     ['partition', 80, 24, '▼ pause by hand n2'],
     ['violation', 80, 24, 'stale read'],
     ['judging', 80, 24, 'checking the history'],
-  ])('%s at %i×%i', async (scene, columns, rows, shows) => {
+  ])('the dashboard in the state %s matches its snapshot at %i×%i', async (scene, columns, rows, shows) => {
     const terminal = show(scene, columns, rows);
     const screen = await terminal.frame(shows);
     expect(terminal.lines()).toHaveLength(rows);
@@ -58,7 +58,7 @@ describe('screens', () => {
     await over(terminal);
   });
 
-  test('help fits a small terminal, and any key leads back', async () => {
+  test('the help screen fits a small terminal, and any key closes it', async () => {
     const terminal = show('calm');
     await terminal.frame('first operation answered');
     const screen = await press(terminal, '?', 'Signs');
@@ -67,7 +67,7 @@ describe('screens', () => {
     await over(terminal);
   });
 
-  test('follows the size of the terminal', async () => {
+  test('the dashboard follows the size of the terminal', async () => {
     const terminal = show('partition');
     const small = still(await terminal.frame('▼ pause by hand n2'));
     for (const [columns, rows, shows] of [
@@ -118,7 +118,7 @@ describe('what reaches the terminal', () => {
     await Promise.all([over(coloured), over(plain)]);
   });
 
-  test('escape sequences in op values, reasons, roles and logs are shown and not obeyed', async () => {
+  test('escape sequences in op values, reasons, roles and logs are displayed instead of executed', async () => {
     const logs = join(folder, 'nodes', 'n1');
     mkdirSync(logs, { recursive: true });
     const lines = [

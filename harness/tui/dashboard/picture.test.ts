@@ -14,7 +14,7 @@ beforeAll(async () => {
 const after = (events: readonly RunEvent[], before = NOTHING_YET): Picture =>
   events.reduce(pictureAfter, before);
 
-test('totals, figures and the clock follow the seconds; their number is bounded', () => {
+test('totals, rates and the clock are updated each second, and the number of stored seconds is bounded', () => {
   const picture = after([
     ...sceneOf('calm', plan, '/run'),
     ...Array.from({ length: 8000 }, (_, i) => second(i + 9)),
@@ -47,7 +47,7 @@ test('node states after a fault are shown before the next status sample', () => 
   expect(down.nodes[0]).toEqual(calm.nodes[0]);
 });
 
-test('a fault is on from its start to its stop; one that was skipped or failed never was', () => {
+test('a fault is active from its start to its stop, and a skipped or failed one is never active', () => {
   const picture = after([
     fault(1, 'nemesis-0', 'invoke', 'pause.start', {}),
     fault(1.1, 'nemesis-0', 'ok', 'pause.start', { about: 'n1' }),
@@ -82,7 +82,7 @@ test('a manual fault is tracked from its request until it is healed', () => {
   expect(healed.timeline.map(({ text }) => text)).toEqual(['▼ pause by hand n1', '▲ pause by hand over']);
 });
 
-test('seconds of a paused workload are known as such', () => {
+test('seconds in which the workload was paused are marked as paused', () => {
   const picture = after([
     { kind: 'workload', paused: true, ms: 1000 },
     second(1),
@@ -99,7 +99,7 @@ test.each([
   ['mute', ['n1>n2', 'n1>n3', 'n2>n1']],
   ['isolated', ['n1>n2', 'n1>n3', 'n2>n1', 'n3>n1']],
   ['whole', ['n2>n3', 'clients>n1']],
-])('%s by the cuts %j', (reach, cuts) => {
+])('a node\'s connectivity is "%s" with the cuts %j', (reach, cuts) => {
   const links = cuts.map((cut) => {
     const [from = '', to = ''] = cut.split('>');
     return { link: { from, to }, cut: 'stall' as const };
@@ -107,7 +107,7 @@ test.each([
   expect(reachOf('n1', ['n1', 'n2', 'n3'], links)).toBe(reach);
 });
 
-test('a link that is slow isolates no node', () => {
+test('a slow link does not mark a node as isolated', () => {
   const shape = { delay: 5, jitter: 0 };
   const links = [
     { link: { from: 'n1', to: 'n2' }, shape },

@@ -26,7 +26,7 @@ function pressed(picture: Picture, keys: readonly string[], from = FIRST_UI): { 
   return { ui, actions };
 }
 
-test('panels by number and in turn; a violation has one once there is one', () => {
+test('number keys and Tab select panels, and the violation panel appears only after a violation', () => {
   const calm = pictureOf('calm');
   expect(pressed(calm, ['2']).ui.tab).toBe('log');
   expect(pressed(calm, ['4']).ui.tab).toBe('faults');
@@ -35,7 +35,7 @@ test('panels by number and in turn; a violation has one once there is one', () =
   expect(pressed(pictureOf('violation'), ['shift-tab']).ui.tab).toBe('violation');
 });
 
-test('each panel keeps its place; the log starts anew with another node', () => {
+test('each panel keeps its scroll position, and the log resets when another node is selected', () => {
   const { ui } = pressed(pictureOf('calm'), ['up', '2', 'home', 'right']);
   expect(ui).toMatchObject({
     tab: 'log',
@@ -45,7 +45,7 @@ test('each panel keeps its place; the log starts anew with another node', () => 
   expect(pressed(pictureOf('calm'), ['left']).ui.node).toBe(4);
 });
 
-test('p pauses and resumes; not before or after there is a workload', () => {
+test('`p` pauses and resumes only while the workload is running', () => {
   const calm = pictureOf('calm');
   expect(pressed(calm, ['p']).actions).toEqual([{ kind: 'pause' }]);
   expect(pressed({ ...calm, paused: true }, ['p']).actions).toEqual([{ kind: 'resume' }]);
@@ -75,7 +75,7 @@ test('ending the run needs confirmation', () => {
   expect(pressed(calm, ['e', 'y']).actions).toEqual([{ kind: 'end' }]);
 });
 
-test('ctrl-c aborts from any view', () => {
+test('Ctrl-C aborts from any view', () => {
   for (const keys of [[], ['?'], ['f'], ['f', 'return'], ['e']]) {
     expect(pressed(pictureOf('calm'), [...keys, 'ctrl-c']).actions, keys.join()).toEqual([
       { kind: 'interrupt' },
@@ -83,7 +83,7 @@ test('ctrl-c aborts from any view', () => {
   }
 });
 
-test('a violation is shown at once, and decided once', () => {
+test('a violation opens its panel at once, and the user is asked only once whether to continue', () => {
   const [calm, violated] = [pictureOf('calm'), pictureOf('violation')];
   const reading = pressed(calm, ['?']).ui;
   const shown = uiAfter(reading, calm, violated);

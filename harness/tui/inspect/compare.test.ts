@@ -21,7 +21,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
-test('identical runs', async () => {
+test('comparing identical runs reports no difference', async () => {
   const found = await compareRuns(openRun(one), openRun(same));
   expect(found.histories).toEqual({ kind: 'identical' });
   expect([found.plan, found.environment]).toEqual([[], []]);
@@ -29,14 +29,14 @@ test('identical runs', async () => {
   expect(found.measures.every((measure) => measure.one === measure.other)).toBe(true);
 });
 
-test('the first op that differs, and the fields that do', async () => {
+test('the comparison reports the first differing op and its differing fields', async () => {
   const found = await compareRuns(openRun(one), openRun(other));
   expect(found.plan).toEqual([{ name: 'seed', one: '7', other: '8' }]);
   expect(found.histories).toMatchObject({ kind: 'parts', index: 94 });
   expect([found.verdicts.one?.verdict, found.verdicts.other?.verdict]).toEqual(['invalid', 'valid']);
 });
 
-test('a history that goes on where the other has ended', async () => {
+test('the comparison reports a history that continues after the other has ended', async () => {
   const longer = join(folder, 'longer.jsonl');
   writeFileSync(longer, readFileSync(join(one, 'history.jsonl')));
   appendFileSync(longer, '{"index":98,"time":3000000000,"process":9,"type":"invoke","f":"get","key":"x"}\n');
@@ -55,7 +55,7 @@ test('a compressed history is compared op by op', async () => {
   });
 });
 
-test('a compressed history that was cut off ends with what is left of its last line', async () => {
+test('a truncated compressed history ends with the remainder of its last line', async () => {
   const cut = join(folder, 'cut.gz');
   writeFileSync(cut, gzipSync(readFileSync(join(one, 'history.jsonl'))).subarray(0, 200));
   const run = openRun(cut);

@@ -60,7 +60,7 @@ test.each([
   ['fault=any', [1, 4, 5]],
   ['fault=none', [0, 2, 3]],
   ['fault!=any type=invoke', [0, 2]],
-])('%s', (text, expected) => {
+])('the filter "%s" selects the expected ops', (text, expected) => {
   expect(matching(text)).toEqual(expected);
 });
 
@@ -80,7 +80,7 @@ test.each([
   ['fault=partitoin', 'there was no fault partitoin: did you mean partition?'],
   ['type=ok fault=#3', 'there was no fault #3: this run had partition, pause'],
   ['fault=crash', 'there was no fault crash: this run had partition, pause'],
-])('%s asks for a fault that the run never had', (text, problem) => {
+])('the filter %s is rejected, because the run had no such fault', (text, problem) => {
   const parsed = parseFilter(text);
   expect('filter' in parsed && unknownFault(parsed.filter, text, windows)?.problem).toBe(problem);
 });

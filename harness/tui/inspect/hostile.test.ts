@@ -86,7 +86,7 @@ function harmless(text: string): void {
   expect(text).not.toContain('\x1b[2J\x9b');
 }
 
-test('on the screen, in every view', async () => {
+test('escape sequences from a run folder never reach the screen, in any view', async () => {
   const terminal = new Terminal(process.execPath, [program, 'inspect'], {
     columns: 160,
     rows: 40,
@@ -125,7 +125,7 @@ test('on the screen, in every view', async () => {
   }
 });
 
-test('a history with such a name and such lines', async () => {
+test("escape sequences in a history's file name and lines never reach the screen", async () => {
   const file = readdirSync(folder).find((name) => name.startsWith('torn'))!;
   const terminal = new Terminal(process.execPath, [program, 'inspect', file], {
     columns: 120,
@@ -151,8 +151,8 @@ test.each([
   ['differences', ['RUN', '--diff', OTHER]],
   ['differences as JSON', ['RUN', '--diff', OTHER, '--json']],
   ['an error', [`results/${IN_NAMES}`]],
-  ['a filter that is none', ['RUN', '--time', PLANT]],
-])('in a pipe: %s', async (_, args) => {
+  ['an invalid filter', ['RUN', '--time', PLANT]],
+])('escape sequences never reach piped output: %s', async (_, args) => {
   const { stdout, stderr } = await faultlineIn(
     folder,
     'inspect',

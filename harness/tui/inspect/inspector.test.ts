@@ -67,7 +67,7 @@ async function sees(screen: string, name: string): Promise<void> {
 
 const [LEFT, HOME, DOWN] = ['\x1b[D', '\x1b[H', '\x1b[B'];
 
-test('from the list of runs to the counterexample, stepped back and forward', async () => {
+test('the inspector navigates from the list of runs to the counterexample, and steps through it', async () => {
   const terminal = inspect();
   await sees(await terminal.frame('* is the latest'), 'runs');
   terminal.type(DOWN);
@@ -93,7 +93,7 @@ test('from the list of runs to the counterexample, stepped back and forward', as
   expect(terminal.raw()).toMatch(/\x1b\[\?25h\x1b\[\?1049l\s*$/);
 });
 
-test('ops: the violation, filters with inline errors, faults', async () => {
+test('the ops view jumps to the violation, applies filters with inline errors, and shows faults', async () => {
   const terminal = inspect([EARLIER]);
   await terminal.frame('[1 summary]');
   terminal.type('v');
@@ -123,18 +123,22 @@ test('ops: the violation, filters with inline errors, faults', async () => {
   expect(await terminal.exited).toBe(0);
 });
 
-test('compares two runs, marked in the list or given by option', { tags: ['deep'] }, async () => {
-  const terminal = inspect();
-  await terminal.frame('* is the latest');
-  terminal.type('d');
-  await terminal.frame('marked');
-  terminal.type(DOWN);
-  await terminal.frame(/▶ .*7  sim/);
-  terminal.type('d');
-  await sees(await terminal.frame('histories'), 'compare');
-  const asked = inspect([EARLIER, '--diff', LATER], { columns: 100, rows: 40 });
-  expect(await asked.frame('histories')).toContain('the first op that differs is 94');
-});
+test(
+  'the inspector compares two runs that are marked in the list or given by an option',
+  { tags: ['deep'] },
+  async () => {
+    const terminal = inspect();
+    await terminal.frame('* is the latest');
+    terminal.type('d');
+    await terminal.frame('marked');
+    terminal.type(DOWN);
+    await terminal.frame(/▶ .*7  sim/);
+    terminal.type('d');
+    await sees(await terminal.frame('histories'), 'compare');
+    const asked = inspect([EARLIER, '--diff', LATER], { columns: 100, rows: 40 });
+    expect(await asked.frame('histories')).toContain('the first op that differs is 94');
+  },
+);
 
 test('a compressed foreign history is checked and stepped through', async () => {
   const lines = [
@@ -182,7 +186,7 @@ test('the screen follows the size of the terminal, small and large', { tags: ['d
   await sees(await terminal.frame('its result does not fit the current state'), 'large');
 });
 
-test('a signal gives the terminal back', async () => {
+test('the terminal is restored after a signal', async () => {
   const terminal = inspect([EARLIER]);
   await terminal.frame('[1 summary]');
   terminal.signal('SIGTERM');
@@ -203,7 +207,7 @@ test('NO_COLOR loses no information', { tags: ['deep'] }, async () => {
   expect(plain.raw()).not.toMatch(/\x1b\[[\d;]*m/);
 });
 
-test('a list without runs says what to do', async () => {
+test('an empty list of runs shows how to create one', async () => {
   expect(await inspect(['none']).frame('0 runs in none')).toContain('faultline run PLAN starts one');
 });
 
@@ -214,7 +218,7 @@ test('a missing path is reported before the terminal is changed', async () => {
   expect(terminal.raw()).not.toContain('\x1b[?1049h');
 });
 
-test('into a pipe: the list, a run, ops, differences; as text and as JSON', async () => {
+test('piped output shows the list, a run, ops and differences, as text and as JSON', async () => {
   const run = (...args: string[]) => faultlineIn(folder, 'inspect', ...args);
   const list = await run();
   expect(list.stdout.split('\n')).toEqual([
@@ -247,7 +251,7 @@ test('into a pipe: the list, a run, ops, differences; as text and as JSON', asyn
   ]);
 });
 
-test('where no messages were kept it says why', async () => {
+test('the inspector gives the reason if no messages were recorded', async () => {
   const about = { plan: 'stale', seed: 9, started: '2026-02-02T12:00:00.000Z', history: staleRead('1') };
   await writeRun(folder, 'programs/run', { ...about, host: 'netns' });
   const asked = (run: string) => faultlineIn(folder, 'inspect', run, '--messages', '1');

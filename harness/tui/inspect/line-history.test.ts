@@ -47,7 +47,7 @@ function lines(count: number, size = 3): readonly string[] {
 const indices = (rows: readonly Row[]): readonly (number | string)[] =>
   rows.map((row) => (row.kind === 'op' ? row.op.index : row.problem));
 
-test('rows are found by number, wherever they are, and counted', async () => {
+test('rows are counted, and can be fetched by number anywhere in the file', async () => {
   const history = await loaded(`${lines(20_000).join('\n')}\n`);
   expect([history.length, history.isComplete, history.progress]).toEqual([40_000, true, 1]);
   expect(history.counts).toEqual({ invoke: 20_000, ok: 16_000, fail: 0, info: 4000 });
@@ -59,7 +59,7 @@ test('rows are found by number, wherever they are, and counted', async () => {
   expect(history.rowOf(40_000)).toBeUndefined();
 });
 
-test('the first row at a time or after it', async () => {
+test('rowAt returns the first row at or after a time', async () => {
   const history = await loaded(`${lines(500).join('\n')}\n`);
   for (const row of [0, 1, 63, 64, 65, 640, 999]) {
     expect(history.rowAt(row * 1000)).toBe(row);
@@ -75,7 +75,7 @@ test('rows are available before the whole file is indexed', () => {
   expect(indices(history.rows(0, 2))).toEqual([0, 1]);
 });
 
-test('lines longer than any buffer, blank ones, characters of several bytes', async () => {
+test('very long lines, blank lines and multi-byte characters are read correctly', async () => {
   const long = JSON.stringify({
     index: 1,
     time: 1,
@@ -92,7 +92,7 @@ test('lines longer than any buffer, blank ones, characters of several bytes', as
   expect(row?.kind === 'op' && row.op.value).toBe('é'.repeat(1_000_000));
 });
 
-test('shows a truncated last line and lines that are not ops', async () => {
+test('a truncated last line and lines that are not ops are shown as rows', async () => {
   const [first, , third] = lines(2);
   const history = await loaded(
     `${first}\nnot an op\n${third}\n{"index":3,"time":9,"process":1,"type":"ok","f":"pu`,
@@ -101,13 +101,13 @@ test('shows a truncated last line and lines that are not ops', async () => {
   expect(history.counts).toEqual({ invoke: 2, ok: 0, fail: 0, info: 0 });
 });
 
-test('a last line that only lacks its newline is an op; an empty file is no error', async () => {
+test('a last line without a newline is read as an op, and an empty file is not an error', async () => {
   expect(indices((await loaded(lines(1).join('\n'))).rows(0, 9))).toEqual([0, 1]);
   const empty = await loaded('');
   expect([empty.length, empty.isComplete, empty.progress, empty.rows(0, 9)]).toEqual([0, true, 1, []]);
 });
 
-test('faults are known, from the ops of the nemesis', async () => {
+test('fault windows are derived from the ops of the nemesis', async () => {
   const op = (index: number, process: Op['process'], type: Op['type'], f: string): string =>
     JSON.stringify({ index, time: index * 10, process, type, f });
   const text = [
@@ -122,7 +122,7 @@ test('faults are known, from the ops of the nemesis', async () => {
   expect(faults.windows().map(({ name, from, until }) => [name, from, until])).toEqual([['pause', 20, 50]]);
 });
 
-test('whatever the lines, each row is what its line says', async () => {
+test('each row equals its line, for arbitrary lines', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(fc.string({ unit: 'binary' }), { maxLength: 200 }), async (values) => {
       const ops = values.map((value, index) => ({

@@ -24,7 +24,7 @@ function shown(pane: ProofPane): readonly string[] {
   return pane.frame({ columns: 80, rows: 40 }).map((line) => line.map(({ text }) => text).join(''));
 }
 
-test('steps through a proof; Enter goes to the op of the step', () => {
+test('the proof pane steps through a proof, and Enter jumps to the op of the step', () => {
   const jumps: number[] = [];
   const pane = new ProofPane([SKEW], (index) => jumps.push(index));
   expect(shown(pane)).toEqual([
@@ -50,7 +50,7 @@ test('steps through a proof; Enter goes to the op of the step', () => {
   expect(jumps).toEqual([4]);
 });
 
-test('several proofs, one after another', () => {
+test('the proof pane switches between several proofs', () => {
   const pane = new ProofPane(
     [SKEW, { ...SKEW, name: 'stale read', level: 'strict-serializable' }],
     () => undefined,

@@ -62,7 +62,7 @@ test('bars preserve overlap and order, and pending operations are open-ended', (
   ]);
 });
 
-test('whatever the operations, places keep the order of moments and bars stay on the screen', () => {
+test('timeline positions preserve the order of events, and bars stay on the screen', () => {
   const some = fc.array(
     fc.tuple(fc.integer({ min: 0, max: 5 }), fc.boolean(), fc.string({ maxLength: 40 })),
     {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Faults, startingAt, windowsAt } from './windows.ts';
 
-test('a fault is starting from the invocation of its start to the completion', () => {
+test('a fault is shown as starting between the invocation and the completion of its start', () => {
   const faults = new Faults();
   faults.push({ index: 0, time: 10, process: 'nemesis-0', type: 'invoke', f: 'pause.start' });
   faults.push({ index: 1, time: 20, process: 'nemesis-0', type: 'ok', f: 'pause.start' });

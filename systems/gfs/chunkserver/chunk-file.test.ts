@@ -52,7 +52,7 @@ describe.each([
   ['as it was written', undefined],
   ['rewritten after each mutation', 1],
 ])('%s', (_, compactAfter) => {
-  test('everything is there again, and what was not known to be committed is in the tail', () => {
+  test('recovery restores a chunk, with mutations not known to be committed in its tail', () => {
     const { disk } = written(compactAfter);
     const again = chunkOn(disk);
     expect(again.recover(true)).toEqual({ torn: 0 });
@@ -67,7 +67,7 @@ describe.each([
     expect(again.lastOf(12)).toMatchObject({ seq: 5, offset: 3 });
   });
 
-  test('each bit that flips is found, or harms no mutation', () => {
+  test('a flipped bit is either detected or affects no mutation', () => {
     const size = written(compactAfter).disk.read(FILE)!.length;
     for (let offset = 0; offset < size; offset++) {
       const { disk } = written(compactAfter);
@@ -81,7 +81,7 @@ describe.each([
   });
 });
 
-test('a torn write is cut off wherever it is torn, and what was synced before is there', () => {
+test('recovery drops a torn write at any position and keeps the synced data before it', () => {
   const whole = written();
   whole.chunk.prepare([4, 'write', 0, 11, 3, bytesOf('torn')]);
   const sizes = whole.disk.read(FILE)!.length - written().disk.read(FILE)!.length;
@@ -99,7 +99,7 @@ test('a torn write is cut off wherever it is torn, and what was synced before is
   }
 });
 
-test('long data that is torn, between its head and its end or there, is cut off', () => {
+test('recovery drops a long write that is torn in its data or at its end', () => {
   const data = Uint8Array.from({ length: 100_000 }, (_, at) => at * 7);
   const options = { size: 200_000, strong: true, compactAfter: 1_000_000, onCompacted: () => undefined };
   for (const [operations, torn, last] of [
@@ -121,7 +121,7 @@ test('long data that is torn, between its head and its end or there, is cut off'
   }
 });
 
-test('of a long file, what was known to be committed is in the content again, and the tail is short', () => {
+test('recovery of a long file restores the committed content and leaves a short tail', () => {
   const { disk, flush } = diskWith((token) => void chunk.file.completed(token));
   const options = { size: 8_000_000, strong: true, compactAfter: 100_000_000, onCompacted: () => undefined };
   const chunk = new Chunk(disk, 7, options);
@@ -158,7 +158,7 @@ test('the first message of a primary keeps matching mutations and replaces the o
   expect(again.lastOf(13)).toBeUndefined();
 });
 
-test('a crash while a primary begins never loses what both had', () => {
+test('a crash while a new primary starts never loses mutations that both replicas had', () => {
   const operations = 3;
   for (let kept = 0; kept <= operations; kept++) {
     const { chunk, disk } = written();

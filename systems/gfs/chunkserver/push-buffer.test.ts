@@ -13,7 +13,7 @@ const got = (buffer: PushBuffer, id: string): string | undefined => {
   return data && textOf(data);
 };
 
-test('pieces in any order, one of them twice', () => {
+test('pushed data is assembled from pieces in any order, including a duplicate', () => {
   const buffer = new PushBuffer(100);
   put(buffer, 'a', 4, 10, 'efgh');
   put(buffer, 'a', 8, 10, 'ij');
@@ -23,13 +23,13 @@ test('pieces in any order, one of them twice', () => {
   expect(got(buffer, 'a')).toBe('abcdefghij');
 });
 
-test('data of no bytes', () => {
+test('the buffer accepts empty data', () => {
   const buffer = new PushBuffer(100);
   put(buffer, 'a', 0, 0, '');
   expect(got(buffer, 'a')).toBe('');
 });
 
-test('evicts the least recently used data, complete or not, but never the incoming data', () => {
+test('a full buffer evicts the least recently used data, but never the incoming data', () => {
   const buffer = new PushBuffer(10);
   expect(put(buffer, 'whole', 0, 4, 'abcd')).toBe(0);
   expect(put(buffer, 'begun', 0, 4, 'ab')).toBe(0);

@@ -68,13 +68,13 @@ describe('job outputs', () => {
       'a cat\t1:0\na cat\t2:0\nno dog here\t1:2\nthe cat saw the dog\t0:0\n',
       { lines: 6, pairs: 4, keys: 3, out: 4 },
     ],
-  ])('%s', (_, json, output, counters) => {
+  ])('the built-in job produces the expected output: %s', (_, json, output, counters) => {
     const expected = { output: [output], counters };
     expect(sequentialRun(specOf(json), noFile)).toEqual(expected);
     expect(distributed(specOf(json), 1000)).toEqual(expected);
   });
 
-  test('a user module', () => {
+  test('a job with a user module produces the expected output', () => {
     addModule('letters', {
       map(line: string, split: number, number: number, emit: (key: string, value: Json) => void) {
         for (const letter of line) emit(letter, `${split}.${number}`);
@@ -89,7 +89,7 @@ describe('job outputs', () => {
   });
 });
 
-test('maps and reduces together give what the sequential run gives, however they are cut', () => {
+test('map and reduce tasks give the result of the sequential run, however the input is split', () => {
   const word = fc.constantFrom(
     'a',
     'b',
@@ -131,21 +131,21 @@ test('maps and reduces together give what the sequential run gives, however they
   );
 });
 
-test('every key is in one partition, and the partitions share the keys', () => {
+test('every key belongs to exactly one partition, and keys are spread over the partitions', () => {
   const counts = [0, 0, 0, 0];
   for (let key = 0; key < 4000; key++) counts[partitionOf(`word${key}`, 4)]!++;
   for (const count of counts) expect(Math.abs(count - 1000)).toBeLessThan(150);
 });
 
 describe('input from a seed', () => {
-  test('is the same for the same seed and split, and another for any other', () => {
+  test('generated input is the same for the same seed and split, and differs otherwise', () => {
     const text = textFromSeed(1, 0, 500);
     expect(textFromSeed(1, 0, 500)).toBe(text);
     expect(textFromSeed(2, 0, 500)).not.toBe(text);
     expect(textFromSeed(1, 1, 500)).not.toBe(text);
   });
 
-  test('is whole lines of words, as long as asked for', () => {
+  test('generated input consists of whole lines of words and has the requested length', () => {
     const text = textFromSeed(3, 0, 5000);
     expect(text).toMatch(/^([a-z]+( [a-z]+)*\n)+$/);
     expect(text.length).toBeGreaterThanOrEqual(5000);
@@ -155,14 +155,14 @@ describe('input from a seed', () => {
 
 describe('invalid jobs', () => {
   test.each<[string, Json, string]>([
-    ['a text', 'word-count', 'a job is an object'],
-    ['another kind', { kind: 'sort', reducers: 1, texts: ['a'] }, 'the kind of a job is'],
+    ['a string instead of an object', 'word-count', 'a job is an object'],
+    ['an unknown kind', { kind: 'sort', reducers: 1, texts: ['a'] }, 'the kind of a job is'],
     ['no reducers', { kind: 'word-count', reducers: 0, texts: ['a'] }, 'reducers'],
     ['no input', { kind: 'word-count', reducers: 1 }, 'seed, texts or files'],
     ['no texts', { kind: 'word-count', reducers: 1, texts: [] }, 'texts, of at most'],
-    ['a file elsewhere', { kind: 'word-count', reducers: 1, files: ['../secret'] }, 'flat names'],
+    ['a file outside the folder', { kind: 'word-count', reducers: 1, files: ['../secret'] }, 'flat names'],
     [
-      'a pattern that is none',
+      'an invalid pattern',
       { kind: 'grep', pattern: '(', reducers: 1, texts: ['a'] },
       'not a regular expression',
     ],
@@ -172,11 +172,11 @@ describe('invalid jobs', () => {
       'the size of a split',
     ],
     ['no module', { kind: 'module', reducers: 1, texts: ['a'] }, 'there is no module'],
-  ])('%s', (_, json, why) => {
+  ])('a job is rejected for %s', (_, json, why) => {
     expect(parseSpec(json, '')).toContain(why);
   });
 
-  test('a module without map or reduce, or with an invalid combine', () => {
+  test('a module without map or reduce, or with an invalid combine, is rejected', () => {
     const map = (): void => undefined;
     expect(() => addModule('x.js', { reduce: map })).toThrow('x.js exports no function `map');
     expect(() => addModule('x.js', { map })).toThrow('x.js exports no function `reduce');
@@ -184,7 +184,7 @@ describe('invalid jobs', () => {
   });
 });
 
-test('a file that is not there', () => {
+test('a job that names a missing file is rejected', () => {
   const spec = specOf({ kind: 'word-count', reducers: 1, files: ['input-0'] });
   expect(() => sequentialRun(spec, noFile)).toThrow('no input file input-0');
   expect(sequentialRun(spec, (file) => `${file} it is\n`).output).toEqual(['input-0\t1\nis\t1\nit\t1\n']);

@@ -8,7 +8,7 @@ const CAS = { f: 'cas', key: 'k1', value: ['6', '7'] };
 const response = (body: object): string =>
   httpResponse(200, JSON.stringify({ header: { revision: '2' }, ...body }));
 
-test('decodes responses, on one connection', async () => {
+test('the client decodes responses and reuses one connection', async () => {
   // The gateway omits members that are false.
   const bodies = [{ kvs: [{ key: 'azE=', value: 'Nw==', mod_revision: '2' }] }, {}, { succeeded: true }, {}];
   const { port, connections } = await mockServer((_, socket, n) => socket.write(response(bodies[n]!)));
@@ -31,13 +31,13 @@ test.each([
   expect((await invoked(clientFor(system, envOf(port)), add)).type).toBe(type);
 });
 
-test('a client starts with its home node', async () => {
+test('a client first connects to its home node', async () => {
   const { port } = await mockServer((_, socket) => socket.write(response({})));
   const env = { ...envOf(port, port, port), home: 'n3' };
   expect((await invoked(clientFor(system, env), GET)).node).toBe('n3');
 });
 
-test('a follower names its leader, although every probe gets a new env', async () => {
+test("a follower's status names its leader, although each probe gets a new environment", async () => {
   const member = (id: string) =>
     mockServer((_, socket) => socket.write(response({ header: { member_id: id }, leader: '11' })));
   const ports = [(await member('11')).port, (await member('22')).port];
@@ -75,7 +75,7 @@ test.each([
   ['3.2.17', '/v3alpha/'],
   ['3.3.6', '/v3beta/'],
   ['3.4.3', '/v3/'],
-])('the gateway of %s is at %s', async (version, path) => {
+])('the HTTP gateway of etcd %s is at %s', async (version, path) => {
   const { port, received } = await mockServer((_, socket) => socket.write(response({})));
   await invoked(clientFor(system, { ...envOf(port), versionOf: () => version }), GET);
   expect(received[0]).toContain(`POST ${path}kv/range`);

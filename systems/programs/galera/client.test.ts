@@ -39,7 +39,7 @@ test('a transaction whose connection breaks before the commit is a fail', async 
   expect((await invoked(clientOf(port), { f: 'txn', value: [['w', 'k1', 1]] })).type).toBe('fail');
 });
 
-test('a node that can’t be reached, or takes no statements, is left for the next one', async () => {
+test('the client moves to the next node if one is unreachable or rejects statements', async () => {
   const alone = await mysqlServer((socket) => socket.write(mysqlError(1047)));
   const ready = await mysqlServer((socket) => socket.write(changed(1)));
   const client = clientOf(await closedPort(), alone.port, ready.port);
@@ -48,7 +48,7 @@ test('a node that can’t be reached, or takes no statements, is left for the ne
   expect(await invoked(client, ADD)).toEqual({ type: 'ok', node: 'n3' });
 });
 
-test('a client turns off the repetition of single statements before its first write', async () => {
+test('the client disables automatic statement retries before its first write', async () => {
   const { port, received } = await mysqlServer((socket) => socket.write(changed(1)));
   await invoked(clientOf(port), ADD);
   expect(received.join('')).toMatch(/wsrep_retry_autocommit = 0.*insert/s);

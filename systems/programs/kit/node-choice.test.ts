@@ -34,7 +34,7 @@ test('reads stay with a node that times out, while writes leave a node that refu
   expect([ask(GET), ask(PUT)]).toEqual(['n2', 'n3']);
 });
 
-test('reads pass every unreachable node, and try the home node again later', () => {
+test('reads skip unreachable nodes, and try the home node again later', () => {
   const { ask, clock } = clientAt('n3');
   const unreachable = (): string => ask(GET, ERROR, false);
   expect([unreachable(), unreachable(), unreachable(), ask(GET), ask(GET)]).toEqual([
@@ -48,12 +48,12 @@ test('reads pass every unreachable node, and try the home node again later', () 
   expect([unreachable(), ask(GET)]).toEqual(['n3', 'n2']);
 });
 
-test('a final read moves on after any error', () => {
+test('a final read moves to the next node after any error', () => {
   const { ask } = clientAt('n1');
   expect([ask({ ...GET, final: true }, ERROR), ask({ ...GET, final: true })]).toEqual(['n1', 'n2']);
 });
 
-test('with `any-node`, reads and writes move together', () => {
+test('with `any-node`, reads and writes switch nodes together', () => {
   const { ask } = clientAt('n1', 'any-node');
   expect([ask(PUT, REFUSED), ask(GET), ask(PUT)]).toEqual(['n1', 'n2', 'n2']);
 });

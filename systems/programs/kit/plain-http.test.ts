@@ -53,7 +53,7 @@ async function serve(answer: (socket: Socket) => void) {
   return { requests, attempt, address, send: () => sender.send(address, REQUEST, attempt) };
 }
 
-test('requests in a row share one connection', async () => {
+test('consecutive requests share one connection', async () => {
   const { requests, address, send } = await serve((socket) =>
     socket.write(`${OK}content-length: 1\r\n\r\nx`),
   );

@@ -4,7 +4,7 @@ import { clientFor, envOf, invoked } from '../testing/mock.ts';
 import { mongoAnswer, mongoServer } from '../testing/mongodb.ts';
 import { system } from './index.ts';
 
-test('a final read leaves a secondary, which may lag', async () => {
+test('a final read avoids a secondary, which may lag', async () => {
   const cursor = (value: readonly string[]) => ({
     ok: 1,
     cursor: { id: BSON.Long.ZERO, ns: 'faultline.documents', firstBatch: [{ value }] },

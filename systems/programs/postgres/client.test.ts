@@ -12,7 +12,7 @@ const silent = () => postgresServer({ greet: () => undefined });
 const standby = () => postgresServer({ isStandby: true, answer: withRows });
 const envFor = (servers: readonly { readonly port: number }[]) => envOf(...servers.map(({ port }) => port));
 
-test('a connection that outlasts one operation is used by the next', async () => {
+test('a connection that is still open after an operation is reused by the next', async () => {
   let greeted: Socket | undefined;
   const slow = await postgresServer({ greet: (socket) => (greeted ??= socket) });
   const client = clientFor(system, envOf(slow.port));
@@ -24,12 +24,12 @@ test('a connection that outlasts one operation is used by the next', async () =>
   expect(slow.connections()).toBe(1);
 });
 
-test('of two primaries, the one that was promoted last is asked', async () => {
+test('with two primaries, the client uses the one that was promoted last', async () => {
   const env = envFor(await Promise.all([postgresServer(), silent(), postgresServer()]));
   expect(await invoked(clientFor(system, env), PUT)).toEqual({ type: 'ok', node: 'n3' });
 });
 
-test('a server that does not answer does not block the search', async () => {
+test('a server that does not answer does not block the search for the primary', async () => {
   const env = envFor(await Promise.all([postgresServer(), standby(), silent()]));
   expect(await invoked(clientFor(system, env), PUT)).toEqual({ type: 'ok', node: 'n1' });
 });
@@ -76,7 +76,7 @@ test.each(['FEHLER', 'ERREUR', 'ОШИБКА'])(
   },
 );
 
-test('a translated error that ends the session leaves the outcome unknown', async () => {
+test('a localized error that ends the session leaves the outcome unknown', async () => {
   const { port } = await postgresServer({ answer: (socket) => socket.end(pgErrorAlone('ВАЖНО', '40001')) });
   expect((await invoked(clientFor(system, envOf(port)), PUT)).type).toBe('info');
 });

@@ -11,7 +11,7 @@ const DEQUEUE = { f: 'dequeue', key: 'k1' };
 
 const clientOf = (...ports: readonly number[]): Client => clientFor(system, envOf(...ports));
 
-test('a message that is confirmed is in the queue; one that is taken is acknowledged', async () => {
+test('an enqueue succeeds once the broker confirms it, and a dequeue acknowledges its message', async () => {
   const { port, methods } = await broker((name, socket) => {
     if (name === PUBLISH) socket.write(confirmed);
     if (name === GET) socket.write(message);
@@ -22,7 +22,7 @@ test('a message that is confirmed is in the queue; one that is taken is acknowle
   await expect.poll(() => methods).toEqual([PUBLISH, GET, ACK]);
 });
 
-test('a message that no queue got is refused; one that is not confirmed may be in the queue', async () => {
+test('an unroutable message is a fail, and an unconfirmed one has an unknown outcome', async () => {
   const lost = await broker((_, socket) => socket.write(Buffer.concat([returned, confirmed])));
   expect(await invoked(clientOf(lost.port), ENQUEUE)).toEqual({
     type: 'fail',
@@ -33,13 +33,13 @@ test('a message that no queue got is refused; one that is not confirmed may be i
   expect(await invoked(clientOf(doubtful.port), ENQUEUE)).toMatchObject({ type: 'info', node: 'n1' });
 });
 
-test('a dequeue without a reply took nothing, because the client never acknowledges', async () => {
+test('a dequeue without a reply is a fail, because the message was never acknowledged', async () => {
   const { port, methods } = await broker((_, socket) => socket.destroy());
   expect((await invoked(clientOf(port), DEQUEUE)).type).toBe('fail');
   expect(methods).toEqual([GET]);
 });
 
-test('an empty queue is believed, but not at once in the end: a broken connection may still hold messages', async () => {
+test('a final drain retries an empty queue, because a broken connection may still hold messages', async () => {
   let gets = 0;
   const { port } = await broker((name, socket) => name === GET && socket.write(gets++ < 2 ? empty : message));
   const client = clientOf(port);
@@ -47,7 +47,7 @@ test('an empty queue is believed, but not at once in the end: a broken connectio
   expect(await invoked(client, { ...DEQUEUE, final: true })).toEqual({ type: 'ok', node: 'n1', value: 7 });
 });
 
-test('a broker that can’t be reached is left for the next one', async () => {
+test('the client moves to the next broker if one is unreachable', async () => {
   const { port } = await broker((_, socket) => socket.write(confirmed));
   const client = clientOf(await closedPort(), port);
   expect(await invoked(client, ENQUEUE)).toEqual({ type: 'fail', node: 'n1', error: 'ECONNREFUSED' });

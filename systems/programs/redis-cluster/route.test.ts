@@ -20,7 +20,7 @@ function clientOf(ports: readonly number[], options = {}): Client {
   return clientFor(system, env, options);
 }
 
-test('the node that is named is asked at once, and first the next time', async () => {
+test('the client follows a MOVED redirect at once, and uses that node first afterwards', async () => {
   const other = await mockServer((_, socket) => socket.write('-MOVED 12706 localhost:6379\r\n'));
   const master = await mockServer((_, socket) => socket.write('+OK\r\n'));
   const client = clientOf([other.port, master.port]);
@@ -52,7 +52,7 @@ test.each([
   expect(namesIn(source.received.join('')).filter((name) => name === 'set')).toHaveLength(2);
 });
 
-test('servers that name each other for ever are given up', async () => {
+test('the client gives up on a redirect loop', async () => {
   const first = await mockServer((_, socket) => socket.write('-MOVED 12706 localhost:6379\r\n'));
   const second = await mockServer((_, socket) => socket.write('-MOVED 12706 127.0.0.1:6379\r\n'));
   const client = clientOf([first.port, second.port]);
@@ -60,7 +60,7 @@ test('servers that name each other for ever are given up', async () => {
   expect(first.received.length + second.received.length).toBeLessThan(10);
 });
 
-test('a master that is gone, or has no majority, is forgotten', async () => {
+test('the client forgets a master that is unreachable or has no majority', async () => {
   const first = await mockServer((_, socket, n) =>
     socket.write(n === 0 ? '-MOVED 12706 localhost:6379\r\n' : '+OK\r\n'),
   );

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { clientFor, envOf, invoked, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
-test('decodes replies that arrive in pieces, on one connection', async () => {
+test('the client decodes replies that arrive in pieces, and reuses one connection', async () => {
   const replies = [['*2\r\n$1\r\n7\r\n$4\r', '\n"13"\r\n'], ['*0\r\n']];
   const { port, connections } = await mockServer((_, socket, n) => {
     for (const piece of replies[n]!) socket.write(piece);
@@ -22,7 +22,7 @@ test.each([
   [{ f: 'put', value: '7' }, 'set k1 7'],
   [{ f: 'put', value: 7 }, 'set k1 json:7'],
   [{ f: 'cas', value: [null, '1'] }, 'setnx k1 1'],
-])('%j is sent as %s', async (invocation, command) => {
+])('the operation %j is sent as %s', async (invocation, command) => {
   const { port, received } = await mockServer((_, socket) => socket.write(':1\r\n'));
   await invoked(clientFor(system, envOf(port)), { key: 'k1', ...invocation });
   expect(
@@ -110,7 +110,7 @@ test.each([
   ['$-1', ['set k1 8 ifeq 7'], 'fail'],
   ['-ERR syntax error', ['set k1 8 ifeq 7', 'eval'], 'ok'],
   ['-ERR out of luck', ['set k1 8 ifeq 7'], 'info'],
-])('a newer synonym that is answered with %s leads to %j and is %s', async (reply, sent, type) => {
+])('a newer form of a command that is answered with %s leads to %j and is %s', async (reply, sent, type) => {
   const { port, received } = await mockServer((_, socket, n) =>
     socket.write(n === 0 ? `${reply}\r\n` : ':1\r\n'),
   );

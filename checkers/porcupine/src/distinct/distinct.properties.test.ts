@@ -56,9 +56,11 @@ describe.each<Kind>(['fifo', 'lifo', 'bag', 'set'])('%s', (kind) => {
     expect(Math.min(count.valid, count.invalid)).toBeGreaterThan(RUNS / 5);
   };
 
-  test('random histories', LONG, () => agree((random) => anyHistory(kind, random)));
+  test('the verdict of a random history equals that of brute force', LONG, () =>
+    agree((random) => anyHistory(kind, random)),
+  );
 
-  test('histories of a correct collection, most with changed outputs', LONG, () =>
+  test("the verdict of a collection's history with changed outputs equals that of brute force", LONG, () =>
     agree((random) => {
       const options = {
         seed: random.int(2 ** 31),

@@ -305,25 +305,28 @@ const each = <Rest extends readonly unknown[]>(
   );
 
 describe('valid', () => {
-  test.each(each(VALID))('%s: %s', (kind, _, drawing) => {
+  test.each(each(VALID))('a %s history is valid: %s', (kind, _, drawing) => {
     expect(decide(kind, drawing).kind).toBe('valid');
   });
 });
 
 describe('invalid, and the operations that show it', () => {
-  test.each(each(INVALID))('%s: %s', (kind, _, suspects, drawing) => {
-    const answer = decide(kind, drawing);
-    expect(answer.kind).toBe('invalid');
-    if (answer.kind === 'invalid') expect(answer.suspects?.toSorted()).toEqual(suspects);
-  });
+  test.each(each(INVALID))(
+    'a %s history is invalid, and the responsible operations are named: %s',
+    (kind, _, suspects, drawing) => {
+      const answer = decide(kind, drawing);
+      expect(answer.kind).toBe('invalid');
+      if (answer.kind === 'invalid') expect(answer.suspects?.toSorted()).toEqual(suspects);
+    },
+  );
 });
 
 describe('undecided', () => {
-  test.each(each(UNDECIDED))('%s: %s', (kind, _, drawing) => {
+  test.each(each(UNDECIDED))('a %s history is left undecided: %s', (kind, _, drawing) => {
     expect(decide(kind, drawing).kind).toBe('undecided');
   });
 
-  test('a model that does not declare a collection', () => {
+  test('a model that does not declare a collection is left undecided', () => {
     const { collection: _, ...model } = collection('fifo');
     expect(distinct(model, { operations: [] }, new Budget({})).run().kind).toBe('undecided');
   });

@@ -36,7 +36,7 @@ const simulated = (kind: Kind, options: Pick<CollectionSimulation, 'weights' | '
   simulateCollection({ ...options, seed, kind, operations: 5000, clients: 20 });
 
 describe.each(CASES)('%s, %s', (kind, _, options) => {
-  test.each([1, 2, 3])('seed %i: valid', (seed) => {
+  test.each([1, 2, 3])('a large generated history is valid, with a correct witness (seed %i)', (seed) => {
     const history = simulated(kind, options, seed);
     const answer = distinct(collection(kind), { operations: history }, new Budget(LIMIT)).run();
     expect(answer).toMatchObject({ kind: 'valid' });
@@ -46,12 +46,15 @@ describe.each(CASES)('%s, %s', (kind, _, options) => {
 });
 
 describe.each(CASES.filter(([kind]) => kind === 'fifo' || kind === 'lifo'))('%s, %s', (kind, _, options) => {
-  test.each([0.1, 0.5, 0.9])('the answers of two removals exchanged after %d of it: invalid', (part) => {
-    const history = withAnswersExchanged(simulated(kind, options, 4), part);
-    const answer = distinct(collection(kind), { operations: history }, new Budget(LIMIT)).run();
-    expect(answer.kind).toBe('invalid');
-    if (answer.kind === 'invalid') expect(answer.suspects!.length).toBeLessThan(300);
-  });
+  test.each([0.1, 0.5, 0.9])(
+    'swapping the results of two removals at fraction %d of a large history makes it invalid',
+    (part) => {
+      const history = withAnswersExchanged(simulated(kind, options, 4), part);
+      const answer = distinct(collection(kind), { operations: history }, new Budget(LIMIT)).run();
+      expect(answer.kind).toBe('invalid');
+      if (answer.kind === 'invalid') expect(answer.suspects!.length).toBeLessThan(300);
+    },
+  );
 });
 
 /**

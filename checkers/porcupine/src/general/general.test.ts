@@ -49,7 +49,7 @@ describe('agrees with the definition', () => {
     ['register', (random: Random) => holds(register(), randomHistory(random, 7, registerStep))],
     ['kv', (random: Random) => holds(kv(), randomHistory(random, 7, kvStep))],
   ] as const;
-  test.each(cases)('%s', (_, agrees) => {
+  test.each(cases)('the general search agrees with brute force: %s', (_, agrees) => {
     for (let seed = 0; seed < RUNS; seed++) if (!agrees(new Random(seed))) expect.fail(`seed ${seed}`);
   });
 });
@@ -69,22 +69,26 @@ describe('agrees with the just-in-time search', () => {
     ...(seed % 4 < 2 && { values: 3 }),
   });
 
-  test('on histories of a correct store, with and without one changed output', { tags: ['deep'] }, () => {
-    const verdicts = { valid: 0, invalid: 0, unknown: 0 };
-    for (let seed = 0; seed < draws(2000); seed++) {
-      const valid = simulate(settings(seed));
-      for (const history of [valid, changed(valid, new Random(seed))]) {
-        const ours = checkOperations(kv(), history, { algorithm: 'general', timeout: 300_000 });
-        const other = checkOperations(kv(), history, { algorithm: 'jit', timeout: 300_000 });
-        if (ours.verdict !== other.verdict) expect.fail(`seed ${seed}: ${ours.verdict}, ${other.verdict}`);
-        const [{ blocked }, { blocked: sameOne }] = [ours.partitions[0]!, other.partitions[0]!];
-        if (blocked !== sameOne) expect.fail(`seed ${seed}: blocked at ${blocked}, ${sameOne}`);
-        verdicts[ours.verdict]++;
+  test(
+    'the general and just-in-time searches agree on histories with and without one changed output',
+    { tags: ['deep'] },
+    () => {
+      const verdicts = { valid: 0, invalid: 0, unknown: 0 };
+      for (let seed = 0; seed < draws(2000); seed++) {
+        const valid = simulate(settings(seed));
+        for (const history of [valid, changed(valid, new Random(seed))]) {
+          const ours = checkOperations(kv(), history, { algorithm: 'general', timeout: 300_000 });
+          const other = checkOperations(kv(), history, { algorithm: 'jit', timeout: 300_000 });
+          if (ours.verdict !== other.verdict) expect.fail(`seed ${seed}: ${ours.verdict}, ${other.verdict}`);
+          const [{ blocked }, { blocked: sameOne }] = [ours.partitions[0]!, other.partitions[0]!];
+          if (blocked !== sameOne) expect.fail(`seed ${seed}: blocked at ${blocked}, ${sameOne}`);
+          verdicts[ours.verdict]++;
+        }
       }
-    }
-    expect(verdicts.unknown).toBe(0);
-    expect(verdicts.invalid).toBeGreaterThan(draws(500));
-  });
+      expect(verdicts.unknown).toBe(0);
+      expect(verdicts.invalid).toBeGreaterThan(draws(500));
+    },
+  );
 });
 
 /** Changes the result of one completed read or cas. */
@@ -99,7 +103,7 @@ function changed(history: readonly KvOperation[], random: Random): KvOperation[]
   });
 }
 
-test('ignores the hints of the model', () => {
+test('the general search ignores the hints of the model', () => {
   const lying = { ...register(), effect: () => ({ kind: 'noop' as const }), pure: () => true };
   const history = timeline<never, never>(`write 1  |--|
                                           read → 2     |--|`);
@@ -137,7 +141,7 @@ test('an operation of unknown outcome may take effect long after its call', () =
   expect(verdictOf(late('late', 'never'))).toBe('invalid');
 });
 
-test('unknown outcomes whose operations took effect soon cost little', () => {
+test('unknown outcomes add little search cost if their operations took effect soon', () => {
   const history = simulate({
     seed: 3,
     operations: 5000,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Random } from '../testing/random.ts';
 import { EMPTY_SET, Sets } from './sets.ts';
 
-test.each([1, 32, 33, 200, 5000])('sets of numbers below %i', (size) => {
+test.each([1, 32, 33, 200, 5000])('equal sets of numbers below %i are interned to the same ID', (size) => {
   const sets = new Sets(size);
   const random = new Random(size);
   const numbers = new Map<string, number>([['', EMPTY_SET]]);

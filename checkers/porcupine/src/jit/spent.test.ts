@@ -28,7 +28,7 @@ it('two multisets get the same number exactly when they are equal, in any order'
   expect(new Set(ids.values()).size).toBe(ids.size);
 });
 
-it('tests whether one multiset contains another', () => {
+it('the subset test of two multisets agrees with their contents', () => {
   const random = new Random(2);
   const table = new SpentTable();
   const walks = Array.from({ length: 120 }, () => {

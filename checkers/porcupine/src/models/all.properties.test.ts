@@ -35,7 +35,7 @@ describe.each(Object.keys(models))('%s', (name) => {
   );
   const states = reachable(model, domain.inputs, 4);
 
-  test('effects and purity agree with step in every state within four steps', () => {
+  test('the effect and purity hints agree with step in every state reachable in four steps', () => {
     for (const { input, output } of steps) {
       const effect = model.effect?.(input, output);
       const pure = model.pure?.(input, output) === true;
@@ -74,7 +74,7 @@ describe.each(Object.keys(models))('%s', (name) => {
     }
   });
 
-  test('random histories agree with the definition', () => {
+  test('the verdict of a random history equals that of brute force', () => {
     const random = new Random(SEED);
     let invalid = 0;
     for (let i = 0; i < HISTORIES; i++) {

@@ -4,8 +4,11 @@ import { models } from './models.ts';
 
 const text = readFileSync(new URL('../../MODELS.md', import.meta.url), 'utf8');
 
-test.each(Object.values(models))('$name: MODELS.md has its legal steps', ({ name, functions }) => {
-  const section = text.split(/^### /m).find((part) => part.split('\n')[0]!.includes(`\`${name}\``));
-  expect(section).toBeDefined();
-  for (const f of Object.keys(functions)) expect(section).toMatch(new RegExp(`\\b${f}\\b`));
-});
+test.each(Object.values(models))(
+  '$name: MODELS.md documents every function of the model',
+  ({ name, functions }) => {
+    const section = text.split(/^### /m).find((part) => part.split('\n')[0]!.includes(`\`${name}\``));
+    expect(section).toBeDefined();
+    for (const f of Object.keys(functions)) expect(section).toMatch(new RegExp(`\\b${f}\\b`));
+  },
+);

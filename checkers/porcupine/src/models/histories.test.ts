@@ -545,7 +545,7 @@ const TABLE = Object.entries(ROWS).flatMap(([model, rows]) =>
   rows.map(([name, verdict, drawing, options]) => ({ model, name, verdict, drawing, options })),
 );
 
-test.each(TABLE)('$model: $name: $verdict', ({ model, drawing, verdict, options }) => {
+test.each(TABLE)('$model: the history "$name" is $verdict', ({ model, drawing, verdict, options }) => {
   const { needsProcess, make } = models[model]!;
   const drawn = timeline(drawing);
   const history = needsProcess ? drawn.map(byClient) : drawn;
@@ -554,7 +554,7 @@ test.each(TABLE)('$model: $name: $verdict', ({ model, drawing, verdict, options 
 });
 
 describe('every model', () => {
-  test.each(Object.keys(models))('%s is in the table, valid and invalid', (name) => {
+  test.each(Object.keys(models))('the table has a valid and an invalid history for the model %s', (name) => {
     if (name === 'register' || name === 'kv') return;
     const verdicts = new Set(ROWS[name]!.map(([, verdict]) => verdict));
     expect(verdicts.has('valid') && verdicts.has('invalid')).toBe(true);

@@ -87,7 +87,7 @@ describe.each([
     );
   });
 
-  test('effects agree with step', () => {
+  test('the effect hints agree with the step function', () => {
     fc.assert(
       fc.property(state, input, output, (from, step, answer) => {
         const effect = model.effect!(step, answer)!;
@@ -137,7 +137,7 @@ describe('updates of a key', () => {
     );
   });
 
-  test('every state is in the lineage of what appends make of it, and each rest of a lineage is one', () => {
+  test('the lineage of a state after appends ends with the lineage of the state before them', () => {
     fc.assert(
       fc.property(value, fc.array(text, { maxLength: 3 }), (start, added) => {
         const from = put(start);
@@ -153,7 +153,7 @@ describe('updates of a key', () => {
     );
   });
 
-  test('an append that changes something shows in what is made with it', () => {
+  test('the effect of an append is visible in every state that further appends produce', () => {
     fc.assert(
       fc.property(
         value,

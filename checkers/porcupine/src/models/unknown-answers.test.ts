@@ -101,7 +101,7 @@ describe('nondeterministic states', () => {
     sameLanguage(modelOf('fenced-mutex'), { holder: null, last: -1 }, next, step, 10);
   });
 
-  test('an ID with an unknown outcome is one that was still available', () => {
+  test('an ID generated with an unknown outcome can only be one that was still unused', () => {
     const ids = Array.from({ length: 14 }, (_, id) => id);
     const next: Nondeterministic<readonly number[]> = (given, { answer }) =>
       ids

@@ -128,16 +128,16 @@ function plain<S, I, O>({ name, init, step, equal, hash }: Model<S, I, O>): Mode
 
 describe('after each event of a random history, the verdict is that of the definition', () => {
   const HISTORIES = draws(3000);
-  test('register', () => {
+  test('the online verdict of a register equals that of brute force after each event', () => {
     expect(agrees(register(), ofRegister, HISTORIES)).toBeGreaterThan(HISTORIES / 4);
   });
-  test('kv', () => {
+  test('the online verdict of a kv store equals that of brute force after each event', () => {
     expect(agrees(kv(), ofKv, HISTORIES)).toBeGreaterThan(HISTORIES / 4);
   });
-  test('register, without hints', () => {
+  test('without model hints, the online verdict of a register equals that of brute force', () => {
     expect(agrees(plain(register()), ofRegister, HISTORIES / 4)).toBeGreaterThan(HISTORIES / 16);
   });
-  test('kv, without hints', () => {
+  test('without model hints, the online verdict of a kv store equals that of brute force', () => {
     expect(agrees(plain(kv()), ofKv, HISTORIES / 4)).toBeGreaterThan(HISTORIES / 16);
   });
 });
@@ -164,7 +164,7 @@ describe('histories of a correct store', () => {
     { operations: 300, clients: 5, keys: 1, unknown: 0.05, values: 4 },
   ];
 
-  test('are valid, to the last completion', () => {
+  test('a history of a correct store stays valid after every completion', () => {
     for (const [seed, size] of sizes.entries()) {
       const history = simulate({ ...size, seed, weights: { get: 5, put: 3, cas: 2, append: 0, delete: 1 } });
       const checker = online(kv());
@@ -212,7 +212,7 @@ describe('histories of a correct store', () => {
     expect(invalid).toBeGreaterThan(draws(200));
   });
 
-  test('with a stale read: the verdict and the completion are those of the whole history', () => {
+  test('with a stale read, the online check reports the same verdict and completion as the offline check', () => {
     for (const [seed, size] of sizes.entries()) {
       const weights = { get: 1, put: 1, cas: 0, append: 0, delete: 0 };
       const stale = withStaleRead(simulate({ ...size, seed, weights }), 0.5);

@@ -35,10 +35,10 @@ function holds(events: readonly RegisterEvent[]): void {
 }
 
 describe('a violation is named with the event that completes it', () => {
-  test('a stale read', () =>
+  test('a stale read is reported at its completion', () =>
     violates([write(0, 1), returns(0), write(1, 2), returns(1), read(2), returns(2, { value: 1 })], 2));
 
-  test('a read whose answer concerns a moment long before', () =>
+  test('a long-running read may return a value from the start of its interval', () =>
     holds([read(0), write(1, 1), returns(1), write(2, 2), returns(2), returns(0, { value: 1 })]));
 
   test('a write of unknown outcome may take effect later', () =>
@@ -62,13 +62,13 @@ describe('a violation is named with the event that completes it', () => {
       4,
     ));
 
-  test('a read of a write that then failed', () =>
+  test('a read of a write that fails later is reported at the failure', () =>
     violates([write(0, 1), read(1), returns(1, { value: 1 }), fail(0)], 0));
 
-  test('a read of a write that had failed', () =>
+  test('a read of a write that had already failed is reported at the read', () =>
     violates([write(0, 1), fail(0), read(1), returns(1, { value: 1 })], 1));
 
-  test('a failed write may have been left out', () =>
+  test('a failed write that no read observed is not a violation', () =>
     holds([
       write(0, 1),
       read(1),
@@ -78,11 +78,11 @@ describe('a violation is named with the event that completes it', () => {
       returns(2, { value: null }),
     ]));
 
-  test('a cas that failed although its condition held', () =>
+  test('a cas that failed although its condition held is a violation', () =>
     violates([call(0, { f: 'cas', key: 'x', value: [null, 1] }), returns(0, { ok: false })], 0));
 });
 
-test('an invalid key is finished, and other keys continue', () => {
+test('checking ends for an invalid key and continues for the others', () => {
   const checker = online(register());
   const events = [read(0), returns(0, { value: 1 }), read(1), returns(1, { value: 2 })];
   events.push(read(2, 'y'), returns(2, { value: null }), read(3, 'y'), returns(3, { value: 3 }));

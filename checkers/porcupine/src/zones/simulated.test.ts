@@ -30,7 +30,7 @@ const WEIGHTS = {
 } satisfies Record<string, Simulation['weights']>;
 
 describe.each(Object.entries(WEIGHTS))('%s', (name, weights) => {
-  test('agree with the search', { timeout: 600_000 }, () => {
+  test('the zones algorithm agrees with the search on generated histories', { timeout: 600_000 }, () => {
     const random = new Random(Number(process.env['ZONES_SEED'] ?? 1));
     const tally = { valid: 0, invalid: 0, undecided: 0, unsearched: 0 };
     for (let run = 0; run < RUNS; run++) {

@@ -44,7 +44,7 @@ const MIXES: Readonly<Record<string, Mix>> = {
 };
 
 describe.each(Object.entries(MIXES))('%s', (_, mix) => {
-  test('agree with the definition', { timeout: 600_000 }, () => {
+  test('the zones algorithm agrees with brute force on small random histories', { timeout: 600_000 }, () => {
     const random = new Random(Number(process.env['ZONES_SEED'] ?? 1));
     const tally = { valid: 0, invalid: 0, undecided: 0 };
     for (let run = 0; run < RUNS; run++) {

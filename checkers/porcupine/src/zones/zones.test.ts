@@ -318,7 +318,7 @@ describe.each([
   ['register', register() as Model, REGISTER],
   ['kv', kv() as Model, KV],
 ] as const)('%s', (_, model, rows) => {
-  test.each(rows)('%s', (_name, expected, drawing) => {
+  test.each(rows)('the zones algorithm gives the expected result: %s', (_name, expected, drawing) => {
     const history = timeline(drawing);
     const answer = zones(model, { operations: history }, new Budget({})).run();
     const said =

@@ -251,7 +251,7 @@ test('a service that the user names is tested, even beside a larger system', () 
   });
 });
 
-test('a refused bystander is left out with its dependents, but a refused system gets no plan', () => {
+test('an unsupported auxiliary service is omitted with its dependents, but an unsupported system gets no plan', () => {
   const { services } = projectOf({
     name: 'shop',
     services: { agent: {}, db: { image: 'redis' }, web: needs('agent') },

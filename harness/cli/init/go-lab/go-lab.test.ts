@@ -38,7 +38,7 @@ const SOLVED = 'func send() { end.Call("Raft.AppendEntries") }\n';
 
 afterEach(() => void vi.unstubAllEnvs());
 
-test('a skeleton is passed over, and a package directory selects its service', () => {
+test('an unfinished skeleton is ignored, and a package directory selects its service', () => {
   const folder = write(folderWith(), {
     'src/go.mod': 'module example.com/labs\n',
     'src/labrpc/labrpc.go': '',
@@ -53,7 +53,7 @@ test('a skeleton is passed over, and a package directory selects its service', (
   expect(() => readLayout(join(folder, 'src/mr'))).toThrow('faultline go-test');
 });
 
-test('several copies of the labs, or none, are refused', () => {
+test('a repository with several copies of the labs, or none, is rejected', () => {
   const folder = write(folderWith(), {
     'a/src/labrpc/x.go': '',
     'b/src/labrpc/x.go': '',

@@ -42,7 +42,7 @@ describe.runIf(canMount)('a mounted disk', () => {
   });
 
   test(
-    'works like any file system: files, folders, links, renames, large files, many names',
+    'a mounted disk supports files, folders, links, renames, large files and large folders',
     { tags: ['deep'] },
     async () => {
       expect(await run('cat before')).toBe('there before');
@@ -62,7 +62,7 @@ describe.runIf(canMount)('a mounted disk', () => {
     },
   );
 
-  test('has pipes, sockets, maps that write, locks, and files that are deleted while they are used', async () => {
+  test('a mounted disk supports pipes, sockets, writable mappings, locks and deletion of open files', async () => {
     expect(await run('mkfifo p; (echo through > p &); cat p')).toBe('through\n');
     expect(await run('exec 4<>gone; rm gone; echo still >&4; cat /proc/self/fd/4')).toBe('still\n');
     expect(await run('flock lock echo locked')).toBe('locked\n');
@@ -93,7 +93,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     expect(await run('cat c')).toBe('set-up');
   });
 
-  test.for(['sync -f a', 'sync'])('keeps what `%s` made durable', async (command) => {
+  test.for(['sync -f a', 'sync'])('a power loss keeps the data that `%s` made durable', async (command) => {
     const script = `printf kept > a; ${command}; printf lost >> a`;
     await run([...disk.wrapper, 'sh', '-ec', script].map(shellWord).join(' '));
     expect(await disk.powerOff()).toEqual({
@@ -111,18 +111,23 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     ['sync', 'a', 'a:x', 'a:x'],
     ['rename', 'a', 'a:x', 'b:x'],
     ['remove', 'b', 'b:x', ''],
-  ] as const)('holds a program before and after %s', async ([operation, file, ...states]) => {
-    await run('rm before');
-    const watches = (['before', 'after'] as const).map((when) => disk.watch({ when, operation, file }));
-    const finished = run('printf x > a; sync a; mv a b; rm b; echo done');
-    for (const [index, { reached, release }] of watches.entries()) {
-      expect(await reached).toMatchObject({ operation, file });
-      const stored = readdirSync(folder).map((name) => `${name}:${readFileSync(join(folder, name), 'utf8')}`);
-      expect(stored.join()).toBe(states[index]);
-      await release();
-    }
-    expect(await finished).toBe('done\n');
-  });
+  ] as const)(
+    'a mounted disk can hold a program before and after the operation %s',
+    async ([operation, file, ...states]) => {
+      await run('rm before');
+      const watches = (['before', 'after'] as const).map((when) => disk.watch({ when, operation, file }));
+      const finished = run('printf x > a; sync a; mv a b; rm b; echo done');
+      for (const [index, { reached, release }] of watches.entries()) {
+        expect(await reached).toMatchObject({ operation, file });
+        const stored = readdirSync(folder).map(
+          (name) => `${name}:${readFileSync(join(folder, name), 'utf8')}`,
+        );
+        expect(stored.join()).toBe(states[index]);
+        await release();
+      }
+      expect(await finished).toBe('done\n');
+    },
+  );
 
   test.for([
     ['before', ''],
@@ -136,13 +141,13 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     expect(readFileSync(`${folder}/a`, 'utf8')).toBe(left);
   });
 
-  test('keeps what was written by O_DSYNC', async () => {
+  test('a power loss keeps data that was written with O_DSYNC', async () => {
     await run('printf 0123456789 | dd of=d oflag=dsync bs=5 status=none');
     expect((await disk.powerOff()).files).toEqual([]);
     expect((await disk.counters()).syncs).toBe(2);
   });
 
-  test('delays syncs until the fault ends, and releases a killed program', async () => {
+  test('a slow disk delays syncs until the fault ends, and releases a killed program', async () => {
     await disk.trouble({ kind: 'slow', delay: 60_000 });
     const synced = run('echo x > a; sync a; echo done');
     await expect.poll(async () => (await disk.counters()).slowed).toBe(1);
@@ -160,7 +165,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     expect(readFileSync(`${folder}/a`, 'utf8')).toBe('x\n');
   });
 
-  test('fails syncs, and makes nothing durable by them', async () => {
+  test('a failing disk rejects syncs and makes nothing durable', async () => {
     await disk.trouble({ kind: 'fail' });
     expect(await fails('echo x > a; sync a')).toContain('Input/output error');
     await disk.trouble(null);
@@ -180,7 +185,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     expect(await disk.counters()).toEqual({ syncs: 2, slowed: 0, failed: 2 });
   });
 
-  test('flips one bit of what is stored, never in space that was only reserved', async () => {
+  test('a bit flip changes stored data, never space that was only reserved', async () => {
     mkdirSync(`${folder}/d`);
     await run('fallocate -l 1000000 a; printf stored > d/b; rm before; cat d/b');
     expect(await disk.flip(0.5)).toEqual({ file: 'd/b', offset: 3 });
@@ -190,7 +195,7 @@ print(open('mapped', 'rb').read()[4095:4100])`;
     expect(await disk.flip(0.5)).toBeUndefined();
   });
 
-  test('ends with its sandbox: no process and no mount is left', async () => {
+  test('no process or mount of the disk remains after its sandbox ends', async () => {
     expect(readFileSync('/proc/mounts', 'utf8')).not.toContain(folder);
     expect(withArgument(folder)).not.toEqual([]);
     await sandbox.close();

@@ -140,7 +140,7 @@ function follow(steps: readonly Step[], root: string): void {
 }
 
 describe('after a power loss', () => {
-  test('every name is there, and every file is as at its last sync, except for resizes before a later sync or name', () => {
+  test('a power loss keeps all names and restores each file to its last sync, except for resizes before a later sync or new name', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const folder = mkdtempSync(`${root}/`);
@@ -168,7 +168,7 @@ describe('a file', () => {
     expect(files.folders.lookup(ROOT, 'cookie').stat.mode & 0o777n).toBe(0o400n);
   });
 
-  test('that was deleted can be read, written and synced while it is open', () => {
+  test('a deleted file can be read, written and synced while it is open', () => {
     const files = new Files(root);
     const handle = make(files, 'temporary', 'one');
     const { id } = files.folders.lookup(ROOT, 'temporary');
@@ -183,7 +183,7 @@ describe('a file', () => {
     files.close(handle);
   });
 
-  test('keeps its unsynced data when its folder is renamed', () => {
+  test('a file keeps its unsynced data when its folder is renamed', () => {
     const files = new Files(root);
     const folder = files.folders.mkdir(ROOT, 'tmp', 0o700, owner).id;
     const { handle } = files.create(folder, 'log', 0o600, true, owner);
@@ -196,7 +196,7 @@ describe('a file', () => {
     expect(readFileSync(`${root}/data/log`, 'utf8')).toBe('synced');
   });
 
-  test('is not replaced where that is not wanted', () => {
+  test('a rename without replacement fails with EEXIST and keeps the target', () => {
     const files = new Files(root);
     for (const of of ['a', 'b']) files.close(make(files, of, of));
     expect(() => files.folders.rename(ROOT, 'a', ROOT, 'b', false)).toThrow('EEXIST');

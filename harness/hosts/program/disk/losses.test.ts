@@ -60,16 +60,19 @@ test.each<[Losses, boolean, string[]]>([
   ['names', true, ['a=n']],
   ['folders', false, ['a=o', 'a=o b=n']],
   ['folders', true, ['a=n']],
-])('loses: %s after a synced file replaced another, folder synced: %s', (loses, isSynced, expected) => {
-  const replace = (files: Files): void => {
-    const handle = write(files, 'b', 'n');
-    files.sync(handle)();
-    files.close(handle);
-    files.folders.rename(ROOT, 'b', ROOT, 'a', true);
-    if (isSynced) files.syncFolder(ROOT)();
-  };
-  expect(states(loses, replace)).toEqual(expected);
-});
+])(
+  '`loses: %s` leaves the expected states after a synced file replaces another (folder synced: %s)',
+  (loses, isSynced, expected) => {
+    const replace = (files: Files): void => {
+      const handle = write(files, 'b', 'n');
+      files.sync(handle)();
+      files.close(handle);
+      files.folders.rename(ROOT, 'b', ROOT, 'a', true);
+      if (isSynced) files.syncFolder(ROOT)();
+    };
+    expect(states(loses, replace)).toEqual(expected);
+  },
+);
 
 const open = (files: Files, name: string): number => files.open(files.folders.lookup(ROOT, name).id, true);
 const pages = (from: number, to: number) => ({ from: from * PAGE, to: to * PAGE });
