@@ -64,10 +64,10 @@ describe.runIf(available)('host lockstep', { tags: ['deep'] }, () => {
   });
 
   test('an unsupported system call ends the run as unknown', async () => {
-    const faultline = smallStore({ system: { command: ['perl', '-e', 'sleep 1; msgget 0, 0600'] } });
+    const faultline = smallStore({ system: { command: ['perl', '-e', 'sleep 1; syscall 139, 3'] } });
     const { stdout, all, exitCode } = await faultline(...RUN);
     expect(stdout.replaceAll(/\s+/g, ' '), all).toMatch(
-      /n1 \(perl, thread \d+\) made the system call msgget; .* --host netns/,
+      /n1 \(perl, thread \d+\) made the system call sysfs; .* --host netns/,
     );
     expect(exitCode).toBe(2);
   });

@@ -88,12 +88,12 @@ describe.runIf(available)('faultline exec', () => {
     'exec tolerates the fraction of unknown seeds that --max-unknown allows',
     { tags: ['deep'] },
     async () => {
-      const once = ['--', 'perl', '-e', 'unlink "marker" and msgget 0, 0600'];
+      const once = ['--', 'perl', '-e', 'unlink "marker" and syscall 139, 3'];
       const codes: number[] = [];
       for (const option of [[], ['--max-unknown', '10%']]) {
         writeFileSync(join(folder, 'marker'), '');
         const { exitCode, stdout } = await exec('--seeds', '5', ...option, ...once);
-        expect(stdout).toMatch(/1 seed was unknown, such as seed 1: .*msgget/);
+        expect(stdout).toMatch(/1 seed was unknown, such as seed 1: .*sysfs/);
         codes.push(exitCode);
       }
       expect(codes).toEqual([0, 2]);
@@ -101,7 +101,7 @@ describe.runIf(available)('faultline exec', () => {
   );
 
   test('a command that cannot be started is not reported as a failing test', async () => {
-    const unsupported = await exec('--seeds', '50', '--', 'perl', '-e', 'msgget 0, 0600');
+    const unsupported = await exec('--seeds', '50', '--', 'perl', '-e', 'syscall 139, 3');
     expect(unsupported.stdout).toContain('UNKNOWN 5 of 5 seeds');
     const missing = await exec('--', './missing');
     expect(missing.stderr).toContain('./missing does not exist or is not executable');

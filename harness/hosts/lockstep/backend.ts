@@ -4,7 +4,7 @@ import type { NodeId } from '../../../systems/contract.ts';
 import type { ContainerSupport } from '../containers/containers.ts';
 import { addressOf, BLACKHOLE_ADDRESS, WATCH_ADDRESS } from '../sandbox/addresses.ts';
 import { NodeNamespaces, type NodeNamespacesOptions } from '../netns/node-namespaces.ts';
-import type { Backend, NodeDisk, NodeSandbox } from '../program/backend.ts';
+import type { Backend, NodeBoot, NodeDisk, NodeSandbox } from '../program/backend.ts';
 import type { DiskOptions } from '../program/disk/disk.ts';
 import { delegateSetup } from '../sandbox/setup-command.ts';
 import { NODE_VARIABLE, TRACER_FOLDER } from './protocol.ts';
@@ -56,6 +56,11 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
         stop: () => undefined,
       },
     };
+  }
+
+  override async boot(node: NodeId): Promise<NodeBoot> {
+    const boot = await super.boot(node);
+    return { ...boot, restart: () => boot.restart().then(() => request('restartMachine', node)) };
   }
 
   async disk(

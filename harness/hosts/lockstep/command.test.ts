@@ -96,8 +96,8 @@ describe.runIf(available)('a command in lockstep', () => {
     ['sleep 1 while 1', { kind: 'timeout' }],
     ['kill SEGV => $$', { kind: 'killed', signal: 'SIGSEGV' }],
     [
-      'msgget 0, 0600',
-      { kind: 'unsupported', reason: 'the command (perl, thread 100) made the system call msgget' },
+      'syscall 139, 3',
+      { kind: 'unsupported', reason: 'the command (perl, thread 100) made the system call sysfs' },
     ],
     ['1 while 1', { kind: 'unsupported', reason: expect.stringContaining('(perl, thread 100) spins') }],
   ] as const)('is ended with its reason: %s', async ([script, end]) => {

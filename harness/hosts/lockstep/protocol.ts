@@ -163,6 +163,8 @@ export interface TracerControl {
   diskCounters(node: string): DiskCounters;
   settle(node: string): void;
   powerOff(node: string, loses: Losses, seed: number): DataLoss;
+  /** Restarts the node's uptime. */
+  restartMachine(node: string): void;
   powerOn(node: string): void;
   failWaitingSyncs(node: string): void;
   flip(node: string, where: number): Flipped | null;

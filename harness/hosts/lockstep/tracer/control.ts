@@ -70,6 +70,7 @@ function methodsOf(world: World, memoryFolders: MemoryFolders, isDriverKept: boo
     },
     keepInMemory: (folder) => memoryFolders.add(folder),
     setMounts: (root, mounts) => disks.containers.set(root, mounts),
+    restartMachine: (node) => void (threads.group(node).restartedAt = clock.now),
     addDisk: (node, folder, settings) => disks.add(node, folder, settings),
     trouble: (node, trouble) => disks.of(node).health.set(trouble),
     diskCounters: (node) => disks.of(node).health.counters,

@@ -1,6 +1,6 @@
 /** The set of processors that a thread may use. It only determines what the thread is told; the tracer schedules all threads. */
 import { errno } from '../kernel/libc.ts';
-import { longs } from '../kernel/memory.ts';
+import { ints } from '../kernel/memory.ts';
 import { cpuBits } from '../world/processors.ts';
 import type { Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
@@ -14,16 +14,14 @@ export const affinityCalls: Family = {
     if (size < MASK_SIZE || size % MASK_SIZE !== 0) return -errno.EINVAL;
     const target = targetOf(thread, world);
     if (target === undefined) return -errno.ESRCH;
-    if (thread.memory.read(thread.arg(2), MASK_SIZE).length < MASK_SIZE) return -errno.EFAULT;
     const mask = Buffer.alloc(MASK_SIZE);
     mask.writeBigUInt64LE(cpuBits(world.processors.allowedFor(target)));
-    thread.memory.write(thread.arg(2), mask);
+    thread.memory.store(thread.arg(2), mask);
     return MASK_SIZE;
   }),
   sched_setaffinity: quiet((thread, world) => {
     const size = Math.min(thread.int(1) >>> 0, MASK_SIZE);
-    const mask = thread.memory.read(thread.arg(2), size);
-    if (mask.length < size) return -errno.EFAULT;
+    const mask = thread.memory.load(thread.arg(2), size);
     const target = targetOf(thread, world);
     if (target === undefined) return -errno.ESRCH;
     const allowed = world.processors.all.filter((cpu) => ((mask[cpu >> 3] ?? 0) & (1 << (cpu & 7))) !== 0);
@@ -33,7 +31,7 @@ export const affinityCalls: Family = {
   }),
   getcpu: quiet((thread, { processors }) => {
     for (const [index, value] of [processors.currentOf(thread), 0].entries())
-      if (thread.arg(index) !== 0) thread.memory.write(thread.arg(index), longs(value).subarray(0, 4));
+      if (thread.arg(index) !== 0) thread.memory.store(thread.arg(index), ints(value));
     return 0;
   }),
 };

@@ -12,7 +12,9 @@ import { quiet, stateOf, type Family } from './handler.ts';
 import { FCNTL, SET_OWNER, STAMP_UNITS } from './lists.ts';
 import { waitForRecordLock } from './locks.ts';
 
-const CLOSE_RANGE_CLOEXEC = 4;
+/** With any other flag, `close_range` fails or closes nothing yet. */
+const CLOSE_RANGE_UNSHARE = 2;
+const O_CLOEXEC = 0x80000;
 const EPOLL_CTL_DEL = 2;
 const ASKING_FOR_SIGNALS: readonly number[] = [
   FCNTL.setOwner,
@@ -20,7 +22,7 @@ const ASKING_FOR_SIGNALS: readonly number[] = [
   FCNTL.setLease,
   FCNTL.notify,
 ];
-const SECCOMP = syscallNumber('seccomp');
+const [DUP3, SECCOMP] = [syscallNumber('dup3'), syscallNumber('seccomp')];
 /** The flags apply the filter to all threads, without speculation barriers. */
 const [SET_MODE_FILTER, FILTER_FLAGS] = [1, 1 | 4];
 
@@ -34,12 +36,13 @@ export const descriptorCalls: Family = {
   close: quiet((thread, world) => close(thread.process, world, thread.int(0))),
   dup: quiet(duplicate),
   'dup2 dup3': quiet((thread, world) => {
-    if (thread.int(0) === thread.int(1)) return PASS;
+    const hasBadFlags = thread.syscall === DUP3 && (thread.int(2) & ~O_CLOEXEC) !== 0;
+    if (thread.int(0) === thread.int(1) || hasBadFlags || thread.descriptor(0) === undefined) return PASS;
     close(thread.process, world, thread.int(1));
     return duplicate(thread, world);
   }),
   close_range: quiet((thread, world) => {
-    if ((thread.int(2) & CLOSE_RANGE_CLOEXEC) !== 0) return PASS;
+    if ((thread.int(2) & ~CLOSE_RANGE_UNSHARE) !== 0) return PASS;
     for (const fd of [...thread.process.descriptors.known.keys()])
       if (fd >= thread.int(0) >>> 0 && fd <= thread.int(1) >>> 0) close(thread.process, world, fd);
     return PASS;

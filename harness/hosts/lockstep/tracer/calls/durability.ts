@@ -41,7 +41,7 @@ export const durabilityCalls: Family = {
   'fsync fdatasync': step((thread, world) => {
     const descriptor = thread.descriptor(0);
     if (thread.isDriver || (descriptor?.kind !== 'file' && descriptor?.kind !== 'folder')) return PASS;
-    if ((descriptor.flags & O_PATH) !== 0) return PASS;
+    if ((descriptor.flags & O_PATH) !== 0 || descriptor.isInProc) return PASS;
     return sync(world, world.disks.opened(descriptor));
   }),
   'sync syncfs': step((thread, world) => {

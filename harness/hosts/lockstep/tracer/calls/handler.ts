@@ -56,6 +56,11 @@ export function* untilReady(wait: Wait & Required<Pick<Wait, 'descriptors'>>): T
   }
 }
 
+/** Like `untilReady`, for a call on one descriptor. `until` is the end of a socket's timeout. */
+export function untilUsable(descriptor: Descriptor, events: number, until: number): Task<Wakeup> {
+  return untilReady({ descriptors: [[descriptor, events]], until, failsAfterStop: until !== Infinity });
+}
+
 function isAnyReady(descriptors: NonNullable<Wait['descriptors']>): boolean {
   return descriptors.some(([descriptor, events]) => descriptor.isReady(events));
 }

@@ -17,6 +17,7 @@ import { pollCalls } from './poll.ts';
 import { priorityCalls } from './priorities.ts';
 import { processCalls } from './processes.ts';
 import { ptraceCalls } from './ptrace.ts';
+import { queueCalls } from './queues.ts';
 import { readCalls } from './read.ts';
 import { receiveCalls } from './receive.ts';
 import { missingCall, refusedCalls } from './refused.ts';
@@ -42,6 +43,7 @@ const FAMILIES = [
   priorityCalls,
   processCalls,
   ptraceCalls,
+  queueCalls,
   readCalls,
   receiveCalls,
   refusedCalls,

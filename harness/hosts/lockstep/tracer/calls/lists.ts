@@ -19,7 +19,7 @@ inotify_init inotify_init1 inotify_add_watch inotify_rm_watch
 
 socket socketpair getsockname getpeername epoll_create epoll_create1 epoll_ctl eventfd eventfd2
 
-shmget shmdt semget
+shmget shmdt semget msgget mq_open mq_unlink mq_getsetattr
 
 chroot pivot_root mount umount2 unshare setns sethostname setdomainname open_tree move_mount fsopen fsconfig fsmount
 fspick mount_setattr`;
@@ -58,6 +58,7 @@ export const STOPPED_FOR: readonly (readonly [name: string, argument: number, va
     ['ioctl', 1, [...SET_OWNER, FIONREAD, ...Object.keys(STAMP_UNITS).map(Number)]],
     ['semctl', 2, [IPC_STAT]],
     ['shmctl', 1, [IPC_STAT]],
+    ['msgctl', 1, [IPC_STAT]],
     ['prctl', 0, Object.values(PRCTL)],
     ['setsockopt', 2, Object.values(TCP_OPTION)],
   ];

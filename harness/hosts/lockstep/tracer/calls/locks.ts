@@ -12,7 +12,7 @@ const LOCK_NB = 4;
 /** The size of `flock`, and the offset of the holder's process id. */
 const LOCK = { size: 32, holder: 24 } as const;
 const SEMOP = syscallNumber('semop');
-const IPC_NOWAIT = 0x800;
+export const IPC_NOWAIT = 0x800;
 const SEMBUF = { size: 6, flags: 4 } as const;
 const MAX_OPERATIONS = 500;
 const SEMAPHORE_CHANGED = 'semaphore changed';
@@ -43,7 +43,7 @@ export const lockCalls: Family = {
 };
 
 /** Runs the call, and sets the times at `offsets` in its result to the present, unless they are zero. */
-function withVirtualTimes(
+export function withVirtualTimes(
   thread: Thread,
   { clock }: World,
   address: number,
@@ -117,7 +117,11 @@ function* operateSemaphores(thread: Thread, { clock, threads }: World): Task {
     if (result === 0) threads.notify(SEMAPHORE_CHANGED);
     if (result === -errno.EINVAL && hasWaited) return -errno.EIDRM;
     if (result !== -errno.EAGAIN || !mayWait || clock.now >= until) return result;
-    const wakeup = yield { channel: SEMAPHORE_CHANGED, until: Math.min(until, clock.after(SEMAPHORE_RETRY)) };
+    const wakeup = yield {
+      channel: SEMAPHORE_CHANGED,
+      until: Math.min(until, clock.after(SEMAPHORE_RETRY)),
+      failsAfterStop: true,
+    };
     if (wakeup === 'signal') return -errno.EINTR;
   }
 }

@@ -1,5 +1,4 @@
 /** System calls that query the machine. Every run sees an idle machine with the same amount of memory. */
-import { UPTIME } from '../world/clock.ts';
 import { errno } from '../kernel/libc.ts';
 import { longs, SECOND, timespec } from '../kernel/memory.ts';
 import { MEMORY } from '../world/system-files.ts';
@@ -30,10 +29,15 @@ export const machineCalls: Family = {
     const { process } = thread;
     if (thread.arg(0) !== 0)
       write(thread, 0, longs(ticks(cpu.of(process.cpu)), 0, ticks(process.childrenTime), 0));
-    return ticks(UPTIME * SECOND + clock.now);
+    return Math.floor(clock.uptimeOf(process.group) * TICKS_PER_SECOND);
   }),
   sysinfo: quiet((thread, { clock }) => {
-    const [uptime, free, processes, unit] = [UPTIME + Math.floor(clock.now / SECOND), MEMORY * 0.75, 100, 1];
+    const [uptime, free, processes, unit] = [
+      Math.floor(clock.uptimeOf(thread.process.group)),
+      MEMORY * 0.75,
+      100,
+      1,
+    ];
     return write(thread, 0, longs(uptime, 0, 0, 0, MEMORY, free, 0, 0, 0, 0, processes, 0, 0, unit));
   }),
 };

@@ -4,6 +4,7 @@ import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import { CallError, errno, POLLIN, POLLOUT, POLLPRI } from '../kernel/libc.ts';
 import { longs, readLong, SECOND, timespec } from '../kernel/memory.ts';
+import { isInterrupted } from '../world/signals.ts';
 import { PASS, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { polling } from './busy-poll.ts';
@@ -36,11 +37,14 @@ export const pollCalls: Family = {
     if (result !== -ERESTART_RESTARTBLOCK) return result;
     return wakeup === 'signal' ? -ERESTARTNOHAND : 0;
   }),
-  ppoll: step((thread, world) => waitAndCollect(thread, world, polled(thread), 2, 1, maskOf(thread, 3))),
-  select: step((thread, world) => waitAndCollect(thread, world, selected(thread), 4, 1000, 0)),
-  pselect6: step((thread, world) => {
-    return waitAndCollect(thread, world, selected(thread), 4, 1, indirectMaskAt(thread, thread.arg(5)));
+  ppoll: step(function* (thread, world) {
+    const [descriptors, mask, until] = [polled(thread), maskOf(thread, 3), inTimespec(thread, world, 2)];
+    if (descriptors === undefined || until <= world.clock.now) return PASS;
+    yield* untilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
+    return collect(thread, world, until, 2, 1);
   }),
+  select: step((thread, world) => select(thread, world, 1000, 0)),
+  pselect6: step((thread, world) => select(thread, world, 1, indirectMaskAt(thread, thread.arg(5)))),
 };
 
 export function signalMaskAt({ memory }: Thread, address: number): bigint | undefined {
@@ -84,27 +88,40 @@ function inTimespec(thread: Thread, { clock }: World, index: number, unit = 1): 
 function* epoll(thread: Thread, { clock }: World, until: number, mask: number): Task {
   const descriptor = thread.descriptor(0);
   if (descriptor?.isEpoll !== true || thread.int(2) <= 0 || until <= clock.now) return PASS;
-  const wakeup = yield* untilReady({
-    descriptors: [[descriptor, POLLIN]],
-    until,
-    blocked: signalMaskAt(thread, mask),
-  });
+  const blocked = signalMaskAt(thread, mask);
+  const wait = { descriptors: [[descriptor, POLLIN]], until, blocked, failsAfterStop: true } as const;
+  const wakeup = yield* untilReady(wait);
+  if (wakeup === 'signal' && !isInterrupted(thread, wait)) return -errno.EINTR;
   return wakeup === 'timeout' || (descriptor.isDetached && wakeup === 'ready') ? 0 : PASS;
 }
 
-/** For the calls that write the remaining time back to their timeout, which is argument `index`. */
-function* waitAndCollect(
-  thread: Thread,
-  world: World,
-  descriptors: Watched | undefined,
-  index: 2 | 4,
-  unit: number,
-  mask: number,
-): Task {
-  const { clock } = world;
-  const until = inTimespec(thread, world, index, unit);
-  if (descriptors === undefined || until <= clock.now) return PASS;
-  yield* untilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
+function* select(thread: Thread, world: World, unit: number, mask: number): Task {
+  const { memory } = thread;
+  const count = thread.int(0) > FD_SETSIZE ? Math.min(thread.int(0), tableSizeOf(thread)) : thread.int(0);
+  if (count < 0) return PASS;
+  const sets = [POLLIN, POLLOUT, POLLPRI].flatMap((events, index) => {
+    const address = thread.arg(index + 1);
+    return address === 0 ? [] : [{ events, address, bits: memory.load(address, Math.ceil(count / 8)) }];
+  });
+  const wanted: [number, number][] = [];
+  for (const { events, bits } of sets)
+    for (let fd = 0; fd < count; fd++)
+      if ((bits[fd >> 3]! & (1 << (fd & 7))) !== 0) wanted.push([fd, events]);
+  const until = inTimespec(thread, world, 4, unit);
+  let descriptors = copiesOf(thread, wanted);
+  if (descriptors === undefined || until <= world.clock.now) return PASS;
+  for (;;) {
+    const wakeup = yield* untilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
+    const result = collect(thread, world, until, 4, unit);
+    if (result !== 0 || wakeup !== 'ready') return result;
+    // `poll` always reports a hang-up, but `select` does so only in the set of readable descriptors.
+    descriptors = descriptors.filter(([each, events]) => each.fd >= 0 && !each.isReady(events));
+    for (const { address, bits } of sets) memory.store(address, bits);
+  }
+}
+
+/** Runs a call without waiting, and writes the remaining time back to its timeout, which is argument `index`. */
+function collect(thread: Thread, { clock }: World, until: number, index: 2 | 4, unit: number): number {
   if (thread.arg(index) !== 0)
     thread.memory.write(thread.arg(index), timespec(remainingOf(until, clock.now), unit));
   return thread.execute({ [index]: clock.noTimeout });
@@ -118,18 +135,6 @@ function polled(thread: Thread): Watched | undefined {
   const wanted: [number, number][] = [];
   for (let at = 0; at < entries.length; at += 8)
     if (entries.readInt32LE(at) >= 0) wanted.push([entries.readInt32LE(at), entries.readUInt16LE(at + 4)]);
-  return copiesOf(thread, wanted);
-}
-
-function selected(thread: Thread): Watched | undefined {
-  const count = thread.int(0) > FD_SETSIZE ? Math.min(thread.int(0), tableSizeOf(thread)) : thread.int(0);
-  if (count < 0) return undefined;
-  const wanted: [number, number][] = [];
-  [POLLIN, POLLOUT, POLLPRI].forEach((events, index) => {
-    if (thread.arg(index + 1) === 0) return;
-    const set = thread.memory.load(thread.arg(index + 1), Math.ceil(count / 8));
-    for (let fd = 0; fd < count; fd++) if ((set[fd >> 3]! & (1 << (fd & 7))) !== 0) wanted.push([fd, events]);
-  });
   return copiesOf(thread, wanted);
 }
 

@@ -1,7 +1,8 @@
 /** Priorities and scheduling policies. Programs read back what they set, but only the tracer schedules threads. */
+import { statSync } from 'node:fs';
 import { CallError, errno, sys } from '../kernel/libc.ts';
 import { ints, readLong } from '../kernel/memory.ts';
-import { DEFAULT_PRIORITY, type Priority, type Thread } from '../world/thread.ts';
+import { DEFAULT_PRIORITY, RESET_ON_FORK, type Priority, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { quiet, type Family } from './handler.ts';
 
@@ -9,7 +10,6 @@ const [PRIO_PROCESS, PRIO_PGRP, PRIO_USER] = [0, 1, 2];
 const NICE = { least: -20, most: 19 } as const;
 const REAL_TIME_POLICIES = [1, 2];
 const OTHER_POLICIES = [0, 3, 5];
-const RESET_ON_FORK = 0x40000000;
 const MAX_REAL_TIME = 99;
 const IO_CLASS = { shift: 13, realTime: 1, last: 3 } as const;
 /** Offsets in `sched_attr`, and its first size. */
@@ -26,9 +26,9 @@ export const priorityCalls: Family = {
       Math.min(...selected(thread, world, thread.int(0), thread.int(1)).map(({ priority }) => priority.nice)),
   ),
   setpriority: quiet((thread, world) => {
-    const nice = Math.min(Math.max(thread.int(2), NICE.least), NICE.most);
+    const nice = niceOf(thread.int(2));
     const targets = selected(thread, world, thread.int(0), thread.int(1));
-    if (!targets.every((target) => mayBeNice(target, nice))) return -errno.EACCES;
+    if (!isRoot(thread) && !targets.every((target) => mayBeNice(target, nice))) return -errno.EACCES;
     return change(targets, { nice });
   }),
   ioprio_get: quiet(
@@ -37,12 +37,12 @@ export const priorityCalls: Family = {
   ioprio_set: quiet((thread, world) => {
     const io = thread.int(2);
     if (io >>> IO_CLASS.shift > IO_CLASS.last) return -errno.EINVAL;
-    if (io >>> IO_CLASS.shift === IO_CLASS.realTime && !isRoot()) return -errno.EPERM;
+    if (io >>> IO_CLASS.shift === IO_CLASS.realTime && !isRoot(thread)) return -errno.EPERM;
     return change(selected(thread, world, thread.int(0) - 1, thread.int(1)), { io });
   }),
   sched_getscheduler: quiet((thread, world) => named(thread, world).priority.policy),
   sched_setscheduler: quiet((thread, world) =>
-    setPolicy(named(thread, world), thread.int(1), parameterAt(thread, 2)),
+    setPolicy(thread, named(thread, world), thread.int(1), parameterAt(thread, 2)),
   ),
   sched_getparam: quiet((thread, world) => {
     if (thread.arg(1) === 0) return -errno.EINVAL;
@@ -51,7 +51,7 @@ export const priorityCalls: Family = {
   }),
   sched_setparam: quiet((thread, world) => {
     const target = named(thread, world);
-    return setPolicy(target, target.priority.policy, parameterAt(thread, 1));
+    return setPolicy(thread, target, target.priority.policy, parameterAt(thread, 1));
   }),
   sched_getattr: quiet((thread, world) => {
     if (thread.arg(1) === 0 || thread.int(2) < ATTRIBUTES.size || thread.int(3) !== 0) return -errno.EINVAL;
@@ -63,16 +63,21 @@ export const priorityCalls: Family = {
   sched_setattr: quiet((thread, world) => {
     if (thread.arg(1) === 0 || thread.int(2) !== 0) return -errno.EINVAL;
     const [target, attributes] = [named(thread, world), thread.memory.load(thread.arg(1), ATTRIBUTES.size)];
-    const nice = attributes.readInt32LE(ATTRIBUTES.nice);
-    if (!mayBeNice(target, nice)) return -errno.EPERM;
+    const size = attributes.readUInt32LE();
+    if (size !== 0 && size < ATTRIBUTES.size) return -errno.E2BIG;
+    const nice = niceOf(attributes.readInt32LE(ATTRIBUTES.nice));
+    if (!isRoot(thread) && !mayBeNice(target, nice)) return -errno.EPERM;
     const policy = attributes.readInt32LE(ATTRIBUTES.policy);
     return (
-      setPolicy(target, policy, attributes.readInt32LE(ATTRIBUTES.realTime)) || change([target], { nice })
+      setPolicy(thread, target, policy, attributes.readInt32LE(ATTRIBUTES.realTime)) ||
+      change([target], { nice })
     );
   }),
 };
 
-const isRoot = (): boolean => process.getuid!() === 0;
+/** A thread's folder in `/proc` belongs to its effective user. */
+const isRoot = ({ tid }: Thread): boolean => process.getuid!() === 0 && statSync(`/proc/${tid}`).uid === 0;
+const niceOf = (wanted: number): number => Math.min(Math.max(wanted, NICE.least), NICE.most);
 
 /** Returns the threads that the first two arguments of `getpriority` name. */
 function selected(thread: Thread, { threads }: World, which: number, who: number): readonly Target[] {
@@ -100,18 +105,18 @@ function parameterAt(thread: Thread, index: number): number {
   return thread.memory.load(thread.arg(index), 4).readInt32LE();
 }
 
-function setPolicy(target: Target, policy: number, realTime: number): number {
+function setPolicy(caller: Thread, target: Target, policy: number, realTime: number): number {
   const isRealTime = REAL_TIME_POLICIES.includes(policy & ~RESET_ON_FORK);
   const isValid = isRealTime
     ? realTime >= 1 && realTime <= MAX_REAL_TIME
     : OTHER_POLICIES.includes(policy & ~RESET_ON_FORK) && realTime === 0;
   if (!isValid) return -errno.EINVAL;
-  if (isRealTime && !isRoot() && realTime > limitOf(target, RLIMIT.realTime)) return -errno.EPERM;
+  if (isRealTime && !isRoot(caller) && realTime > limitOf(target, RLIMIT.realTime)) return -errno.EPERM;
   return change([target], { policy, realTime });
 }
 
 function mayBeNice(target: Target, nice: number): boolean {
-  return isRoot() || nice >= target.priority.nice || 20 - nice <= limitOf(target, RLIMIT.nice);
+  return nice >= target.priority.nice || 20 - nice <= limitOf(target, RLIMIT.nice);
 }
 
 function limitOf({ tid }: Target, resource: number): number {

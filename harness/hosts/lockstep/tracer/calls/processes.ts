@@ -49,7 +49,7 @@ function waitForInfo(thread: Thread, world: World): number | Task {
   const result = thread.execute({ 2: info, 3: options | WAIT.noHang });
   if (result < 0) return result;
   const ended = memory.load(info + CHILD.pid, 4).readInt32LE();
-  if (ended !== 0) return collected(thread, 0, thread.arg(4), ended);
+  if (ended !== 0) return collected(thread, 0, thread.arg(4), (options & WAIT.keep) === 0 ? ended : 0);
   const pidfd = type === ID_TYPE.pidfd ? thread.descriptor(1) : undefined;
   const pid =
     { [ID_TYPE.all]: -1, [ID_TYPE.pid]: id, [ID_TYPE.group]: -id }[type] ?? Number(pidfd?.info('Pid'));

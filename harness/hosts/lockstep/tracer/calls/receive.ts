@@ -7,7 +7,7 @@ import { isListening, MSG_DONTWAIT, timeoutOf, typeOf } from '../world/sockets.t
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { receiveSubstitutes } from './descriptors.ts';
-import { holding, interrupted, step, subCall, untilReady, type Family } from './handler.ts';
+import { holding, interrupted, step, subCall, untilUsable, type Family } from './handler.ts';
 import { FIONREAD } from './lists.ts';
 import {
   BATCH,
@@ -57,7 +57,7 @@ export function* receive(
   const wantsAll = (flags & MSG.waitAll) !== 0 && typeOf(socket).isStream;
   if (socket.isReady() ? !wantsAll : failsAtOnce(socket)) return PASS;
   const until = world.clock.after(timeoutOf(socket, 'receiveTimeout'));
-  const wakeup = yield* untilReady({ descriptors: [[socket, POLLIN]], until });
+  const wakeup = yield* untilUsable(socket, POLLIN, until);
   if (wakeup !== 'ready') return wakeup === 'signal' ? interrupted(thread, until) : -errno.EAGAIN;
   if (socket.isDetached) return readFor(thread, socket, envelope.vectors);
   if (!wantsAll || hasEnough(socket, envelope)) return PASS;
@@ -99,8 +99,7 @@ function* receiveAll(
   const hasDescriptors = (): boolean =>
     header !== undefined && passedDescriptors(controlMessages(thread, envelopeAt(thread, header))).length > 0;
   while (done > 0 && done < lengthOf(vectors) && !hasDescriptors()) {
-    if ((yield* untilReady({ descriptors: [[socket, POLLIN]], until })) !== 'ready' || socket.isDetached)
-      break;
+    if ((yield* untilUsable(socket, POLLIN, until)) !== 'ready' || socket.isDetached) break;
     const [received, used] = transferPart(thread, world, RECVMSG, envelope, { done, flags });
     if (received <= 0) break;
     done += received;
@@ -185,7 +184,7 @@ function whenAcceptable(thread: Thread, { clock }: World, flags: number): Outcom
   if (!mayWait(socket, 0) || (flags & ~ACCEPT_FLAGS) !== 0 || !isListening(socket)) return PASS;
   const until = clock.after(timeoutOf(socket, 'receiveTimeout'));
   return (function* (): Task {
-    const wakeup = yield* untilReady({ descriptors: [[socket, POLLIN]], until });
+    const wakeup = yield* untilUsable(socket, POLLIN, until);
     if (wakeup !== 'ready') return wakeup === 'signal' ? interrupted(thread, until) : -errno.EAGAIN;
     // The socket was closed meanwhile, usually after `shutdown`, for which Linux returns this error.
     return socket.isDetached ? -errno.EINVAL : PASS;

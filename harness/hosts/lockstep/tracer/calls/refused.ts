@@ -10,7 +10,8 @@ const MISSING = `
 io_uring_setup io_uring_enter io_uring_register openat2 futex_waitv futex_wake futex_wait futex_requeue perf_event_open
 bpf userfaultfd get_mempolicy set_mempolicy set_mempolicy_home_node mbind move_pages migrate_pages name_to_handle_at
 open_by_handle_at cachestat statmount listmount landlock_create_ruleset memfd_secret keyctl add_key request_key
-fanotify_init process_mrelease lsm_get_self_attr lsm_set_self_attr lsm_list_modules`;
+landlock_add_rule landlock_restrict_self fanotify_init fanotify_mark process_mrelease
+lsm_get_self_attr lsm_set_self_attr lsm_list_modules`;
 /** Calls that Linux has removed or never had. */
 const OBSOLETE = `
 _sysctl uselib create_module get_kernel_syms query_module nfsservctl getpmsg putpmsg afs_syscall tuxcall security

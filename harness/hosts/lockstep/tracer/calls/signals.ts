@@ -20,6 +20,7 @@ const SIGTIMEDWAIT = syscallNumber('rt_sigtimedwait');
 const INFO_SIZE = 128;
 const EVERY_PROCESS = -1;
 const SA_NOCLDSTOP = 1;
+const [SI_SIGIO, SI_TIMER, SI_KERNEL] = [-5, -2, 0x80];
 
 export const signalCalls: Family = {
   kill: step((thread, world) => {
@@ -64,13 +65,21 @@ export const signalCalls: Family = {
     if (thread.arg(0) !== 0) yield { blocked: signalMaskAt(thread, maskOf(thread, 0)) };
     return PASS;
   }),
-  rt_sigtimedwait: step(function* (thread, { clock }) {
+  rt_sigtimedwait: step(function* (thread, { clock, jobs }) {
     if (thread.arg(0) === 0 || thread.arg(3) !== 8) return PASS;
     const until = thread.arg(2) === 0 ? Infinity : clock.after(thread.memory.duration(thread.arg(2)));
     // Check for a pending signal even if no process sent one, because the kernel raises some itself, such as SIGPIPE.
     thread.mayHaveSignal = true;
-    const wakeup = yield { until, awaited: signalMaskAt(thread, thread.arg(0)) ?? 0n };
-    return wakeup === 'signal' ? PASS : -errno.EAGAIN;
+    const wait = { until, awaited: signalMaskAt(thread, thread.arg(0)) ?? 0n, failsAfterStop: true };
+    if ((yield wait) !== 'signal') return -errno.EAGAIN;
+    const result = thread.execute({ 2: clock.noTimeout });
+    if (result > 0 && thread.arg(1) !== 0) {
+      const info = thread.memory.load(thread.arg(1), INFO_SIZE);
+      jobs.correctInfo(thread.process, info);
+      thread.memory.store(thread.arg(1), info);
+    }
+    updateSignalDescriptors(thread.process);
+    return result === -errno.EAGAIN ? -errno.EINTR : result;
   }),
   signalfd: quiet((thread) => openSignalDescriptor(thread, 0)),
   signalfd4: quiet((thread) => openSignalDescriptor(thread, thread.int(3))),
@@ -148,7 +157,7 @@ function openSignalDescriptor(thread: Thread, flags: number): number {
 /** Reads from a signal descriptor as many `signalfd_siginfo` as are pending and fit. */
 export function* readSignals(
   thread: Thread,
-  { clock }: World,
+  { clock, jobs }: World,
   descriptor: Descriptor,
   vectors: Vectors,
 ): Task {
@@ -164,7 +173,9 @@ export function* readSignals(
     const address = clock.lend(Buffer.alloc(INFO_SIZE), mask.length);
     if (thread.execute({ 0: clock.lend(mask), 1: address, 2: clock.noTimeout, 3: 8 }, SIGTIMEDWAIT) < 0)
       break;
-    records.push(recordOf(memory.load(address, INFO_SIZE)));
+    const info = memory.load(address, INFO_SIZE);
+    jobs.correctInfo(process, info);
+    records.push(recordOf(info));
   }
   updateSignalDescriptors(process);
   return records.length === 0 ? -errno.EAGAIN : memory.scatter(vectors, Buffer.concat(records));
@@ -173,10 +184,19 @@ export function* readSignals(
 /** Converts a `siginfo_t` to a `signalfd_siginfo`. */
 function recordOf(info: Buffer): Buffer {
   const record = Buffer.alloc(INFO_SIZE);
+  const [signal, code] = [info.readInt32LE(), info.readInt32LE(8)];
+  const isSpecific = code > 0 && code < SI_KERNEL;
   info.copy(record, 0, 0, 12); // number, error and code
-  info.copy(record, 12, 16, 24); // sender's process and user
-  info.copy(record, 40, 24, 28); // exit status
-  info.copy(record, 44, 24, 28); // value as an integer
-  info.copy(record, 48, 24, 32); // value as a pointer
+  if (code === SI_TIMER) {
+    info.copy(record, 24, 16, 20); // timer id
+    info.copy(record, 32, 20, 24); // overruns
+  } else if (code === SI_SIGIO || (isSpecific && signal !== signals.SIGCHLD)) {
+    info.copy(record, 28, 16, 20); // events
+    info.copy(record, 20, 24, 28); // descriptor
+    return record;
+  } else info.copy(record, 12, 16, 24); // sender's process and user
+  if (isSpecific) info.copy(record, 40, 24, 28); // exit status
+  if (code < 0) info.copy(record, 44, 24, 28); // value as an integer
+  if (code < 0) info.copy(record, 48, 24, 32); // value as a pointer
   return record;
 }

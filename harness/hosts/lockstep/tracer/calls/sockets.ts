@@ -8,7 +8,7 @@ import { ints, SECOND } from '../kernel/memory.ts';
 import { IPPROTO_TCP, isInternet, localOf, portOf, sendAtOnce, timeoutOf, typeOf } from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { quiet, stateOf, step, type Family } from './handler.ts';
+import { interrupted, quiet, stateOf, step, type Family } from './handler.ts';
 import { TCP_OPTION } from './lists.ts';
 
 /** A large listen backlog, because a full queue drops handshakes, which the kernel would retry in real time. */
@@ -130,7 +130,7 @@ function connect(thread: Thread, world: World): Outcome | Task {
     return connectWatched(thread, world, socket);
   if (obstacle !== 'stall') return obstacle === undefined ? PASS : -errno.ECONNREFUSED;
   return socket.isBlocking
-    ? connectWhenHealed(world, socket, link)
+    ? connectWhenHealed(thread, world, socket, address, link)
     : network.connectLater(socket, address, link);
 }
 
@@ -141,12 +141,22 @@ function* connectWatched(thread: Thread, { network }: World, socket: Descriptor)
   return result;
 }
 
-function* connectWhenHealed({ network, clock }: World, socket: Descriptor, link: LinkState): Task {
+function* connectWhenHealed(
+  thread: Thread,
+  { network, clock }: World,
+  socket: Descriptor,
+  address: Buffer,
+  link: LinkState,
+): Task {
   const timeout = timeoutOf(socket, 'sendTimeout');
   const until = clock.after(Math.min(timeout, CONNECT_TIMEOUT));
   while (network.obstacle(link) === 'stall') {
+    if (socket.isDetached) return -errno.EBADF;
+    // After the socket's own timeout, the attempt goes on as that of a non-blocking socket.
+    if (clock.now >= until && timeout < CONNECT_TIMEOUT)
+      return socket.withoutBlocking(() => network.connectLater(socket, address, link));
     if (clock.now >= until) return -errno.ETIMEDOUT;
-    yield { until: clock.after(CONNECT_RETRY), ignoresSignals: true };
+    if ((yield { until: clock.after(CONNECT_RETRY) }) === 'signal') return interrupted(thread, timeout);
   }
   return network.obstacle(link) === undefined ? PASS : -errno.ECONNREFUSED;
 }

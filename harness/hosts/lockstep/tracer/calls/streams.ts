@@ -9,7 +9,7 @@ import type { Descriptor } from '../world/descriptors.ts';
 import { MSG_DONTWAIT, send, timeoutOf, typeOf } from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { holding, interrupted, untilReady } from './handler.ts';
+import { holding, interrupted, untilUsable } from './handler.ts';
 import { SENDMSG, transferPart, type Envelope } from './messages.ts';
 
 /** A pipe that is writable takes this many bytes without blocking, and a local stream socket half as many. */
@@ -124,7 +124,7 @@ function* inParts(
       // A datagram socket can be writable although the receiver's queue is full, and an eventfd for a smaller count.
       const wakeup = target.isReady(POLLOUT)
         ? yield { until: Math.min(until, clock.after(MILLISECOND)) }
-        : yield* untilReady({ descriptors: [[target, POLLOUT]], until });
+        : yield* untilUsable(target, POLLOUT, until);
       if (wakeup === 'signal') return done > 0 ? done : interrupted(thread, until);
       if (wakeup === 'timeout' && clock.now >= until) return done > 0 ? done : -errno.EAGAIN;
     }

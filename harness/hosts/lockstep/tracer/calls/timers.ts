@@ -5,7 +5,7 @@ import { CallError, errno, signals, sys } from '../kernel/libc.ts';
 import { ints, SECOND, timespec } from '../kernel/memory.ts';
 import { isSystemClock, PROCESS_CPU } from '../world/clock.ts';
 import type { Descriptor, Substitute } from '../world/descriptors.ts';
-import { clearEvents, countEvent, masksOf, signalBit, signalSent } from '../world/signals.ts';
+import { clearEvents, countEvent, ITIMER_SIGNALS, masksOf, signalBit, signalSent } from '../world/signals.ts';
 import type { Process, Thread } from '../world/thread.ts';
 import { IntervalTimer, type TimeBase } from '../world/timers.ts';
 import type { World } from '../world/world.ts';
@@ -15,8 +15,6 @@ import { baseOf, TIMER_ABSTIME } from './time.ts';
 export const EVENTFD = syscallNumber('eventfd2');
 /** The flags that `timerfd_create` and `signalfd4` accept: O_NONBLOCK and O_CLOEXEC. */
 export const DESCRIPTOR_FLAGS = constants.O_NONBLOCK | 0x80000;
-/** The signals of ITIMER_REAL, ITIMER_VIRTUAL and ITIMER_PROF. */
-const ITIMER_SIGNALS = [signals.SIGALRM, signals.SIGVTALRM, signals.SIGPROF];
 const SIGEV = { signal: 0, none: 1, thread: 2, threadId: 4 } as const;
 const SI_TIMER = -2;
 const LAST_SIGNAL = 64;

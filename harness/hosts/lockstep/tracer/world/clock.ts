@@ -8,7 +8,9 @@ import { ints, readLong, SECOND, writeLong, type Memory } from '../kernel/memory
 
 export const MILLISECOND = 1e6;
 /** The uptime at the start of a run, in seconds. */
-export const UPTIME = 1000;
+const UPTIME = 1000;
+/** The uptime of a machine whose power has just returned, in seconds. */
+const BOOT_DURATION = 10;
 export const REALTIME = 0;
 export const MONOTONIC = 1;
 const WALL_CLOCKS = [REALTIME, 5, 8, 11];
@@ -32,6 +34,7 @@ export const HORIZON = 100 * 86_400 * SECOND;
 export interface ClockOwner {
   readonly isDriver: boolean;
   readonly skew: (Skew & { readonly since: number }) | undefined;
+  readonly restartedAt: number | undefined;
 }
 
 export class Clock {
@@ -41,6 +44,7 @@ export class Clock {
   readonly #page: Buffer;
   readonly #address: number;
   #shownSkew = NaN;
+  #shownBoot = NaN;
   #scale = 1;
 
   constructor(file: string) {
@@ -50,7 +54,6 @@ export class Clock {
     const address = checked('mmap', sys.mmap(0, SHARED_SIZE, 3, 1, openSync(file, 'r+'), 0));
     this.#address = address;
     this.#page = Buffer.from(view(address, SHARED_SIZE));
-    for (const id of UPTIME_CLOCKS) writeLong(this.#page, DATA.offsets + id * 8, UPTIME * SECOND);
     ints(...READINGS).copy(this.#page, DATA.durations);
   }
 
@@ -68,6 +71,10 @@ export class Clock {
     writeLong(this.#page, DATA.now, this.now);
     writeLong(this.#page, DATA.scale, owner.isDriver ? 0 : this.#scale);
     writeLong(this.#page, DATA.budget, owner.isDriver ? BUDGET.driver : BUDGET.program);
+    const boot = bootOf(owner);
+    if (boot !== this.#shownBoot)
+      for (const id of UPTIME_CLOCKS) writeLong(this.#page, DATA.offsets + id * 8, -boot);
+    this.#shownBoot = boot;
     const skew = this.skewOf(owner);
     if (skew === this.#shownSkew) return;
     this.#shownSkew = skew;
@@ -107,7 +114,7 @@ export class Clock {
 
   /** Returns what clock `id` shows. */
   reading(id: number, owner: ClockOwner): [seconds: number, ns: number] {
-    const ns = this.now + (WALL_CLOCKS.includes(id) ? this.skewOf(owner) : 0);
+    const ns = this.now + this.#offsetOf(id, owner);
     const seconds = Math.floor(ns / SECOND);
     return [originOf(id) + seconds, ns - seconds * SECOND];
   }
@@ -124,8 +131,12 @@ export class Clock {
 
   /** Like `at`, but returns the ns from now, which may be negative. */
   until(id: number, owner: ClockOwner, memory: Memory, address: number): number {
-    const skew = WALL_CLOCKS.includes(id) ? this.skewOf(owner) : 0;
-    return memory.duration(address, 1, originOf(id)) - skew - this.now;
+    return memory.duration(address, 1, originOf(id)) - this.#offsetOf(id, owner) - this.now;
+  }
+
+  /** In seconds, with a fraction. */
+  uptimeOf(owner: ClockOwner): number {
+    return (this.now - bootOf(owner)) / SECOND;
   }
 
   /** Places bytes where the running thread can read them, and returns their address there. `at` is an offset. */
@@ -138,6 +149,21 @@ export class Clock {
   get noTimeout(): number {
     return SHARED_ADDRESS + DATA.zero;
   }
+
+  /** Returns how far clock `id` is ahead of its origin plus the virtual time, in ns. */
+  #offsetOf(id: number, owner: ClockOwner): number {
+    return WALL_CLOCKS.includes(id) ? this.skewOf(owner) : -bootOf(owner) - UPTIME * SECOND;
+  }
+}
+
+/** Returns the virtual time at which the owner's uptime was 0. */
+export function bootOf({ restartedAt }: ClockOwner): number {
+  return restartedAt === undefined ? -UPTIME * SECOND : restartedAt - BOOT_DURATION * SECOND;
+}
+
+/** Returns the uptime at which the owner's first process could start, in seconds. */
+export function firstUptimeOf({ restartedAt }: ClockOwner): number {
+  return restartedAt === undefined ? UPTIME : BOOT_DURATION;
 }
 
 /** Returns whether `id` names a clock that shows the wall time or the uptime. */

@@ -1,5 +1,5 @@
 /** The queue of threads that wait on futexes. */
-import { sharedMappingsIn } from './mappings.ts';
+import { sharedMappingsIn, type MappedRange } from './mappings.ts';
 import type { Process, Thread } from './thread.ts';
 
 export const ANY_BITS = -1;
@@ -65,12 +65,19 @@ export class Futexes {
 }
 
 const PAGE = 4096;
+const places = new WeakMap<Futex, MappedRange | undefined>();
 
 function isSame(one: Futex, other: Futex): boolean {
-  if (one.process.memoryId === other.process.memoryId) return one.address === other.address;
+  if (one.process.memoryId === other.process.memoryId && one.address === other.address) return true;
   if (one.isPrivate || other.isPrivate || one.address % PAGE !== other.address % PAGE) return false;
-  const [a, b] = [one, other].map(
-    ({ process, address }) => sharedMappingsIn(process.memory.tid, { from: address, to: address + 1 })[0],
-  );
+  const [a, b] = [placeOf(one), placeOf(other)];
   return a !== undefined && a.device === b?.device && a.inode === b.inode && a.from === b.from;
+}
+
+/** Returns the position of a futex in shared memory. As in the kernel, it is looked up once for each call. */
+function placeOf(futex: Futex): MappedRange | undefined {
+  const { process, address } = futex;
+  if (!places.has(futex))
+    places.set(futex, sharedMappingsIn(process.memory.tid, { from: address, to: address + 1 })[0]);
+  return places.get(futex);
 }

@@ -4,12 +4,12 @@
  */
 import { signals, sys } from '../kernel/libc.ts';
 import { ints } from '../kernel/memory.ts';
-import { masksOf, signalBit, signalSent } from './signals.ts';
+import { ITIMER_SIGNALS, masksOf, signalBit, signalSent } from './signals.ts';
 import type { Process, Thread } from './thread.ts';
 import { PROCESS_CHANGED, type Threads } from './threads.ts';
 
 const TERMINAL_STOPS: readonly number[] = [signals.SIGTSTP, signals.SIGTTIN, signals.SIGTTOU];
-const [CLD_STOPPED, CLD_CONTINUED] = [5, 6];
+const [SI_USER, CLD_STOPPED, CLD_CONTINUED, SI_KERNEL] = [0, 5, 6, 0x80];
 
 /** A process has stopped or continued. */
 export interface JobChange {
@@ -46,6 +46,7 @@ export class Jobs {
   resume(process: Process): void {
     if (!process.isStopped) return;
     process.isStopped = false;
+    for (const thread of process.threads) if (thread.wait?.failsAfterStop === true) thread.wake('signal');
     this.#report({ process, signal: signals.SIGCONT });
   }
 
@@ -55,15 +56,22 @@ export class Jobs {
       this.stop(thread.process, signal);
       return 0;
     }
-    if (signal !== signals.SIGCHLD) return signal;
-    const change = this.#signalled.get(thread.process);
-    this.#signalled.delete(thread.process);
-    thread.editSignalInfo((info) => {
-      // The child's CPU times are real.
-      if (info.readInt32LE(8) > 0) info.fill(0, 32, 48);
-      else if (change !== undefined) infoOf(change).copy(info);
-    });
+    if (signal === signals.SIGCHLD || ITIMER_SIGNALS.includes(signal))
+      thread.editSignalInfo((info) => this.correctInfo(thread.process, info));
     return signal;
+  }
+
+  /** Edits the `siginfo_t` of a signal that `receiver` takes, if the tracer has sent it or if it has real times. */
+  correctInfo(receiver: Process, info: Buffer): void {
+    const [signal, code, sender] = [info.readInt32LE(), info.readInt32LE(8), info.readInt32LE(16)];
+    if (ITIMER_SIGNALS.includes(signal) && code === SI_USER && sender === process.pid)
+      ints(SI_KERNEL, 0, 0, 0).copy(info, 8);
+    if (signal !== signals.SIGCHLD) return;
+    const change = this.#signalled.get(receiver);
+    this.#signalled.delete(receiver);
+    // The child's CPU times are real.
+    if (code > 0) info.fill(0, 32, 48);
+    else if (change !== undefined) infoOf(change).copy(info);
   }
 
   /** Returns the first change of a child of `parent` that `isWanted` accepts. It is returned again if `keeps`. */

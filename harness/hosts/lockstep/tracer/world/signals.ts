@@ -23,6 +23,9 @@ export const CRASH_SIGNALS: readonly number[] = [
   signals.SIGTRAP,
 ];
 
+/** The signals of ITIMER_REAL, ITIMER_VIRTUAL and ITIMER_PROF. */
+export const ITIMER_SIGNALS: readonly number[] = [signals.SIGALRM, signals.SIGVTALRM, signals.SIGPROF];
+
 const IGNORED_BY_DEFAULT = [signals.SIGCHLD, signals.SIGCONT, signals.SIGURG, signals.SIGWINCH]
   .map(signalBit)
   .reduce((all, bit) => all | bit);

@@ -1,7 +1,7 @@
 /** The contents of `/proc` and `/sys` for traced programs. Counters and the machine's load would differ in every run. */
 import { readFileSync, statSync } from 'node:fs';
 import { EPOCH } from '../../protocol.ts';
-import { UPTIME } from './clock.ts';
+import { bootOf, firstUptimeOf } from './clock.ts';
 import { SECOND } from '../kernel/memory.ts';
 import { CPU_FOLDER, cpuList, cpuMask } from './processors.ts';
 import type { Thread } from './thread.ts';
@@ -26,6 +26,7 @@ interface Request {
 
 const PROCESS = String.raw`/proc/\d+(?:/task/\d+)?`;
 const withoutCounts = ({ path }: Request): string => real(path).replace(/(?<=\s|:)\d+(?=\s)/g, '0');
+const uptimeOf = ({ thread, world }: Request): number => world.clock.uptimeOf(thread.process.group);
 const kilobytes = (fields: Record<string, number>): string =>
   Object.entries(fields)
     .map(([name, bytes]) => `${`${name}:`.padEnd(16)}${String(bytes / 1024).padStart(8)} kB\n`)
@@ -44,7 +45,10 @@ const FILES: readonly (readonly [pattern: string, contents: Contents | ((request
     [`(/proc|${PROCESS})/mounts|/etc/mtab`, '/dev/root / ext4 rw 0 0\n'],
     [`${PROCESS}(/.*)?`, REAL],
     ['/proc/stat', machineStat],
-    ['/proc/uptime', ({ world }) => `${(UPTIME + world.clock.now / SECOND).toFixed(2)} ${UPTIME}.00\n`],
+    [
+      '/proc/uptime',
+      (request) => `${uptimeOf(request).toFixed(2)} ${firstUptimeOf(request.thread.process.group)}.00\n`,
+    ],
     ['/proc/loadavg', '0.00 0.00 0.00 1/100 100\n'],
     ['/proc/cpuinfo', ({ world }) => world.processors.describe()],
     ['/proc/meminfo', memoryInfo()],
@@ -102,7 +106,13 @@ function processStat(request: Request): string {
   fields[0] = stateOf(request, fields[0]!);
   fields.fill('0', 7, 15);
   fields.splice(15, 2, '20', '0');
-  fields.splice(19, 3, `${UPTIME}00`, String(RESIDENT_PAGES * 16_384), String(RESIDENT_PAGES));
+  fields.splice(
+    19,
+    3,
+    `${firstUptimeOf(request.thread.process.group)}00`,
+    String(RESIDENT_PAGES * 16_384),
+    String(RESIDENT_PAGES),
+  );
   fields.fill('0', 36, 42);
   fields[36] = String(request.world.processors.currentOf(subjectOf(request)));
   return stat.slice(0, end) + fields.join(' ');
@@ -125,11 +135,12 @@ function processStatus(request: Request): string {
     .replace(/^SigQ:.*$/m, 'SigQ:\t0/1024');
 }
 
-function machineStat({ world }: Request): string {
-  const { all, count } = world.processors;
-  const idle = Math.floor((UPTIME + world.clock.now / SECOND) * 100);
+function machineStat(request: Request): string {
+  const { all, count } = request.world.processors;
+  const idle = Math.floor(uptimeOf(request) * 100);
+  const bootTime = EPOCH + Math.floor(bootOf(request.thread.process.group) / SECOND);
   const times = (ticks: number): string => `0 0 0 ${ticks} 0 0 0 0 0 0\n`;
-  const rest = `intr 0\nctxt 0\nbtime ${EPOCH - UPTIME}\nprocesses 100\nprocs_running 1\nprocs_blocked 0\n`;
+  const rest = `intr 0\nctxt 0\nbtime ${bootTime}\nprocesses 100\nprocs_running 1\nprocs_blocked 0\n`;
   return `cpu  ${times(idle * count)}${all.map((cpu) => `cpu${cpu} ${times(idle)}`).join('')}${rest}`;
 }
 

@@ -28,6 +28,8 @@ export interface Wait {
   /** Signals that end the wait even if they are blocked. */
   readonly awaited?: bigint;
   readonly ignoresSignals?: boolean;
+  /** The wait ends as if for a signal when the process continues after a stop. signal(7) lists these calls. */
+  readonly failsAfterStop?: boolean;
 }
 
 export type Wakeup = 'ready' | 'timeout' | 'signal';
@@ -41,6 +43,8 @@ export interface Group {
   /** The driver is the harness's process. It runs before all others, and takes neither time nor random choices. */
   readonly isDriver: boolean;
   skew: (Skew & { readonly since: number }) | undefined;
+  /** The time at which the group's machine last restarted after a power loss. */
+  restartedAt: number | undefined;
 }
 
 /** Is told of every change that affects whether a thread can run. */
@@ -64,6 +68,17 @@ export interface Priority {
 }
 
 export const DEFAULT_PRIORITY: Priority = { nice: 0, policy: 0, realTime: 0, io: 0 };
+
+/** A flag in `Priority.policy`. */
+export const RESET_ON_FORK = 0x40000000;
+
+/** Returns the attributes of a new thread or process. */
+export function inherited(parent: Priority): Priority {
+  if ((parent.policy & RESET_ON_FORK) === 0) return parent;
+  return parent.realTime > 0
+    ? { ...DEFAULT_PRIORITY, io: parent.io }
+    : { ...parent, policy: parent.policy & ~RESET_ON_FORK, nice: Math.max(0, parent.nice) };
+}
 
 export class Process {
   readonly pid: number;

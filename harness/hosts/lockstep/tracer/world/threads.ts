@@ -2,7 +2,7 @@
 import type { Random } from '../../../../../nemesis/random.ts';
 import { signals, sys } from '../kernel/libc.ts';
 import { isStop, type Stops } from '../kernel/stops.ts';
-import { Process, Thread, type Group, type ThreadQueue } from './thread.ts';
+import { inherited, Process, Thread, type Group, type ThreadQueue } from './thread.ts';
 
 /** The channel that is notified whenever a process ends, stops or continues. */
 export const PROCESS_CHANGED = 'process changed';
@@ -39,7 +39,13 @@ export class Threads {
   }
 
   group(name: string, isDriver = false): Group {
-    const group = this.groups.get(name) ?? { name, index: this.groups.size, isDriver, skew: undefined };
+    const group = this.groups.get(name) ?? {
+      name,
+      index: this.groups.size,
+      isDriver,
+      skew: undefined,
+      restartedAt: undefined,
+    };
     this.groups.set(name, group);
     return group;
   }
@@ -68,7 +74,7 @@ export class Threads {
     const child = isThread ? this.#add(tid, process) : this.addProcess(tid, process.group, process);
     if (!isThread && parent.hasClonedMemory(process.memory)) child.process.memoryId = process.memoryId;
     child.affinity = parent.affinity;
-    child.priority = parent.priority;
+    child.priority = inherited(parent.priority);
     return child;
   }
 
