@@ -224,9 +224,14 @@ export interface Program extends NodeProgram {
   readonly copiedOptions?: readonly string[];
   /**
    * Returns the reason if, with these options, a thread of release `version` waits in a loop without system calls. Host
-   * `lockstep` cannot run that, so `explore` runs such seeds in real time.
+   * `lockstep` cannot run that, so `explore` runs such seeds in real time. `executable` is the name of the file that the
+   * first of `needs` resolves to.
    */
-  whySpins?(options: OptionValues, version: string | undefined): string | undefined;
+  whySpins?(
+    options: OptionValues,
+    version: string | undefined,
+    executable: string | undefined,
+  ): string | undefined;
   /** Mark name → regular expression. The mark is reached when a line of the program's output matches. */
   readonly shows?: { readonly [mark: string]: string };
   /**

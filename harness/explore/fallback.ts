@@ -34,8 +34,8 @@ export function withFallback(run: Run, host: Plan['host'], discard: (outcome: Se
   };
 }
 
-/** Returns the plan as it runs on `host`, where threads cannot be held. */
-export function onFallback({ holds: _, ...plan }: Plan, host: Plan['host']): Plan {
+/** Returns the plan as it runs on `host`, which has no tracer. */
+export function onFallback({ holds: _, cpus: __, ...plan }: Plan, host: Plan['host']): Plan {
   const possible = (entries: readonly NemesisEntry[]): NemesisEntry[] =>
     entries.filter(({ timing }) => timing.kind !== 'moment' || !isThreadMoment(timing.moment));
   const { startup } = plan;

@@ -23,8 +23,10 @@ export function usualHost(system: Traits, hosts: Catalogue['hosts']): HostName {
 
 /** Returns the plan's unvalidated `host` field, or the default host. */
 export function hostOf(data: unknown, system: Traits, hosts: Catalogue['hosts']): unknown {
-  const holds = needsHoldingHost(data) && runsOn(system, holdingHost);
-  return own(data, 'host') ?? (holds ? holdingHost : usualHost(system, hosts));
+  const needsTracer = needsHoldingHost(data) || own(data, 'cpus') !== undefined;
+  return (
+    own(data, 'host') ?? (needsTracer && runsOn(system, holdingHost) ? holdingHost : usualHost(system, hosts))
+  );
 }
 
 export function runsOn(system: Traits, name: string): boolean {

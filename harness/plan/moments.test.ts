@@ -76,3 +76,14 @@ test.each([
 ])('%s is refused', (fields, message) => {
   expect(JSON.stringify(resolve(fields))).toMatch(new RegExp(`"problems".*${message}`));
 });
+
+test('`cpus` is refused on a host without the tracer, and selects lockstep if the plan names no host', () => {
+  expect(resolve('cpus: 2')).toMatchObject({
+    problems: [{ message: 'host `netns` cannot set the number of processors' }],
+  });
+  const hosts = { ...catalogue.hosts, lockstep: netns };
+  const plan = '{ system: { name: etcd }, workload: { name: kv }, cpus: 2 }';
+  expect(resolvePlan(plan, 'p.yaml', {}, { ...catalogue, hosts })).toMatchObject({
+    plan: { host: 'lockstep' },
+  });
+});

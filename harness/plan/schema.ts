@@ -230,7 +230,7 @@ export const planSchema = fields({
   cpus: count(1, MAX_CPUS)
     .optional()
     .describe(
-      'The number of processors that programs see in lockstep. By default, the seed picks 1, 2 or 4.',
+      'The number of processors that programs see. Needs lockstep, and selects it if no host is given. By default, the seed picks 1, 2 or 4.',
     ),
   holds: holdsSchema.optional(),
   durableAfter: duration({ positive: true })

@@ -10,6 +10,7 @@ import type { Catalogue, SystemEntry, WorkloadEntry } from '../../fields/catalog
 import { checkAttached } from './attached.ts';
 import { checkChecks, checkLevels, checkOptionsOfChecks } from './checks.ts';
 import { checkContainers } from './containers.ts';
+import { checkCpus } from './cpus.ts';
 import { checkEffect } from './effect.ts';
 import { checkExplore } from './explore.ts';
 import { checkHasDisks } from './moments.ts';
@@ -82,6 +83,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
           ? checkHasDisks([field], settingOf(data, knownSystem, catalogue), purpose)
           : [],
     ),
+    ...checkCpus(data, hostOf(data, knownSystem, catalogue.hosts)),
     ...checkOperations(data, knownWorkload),
     ...checkMaelstrom(data),
     ...(catalogue.isToRead ? [] : checkLockstepPlatform(data)),

@@ -58,13 +58,17 @@ export function settingsOf(options: OptionValues): readonly string[] {
   return settings.flatMap((setting) => (setting === '' ? [] : `--${setting.replace('=', ' ')}`.split(/\s+/)));
 }
 
-/** The I/O threads of Redis 8 wait for events. Those of earlier releases poll a counter. */
-export function whySpins(options: OptionValues, version: string | undefined): string | undefined {
+/** The I/O threads of Redis 8 wait for events. Those of earlier releases and of Valkey poll a counter. */
+export function whySpins(
+  options: OptionValues,
+  version: string | undefined,
+  executable: string | undefined,
+): string | undefined {
   const settings = settingsOf(options);
   const threads = settings.includes('--io-threads')
     ? Number(settings[settings.lastIndexOf('--io-threads') + 1])
     : 1;
-  return threads > 1 && !isAtLeast(version, '8')
+  return threads > 1 && (!isAtLeast(version, '8') || executable?.startsWith('valkey') === true)
     ? 'with `io-threads`, this release waits in busy loops'
     : undefined;
 }
