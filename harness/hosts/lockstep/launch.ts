@@ -8,10 +8,11 @@ import { SPIN_LIMIT, type TracerOptions } from './protocol.ts';
 
 /**
  * Node.js flags for the driver. V8's incremental marking paces itself by the clock, which stands still while the driver
- * runs. Background threads would only add thread switches, and the optimizing compiler costs more than it saves in a
- * short run.
+ * runs. Background threads would only add thread switches.
  */
-const DRIVER_FLAGS = ['--no-incremental-marking', '--single-threaded', '--no-opt'];
+const DRIVER_FLAGS = ['--no-incremental-marking', '--single-threaded'];
+/** The optimizing compiler costs more than it saves in a driver that serves only one run. */
+const ONE_RUN_FLAGS = ['--no-opt'];
 
 export async function startDriver(
   [node = process.execPath, ...args]: readonly string[],
@@ -20,7 +21,7 @@ export async function startDriver(
 ): Promise<SandboxProcess> {
   const { folder, visiblePaths, seeds, branches, cpus, holds, coverage, alias, isReusable } = run;
   const options: TracerOptions = {
-    argv: [node, ...DRIVER_FLAGS, ...args],
+    argv: [node, ...DRIVER_FLAGS, ...(isReusable ? [] : ONE_RUN_FLAGS), ...args],
     isDriver: true,
     seed: seeds.network,
     branches,

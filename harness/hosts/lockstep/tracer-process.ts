@@ -18,6 +18,8 @@ import {
 
 /** If set to 1, each run gets the file `CALLS_FILE`. */
 const CALL_LOG_VARIABLE = 'FAULTLINE_CALL_LOG';
+/** The tracer has one processor, so waking other threads for each small garbage collection only costs time. */
+const TRACER_FLAGS = ['--single-threaded-gc'];
 
 /** What all runs of one tracer have in common. */
 export interface TracerSetup {
@@ -50,7 +52,13 @@ export class TracerProcess {
     this.#main = fileURLToPath(builtModule(import.meta.url, 'tracer/tracer-main'));
     // The IPC channel belongs to the driver, so the tracer's Node.js must not open it.
     const script = `unset NODE_CHANNEL_FD ${CALL_LOG_VARIABLE}; exec "$@"`;
-    const tracer = [process.execPath, this.#main, String(cpu), ...(alias ? [alias.path, alias.shownAs] : [])];
+    const tracer = [
+      process.execPath,
+      ...TRACER_FLAGS,
+      this.#main,
+      String(cpu),
+      ...(alias ? [alias.path, alias.shownAs] : []),
+    ];
     const [program = '', ...args] = intoSandbox(['sh', '-c', script, 'faultline', ...tracer]);
     const child = spawn(program, args, {
       cwd,

@@ -14,6 +14,8 @@ export class LoadedFile {
   readonly source: string;
   /** The address in the process minus the address in the file. */
   readonly base: number;
+  /** Lets a probe note which version of a set of sites it has armed here. */
+  readonly versions: Map<object, number>;
   /** For each site, one bit for each probe that wants a breakpoint there. */
   readonly #owners: Uint8Array;
   /** The sites of each owner's last `set`. */
@@ -26,6 +28,7 @@ export class LoadedFile {
     ({ binary: this.binary, path: this.path, source: this.source, base: this.base } = file);
     this.#owners = parent ? parent.#owners.slice() : new Uint8Array(file.binary.sites.flags.length);
     this.#chosen = new Map(parent && parent.#chosen);
+    this.versions = new Map(parent?.versions);
     this.#adders = parent ? parent.#adders : 0;
   }
 

@@ -15,6 +15,8 @@ const MAX_ARMED = 16_384;
 const RUN_LENGTH = 128;
 /** A file in which no site was passed keeps its sites for this many periods. */
 const IDLE_PERIODS = 8;
+/** Every process must be patched, so such a file keeps its sites that much longer for each this many processes. */
+const FEW_PROCESSES = 3;
 /** A draw lasts at least this share of the time so far, which limits the draws of a run that idles for hours. */
 const LEAST_SHARE_OF_RUN = 1 / 32;
 const MICROSECOND = 1000;
@@ -74,14 +76,15 @@ interface Armed {
 class DrawnSites implements ArmedSites {
   readonly sites = new Map<number, Armed>();
   nextChange: number;
+  version = 0;
   readonly #candidates: Uint32Array;
   readonly #policy: HoldPolicy;
   readonly #random: Random;
   readonly #branches: readonly number[];
   #from = 0;
   #passes = 0;
-  /** The time until which the sites stay if none is passed. */
-  #idleUntil = 0;
+  /** The time of the last draw, and of the first branch after it. */
+  #drawn = { at: -Infinity, branch: Infinity };
 
   constructor(
     candidates: Uint32Array,
@@ -95,7 +98,7 @@ class DrawnSites implements ArmedSites {
     this.nextChange = candidates.length === 0 ? Infinity : now - (now % MILLISECOND);
   }
 
-  advance(now: number): void {
+  advance(now: number, processes: number): void {
     if (now < this.nextChange) return;
     const period =
       Math.ceil(Math.max(this.#policy.period, now * LEAST_SHARE_OF_RUN) / MILLISECOND) * MILLISECOND;
@@ -103,9 +106,11 @@ class DrawnSites implements ArmedSites {
     // Sites that were drawn before a branch are drawn again at it.
     const branch = this.#branches.find((at) => at > now) ?? Infinity;
     this.nextChange = Math.min(branch, now - (now % MILLISECOND) + period);
-    if (this.#passes === 0 && now < this.#idleUntil) return;
+    const idleTime = period * IDLE_PERIODS * Math.ceil(processes / FEW_PROCESSES);
+    if (this.#passes === 0 && now < Math.min(this.#drawn.branch, this.#drawn.at + idleTime)) return;
     // No thread has run in this file since `due`, so counting from then gives the same passes.
-    [this.#from, this.#passes, this.#idleUntil] = [due, 0, Math.min(branch, now + period * IDLE_PERIODS)];
+    [this.#from, this.#passes, this.#drawn] = [due, 0, { at: now, branch }];
+    this.version++;
     this.sites.clear();
     this.#draw();
   }

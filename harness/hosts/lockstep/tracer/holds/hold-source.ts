@@ -14,7 +14,10 @@ export interface ArmedSites {
   readonly sites: ReadonlyMap<number, unknown>;
   /** The time from which `advance` arms other sites. */
   readonly nextChange: number;
-  advance(now: number): void;
+  /** Increases whenever `advance` arms other sites. */
+  readonly version: number;
+  /** `processes` is the number of processes in the group. */
+  advance(now: number, processes: number): void;
   /** Counts a pass, and calls `hold` if the thread should be held. `hold` returns whether it was. */
   pass(site: number, hold: (request: HoldRequest) => boolean): void;
 }

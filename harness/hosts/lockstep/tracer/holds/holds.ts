@@ -60,6 +60,8 @@ interface SpaceState {
   /** The breakpoints are up to date while the space has this version, and until this time. */
   version: number;
   until: number;
+  /** The files that the space had at that version. */
+  files: readonly LoadedFile[];
 }
 
 export class Holds implements Probe, Observer {
@@ -101,16 +103,27 @@ export class Holds implements Probe, Observer {
     const [state, source] = [this.#stateOf(space, thread), this.#source];
     if (source === undefined || (state.version === space.version && now < state.until)) return;
     if (!this.#isConcurrent(thread, space)) return;
+    const isScanned = state.version !== space.version;
+    const scan = (): readonly LoadedFile[] => (state.files = space.scan((path) => source.wants(path)));
     [state.version, state.until] = [space.version, Infinity];
     if (this.#allowanceOf(space)?.isSpent(now) === true) return;
+    if (isScanned) scan();
     const { group } = thread.process;
     const { armed } = this.#groupOf(group);
-    for (const file of space.scan((path) => source.wants(path))) {
+    const processes = [...this.#world.threads.processes.values()].filter((each) => each.group === group);
+    const outdated = state.files.filter((file) => {
       const sites = armed.get(file.binary.id) ?? source.sitesOf(file, group, now);
       armed.set(file.binary.id, sites);
-      sites.advance(now);
-      file.set(thread.memory, owner, sites.sites);
+      sites.advance(now, processes.length);
       state.until = Math.min(state.until, sites.nextChange);
+      return file.versions.get(sites) !== sites.version;
+    });
+    // A library may have been unloaded since the last scan.
+    if (!isScanned && outdated.some(({ path }) => path !== space.executable)) scan();
+    for (const file of outdated.filter((each) => state.files.includes(each))) {
+      const sites = armed.get(file.binary.id)!;
+      file.set(thread.memory, owner, sites.sites);
+      file.versions.set(sites, sites.version);
       this.#hasBreakpoints ||= sites.sites.size > 0;
     }
   }
@@ -119,12 +132,13 @@ export class Holds implements Probe, Observer {
     // In a dry run the breakpoints stay, so that a program that can notice them does so, whatever the timing.
     if (this.#isDry) return ++this.#dryPasses < MAX_DRY_PASSES;
     if (this.#allowanceOf(space)?.isSpent(this.#world.clock.now) === true) return false;
+    const armed = this.#groupOf(thread.process.group).armed.get(file.binary.id);
     if (!this.#isConcurrent(thread, space)) {
       // The breakpoint is set again when the process has another thread.
       this.#stateOf(space, thread).until = 0;
+      if (armed !== undefined) file.versions.delete(armed);
       return false;
     }
-    const armed = this.#groupOf(thread.process.group).armed.get(file.binary.id);
     armed?.pass(site, (request) =>
       this.#hold(thread, space, file, file.binary.sites.addresses[site]!, request),
     );
@@ -228,7 +242,7 @@ export class Holds implements Probe, Observer {
     if (state === undefined) {
       const isIncluded = process.group.name !== CLIENTS && this.#scope.includesProgram(space.executable);
       if (isCompiler(space.executable)) this.#compilers.add(basename(space.executable));
-      this.#spaces.set(space, (state = { isIncluded, version: -1, until: 0 }));
+      this.#spaces.set(space, (state = { isIncluded, version: -1, until: 0, files: [] }));
     }
     return state;
   }

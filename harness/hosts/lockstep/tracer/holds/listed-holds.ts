@@ -41,6 +41,7 @@ interface Pending extends HoldRequest {
 
 class ListedSites implements ArmedSites {
   readonly sites = new Map<number, readonly Pending[]>();
+  version = 0;
   /** Latest first. */
   readonly #future: Pending[];
 
@@ -61,6 +62,7 @@ class ListedSites implements ArmedSites {
   advance(now: number): void {
     while (this.nextChange <= now) {
       const hold = this.#future.pop()!;
+      this.version++;
       this.sites.set(hold.site, [...(this.sites.get(hold.site) ?? []), hold]);
     }
   }
