@@ -28,6 +28,7 @@ Examples:
   faultline check results/latest              # check a recorded run again
   faultline replay results/latest             # repeat the same operations and faults
   faultline shrink results/latest             # reduce a failing run to a minimal case
+  faultline why results/latest                # find out when and why a run failed
   faultline list bugs                         # list the seeded bugs of the built-in systems
   faultline doctor                            # check which features work on this machine
 
@@ -56,6 +57,7 @@ const COMMANDS: { readonly [name: string]: (names: Names) => Promise<Command> } 
   serve: async () => (await import('./serve/command.ts')).serveCommand(),
   repeat: async () => (await import('./repeat/command.ts')).repeatCommand(),
   shrink: async () => (await import('./shrink/command.ts')).shrinkCommand(),
+  why: async () => (await import('./why/command.ts')).whyCommand(),
   isolation: async () => (await import('./sql/command.ts')).isolationCommand(),
   script: async () => (await import('./sql/command.ts')).scriptCommand(),
   validate: async () => (await import('./validate/command.ts')).validateCommand(),

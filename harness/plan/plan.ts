@@ -71,6 +71,8 @@ export interface Plan {
   /** The number of processors that programs see in lockstep. Defaults to one that the seed picks. */
   readonly cpus?: number | undefined;
   readonly holds?: PlanHolds | undefined;
+  /** Patterns of the environment variables that programs inherit in lockstep. `inheritedBy` applies the default. */
+  readonly inherit?: readonly string[] | undefined;
   /** Whether to record each node's status every second. */
   readonly traceStatus?: boolean | undefined;
   /** The set checks allow losing an element that is younger than this at a crash or power loss, in ms. */

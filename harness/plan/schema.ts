@@ -11,6 +11,7 @@ import { scheduledSchema, writtenSchema } from '../faults/index.ts';
 import { programFields } from '../programs/fields.ts';
 import { branchesSchema } from './branches-field.ts';
 import { startupSchema } from './startup-field.ts';
+import { inheritSchema } from './inherit-field.ts';
 import { holdsSchema } from './holds-field.ts';
 import { exploreSchema } from './explore-fields.ts';
 import {
@@ -233,6 +234,7 @@ export const planSchema = fields({
       'The number of processors that programs see. Needs lockstep, and selects it if no host is given. By default, the seed picks 1, 2 or 4.',
     ),
   holds: holdsSchema.optional(),
+  inherit: inheritSchema.optional(),
   durableAfter: duration({ positive: true })
     .optional()
     .describe(

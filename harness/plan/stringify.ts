@@ -28,6 +28,7 @@ const ON_ONE_LINE = [
   'network',
   'names',
   'burst',
+  'inherit',
 ];
 
 /** `folder` is the destination directory; module paths are made relative to it. */
@@ -80,6 +81,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     ...(plan.fromCopy !== undefined && { fromCopy: plan.fromCopy }),
     ...(plan.cpus !== undefined && { cpus: plan.cpus }),
     ...(plan.holds !== undefined && { holds: writtenHolds(plan.holds) }),
+    ...(plan.inherit !== undefined && { inherit: [...plan.inherit] }),
     ...(plan.traceFiles !== undefined && { traceFiles: plan.traceFiles }),
     ...(plan.durableAfter !== undefined && { durableAfter: plan.durableAfter }),
     ...(plan.delivery !== undefined && { delivery: plan.delivery }),

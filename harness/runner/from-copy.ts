@@ -94,7 +94,7 @@ async function preparationPlan(plan: Plan): Promise<Plan> {
 }
 
 function preparationFor(running: Running, plan: Plan, options: RunOptions): Preparation {
-  const key = JSON.stringify([resolve(options.out), plan.host, plan.system]);
+  const key = JSON.stringify([resolve(options.out), plan.host, plan.system, options.usesOwnVariables]);
   const earlier = kept.get(key);
   const preparation =
     earlier !== undefined && existsSync(earlier.folder.path) ? earlier : prepare(running, plan, key, options);
@@ -112,7 +112,7 @@ function prepare(
   running: Running,
   plan: Plan,
   key: string,
-  { out, signal, onEvent }: RunOptions,
+  { out, signal, onEvent, recording, usesOwnVariables }: RunOptions,
 ): Preparation {
   const folder = new RunFolder(mkdtempSync(join(out, '.prepared-')));
   // A program that runs as another user needs permission to reach its data folder.
@@ -120,6 +120,8 @@ function prepare(
   const ending = running(plan, folder, {
     out,
     signal,
+    recording,
+    usesOwnVariables,
     onEvent: (event) => event.kind === 'notice' && onEvent(event),
     reproduce: () => [],
     copy: { kind: 'save' },

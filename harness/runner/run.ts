@@ -19,9 +19,11 @@ import type { RunVerdict } from '../store/verdict.ts';
 import { environment, version } from './environment.ts';
 import { confirming, withUnknown } from './confirm.ts';
 import { dropNeedlessDumps, unwindRun } from './dumps.ts';
+import { recordInputs } from './inputs.ts';
 import type { Ending, Running, RunOptions } from './running.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
 import { REFUSED_CALL } from '../hosts/lockstep/protocol.ts';
+import { recordProject } from './surroundings.ts';
 import { withStatements } from './statement-log.ts';
 
 export interface RunOutcome {
@@ -56,6 +58,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     : undefined;
   const { folder, started, programs, ending } = await recordPlan(plan, options);
   const { interrupted, seen, abandoned } = ending;
+  recordInputs(plan, programs, folder);
   options.onEvent({ kind: 'judging', ops: 0 });
   // Load the judge only after the run, so that loading does not delay the first operation.
   const { judge } = await import('../judge/judge.ts');
@@ -130,6 +133,7 @@ export async function recordPlan(plan: Plan, options: RunOptions): Promise<Recor
     : undefined;
   folder.write(folder.about, aboutText(version(), module));
   folder.write(folder.plan, stringifyPlan(plan, folder.path));
+  recordProject(plan, folder.path);
   const nodes = nodeNames(plan);
   options.onEvent({ kind: 'started', plan, nodes, folder: folder.path });
   const driver = await driverOf(hosts[plan.host].start);

@@ -11,7 +11,14 @@ import type { Live } from './live.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
 import type { SqlTask } from '../sql/task.ts';
 
-export interface RunOptions {
+export interface Replaying {
+  /** The folder of the run that this one repeats exactly. Programs get its environment and paths. */
+  readonly recording?: string | undefined;
+  /** Gives programs this machine's variables where they differ from the recorded ones, instead of stand-ins. */
+  readonly usesOwnVariables?: boolean | undefined;
+}
+
+export interface RunOptions extends Replaying {
   /** Parent directory of run folders. */
   readonly out: string;
   /** Whether `<out>/latest` points to this run. Defaults to true. */
@@ -23,8 +30,6 @@ export interface RunOptions {
   readonly known?: Known | undefined;
   /** Faults recorded in another run, replayed instead of the plan's faults. */
   readonly schedule?: readonly RecordedFault[];
-  /** The folder of the run that this one repeats exactly. Programs get its environment and paths. */
-  readonly recording?: string | undefined;
   /** Records the code that programs execute, on host `lockstep`. The run stays the same; `readCoverage` has the result. */
   readonly coverage?: CoverageOptions | undefined;
   /** Also writes every event and random value of a simulation to the run folder. */

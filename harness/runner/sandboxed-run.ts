@@ -119,7 +119,7 @@ async function start(
   const isTraced = 'spawn' in sandboxStartOf(given);
   const { plan, env, alias } = surround(
     { plan: setup.plan, env: withoutRedirections(sandboxEnvironment(), { isShipped }) },
-    { folder, isTraced, recording: options.recording },
+    { folder, isTraced, recording: options.recording, usesOwnVariables: options.usesOwnVariables },
   );
   const isReusable = isTraced && options.task === undefined && (await isSandboxReusable(setup.plan));
   const { tools = { dumps: true } } = options;

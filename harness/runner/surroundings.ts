@@ -1,51 +1,95 @@
-/** Records what a run of programs takes from its machine, and gives the replay of a recording the same. */
+/** Records what a run takes from its machine, and gives the replay of a recording the same. */
 import { realpathSync } from 'node:fs';
-import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { onlyNamed, tracedEnvironment } from '../hosts/lockstep/environment.ts';
 import type { FolderAlias } from '../hosts/lockstep/protocol.ts';
-import { planEnvironment } from '../hosts/lockstep/index.ts';
+import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { isSystemPath } from '../hosts/system.ts';
 import type { Plan } from '../plan/index.ts';
+import { inheritedBy } from '../plan/inherit-field.ts';
 import { isWithin, locateProject, projectOf, withFolderReplaced } from '../store/project.ts';
-import { replaceFile } from '../store/run-files.ts';
-import { readSurroundings, SURROUNDINGS, type Surroundings } from '../store/surroundings.ts';
+import { readSurroundings, writeSurroundings, type Surroundings } from '../store/surroundings.ts';
+import type { Replaying } from './running.ts';
+
+type Variables = Readonly<Record<string, string>>;
 
 interface Inputs {
   readonly plan: Plan;
-  readonly env: Readonly<Record<string, string>>;
+  readonly env: Variables;
 }
 
-interface Place {
+interface Place extends Replaying {
   /** The new run's folder. */
   readonly folder: string;
   /** Whether the programs run under the tracer. */
   readonly isTraced: boolean;
-  /** The folder of the run that this one replays. */
-  readonly recording: string | undefined;
+}
+
+export interface CommandSurroundings {
+  readonly env: Variables;
+  readonly alias: FolderAlias | undefined;
+  /** Writes the record into `folder`, which is then moved to `finalFolder`. */
+  save(folder: string, finalFolder: string): void;
 }
 
 /** Returns the plan and the environment as the sandbox gets them, and where it must show the project. */
-export function surround(
-  { plan, env }: Inputs,
+export function surround({ plan, env }: Inputs, place: Place): Inputs & { readonly alias?: FolderAlias } {
+  const { folder, isTraced, usesOwnVariables } = place;
+  const { recorded, project, alias } = placeProject(planFolderOf(plan), place);
+  const shown = moved({ plan, env }, alias);
+  // A recording lists its variables, also if it was made before plans could.
+  const inherited = recorded?.environment ? shown.env : onlyNamed(shown.env, inheritedBy(plan));
+  const environment = isTraced
+    ? tracedEnvironment(inherited, { recorded: recorded?.environment, usesOwnVariables })
+    : undefined;
+  writeSurroundings(folder, { project, environment: environment?.record });
+  return { plan: shown.plan, env: environment?.env ?? env, ...(alias && { alias }) };
+}
+
+/** For a run outside a sandbox, records only where the project is. */
+export function recordProject(plan: Plan, folder: string): void {
+  const { project } = placeProject(planFolderOf(plan), { folder, isTraced: false });
+  if (project !== undefined) writeSurroundings(folder, { project });
+}
+
+/** Like `surround`, for the seeds of a command that runs in `cwd`, and whose results are in `folder`. */
+export function surroundCommand(cwd: string, folder: string, replaying: Replaying): CommandSurroundings {
+  const { recorded, project, alias } = placeProject(cwd, { ...replaying, folder, isTraced: true });
+  const { env, record } = tracedEnvironment(moved(sandboxEnvironment(), alias), {
+    recorded: recorded?.environment,
+    usesOwnVariables: replaying.usesOwnVariables,
+    isCommand: true,
+  });
+  return {
+    env,
+    alias,
+    save: (into, runFolder) =>
+      writeSurroundings(into, { project: project && { ...project, runFolder }, environment: record }),
+  };
+}
+
+/** Returns whether a replay of `recording` on this machine gets a stand-in for some variable. */
+export function hasStandIns(recording: string): boolean {
+  const recorded = readSurroundings(recording)?.environment;
+  const [usual, own] = [false, true].map((usesOwnVariables) =>
+    JSON.stringify(tracedEnvironment(sandboxEnvironment(), { recorded, usesOwnVariables }).env),
+  );
+  return usual !== own;
+}
+
+function placeProject(
+  inside: string | undefined,
   { folder, isTraced, recording }: Place,
-): Inputs & { readonly alias?: FolderAlias } {
+): Pick<Surroundings, 'project'> & { recorded: Surroundings | undefined; alias: FolderAlias | undefined } {
   const recorded = recording === undefined ? undefined : readSurroundings(recording);
   const root = recorded?.project && locateProject(recorded.project, recording!);
-  const planFolder = planFolderOf(plan);
-  const project = planFolder === undefined ? undefined : projectOf(planFolder, realpathSync(folder), root);
+  const project = inside === undefined ? undefined : projectOf(inside, realpathSync(folder), root);
   const shownAs = recorded?.project?.shownAs;
   const alias =
     isTraced && project !== undefined && shownAs !== undefined && canShow(project.path, shownAs, folder)
       ? { path: project.path, shownAs }
       : undefined;
-  const shown = alias === undefined ? { plan, env } : (moved({ plan, env }, alias) as Inputs);
-  const environment = isTraced ? planEnvironment(shown.env, recorded?.environment) : undefined;
-  const surroundings: Surroundings = {
-    project: project && { ...project, ...alias },
-    environment: environment?.record,
-  };
-  replaceFile(join(folder, SURROUNDINGS), `${JSON.stringify(surroundings, null, 2)}\n`);
-  return { plan: shown.plan, env: environment?.env ?? env, ...(alias && { alias }) };
+  return { recorded, project: project && { ...project, ...alias }, alias };
 }
 
 /** Returns undefined if the plan names no file of the user's. */
@@ -61,10 +105,13 @@ function canShow(path: string, shownAs: string, folder: string): boolean {
   return !isWithin(shownAs, path) && !needed.some((each) => isWithin(each, shownAs));
 }
 
-function moved(value: unknown, alias: FolderAlias): unknown {
-  if (typeof value === 'string') return withFolderReplaced(value, alias.path, alias.shownAs);
-  if (Array.isArray(value)) return value.map((item: unknown) => moved(item, alias));
+function moved<Value>(value: Value, alias: FolderAlias | undefined): Value {
+  if (alias === undefined) return value;
+  if (typeof value === 'string') return withFolderReplaced(value, alias.path, alias.shownAs) as Value;
+  if (Array.isArray(value)) return value.map((item: unknown) => moved(item, alias)) as Value;
   if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype)
     return value;
-  return Object.fromEntries(Object.entries(value).map(([name, inner]) => [name, moved(inner, alias)]));
+  return Object.fromEntries(
+    Object.entries(value).map(([name, inner]) => [name, moved(inner, alias)]),
+  ) as Value;
 }

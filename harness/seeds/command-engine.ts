@@ -1,6 +1,6 @@
 /** The engine of `faultline exec`: its only test is a command. It keeps the folder of each seed that does not pass. */
 import { createHash } from 'node:crypto';
-import { renameSync, rmSync } from 'node:fs';
+import { realpathSync, renameSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { OUTPUT_FILE } from '../hosts/lockstep/command.ts';
 import { compareRuns, type Comparison } from '../hosts/lockstep/comparison.ts';
@@ -70,6 +70,7 @@ export function commandEngine(
         if (run.status === 'passed') return run;
         if (!cores.admits(run)) dropCores(folder);
         saveCommand(folder, { argv, seed, settings });
+        runs.surroundings.save(folder, join(realpathSync(parent), basename(kept)));
         renameSync(folder, kept);
         return { ...run, output: join(kept, OUTPUT_FILE) };
       }),

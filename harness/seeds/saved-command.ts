@@ -1,8 +1,11 @@
-/** What the folder of a failing seed of `exec` records, so that `shrink` can run the seed again. */
+/** What the folder of a failing seed of `exec` records, so that other commands can run the seed again. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import type { RunSettings } from './engine.ts';
+import { HOLDS_FILE } from '../hosts/lockstep/holds/hold.ts';
+import { locateProject, withFolderReplaced } from '../store/project.ts';
+import { readSurroundings } from '../store/surroundings.ts';
+import type { SeedSettings } from './traced-runs.ts';
 
 const COMMAND_FILE = 'command.json';
 
@@ -17,6 +20,10 @@ const schema = z.object({
     holds: z.boolean().exactOptional(),
     holdsIn: z.array(z.string()).readonly().exactOptional(),
     holdsFrom: z.string().exactOptional(),
+    branches: z
+      .array(z.object({ at: z.number(), seed: z.int() }))
+      .readonly()
+      .optional(),
   }),
 });
 
@@ -25,20 +32,30 @@ export interface SavedCommand {
   readonly argv: readonly string[];
   readonly cwd: string;
   readonly seed: number;
-  readonly settings: RunSettings;
+  readonly settings: SeedSettings;
 }
 
 export const isCommandFolder = (folder: string): boolean => existsSync(join(folder, COMMAND_FILE));
 
-export function saveCommand(folder: string, command: Omit<SavedCommand, 'cwd'>): void {
-  const saved = schema.parse({ ...command, cwd: process.cwd() });
+export function saveCommand(folder: string, command: Omit<SavedCommand, 'cwd'>, cwd = process.cwd()): void {
+  const saved = schema.parse({ ...command, cwd });
   writeFileSync(join(folder, COMMAND_FILE), `${JSON.stringify(saved, null, 2)}\n`);
 }
 
-/** Returns undefined if the record is damaged. */
+/**
+ * Returns the command with its working directory where the project is now, or undefined if the record is damaged. To run
+ * it as it was recorded, pass `folder` as `recording` to `tracedRuns`.
+ */
 export function readCommand(folder: string): SavedCommand | undefined {
   try {
-    return schema.parse(JSON.parse(readFileSync(join(folder, COMMAND_FILE), 'utf8')));
+    const saved = schema.parse(JSON.parse(readFileSync(join(folder, COMMAND_FILE), 'utf8')));
+    const project = readSurroundings(folder)?.project;
+    const cwd = project
+      ? withFolderReplaced(saved.cwd, project.path, locateProject(project, folder))
+      : saved.cwd;
+    // The file that listed the holds may be gone, but the seed's folder has those that took place.
+    const listed = saved.settings.holdsFrom !== undefined && { holdsFrom: join(folder, HOLDS_FILE) };
+    return { ...saved, cwd, settings: { ...saved.settings, ...listed } };
   } catch {
     return undefined;
   }

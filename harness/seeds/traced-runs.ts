@@ -2,7 +2,10 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
+import type { CommandOptions } from '../hosts/lockstep/command.ts';
 import { keepTracers, OUTPUT_FILE, runInLockstep, type TracerSummary } from '../hosts/lockstep/index.ts';
+import type { Replaying } from '../runner/running.ts';
+import { surroundCommand, type CommandSurroundings } from '../runner/surroundings.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import { describeFailure } from '../words/failure-cause.ts';
 import type { RunSettings } from './engine.ts';
@@ -10,6 +13,9 @@ import { HoldNotes } from './hold-notes.ts';
 import { holdOptionsOf } from './hold-settings.ts';
 import { followOutput, lastLines } from './output-file.ts';
 import { soundRun, type HoldsDropped } from './sound-run.ts';
+
+/** Only `replay --nearby` gives a seed branches. */
+export type SeedSettings = RunSettings & Pick<CommandOptions, 'branches'>;
 
 export interface TracedRun extends TracerSummary {
   /** Holds the output and the tracer's files. */
@@ -19,7 +25,7 @@ export interface TracedRun extends TracerSummary {
   readonly dropped?: HoldsDropped | undefined;
 }
 
-export interface TracedOptions {
+export interface TracedOptions extends Replaying {
   /** The folder in which each run gets a temporary one. */
   readonly parent: string;
   /** The working directory. Defaults to that of the harness. */
@@ -35,9 +41,13 @@ type Use<T> = (run: TracedRun) => T | Promise<T>;
 
 type Once = (holds: HoldOptions | undefined, isShown: boolean, dumps?: boolean) => Promise<TracedRun>;
 
+/** What one run does differently from the others of its seed. */
+type Variation = Pick<CommandOptions, 'branches' | 'coverage' | 'timeout'>;
+
 export interface TracedRuns {
   /** What the user should know about the holds of the seeds so far. */
   readonly notes: HoldNotes;
+  readonly surroundings: CommandSurroundings;
   /** Runs a seed. Rejects if `signal` aborts. */
   run<T>(argv: readonly string[], seed: number, signal: AbortSignal | undefined, use: Use<T>): Promise<T>;
   /** Runs a seed once with other holds, and without showing its output. */
@@ -47,15 +57,26 @@ export interface TracedRuns {
     holds: HoldOptions | undefined,
     signal: AbortSignal | undefined,
     use: Use<T>,
+    variation?: Variation,
   ): Promise<T>;
   close(): Promise<void>;
 }
 
 export function tracedRuns(
-  settings: RunSettings,
-  { parent, cwd, onOutput, dumps }: TracedOptions,
+  settings: SeedSettings,
+  { parent, cwd, onOutput, dumps, ...replaying }: TracedOptions,
 ): TracedRuns {
-  const options = { timeout: settings.timeout, spinLimit: settings.limit / 1000, ...(cwd && { cwd }) };
+  makeFolder(parent);
+  const surroundings = surroundCommand(cwd ?? process.cwd(), parent, replaying);
+  const { env, alias } = surroundings;
+  const options = {
+    timeout: settings.timeout,
+    spinLimit: settings.limit / 1000,
+    branches: settings.branches,
+    env,
+    alias,
+    ...(cwd && { cwd }),
+  };
   const configured = holdOptionsOf(settings);
   const notes = new HoldNotes(configured);
 
@@ -65,6 +86,7 @@ export function tracedRuns(
     seed: number,
     signal: AbortSignal | undefined,
     work: (once: Once) => Promise<T>,
+    variation?: Variation,
   ): Promise<T> {
     const folders: string[] = [];
     try {
@@ -76,6 +98,7 @@ export function tracedRuns(
         const stopFollowing = isShown ? onOutput && followOutput(outputFile, onOutput) : undefined;
         const summary = await runInLockstep(argv, {
           ...options,
+          ...variation,
           seed,
           cpus: settings.cpus,
           holds,
@@ -95,6 +118,7 @@ export function tracedRuns(
 
   return {
     notes,
+    surroundings,
     run: (argv, seed, signal, use) =>
       withRuns(argv, seed, signal, async (once) => {
         const first = configured && { ...configured, locates: onOutput !== undefined };
@@ -109,9 +133,13 @@ export function tracedRuns(
         }
         return use({ ...run, dropped });
       }),
-    runWith: (argv, seed, holds, signal, use) =>
-      withRuns(argv, seed, signal, async (once) =>
-        use(await once(holds && { ...holds, only: configured?.only }, false)),
+    runWith: (argv, seed, holds, signal, use, variation) =>
+      withRuns(
+        argv,
+        seed,
+        signal,
+        async (once) => use(await once(holds && { ...holds, only: configured?.only }, false)),
+        variation,
       ),
     close: keepTracers(),
   };

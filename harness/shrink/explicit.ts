@@ -7,7 +7,7 @@ import { isClientOp, type Op } from '../../history/op.ts';
 import { keysOf } from '../plan/fill-in.ts';
 import { nanoseconds, scheduledFault, type Plan, type PlanOperation } from '../plan/index.ts';
 import { KEY } from '../plan/operation-fields.ts';
-import { lasts } from './change.ts';
+import { lasts, type Fault } from './change.ts';
 import type { Failing } from './failing.ts';
 
 export function isExplicit({ schedule, workload }: Plan): boolean {
@@ -27,12 +27,13 @@ export function explicitPlan({ plan, run }: Failing): Plan {
     nemesis: [],
     schedule:
       plan.schedule ??
-      run.schedule
-        .map(({ at, until, on, effect }) =>
-          scheduledFault({ at: after(at), until: Math.min(after(until), plan.time), on, effect }),
-        )
-        .filter((fault) => lasts(fault, plan.time)),
+      run.schedule.map((fault) => listedFault(fault, plan.time)).filter((fault) => lasts(fault, plan.time)),
   };
+}
+
+/** Returns a recorded fault as a plan of the length `time` lists it. */
+export function listedFault({ at, until, on, effect }: Fault, time: number): Fault {
+  return scheduledFault({ at: after(at), until: Math.min(after(until), time), on, effect });
 }
 
 /** Rounds up to a whole nanosecond. Rounding down would move a fault triggered by a mark before its trigger. */

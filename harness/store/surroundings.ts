@@ -5,9 +5,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { isSafeFile } from './run-files.ts';
+import { RESTORED } from '../hosts/lockstep/environment.ts';
+import { isSafeFile, replaceFile } from './run-files.ts';
 
-export const SURROUNDINGS = 'surroundings.json';
+const SURROUNDINGS = 'surroundings.json';
 
 const absolute = z.string().regex(/^\/[^/]/);
 
@@ -28,13 +29,17 @@ const schema = z.object({
     .object({
       /** The length of each variable's value, in bytes. */
       lengths: z.record(z.string(), z.int().min(0).max(131_072)),
-      values: z.record(z.string().regex(/^(TZ|USER|LOGNAME)$/), z.string()),
+      values: z.record(z.string().regex(RESTORED), z.string()),
     })
     .optional(),
 });
 
 export type Surroundings = z.infer<typeof schema>;
 export type RecordedProject = NonNullable<Surroundings['project']>;
+
+export function writeSurroundings(folder: string, surroundings: Surroundings): void {
+  replaceFile(join(folder, SURROUNDINGS), `${JSON.stringify(surroundings, null, 2)}\n`);
+}
 
 /** Returns undefined if the run folder has no such file, as one of an earlier release, or if it is unreadable. */
 export function readSurroundings(folder: string): Surroundings | undefined {

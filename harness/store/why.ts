@@ -19,19 +19,30 @@ const event = z.object({
   text: z.string(),
 });
 
-const timeline = z.object({
+/** A span of the original run, with what the run did in it. */
+const span = z.object({
+  /** In order of time. */
+  events: z.array(event),
+  /** The number of further events in the span. */
+  omitted: z.int().min(0),
+  /** The last events before it. */
+  preceding: z.array(event).optional(),
+});
+
+const timeline = span.extend({
   /** The end of the original run. */
   end: z.number(),
   /** If set, the plan fails sooner or later in any case, so only failures until this time were counted. */
   horizon: z.number().optional(),
   /** In order of time. */
   points: z.array(point),
-  /** `from` is the last point with a passing run, and all runs of `to` failed. Null if the runs show no such pair. */
+  /**
+   * All runs of `to` failed, and `from` is the last point at which significantly fewer did. Null if the runs show no such
+   * pair. `events` are those of this interval.
+   */
   interval: z.object({ from: point, to: point }).nullable(),
-  /** What the original run did in the interval, in order of time. */
-  events: z.array(event),
-  /** The number of further events in the interval. */
-  omitted: z.int().min(0),
+  /** Earlier spans in which the failure became significantly more likely. */
+  rises: z.array(span.extend({ from: point, to: point })).optional(),
 });
 
 const factor = z.object({
@@ -55,7 +66,15 @@ const functions = z.object({
   /** The number of passing runs that were compared. */
   neighbours: z.int().min(0),
   /** The functions that ran in the failing run and in none of those. */
-  only: z.array(z.object({ name: z.string(), file: z.string() })),
+  only: z.array(
+    z.object({
+      name: z.string(),
+      file: z.string(),
+      /** When and where a program first entered it. */
+      at: z.number().optional(),
+      node: z.string().optional(),
+    }),
+  ),
 });
 
 const schema = z.object({
@@ -81,6 +100,8 @@ export type Tally = z.infer<typeof tally>;
 export type WhyPoint = z.infer<typeof point>;
 export type WhyEvent = z.infer<typeof event>;
 export type WhyTimeline = z.infer<typeof timeline>;
+export type WhySpan = z.infer<typeof span>;
+export type WhyFunctions = z.infer<typeof functions>;
 export type WhyFactor = z.infer<typeof factor>;
 
 /** Returns undefined if `why` has not examined the run in `folder`, or if its file is damaged. */

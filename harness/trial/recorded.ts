@@ -9,7 +9,7 @@ import { readHolds } from '../hosts/lockstep/holds/hold.ts';
 import type { Plan } from '../plan/index.ts';
 import { unwindIfNew } from '../runner/dumps.ts';
 import { runPlan } from '../runner/run.ts';
-import type { RunOptions } from '../runner/running.ts';
+import type { Replaying, RunOptions } from '../runner/running.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { marksIn } from './marks.ts';
 import type { Trial, TrialOptions, TrialRun } from './trial.ts';
@@ -18,14 +18,14 @@ export function recordedTrial(isDeterministic: boolean): Trial {
   return {
     isDeterministic,
     cost: 'processes',
-    run: (plan, { signal = new AbortController().signal, keep, coverage } = {}) =>
+    run: (plan, { signal = new AbortController().signal, keep, coverage, replaying } = {}) =>
       keep === undefined
-        ? runInScratch(plan, { signal, coverage })
-        : record(plan, { signal, coverage }, keep),
+        ? runInScratch(plan, { signal, coverage, ...replaying })
+        : record(plan, { signal, coverage, ...replaying }, keep),
   };
 }
 
-type Options = Pick<RunOptions, 'signal' | 'coverage'>;
+type Options = Pick<RunOptions, 'signal' | 'coverage' | keyof Replaying>;
 
 async function runInScratch(plan: Plan, options: Options): Promise<TrialRun> {
   const out = mkdtempSync(join(tmpdir(), 'faultline-trial-'));

@@ -58,7 +58,7 @@ export async function shrinkCommandSeed(
     return EXIT.usage;
   }
   const { argv, cwd, seed, settings } = saved;
-  const runs = tracedRuns(settings, { parent: dirname(folder), cwd });
+  const runs = tracedRuns(settings, { parent: dirname(folder), cwd, recording: folder });
   const interrupt = interruption((line) => stderr.line(line));
   stderr.line(`shrinking seed ${seed} of: ${argv.map(shellWord).join(' ')}`);
   const shrunk = await shrinkSeed(runs, { argv, seed, folder }, budget, interrupt.signal).finally(() =>

@@ -1,5 +1,5 @@
 /** `faultline replay [RUN]`: repeats a recorded run. */
-import { Command, InvalidArgumentError } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import type { ReplayCliOptions } from './replay.ts';
 import { binOption } from '../options/overrides.ts';
 import { RUN_DETAILS, verboseOption } from '../options/verbose-option.ts';
@@ -9,7 +9,11 @@ const MAX_TIMES = 10_000;
 export function replayCommand(): Command {
   return new Command('replay')
     .description('repeat a recorded run with the same plan, seed and faults')
-    .argument('[run]', 'run folder', 'results/latest')
+    .argument(
+      '[run]',
+      'run folder, or the folder of a seed that failed in "faultline exec"',
+      'results/latest',
+    )
     .option(
       '--host <name>',
       'replay on another host, for example to reproduce a simulated failure on real processes',
@@ -18,6 +22,14 @@ export function replayCommand(): Command {
       '-n, --times <count>',
       'replay this many times and report how often the violation occurred',
       countOf,
+    )
+    .addOption(
+      new Option(
+        '--nearby <count>',
+        'after a fix: try this many seeds that keep the start of the run and vary the rest',
+      )
+        .argParser(countOf)
+        .conflicts('times'),
     )
     .option(
       '--lockstep',
@@ -42,17 +54,22 @@ in a simulation lasts 5s of real time on real processes.
 A lockstep run of programs or Maelstrom nodes also repeats exactly, and its schedule and all bytes written
 are compared too. A replay that diverges reports the first step that differs.
 
+If an executable, a library or a script has changed since the recording, replay names it and says whether
+the finding is gone. One passing schedule proves little, so check a fix with --nearby.
+
 Exit codes (the first row that applies):
+  --nearby              0 no seed showed the finding, 1 one did, 2 some were unknown or had another finding
   --host                0 the violation occurred at least once, 1 it never occurred
-  simulation            0 identical, 255 different, 2 different and recorded by another Faultline version
+  simulation            0 identical, 255 different, 2 different after a change of the system or of Faultline
   --times               the same as for --host
-  lockstep              0 identical, 2 diverged or the recording has no hash
+  lockstep, exec        0 identical, 2 diverged or the recording has no hash
   otherwise             the same as for "run"
   any replay            254 run not found, or the host does not support the plan
 
 Examples:
   faultline replay
   faultline replay results/raft-kv/2026-01-31T120000Z-42
+  faultline replay results/exec/store_test-5c1f09ab/seed-17 --nearby 100
   faultline replay results/raft-kv-shrunk/2026-01-31T120000Z-42 --host process -n 10`,
     )
     .action(async (path: string, options: ReplayCliOptions) => {

@@ -2,20 +2,23 @@
  * Replays a deterministic run and compares the histories. Under the tracer, the schedules and all bytes written are
  * compared too. A simulation that differs is a bug in Faultline, unless another version made the recording.
  */
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { relative } from 'node:path';
-import { compareRuns, readSummary } from '../../hosts/lockstep/index.ts';
+import { readHistory } from '../../../history/reader.ts';
+import { compareRuns, readSummary, type Comparison } from '../../hosts/lockstep/index.ts';
 import { SUMMARY_FILE } from '../../hosts/lockstep/protocol.ts';
-import type { Plan } from '../../plan/index.ts';
 import { firstDivergence } from '../../runner/divergence.ts';
 import { version } from '../../runner/environment.ts';
-import { runPlan } from '../../runner/run.ts';
+import { runPlan, type RunOutcome } from '../../runner/run.ts';
+import { hasStandIns } from '../../runner/surroundings.ts';
+import { changedBetween, changedOnDisk } from '../../store/inputs.ts';
 import { RunFolder } from '../../store/run-folder.ts';
-import { runVerdictSchema } from '../../store/verdict.ts';
+import { planOutcome } from '../../why/plan-subject.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { rememberingFolder } from '../failure.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import { plainPrinter } from '../shared/plain.ts';
+import type { OpenedPlan } from '../shared/recording.ts';
+import { aftermathLines, aftermathOf, changedLines, type Aftermath } from './change-lines.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { elided } from '../../words/text.ts';
 import { stdout } from '../output.ts';
@@ -26,6 +29,8 @@ export interface ExactOptions extends VerboseOptions {
   readonly json: boolean;
   readonly signal: AbortSignal;
   readonly write: (line: string) => void;
+  /** The arguments of `replay` that name the run and its program. */
+  readonly words: readonly string[];
 }
 
 interface Difference {
@@ -36,33 +41,83 @@ interface Difference {
   readonly now: string | null;
 }
 
-export async function replayExactly(run: RunFolder, plan: Plan, options: ExactOptions): Promise<ExitCode> {
-  const { out, signal, json, write } = options;
-  // Resolve the path now: `run` may be the link `latest`, which will point to the new run.
-  const recorded = new RunFolder(realpathSync(run.path));
+interface Replayed extends RunOutcome {
+  readonly difference: Difference | null;
+  readonly schedule: Comparison | undefined;
+  /** Whether the recording lacks the tracer's summary, as after a full disk. */
+  readonly isPartial: boolean;
+  readonly identical: boolean;
+}
+
+export function planAftermath({ run, findings }: OpenedPlan, { folder, verdict }: RunOutcome): Aftermath {
+  return aftermathOf(changedBetween(run.path, folder), findings, (finding) =>
+    planOutcome({ ...verdict, history: [...readHistory(new RunFolder(folder).history)] }, finding),
+  );
+}
+
+async function replayed(
+  { run, plan }: OpenedPlan,
+  usesOwnVariables: boolean,
+  options: ExactOptions,
+): Promise<Replayed> {
   const { folder, verdict } = await runPlan(plan, {
-    out,
-    signal,
-    recording: recorded.path,
-    onEvent: rememberingFolder(plainPrinter(write, options)),
+    out: options.out,
+    signal: options.signal,
+    recording: run.path,
+    usesOwnVariables,
+    onEvent: rememberingFolder(plainPrinter(options.write, options)),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });
-  if (signal.aborted) return EXIT.interrupted;
-  const difference = await firstDifference(recorded.history, new RunFolder(folder).history);
-  const schedule = compareRuns(recorded.path, folder);
-  // A full disk can leave the recording without the tracer's summary.
+  const difference = await firstDifference(run.history, new RunFolder(folder).history);
+  const schedule = compareRuns(run.path, folder);
   const isPartial = schedule === undefined && readSummary(folder) !== undefined;
   const identical = difference === null && !isPartial && schedule?.isExact !== false;
-  const [made, now] = [madeBy(recorded), version()];
-  if (json) {
-    stdout.json({ folder, identical, difference, ...(schedule && { schedule }), madeBy: made, verdict });
-  }
-  if (schedule !== undefined) for (const line of comparisonLines(schedule, 'the recording')) write(line);
+  return { folder, verdict, difference, schedule, isPartial, identical };
+}
+
+/** Stand-ins for variables keep a run exact, unless a program reads one. It then needs this machine's values. */
+async function withStandInsFirst(opened: OpenedPlan, options: ExactOptions): Promise<Replayed> {
+  const first = await replayed(opened, false, options).catch((error: unknown) => {
+    if (!(error instanceof Error) || error.name !== 'SetupError') throw error;
+  });
+  if (first && (first.identical || options.signal.aborted)) return first;
+  options.write(
+    "not identical with stand-ins for the variables that differ here; trying this machine's values",
+  );
+  return replayed(opened, true, options);
+}
+
+export async function replayExactly(opened: OpenedPlan, options: ExactOptions): Promise<ExitCode> {
+  const { signal, json, write } = options;
+  const known = changedOnDisk(opened.run.path);
+  for (const line of changedLines(known)) write(line);
+  const result = await (known.length === 0 && hasStandIns(opened.run.path)
+    ? withStandInsFirst(opened, options)
+    : replayed(opened, true, options));
+  if (signal.aborted) return EXIT.interrupted;
+  const { folder, verdict, difference, schedule, isPartial, identical } = result;
+  const aftermath = planAftermath(opened, result);
+  const [made, now] = [opened.verdict?.environment['faultline'], version()];
+  if (json)
+    stdout.json({
+      folder,
+      identical,
+      difference,
+      ...(schedule && { schedule }),
+      madeBy: made,
+      ...aftermath,
+      verdict,
+    });
+  const hasChanged = !identical && aftermath.changed.length > 0;
+  if (schedule !== undefined && !hasChanged)
+    for (const line of comparisonLines(schedule, 'the recording')) write(line);
   if (identical) {
     write('identical, byte for byte');
     return EXIT.met;
   }
-  for (const line of differenceLines(difference)) write(line);
+  if (!hasChanged) for (const line of differenceLines(difference)) write(line);
+  for (const line of aftermathLines(aftermath, known, options.words)) write(line);
+  if (hasChanged) return EXIT.unknown;
   if (isPartial)
     write(
       `Only the histories were compared, not the schedule or the bytes written: the recording's ${SUMMARY_FILE} is missing or damaged.`,
@@ -95,15 +150,4 @@ function differenceLines(difference: Difference | null): readonly string[] {
 async function firstDifference(recorded: string, now: string): Promise<Difference | null> {
   const found = await firstDivergence(recorded, now);
   return found ? { line: found.line, recorded: found.first ?? null, now: found.second ?? null } : null;
-}
-
-/** Returns the Faultline version that recorded the run, if known. */
-function madeBy(run: RunFolder): string | undefined {
-  if (!existsSync(run.verdict)) return undefined;
-  try {
-    const read = runVerdictSchema.safeParse(JSON.parse(readFileSync(run.verdict, 'utf8')));
-    return read.success ? read.data.environment['faultline'] : undefined;
-  } catch {
-    return undefined;
-  }
 }

@@ -2,8 +2,15 @@
 import { appendFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
+import { tracedEnvironment } from './environment.ts';
 import { Lease } from './pool.ts';
-import { OUTPUT_FILE, SPIN_LIMIT, type TracerOptions, type TracerSummary } from './protocol.ts';
+import {
+  OUTPUT_FILE,
+  SPIN_LIMIT,
+  type FolderAlias,
+  type TracerOptions,
+  type TracerSummary,
+} from './protocol.ts';
 
 export { OUTPUT_FILE };
 
@@ -15,6 +22,9 @@ export interface CommandOptions extends Omit<
   readonly spinLimit?: number;
   /** The working directory. Defaults to that of the harness. */
   readonly cwd?: string;
+  /** Defaults to what a command gets of the harness's environment. */
+  readonly env?: Readonly<Record<string, string>>;
+  readonly alias?: FolderAlias | undefined;
   /** Kills the command. */
   readonly signal?: AbortSignal;
 }
@@ -22,9 +32,10 @@ export interface CommandOptions extends Omit<
 /** Resolves with undefined if the command was killed or the tracer failed, in which case the output says why. */
 export async function runInLockstep(
   argv: readonly string[],
-  { folder, spinLimit = SPIN_LIMIT, cwd = process.cwd(), signal, ...rest }: CommandOptions,
+  { folder, spinLimit = SPIN_LIMIT, cwd = process.cwd(), env, alias, signal, ...rest }: CommandOptions,
 ): Promise<TracerSummary | undefined> {
-  const lease = await Lease.take({ cwd, env: sandboxEnvironment(), use: 'commands' });
+  env ??= tracedEnvironment(sandboxEnvironment(), { isCommand: true }).env;
+  const lease = await Lease.take({ cwd, env, alias, use: 'commands' });
   const { tracer } = lease;
   const report = (text: Buffer | string): void => appendFileSync(join(folder, OUTPUT_FILE), text);
   const kill = (): void => tracer.kill();
@@ -32,7 +43,14 @@ export async function runInLockstep(
   for (const stream of tracer.output) stream.on('data', report);
   if (signal?.aborted === true) kill();
   signal?.addEventListener('abort', kill);
-  const options = { ...rest, argv, isDriver: false, folder: resolve(folder), visiblePaths: [cwd], spinLimit };
+  const options = {
+    ...rest,
+    argv,
+    isDriver: false,
+    folder: resolve(folder),
+    visiblePaths: [cwd, alias?.shownAs ?? cwd],
+    spinLimit,
+  };
   const reply = await tracer.request('trace', options);
   signal?.removeEventListener('abort', kill);
   for (const stream of tracer.output) stream.off('data', report);

@@ -1,24 +1,55 @@
 import { expect, test } from 'vitest';
-import { planEnvironment } from './environment.ts';
+import { onlyNamed, tracedEnvironment } from './environment.ts';
 
-const sizesOf = (env: object): number[] => Object.entries(env).map((entry) => entry.join('=').length);
+const sizesOf = (env: object): string[] =>
+  Object.entries(env).map(([name, value]) => `${name} ${String(value).length}`);
+const IN_CI = {
+  PATH: '/bin',
+  USER: 'runner',
+  JAVA_HOME: '/opt/hosted/java',
+  TOKEN: 'secret',
+  JOB: 'short',
+  LC_ALL: 'fr_FR',
+};
+const ON_LAPTOP = {
+  PATH: '/opt/bin:/bin',
+  USER: 'me',
+  JAVA_HOME: '/opt/java',
+  JOB: 'a longer value',
+  NEW: '1',
+  TZ: 'Asia/Tokyo',
+};
 
-test('the variables of a replay have the recorded sizes, although some are missing, different or new', () => {
-  const inCi = {
-    PATH: '/bin',
-    USER: 'runner',
-    JAVA_HOME: '/opt/hosted/java',
-    TOKEN: 'secret',
-    LC_ALL: 'fr_FR',
-  };
-  const { env, record } = planEnvironment(inCi);
+test('a plan gets a fixed locale, and its record holds no value that may be a secret', () => {
+  const { env, record } = tracedEnvironment(IN_CI);
   expect(env).toMatchObject({ TOKEN: 'secret', LANG: 'C.UTF-8', TZ: 'UTC' });
   expect(Object.keys(env)).not.toContain('LC_ALL');
   expect(JSON.stringify(record)).not.toContain('secret');
-  const onLaptop = { PATH: '/opt/bin:/bin', USER: 'me', JAVA_HOME: '/opt/java', NEW: '1', TZ: 'Asia/Tokyo' };
-  const replayed = planEnvironment(onLaptop, record).env;
+});
+
+test('a replay has the recorded names and sizes, although variables are missing, different or new', () => {
+  const { env, record } = tracedEnvironment(IN_CI);
+  const replayed = tracedEnvironment(ON_LAPTOP, { recorded: record }).env;
   expect(replayed).toMatchObject({ USER: 'runner', TZ: 'UTC', JAVA_HOME: '////////opt/java' });
   expect(replayed['PATH']).toMatch(/^\/opt\/bin:\/bin:\/+$/);
-  expect(Object.keys(replayed)).not.toContain('TOKEN');
   expect(sizesOf(replayed)).toEqual(sizesOf(env));
+});
+
+test("a replay with this machine's variables has no stand-ins, and can itself be replayed", () => {
+  const recorded = tracedEnvironment(IN_CI).record;
+  const { env, record } = tracedEnvironment(ON_LAPTOP, { recorded, usesOwnVariables: true });
+  expect(env['JOB']).toBe('a longer value');
+  expect(Object.keys(env)).not.toContain('TOKEN');
+  expect(tracedEnvironment(ON_LAPTOP, { recorded: record }).env).toEqual(env);
+});
+
+test('the replay of a command gets the recorded locale', () => {
+  const { record } = tracedEnvironment(IN_CI, { isCommand: true });
+  const { env } = tracedEnvironment({ ...ON_LAPTOP, LANG: 'de_DE' }, { recorded: record, isCommand: true });
+  expect(env['LC_ALL']).toBe('fr_FR');
+  expect(Object.keys(env)).not.toContain('LANG');
+});
+
+test('only named variables and those that every run needs are inherited', () => {
+  expect(Object.keys(onlyNamed(ON_LAPTOP, ['JAVA_*']))).toEqual(['PATH', 'USER', 'JAVA_HOME', 'TZ']);
 });

@@ -1,6 +1,6 @@
 /**
  * The environment variables of traced programs. They are an input of a run even if no program reads them, because their
- * size moves the stack and the heap.
+ * size moves the stack and the heap, and runtimes put their names into hash tables.
  */
 type Variables = Readonly<Record<string, string>>;
 
@@ -11,18 +11,29 @@ export interface EnvironmentRecord {
   readonly values: Readonly<Record<string, string>>;
 }
 
+export interface EnvironmentOptions {
+  /** The environment of the run that this one replays. */
+  readonly recorded?: EnvironmentRecord | undefined;
+  /** Gives programs this machine's values even where that changes the size of the environment, instead of stand-ins. */
+  readonly usesOwnVariables?: boolean | undefined;
+  /** A command keeps the user's locale and terminal, which the nodes and clients of a plan do not get. */
+  readonly isCommand?: boolean;
+}
+
+/** Variables that hold no secret, and whose recorded values suit any machine. */
+export const RESTORED = /^(TZ|USER|LOGNAME|LANG|LANGUAGE|LC_[A-Z]+|TERM)$/;
+
 /** Variables that differ between two terminals or two CI jobs on one machine. */
 const VOLATILE =
-  /^(_|PWD|OLDPWD|SHLVL|INIT_CWD|COLUMNS|LINES|WINDOWID|DISPLAY|STY|TMUX.*|COLORTERM|TERM_.*|LS_COLORS|(SSH|XDG_SESSION|DBUS|VSCODE|ITERM|KITTY|GNOME|npm|GITHUB|RUNNER|ACTIONS|CI|VITEST)_.*|COLOR|NODE|EDITOR|INVOCATION_ID|JOURNAL_STREAM|NODE_CHANNEL_.*)$/;
+  /^(_|PWD|OLDPWD|SHLVL|INIT_CWD|COLUMNS|LINES|WINDOWID|DISPLAY|STY|TMUX.*|COLORTERM|TERM_.*|LS_COLORS|(SSH|XDG_SESSION|DBUS|VSCODE|ITERM|KITTY|GNOME|npm|GITHUB|RUNNER|ACTIONS|CI|VITEST)_.*|COLOR|NODE|EDITOR|INVOCATION_ID|JOURNAL_STREAM|NODE_CHANNEL_.*|FAULTLINE_CALL_LOG)$/;
 /** Hides RDRAND and RDSEED from OpenSSL, also on processors where the tracer cannot intercept `cpuid`. */
 const OPENSSL_CAPABILITIES = '~0x4000000000000000:~0x40000';
-/** The user's preferences, which the nodes and clients of a plan do not get. */
 const PREFERENCES = /^(LANGUAGE|LC_\w+|TERM|PAGER|VISUAL|MAIL|HOSTNAME)$/;
 const FIXED = { LANG: 'C.UTF-8', SHELL: '/bin/sh' } as const;
-/** Variables that hold no secret, and whose recorded values suit any machine. */
-const RESTORED = /^(TZ|USER|LOGNAME)$/;
 /** Variables that a replay gets even if the recording lacked them. The tracer gives `HOME` a fixed value. */
 const OF_MACHINE = /^(HOME|LD_LIBRARY_PATH|FAULTLINE_\w+)$/;
+/** Variables without which programs may not start. They are always inherited, and never replaced. */
+const NEEDED = /^(PATH|HOME|LD_LIBRARY_PATH)$/;
 /** `PATH` is padded to a multiple of `unit`, with at least `reserve` bytes for a longer one in a replay. */
 const PATH_LENGTH = { unit: 2048, reserve: 1024 } as const;
 
@@ -34,37 +45,53 @@ export function stableEnvironment(env: NodeJS.ProcessEnv): Record<string, string
   return Object.fromEntries(kept);
 }
 
+/** Returns the variables whose names match one of the patterns, in which `*` is any text, and those that every run needs. */
+export function onlyNamed(env: Variables, patterns: readonly string[]): Variables {
+  const named = new RegExp(`^(${patterns.map((pattern) => pattern.replaceAll('*', '.*')).join('|')})$`);
+  const isKept = (name: string): boolean =>
+    [named, NEEDED, OF_MACHINE, RESTORED].some((each) => each.test(name));
+  return Object.fromEntries(Object.entries(env).filter(([name]) => isKept(name)));
+}
+
 /**
- * Returns the environment of a plan's nodes and clients, and its record. With `recorded`, each variable has its recorded
- * length where possible, further ones are left out, and fillers take the place of missing ones.
+ * Returns the environment of a run's programs, and its record. A replay has the recorded names and lengths: further
+ * variables are left out, and a stand-in replaces a value that is missing or has another length. A program that does not
+ * read the variable cannot tell the difference.
  */
-export function planEnvironment(
+export function tracedEnvironment(
   inherited: Variables,
-  recorded?: EnvironmentRecord,
+  { recorded, usesOwnVariables = false, isCommand = false }: EnvironmentOptions = {},
 ): { env: Variables; record: EnvironmentRecord } {
-  const all = stableEnvironment({ TZ: 'UTC', ...inherited, ...FIXED, ...recorded?.values });
-  const available = Object.entries(all).filter(([name]) => !PREFERENCES.test(name));
-  const record = recorded ?? {
-    lengths: Object.fromEntries(
-      available.filter(([name]) => name !== 'HOME').map(([name, value]) => [name, lengthOf(name, value)]),
-    ),
-    values: Object.fromEntries(available.filter(([name]) => RESTORED.test(name))),
+  const given = isCommand ? inherited : { TZ: 'UTC', ...inherited, ...FIXED };
+  const all = stableEnvironment({ ...given, ...recorded?.values });
+  const available = Object.entries(all).filter(([name]) => isCommand || !PREFERENCES.test(name));
+  const lengths = recorded
+    ? Object.entries(recorded.lengths)
+    : available.map(([name, value]) => [name, lengthOf(name, value)] as const);
+  const resized = lengths.map(([name, length]): readonly [string, string] => {
+    const own = Object.hasOwn(all, name) ? padded(name, all[name]!, length) : undefined;
+    if (own !== undefined && (usesOwnVariables || NEEDED.test(name) || Buffer.byteLength(own) === length))
+      return [name, own];
+    return [usesOwnVariables ? fillerFor(name) : name, standIn(name, length)];
+  });
+  const env = Object.fromEntries([...available.filter(([name]) => OF_MACHINE.test(name)), ...resized]);
+  const kept = Object.entries(env).filter(([name]) => name !== 'HOME');
+  const record = {
+    lengths: Object.fromEntries(kept.map(([name, value]) => [name, Buffer.byteLength(value)])),
+    values: Object.fromEntries(kept.filter(([name]) => RESTORED.test(name))),
   };
-  const resized = Object.entries(record.lengths).map(([name, length]) =>
-    Object.hasOwn(all, name)
-      ? [name, padded(name, all[name]!, length)]
-      : [fillerFor(name), '_'.repeat(length)],
-  );
-  const env = Object.fromEntries([
-    ...available.filter(([name]) => OF_MACHINE.test(name)),
-    ...resized,
-  ]) as Variables;
   return { env, record };
 }
 
 /** Returns a name of the same length that no program reads. It usually sorts like `name`, too. */
 export function fillerFor(name: string): string {
   return name.slice(0, -1) + (name.endsWith('z') ? 'y' : 'z');
+}
+
+/** Returns a value that does no harm if a program takes it for a path. */
+function standIn(name: string, length: number): string {
+  const path = /^(TMPDIR|XDG_CACHE_HOME)$/.test(name) ? '/tmp' : '/dev/null';
+  return length < path.length ? '_'.repeat(length) : path.padStart(length, '/');
 }
 
 function lengthOf(name: string, value: string): number {

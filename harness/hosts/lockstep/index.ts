@@ -4,7 +4,6 @@
  */
 export { OUTPUT_FILE, runInLockstep } from './command.ts';
 export { compareRuns, readSummary, type Comparison } from './comparison.ts';
-export { planEnvironment } from './environment.ts';
 export { keepTracers } from './pool.ts';
 export type { TracerEnd, TracerSummary } from './protocol.ts';
 export type { Step } from './step-log.ts';

@@ -97,6 +97,13 @@ export function firstDifferentStep(recorded: StoredSteps, now: StoredSteps): Ste
   };
 }
 
+/** Returns a checksum of the steps in `log` that ended before the millisecond of the time `ms`. */
+export function checksumUntil(log: Buffer, ms: number): number {
+  let end = 0;
+  while (end + RECORD <= log.length && log.readUInt32LE(end + 4) < Math.floor(ms)) end += RECORD;
+  return crc32(log.subarray(0, end));
+}
+
 function firstDifferentByte(one: Buffer, other: Buffer): number {
   const at = one.findIndex((byte, index) => byte !== other[index]);
   return at < 0 ? one.length : at;

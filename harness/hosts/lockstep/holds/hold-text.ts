@@ -47,7 +47,7 @@ export function unmatchedText(setting: string, names: readonly string[] = []): s
   );
 }
 
-function placeText({ hold: { at }, path, location = {} }: HeldThread): string {
+export function placeText({ hold: { at }, path, location = {} }: HeldThread): string {
   if (typeof at !== 'number')
     return at === 'start' ? 'as it started' : `just before ${basename(path)} exited`;
   const address = `${basename(path)}+0x${at.toString(16)}`;

@@ -20,6 +20,7 @@ import { CallLog } from './call-log.ts';
 import { controlOf } from './control.ts';
 import { Coverage } from './coverage/coverage.ts';
 import { IdleDriver } from './idle-driver.ts';
+import { InputLog } from './input-log.ts';
 import { FIRST_PID, isolateRun, withFixedHome } from './isolation.ts';
 import { POLLIN } from './kernel/libc.ts';
 import { statFields, Stops } from './kernel/stops.ts';
@@ -47,6 +48,7 @@ export class Run {
   #env = stableEnvironment(process.env);
   readonly #startCpu: number;
   readonly #memoryFolders = new MemoryFolders();
+  readonly #inputs: InputLog;
   readonly #stops: Stops;
   readonly #world: World;
   readonly #scheduler: Scheduler;
@@ -81,7 +83,8 @@ export class Run {
       ),
       stops: this.#stops,
     });
-    if (isDriver) this.#env = withFixedHome(this.#env);
+    this.#env = withFixedHome(this.#env);
+    this.#inputs = new InputLog(startedAt);
     // A command is usually a test, for which more schedules are worth more steps.
     const monitors = isDriver ? new GoMonitors(this.#world.clock) : undefined;
     this.#scheduler = new Scheduler(this.#world, queue, new RandomWalk(this.#world.streams, monitors));
@@ -100,6 +103,7 @@ export class Run {
     observers.push({
       onStep: ({ thread, tid, syscall }) => log.step(tid, thread.process.group.index, syscall, clock.now),
     });
+    observers.push(this.#inputs);
     if (calls !== undefined) observers.push(calls);
     observers.push(...attachTools(world, this.#options));
     const end = this.#start() ?? withTraps(() => this.#scheduler.run(timeout * MILLISECOND));
@@ -107,6 +111,7 @@ export class Run {
     this.#killAll(world.isOver);
     log.close();
     calls?.flush();
+    this.#inputs.close(folder);
     coverage?.close(folder);
     this.#memoryFolders.writeBack();
     if (!isDriver) saveSdkOutput(folder);

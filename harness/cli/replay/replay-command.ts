@@ -1,0 +1,80 @@
+/** Replays a seed that failed in `exec`, and compares its schedule and all bytes written. */
+import { existsSync, readFileSync, realpathSync, renameSync, rmSync } from 'node:fs';
+import { basename, join, relative } from 'node:path';
+import { compareRuns, OUTPUT_FILE } from '../../hosts/lockstep/index.ts';
+import { hasStandIns } from '../../runner/surroundings.ts';
+import { commandFolder } from '../../seeds/command-engine.ts';
+import { outcomeOf } from '../../seeds/command-findings.ts';
+import { saveCommand, type SavedCommand } from '../../seeds/saved-command.ts';
+import { tracedRuns, type TracedRun } from '../../seeds/traced-runs.ts';
+import { changedBetween, changedOnDisk } from '../../store/inputs.ts';
+import { commandOutcome } from '../../why/command-subject.ts';
+import { shellWord } from '../../words/shell-words.ts';
+import { elided } from '../../words/text.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { besideJson, stdout } from '../output.ts';
+import { comparisonLines } from '../shared/comparison-lines.ts';
+import type { OpenedCommand } from '../shared/recording.ts';
+import { aftermathLines, aftermathOf, changedLines } from './change-lines.ts';
+import type { ExactOptions } from './replay-exact.ts';
+
+export interface SeedRerun {
+  readonly recording: string;
+  readonly command: SavedCommand;
+  readonly usesOwnVariables: boolean;
+  /** Ends the name of the new folder. */
+  readonly suffix: string;
+}
+
+/** Runs a recorded seed, and keeps its folder among the results of the command. */
+export async function rerunSeed(
+  { recording, command, usesOwnVariables, suffix }: SeedRerun,
+  { out, signal }: Pick<ExactOptions, 'out' | 'signal'>,
+): Promise<TracedRun> {
+  const { argv, cwd, seed, settings } = command;
+  const parent = commandFolder(argv, out);
+  const runs = tracedRuns(settings, { parent, cwd, recording, usesOwnVariables, dumps: true });
+  const name = `seed-${seed}-${suffix}`;
+  const folder = join(realpathSync(parent), basename(recording) === name ? `${name}-again` : name);
+  return runs
+    .run(argv, seed, signal, (run) => {
+      saveCommand(run.folder, command, cwd);
+      runs.surroundings.save(run.folder, folder);
+      rmSync(folder, { recursive: true, force: true });
+      renameSync(run.folder, folder);
+      return { ...run, folder, outputFile: join(folder, OUTPUT_FILE) };
+    })
+    .finally(runs.close);
+}
+
+export async function replaySeed(opened: OpenedCommand, options: ExactOptions): Promise<ExitCode> {
+  const { folder: recording, command, findings } = opened;
+  const { write, json } = options;
+  write(`replaying seed ${command.seed} of: ${command.argv.map(shellWord).join(' ')}`);
+  const known = changedOnDisk(recording);
+  changedLines(known).forEach((line) => write(line));
+  const rerun = (usesOwnVariables: boolean): Promise<TracedRun> =>
+    rerunSeed({ recording, command, usesOwnVariables, suffix: 'replay' }, options);
+  let run = await rerun(known.length > 0);
+  if (known.length === 0 && compareRuns(recording, run.folder)?.isExact !== true && hasStandIns(recording))
+    run = await rerun(true);
+  const schedule = compareRuns(recording, run.folder)!;
+  const identical = schedule.isExact;
+  const changed = changedBetween(recording, run.folder);
+  const aftermath = aftermathOf(changed, findings, (finding) => commandOutcome(run, finding));
+  const { status, reason } = outcomeOf(
+    run,
+    command.settings.timeout,
+    aftermath.finding?.outcome === 'failed',
+  );
+  const output = existsSync(run.outputFile) ? readFileSync(run.outputFile, 'utf8') : '';
+  if (output !== '') besideJson(json).program(output);
+  if (json) stdout.json({ folder: run.folder, identical, schedule, status, reason, ...aftermath });
+  const lines = [
+    `seed ${command.seed} ${status === 'unknown' ? 'is unknown' : status}: ${elided(reason)} · ${relative(process.cwd(), run.folder)}`,
+    ...(identical || changed.length === 0 ? comparisonLines(schedule, 'the recording') : []),
+    ...(identical ? ['identical, byte for byte'] : aftermathLines(aftermath, known, options.words)),
+  ];
+  lines.forEach((line) => write(line));
+  return identical ? EXIT.met : EXIT.unknown;
+}

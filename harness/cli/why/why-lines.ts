@@ -1,0 +1,149 @@
+/** The result of `why` as text. Each statement comes with the runs that support it. */
+import chalk from 'chalk';
+import type {
+  Tally,
+  Why,
+  WhyEvent,
+  WhyFactor,
+  WhyFunctions,
+  WhyPoint,
+  WhySpan,
+  WhyTimeline,
+} from '../../store/why.ts';
+import { printableLine } from '../../words/printable.ts';
+import { count, elided, elidedSummary, milliseconds, plural } from '../../words/text.ts';
+
+const MAX_FUNCTIONS = 12;
+const MAX_LISTED = 6;
+
+const ratio = ({ runs, failed }: Tally): string => `${count(failed)} of ${count(runs)}`;
+const safe = (text: string): string => printableLine(elided(text));
+
+export function whyLines(why: Why): readonly string[] {
+  const { finding, timeline, factors, functions, notes, runs, undecided, elapsedMs } = why;
+  const realTime = why.isDeterministic
+    ? []
+    : ['Times and functions need a run that repeats exactly, on host sim or lockstep.'];
+  return [
+    `${chalk.bold(safe(finding.signature))}: ${printableLine(elidedSummary(finding.summary))}`,
+    ...(timeline === undefined ? [] : section('When', timelineLines(timeline))),
+    ...section('What it needs', factorLines(factors)),
+    ...(timeline === undefined ? [] : section('Functions', functionLines(functions))),
+    '',
+    ...notes,
+    ...realTime,
+    `${plural(runs, 'run')} in ${milliseconds(elapsedMs)}${why.interrupted ? ', interrupted' : ''}` +
+      (undecided === 0
+        ? ''
+        : `; ${count(undecided)} were unknown or had another finding, and are not counted above`),
+  ];
+}
+
+function section(title: string, lines: readonly string[]): readonly string[] {
+  return ['', chalk.bold(title), ...lines.map((line) => `  ${line}`)];
+}
+
+function timelineLines(timeline: WhyTimeline): readonly string[] {
+  const { end, horizon, points, interval, rises = [] } = timeline;
+  const time = (ms: number): string => (end < 1000 ? `${ms.toFixed(3)} ms` : `${(ms / 1000).toFixed(4)} s`);
+  const kept = (point: WhyPoint): string => `kept until ${time(point.at)}, ${ratio(point)} runs failed`;
+  const eventLine = ({ at, node, text }: WhyEvent): string =>
+    `  ${time(at)}  ${safe(node === undefined ? text : `${node}  ${text}`)}`;
+  const eventLines = ({ events, omitted, preceding = [] }: WhySpan): readonly string[] => [
+    ...(preceding.length === 0
+      ? []
+      : ['Just before:', ...preceding.map((event) => chalk.dim(eventLine(event)))]),
+    events.length === 0 ? 'The run recorded no event in that interval.' : 'In that interval:',
+    ...events.map(eventLine),
+    ...(omitted === 0 ? [] : [`  and ${plural(omitted, 'more event')}`]),
+  ];
+  const method = [
+    'Each run repeats the original until a time, and draws the rest anew without further faults.',
+    ...(horizon === undefined
+      ? []
+      : [`Many runs fail sooner or later, so only failures until ${time(horizon)} count.`]),
+  ];
+  if (interval === null) {
+    const [start] = points;
+    const isAlways = start?.at === 0 && start.runs >= 5 && start.failed >= start.runs * 0.75;
+    const verdict = isAlways
+      ? `No moment stands out: drawn anew from the start, ${ratio(start)} runs failed.`
+      : 'Undecided: the runs show no interval. A larger --budget may.';
+    return [verdict, ...method.map((line) => chalk.dim(line))];
+  }
+  return [
+    ...rises.flatMap((rise) => [
+      `The failure became more likely between ${time(rise.from.at)} and ${time(rise.to.at)}:`,
+      `${kept(rise.from)}; ${kept(rise.to)}.`,
+      ...eventLines({ ...rise, preceding: [] }),
+      '',
+    ]),
+    `The failure became inevitable between ${time(interval.from.at)} and ${time(interval.to.at)}; the run ended at ${time(end)}:`,
+    `${kept(interval.from)}; ${kept(interval.to)}.`,
+    ...eventLines(timeline),
+    ...method.map((line) => chalk.dim(line)),
+  ];
+}
+
+function factorLines(factors: readonly WhyFactor[]): readonly string[] {
+  if (factors.length === 0) return ['The run has no faults, holds, changed settings or statement forms.'];
+  const having = (conclusion: WhyFactor['conclusion']): readonly WhyFactor[] =>
+    factors.filter((factor) => factor.conclusion === conclusion);
+  const counts = (factor: WhyFactor): string =>
+    factor.without.failed > 0 && factor.with.runs === 0
+      ? 'a run without it failed'
+      : `runs that failed: ${ratio(factor.with)} with it, ${ratio(factor.without)} without`;
+  const line = (label: string, factor: WhyFactor): string =>
+    `${label}  ${safe(factor.name)}  ${chalk.dim(`(${counts(factor)})`)}`;
+  const [unnecessary, undecided] = [having('unnecessary'), having('undecided')];
+  const untested = undecided.filter((factor) => factor.with.runs === 0);
+  return [
+    ...having('necessary').map((factor) => line(chalk.bold('necessary  '), factor)),
+    ...undecided.filter((factor) => factor.with.runs > 0).map((factor) => line('undecided  ', factor)),
+    ...(untested.length === 0
+      ? []
+      : [`not tested   ${namesOf(untested)}  ${chalk.dim('(a larger --budget may decide)')}`]),
+    ...(unnecessary.length <= MAX_LISTED
+      ? unnecessary
+      : unnecessary.filter(({ kind }) => kind === 'setting')
+    ).map((factor) => line('unnecessary', factor)),
+    ...(unnecessary.length <= MAX_LISTED
+      ? []
+      : groupLines(unnecessary.filter(({ kind }) => kind !== 'setting'))),
+  ];
+}
+
+function groupLines(unnecessary: readonly WhyFactor[]): readonly string[] {
+  return unnecessary.length === 0
+    ? []
+    : [`unnecessary  ${namesOf(unnecessary)}  ${chalk.dim('(for each, a run without it failed)')}`];
+}
+
+/** Names a few factors, and counts many by their kinds. */
+function namesOf(factors: readonly WhyFactor[]): string {
+  const nouns = { fault: 'fault', hold: 'hold', setting: 'setting', statement: 'statement form' };
+  return Object.entries(nouns)
+    .flatMap(([kind, noun]) => {
+      const ofKind = factors.filter((factor) => factor.kind === kind);
+      return ofKind.length > 2 ? plural(ofKind.length, noun) : ofKind.map(({ name }) => safe(name));
+    })
+    .join('; ');
+}
+
+function functionLines(functions: WhyFunctions | undefined): readonly string[] {
+  if (functions === undefined)
+    return ['Not compared: no neighbour with recorded functions passed within the budget.'];
+  const { neighbours, only } = functions;
+  const others = plural(neighbours, 'passing neighbour');
+  if (only.length === 0) return [`Every function of the failing run also ran in one of ${others}.`];
+  return [
+    `${plural(only.length, 'function')} ran in the failing run and in none of ${others}, as a cause or as a consequence:`,
+    ...only
+      .slice(0, MAX_FUNCTIONS)
+      .map(
+        ({ name, file, at, node }) =>
+          `  ${safe(name)}  ${chalk.dim(safe([file, node, at === undefined ? '' : milliseconds(at)].filter(Boolean).join(', ')))}`,
+      ),
+    ...(only.length > MAX_FUNCTIONS ? [`  and ${count(only.length - MAX_FUNCTIONS)} more in why.json`] : []),
+  ];
+}

@@ -1,0 +1,113 @@
+/** Implements `faultline why`. */
+import { join } from 'node:path';
+import { parseDuration } from '../../fields/units.ts';
+import { isCommandFolder } from '../../seeds/saved-command.ts';
+import { changedOnDisk } from '../../store/inputs.ts';
+import { replaceFileAtomically } from '../../store/run-files.ts';
+import { readWhy, WHY_FILE, type Why } from '../../store/why.ts';
+import { analyze } from '../../why/analysis.ts';
+import { commandSubject } from '../../why/command-subject.ts';
+import { planSubject } from '../../why/plan-subject.ts';
+import type { Branchable, Subject } from '../../why/subject.ts';
+import { shellWord } from '../../words/shell-words.ts';
+import { statusLine } from '../../words/status-line.ts';
+import { plural } from '../../words/text.ts';
+import { EXIT, type ExitCode } from '../exit-codes.ts';
+import { interruption } from '../interruption.ts';
+import { besideJson, complain, stderr, stdout } from '../output.ts';
+import { changedLines } from '../replay/change-lines.ts';
+import { chosenFinding, openCommandSeed, openPlanRun, type OpenOptions } from '../shared/recording.ts';
+import { whyLines } from './why-lines.ts';
+
+export interface WhyOptions extends Pick<OpenOptions, 'bin' | 'yes'> {
+  readonly budget?: string;
+  readonly finding?: string;
+  readonly json?: boolean;
+}
+
+/** The default of `--budget`, in ms. */
+const BUDGET = { cheap: 60_000, costly: 300_000 } as const;
+const LOG_EVERY_MS = 10_000;
+
+export async function why(path: string, options: WhyOptions): Promise<ExitCode> {
+  const budget = options.budget === undefined ? undefined : parseDuration(options.budget, { positive: true });
+  if (budget !== undefined && 'problem' in budget) {
+    complain(`--budget: ${budget.problem}${budget.hint === undefined ? '' : `; ${budget.hint}`}`);
+    return EXIT.usage;
+  }
+  const request = { path, budget: budget?.value, json: options.json === true };
+  if (isCommandFolder(path)) {
+    if (options.bin !== undefined) complain('--bin does not apply to a seed of exec');
+    const opened = options.bin === undefined ? await openCommandSeed(path) : undefined;
+    const finding = opened && chosenFinding(path, opened.findings, options.finding);
+    return finding ? explain(commandSubject({ ...opened, finding }), opened.folder, request) : EXIT.usage;
+  }
+  const opened = await openPlanRun(path, options);
+  const finding = opened && chosenFinding(path, opened.findings, options.finding);
+  if (!finding) return EXIT.usage;
+  return explain(
+    await planSubject({ ...opened, verdict: opened.verdict!, finding }),
+    opened.run.path,
+    request,
+  );
+}
+
+interface Request {
+  /** The folder as the user named it. */
+  readonly path: string;
+  readonly budget: number | undefined;
+  readonly json: boolean;
+}
+
+async function explain<Case extends Branchable>(
+  subject: Subject<Case>,
+  folder: string,
+  request: Request,
+): Promise<ExitCode> {
+  const { path, json, budget = subject.isCheap ? BUDGET.cheap : BUDGET.costly } = request;
+  const interrupt = interruption((line) => stderr.line(line));
+  const { signal } = interrupt;
+  const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });
+  const changed = changedOnDisk(folder);
+  stderr.lines(changedLines(changed));
+  const seconds = (ms: number): number => Math.round(ms / 1000);
+  let result: Why | undefined;
+  try {
+    result = await analyze(subject, {
+      budget,
+      signal,
+      onProgress: ({ phase, runs }) =>
+        status.show((ms) => `${phase} · ${plural(runs, 'run')} · ${seconds(ms)} of ${seconds(budget)} s`),
+    });
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  } finally {
+    status.clear();
+    await subject.close().finally(interrupt.dispose);
+  }
+  if (result === undefined) {
+    if (signal.aborted) return EXIT.interrupted;
+    complain(
+      `the run does not replay exactly, so experiments would not be about it; see what differs: faultline replay ${shellWord(path)}`,
+    );
+    return EXIT.unknown;
+  }
+  if (json) stdout.json(result);
+  besideJson(json).lines([...whyLines(result), savedLine(folder, path, result)]);
+  if (signal.aborted) return EXIT.interrupted;
+  const isDecided =
+    result.timeline?.interval || result.factors.some(({ conclusion }) => conclusion !== 'undecided');
+  return isDecided ? EXIT.met : EXIT.unknown;
+}
+
+/** An interrupted analysis does not replace a complete one. */
+function savedLine(folder: string, path: string, result: Why): string {
+  if (result.interrupted && readWhy(folder)?.interrupted === false)
+    return `${WHY_FILE} keeps the earlier result`;
+  try {
+    replaceFileAtomically(join(folder, WHY_FILE), `${JSON.stringify(result, null, 2)}\n`);
+    return `saved as ${join(path, WHY_FILE)}`;
+  } catch (error) {
+    return `${WHY_FILE} could not be saved: ${(error as Error).message}`;
+  }
+}

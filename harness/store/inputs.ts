@@ -1,0 +1,62 @@
+/** Reads the inputs of a recorded run, and finds those that have changed. */
+import { readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { z } from 'zod';
+import { hashOfFile, INPUTS_FILE, type Input } from '../hosts/inputs.ts';
+import { locateProject, withFolderReplaced } from './project.ts';
+import { isSafeFile } from './run-files.ts';
+import { readSurroundings } from './surroundings.ts';
+
+const schema = z.array(
+  z.object({
+    path: z.string(),
+    kind: z.enum(['executable', 'library', 'file']),
+    sha256: z.string(),
+    isContained: z.literal(true).optional(),
+  }),
+);
+
+export interface ChangedInput extends Pick<Input, 'path' | 'kind'> {
+  /** The two hashes. */
+  readonly recorded: string;
+  readonly now: string;
+}
+
+/** Returns the inputs at their present paths. Returns none for the run of an earlier release. */
+export function readInputs(folder: string): readonly Input[] {
+  const file = join(folder, INPUTS_FILE);
+  let inputs: readonly Input[];
+  try {
+    inputs = isSafeFile(folder, file) ? schema.parse(JSON.parse(readFileSync(file, 'utf8'))) : [];
+  } catch {
+    return [];
+  }
+  const project = readSurroundings(folder)?.project;
+  if (project === undefined) return inputs;
+  const root = locateProject(project, folder);
+  return inputs.map((input) => ({ ...input, path: withFolderReplaced(input.path, project.shownAs, root) }));
+}
+
+/** Returns the inputs of the run in `folder` whose paths now have other contents. */
+export function changedOnDisk(folder: string): readonly ChangedInput[] {
+  return readInputs(folder).flatMap(({ path, kind, sha256, isContained }) => {
+    const now = isContained === true ? undefined : hashOfFile(path);
+    return now === undefined || now === sha256 ? [] : [{ path, kind, recorded: sha256, now }];
+  });
+}
+
+/** Returns the inputs of a replay that differ from those of its recording, which may have had them in another folder. */
+export function changedBetween(recording: string, replay: string): readonly ChangedInput[] {
+  const [before, after] = [readInputs(recording), readInputs(replay)];
+  const paths = new Set(after.map(({ path }) => path));
+  // The names of libraries end with their versions.
+  const nameOf = (path: string): string => basename(path).replace(/\.so[.\d]*$/, '');
+  return after.flatMap(({ path, kind, sha256 }) => {
+    const samePath = before.filter((input) => input.path === path);
+    const moved = before.filter((input) => !paths.has(input.path) && nameOf(input.path) === nameOf(path));
+    const earlier = samePath.length > 0 ? samePath : moved;
+    return earlier.length === 0 || earlier.some((input) => input.sha256 === sha256)
+      ? []
+      : [{ path, kind, recorded: earlier[0]!.sha256, now: sha256 }];
+  });
+}

@@ -1,0 +1,98 @@
+/** The phases of `why`, and their shares of the time. */
+import { signatureOf } from '../findings/finding.ts';
+import type { Why, WhySpan, WhyTimeline } from '../store/why.ts';
+import { milliseconds } from '../words/text.ts';
+import { Curve, Diverged } from './curve.ts';
+import { spanOf } from './events.ts';
+import { Experiments, type ExperimentOptions } from './experiments.ts';
+import { failingFunctions } from './functions.ts';
+import { necessaryFactors } from './necessity.ts';
+import type { Branchable, Failure, Subject } from './subject.ts';
+import { TimelineSearch, type Interval } from './timeline.ts';
+
+/** Resolves with undefined if a deterministic run does not replay exactly, because no experiment would then be about it. */
+export async function analyze<Case extends Branchable>(
+  subject: Subject<Case>,
+  options: ExperimentOptions,
+): Promise<Why | undefined> {
+  const experiments = new Experiments(subject, options);
+  const { finding, isDeterministic, end } = subject;
+  const original = isDeterministic ? await replayed(experiments) : recordedFailure(subject);
+  if (original === undefined) return undefined;
+  const curve = new Curve(experiments, original);
+  const search = new TimelineSearch(experiments, curve);
+  let [isExact, rises]: [boolean, readonly Interval[]] = [isDeterministic, []];
+  const whileExact = async (phase: string, share: number, work: () => Promise<unknown>): Promise<void> => {
+    experiments.begin(phase, share);
+    try {
+      if (isExact) await work();
+    } catch (error) {
+      if (!(error instanceof Diverged)) throw error;
+      isExact = false;
+      experiments.notes.add(
+        'A run did not repeat its prefix, so nothing can be said about times. Does an input change?',
+      );
+    }
+  };
+  await whileExact('finding when the failure became inevitable', 0.5, () => search.findInterval());
+  if (isExact && search.isUnfinished) experiments.notes.add('A larger --budget may narrow the interval.');
+  let functions: Why['functions'];
+  await whileExact('comparing the functions that ran', 0.25, async () => {
+    functions = await failingFunctions(experiments, original, search.interval?.from.at ?? 0);
+  });
+  if (isExact && search.interval !== undefined && subject.isCheap)
+    await whileExact('finding when the failure became likely', 0.35, async () => {
+      rises = await search.findRises(search.interval!.from.at);
+    });
+  const factors = await necessaryFactors(experiments, original);
+
+  const spanIn = async ({ from, to }: Interval): Promise<WhySpan> =>
+    spanOf(await subject.events(from.at, to.at), from.at);
+  const timelineOf = async (interval: Interval | undefined): Promise<WhyTimeline> => ({
+    end,
+    ...(curve.horizon < Infinity && { horizon: curve.horizon }),
+    points: [...curve.points],
+    interval: interval ?? null,
+    ...(interval === undefined ? { events: [], omitted: 0 } : await spanIn(interval)),
+    rises: await Promise.all(rises.map(async (rise) => ({ ...rise, ...(await spanIn(rise)) }))),
+  });
+  return {
+    format: 1,
+    finding: { signature: signatureOf(finding), summary: finding.summary },
+    isDeterministic,
+    ...(isExact && { timeline: await timelineOf(search.interval) }),
+    factors,
+    ...(functions && { functions }),
+    notes: [...experiments.notes],
+    runs: experiments.runs,
+    undecided: experiments.undecided,
+    elapsedMs: Math.round(experiments.elapsed),
+    interrupted: options.signal.aborted,
+  };
+}
+
+/** Returns the recording's failure, with a shorter load if that fails in the same way. */
+async function replayed<Case extends Branchable>(
+  experiments: Experiments<Case>,
+): Promise<Failure<Case> | undefined> {
+  const { subject, signal } = experiments;
+  experiments.begin('replaying the run', 1);
+  const failure =
+    (await subject.replay(signal)) ?? (await subject.useOwnVariables().then(() => subject.replay(signal)));
+  experiments.runs++;
+  const short = failure && subject.shortened?.();
+  const observation = short && (await experiments.run(short.case));
+  if (
+    observation?.outcome !== 'failed' ||
+    observation.prefixUntil(Infinity) !== failure!.observation.prefixUntil(Infinity)
+  )
+    return failure;
+  experiments.notes.add(
+    `The load of each run ended after ${milliseconds(short!.time)}, so a later failure counts as a pass.`,
+  );
+  return { case: short!.case, observation };
+}
+
+function recordedFailure<Case extends Branchable>({ recorded, end }: Subject<Case>): Failure<Case> {
+  return { case: recorded, observation: { outcome: 'failed', end, prefixUntil: () => '', held: [] } };
+}

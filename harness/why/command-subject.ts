@@ -1,0 +1,120 @@
+/** The `Subject` for the folder of a seed that failed in `exec`. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { signatureOf, type Finding } from '../findings/finding.ts';
+import { readCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
+import { readHolds, type HoldOptions } from '../hosts/lockstep/holds/hold.ts';
+import { compareRuns, type TracerSummary } from '../hosts/lockstep/index.ts';
+import { STEPS_FILE } from '../hosts/lockstep/protocol.ts';
+import { checksumUntil } from '../hosts/lockstep/step-log.ts';
+import { outcomeOf } from '../seeds/command-findings.ts';
+import { holdOptionsOf } from '../seeds/hold-settings.ts';
+import type { SavedCommand } from '../seeds/saved-command.ts';
+import { tracedRuns, type TracedRun, type TracedRuns } from '../seeds/traced-runs.ts';
+import type { WhyEvent } from '../store/why.ts';
+import { holdEvents } from './events.ts';
+import { enteredIn } from './functions.ts';
+import { holdReducer, withoutLaterHolds, type HoldAccess } from './reducers.ts';
+import type { Branchable, Observation, Subject } from './subject.ts';
+
+export interface RecordedCommand {
+  readonly folder: string;
+  readonly command: SavedCommand;
+  readonly summary: TracerSummary;
+  readonly finding: Finding;
+}
+
+export interface CommandCase extends Branchable {
+  readonly holds: HoldOptions | undefined;
+}
+
+/** A command with at most so many steps takes a fraction of a second. */
+const CHEAP_STEPS = 3000;
+/** Looking up source lines takes time, and a longer list is not shown. */
+const MAX_LOCATED = 5;
+
+const HOLDS: HoldAccess<CommandCase> = {
+  listOf: ({ holds }) => holds?.list,
+  withList: (of, list) => ({ ...of, holds: { list, locates: list.length <= MAX_LOCATED } }),
+};
+
+export function commandOutcome(run: TracedRun, finding: Finding): Observation['outcome'] {
+  // No signature has the timeout. A crash that a passing run prints counts only if it is the finding.
+  if (outcomeOf(run, 0, true).findings.some((found) => signatureOf(found) === signatureOf(finding)))
+    return 'failed';
+  return outcomeOf(run, 0, false).status === 'passed' ? 'passed' : 'undecided';
+}
+
+export function commandSubject({ folder, command, summary, finding }: RecordedCommand): Subject<CommandCase> {
+  const { argv, cwd, seed, settings } = command;
+  const parent = mkdtempSync(join(tmpdir(), 'faultline-why-'));
+  const open = (usesOwnVariables: boolean): TracedRuns =>
+    tracedRuns(settings, { parent, cwd, recording: folder, usesOwnVariables });
+  let runs = open(false);
+  // The recording has no holds if the program noticed them.
+  const recorded: CommandCase = {
+    holds: summary.holds && holdOptionsOf(settings),
+    branches: settings.branches,
+  };
+  let held = readHolds(folder)?.held ?? [];
+
+  function observe(run: TracedRun): Observation {
+    const steps = readFileSync(join(run.folder, STEPS_FILE));
+    return {
+      outcome: commandOutcome(run, finding),
+      end: run.virtualMs,
+      prefixUntil: (at) => String(checksumUntil(steps, at)),
+      held: readHolds(run.folder)?.held ?? [],
+      functions: enteredIn(readCoverage(run.folder)),
+    };
+  }
+
+  /** The output has no times, so a run that ends at a time shows what was printed until then. */
+  const outputUntil = (timeout: number): Promise<string> =>
+    runs.runWith(argv, seed, recorded.holds, undefined, (run) => readFileSync(run.outputFile, 'utf8'), {
+      timeout,
+    });
+
+  return {
+    finding,
+    isDeterministic: true,
+    isCheap: summary.steps <= CHEAP_STEPS,
+    recorded,
+    end: summary.virtualMs,
+    hasStopped: false,
+    faultTimes: [],
+    reducers: [holdReducer(HOLDS)],
+    settings: [],
+    replay: (signal) =>
+      runs.runWith(argv, seed, recorded.holds && { ...recorded.holds, locates: true }, signal, (run) => {
+        const observation = observe(run);
+        if (compareRuns(folder, run.folder)?.isExact !== true || observation.outcome !== 'failed')
+          return undefined;
+        ({ held } = observation);
+        return { case: recorded, observation };
+      }),
+    withoutLaterHolds: (failure, at) => withoutLaterHolds(HOLDS, failure, at),
+    run: ({ holds, branches }, { signal, wantsFunctions }) =>
+      runs.runWith(argv, seed, holds, signal, observe, {
+        branches,
+        coverage: wantsFunctions === true ? { level: 'functions' } : undefined,
+      }),
+    async events(from, to) {
+      const [before, after] = [await outputUntil(from), await outputUntil(to)];
+      const lines = after
+        .slice(before.lastIndexOf('\n') + 1)
+        .split('\n')
+        .filter((text) => text !== '');
+      return [...holdEvents(held, 0, to), ...lines.map((text): WhyEvent => ({ at: to, kind: 'log', text }))];
+    },
+    async useOwnVariables() {
+      await runs.close();
+      runs = open(true);
+    },
+    async close() {
+      await runs.close();
+      rmSync(parent, { recursive: true, force: true });
+    },
+  };
+}

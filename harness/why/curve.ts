@@ -1,0 +1,62 @@
+/**
+ * How often a failure recurs if the run is kept until a time and the rest is drawn anew. These *continuations* start no
+ * further faults: a new fault could cause a new failure of the same kind, which would say nothing about this one.
+ */
+import { branched } from '../../nemesis/branching.ts';
+import type { WhyPoint } from '../store/why.ts';
+import type { Experiments } from './experiments.ts';
+import { counted, NO_RUNS } from './significance.ts';
+import type { Branchable, Failure } from './subject.ts';
+
+/** A point is given up when so many more of its runs decided nothing than did. */
+const MAX_UNDECIDED = 4;
+
+export class Diverged extends Error {}
+
+export class Curve<Case extends Branchable> {
+  /** Later failures count as passes. */
+  horizon = Infinity;
+  readonly #experiments: Experiments<Case>;
+  readonly #original: Failure<Case>;
+  /** For each run of a point, the time of its failure or Infinity. */
+  readonly #failures = new Map<number, number[]>();
+  readonly #undecided = new Map<number, number>();
+
+  constructor(experiments: Experiments<Case>, original: Failure<Case>) {
+    [this.#experiments, this.#original] = [experiments, original];
+  }
+
+  /** The points with runs, in order of time. */
+  get points(): readonly WhyPoint[] {
+    return [...this.#failures.keys()].sort((a, b) => a - b).map((at) => this.at(at));
+  }
+
+  at(at: number): WhyPoint {
+    const failures = this.#failures.get(at) ?? [];
+    return { at, ...failures.reduce((tally, time) => counted(tally, time < this.horizon), NO_RUNS) };
+  }
+
+  isGivenUp(at: number): boolean {
+    return (this.#undecided.get(at) ?? 0) >= MAX_UNDECIDED + 2 * this.at(at).runs;
+  }
+
+  /** Adds runs to a point until it has `runs`, or `isEnough`. Throws `Diverged` if a run does not keep the prefix. */
+  async sample(at: number, runs: number, isEnough?: (point: WhyPoint) => boolean): Promise<WhyPoint> {
+    const experiments = this.#experiments;
+    const kept = experiments.subject.withoutLaterHolds(this.#original, at);
+    const wantsMore = (point: WhyPoint): boolean => point.runs < runs && isEnough?.(point) !== true;
+    while (wantsMore(this.at(at)) && !experiments.isOver && !this.isGivenUp(at)) {
+      const run = await experiments.run(branched(kept, { at, seed: experiments.newSeed(), faults: false }));
+      if (run === undefined) {
+        this.#undecided.set(at, (this.#undecided.get(at) ?? 0) + 1);
+        continue;
+      }
+      if (run.prefixUntil(at) !== this.#original.observation.prefixUntil(at)) throw new Diverged();
+      this.#failures.set(at, [
+        ...(this.#failures.get(at) ?? []),
+        run.outcome === 'failed' ? run.end : Infinity,
+      ]);
+    }
+    return this.at(at);
+  }
+}

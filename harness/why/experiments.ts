@@ -1,0 +1,75 @@
+/** Runs the cases of one analysis. It counts them, gives each a new seed, and keeps each phase to its share of the time. */
+import { setImmediate } from 'node:timers/promises';
+import type { Branchable, Observation, Subject } from './subject.ts';
+
+export interface Progress {
+  readonly phase: string;
+  readonly runs: number;
+}
+
+export interface ExperimentOptions {
+  /** In ms. A run that has begun is not cut short. */
+  readonly budget: number;
+  readonly signal: AbortSignal;
+  readonly onProgress?: ((progress: Progress) => void) | undefined;
+}
+
+export class Experiments<Case extends Branchable> {
+  readonly subject: Subject<Case>;
+  readonly signal: AbortSignal;
+  readonly notes = new Set<string>();
+  runs = 0;
+  undecided = 0;
+  readonly #options: ExperimentOptions;
+  readonly #start = performance.now();
+  #deadline: number;
+  #phase = '';
+  #seed = 0;
+
+  constructor(subject: Subject<Case>, options: ExperimentOptions) {
+    [this.subject, this.signal, this.#options] = [subject, options.signal, options];
+    this.#deadline = options.budget;
+  }
+
+  get elapsed(): number {
+    return performance.now() - this.#start;
+  }
+
+  get isOver(): boolean {
+    return this.signal.aborted || this.elapsed >= this.#deadline;
+  }
+
+  /** About how many more runs the phase has time for. */
+  get runsLeft(): number {
+    return ((this.#deadline - this.elapsed) * Math.max(1, this.runs)) / this.elapsed;
+  }
+
+  /** Starts a phase that may use `share` of the remaining time. */
+  begin(phase: string, share: number): void {
+    this.#phase = phase;
+    this.#deadline = this.elapsed + (this.#options.budget - this.elapsed) * share;
+    this.#options.onProgress?.({ phase, runs: this.runs });
+  }
+
+  /** Returns a seed that no earlier experiment had, and that the branches of a recording are unlikely to have. */
+  newSeed(): number {
+    return 0x8000_0000 + this.#seed++;
+  }
+
+  /** Resolves with undefined for a run that decided nothing or was interrupted. */
+  async run(candidate: Case, wantsFunctions = false): Promise<Observation | undefined> {
+    const { signal } = this;
+    // A simulation never waits, so signals would not be handled otherwise.
+    await setImmediate();
+    const observation = await this.subject
+      .run(candidate, { signal, wantsFunctions })
+      .catch((error: unknown) => {
+        if (!signal.aborted) throw error;
+      });
+    if (signal.aborted || !observation) return undefined;
+    this.#options.onProgress?.({ phase: this.#phase, runs: ++this.runs });
+    if (observation.outcome !== 'undecided') return observation;
+    this.undecided++;
+    return undefined;
+  }
+}

@@ -1,0 +1,94 @@
+/** The faults of a plan as factors: each fault of a deterministic run, or else each entry of `nemesis`. */
+import type { Op } from '../../history/op.ts';
+import type { RecordedFault } from '../../nemesis/index.ts';
+import { describeNemesis } from '../faults/describe.ts';
+import { diskPlanOf } from '../hosts/program/disk/disk-plan.ts';
+import { runsPrograms, type Plan } from '../plan/index.ts';
+import { listedFault } from '../shrink/explicit.ts';
+import { lasts, type Fault } from '../shrink/change.ts';
+import { milliseconds, moment } from '../words/text.ts';
+import { fewestFactors } from './reducers.ts';
+import type { Factor, Reducer } from './subject.ts';
+
+/** A fault of a history that took effect. */
+export interface StartedFault {
+  readonly lane: string;
+  /** The time of its invocation, in ms. */
+  readonly at: number;
+  /** The op that reports its start. */
+  readonly op: Op;
+}
+
+export function startedFaults(history: readonly Op[]): readonly StartedFault[] {
+  const invoked = new Map<Op['process'], number>();
+  return history.flatMap((op) => {
+    const { process, type, f, time, value } = op;
+    if (!String(process).startsWith('nemesis-') || !f.endsWith('.start')) return [];
+    if (type === 'invoke') invoked.set(process, time / 1e6);
+    const hasStarted = type === 'ok' && typeof value === 'object' && value !== null && 'targets' in value;
+    return hasStarted ? [{ lane: String(process), at: invoked.get(process) ?? time / 1e6, op }] : [];
+  });
+}
+
+/** `schedule` and `history` are those of the recording. */
+export function faultReducer(
+  schedule: readonly RecordedFault[],
+  history: readonly Op[],
+  isDeterministic: boolean,
+): Reducer<Plan> {
+  const started = startedFaults(history);
+  const timeOf = (fault: RecordedFault): number | undefined => {
+    const nth = schedule.filter(({ lane }) => lane === fault.lane).indexOf(fault);
+    return started.filter(({ lane }) => lane === `nemesis-${fault.lane}`)[nth]?.at;
+  };
+  return async (from, attempt) => {
+    const plan = from.case;
+    if (plan.schedule !== undefined) {
+      const times = plan.schedule.map((_, lane) => started.find((one) => one.lane === `nemesis-${lane}`)?.at);
+      return fewestFactors(
+        from,
+        plan.schedule.map((fault, index) => listedFactor(fault, times[index])),
+        attempt,
+      );
+    }
+    const faults = schedule
+      .map((fault) => ({ listed: listedFault(fault, plan.time), at: timeOf(fault) }))
+      .filter(({ listed }) => lasts(listed, plan.time));
+    // Without its last disk fault, a plan would get other disks from the start.
+    const keepsDisks = runsPrograms(plan.host) && diskPlanOf(plan.nemesis, false).areMounted;
+    const listed = { ...plan, nemesis: [], schedule: faults.map((fault) => fault.listed) };
+    const exact =
+      isDeterministic && faults.length > 0
+        ? await attempt(keepsDisks ? { ...listed, traceFiles: true } : listed, faults[0]!.at ?? 0)
+        : undefined;
+    if (exact !== undefined)
+      return fewestFactors(
+        exact,
+        faults.map((fault) => listedFactor(fault.listed, fault.at)),
+        attempt,
+      );
+    const lanes = plan.nemesis.map((entry): Factor<Plan> => ({
+      kind: 'fault',
+      id: idOf(entry),
+      name: describeNemesis(entry),
+      remove: (of) => ({ ...of, nemesis: of.nemesis.filter((other) => other !== entry) }),
+    }));
+    return fewestFactors(from, lanes, attempt);
+  };
+}
+
+function listedFactor(fault: Fault, at: number | undefined): Factor<Plan> {
+  const { effect, until } = fault;
+  const when = at === undefined ? 'that never started' : `at ${moment(at)}`;
+  return {
+    kind: 'fault',
+    id: idOf(effect),
+    name: `${effect.fault} ${effect.about} ${when}${until > fault.at ? ` for ${milliseconds(until - fault.at)}` : ''}`,
+    ...(at !== undefined && { at: Math.floor(at * 1000) / 1000 }),
+    remove: (of) => ({ ...of, schedule: of.schedule?.filter((other) => other !== fault) ?? [] }),
+  };
+}
+
+function idOf(fault: { readonly fault: string; readonly run?: string }): string {
+  return `fault: ${fault.fault}${fault.run === undefined ? '' : ` ${fault.run}`}`;
+}

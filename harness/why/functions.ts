@@ -1,0 +1,52 @@
+/** Finds the functions that ran in a failing run and in none of its passing neighbours. */
+import { basename } from 'node:path';
+import { branched } from '../../nemesis/branching.ts';
+import type { RunCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
+import type { WhyFunctions } from '../store/why.ts';
+import type { Experiments } from './experiments.ts';
+import type { Branchable, Entered, Failure } from './subject.ts';
+
+const NEIGHBOURS = { cheap: 20, costly: 6 } as const;
+const ATTEMPTS_PER_NEIGHBOUR = 4;
+
+/** A neighbour keeps the run until `from` or less. Resolves with undefined if none passed. */
+export async function failingFunctions<Case extends Branchable>(
+  experiments: Experiments<Case>,
+  original: Failure<Case>,
+  from: number,
+): Promise<WhyFunctions | undefined> {
+  const { subject } = experiments;
+  const wanted = subject.isCheap ? NEIGHBOURS.cheap : NEIGHBOURS.costly;
+  const failing = experiments.isOver ? undefined : await experiments.run(original.case, true);
+  if (failing?.outcome !== 'failed' || failing.functions === undefined) return undefined;
+  const keyOf = ({ file, name }: Entered): string => `${file} ${name}`;
+  let [only, neighbours] = [failing.functions, 0];
+  for (
+    let nth = 0;
+    nth < wanted * ATTEMPTS_PER_NEIGHBOUR && neighbours < wanted && !experiments.isOver;
+    nth++
+  ) {
+    // Most neighbours have faults too, so that the code which handles any fault does not stand out.
+    const [at, faults] = [nth % 3 === 2 ? from / 2 : from, nth % 3 !== 1];
+    const branch = { at, seed: experiments.newSeed(), faults };
+    const run = await experiments.run(branched(subject.withoutLaterHolds(original, at), branch), true);
+    if (run?.outcome !== 'passed' || run.functions === undefined) continue;
+    const entered = new Set(run.functions.map(keyOf));
+    only = only.filter((each) => !entered.has(keyOf(each)));
+    neighbours++;
+  }
+  return neighbours === 0 ? undefined : { neighbours, only: [...only] };
+}
+
+/** Returns the functions of traced programs: their own first, and then in order of time. */
+export function enteredIn(coverage: RunCoverage | undefined): readonly Entered[] | undefined {
+  return coverage
+    ?.flatMap(({ path, functions }) => functions.map((each) => ({ ...each, file: basename(path) })))
+    .sort((a, b) => Number(b.isOwn) - Number(a.isOwn) || a.time - b.time)
+    .map(({ name, address, file, time, node }) => ({
+      name: name ?? `0x${address.toString(16)}`,
+      file,
+      at: time,
+      ...(node !== undefined && { node }),
+    }));
+}

@@ -1,0 +1,131 @@
+/**
+ * Finds the factors that a failure needs. One failing run without a factor shows that it is unnecessary. One passing run
+ * shows nothing, because any change gives another schedule. So the factors that remain after a reduction are tested with
+ * new seeds, in pairs of runs that differ only in the factor.
+ */
+import { branched } from '../../nemesis/branching.ts';
+import type { Tally, WhyFactor } from '../store/why.ts';
+import type { Experiments } from './experiments.ts';
+import { counted, failsMoreOften, NO_RUNS } from './significance.ts';
+import type { Attempt, Branchable, Factor, Failure, Observation } from './subject.ts';
+
+/** The runs of a candidate in a reduction, the failures on which "necessary" should rest, and the most pairs of a test. */
+const RUNS = {
+  cheap: { tries: 4, failures: 20, pairs: 400 },
+  costly: { tries: 2, failures: 5, pairs: 40 },
+} as const;
+/** If more factors of a kind remain, the reduction was cut short, and tests would not finish either. */
+const MAX_TESTED = 8;
+/** A fault that waits for a moment holds its node for a few ms before it starts. */
+const LEAD = 10;
+const ONE_FAILURE: Tally = { runs: 1, failed: 1 };
+
+interface Test<Case> {
+  readonly factor: Factor<Case>;
+  readonly context: Case;
+  /** The times at which the pairs may branch, the best first. Both runs must be the same until then. */
+  times: readonly number[];
+  pairs: number;
+  with: Tally;
+  without: Tally;
+}
+
+export async function necessaryFactors<Case extends Branchable>(
+  experiments: Experiments<Case>,
+  original: Failure<Case>,
+): Promise<WhyFactor[]> {
+  const { reducers, settings, isDeterministic } = experiments.subject;
+  const results: WhyFactor[] = [];
+  const tested: Factor<Case>[] = [];
+  let failure = original;
+  experiments.begin('removing what the failure does not need', 0.6);
+  for (const reduce of reducers) {
+    const { kept, removed, failure: reduced } = await reduce(failure, attemptOf(experiments));
+    failure = reduced;
+    results.push(...removed.map((factor) => resultOf(factor, NO_RUNS, ONE_FAILURE)));
+    if (kept.length <= MAX_TESTED) tested.push(...kept);
+    else results.push(...kept.map((factor) => resultOf(factor, NO_RUNS, NO_RUNS)));
+  }
+  const testOf = (factor: Factor<Case>, context: Case): Test<Case> => {
+    const { at = 0 } = factor;
+    const times = isDeterministic ? [...new Set([at, Math.max(0, at - LEAD), 0])] : [0];
+    return { factor, context, times, pairs: 0, with: NO_RUNS, without: NO_RUNS };
+  };
+  const remaining = tested.map((factor) => testOf(factor, failure.case));
+  // A setting changes the run from its start, so listed faults would no longer meet the same roles.
+  const ofSettings = settings.map((factor) => testOf(factor, isDeterministic ? original.case : failure.case));
+  experiments.begin('testing what remains', isDeterministic && settings.length > 0 ? 0.7 : 1);
+  await runTests(experiments, remaining);
+  experiments.begin('testing the settings', 1);
+  await runTests(experiments, ofSettings);
+  await runTests(experiments, remaining);
+  return [
+    ...[...remaining, ...ofSettings].map((test) => resultOf(test.factor, test.with, test.without)),
+    ...results,
+  ];
+}
+
+function attemptOf<Case extends Branchable>(experiments: Experiments<Case>): Attempt<Case> {
+  const { isCheap, isDeterministic } = experiments.subject;
+  const tries = isDeterministic ? (isCheap ? RUNS.cheap : RUNS.costly).tries : 1;
+  return async (candidate, since) => {
+    for (let nth = 0; nth < (since === undefined ? 1 : tries) && !experiments.isOver; nth++) {
+      const tried = nth === 0 ? candidate : branched(candidate, { at: since!, seed: experiments.newSeed() });
+      const observation = await experiments.run(tried);
+      if (observation?.outcome === 'failed') return { case: tried, observation };
+    }
+    return undefined;
+  };
+}
+
+/** Gives each open test one pair of runs in turn. Tests of one context that branch at the same time share a run. */
+async function runTests<Case extends Branchable>(
+  experiments: Experiments<Case>,
+  tests: readonly Test<Case>[],
+): Promise<void> {
+  const { failures, pairs } = experiments.subject.isCheap ? RUNS.cheap : RUNS.costly;
+  const isOpen = (test: Test<Case>): boolean =>
+    test.without.failed === 0 &&
+    test.pairs < pairs &&
+    !(test.with.failed >= failures && failsMoreOften(test.with, test.without));
+  while (tests.some(isOpen) && !experiments.isOver) {
+    const seed = experiments.newSeed();
+    const shared = new Map<number, Observation | undefined>();
+    for (const test of tests.filter(isOpen)) {
+      if (experiments.isOver) return;
+      const branch = { at: test.times[0]!, seed };
+      const without = await experiments.run(branched(test.factor.remove(test.context), branch));
+      if (without?.outcome !== 'failed' && !shared.has(branch.at))
+        shared.set(branch.at, await experiments.run(branched(test.context, branch)));
+      addPair(test, shared.get(branch.at), without);
+    }
+  }
+}
+
+function addPair<Case>(
+  test: Test<Case>,
+  withIt: Observation | undefined,
+  without: Observation | undefined,
+): void {
+  const at = test.times[0]!;
+  test.pairs++;
+  if (without?.outcome === 'failed') test.without = counted(test.without, true);
+  if (withIt === undefined || without === undefined || without.outcome === 'failed') return;
+  // Only the run with the factor would have the prefix that is known to lead to the failure.
+  if (at > 0 && withIt.prefixUntil(at) !== without.prefixUntil(at))
+    Object.assign(test, { times: test.times.slice(1), with: NO_RUNS, without: NO_RUNS });
+  else {
+    test.with = counted(test.with, withIt.outcome === 'failed');
+    test.without = counted(test.without, false);
+  }
+}
+
+function resultOf(
+  { kind, id, name, at }: Omit<Factor<never>, 'remove'>,
+  withIt: Tally,
+  without: Tally,
+): WhyFactor {
+  const conclusion =
+    without.failed > 0 ? 'unnecessary' : failsMoreOften(withIt, without) ? 'necessary' : 'undecided';
+  return { kind, id, name, ...(at !== undefined && { at }), conclusion, with: withIt, without };
+}

@@ -1,0 +1,84 @@
+/** The reductions that plans and commands share. */
+import { holdText, placeText } from '../hosts/lockstep/holds/hold-text.ts';
+import type { Hold } from '../hosts/lockstep/holds/hold.ts';
+import { ddmin } from '../shrink/ddmin.ts';
+import { fewestHolds } from '../shrink/fewest-holds.ts';
+import { plural } from '../words/text.ts';
+import type { Attempt, Factor, Failure, Reducer, Reduction } from './subject.ts';
+
+/** Removes as many of `factors` as possible, by delta debugging. */
+export async function fewestFactors<Case>(
+  from: Failure<Case>,
+  factors: readonly Factor<Case>[],
+  attempt: Attempt<Case>,
+): Promise<Reduction<Case>> {
+  let [failure, present] = [from, factors];
+  await ddmin(factors, async (kept) => {
+    const dropped = present.filter((factor) => !kept.includes(factor));
+    const candidate = dropped.reduce((rest, factor) => factor.remove(rest), failure.case);
+    const smaller = await attempt(candidate, Math.min(...dropped.map(({ at = 0 }) => at)));
+    if (smaller !== undefined) [failure, present] = [smaller, kept];
+    return smaller !== undefined;
+  });
+  return { failure, kept: present, removed: factors.filter((factor) => !present.includes(factor)) };
+}
+
+export interface HoldAccess<Case> {
+  /** Returns undefined if the case draws its holds. */
+  listOf(of: Case): readonly Hold[] | undefined;
+  withList(of: Case, list: readonly Hold[]): Case;
+}
+
+export const isSameHold = (one: Hold, other: Hold): boolean =>
+  (['node', 'binary', 'at', 'from', 'pass'] as const).every((field) => one[field] === other[field]);
+
+/** Removes the holds that began at `at` or later, or never, from a case that lists its holds. */
+export function withoutLaterHolds<Case>(access: HoldAccess<Case>, failure: Failure<Case>, at: number): Case {
+  const earlier = failure.observation.held.filter(({ time }) => time < at);
+  const kept = access
+    .listOf(failure.case)
+    ?.filter((hold) => earlier.some((held) => isSameHold(held.hold, hold)));
+  return kept === undefined ? failure.case : access.withList(failure.case, kept);
+}
+
+/** Tries the run without holds, and otherwise finds the few that it needs. If that fails, all holds are one factor. */
+export function holdReducer<Case>(access: HoldAccess<Case>): Reducer<Case> {
+  const holdsOf = ({ observation }: Failure<Case>): readonly Hold[] =>
+    observation.held.map(({ hold }) => hold);
+  return async (from, attempt) => {
+    const holds = holdsOf(from);
+    if (holds.length === 0) return { failure: from, kept: [], removed: [] };
+    const all: Factor<Case> = {
+      kind: 'hold',
+      id: 'hold: any',
+      name: `holding threads (${plural(holds.length, 'hold')})`,
+      remove: (of) => access.withList(of, []),
+    };
+    const unheld = await attempt(all.remove(from.case), 0);
+    if (unheld !== undefined) return { failure: unheld, kept: [], removed: [all] };
+    let best = from;
+    await fewestHolds(holds, async (list) => {
+      const failure = await attempt(access.withList(from.case, list));
+      if (failure !== undefined && holdsOf(failure).length <= holdsOf(best).length) best = failure;
+      return failure && holdsOf(failure);
+    });
+    const { held } = best.observation;
+    if (best === from || held.length > MAX_NAMED) return { failure: from, kept: [all], removed: [] };
+    const failure = { ...best, case: access.withList(best.case, holdsOf(best)) };
+    const kept = held.map((one): Factor<Case> => ({
+      kind: 'hold',
+      id: `hold: ${placeText(one)}`,
+      name: holdText(one),
+      // The thread is already at the instruction when the clock shows the time of the hold.
+      at: Math.floor(one.time * 1000) / 1000,
+      remove: (of) =>
+        access.withList(of, access.listOf(of)?.filter((hold) => !isSameHold(hold, one.hold)) ?? []),
+    }));
+    const others = holds.length - held.length;
+    const removed = others > 0 ? [{ ...all, id: 'hold: others', name: plural(others, 'other hold') }] : [];
+    return { failure, kept, removed };
+  };
+}
+
+/** More holds than these explain nothing one by one. */
+const MAX_NAMED = 5;

@@ -1,0 +1,46 @@
+/** The settings of a plan as factors. Removing one restores its default. */
+import type { OptionValues, SystemTraits } from '../../systems/contract.ts';
+import { isSqlSystem } from '../../systems/programs/sql/system.ts';
+import { formatDuration, formatShare } from '../fields/units.ts';
+import { isSimulator } from '../hosts/registry.ts';
+import type { Plan } from '../plan/index.ts';
+import { STATEMENT_OPTIONS } from './statement-factors.ts';
+import type { Factor } from './subject.ts';
+
+const CHANCES = ['loss', 'duplicate', 'reorder'] as const;
+
+export function settingFactors(system: SystemTraits, plan: Plan): readonly Factor<Plan>[] {
+  const setting = (text: string, usual: string, remove: (of: Plan) => Plan): Factor<Plan> => ({
+    kind: 'setting',
+    id: `setting: ${text}`,
+    name: usual === '' ? text : `${text} instead of ${usual}`,
+    remove,
+  });
+  const withOptions = (of: Plan, options: OptionValues): Plan => ({
+    ...of,
+    system: { ...of.system, options: { ...of.system.options, ...options } },
+  });
+  const bugs = plan.system.bugs.map((bug) =>
+    setting(`the seeded bug ${bug}`, '', (of) => ({
+      ...of,
+      system: { ...of.system, bugs: of.system.bugs.filter((other) => other !== bug) },
+    })),
+  );
+  const options = Object.entries(system.options ?? {}).flatMap(([name, spec]) => {
+    const value = plan.system.options[name] ?? spec.default;
+    if (value === spec.default || (isSqlSystem(system) && STATEMENT_OPTIONS.includes(name))) return [];
+    const text = (of: typeof value): string =>
+      spec.kind === 'duration' ? formatDuration(Number(of)) : String(of);
+    return setting(`${name}=${text(value)}`, text(spec.default), (of) =>
+      withOptions(of, { [name]: spec.default }),
+    );
+  });
+  const field = isSimulator(plan.host) ? 'sim' : 'network';
+  const chances = CHANCES.filter((chance) => (plan[field]?.[chance] ?? 0) > 0).map((chance) =>
+    setting(`${field}.${chance}=${formatShare(plan[field]![chance]!)}`, '0', (of) => ({
+      ...of,
+      [field]: { ...of[field], [chance]: 0 },
+    })),
+  );
+  return [...bugs, ...options, ...chances];
+}

@@ -1,0 +1,60 @@
+/** Records which functions of a simulated system run, with V8's code coverage. */
+import { readFileSync } from 'node:fs';
+import { Session } from 'node:inspector/promises';
+import { relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { codeFolder } from '../built.ts';
+import { isSystemPath } from '../hosts/system.ts';
+import { sourceFiles } from '../runner/inputs.ts';
+import type { Entered } from './subject.ts';
+
+/** The bundler starts each module with a comment that names it. */
+const MODULE_START = /^\/\/ (\S+\.js)$/gm;
+
+/** `system` is the name or the path of the system. */
+export async function withFunctions<Result>(
+  system: string,
+  work: () => Promise<Result>,
+): Promise<{ readonly result: Result; readonly functions: readonly Entered[] }> {
+  const session = new Session();
+  session.connect();
+  try {
+    await session.post('Profiler.enable');
+    await session.post('Profiler.startPreciseCoverage', { callCount: true });
+    const result = await work();
+    const { result: scripts } = await session.post('Profiler.takePreciseCoverage');
+    const own = isSystemPath(system) ? sourceFiles([system]) : undefined;
+    const functions = scripts.flatMap(({ url, functions: all }) => {
+      const path = url.startsWith('file:') ? fileURLToPath(url) : url;
+      if (own === undefined ? !path.startsWith('/') : !own.includes(path)) return [];
+      const place = own === undefined ? builtInPlaces(path) : userPlaces(path);
+      return all.flatMap(({ functionName, ranges: [range] }) =>
+        range === undefined || range.count === 0 ? [] : (place(functionName, range.startOffset) ?? []),
+      );
+    });
+    return { result, functions };
+  } finally {
+    await session.post('Profiler.stopPreciseCoverage');
+    session.disconnect();
+  }
+}
+
+type Place = (name: string, offset: number) => Entered | undefined;
+
+function userPlaces(path: string): Place {
+  const text = readFileSync(path, 'utf8');
+  return (name, offset) => ({
+    name: name || '(anonymous)',
+    file: `${relative(process.cwd(), path)}:${text.slice(0, offset).split('\n').length}`,
+  });
+}
+
+/** Lines of compiled code would mislead, so only named functions count. */
+function builtInPlaces(path: string): Place {
+  const modules = path.startsWith(codeFolder()) ? [...readFileSync(path, 'utf8').matchAll(MODULE_START)] : [];
+  return (name, offset) => {
+    const module = modules.findLast(({ index }) => index <= offset)?.[1] ?? path;
+    const file = /\bdist\/(systems\/.*)\.js$/.exec(module)?.[1];
+    return file === undefined || name === '' ? undefined : { name, file: `${file}.ts` };
+  };
+}

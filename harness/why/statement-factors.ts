@@ -1,0 +1,53 @@
+/** The forms of SQL statements as factors. */
+import type { SystemTraits } from '../../systems/contract.ts';
+import { GROUPS } from '../../systems/programs/sql/catalogue.ts';
+import { namesIn, PLAN_FORM, selected } from '../../systems/programs/sql/settings.ts';
+import { isSqlSystem } from '../../systems/programs/sql/system.ts';
+import type { Plan } from '../plan/index.ts';
+import { fewestFactors } from './reducers.ts';
+import type { Factor, Reducer } from './subject.ts';
+
+/** The options that select the forms. */
+export const STATEMENT_OPTIONS = ['statements', 'subset'];
+
+/** Returns no reducer unless the system has the SQL client and the plan selects forms. */
+export function statementReducers(system: SystemTraits, plan: Plan): readonly Reducer<Plan>[] {
+  if (!isSqlSystem(system) || (plan.system.options['statements'] ?? 'basic') === 'basic') return [];
+  const { dialect, settingsOf } = system.sql.client;
+  const { forms } = selected(dialect.catalogue, settingsOf(plan.system.options));
+  const maintenance = forms.maintenance.map(({ name }) => name);
+  // The basic form of a step replaces the others, so it cannot be removed.
+  const basic = GROUPS.flatMap((group) =>
+    group === 'maintenance' ? [] : dialect.catalogue.forms[group][0]!.name,
+  );
+  const used = [...new Set(GROUPS.flatMap((group) => forms[group].map(({ name }) => name)))].filter(
+    (name) => name !== PLAN_FORM,
+  );
+  const isMaintenance = (fault: { readonly fault: string; readonly run?: string }): boolean =>
+    fault.run === 'maintain';
+  const without = (of: Plan, name: string): Plan => {
+    const { options } = of.system;
+    const isOriginal = STATEMENT_OPTIONS.every((option) => options[option] === plan.system.options[option]);
+    const names = (isOriginal ? used : namesIn(String(options['statements']))).filter(
+      (other) => other !== name,
+    );
+    const statements = names.length === 0 ? 'basic' : names.join(', ');
+    const changed = { ...of, system: { ...of.system, options: { ...options, statements, subset: 0 } } };
+    // If no maintenance action is named, `maintain` would run all of them.
+    if (names.some((other) => maintenance.includes(other))) return changed;
+    return {
+      ...changed,
+      nemesis: of.nemesis.filter((entry) => !isMaintenance(entry)),
+      ...(of.schedule && { schedule: of.schedule.filter(({ effect }) => !isMaintenance(effect)) }),
+    };
+  };
+  const factors = used
+    .filter((name) => !basic.includes(name))
+    .map((name): Factor<Plan> => ({
+      kind: 'statement',
+      id: `statement: ${name}`,
+      name: `the statement form ${name}`,
+      remove: (of) => without(of, name),
+    }));
+  return [(from, attempt) => fewestFactors(from, factors, attempt)];
+}

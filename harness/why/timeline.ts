@@ -1,0 +1,142 @@
+/** Searches a `Curve` for the interval in which a failure became inevitable, and for earlier rises of its probability. */
+import type { WhyPoint } from '../store/why.ts';
+import type { Curve } from './curve.ts';
+import type { Experiments } from './experiments.ts';
+import { failsMoreOften, shareOf } from './significance.ts';
+import type { Branchable } from './subject.ts';
+
+export interface Interval {
+  readonly from: WhyPoint;
+  readonly to: WhyPoint;
+}
+
+/** The runs of a point during the search, and of one on which a statement rests. */
+const RUNS = { cheap: { search: 5, final: 30 }, costly: { search: 2, final: 8 } } as const;
+/** Fewer failures in a row do not count as inevitable. */
+const LEAST_RUNS = 5;
+/** The least rise that is reported, and its level of significance, which is strict because many spans are tried. */
+const RISE = { least: 0.25, level: 0.001, most: 2 } as const;
+
+const hasPassed = ({ runs, failed }: WhyPoint): boolean => failed < runs;
+
+export class TimelineSearch<Case extends Branchable> {
+  readonly #experiments: Experiments<Case>;
+  readonly #curve: Curve<Case>;
+  readonly #runs: { readonly search: number; readonly final: number };
+  /** A time after the last event of the run. */
+  readonly #end: number;
+  /** Narrower spans are not split, in ms. */
+  readonly #resolution: number;
+  /** The times just before and after the start of each fault, where the curve is most likely to step. */
+  readonly #landmarks: readonly number[];
+
+  constructor(experiments: Experiments<Case>, curve: Curve<Case>) {
+    const { isCheap, end, faultTimes } = experiments.subject;
+    [this.#experiments, this.#curve, this.#runs] = [experiments, curve, isCheap ? RUNS.cheap : RUNS.costly];
+    this.#resolution = Math.min(isCheap ? 5 : 10, Math.max(0.01, end / 400));
+    this.#end = microseconds(end) + 0.001;
+    this.#landmarks = faultTimes.flatMap((at) => [microseconds(at), microseconds(at + 1)]);
+  }
+
+  /** The interval that the runs so far support. */
+  get interval(): Interval | undefined {
+    const { points } = this.#curve;
+    const lastPass = points.findLastIndex(hasPassed);
+    const to = points.slice(lastPass + 1).find(({ runs }) => runs >= LEAST_RUNS);
+    const from = to && points.slice(0, lastPass + 1).findLast((point) => failsMoreOften(to, point));
+    return from && { from, to };
+  }
+
+  /** Whether more time could have narrowed the interval. */
+  get isUnfinished(): boolean {
+    const { interval } = this;
+    const low = this.#curve.points.findLast(hasPassed);
+    return interval !== undefined && this.#between(low!.at, interval.to.at) !== undefined;
+  }
+
+  async findInterval(): Promise<void> {
+    const [experiments, curve] = [this.#experiments, this.#curve];
+    await this.#measureStart();
+    while (!experiments.isOver) {
+      const low = curve.points.findLast(hasPassed);
+      if (low === undefined) return;
+      const high = curve.points.find(({ at }) => at > low.at && !curve.isGivenUp(at))?.at ?? this.#end;
+      // The last runs of the phase must confirm the interval, however wide it is.
+      const middle = experiments.runsLeft > 3 * LEAST_RUNS ? this.#between(low.at, high) : undefined;
+      if (middle !== undefined) await curve.sample(middle, this.#searchRuns(), hasPassed);
+      else if (high <= low.at || !hasPassed(await curve.sample(high, this.#affordable(), hasPassed)))
+        return this.#confirmStart(curve.at(high));
+    }
+  }
+
+  /** Returns the spans before `end` in which the share of failures rose most. */
+  async findRises(end: number): Promise<readonly Interval[]> {
+    const rises: Interval[] = [];
+    for (const spans: [number, number][] = [[0, end]]; spans.length > 0 && rises.length < RISE.most;) {
+      const [from, to] = spans.shift()!;
+      const rise = await this.#narrowed(from, to);
+      if (rise === undefined) continue;
+      rises.push(rise);
+      spans.push([from, rise.from.at], [rise.to.at, to]);
+    }
+    return rises.sort((a, b) => a.from.at - b.from.at);
+  }
+
+  /** If most runs fail sooner or later, only a failure at about the original's time tells anything about it. */
+  async #measureStart(): Promise<void> {
+    const { hasStopped, end } = this.#experiments.subject;
+    const isLow = (point: WhyPoint): boolean => point.runs >= this.#searchRuns() && shareOf(point) <= 0.25;
+    const start = await this.#curve.sample(0, Math.max(3, 2 * this.#searchRuns()), isLow);
+    if (hasStopped && shareOf(start) > 0.25) this.#curve.horizon = Math.ceil(end * 1.05 + 50);
+  }
+
+  /** Goes back from `to` until a point fails significantly less often. */
+  async #confirmStart(to: WhyPoint): Promise<void> {
+    const isLess = (point: WhyPoint): boolean => failsMoreOften(to, point);
+    for (const { at } of this.#curve.points
+      .filter((point) => point.at < to.at && hasPassed(point))
+      .toReversed())
+      if (isLess(await this.#curve.sample(at, this.#runs.final, isLess))) return;
+  }
+
+  async #narrowed(start: number, end: number): Promise<Interval | undefined> {
+    const sample = (at: number): Promise<WhyPoint> => this.#curve.sample(at, this.#runs.final);
+    const rises = ({ from, to }: Interval): boolean =>
+      shareOf(to) - shareOf(from) >= RISE.least && failsMoreOften(to, from, RISE.level);
+    if (start >= end || shareOf(this.#curve.at(end)) < RISE.least) return undefined;
+    let span: Interval = { from: await sample(start), to: await sample(end) };
+    if (!rises(span)) return undefined;
+    for (;;) {
+      const at = this.#between(span.from.at, span.to.at);
+      if (at === undefined || this.#experiments.isOver) return span;
+      const middle = await sample(at);
+      const isEarly = shareOf(middle) - shareOf(span.from) > shareOf(span.to) - shareOf(middle);
+      const half = isEarly ? { ...span, to: middle } : { ...span, from: middle };
+      if (!rises(half)) return span;
+      span = half;
+    }
+  }
+
+  /** A wrong turn costs a confirmation, so a search with enough time looks twice. */
+  #searchRuns(): number {
+    return Math.max(1, Math.min(this.#runs.search, Math.floor(this.#experiments.runsLeft / 40)));
+  }
+
+  /** Leaves half of the remaining runs for the start of the interval. */
+  #affordable(): number {
+    return Math.max(LEAST_RUNS, Math.min(this.#runs.final, Math.floor(this.#experiments.runsLeft / 2)));
+  }
+
+  /** Returns the time at which to split a span, or undefined if it is narrow enough. */
+  #between(low: number, high: number): number | undefined {
+    if (high - low <= this.#resolution) return undefined;
+    const isOpen = (at: number): boolean => at > low && at < high && !this.#curve.isGivenUp(at);
+    const landmarks = this.#landmarks.filter(isOpen).sort((a, b) => a - b);
+    const fractions = [1 / 2, 3 / 4, 1 / 4].map((share) => microseconds(low + (high - low) * share));
+    return landmarks[landmarks.length >> 1] ?? fractions.find(isOpen);
+  }
+}
+
+function microseconds(ms: number): number {
+  return Math.floor(ms * 1000) / 1000;
+}
