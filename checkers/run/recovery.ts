@@ -17,6 +17,7 @@ import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { FaultLog } from './faults.ts';
 import { ErrorCounts } from './function-outcomes.ts';
+import type { Unreadable } from './unreadable.ts';
 
 export type RecoveryDetails = {
   readonly finalReads: number;
@@ -30,8 +31,15 @@ export type RecoveryDetails = {
   readonly stuck: { readonly within: Json; readonly nodes: { readonly [node: string]: Json } } | null;
 };
 
+interface RecoveryOptions {
+  readonly isViolationExpected?: boolean;
+  /** The run's check for unreadable data. A system that answers with an error for lost data is not stuck. */
+  readonly unreadable?: Pick<Unreadable, 'keys'>;
+}
+
 export class Recovery implements Checker {
   readonly #isViolationExpected: boolean;
+  readonly #unreadable: Pick<Unreadable, 'keys'> | undefined;
   #isServing = false;
   #since: number | undefined;
   #lastOk: number | undefined;
@@ -45,7 +53,8 @@ export class Recovery implements Checker {
   #write: Op | undefined;
   #stuck: Op | undefined;
 
-  constructor({ isViolationExpected = false } = {}) {
+  constructor({ isViolationExpected = false, unreadable }: RecoveryOptions = {}) {
+    this.#unreadable = unreadable;
     this.#isViolationExpected = isViolationExpected;
   }
 
@@ -104,6 +113,13 @@ export class Recovery implements Checker {
         'no client request was ever answered, which is not the violation that the plan expects; check nodes/*/node.log for the cause, and run the plan without faults and bugs first',
       );
     }
+    const lost = new Set(this.#unreadable?.keys().map(({ key }) => key));
+    const isLost = (keys: string): boolean => lost.has(keys) || keys.split(' ').some((key) => lost.has(key));
+    if (unanswered.length > 0 && unanswered.every(isLost))
+      return result(
+        'unknown',
+        `${unanswered.length} of ${this.#reads.size} final reads failed on unreadable data`,
+      );
     if (this.#stuck !== undefined) {
       const summary = `stuck: ${unanswered.length} of ${this.#reads.size} final reads were not answered ${limit}`;
       const error = this.#readErrors.mostCommon()?.error;

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Op } from '../../history/op.ts';
 import { errorKind } from './error-kind.ts';
+import { Recovery } from './recovery.ts';
 import { Unreadable } from './unreadable.ts';
 
 type Entry = Omit<Op, 'index' | 'time'>;
@@ -127,3 +128,19 @@ test.each([
 ])('errors of the kind "%s" are recognized', (kind, errors) => {
   expect(errors.map(errorKind)).toEqual(errors.map(() => kind));
 });
+
+test.each([
+  ['only the unreadable key', [], 'unknown'],
+  ['another key too', failing({ f: 'get', key: 'k3' }, 'timeout'), 'invalid'],
+])(
+  'if the reads of %s stay unanswered in virtual time, recovery reports a stall only for other keys',
+  (_, more, verdict) => {
+    const unreadable = new Unreadable();
+    const recovery = new Recovery({ unreadable });
+    const entries = [done(PUT), HEALED, OTHER, failing(GET, LOST), more, { ...HEALED, f: 'stuck' }].flat();
+    for (const [index, entry] of entries.entries())
+      for (const checker of [unreadable, recovery]) checker.push({ ...entry, index, time: index });
+    expect(unreadable.finish().anomalies).toMatchObject([{ kind: 'unreadable data' }]);
+    expect(recovery.finish().verdict).toBe(verdict);
+  },
+);

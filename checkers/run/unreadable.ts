@@ -69,13 +69,18 @@ export class Unreadable implements Checker {
     else if (op.type !== 'fail') this.#write(invocation, op);
   }
 
-  finish(): CheckResult {
+  /** Returns the keys that are unreadable. Call after the last op. */
+  keys(): readonly UnreadableKey[] {
     const isExcused =
       this.#isInconclusive ||
       this.#faults.faults.some(
         ({ mayHalt, outcome, undone }) => mayHalt.length > 0 || (outcome === 'stopped' && !undone),
       );
-    const found = isExcused ? [] : [...this.#reads.values()].flatMap((read) => this.#unreadable(read) ?? []);
+    return isExcused ? [] : [...this.#reads.values()].flatMap((read) => this.#unreadable(read) ?? []);
+  }
+
+  finish(): CheckResult {
+    const found = this.keys();
     const details: UnreadableDetails = { unreadable: listed(found, (one) => one) };
     const [first] = found;
     if (first === undefined)
@@ -88,7 +93,13 @@ export class Unreadable implements Checker {
     const { key, error, failed } = first;
     const others = found.length > 1 ? ` and ${counted(found.length - 1, 'other key')}` : '';
     const summary = `unreadable data: ${key || 'the object'}${others} had acknowledged writes, but could not be read after the heal although the system answered; op ${failed} got “${error}”`;
-    return { checker: 'unreadable', verdict: 'invalid', summary, details };
+    return {
+      checker: 'unreadable',
+      verdict: 'invalid',
+      summary,
+      anomalies: [{ kind: 'unreadable data', summary }],
+      details,
+    };
   }
 
   #note(op: Op): void {

@@ -284,8 +284,7 @@ function checkersFor(
     ),
     ...(assertions.length > 0 && { assertions: new Assertions(assertions) }),
     'non-vacuity': new NonVacuity(require ?? { okOps: 1, faults: 0 }),
-    ...(require && { recovery: new Recovery({ isViolationExpected: expect === 'invalid' }) }),
-    ...(require && { unreadable: new Unreadable() }),
+    ...(require && finalPhaseCheckers(expect === 'invalid')),
     ...(goals && { goals: new GoalsMet(goals) }),
     nodes: new Nodes({
       logs: wasCallRefused === true ? undefined : logs,
@@ -293,4 +292,9 @@ function checkersFor(
     }),
     ...(measured && { availability: new Availability(), stats: new Stats() }),
   };
+}
+
+function finalPhaseCheckers(isViolationExpected: boolean): { recovery: Recovery; unreadable: Unreadable } {
+  const unreadable = new Unreadable();
+  return { recovery: new Recovery({ isViolationExpected, unreadable }), unreadable };
 }

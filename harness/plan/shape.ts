@@ -72,6 +72,9 @@ function mistakesOf(issue: Issue, data: unknown): Diagnostic[] {
       return [notAmong(path, value, issue.values.map(String))];
     case 'invalid_union': {
       if (issue.discriminator !== undefined) return [notAmong(path, value, FAULTS)];
+      const words = issue.errors.flat().flatMap((inner) => wordsOf(inner));
+      if (typeof value === 'string' && 'hint' in didYouMean(value, words))
+        return [notAmong(path, value, words)];
       const branch = issue.errors.find(isMeant) ?? issue.errors[0]!;
       // A union with a custom message needs no details from its branches.
       if (issue.message !== 'Invalid input') break;
@@ -93,6 +96,11 @@ function mistakesOf(issue: Issue, data: unknown): Diagnostic[] {
 /** Returns whether the value had the right type for this union branch and failed only on its contents. */
 function isMeant(issues: readonly Issue[]): boolean {
   return issues.some(({ code, path }) => path.length > 0 || code === 'unrecognized_keys');
+}
+
+/** Returns the words that a union branch accepts in place of the whole value. */
+function wordsOf(issue: Issue): readonly string[] {
+  return issue.code === 'invalid_value' && issue.path.length === 0 ? issue.values.map(String) : [];
 }
 
 function under(path: readonly PropertyKey[], issue: Issue): Issue {
