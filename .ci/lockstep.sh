@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs each named plan several times per seed on host lockstep; the histories, schedules and bytes must be the same.
-# "python" is the server of `init --program`. Then kills the harness during a run, after which no process may remain.
+# "python" is the server of `init --program`. Then kills the harness during a run or a campaign, after which no process may remain.
 #   SEEDS=10 TIMES=3 KILLS=10 .ci/lockstep.sh etcd redis-sentinel postgres python
 set -u
 scratch=$(mktemp -d)
@@ -29,7 +29,7 @@ descendants() {
 }
 
 source .ci/eventually.sh
-has_recorded() { [ "$(cat "$out/latest/history.jsonl" 2>/dev/null | wc -l)" -ge "$1" ]; }
+has_recorded() { [ "$(find "$out" -name history.jsonl -exec cat {} + 2>/dev/null | wc -l)" -ge "$1" ]; }
 is_gone() {
   left=$(for pid in $processes; do grep -s '^State:.[^Z]' "/proc/$pid/status"; done | wc -l)
   [ "$left" -eq 0 ]
@@ -37,7 +37,9 @@ is_gone() {
 
 for round in $(seq "${KILLS:-2}"); do
   out=$scratch/killed-$round
-  node "$main" run etcd --host lockstep --time 1h --set workload.rate=20/s --out "$out" >/dev/null 2>&1 &
+  command=(run etcd --time 1h --set workload.rate=20/s)
+  [ $((round % 2)) -eq 1 ] || command=(explore redis --seed "$round" --time 1h --jobs 2)
+  node "$main" "${command[@]}" --host lockstep --out "$out" >/dev/null 2>&1 &
   harness=$!
   # Each round waits for a longer history, so that the kills meet different faults.
   eventually has_recorded $((round * 60 - 59))

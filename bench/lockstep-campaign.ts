@@ -1,8 +1,8 @@
 /**
- * Runs seeds of swarms on host `lockstep` as a campaign does, and then each seed alone. Exits with 1 if a hash or a
+ * Runs seeds of swarms on host `lockstep` as a campaign does, once for each number of jobs, and then each seed alone. Exits with 1 if a hash or a
  * history differs, and then keeps both run folders.
  *
- *   node dist/bench/lockstep-campaign.js [--seed FIRST] [--seeds COUNT] [--jobs COUNT] [--time DURATION] PLAN...
+ *   node dist/bench/lockstep-campaign.js [--seed FIRST] [--seeds COUNT] [--jobs COUNT,...] [--time DURATION] PLAN...
  */
 import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,10 +32,16 @@ chmodSync(out, 0o711);
 
 for (const name of positionals) {
   const plans = await plansOf(name);
-  const closeTracers = keepTracers();
-  const together = await pLimit(Number(values.jobs)).map(plans, run).finally(closeTracers);
-  for (const [index, plan] of plans.entries())
-    compare(`${name}, seed ${plan.seed}`, together[index]!, await run(plan));
+  const campaigns = new Map<string, readonly string[]>();
+  for (const jobs of values.jobs.split(',')) {
+    const closeTracers = keepTracers();
+    campaigns.set(jobs, await pLimit(Number(jobs)).map(plans, run).finally(closeTracers));
+  }
+  for (const [index, plan] of plans.entries()) {
+    const alone = await run(plan);
+    for (const [jobs, folders] of campaigns)
+      compare(`${name}, seed ${plan.seed}, --jobs ${jobs}`, folders[index]!, alone);
+  }
 }
 if (process.exitCode === undefined) rmSync(out, { recursive: true });
 

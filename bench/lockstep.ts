@@ -38,6 +38,7 @@ const explore = (plan: string, seeds: number): string[] =>
   `explore ${plan} --seed 1 --seeds ${seeds} --jobs 1 --no-steer --no-shrink --keep-going`.split(' ');
 const FAST = ['workload.rate=1000/s', 'workload.clients=32', 'nemesis=[]'].flatMap((one) => ['--set', one]);
 const perSeed = (seeds: number) => (cpu: number) => `${((cpu / seeds) * 1000).toFixed(0)} ms`;
+const perSecond = (cpu: number): string => (countOperations() / cpu).toFixed(0);
 const CASES = [
   {
     name: 'a seed of exec on a C program',
@@ -47,9 +48,14 @@ const CASES = [
   { name: 'a seed of three etcd members, 5 s at 40/s', args: explore('./etcd.yaml', 12), shown: perSeed(12) },
   { name: 'a seed of the Redis swarm', args: explore('redis', 12), shown: perSeed(12) },
   {
+    name: 'operations per CPU second, three etcd members at 40/s, with faults',
+    args: 'run ./etcd.yaml --host lockstep --seed 1'.split(' '),
+    shown: perSecond,
+  },
+  {
     name: 'operations per CPU second, three etcd members at 1000/s',
     args: ['run', './etcd.yaml', '--host', 'lockstep', '--seed', '1', ...FAST],
-    shown: (cpu: number) => (countOperations() / cpu).toFixed(0),
+    shown: perSecond,
   },
 ];
 

@@ -70,7 +70,7 @@ test.for(['lockstep', 'netns'] as const)(
     };
     expect(crashed).toEqual({
       files: all,
-      machine: { sameBoot: true, sharedMemory: ['state'], segment: true },
+      machine: { sameBoot: true, uptimeRestarted: false, sharedMemory: ['state'], segment: true },
     });
     expect(lost).toEqual({
       files: {
@@ -85,7 +85,7 @@ test.for(['lockstep', 'netns'] as const)(
         range: host === 'lockstep' ? 'on' : expect.stringMatching(/^.n$/),
         dsync: host === 'lockstep' ? 'on' : 'nn',
       },
-      machine: { sameBoot: false, sharedMemory: [], segment: false },
+      machine: { sameBoot: false, uptimeRestarted: host === 'lockstep', sharedMemory: [], segment: false },
     });
   },
 );

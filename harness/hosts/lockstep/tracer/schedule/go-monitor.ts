@@ -27,12 +27,14 @@ interface Monitor {
 }
 
 export class GoMonitors {
-  readonly #clock: Clock;
+  readonly #clock: Pick<Clock, 'now'>;
+  readonly #isGo: (thread: Thread) => boolean;
   readonly #monitors = new WeakMap<Process, Monitor>();
   readonly #examined = new WeakSet<Thread>();
 
-  constructor(clock: Clock) {
+  constructor(clock: Pick<Clock, 'now'>, isGo = runsGo) {
     this.#clock = clock;
+    this.#isGo = isGo;
   }
 
   /** Call before a thread is parked until `deadline`. Returns the deadline to use. */
@@ -59,9 +61,14 @@ export class GoMonitors {
   #examine(thread: Thread): void {
     if (this.#examined.has(thread)) return;
     this.#examined.add(thread);
-    const isGo = ElfFile.read(`/proc/${thread.tid}/exe`, ({ sections }) =>
-      sections.some(({ name }) => name.endsWith('.gopclntab')),
-    );
-    if (isGo === true) this.#monitors.set(thread.process, { thread, due: 0, promptSleeps: 0 });
+    if (this.#isGo(thread)) this.#monitors.set(thread.process, { thread, due: 0, promptSleeps: 0 });
   }
+}
+
+function runsGo({ tid }: Thread): boolean {
+  return (
+    ElfFile.read(`/proc/${tid}/exe`, ({ sections }) =>
+      sections.some(({ name }) => name.endsWith('.gopclntab')),
+    ) === true
+  );
 }

@@ -1,0 +1,12 @@
+import { expect, test } from 'vitest';
+import { whySpins } from './shared.ts';
+
+test.each([
+  ['redis-server', '7.0.15', 'io-threads=2', true],
+  ['redis-server', '7.0.15', 'io-threads=1', false],
+  ['redis-server', '8.0.0', 'io-threads=2', false],
+  ['valkey-server', '8.0.1', 'io-threads=2', true],
+  ['valkey-server', '8.0.1', '', false],
+])('%s %s with the settings `%s` is expected to spin: %s', (executable, version, settings, spins) => {
+  expect(whySpins({ settings }, version, executable) !== undefined).toBe(spins);
+});
