@@ -15,7 +15,8 @@ const RESTART_TIMEOUT = 10_000;
  * The upper limit to which `ready.within` can raise the timeout of a restart, in ms. Below the nemesis's own timeout.
  */
 const MAX_RESTART_TIMEOUT = 25_000;
-const INTERVAL = 50;
+/** The pause between two probes is a share of the wait so far, within limits in ms. Each probe costs CPU time. */
+const PAUSE = { share: 0.1, least: 50, most: 500 } as const;
 
 export interface ReadinessOptions {
   readonly system: ProgramSystem;
@@ -93,7 +94,12 @@ export class Readiness {
 
   /** Returns the last problem, or undefined once `probe` finds none. Does not wait for a probe that hangs. */
   async #poll(nodes: readonly ProgramNode[], timeout: number, probe: Probe): Promise<string | undefined> {
-    const deadline = performance.now() + timeout;
+    const start = performance.now();
+    const deadline = start + timeout;
+    const pause = (): Promise<void> =>
+      sleep(
+        Math.min(PAUSE.most, Math.max(PAUSE.least, Math.round((performance.now() - start) * PAUSE.share))),
+      );
     const isOver = (): boolean =>
       this.#options.signal.aborted ||
       performance.now() > deadline ||
@@ -103,10 +109,10 @@ export class Readiness {
     while (problem !== undefined && !isOver()) {
       pending ??= probe().then(async (result) => {
         problem = result;
-        if (result !== undefined) await sleep(INTERVAL);
+        if (result !== undefined) await pause();
         pending = undefined;
       });
-      await Promise.race([pending, sleep(INTERVAL)]);
+      await Promise.race([pending, pause()]);
     }
     return problem;
   }

@@ -5,7 +5,7 @@ import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Group, Thread } from '../world/thread.ts';
 import { fraction, logScale, policyText, shareOf, withinReach, type HoldPolicy } from './hold-policy.ts';
-import type { ArmedSites, HoldRequest, HoldSource } from './hold-source.ts';
+import type { ArmedSites, GroupActivity, HoldRequest, HoldSource } from './hold-source.ts';
 import type { Scope } from './scope.ts';
 
 /** Each pass costs two stops of the thread. These limit the passes of one site, and of one draw in one file. */
@@ -17,6 +17,8 @@ const RUN_LENGTH = 128;
 const IDLE_PERIODS = 8;
 /** Every process must be patched, so such a file keeps its sites that much longer for each this many processes. */
 const FEW_PROCESSES = 3;
+/** Arming this many sites costs about as much as one step. */
+const SITES_PER_STEP = 32;
 /** A draw lasts at least this share of the time so far, which limits the draws of a run that idles for hours. */
 const LEAST_SHARE_OF_RUN = 1 / 32;
 const MICROSECOND = 1000;
@@ -83,8 +85,8 @@ class DrawnSites implements ArmedSites {
   readonly #branches: readonly number[];
   #from = 0;
   #passes = 0;
-  /** The time of the last draw, and of the first branch after it. */
-  #drawn = { at: -Infinity, branch: Infinity };
+  /** The time of the last draw, that of the first branch after it, and the group's steps before it. */
+  #drawn = { at: -Infinity, branch: Infinity, steps: 0 };
 
   constructor(
     candidates: Uint32Array,
@@ -98,7 +100,7 @@ class DrawnSites implements ArmedSites {
     this.nextChange = candidates.length === 0 ? Infinity : now - (now % MILLISECOND);
   }
 
-  advance(now: number, processes: number): void {
+  advance(now: number, { processes, steps }: GroupActivity): void {
     if (now < this.nextChange) return;
     const period =
       Math.ceil(Math.max(this.#policy.period, now * LEAST_SHARE_OF_RUN) / MILLISECOND) * MILLISECOND;
@@ -107,9 +109,11 @@ class DrawnSites implements ArmedSites {
     const branch = this.#branches.find((at) => at > now) ?? Infinity;
     this.nextChange = Math.min(branch, now - (now % MILLISECOND) + period);
     const idleTime = period * IDLE_PERIODS * Math.ceil(processes / FEW_PROCESSES);
-    if (this.#passes === 0 && now < Math.min(this.#drawn.branch, this.#drawn.at + idleTime)) return;
+    const cost = this.#policy.awaitsWork ? this.#passes + this.sites.size / SITES_PER_STEP : 0;
+    const isIdle = this.#passes === 0 || steps - this.#drawn.steps < cost;
+    if (isIdle && now < Math.min(this.#drawn.branch, this.#drawn.at + idleTime)) return;
     // No thread has run in this file since `due`, so counting from then gives the same passes.
-    [this.#from, this.#passes, this.#drawn] = [due, 0, { at: now, branch }];
+    [this.#from, this.#passes, this.#drawn] = [due, 0, { at: now, branch, steps }];
     this.version++;
     this.sites.clear();
     this.#draw();

@@ -33,6 +33,8 @@ export interface HoldPolicy {
   readonly delaysThreads: boolean;
   /** The least time for which drawn sites stay, in ns. */
   readonly period: number;
+  /** Whether sites also stay until the program has done as much work as they have caused, which an idle server has not. */
+  readonly awaitsWork: boolean;
   /** About how many pages of a file a periodic draw may patch. */
   readonly patchedPages: number;
   /** See `HoldSource.pause`. */
@@ -80,6 +82,7 @@ export function drawPolicy(random: Random, isForNodes: boolean): HoldPolicy | un
     hasSiteDurations: false,
     spared: pick(['none', 'main', 'main', 'half'] as const),
     delaysThreads: false,
+    awaitsWork: isForNodes,
     patchedPages: isForNodes ? 64 : 512,
     period: 1000 * MILLISECOND,
     pause: undefined,

@@ -9,6 +9,12 @@ export interface HoldRequest {
   readonly duration: number;
 }
 
+export interface GroupActivity {
+  readonly processes: number;
+  /** The steps that the group's threads have taken so far. */
+  readonly steps: number;
+}
+
 /** The sites of one binary at which the threads of one group may be held. All processes of the group share it. */
 export interface ArmedSites {
   readonly sites: ReadonlyMap<number, unknown>;
@@ -16,8 +22,7 @@ export interface ArmedSites {
   readonly nextChange: number;
   /** Increases whenever `advance` arms other sites. */
   readonly version: number;
-  /** `processes` is the number of processes in the group. */
-  advance(now: number, processes: number): void;
+  advance(now: number, group: GroupActivity): void;
   /** Counts a pass, and calls `hold` if the thread should be held. `hold` returns whether it was. */
   pass(site: number, hold: (request: HoldRequest) => boolean): void;
 }

@@ -53,6 +53,7 @@ interface GroupState {
   readonly events: Map<string, number>;
   /** The end of the pause after the last hold. */
   pausedUntil: number;
+  steps: number;
 }
 
 interface SpaceState {
@@ -109,12 +110,12 @@ export class Holds implements Probe, Observer {
     if (this.#allowanceOf(space)?.isSpent(now) === true) return;
     if (isScanned) scan();
     const { group } = thread.process;
-    const { armed } = this.#groupOf(group);
+    const { armed, steps } = this.#groupOf(group);
     const processes = [...this.#world.threads.processes.values()].filter((each) => each.group === group);
     const outdated = state.files.filter((file) => {
       const sites = armed.get(file.binary.id) ?? source.sitesOf(file, group, now);
       armed.set(file.binary.id, sites);
-      sites.advance(now, processes.length);
+      sites.advance(now, { processes: processes.length, steps });
       state.until = Math.min(state.until, sites.nextChange);
       return file.versions.get(sites) !== sites.version;
     });
@@ -164,7 +165,10 @@ export class Holds implements Probe, Observer {
   }
 
   onStep({ thread }: Step): void {
-    if (this.#source !== undefined) this.#groupOf(thread.process.group).threads.afterStep(thread);
+    if (this.#source === undefined) return;
+    const state = this.#groupOf(thread.process.group);
+    state.steps++;
+    state.threads.afterStep(thread);
   }
 
   /**
@@ -260,6 +264,7 @@ export class Holds implements Probe, Observer {
         armed: new Map(),
         events: new Map(),
         pausedUntil: 0,
+        steps: 0,
       };
       this.#groups.set(group, state);
     }
