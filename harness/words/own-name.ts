@@ -5,7 +5,7 @@ import { shellWord } from './shell-words.ts';
 
 export const SUBCOMMANDS =
   `run maelstrom go-test exec check explore worker merge replay inspect report serve repeat shrink
-  isolation script validate list schema init doctor complete`.split(/\s+/);
+  why isolation script validate list schema init doctor complete`.split(/\s+/);
 /** Matches `faultline` before a subcommand. The lookbehind skips commands that were already rewritten. */
 const COMMAND = new RegExp(`(?<!npx )\\bfaultline (?=(?:${SUBCOMMANDS.join('|')})\\b)`, 'g');
 /** npm adds these directories to `PATH` only while a script runs, so the user's shell does not have them. */
