@@ -19,9 +19,8 @@ import { onFallback } from './fallback.ts';
 import { Meetings } from './met.ts';
 import { without } from './omissions.ts';
 import { folderOf, type JudgedSeed, type SeedOutcome } from './outcome.ts';
-import { ProgramSteering } from './program-steering.ts';
+import { Search, type MutatorResult } from './search/search.ts';
 import type { Space } from './space.ts';
-import { Steering } from './steering.ts';
 import { freshCandidate, type Candidate, type Strategy } from './strategy.ts';
 import { counted, NOTHING, type Tally } from './tally.ts';
 import { triage, type FinishedSeed, type Triage } from './triage.ts';
@@ -84,6 +83,8 @@ export interface Explored {
   readonly coverage: Coverage;
   readonly code: ReachedCode;
   readonly meetings: Meetings;
+  /** Covers the seeds that steering has learned from. */
+  readonly mutators: readonly MutatorResult[];
   readonly failures: Failures;
   /** Seeds with an `unknown` verdict, grouped by reason. */
   readonly unknowns: Failures;
@@ -115,8 +116,9 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   const failures = new Failures();
   const unknowns = new Failures(MAX_UNKNOWN);
   const known = new Failures(MAX_UNKNOWN);
-  const strategy = options.strategy ?? (space.isProgram ? new ProgramSteering(space) : new Steering(space));
   const { lag = AHEAD, known: signatures = new Set() } = options;
+  const search = new Search(space, signatures);
+  const strategy = options.strategy ?? search;
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
   /** Running seeds, keyed by their index among all seeds. */
@@ -165,6 +167,10 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   options.signal.removeEventListener('abort', abortRunning);
   const [ending, ...later] = endings.sort((a, b) => a.place - b.place);
   for (const { outcome } of later) discard(outcome);
+  // Which seeds after a failure have finished depends on timing.
+  const last =
+    ending === undefined ? Infinity : begun.findIndex(({ candidate }) => candidate === ending.candidate);
+  begun.slice(0, last + 1).forEach(learn);
   if (ending !== undefined) {
     record(ending.candidate, ending.outcome, ending.triaged);
     options.onSeed?.(results());
@@ -234,6 +240,6 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   }
 
   function results(): Explored {
-    return { tally, coverage, code, meetings, failures, unknowns, known };
+    return { tally, coverage, code, meetings, mutators: search.results, failures, unknowns, known };
   }
 }

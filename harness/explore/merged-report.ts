@@ -4,6 +4,7 @@ import type { FailureGroup } from './failures.ts';
 import type { Met } from './met.ts';
 import type { Reach } from './reach.ts';
 import { speedOf, type ExplorationReport } from './report.ts';
+import type { MutatorResult } from './search/search.ts';
 import type { Tally } from './tally.ts';
 
 /** Requires at least one report. The explorations ran in parallel, so the elapsed time is the maximum. */
@@ -23,6 +24,7 @@ export function mergedReport(reports: readonly ExplorationReport[]): Exploration
     marks,
     reach: mergedReach(reports, marks),
     met: mergedMet(reports.flatMap(({ met }) => met)),
+    mutators: reports[0]!.mutators && mergedMutators(reports.flatMap(({ mutators }) => mutators ?? [])),
     unknowns: mergedGroups(reports.flatMap(({ unknowns }) => unknowns)),
     failures: mergedGroups(reports.flatMap(({ failures }) => failures)),
     known: known.length > 0 ? known : undefined,
@@ -61,6 +63,15 @@ function mergedMet(all: readonly Met[]): readonly Met[] {
   const sums = new Map<string, Met>();
   for (const met of all) sums.set(met.name, { ...met, seeds: met.seeds + (sums.get(met.name)?.seeds ?? 0) });
   return [...sums.values()].sort((a, b) => a.seeds - b.seeds);
+}
+
+function mergedMutators(all: readonly MutatorResult[]): readonly MutatorResult[] {
+  const sums = new Map<string, MutatorResult>();
+  for (const { name, seeds, gain, cost } of all) {
+    const sum = sums.get(name) ?? { seeds: 0, gain: 0, cost: 0 };
+    sums.set(name, { name, seeds: sum.seeds + seeds, gain: sum.gain + gain, cost: sum.cost + cost });
+  }
+  return [...sums.values()];
 }
 
 function mergedGroups(groups: readonly FailureGroup[]): readonly FailureGroup[] {

@@ -7,7 +7,7 @@ import { parseOperation, type Moment } from '../../nemesis/moments/moment.ts';
 import { writtenMoment } from '../faults/moment-fields.ts';
 import { nemesisEntry, type Plan } from '../plan/index.ts';
 import type { Observed } from './observed.ts';
-import type { Candidate, Strategy } from './strategy.ts';
+import { repetitionOf, type Candidate, type Strategy } from './strategy.ts';
 
 const REPLY: Moment = { when: 'after', operation: 'reply' };
 
@@ -55,20 +55,12 @@ export function momentStrategy(
   loses: Losses | 'nothing',
 ): Strategy {
   const same = survey.plan.seed;
-  const seeds = {
-    workload: same,
-    faults: same,
-    network: same,
-    disks: same,
-    nodes: same,
-    ...survey.plan.seeds,
-  };
   return {
     candidateFor(seed) {
       if (seed === same) return survey;
       // Seeds wrap around at 2^32.
       const moment = moments[((seed - same) >>> 0) - 1]!;
-      return { ...survey, plan: { ...interrupted(survey.plan, moment, loses), seed, seeds } };
+      return { ...survey, plan: repetitionOf(interrupted(survey.plan, moment, loses), seed) };
     },
     learn: () => undefined,
   };

@@ -1,12 +1,13 @@
 /**
- * What a run of a program reveals about the states that it reached. The exploration uses this in place of code coverage
- * to choose new runs.
+ * What a run of a program reveals about the states that it reached. The search uses this beside code coverage,
+ * which interpreted programs lack.
  */
 import { templateOf } from '../../checkers/run/log-template.ts';
 import { memberOf } from '../../history/json.ts';
-import type { Op } from '../../history/op.ts';
+import { isClientOp, type Op } from '../../history/op.ts';
 import { kindsOf, type FileTraces } from '../../nemesis/moments/file-trace.ts';
-import { operationText } from '../../nemesis/moments/moment.ts';
+import { isFileMoment, operationText } from '../../nemesis/moments/moment.ts';
+import { readSummary } from '../hosts/lockstep/comparison.ts';
 import { readFileOperations } from '../store/file-operations.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { outputIn } from '../trial/marks.ts';
@@ -23,6 +24,10 @@ export interface Observed {
   readonly writes?: readonly string[];
   /** Whether a fault started at a file operation. */
   readonly wasMomentHit: boolean;
+  /** When the first operation was invoked, in ms of the history. */
+  readonly start?: number;
+  /** The number of steps, if the run was in lockstep. */
+  readonly steps?: number | undefined;
 }
 
 /** Maximum sequence length. Shorter sequences cannot distinguish taking a snapshot from installing a received one. */
@@ -41,7 +46,9 @@ export function observedIn(path: string, { history, schedule }: TrialRun): Obser
     features: [...templatesIn(outputIn(folder)), ...roleChangesIn(history)],
     ...sequencesIn(traces),
     writes: kindsOf(traces).flatMap((kind) => (kind.operation === 'write' ? operationText(kind) : [])),
-    wasMomentHit: schedule.some(({ on }) => on !== undefined && on.operation !== 'reply'),
+    wasMomentHit: schedule.some(({ on }) => on !== undefined && isFileMoment(on)),
+    start: (history.find(isClientOp)?.time ?? 0) / 1e6,
+    steps: readSummary(path)?.steps,
   };
 }
 

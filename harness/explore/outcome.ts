@@ -27,6 +27,8 @@ export interface JudgedSeed {
   readonly undecided: readonly Finding[];
   readonly ops: number;
   readonly marks: { readonly [mark: string]: number };
+  /** When each mark was first reached, in ms. Only simulations record this. */
+  readonly markTimes?: TrialRun['markTimes'];
   /** Faults and overlapping pairs, as returned by `faultsIn`. */
   readonly faults?: readonly string[];
   /** Set if faults were injected, but none reached a node that clients depend on. */
@@ -69,6 +71,7 @@ export function outcomeOf(run: TrialRun): SeedOutcome {
     undecided,
     ops,
     marks,
+    ...(run.markTimes && { markTimes: run.markTimes }),
     virtual,
     events,
     faults: faultsIn(run.schedule),

@@ -65,6 +65,10 @@ export const explorationReportSchema = z.object({
       }),
     )
     .readonly(),
+  mutators: z
+    .array(z.object({ name: z.string(), seeds: whole, gain: z.number(), cost: z.number() }))
+    .readonly()
+    .optional(),
   reach: z
     .array(z.object({ mark: z.string(), by: z.string().optional(), seeds: whole, tried: whole }))
     .readonly()

@@ -7,6 +7,7 @@ import type { Explored } from './explore.ts';
 import type { FailureGroup } from './failures.ts';
 import type { Met } from './met.ts';
 import type { Reach } from './reach.ts';
+import type { MutatorResult } from './search/search.ts';
 import type { Tally } from './tally.ts';
 
 /** A failing seed with a run folder. A simulated seed is run again to get one. */
@@ -48,6 +49,8 @@ export interface ExplorationReport {
   readonly code?: CodeReport | undefined;
   /** Coverage of faults, fault pairs and plan values, rarest first. */
   readonly met: readonly Met[];
+  /** The seeds of each mutator of the search. Absent without steering, and in reports of earlier releases. */
+  readonly mutators?: readonly MutatorResult[] | undefined;
   /** Options that reach the marks that no seed reached. Present only if that search ran. */
   readonly reach?: readonly Reach[] | undefined;
   /** Seeds with an `unknown` verdict, grouped by reason. */
@@ -77,7 +80,7 @@ export interface Circumstances extends Pick<
 }
 
 export function reportOf(
-  { tally, coverage, meetings, failures, unknowns, known }: Explored,
+  { tally, coverage, meetings, mutators, failures, unknowns, known }: Explored,
   { plan, elapsed, ...rest }: Circumstances,
 ): ExplorationReport {
   return {
@@ -92,6 +95,7 @@ export function reportOf(
     ...speedOf(tally, elapsed),
     marks: coverage.marks,
     met: meetings.all,
+    ...(mutators.length > 0 && { mutators }),
     unknowns: unknowns.groups,
     failures: failures.groups,
     ...(known.count > 0 && { known: known.groups }),

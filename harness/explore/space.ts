@@ -87,7 +87,13 @@ export function spaceOf(given: Plan, catalogue: Catalogue, host: Plan['host'] = 
   const plan = isProgram ? { ...given, explore: programDefaults({ ...given, host }, system, able) } : given;
   const { explore = {}, ...rest } = plan;
   // An empty `explore.faults` removes the plan's own faults.
-  const base: Plan = { ...rest, host, ...(explore.faults?.length === 0 && { nemesis: [] }) };
+  const base: Plan = {
+    ...rest,
+    host,
+    ...(explore.faults?.length === 0 && { nemesis: [] }),
+    // Whoever runs a seed has only its plan.
+    ...(explore.coverage === false && { explore: { coverage: false } }),
+  };
   const { workload } = plan;
   const time = explore.time ?? [plan.time];
   const families = faultSpaceOf(plan, system, able);

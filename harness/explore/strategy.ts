@@ -28,6 +28,13 @@ export function freshCandidate(root: Space, seed: number, source = seed): Candid
   return validCandidate(space, seed, (salted) => drawVariation(space, salted === seed ? source : salted));
 }
 
+/** Returns a plan that has the number `seed`, but runs like `plan`. */
+export function repetitionOf(plan: Plan, seed: number): Plan {
+  const same = plan.seed;
+  const seeds = { workload: same, faults: same, network: same, disks: same, nodes: same, ...plan.seeds };
+  return { ...plan, seed, seeds };
+}
+
 /** Calls `vary` with `seed`, and again with other numbers while the plan is invalid. Throws `UnexplorableError`. */
 export function validCandidate(space: Space, seed: number, vary: (seed: number) => Variation): Candidate {
   for (let attempt = 0; ; attempt++) {

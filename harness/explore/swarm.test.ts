@@ -1,15 +1,10 @@
 /** Swarms of programs, with runners that return outcomes without starting a process. */
 import { describe, expect, test } from 'vitest';
-import { stream } from '../../nemesis/random.ts';
-import { aimedPlan, type Aim } from './aims.ts';
-import { FileTracer } from '../../nemesis/moments/file-trace.ts';
-import { parseOperation } from '../../nemesis/moments/moment.ts';
 import { formatProblems, type Plan } from '../plan/index.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 import { explore, type ExploreOptions } from './explore.ts';
 import { withFallback } from './fallback.ts';
 import { catalogue } from './fixtures/plans.ts';
-import { sequencesIn } from './observed.ts';
 import type { JudgedSeed, SeedOutcome } from './outcome.ts';
 import type { Space } from './space.ts';
 import { freshCandidate } from './strategy.ts';
@@ -186,35 +181,6 @@ explore:
   });
 });
 
-test('two seeds in three repeat an earlier seed and cut the power, once at each sequence', async () => {
-  const tracer = new FileTracer();
-  const texts = [...Array<string>(6).fill('sync 1.wal'), 'write 1.wal', 'rename 2.tmp to db'];
-  for (const text of texts) tracer.add(parseOperation(text)!, 0);
-  const observed = { ...sequencesIn({ n1: tracer.trace }), features: [], wasMomentHit: true };
-  const plans: Plan[] = [];
-  await run(swarm(''), (plan) => (plans.push(plan), judged({ observed })));
-  const aimed = plans.filter(({ seeds }) => seeds.network !== undefined);
-  expect(aimed.map(({ seed }) => seed)).toEqual([1, 2, 4]);
-  for (const { nemesis, workload, seeds } of aimed) {
-    const parent = plans[seeds.network!]!;
-    expect([nemesis.slice(0, -1), workload]).toEqual([parent.nemesis, parent.workload]);
-  }
-  // Only the most common sequence is interrupted more than once in a run.
-  const pauses = aimed.map(({ nemesis }) => (nemesis.at(-1)!.timing as { every: { min: number } }).every.min);
-  expect(pauses).toEqual([1250, 20_000, 20_000]);
-  expect(aimed.map(({ nemesis }) => nemesis.at(-1)!.timing)).toContainEqual(
-    expect.objectContaining({
-      moment: {
-        when: 'before',
-        operation: 'rename',
-        file: '#.tmp',
-        to: 'db',
-        following: Array(3).fill('sync #.wal'),
-      },
-    }),
-  );
-});
-
 describe('findings', () => {
   test('a known violation does not hide a new one in the same run, and only the first folder of each is kept', async () => {
     const discarded: string[] = [];
@@ -275,44 +241,6 @@ test('a host that has run one seed is tried for every later seed', async () => {
   const outcomes = [];
   for (const plan of plansOf(swarm(''), 6)) outcomes.push(await runSeed(plan, new AbortController().signal));
   expect(outcomes.map((outcome) => 'fallback' in outcome)).toEqual([false, true, true, true, true, false]);
-});
-
-describe('repetitions with a power loss', () => {
-  /** Returns the plans of an exploration in which each seed shows new sequences of file operations. */
-  async function plansWith(text: string, more: (seed: number) => Partial<JudgedSeed> = () => ({})) {
-    const plans: Plan[] = [];
-    const answer = (plan: Plan): JudgedSeed => {
-      const tracer = new FileTracer();
-      for (const name of 'ghijkl') tracer.add(parseOperation(`sync ${name.repeat(plans.length + 1)}`)!, 0);
-      plans.push(plan);
-      const observed = { ...sequencesIn({ n1: tracer.trace }), features: [], wasMomentHit: true };
-      return judged({ observed, ...more(plan.seed) });
-    };
-    await run(swarm(text), answer, { seeds: 12 });
-    return plans;
-  }
-
-  test('begin after each variant has had a seed, and then take every third seed', async () => {
-    const plans = await plansWith(
-      'explore: { variants: { a: { a1: {}, a2: { time: 2s }, a3: { time: 3s } } } }',
-    );
-    expect(distinct(plans.slice(0, 3).map(({ time }) => time))).toHaveLength(3);
-    const aimed = plans.filter(({ seeds }) => seeds.network !== undefined);
-    expect(aimed.map(({ seed }) => seed)).toEqual([3, 6, 9]);
-  });
-
-  test('need not inject every fault of the seed that they repeat', () => {
-    const plan = { ...plansOf(swarm(''), 1)[0]!, require: { okOps: 1, faults: 'each' } };
-    const aim = { parent: { plan }, sequence: ['sync a'] } as unknown as Aim;
-    expect(aimedPlan(aim, 1, stream(1, 'aim')).require).toEqual({ okOps: 1, faults: 'some' });
-  });
-
-  test('do not build on a seed that fell back to real time, unless all seeds do', async () => {
-    const fallback = { host: 'proxies', why: 'unsupported' } as const;
-    const parentsIn = (plans: readonly Plan[]) => distinct(plans.flatMap(({ seeds }) => seeds.network ?? []));
-    expect(parentsIn(await plansWith('', (seed) => (seed > 0 ? { fallback } : {})))).toEqual(['0']);
-    expect(parentsIn(await plansWith('', () => ({ fallback }))).length).toBeGreaterThan(1);
-  });
 });
 
 test('steering tries every pair of variants early', async () => {

@@ -65,7 +65,7 @@ describe.each(Object.entries(BASES))('%s', (_, text) => {
   test('so is every mutation, and every mutation of a mutation', () => {
     fc.assert(
       fc.property(seeds, seeds, seeds, (parent, child, grandchild) => {
-        const one = mutate(space, drawVariation(space, parent), child, 'figure-8');
+        const one = mutate(space, drawVariation(space, parent), child);
         const two = planOf(space, mutate(space, one, grandchild), grandchild);
         expect(resolved(two)).toEqual(two);
       }),

@@ -9,7 +9,7 @@ import type { OptionValues } from '../../systems/contract.ts';
 import type { SimSettings } from '../hosts/sim/settings.ts';
 import { canHoldThreads } from '../plan/holds-field.ts';
 import type { Choice, Plan } from '../plan/index.ts';
-import { chance, choose, clamp, isRange, magnitude, pick, threeDigits } from '../faults/draw.ts';
+import { choose, clamp, isRange, magnitude, pick, threeDigits } from '../faults/draw.ts';
 import type { Scene } from '../faults/drawing.ts';
 import type { Burst } from '../plan/plan.ts';
 import type { Startup } from '../plan/startup-field.ts';
@@ -38,7 +38,7 @@ export interface Variation {
 type Part = keyof Variation;
 
 /** Limit on the nemesis entries that repeated mutation can accumulate. */
-const MAX_LANES = 10;
+export const MAX_LANES = 10;
 /** The share of the operations that is expected to succeed under dense faults. */
 const DENSE_AVAILABILITY = 0.25;
 /** Functions that give an empty key a value. */
@@ -68,11 +68,8 @@ export function drawVariation(space: Space, seed: number): Variation {
   };
 }
 
-/**
- * Returns `parent` with one to three parts generated again. Half of the time, also adds a fault triggered by `mark`,
- * which the parent reached: a fault at a rare moment finds more than a fault at a random time.
- */
-export function mutate(space: Space, parent: Variation, seed: number, mark?: string): Variation {
+/** Returns `parent` with one to three parts generated again. */
+export function mutate(space: Space, parent: Variation, seed: number): Variation {
   const random = stream(seed, 'explore', 'mutate');
   const fresh = drawVariation(space, seed);
   let child = parent;
@@ -85,12 +82,7 @@ export function mutate(space: Space, parent: Variation, seed: number, mark?: str
     else child = { ...child, [part]: fresh[part] };
   }
   if (child.nodes !== parent.nodes && 'startup' in child) child = { ...child, startup: undefined };
-  const nemesis = refitted(space, child, seed);
-  const { faults } = space;
-  if (mark === undefined || faults === undefined || !chance(50, random)) return { ...child, nemesis };
-  const lane = drawLane(faults.families, faults, child, random, mark);
-  const others = nemesis.filter(({ timing }) => timing.kind !== 'mark' || timing.mark !== mark);
-  return { ...child, nemesis: [...others.slice(0, MAX_LANES - 1), ...lane] };
+  return { ...child, nemesis: refitted(space, child, seed).slice(-MAX_LANES) };
 }
 
 /** Returns an ordinary plan, which runs the same way outside the exploration. */

@@ -11,6 +11,13 @@ export function pick<T>(items: readonly T[], random: Random): T {
   return items[random.int(items.length)]!;
 }
 
+/** Picks an item with a probability in proportion to its weight. */
+export function pickWeighted<T>(items: readonly T[], weightOf: (item: T) => number, random: Random): T {
+  const weights = items.map(weightOf);
+  let left = (weights.reduce((sum, weight) => sum + weight, 0) * random.int(GRID)) / GRID;
+  return items.find((_, index) => (left -= weights[index]!) < 0) ?? items[0]!;
+}
+
 /** Returns true with a probability of `percent`. */
 export function chance(percent: number, random: Random): boolean {
   return random.int(100) < percent;

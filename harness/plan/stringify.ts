@@ -53,7 +53,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
       typeof value === 'number' && durations.includes(name) ? formatDuration(value) : value,
     ]),
   );
-  const { name, own, ops, rate, operations, ...workload } = plan.workload;
+  const { name, own, ops, rate, burst, operations, ...workload } = plan.workload;
   // The key order here is the order in the output.
   const written: WellFormed = {
     name: plan.name,
@@ -64,7 +64,7 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
     workload: {
       ...(own ? { model: own.model, functions: { ...own.functions } } : { name: placed(name) }),
       ...workload,
-      ...(operations ? { operations: [...operations] } : { rate, ops: { ...ops } }),
+      ...(operations ? { operations: [...operations] } : { rate, ...(burst && { burst }), ops: { ...ops } }),
     },
     nemesis: plan.nemesis.map(entryToFields).map(withPlacedRelease),
     ...(plan.schedule !== undefined && { schedule: plan.schedule.map(writtenFault).map(withPlacedRelease) }),

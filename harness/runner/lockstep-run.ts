@@ -25,7 +25,7 @@ interface LockstepOptions extends Omit<SimulationOptions, 'onLog' | 'onFate' | '
 async function inLockstep(
   plan: Plan,
   options: LockstepOptions,
-): Promise<Omit<SimulationEnding, 'marks' | 'events'>> {
+): Promise<Omit<SimulationEnding, 'marks' | 'markTimes' | 'events'>> {
   const { directory, onEvent, listeners, signal } = options;
   const system = await systemOf(plan.system);
   await prepareSystem(system, plan.system);

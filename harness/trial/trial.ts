@@ -42,6 +42,8 @@ export interface TrialRun extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'>
   readonly code?: RunCoverage | undefined;
   /** How often each mark was reached, by any node. */
   readonly marks: { readonly [mark: string]: number };
+  /** When each mark was first reached, in ms, if the host records that. */
+  readonly markTimes?: { readonly [mark: string]: number };
   /** Duration of the run on the host's clock, in ms. */
   readonly virtual: number;
   /** Number of simulation events. */

@@ -93,14 +93,13 @@ export function exploreCommand(): Command {
       'after',
       `
 Each seed picks a cluster size, clients, rate, keys, operation mix, system options, network, disks and
-faults within the limits of the plan's "explore" section. Once there is coverage data, half of the seeds
-are mutations of earlier seeds that reached rare marks (named code paths; see "faultline list marks").
+faults within the limits of the plan's "explore" section. About half of the later seeds build on earlier
+seeds that reached rare code or marks (named code paths; see "faultline list marks").
 
 An external program, such as etcd, is explored in the same way, at 10 to 50 operations per second. For a
 program that Faultline already knows how to run, give its name as the plan: "faultline explore etcd" uses
-the etcd plan in plans/explore/. If the faults include power-loss, two thirds of the seeds rerun an earlier
-seed and cut the power during a sequence of file operations (creates, syncs, renames and removals) that no
-seed has interrupted yet.
+the etcd plan in plans/explore/. Its seeds range from one fault in a run to one every second. Some rerun an
+earlier seed and cut the power, or hold a thread, at a file operation or function that few seeds reach.
 
 Values of --loses:
   nothing    no data is lost; the process is only killed

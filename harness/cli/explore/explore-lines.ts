@@ -31,7 +31,7 @@ export function explorationLines(
   const groups = failures.slice(0, MAX_GROUPS);
   return [
     headline(report),
-    ...(verbose ? [speed(report)] : []),
+    ...(verbose ? [speed(report), ...mutatorLines(report)] : []),
     ...resultLines(report),
     ...unknownLines(report),
     ...knownLines(report),
@@ -63,6 +63,11 @@ function resultLines(report: ExplorationReport): readonly string[] {
     ...(reason === undefined || report.interrupted ? [] : [verdict]),
     ...coverageWarnings(report).map((warning) => `${chalk.yellow('!')} ${warning}`),
   ];
+}
+
+function mutatorLines({ mutators }: ExplorationReport): readonly string[] {
+  const shares = mutators?.map(({ name, seeds }) => `${printableLine(name)} ${count(seeds)}`);
+  return shares === undefined ? [] : [chalk.dim(`seeds by mutator: ${shares.join(', ')}`)];
 }
 
 function coverageLine({ marks }: ExplorationReport): string {

@@ -16,6 +16,7 @@ const explored: Explored = {
   tally: { ...NOTHING, seeds: 1234, valid: 1230, unknown: 3, invalid: 1, virtual: 1_500_000 },
   coverage,
   code: new ReachedCode(),
+  mutators: [],
   meetings: new Meetings(spaceOf(planFrom(SMALL), catalogue)),
   failures: new Failures(),
   unknowns: new Failures(),

@@ -292,14 +292,11 @@ function reload(file: string, catalogue: Catalogue): Plan {
 }
 
 function header(
-  { plan, space, trial, seeds, whyRealTime }: Campaign,
+  { plan, trial, seeds, whyRealTime }: Campaign,
   { jobs, steer, shard, queue, verbose }: ExploreCliOptions,
 ): readonly string[] {
   const { system, seed } = plan;
   const bugs = system.bugs.length > 0 ? chalk.yellow(` · seeded: ${system.bugs.join(', ')}`) : '';
-  const steering = space.isProgram
-    ? 'seeds repeat earlier seeds up to a new sequence of file operations, or mutate seeds that logged something new'
-    : 'half of the seeds are mutations of seeds that reached rare marks';
   const local = trial.cost === 'thread' ? ` on ${plural(jobs, 'thread')}` : `, ${jobs} at a time`;
   return [
     `${chalk.bold(plan.name)} · ${shownSystem(system.name)} on host ${plan.host}${bugs} · ${seeds === Infinity ? 'seeds' : plural(seeds, 'seed')} from ${chalk.bold(String(seed))}${shard === undefined ? '' : `, shard ${shardName(shard)}`}${queue === undefined ? local : ' on the workers of a queue'}`,
@@ -315,7 +312,7 @@ function header(
       ? [
           chalk.dim(
             steer
-              ? `${steering}; --no-steer turns this off`
+              ? 'about half of the seeds build on earlier seeds that reached something rare; --no-steer turns this off'
               : 'each variation is generated from its seed alone',
           ),
         ]

@@ -82,7 +82,7 @@ export class SimHost implements Host {
   readonly #options: SimOptions;
   readonly #nodes = new Map<NodeId, SimNode>();
   readonly #requests: Requests;
-  readonly #marks = new Marks();
+  readonly #marks = new Marks(() => this.queue.now);
   readonly #crashes: Draw;
   readonly #branching: Branching | undefined;
   #stopped = false;
@@ -150,6 +150,11 @@ export class SimHost implements Host {
   /** Advances virtual time until `work` settles, up to `limit` ms. */
   drive<T>(limit: number, work: Promise<T>): Promise<T> {
     return drive(this.queue, this.timeline, limit, work);
+  }
+
+  /** When each mark was first reached, in ms. */
+  get markTimes(): Marks['times'] {
+    return { ...this.#marks.times };
   }
 
   /** Number of times each mark was reached by any node, sorted by name. */

@@ -4,6 +4,14 @@ import { MarkWaiters } from '../mark-waiters.ts';
 
 export class Marks extends MarkWaiters {
   readonly #counts = new Map<string, number>();
+  /** When each mark was first reached. */
+  readonly times: { [mark: string]: number } = Object.create(null) as Marks['times'];
+  readonly #now: () => number;
+
+  constructor(now: () => number) {
+    super();
+    this.#now = now;
+  }
 
   get counts(): { readonly [mark: string]: number } {
     return Object.fromEntries([...this.#counts].sort(([a], [b]) => (a < b ? -1 : 1)));
@@ -11,6 +19,7 @@ export class Marks extends MarkWaiters {
 
   override reached(mark: string, node: NodeId): void {
     this.#counts.set(mark, (this.#counts.get(mark) ?? 0) + 1);
+    this.times[mark] ??= this.#now();
     if (!this.isEmpty) super.reached(mark, node);
   }
 }

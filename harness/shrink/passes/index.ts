@@ -19,7 +19,16 @@ import {
 } from './operations.ts';
 import { fewerQueued } from './queued.ts';
 import { fewerSteps } from './steps.ts';
-import { defaultOptions, fewerBugs, lowCounts, onlyCheck, plainMessages, plainNetwork } from './settings.ts';
+import {
+  defaultOptions,
+  fewerBugs,
+  lowCounts,
+  noBursts,
+  noStartupFaults,
+  onlyCheck,
+  plainMessages,
+  plainNetwork,
+} from './settings.ts';
 import { closedGaps, endsWithViolation, roundTimes, shorterRun } from './times.ts';
 
 /** Gaps of at least this fraction of the run are closed before individual operations are removed. */
@@ -86,6 +95,8 @@ function programPasses(leastNodes: number, isDeterministic: boolean): readonly P
   const patiently = (pass: Pass): Pass => ({ ...pass, retries: 2 });
   return [
     patiently(noHolds),
+    noStartupFaults,
+    noBursts,
     // An explicit schedule names nodes instead of roles. Try it first only if the roles repeat in the next run.
     ...(isDeterministic ? [listedOneByOne] : []),
     // First remove faults with one run per candidate. Then spend retries only on the faults that remain.

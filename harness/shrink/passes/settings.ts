@@ -154,3 +154,20 @@ export const onlyCheck = (check: string): Pass => ({
     return (await firstOf(from, [{ ...plan, checks }], attempt)) ?? from;
   },
 });
+
+export const noStartupFaults: Pass = {
+  name: 'no startup faults',
+  retries: 1,
+  async shrink(from, attempt) {
+    const { startup, ...plan } = from.plan;
+    return (startup && (await attempt(plan))) ?? from;
+  },
+};
+
+export const noBursts: Pass = {
+  name: 'no bursts',
+  async shrink(from, attempt) {
+    const { burst, ...workload } = from.plan.workload;
+    return (burst && (await attempt({ ...from.plan, workload }))) ?? from;
+  },
+};

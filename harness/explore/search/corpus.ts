@@ -1,0 +1,98 @@
+/** Counts the seeds that reached each feature, and keeps those that reached rare ones as parents for later seeds. */
+import type { Random } from '../../../nemesis/random.ts';
+import { pick } from '../../faults/draw.ts';
+import type { Candidate } from '../strategy.ts';
+import type { Feature } from './feedback.ts';
+
+/** A feature is rare if only one seed has reached it, or at most this share of the seeds. */
+const RARE = 0.2;
+const MAX_KEPT_FEATURES = 32;
+/** One unusual run reaches hundreds of new blocks, which must not displace all other parents. */
+const MAX_FEATURES_OF_A_KIND = 3;
+const MAX_PARENTS_OF_A_FEATURE = 4;
+/** A program may put data into its log templates or file names. */
+const MAX_COUNTED = 500_000;
+
+export interface Parent {
+  readonly candidate: Candidate;
+  /** The rare feature for which the seed was kept. */
+  readonly feature: Feature;
+  /** Whether another run of the plan would be the same run. */
+  readonly isRepeatable: boolean;
+  /** When the workload began, in ms of the history. */
+  readonly start: number;
+}
+
+const keyOf = ({ kind, name }: Feature): string => `${kind} ${name}`;
+
+export class Corpus {
+  readonly #counts = new Map<string, number>();
+  /** By feature, the least recently reached first. */
+  readonly #parents = new Map<string, readonly Parent[]>();
+  #seeds = 0;
+
+  /** The number of seeds that were counted. */
+  get seeds(): number {
+    return this.#seeds;
+  }
+
+  /** Counts the features of a seed. Returns their novelty: 1 for each new one, and less for each rare one. */
+  count(features: readonly Feature[]): number {
+    this.#seeds++;
+    let novelty = 0;
+    for (const feature of features) {
+      const key = keyOf(feature);
+      const seeds = (this.#counts.get(key) ?? 0) + 1;
+      if (seeds === 1 && this.#counts.size >= MAX_COUNTED) continue;
+      this.#counts.set(key, seeds);
+      // A run reports few of the blocks that earlier runs have reached, so their counts mean nothing.
+      if (seeds === 1 || (feature.kind !== 'block' && this.#isRare(key))) novelty += 1 / seeds;
+    }
+    for (const key of this.#parents.keys()) if (!this.#isRare(key)) this.#parents.delete(key);
+    return novelty;
+  }
+
+  /** Keeps a counted seed for the rarest of its features. */
+  keep(seed: Omit<Parent, 'feature'>, features: readonly Feature[]): void {
+    const rare = features
+      .filter((feature) => this.#isRare(keyOf(feature)) && (feature.time ?? Infinity) >= seed.start)
+      .sort((a, b) => this.#seedsOf(keyOf(a)) - this.#seedsOf(keyOf(b)));
+    for (const kind of new Set(rare.map((feature) => feature.kind))) {
+      const all = rare.filter((feature) => feature.kind === kind);
+      const rarest = all.filter((feature) => this.#seedsOf(keyOf(feature)) === this.#seedsOf(keyOf(all[0]!)));
+      // Each mark is a state that somebody found worth a name.
+      for (const feature of kind === 'mark' ? all : spread(rarest, MAX_FEATURES_OF_A_KIND)) {
+        const key = keyOf(feature);
+        const parents = [...(this.#parents.get(key) ?? []), { ...seed, feature }];
+        this.#parents.delete(key);
+        this.#parents.set(key, parents.slice(-MAX_PARENTS_OF_A_FEATURE));
+      }
+    }
+    while (this.#parents.size > MAX_KEPT_FEATURES) {
+      const keys = [...this.#parents.keys()];
+      this.#parents.delete(keys.reduce((a, b) => (this.#seedsOf(b) > this.#seedsOf(a) ? b : a)));
+    }
+  }
+
+  /** Picks a rare feature, and then one of the parents that reached it. */
+  pick(random: Random, suits: (parent: Parent) => boolean = () => true): Parent | undefined {
+    const able = [...this.#parents.values()]
+      .map((all) => all.filter(suits))
+      .filter(({ length }) => length > 0);
+    return able.length === 0 ? undefined : pick(pick(able, random), random);
+  }
+
+  #seedsOf(key: string): number {
+    return this.#counts.get(key) ?? Infinity;
+  }
+
+  #isRare(key: string): boolean {
+    return this.#seedsOf(key) <= Math.max(1, RARE * this.#seeds);
+  }
+}
+
+/** Returns up to `count` evenly spaced items. */
+function spread<T>(items: readonly T[], count: number): readonly T[] {
+  if (items.length <= count) return items;
+  return Array.from({ length: count }, (_, nth) => items[Math.floor(((nth + 0.5) * items.length) / count)]!);
+}

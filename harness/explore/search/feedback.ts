@@ -1,0 +1,41 @@
+/** What the search learns from a seed, in the same form for simulations and programs: features, and a cost. */
+import type { JudgedSeed } from '../outcome.ts';
+
+/** Something that a run reached. */
+export interface Feature {
+  /** `status`: a log template or a change of role. `files`: a sequence of file operations. */
+  readonly kind: 'mark' | 'status' | 'files' | 'block';
+  readonly name: string;
+  /** When the run first reached it, in ms of the history, if that is known. */
+  readonly time?: number | undefined;
+}
+
+/** CPU time in ms, fitted to runs of etcd and of the built-in systems. Only the ratios within a campaign matter. */
+const COST = {
+  simulation: { start: 5, event: 0.003 },
+  lockstep: { start: 700, step: 0.1 },
+  realTime: { start: 2000, perMs: 0.3 },
+} as const;
+
+export function featuresOf({ marks, markTimes, observed, code = [] }: JudgedSeed): Feature[] {
+  const reached = Object.keys(marks).filter((name) => marks[name]! > 0);
+  return [
+    ...reached.sort().map((name): Feature => ({ kind: 'mark', name, time: markTimes?.[name] })),
+    ...(observed?.features ?? []).map((name): Feature => ({ kind: 'status', name })),
+    ...(observed?.sequences ?? []).map((steps): Feature => ({ kind: 'files', name: steps.join('\n') })),
+    ...code.flatMap(({ id, blocks, times }) =>
+      blocks.map((address, index): Feature => ({
+        kind: 'block',
+        name: `${id} ${address}`,
+        time: times[index],
+      })),
+    ),
+  ];
+}
+
+/** Estimates a seed's CPU time in ms. A measured time would make the campaign differ from one run to the next. */
+export function costOf({ events, virtual, observed }: JudgedSeed): number {
+  if (observed === undefined) return COST.simulation.start + events * COST.simulation.event;
+  if (observed.steps === undefined) return COST.realTime.start + virtual * COST.realTime.perMs;
+  return COST.lockstep.start + observed.steps * COST.lockstep.step;
+}

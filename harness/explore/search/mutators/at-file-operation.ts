@@ -1,0 +1,96 @@
+/** Repeats a parent, and cuts the power during a sequence of file operations that no seed has interrupted yet. */
+import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import { parseOperation } from '../../../../nemesis/moments/moment.ts';
+import type { Random } from '../../../../nemesis/random.ts';
+import { pick } from '../../../faults/draw.ts';
+import { duration } from '../../../faults/drawing.ts';
+import { nemesisEntry } from '../../../plan/index.ts';
+import { rarityOf } from '../../observed.ts';
+import type { JudgedSeed } from '../../outcome.ts';
+import type { Candidate } from '../../strategy.ts';
+import type { Parent } from '../corpus.ts';
+import { familiesOf, hasRoom, withFaults, type Mutator, type Proposal, type Request } from './mutator.ts';
+
+interface Target {
+  readonly sequence: readonly string[];
+  /** A run that showed the sequence. */
+  parent: Candidate;
+  /** The number of runs that showed the sequence. */
+  runs: number;
+  tries: number;
+  isOpen: boolean;
+}
+
+/** A sequence is abandoned after this many runs that tried to interrupt it but never reached it. */
+const MAX_TRIES = 2;
+const MAX_TARGETS = 20_000;
+
+const isSingle = ({ plan }: Candidate): boolean => plan.system.nodes === 1;
+
+export class AtFileOperation implements Mutator {
+  readonly name = 'at-file-operation';
+  readonly weight = 3.5;
+  readonly #targets = new Map<string, Target>();
+  readonly #counts: Record<string, number> = {};
+  #chosen = 0;
+
+  /**
+   * Takes the rarest open sequence. Every fourth seed, starting with the first, takes the most common one instead, if
+   * possible from a single node, where no peer can hide a lost write.
+   */
+  propose({ seed, random }: Request): Proposal | undefined {
+    const open = [...this.#targets.values()].filter(({ isOpen }) => isOpen);
+    const rarity = new Map(open.map((target) => [target, rarityOf(target.sequence, this.#counts)]));
+    open.sort((a, b) => rarity.get(a)! - rarity.get(b)! || a.runs - b.runs);
+    const isCommon = this.#chosen % 4 === 0;
+    const target = isCommon ? (open.findLast(({ parent }) => isSingle(parent)) ?? open.at(-1)) : open[0];
+    const candidate = target && withFaults(target.parent, [powerLossIn(target, isCommon, random)], seed);
+    if (target === undefined || candidate === undefined) return undefined;
+    return {
+      candidate,
+      onChosen: () => {
+        this.#chosen++;
+        Object.assign(target, { isOpen: false, tries: target.tries + 1 });
+      },
+      onOutcome: ({ observed }) => {
+        if (observed?.wasMomentHit === false) target.isOpen = target.tries < MAX_TRIES;
+      },
+    };
+  }
+
+  learn({ observed }: JudgedSeed, seed: Omit<Parent, 'feature'> | undefined): void {
+    if (observed === undefined || seed === undefined) return;
+    const parent = seed.candidate;
+    if (!familiesOf(parent.space).includes('power-loss') || !hasRoom(parent, 1)) return;
+    for (const [text, count] of Object.entries(observed.operations))
+      this.#counts[text] = (this.#counts[text] ?? 0) + count;
+    // Other nodes can repair what one node loses, so the sequences of single nodes are tracked separately.
+    const cluster = isSingle(parent) ? 'single' : 'replicated';
+    for (const sequence of observed.sequences) {
+      const key = [cluster, ...sequence].join('\n');
+      const known = this.#targets.get(key);
+      if (known === undefined && this.#targets.size < MAX_TARGETS)
+        this.#targets.set(key, { sequence, parent, runs: 1, tries: 0, isOpen: true });
+      // A parent that already has such a power loss may end the node before the sequence.
+      else if (known !== undefined)
+        Object.assign(known, { runs: known.runs + 1 }, !observed.wasMomentHit && { parent });
+    }
+  }
+}
+
+/** Returns a power loss before the last operation of the sequence. A common sequence is interrupted several times. */
+function powerLossIn(
+  { parent: { plan }, sequence }: Target,
+  isCommon: boolean,
+  random: Random,
+): NemesisEntry {
+  const { operation, ...names } = parseOperation(sequence.at(-1)!)!;
+  const following = sequence.slice(0, -1);
+  return nemesisEntry({
+    fault: 'power-loss',
+    on: { before: operation, ...names, ...(following.length > 0 && { following }) },
+    loses: pick(['unsynced', 'unsynced', 'torn', 'names'], random),
+    for: duration(plan.time / 20),
+    every: duration(isCommon ? plan.time / 8 : 2 * plan.time),
+  });
+}

@@ -1,0 +1,102 @@
+/** Repeats a parent, and holds a thread or cuts the power where it enters a function that few seeds have reached. */
+import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import type { Random } from '../../../../nemesis/random.ts';
+import { COMMON_SEEDS } from '../../../coverage/reached-code.ts';
+import { chance, magnitude, pick, pickWeighted } from '../../../faults/draw.ts';
+import { duration } from '../../../faults/drawing.ts';
+import { nemesisEntry } from '../../../plan/index.ts';
+import { calmFrom } from '../../dense/calm.ts';
+import type { JudgedSeed } from '../../outcome.ts';
+import type { Candidate } from '../../strategy.ts';
+import type { Parent } from '../corpus.ts';
+import { familiesOf, hasRoom, withFaults, type Mutator, type Proposal, type Request } from './mutator.ts';
+
+interface Target {
+  readonly name: string;
+  /** The number of seeds that entered the function, up to `COMMON_SEEDS`. */
+  seeds: number;
+  tries: number;
+  /** The latest run that first entered it while faults were possible. */
+  parent?: Candidate;
+}
+
+/** Before this many seeds have run, no function can be told to be rare. */
+const LEAST_SEEDS = 3;
+/** Holds do not end the node, so one run can try several. */
+const HOLDS = 3;
+/** How long a thread is held, in ms: from longer than a sync to about an election timeout. */
+const HOLD = { min: 5, max: 600 } as const;
+
+export class AtFunction implements Mutator {
+  readonly name = 'at-function';
+  readonly weight = 2.5;
+  readonly #targets = new Map<string, Target>();
+  #seeds = 0;
+
+  propose({ seed, random }: Request): Proposal | undefined {
+    if (this.#seeds < LEAST_SEEDS) return undefined;
+    const limit = Math.min(COMMON_SEEDS - 1, this.#seeds / 2);
+    const rare = [...this.#targets.values()].filter(
+      ({ parent, seeds }) => parent !== undefined && seeds <= limit,
+    );
+    if (rare.length === 0) return undefined;
+    const draw = (among: readonly Target[]): Target =>
+      pickWeighted(among, ({ seeds, tries }) => (seeds + 3 * tries) ** -2, random);
+    const first = draw(rare);
+    const parent = first.parent!;
+    const families = familiesOf(parent.space);
+    const ending = (['power-loss', 'crash'] as const).find((fault) => families.includes(fault));
+    const mayHold = Boolean(parent.plan.holds);
+    const isHold = mayHold && (ending === undefined || chance(50, random));
+    if (!isHold && ending === undefined) return undefined;
+    const siblings = rare.filter((target) => target.parent === parent);
+    const targets = [
+      ...new Set([first, ...Array.from({ length: isHold ? HOLDS - 1 : 0 }, () => draw(siblings))]),
+    ];
+    const faults = targets.map(({ name }) =>
+      faultAt(name, isHold ? 'hold' : ending!, parent.plan.time, random),
+    );
+    const candidate = withFaults(parent, faults, seed);
+    return candidate && { candidate, onChosen: () => targets.forEach((target) => target.tries++) };
+  }
+
+  learn({ code }: JudgedSeed, seed: Omit<Parent, 'feature'> | undefined): void {
+    if (code === undefined) return;
+    this.#seeds++;
+    const parent = seed?.isRepeatable === true && hasRoom(seed.candidate, HOLDS) ? seed : undefined;
+    for (const { name, isOwn, time } of code.flatMap(({ functions }) => functions)) {
+      if (name === undefined || !isOwn) continue;
+      const target = this.#targets.get(name) ?? { name, seeds: 0, tries: 0 };
+      this.#targets.set(name, target);
+      // Whether a run still reports a common function depends on the order in which runs finish.
+      if (target.seeds === COMMON_SEEDS) continue;
+      target.seeds++;
+      if (parent === undefined) continue;
+      const { candidate, start } = parent;
+      if (time >= start && time < start + calmFrom(candidate.plan.time)) target.parent = candidate;
+    }
+  }
+}
+
+function faultAt(
+  name: string,
+  fault: 'hold' | 'power-loss' | 'crash',
+  time: number,
+  random: Random,
+): NemesisEntry {
+  const on = { enter: name };
+  if (fault === 'hold')
+    return nemesisEntry({
+      fault,
+      on,
+      for: duration(magnitude(HOLD.min, HOLD.max, random)),
+      every: duration(time / 10),
+    });
+  return nemesisEntry({
+    fault,
+    on,
+    ...(fault === 'power-loss' && { loses: pick(['unsynced', 'torn', 'names'], random) }),
+    for: duration(pick([0, time / 20], random)),
+    every: duration(time / 3),
+  });
+}

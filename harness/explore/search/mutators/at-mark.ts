@@ -1,0 +1,58 @@
+/** Varies a parent and adds a fault at a mark that it reached: a fault at a rare moment finds more than one at a random time. */
+import { chance, pick, pickWeighted } from '../../../faults/draw.ts';
+import { drawLane, isRestart } from '../../draw-faults.ts';
+import type { JudgedSeed } from '../../outcome.ts';
+import { validCandidate, type Candidate } from '../../strategy.ts';
+import { MAX_LANES, mutate } from '../../variation.ts';
+import type { Parent } from '../corpus.ts';
+import { traced, type Mutator, type Proposal, type Request } from './mutator.ts';
+
+interface Target {
+  readonly mark: string;
+  readonly parent: Candidate;
+}
+
+export class AtMark implements Mutator {
+  readonly name = 'at-mark';
+  readonly weight = 4;
+  /** The latest parent of each mark of a program, and how many faults were aimed at the mark. */
+  readonly #printed = new Map<string, Target & { tries: number }>();
+
+  propose(request: Request): Proposal | undefined {
+    const { seed, source, random } = request;
+    const target = request.space.isProgram ? this.#printedMark(request) : rareMark(request);
+    const faults = target?.parent.space.faults;
+    if (target === undefined || faults === undefined) return undefined;
+    const { mark, parent } = target;
+    const { space, variation } = parent;
+    // What a program prints is mostly a step of a change on its disk, which a restart interrupts.
+    const restarts = space.isProgram && chance(70, random) ? faults.families.filter(isRestart) : [];
+    const families = restarts.length > 0 ? [pick(restarts, random)] : faults.families;
+    const candidate = validCandidate(space, seed, (salted) => {
+      const child = mutate(space, variation, salted === seed ? source : salted);
+      const others = child.nemesis.filter(({ timing }) => timing.kind !== 'mark' || timing.mark !== mark);
+      const lane = drawLane(families, faults, child, random, mark);
+      return { ...child, nemesis: [...others.slice(0, MAX_LANES - 1), ...lane] };
+    });
+    const printed = this.#printed.get(mark);
+    return { candidate: traced(candidate), onChosen: () => printed && printed.tries++ };
+  }
+
+  learn({ marks }: JudgedSeed, parent: Omit<Parent, 'feature'> | undefined): void {
+    if (parent?.candidate.space.isProgram !== true) return;
+    // The marks of a program's own assertions cannot trigger faults.
+    for (const mark of parent.candidate.space.marks.filter((name) => (marks[name] ?? 0) > 0))
+      this.#printed.set(mark, { mark, parent: parent.candidate, tries: this.#printed.get(mark)?.tries ?? 0 });
+  }
+
+  /** A program has few marks, so its common ones get faults too. */
+  #printedMark({ random }: Request): Target | undefined {
+    const all = [...this.#printed.values()];
+    return all.length === 0 ? undefined : pickWeighted(all, ({ tries }) => (1 + tries) ** -2, random);
+  }
+}
+
+function rareMark({ corpus, random }: Request): Target | undefined {
+  const parent = corpus.pick(random, ({ feature }) => feature.kind === 'mark');
+  return parent && { mark: parent.feature.name, parent: parent.candidate };
+}

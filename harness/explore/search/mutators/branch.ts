@@ -1,0 +1,27 @@
+/** Repeats a parent exactly until it has reached a rare feature, and draws the rest of the run anew. */
+import { branched } from '../../../../nemesis/branching.ts';
+import { magnitude } from '../../../faults/draw.ts';
+import { repetitionOf } from '../../strategy.ts';
+import type { Parent } from '../corpus.ts';
+import type { Mutator } from './mutator.ts';
+
+/** After this share of the run, too little is left for new faults to matter. */
+const LATEST = 0.65;
+const MAX_BRANCHES = 4;
+
+export const branch: Mutator = {
+  name: 'branch',
+  weight: 1.5,
+  propose({ corpus, seed, random }) {
+    const parent = corpus.pick(random, canBranch);
+    if (parent === undefined) return undefined;
+    const { candidate, feature, start } = parent;
+    const { space, variation, plan } = candidate;
+    const at = Math.ceil(feature.time ?? start + plan.time * magnitude(0.1, LATEST, random));
+    return { candidate: { space, variation, plan: branched(repetitionOf(plan, seed), { at, seed }) } };
+  },
+};
+
+function canBranch({ candidate: { plan }, feature: { time = 0 }, isRepeatable, start }: Parent): boolean {
+  return isRepeatable && time <= start + LATEST * plan.time && (plan.branches?.length ?? 0) < MAX_BRANCHES;
+}

@@ -1,0 +1,74 @@
+/** Draws a plan without a parent, so that no region of the space is neglected. */
+import { subSeed } from '../../../../nemesis/random.ts';
+import type { Space } from '../../space.ts';
+import { freshCandidate, type Candidate } from '../../strategy.ts';
+import { traced, type Mutator, type Proposal, type Request } from './mutator.ts';
+import { VariantCounts } from './variant-counts.ts';
+
+/** The number of combinations of variants, and then of whole plans, from which the seed of a program is chosen. */
+const VARIANT_DRAWS = 100;
+const DRAWS = 6;
+
+/** A number from which a plan can be generated, and the variants that it selects. */
+interface Draw {
+  readonly source: number;
+  readonly variants: readonly string[];
+}
+
+export class Fresh implements Mutator {
+  readonly name = 'fresh';
+  readonly weight = 10;
+  readonly #space: Space;
+  readonly #settings = new Set<string>();
+  readonly #variants = new VariantCounts();
+  /** The result of `#due` for the latest request. */
+  readonly #dueFor = new WeakMap<Request, readonly Draw[]>();
+
+  constructor(space: Space) {
+    this.#space = space;
+  }
+
+  /** Most bugs need only the right variant, so each variant gets a seed before any seed gets a child. */
+  isUrgent(request: Request): boolean {
+    return this.#space.isProgram && this.#variants.unused(this.#due(request)[0]!.variants) > 0;
+  }
+
+  /** A program has too few seeds for chance to cover its settings, so it gets the draw with the most untried ones. */
+  propose(request: Request): Proposal {
+    const { seed, source } = request;
+    if (!this.#space.isProgram) return { candidate: freshCandidate(this.#space, seed, source) };
+    const candidates = this.#due(request).map((draw) => freshCandidate(this.#space, seed, draw.source));
+    const best = candidates.reduce((a, b) => (this.#novelty(b) > this.#novelty(a) ? b : a));
+    const onChosen = (): void => {
+      for (const setting of settingsOf(best)) this.#settings.add(setting);
+      this.#variants.add(best.space.variants ?? []);
+    };
+    return { candidate: traced(best), onChosen };
+  }
+
+  /** An untried cluster size outweighs all other settings, and a small one comes first because it runs faster. */
+  #novelty(candidate: Candidate): number {
+    const [size, ...others] = settingsOf(candidate).map((setting) => Number(!this.#settings.has(setting)));
+    return (1000 * size!) / candidate.plan.system.nodes + others.reduce((sum, isNew) => sum + isNew, 0);
+  }
+
+  /** Returns draws whose variants have had the fewest seeds. */
+  #due(request: Request): readonly Draw[] {
+    const known = this.#dueFor.get(request);
+    if (known !== undefined) return known;
+    const { variantsFor } = this.#space;
+    const draws = Array.from({ length: variantsFor === undefined ? DRAWS : VARIANT_DRAWS }, (_, nth) => {
+      const source = nth === 0 ? request.source : subSeed(request.source, `draw ${nth}`);
+      return { source, variants: variantsFor?.(source) ?? [] };
+    });
+    const due = this.#variants.due(draws).slice(0, DRAWS);
+    this.#dueFor.set(request, due);
+    return due;
+  }
+}
+
+function settingsOf({ space: { variants = [] }, plan }: Candidate): readonly string[] {
+  const pairs = variants.flatMap((one, index) => variants.slice(index + 1).map((other) => `${one} ${other}`));
+  const faults = new Set(plan.nemesis.map(({ fault }) => fault));
+  return [`nodes ${plan.system.nodes}`, ...pairs, ...faults];
+}

@@ -1,0 +1,80 @@
+/** A mutator is one way to make the plan of a seed. */
+import type { NemesisEntry } from '../../../../nemesis/faults.ts';
+import type { Random } from '../../../../nemesis/random.ts';
+import { endingInTime } from '../../dense/calm.ts';
+import type { JudgedSeed } from '../../outcome.ts';
+import type { Space } from '../../space.ts';
+import { repetitionOf, type Candidate } from '../../strategy.ts';
+import { MAX_LANES } from '../../variation.ts';
+import type { Corpus, Parent } from '../corpus.ts';
+
+export interface Mutator {
+  readonly name: string;
+  /** Its initial share of the seeds, relative to the other mutators that have a proposal. */
+  readonly weight: number;
+  /** Returns undefined if it has nothing to try. Must not change any state, because the search may drop the proposal. */
+  propose(request: Request): Proposal | undefined;
+  /** Called for the seeds of all mutators, in seed order. `parent` is undefined unless later seeds may build on the seed. */
+  learn?(outcome: JudgedSeed, parent: Omit<Parent, 'feature'> | undefined): void;
+  /** Returns whether it must be asked before the others. */
+  isUrgent?(request: Request): boolean;
+}
+
+export interface Request {
+  readonly space: Space;
+  readonly corpus: Corpus;
+  /** The seed of the plan. */
+  readonly seed: number;
+  /** The number from which to draw a variation. It differs among the proposals for one seed. */
+  readonly source: number;
+  readonly random: Random;
+}
+
+export interface Proposal {
+  readonly candidate: Candidate;
+  readonly onChosen?: () => void;
+  readonly onOutcome?: (outcome: JudgedSeed) => void;
+}
+
+/** Returns whether `count` faults can be added to a parent. */
+export function hasRoom({ plan, variation }: Candidate, count: number): boolean {
+  return plan.schedule === undefined && variation.nemesis.length + count <= MAX_LANES;
+}
+
+/** Returns a repetition of `parent` with further faults, or undefined if that is no valid plan. */
+export function withFaults(
+  parent: Candidate,
+  added: readonly NemesisEntry[],
+  seed: number,
+): Candidate | undefined {
+  const { space, variation, plan: before } = parent;
+  if (!hasRoom(parent, added.length)) return undefined;
+  const isDense = space.faults?.program?.dense !== undefined;
+  const plan = {
+    ...repetitionOf(before, seed),
+    nemesis: [
+      ...before.nemesis,
+      ...added.map((entry) => (isDense ? endingInTime(entry, before.time) : entry)),
+    ],
+    // A further fault may interrupt or prevent one that the plan injects only once.
+    require: { ...before.require, faults: 'some' as const },
+  };
+  if (space.whyInvalid?.(plan) !== undefined) return undefined;
+  return { space, variation: { ...variation, nemesis: [...variation.nemesis, ...added] }, plan };
+}
+
+/** Returns the types of fault that the system is meant to survive. */
+export function familiesOf({ faults, base }: Space): readonly NemesisEntry['fault'][] {
+  return faults?.families ?? base.nemesis.map(({ fault }) => fault);
+}
+
+/** Makes a program's run record what the search learns from. */
+export function traced(candidate: Candidate): Candidate {
+  const { space, plan } = candidate;
+  if (!space.isProgram) return candidate;
+  const traces = {
+    ...(familiesOf(space).includes('power-loss') && { traceFiles: true }),
+    ...(space.faults?.program?.hasRoles === true && { traceStatus: true }),
+  };
+  return { ...candidate, plan: { ...traces, ...plan } };
+}

@@ -1,0 +1,227 @@
+/** The search on a program, with outcomes that are made up from each plan. */
+import { beforeAll, describe, expect, test } from 'vitest';
+import { FileTracer } from '../../../nemesis/moments/file-trace.ts';
+import { parseOperation, type Moment } from '../../../nemesis/moments/moment.ts';
+import type { RunCoverage } from '../../hosts/lockstep/coverage/run-coverage.ts';
+import { formatProblems, type Plan } from '../../plan/index.ts';
+import { resolvePlan } from '../../plan/resolve.ts';
+import { isRestart } from '../draw-faults.ts';
+import { catalogue as loaded } from '../fixtures/plans.ts';
+import { sequencesIn, type Observed } from '../observed.ts';
+import type { JudgedSeed } from '../outcome.ts';
+import type { Space } from '../space.ts';
+import { freshCandidate } from '../strategy.ts';
+import { swarmOf, type SwarmOptions } from '../swarm.ts';
+import type { Mutator } from './mutators/mutator.ts';
+import { Search } from './search.ts';
+
+const catalogue = { ...loaded, hosts: { ...loaded.hosts, lockstep: loaded.hosts['netns']! } };
+const DEEP = { tags: ['deep'] };
+const SERVER = `
+system:
+  nodes: 3
+  command: server
+  ready: { port: 80 }
+  marks: { compacted: compacted }
+  client: { program: client, operations: [get, put] }
+host: lockstep
+workload: { name: kv }
+time: 10s
+`;
+
+/** Skips the validation of generated plans, which takes most of the time. */
+function spaceWith(text = ''): Space {
+  const resolve: SwarmOptions['resolve'] = (set) => resolvePlan(SERVER + text, 'p.yaml', { set }, catalogue);
+  const resolved = resolve([]);
+  if ('problems' in resolved) throw new Error(formatProblems(resolved.problems));
+  return { ...swarmOf(resolved.plan, { catalogue, host: 'lockstep', resolve }), whyInvalid: () => undefined };
+}
+
+type Answer = Omit<Partial<JudgedSeed>, 'observed'> & { readonly observed?: Partial<Observed> };
+
+/** Returns the plans of the first `count` seeds. */
+function plansOf(search: Search, count: number, answer: (plan: Plan) => Answer): Plan[] {
+  return Array.from({ length: count }, (_, seed) => {
+    const candidate = search.candidateFor(seed);
+    const { observed, ...more } = answer(candidate.plan);
+    search.learn(candidate, {
+      ...{
+        kind: 'judged',
+        verdict: 'valid',
+        findings: [],
+        undecided: [],
+        ops: 1,
+        marks: {},
+        virtual: 1,
+        events: 0,
+      },
+      observed: {
+        features: [],
+        operations: {},
+        sequences: [],
+        wasMomentHit: false,
+        start: 500,
+        steps: 1,
+        ...observed,
+      },
+      ...more,
+    });
+    return candidate.plan;
+  });
+}
+
+const searched = (text: string, count: number, answer: (plan: Plan) => Answer): Plan[] =>
+  plansOf(new Search(spaceWith(text), new Set()), count, answer);
+const isRepetition = ({ seeds }: Plan): boolean => seeds.network !== undefined;
+const momentsOf = ({ nemesis }: Plan): Moment[] =>
+  nemesis.flatMap(({ timing }) => (timing.kind === 'moment' ? timing.moment : []));
+
+function files(...texts: string[]): Answer {
+  const tracer = new FileTracer();
+  for (const text of texts) tracer.add(parseOperation(text)!, 0);
+  return { observed: sequencesIn({ n1: tracer.trace }) };
+}
+
+describe('at-file-operation', () => {
+  const SNAPSHOT = files(...Array<string>(6).fill('sync 1.wal'), 'write 1.wal', 'rename 2.tmp to db');
+  const isHit = (plan: Plan): Answer => ({
+    observed: { ...SNAPSHOT.observed, wasMomentHit: isRepetition(plan) },
+  });
+
+  test('repeats a parent with a power loss at each sequence, once if the run reaches it', () => {
+    const plans = searched('', 30, isHit);
+    const children = plans.filter(isRepetition);
+    expect(children).toHaveLength(3);
+    for (const { nemesis, workload, seeds, require } of children) {
+      const parent = plans[seeds.network!]!;
+      expect([nemesis.slice(0, -1), workload, require.faults]).toEqual([
+        parent.nemesis,
+        parent.workload,
+        'some',
+      ]);
+    }
+    const following = Array(3).fill('sync #.wal');
+    expect(children.flatMap(momentsOf)).toContainEqual({
+      when: 'before',
+      operation: 'rename',
+      file: '#.tmp',
+      to: 'db',
+      following,
+    });
+  });
+
+  test('does not cut the power of a system that need not survive it', () => {
+    expect(searched('explore: { faults: [crash] }', 20, isHit).filter(isRepetition)).toEqual([]);
+  });
+
+  test('does not build on a seed that fell back to real time, unless all seeds do', () => {
+    const fallback = { host: 'netns', why: 'unsupported' } as const;
+    const parents = searched('', 20, (plan) => ({ ...isHit(plan), ...(plan.seed > 0 && { fallback }) }));
+    expect(new Set(parents.flatMap(({ seeds }) => seeds.network ?? []))).toEqual(new Set([0]));
+    expect(searched('', 20, (plan) => ({ ...isHit(plan), fallback })).some(isRepetition)).toBe(true);
+  });
+
+  test('begins only after each variant has had a seed', () => {
+    const variants = Object.fromEntries([1, 2, 3, 4, 5, 6].map((n) => [`v${n}`, { time: `${n}s` }]));
+    const plans = searched(`explore: { variants: { a: ${JSON.stringify(variants)} } }`, 6, isHit);
+    expect(new Set(plans.map(({ time }) => time)).size).toBe(6);
+  });
+});
+
+describe('with coverage', DEEP, () => {
+  /** Seed 3 alone reaches `loadSnapshot`, at 4 s, and a function of a library. */
+  function covered({ seed }: Plan): Answer {
+    const entered = (name: string, address: number, isOwn = true) => ({ name, address, time: 4000, isOwn });
+    const functions = [
+      entered('serve', 1),
+      ...(seed === 3 ? [entered('loadSnapshot', 2), entered('inflate', 3, false)] : []),
+    ];
+    const blocks = functions.map(({ address }) => address);
+    return {
+      code: [
+        { id: 'a', path: 'server', blocks, times: blocks.map(() => 4000), functions },
+      ] satisfies RunCoverage,
+    };
+  }
+  const aimsOf = (plans: readonly Plan[]): Set<string> =>
+    new Set(
+      plans.flatMap(({ nemesis, seeds }) =>
+        nemesis.flatMap(({ fault, timing }) =>
+          timing.kind === 'moment' && timing.moment.function && seeds.network !== undefined
+            ? `${fault} at ${timing.moment.function} after seed ${seeds.network}`
+            : [],
+        ),
+      ),
+    );
+  let plans: Plan[];
+  beforeAll(() => void (plans = searched('', 60, covered)));
+
+  test("holds and power losses are aimed at the program's rare functions", () => {
+    expect(aimsOf(plans)).toEqual(
+      new Set(['hold at loadSnapshot after seed 3', 'power-loss at loadSnapshot after seed 3']),
+    );
+  });
+
+  test('a plan without holds gets only the power losses', () => {
+    expect(aimsOf(searched('holds: false', 30, covered))).toEqual(
+      new Set(['power-loss at loadSnapshot after seed 3']),
+    );
+  });
+
+  test('a branch keeps its parent up to the new block', () => {
+    const child = plans.find(({ branches }) => branches !== undefined)!;
+    expect(child).toMatchObject({ seeds: { faults: 3 }, branches: [{ at: 4000, seed: child.seed }] });
+    expect(child.nemesis).toEqual(plans[3]!.nemesis);
+  });
+
+  test('the same outcomes give the same plans', () => {
+    expect(searched('', 20, covered)).toEqual(plans.slice(0, 20));
+  });
+});
+
+test('a mark that a program prints gets faults, but not one that only its assertions report', () => {
+  const plans = searched('', 20, () => ({ marks: { compacted: 1, asserted: 1 } }));
+  const marks = plans.flatMap(({ nemesis }) =>
+    nemesis.flatMap(({ timing }) => (timing.kind === 'mark' ? timing.mark : [])),
+  );
+  expect(new Set(marks)).toEqual(new Set(['compacted']));
+});
+
+test.each<[string, (isFirst: boolean, seed: number) => Answer]>([
+  [
+    'reaches more new features',
+    (isFirst, seed) => ({ observed: { features: isFirst ? [`log ${seed}`] : [] } }),
+  ],
+  [
+    'costs less',
+    (isFirst, seed) => ({ observed: { features: [`log ${seed}`], steps: isFirst ? 1 : 100_000 } }),
+  ],
+])('of two mutators, the one that %s gets most seeds, and the other still some', (_, answer) => {
+  const space = spaceWith();
+  const base = freshCandidate(space, 1);
+  const mutators = ['first', 'second'].map((name): Mutator => ({
+    name,
+    weight: 1,
+    propose: ({ seed }) => ({ candidate: { ...base, plan: { ...base.plan, name, seed } } }),
+  }));
+  const search = new Search(space, new Set(), mutators);
+  plansOf(search, 200, ({ name, seed }) => answer(name === 'first', seed));
+  const [first, second] = search.results.map(({ seeds }) => seeds);
+  expect(first).toBeGreaterThan(2 * second!);
+  expect(second).toBeGreaterThan(10);
+});
+
+test.each([
+  ['listed as known', ['set: lost']],
+  ['seen again and again', []],
+])('seeds avoid the faults behind a finding that is %s, but not entirely', DEEP, (_, known) => {
+  const restarts = ({ nemesis }: Plan): boolean => nemesis.some(({ fault }) => isRestart(fault));
+  const lost: Answer = { verdict: 'invalid', findings: [{ checker: 'set', kind: 'lost', summary: 'lost' }] };
+  const late = (answer: (plan: Plan) => Answer): number =>
+    plansOf(new Search(spaceWith(), new Set(known)), 60, answer)
+      .slice(20)
+      .filter(restarts).length;
+  const steered = late((plan) => (restarts(plan) ? lost : {}));
+  expect(steered).toBeLessThan(late(() => ({})) / 2);
+  expect(steered).toBeGreaterThan(0);
+});

@@ -1,0 +1,127 @@
+/**
+ * Chooses the plan of each seed, for simulations and programs alike. A mutator proposes the plan, often from a parent in
+ * the corpus. The features that the seed then reaches decide whether it becomes a parent, and how often its mutator is
+ * asked in future.
+ *
+ * The search learns in seed order and never reads a clock, so the same outcomes always give the same plans.
+ */
+import { stream, subSeed, type Random } from '../../../nemesis/random.ts';
+import { chance, pickWeighted } from '../../faults/draw.ts';
+import { signatureOf } from '../../findings/finding.ts';
+import type { Known } from '../../findings/known.ts';
+import { executionOf } from '../../hosts/execution.ts';
+import type { JudgedSeed } from '../outcome.ts';
+import type { Space } from '../space.ts';
+import type { Candidate, Strategy } from '../strategy.ts';
+import { triage } from '../triage.ts';
+import { Corpus } from './corpus.ts';
+import { costOf, featuresOf } from './feedback.ts';
+import { mutatorsFor } from './mutators/index.ts';
+import type { Mutator, Proposal } from './mutators/mutator.ts';
+import { Shares } from './shares.ts';
+import { Waste } from './waste.ts';
+
+/** While many seeds are wasted, a seed is chosen from this many proposals. */
+const PROPOSALS = 5;
+/** The percentage of seeds that are never steered away, since a new bug may need the same faults as a known one. */
+const UNSTEERED = 15;
+/** A finding that no earlier seed showed is worth as much as about 250 new features. */
+const FINDING_GAIN = 8;
+
+/** What the seeds of one mutator have achieved. */
+export interface MutatorResult {
+  readonly name: string;
+  readonly seeds: number;
+  /** The sum of the seeds' gains, which grow with new and rare features and with new findings. */
+  readonly gain: number;
+  /** The estimated CPU time, in ms. */
+  readonly cost: number;
+}
+
+type Made = Proposal & { readonly mutator: Mutator };
+
+export class Search implements Strategy {
+  readonly #space: Space;
+  readonly #known: Known;
+  readonly #mutators: readonly Mutator[];
+  readonly #shares: Shares;
+  readonly #corpus = new Corpus();
+  readonly #waste = new Waste();
+  readonly #made = new WeakMap<Candidate, Made>();
+  readonly #signatures = new Set<string>();
+  readonly #results = new Map<string, MutatorResult>();
+  #hasRunWithoutFallback = false;
+
+  constructor(space: Space, known: Known, mutators = mutatorsFor(space)) {
+    this.#space = space;
+    this.#known = known;
+    this.#mutators = mutators;
+    this.#shares = new Shares(mutators);
+  }
+
+  get results(): readonly MutatorResult[] {
+    return this.#mutators.flatMap(({ name }) => this.#results.get(name) ?? []);
+  }
+
+  candidateFor(seed: number): Candidate {
+    const random = stream(seed, 'explore', 'steer');
+    const count = this.#waste.isCommon && !chance(UNSTEERED, random) ? PROPOSALS : 1;
+    const proposals = Array.from({ length: count }, (_, nth) =>
+      this.#propose(seed, nth === 0 ? seed : subSeed(seed, `proposal ${nth}`), random),
+    );
+    const usefulness = ({ candidate }: Made): number => (1 + this.#waste.oddsOf(candidate)) ** -2;
+    const chosen = count === 1 ? proposals[0]! : pickWeighted(proposals, usefulness, random);
+    chosen.onChosen?.();
+    this.#made.set(chosen.candidate, chosen);
+    return chosen.candidate;
+  }
+
+  learn(candidate: Candidate, outcome: JudgedSeed): void {
+    const { mutator, onOutcome } = this.#made.get(candidate)!;
+    const { status, failures } = triage(outcome, this.#known, candidate.space.documented);
+    const unseen = failures.map(signatureOf).filter((signature) => !this.#signatures.has(signature));
+    for (const signature of unseen) this.#signatures.add(signature);
+    this.#waste.add(candidate, (status !== 'valid' && unseen.length === 0) || outcome.omitted !== undefined);
+
+    const features = featuresOf(outcome);
+    const novelty = this.#corpus.count(features);
+    // Everything is new to the first seed, which says nothing about its mutator.
+    const isFirst = this.#corpus.seeds === 1;
+    const gain = isFirst ? 0 : Math.log2(1 + novelty) + FINDING_GAIN * unseen.length;
+    const cost = costOf(outcome);
+    if (!isFirst) this.#shares.add(mutator, gain, cost);
+    this.#addResult(mutator, gain, cost);
+    onOutcome?.(outcome);
+
+    const { fallback, omitted, observed } = outcome;
+    this.#hasRunWithoutFallback ||= fallback === undefined;
+    // A child of any other seed would mostly end the same way, or fall back to real time at several times the cost.
+    const isParent =
+      status === 'valid' && omitted === undefined && !(fallback && this.#hasRunWithoutFallback);
+    const isRepeatable = fallback === undefined && executionOf(candidate.plan).isDeterministic;
+    const parent = isParent ? { candidate, isRepeatable, start: observed?.start ?? 0 } : undefined;
+    if (parent !== undefined && !isFirst) this.#corpus.keep(parent, features);
+    for (const one of this.#mutators) one.learn?.(outcome, parent);
+  }
+
+  /** Asks the mutators until one has a proposal. The mutator `fresh` always has one. */
+  #propose(seed: number, source: number, random: Random): Made {
+    const request = { space: this.#space, corpus: this.#corpus, seed, source, random };
+    const urgent = this.#mutators.filter((mutator) => mutator.isUrgent?.(request) === true);
+    for (const mutator of [...urgent, ...this.#shares.inOrder(random)]) {
+      const proposal = mutator.propose(request);
+      if (proposal !== undefined) return { ...proposal, mutator };
+    }
+    throw new Error('no mutator proposed a plan');
+  }
+
+  #addResult({ name }: Mutator, gain: number, cost: number): void {
+    const before = this.#results.get(name) ?? { seeds: 0, gain: 0, cost: 0 };
+    this.#results.set(name, {
+      name,
+      seeds: before.seeds + 1,
+      gain: before.gain + gain,
+      cost: before.cost + cost,
+    });
+  }
+}

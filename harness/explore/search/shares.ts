@@ -1,0 +1,55 @@
+/** Gives each mutator a share of the seeds that follows what its recent seeds have gained per CPU time. */
+import type { Random } from '../../../nemesis/random.ts';
+import { pickWeighted } from '../../faults/draw.ts';
+import type { Mutator } from './mutators/mutator.ts';
+
+/** Each seed makes all earlier ones count this much less. */
+const DECAY = 0.985;
+/** Each mutator starts as if this many of its seeds had done as well as the average. */
+const PRIOR_SEEDS = 3;
+/** A weight changes by at most this factor, because a bug can hide behind features that are no longer new. */
+const MAX_FACTOR = 3;
+
+interface Yield {
+  seeds: number;
+  gain: number;
+  cost: number;
+}
+
+export class Shares {
+  readonly #recent: ReadonlyMap<Mutator, Yield>;
+
+  constructor(mutators: readonly Mutator[]) {
+    this.#recent = new Map(mutators.map((mutator) => [mutator, { seeds: 0, gain: 0, cost: 0 }]));
+  }
+
+  add(mutator: Mutator, gain: number, cost: number): void {
+    for (const [other, recent] of this.#recent) {
+      const own = Number(other === mutator);
+      recent.seeds = recent.seeds * DECAY + own;
+      recent.gain = recent.gain * DECAY + own * gain;
+      recent.cost = recent.cost * DECAY + own * cost;
+    }
+  }
+
+  /** Yields all mutators in a random order, in which those with more weight tend to come first. */
+  *inOrder(random: Random): Generator<Mutator> {
+    let left = [...this.#recent.keys()];
+    while (left.length > 0) {
+      const next = pickWeighted(left, (mutator) => this.weightOf(mutator), random);
+      yield next;
+      left = left.filter((mutator) => mutator !== next);
+    }
+  }
+
+  weightOf(mutator: Mutator): number {
+    const total = (field: keyof Yield): number =>
+      [...this.#recent.values()].reduce((sum, recent) => sum + recent[field], 0);
+    const [seeds, gain, cost] = [total('seeds'), total('gain'), total('cost')];
+    if (!(gain > 0 && cost > 0)) return mutator.weight;
+    const own = this.#recent.get(mutator)!;
+    const prior = PRIOR_SEEDS / seeds;
+    const factor = (own.gain / gain + prior) / (own.cost / cost + prior);
+    return mutator.weight * Math.min(MAX_FACTOR, Math.max(1 / MAX_FACTOR, factor));
+  }
+}

@@ -1,0 +1,72 @@
+/**
+ * Predicts whether a seed would be wasted: whether it would end at a finding that is already known, or without a
+ * verdict. The model is naive Bayes over a few properties of the plan, such as its types of fault.
+ */
+import { isRestart } from '../draw-faults.ts';
+import type { Candidate } from '../strategy.ts';
+
+/** Each seed makes all earlier ones count this much less. */
+const DECAY = 0.99;
+/** The share of wasted seeds from which the search avoids them. */
+const TOLERATED = 0.08;
+/** A property counts as neutral until about this many seeds say otherwise. */
+const PRIOR_SEEDS = 2;
+
+interface Counts {
+  seeds: number;
+  wasted: number;
+}
+
+export class Waste {
+  readonly #all: Counts = { seeds: 0, wasted: 0 };
+  readonly #with = new Map<string, Counts>();
+
+  get isCommon(): boolean {
+    return this.#all.wasted > TOLERATED * this.#all.seeds;
+  }
+
+  add(candidate: Candidate, isWasted: boolean): void {
+    const properties = propertiesOf(candidate);
+    for (const name of properties) if (!this.#with.has(name)) this.#with.set(name, { seeds: 0, wasted: 0 });
+    const update = (counts: Counts, has: boolean): void => {
+      counts.seeds = counts.seeds * DECAY + Number(has);
+      counts.wasted = counts.wasted * DECAY + Number(has && isWasted);
+    };
+    update(this.#all, true);
+    for (const [name, counts] of this.#with) update(counts, properties.has(name));
+  }
+
+  /** Returns the odds that the candidate's seed is wasted. */
+  oddsOf(candidate: Candidate): number {
+    const properties = propertiesOf(candidate);
+    const all = this.#all;
+    const share = (all.wasted + 0.5) / (all.seeds + 1);
+    const odds = ({ seeds, wasted }: Counts): number =>
+      (wasted + PRIOR_SEEDS * share) / (seeds - wasted + PRIOR_SEEDS * (1 - share));
+    let result = share / (1 - share);
+    for (const [name, counts] of this.#with) {
+      const lacking = { seeds: all.seeds - counts.seeds, wasted: all.wasted - counts.wasted };
+      result *= odds(properties.has(name) ? counts : lacking) / odds(all);
+    }
+    return result;
+  }
+}
+
+function propertiesOf({ space: { variants = [] }, plan }: Candidate): ReadonlySet<string> {
+  const { nemesis, system, workload, startup } = plan;
+  return new Set([
+    ...variants,
+    ...nemesis.flatMap((entry) => [
+      entry.fault === 'do' ? `do ${entry.run}` : entry.fault,
+      ...(isRestart(entry.fault) ? ['restart'] : []),
+      ...(entry.timing.kind === 'moment' ? [`at ${entry.timing.moment.operation}`] : []),
+      ...(entry.timing.kind === 'mark' ? [`on ${entry.timing.mark}`] : []),
+    ]),
+    ...Object.keys(workload.ops).map((f) => `operation ${f}`),
+    `nodes ${system.nodes}`,
+    `timeout ${Math.round(Math.log2(workload.opTimeout))}`,
+    ...(nemesis.length > 4 ? ['many faults'] : []),
+    ...(workload.burst === undefined ? [] : ['burst']),
+    ...(startup === undefined ? [] : ['startup']),
+  ]);
+}
