@@ -12,6 +12,7 @@ import { MomentWatches, request } from './requests.ts';
 import { TUNING } from './tuning.ts';
 
 export class LockstepBackend extends NodeNamespaces implements Backend {
+  readonly startsAtOnce = true;
   readonly #moments = new MomentWatches();
   readonly functions: Backend['functions'] = {
     watch: (node, moment, isUrgent) => this.#moments.watch(node, moment, isUrgent),

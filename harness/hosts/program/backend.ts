@@ -60,6 +60,8 @@ export interface NodeSandbox {
 }
 
 export interface Backend extends Pick<NemesisHost, 'cut' | 'heal' | 'shape' | 'counters'> {
+  /** True if starting a process takes no time on the nodes' clocks. */
+  readonly startsAtOnce?: boolean;
   /** Sets up the backend. Call first. Rejects if the machine does not support the backend. */
   up(): Promise<void>;
   /** Resolves with the reason if the backend loses control of a node, after which the run cannot continue. */

@@ -10,6 +10,7 @@ import type { Backend, NodeDisk } from './backend.ts';
 import type { ProgramHostOptions } from './host-options.ts';
 import { ProgramNode } from './program-node.ts';
 import { releasesOf, type Release } from './release.ts';
+import { startSpacing } from './start-spacing.ts';
 import { userFor, type User } from './user.ts';
 
 export interface NodeListeners {
@@ -33,6 +34,7 @@ export async function createNodes(
   const { program } = system;
   const { releases, upgrades } = await setUpBackend(backend, hostOptions);
   const users = new Map<string | undefined, User | undefined>();
+  const awaitTurn = backend.startsAtOnce ? startSpacing(hostOptions.seed, nodes.length) : undefined;
   for (const [index, id] of nodes.entries()) {
     const first = releases[index]!;
     const place = backend.place(id);
@@ -60,6 +62,7 @@ export async function createNodes(
       backingFolder: resolve(logs, 'data'),
       isRestored: copy?.kind === 'restore',
       logs,
+      awaitTurn,
       onLine: (line, incarnation) => onLine(id, line, incarnation),
       onEnd,
       redact: hostOptions.redact,

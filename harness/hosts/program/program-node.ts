@@ -43,6 +43,8 @@ export interface ProgramNodeOptions {
   readonly isRestored?: boolean;
   /** Folder for the node's logs. */
   readonly logs: string;
+  /** Resolves when the node may start. */
+  readonly awaitTurn?: (() => Promise<void>) | undefined;
   /** `incarnation` is undefined if no status should be read from the line. */
   readonly onLine: (line: string, incarnation: number | undefined) => void;
   /** Called when the program ends without the host asking it to. */
@@ -151,6 +153,7 @@ export class ProgramNode {
       await this.#writeFiles(program.files?.(about) ?? {});
       await this.clockAndDisk.beforeStart();
       await this.container?.files.mount();
+      await this.#options.awaitTurn?.();
       this.#hasSaid = false;
       this.#startedAt = performance.now();
       this.#life.start((incarnation, ended) => {
