@@ -27,7 +27,7 @@ export async function unpackFromDebian(
     await execa('apt-get', [...settings, 'download', `${name}/${suite}`], { cwd });
     const file = readdirSync(cwd).find((one) => one.endsWith('.deb'))!;
     if (!file.startsWith(`${name}_${version}-`))
-      throw new Error(`Debian ${suite} now has ${file}, not ${version}; update the control in rows.ts`);
+      throw new Error(`Debian ${suite} now has ${file}, not ${version}; update the control in releases.ts`);
     await execa('dpkg-deb', ['--extract', file, 'files'], { cwd });
     cpSync(join(cwd, 'files/usr/bin'), join(folder, 'bin'), { recursive: true });
   } finally {

@@ -1,4 +1,6 @@
 /** The published bugs of docs/reference/track-record.md. Packages and releases are those of conda-forge. */
+import { ETCD_3_5_16, ETCD_3_5_30, type Release } from './releases.ts';
+
 export interface Row {
   readonly name: string;
   readonly title: string;
@@ -11,14 +13,7 @@ export interface Row {
   /** Matches the output if the bug was found. */
   readonly symptom: RegExp;
   /** The control run, which must not show the bug: a fixed release or, if there is none, a safe configuration. */
-  readonly control?: {
-    readonly release: string;
-    readonly arguments?: readonly string[];
-    /** True for the release that is installed from Debian. */
-    readonly isInstalled?: boolean;
-    /** The package and suite, for a release that only another version of Debian has. */
-    readonly debian?: { readonly package: string; readonly suite: string };
-  };
+  readonly control?: Release & { readonly arguments?: readonly string[] };
 }
 
 export function isSwarm({ command }: Row): boolean {
@@ -55,7 +50,7 @@ const MYSQL_REPEATABLE_READ = {
 const MONGODB = { package: 'mongodb', release: '4.2.6' };
 const MONGODB_LOST_WRITES = {
   ...MONGODB,
-  title: 'MongoDB: lost writes at the default concerns (documented behaviour)',
+  title: 'MongoDB: lost writes at the default concerns (documented behaviour, not a bug)',
   source: 'https://jepsen.io/analyses/mongodb-4.2.6',
   symptom: /✗.*\blost\b/,
 };
@@ -65,8 +60,6 @@ const ETCD_SWARM = {
   release: '3.4.16',
   command: 'explore etcd --for 5m --no-shrink',
 };
-const ETCD_3_5_16 = { release: '3.5.16', debian: { package: 'etcd-server', suite: 'trixie' } };
-const ETCD_3_5_30 = { release: '3.5.30', debian: { package: 'etcd-server', suite: 'sid' } };
 const etcdIssue = (number: number) => ({
   name: `etcd-${number}`,
   source: `https://github.com/etcd-io/etcd/issues/${number}`,

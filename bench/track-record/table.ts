@@ -1,27 +1,64 @@
 /** Formats the rows of docs/reference/track-record.md. */
-import { isSwarm, type Row } from './rows.ts';
+import type { Campaign } from './campaign.ts';
+import type { Row } from './rows.ts';
 import type { Search } from './search.ts';
 
-export function tableRow(row: Row, bug: readonly Search[], control: Search | undefined): string {
-  const { name, title, source, release, command } = row;
-  const controlName = row.control && [row.control.release, ...(row.control.arguments ?? [])].join(' ');
-  const result = control === undefined ? 'not run' : `${control.outcome} after ${control.seconds} s`;
-  const cells = [
-    `\`${name}\``,
-    `[${title}](${source})`,
-    row.package === undefined ? `${release} (Debian)` : release,
-    isSwarm(row) ? 'swarm' : 'aimed plan',
-    `\`${command}\``,
-    bug.map(({ outcome, seconds }) => (outcome === 'found' ? `${seconds} s` : 'missed')).join(', '),
-    controlName === undefined ? 'none' : `${controlName}: ${result}`,
-  ];
-  return `| ${cells.join(' | ')} |`;
+export interface Measured {
+  readonly name: string;
+  /** The text for each column that was measured. */
+  readonly cells: { readonly [column: string]: string };
+  readonly hasPassed: boolean;
 }
 
-/** Replaces the row with this name, or appends the row to the page's first table. */
-export function withRow(page: string, name: string, line: string): string {
-  const lines = page.split('\n');
-  const existing = lines.findIndex((one) => one.startsWith(`| \`${name}\``));
-  const end = lines.findIndex((one, at) => !one.startsWith('|') && lines[at - 1]?.startsWith('|'));
-  return (existing < 0 ? lines.toSpliced(end, 0, line) : lines.with(existing, line)).join('\n');
+export function publishedCells(
+  row: Row,
+  bug: readonly Search[],
+  control: Search | undefined,
+): Measured['cells'] {
+  const { title, source, release, command } = row;
+  const controlName = row.control && [row.control.release, ...(row.control.arguments ?? [])].join(' ');
+  const result = control?.outcome === 'found' ? 'found' : 'none';
+  return {
+    bug: `[${title}](${source})`,
+    release: row.package === undefined ? `${release} (Debian)` : release,
+    command: `\`${command}\``,
+    'wall time': bug
+      .map(({ outcome, seconds }) => (outcome === 'found' ? `${seconds} s` : 'missed'))
+      .join(', '),
+    ...(control && { control: `${controlName}: ${result} in ${control.seconds} s` }),
+  };
+}
+
+/** A campaign that missed the symptom shows the time that it had. */
+export function timesCell(campaigns: readonly Campaign[], symptom: RegExp): string {
+  const times = campaigns.map(({ found, spent }) =>
+    found.has(symptom) ? `${Math.round(found.get(symptom)!)} s` : `> ${Math.round(spent)} s`,
+  );
+  return times.join(', ');
+}
+
+/**
+ * Updates the row in each table of a section that has one of its columns, and appends it to a table that lacks it. Cells
+ * that were not measured keep their text.
+ */
+export function withRow(page: string, section: string, { name, cells }: Measured): string {
+  const cellsOf = (line: string): readonly string[] =>
+    line
+      .split('|')
+      .slice(1, -1)
+      .map((cell) => cell.trim());
+  const updated = (table: string): string => {
+    const lines = table.trimEnd().split('\n');
+    const columns = cellsOf(lines[0]!).slice(1);
+    if (!columns.some((column) => column in cells)) return table;
+    const found = lines.findIndex((line) => cellsOf(line)[0] === `\`${name}\``);
+    const old = cellsOf(lines[found] ?? '').slice(1);
+    const texts = columns.map((column, place) => cells[column] ?? old[place] ?? 'not run');
+    lines[found < 0 ? lines.length : found] = `| \`${name}\` | ${texts.join(' | ')} |`;
+    return `${lines.join('\n')}\n`;
+  };
+  const sections = page.split(/^(?=## )/m);
+  return sections
+    .map((text) => (text.startsWith(`## ${section}\n`) ? text.replaceAll(/(?:^\|.*\n)+/gm, updated) : text))
+    .join('');
 }

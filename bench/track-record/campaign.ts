@@ -1,0 +1,67 @@
+/** Explores a plain plan within a budget of CPU time, and notes when each symptom first appears. */
+import { execa } from 'execa';
+import { appendFileSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { CpuTime } from './cpu-time.ts';
+
+const READ_EVERY_MS = 500;
+const PROGRESS = /^[\d,]+ seeds?( ·|$)/;
+
+export interface CampaignOptions {
+  /** The root of a built checkout. */
+  readonly build: string;
+  /** The plan and the options of `faultline explore`. */
+  readonly args: readonly string[];
+  /** In CPU seconds. */
+  readonly budget: number;
+  /** The folder for the runs, and for `output.log`, which has the CPU time of every line. */
+  readonly out: string;
+}
+
+export interface Campaign {
+  /** The CPU seconds until each symptom appeared. */
+  readonly found: ReadonlyMap<RegExp, number>;
+  /** The CPU seconds until the search was stopped. */
+  readonly spent: number;
+  readonly seeds: number;
+}
+
+/** Ends when all symptoms have appeared, or when the budget or the seeds are used up. */
+export async function campaign(
+  { build, args, budget, out }: CampaignOptions,
+  symptoms: readonly RegExp[],
+): Promise<Campaign> {
+  mkdirSync(out, { recursive: true });
+  const common = ['--jobs', '1', '--keep-going', '--no-shrink', '--for', '24h', '--out', out];
+  const main = join(build, 'dist/harness/cli/main.js');
+  const command = execa(process.execPath, [main, 'explore', ...args, ...common], {
+    env: { NO_COLOR: '1' },
+    all: true,
+    reject: false,
+  });
+  const cpu = new CpuTime(command.pid!);
+  let spent: number | undefined;
+  const stop = (): void => {
+    if (spent === undefined) command.kill('SIGINT');
+    spent ??= cpu.read();
+  };
+  const timer = setInterval(() => cpu.read() >= budget && stop(), READ_EVERY_MS);
+  const found = new Map<RegExp, number>();
+  let output = '';
+  for await (const line of command.iterable({ from: 'all' })) {
+    const seconds = cpu.read();
+    output += `${line}\n`;
+    if (!PROGRESS.test(line))
+      appendFileSync(join(out, 'output.log'), `${seconds.toFixed(0).padStart(5)} s  ${line}\n`);
+    if (spent !== undefined || !line.startsWith('✗')) continue;
+    for (const symptom of symptoms)
+      if (!found.has(symptom) && symptom.test(line)) found.set(symptom, seconds);
+    if (symptoms.length > 0 && symptoms.every((symptom) => found.has(symptom))) stop();
+  }
+  clearInterval(timer);
+  const { exitCode } = await command;
+  const seeds = /^([\d,]+) seeds?, /m.exec(output)?.[1];
+  if (seeds === undefined)
+    throw new Error(`faultline explore ${args.join(' ')} exited with ${exitCode}:\n${output}`);
+  return { found, spent: spent ?? cpu.read(), seeds: Number(seeds.replaceAll(',', '')) };
+}

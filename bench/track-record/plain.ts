@@ -1,0 +1,87 @@
+/** Measures the rows of a plain plan in CPU time: this build, a baseline, the ablation and the control. */
+import { randomInt } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { campaign, type Campaign } from './campaign.ts';
+import type { Options } from './options.ts';
+import type { PlainPlan } from './plain-rows.ts';
+import { install, type Release } from './releases.ts';
+import { ROOT } from './search.ts';
+import { timesCell, type Measured } from './table.ts';
+
+const CONTROL_SEEDS = 60;
+/** Keeps the seeds of different campaigns apart. */
+const SEED_DISTANCE = 1000;
+
+/** The columns of the ablation, with the options of `explore` that turn a mechanism off. */
+const ABLATION = {
+  'no coverage': ['--no-coverage'],
+  'no dense faults': ['--set', 'explore.dense=false'],
+  'no holds': ['--no-holds'],
+};
+
+export async function measurePlain(plain: PlainPlan, options: Options): Promise<readonly Measured[]> {
+  const { rows, control } = plain;
+  const first = options.seed ?? randomInt(2 ** 30);
+  const run = async (
+    column: string,
+    count: number,
+    { release = plain as Release, build = ROOT, args = [] as readonly string[] },
+  ): Promise<readonly Campaign[]> => {
+    const bin = await install(plain.package, release, options.releases);
+    const plan = planOf(plain, release, build === ROOT, options);
+    const campaigns: Campaign[] = [];
+    for (let seed = first; campaigns.length < count; seed += SEED_DISTANCE) {
+      const out = resolve(options.out, `${plain.plan}-${column.replaceAll(' ', '-')}-${seed}`);
+      const budget = 60 * (options.budget ?? plain.budget);
+      const symptoms = rows.map(({ symptom }) => symptom);
+      console.error(`${plain.plan} ${release.release}, ${column}: see ${join(out, 'output.log')}`);
+      campaigns.push(
+        await campaign(
+          { build, args: [plan, ...bin, '--seed', String(seed), ...args], budget, out },
+          symptoms,
+        ),
+      );
+    }
+    return campaigns;
+  };
+  const own = await run('defaults', options.campaigns, {});
+  const others = new Map<string, readonly Campaign[]>();
+  if (options.baseline !== undefined)
+    others.set('baseline', await run('baseline', options.campaigns, { build: resolve(options.baseline) }));
+  for (const [column, args] of options.ablation ? Object.entries(ABLATION) : [])
+    others.set(column, await run(column, options.campaigns, { args }));
+  const [fixed] =
+    control && options.control
+      ? await run('control', 1, { release: control, args: ['--seeds', String(CONTROL_SEEDS)] })
+      : [];
+  return rows.map(({ name, title, source, symptom }) => ({
+    name,
+    cells: {
+      bug: `[${title}](${source})`,
+      release: plain.release,
+      'CPU time': timesCell(own, symptom),
+      ...Object.fromEntries(
+        [...others].map(([column, campaigns]) => [column, timesCell(campaigns, symptom)]),
+      ),
+      ...(fixed && {
+        control: `${control!.release}: ${fixed.found.has(symptom) ? 'found' : 'none'} in ${fixed.seeds} seeds`,
+      }),
+    },
+    hasPassed:
+      2 * own.filter(({ found }) => found.has(symptom)).length > own.length &&
+      fixed?.found.has(symptom) !== true,
+  }));
+}
+
+/** A baseline may not know all fields of a library's plan, and then gets `PLAN-RELEASE.baseline.yaml`. */
+function planOf(
+  plain: PlainPlan,
+  { release }: Release,
+  isOwnBuild: boolean,
+  { libraries = '' }: Options,
+): string {
+  if (plain.package !== undefined) return join(ROOT, 'bench/track-record/plain', `${plain.plan}.yaml`);
+  const stem = resolve(libraries, `${plain.plan}-${release}`);
+  return !isOwnBuild && existsSync(`${stem}.baseline.yaml`) ? `${stem}.baseline.yaml` : `${stem}.yaml`;
+}
