@@ -14,9 +14,11 @@
  */
 import { isClientOp, MISMATCH, type Op } from '../../history/op.ts';
 import { bystanderWarnings, reaches } from './bystanders.ts';
+import { Diagnosis } from './diagnosis.ts';
 import { FaultLog, isForeign, startOf, wasOn, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-outcomes.ts';
+import type { LogLines } from './log-lines.ts';
 import { NodeUse } from './node-use.ts';
 import { killedByShutdown, neverOnText, otherMomentsText, withoutEffectText } from './too-little.ts';
 import { machineIn, neverSucceededText, trafficText, type Machine } from './traffic-text.ts';
@@ -62,10 +64,14 @@ export type NonVacuityDetails = {
   };
   /** The reasons why the run proves too little; empty if the result is valid. */
   readonly lacks: readonly string[];
+  /** What the statuses and logs show, if no operation succeeded, or none of one function. */
+  readonly diagnosis?: readonly string[];
 };
 
 export class NonVacuity implements Checker {
   readonly #require: Requirements;
+  readonly #logs: () => Iterable<LogLines>;
+  readonly #diagnosis = new Diagnosis();
   readonly #log = new FaultLog();
   readonly #pauses = new WorkloadPauses();
   readonly #reached = new Set<string>();
@@ -90,8 +96,9 @@ export class NonVacuity implements Checker {
   /** Connections from other programs that were closed. */
   #foreignConnections = 0;
 
-  constructor(require: Requirements) {
+  constructor(require: Requirements, logs: () => Iterable<LogLines> = () => []) {
     this.#require = require;
+    this.#logs = logs;
   }
 
   push(op: Op): void {
@@ -108,6 +115,7 @@ export class NonVacuity implements Checker {
     } else {
       this.#log.push(op);
       this.#pauses.push(op);
+      this.#diagnosis.push(op);
       if (op.process === 'runner' && op.f === 'ended-early') this.#endedEarly = op.time;
       if (op.process === 'runner' && op.f === 'final-reads') this.#isFinal = true;
       if (op.process === 'host' && (op.f === 'node.exited' || op.f === 'node.halted'))
@@ -137,6 +145,10 @@ export class NonVacuity implements Checker {
       ...faults.filter((fault) => !this.#isExcused(fault)).flatMap(unproven),
       ...this.#missing(),
     ];
+    const hasFailedAlways =
+      this.#okOps === this.#okFinalReads ||
+      (this.#isFinal && untested.some(({ error }) => error?.error !== MISMATCH));
+    const diagnosis = hasFailedAlways ? this.#diagnosis.sentences(this.#logs()) : [];
     const details: NonVacuityDetails = {
       okOps: this.#okOps,
       faults: {
@@ -148,6 +160,7 @@ export class NonVacuity implements Checker {
         ...(needed && { relevant: on.filter((fault) => reaches(fault, needed)).length }),
       },
       lacks,
+      ...(diagnosis.length > 0 && { diagnosis }),
     };
     const more = lacks.length > 1 ? `, and ${lacks.length - 1} more` : '';
     const summary =
@@ -155,6 +168,7 @@ export class NonVacuity implements Checker {
         ? `inconclusive run: ${lacks[0]}${more}`
         : `${this.#okOps} ok ops${faultsText(on, observed.length)}${this.#interventions()}`;
     const warnings = [
+      ...diagnosis,
       ...faults.filter((fault) => fault.name === 'shutdown' && this.#isExcused(fault)).flatMap(unproven),
       ...(needed ? bystanderWarnings(on, needed) : []),
       ...(lacks.length > 0 ? faults.flatMap(otherMomentsText) : []),

@@ -56,14 +56,18 @@ export function outcomeOf(run: TrialRun): SeedOutcome {
   if (failure !== undefined) return { kind: 'crashed', error: failure.message };
   const rank = ({ checker }: Finding): number =>
     checker === 'nodes' || checker === 'lockstep' ? -1 : Number(SECONDARY.includes(checker));
-  const undecided = checks
-    .filter((check) => check.verdict === 'unknown')
-    .map(({ checker, summary }) => ({ checker, kind: kindOf(summary), summary }))
-    .sort((a, b) => rank(a) - rank(b));
   const load = checks.find(({ checker }) => checker === 'non-vacuity')?.details as
     | NonVacuityDetails
     | null
     | undefined;
+  const undecided = checks
+    .filter((check) => check.verdict === 'unknown')
+    .map(({ checker, summary }) => ({
+      checker,
+      kind: kindOf(summary),
+      summary: [summary, ...(checker === 'non-vacuity' ? (load?.diagnosis ?? []) : [])].join('; '),
+    }))
+    .sort((a, b) => rank(a) - rank(b));
   return {
     kind: 'judged',
     verdict,

@@ -283,7 +283,7 @@ function checkersFor(
         ]),
     ),
     ...(assertions.length > 0 && { assertions: new Assertions(assertions) }),
-    'non-vacuity': new NonVacuity(require ?? { okOps: 1, faults: 0 }),
+    'non-vacuity': new NonVacuity(require ?? { okOps: 1, faults: 0 }, logs),
     ...(require && finalPhaseCheckers(expect === 'invalid')),
     ...(goals && { goals: new GoalsMet(goals) }),
     nodes: new Nodes({

@@ -17,6 +17,7 @@ import {
 import type { Setting } from '../../nemesis/nemesis.ts';
 import { Occurrences } from '../../nemesis/moments/occurrences.ts';
 import type { Invocation, SystemTraits } from '../../systems/contract.ts';
+import { isProgram } from '../../systems/program.ts';
 import { isRead } from '../../systems/programs/kit/outcome.ts';
 import { isRealTime } from '../../checkers/transactions/levels.ts';
 import { awaitingAppends } from '../../workloads/awaited-appends.ts';
@@ -147,7 +148,9 @@ export async function experiment(
         over.abort('over');
         await asking;
         hasStatuses = isStuck;
-        if (!signal.aborted && (isRecorded || isStuck)) await recordStatuses(stage);
+        // If nothing succeeded, the statuses help to say why.
+        const isUnserved = succeeded.size === 0 && isProgram(stage.system);
+        if (!signal.aborted && (isRecorded || isStuck || isUnserved)) await recordStatuses(stage);
       });
       if (write !== undefined) history.record(write);
       if (stuck !== undefined) host.dumpNodes?.();

@@ -17,7 +17,7 @@ const MAX_SEEDS = 10;
 const MAX_GROUPS = 20;
 const MAX_REASONS = 5;
 /** The maximum length of a printed reason. Long enough to keep the advice at the reason's end. */
-const REASON_LENGTH = 400;
+const REASON_LENGTH = 900;
 
 /** `verbose` adds throughput, the coverage tables and more seeds for each kind of failure. */
 export function explorationLines(

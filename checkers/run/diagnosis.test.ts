@@ -1,0 +1,49 @@
+import { expect, test } from 'vitest';
+import type { Json, Op } from '../../history/op.ts';
+import { judge } from '../testing/judge.ts';
+import { NonVacuity } from './non-vacuity.ts';
+
+const status = (node: string, value: Json) => ({
+  process: 'host',
+  type: 'info',
+  f: 'node.status',
+  node,
+  value,
+});
+const follower = { state: 'up', role: 'follower', leader: null, term: 0, commit: 0 };
+
+function warningsOf(outcome: string, statuses: readonly object[], lines: readonly string[]) {
+  const put = { process: 0, f: 'put', key: 'k', value: 1 };
+  const entries = [{ ...put, type: 'invoke' }, { ...put, type: outcome }, ...statuses];
+  const ops = entries.map((entry, index) => ({ ...entry, index, time: index }) as Op);
+  const logs = () => [{ node: 'n1', file: 'output.log', lines }];
+  return judge(new NonVacuity({ okOps: 1, faults: 0 }, logs), ops).warnings;
+}
+
+test('a run without a successful operation names the statuses and the most frequent problem in the logs', () => {
+  const statuses = [status('n1', follower), status('n2', follower), status('n3', { state: 'up' })];
+  const lines = [
+    'tick 1',
+    'tick 2',
+    'tick 3',
+    'warning: old flag',
+    'unknown peer 10.0.0.2',
+    'unknown peer 10.0.0.3',
+  ];
+  expect(warningsOf('fail', statuses, lines)).toEqual([
+    'last statuses: n1 and n2 follower in term 0; n3 without a status; no status showed a leader, so check that the nodes reach each other and agree on their addresses and IDs',
+    'most frequent problem in the logs (2 times), from n1: unknown peer 10.0.0.2',
+  ]);
+});
+
+test('a run whose leader commits without a successful operation points to the client', () => {
+  const statuses = [1, 5].map((commit) => status('n1', { role: 'leader', leader: 'n1', term: 2, commit }));
+  expect(warningsOf('info', statuses, [])).toEqual([
+    'last statuses: n1 leader in term 2; entries were committed, so check the client',
+    'the nodes printed nothing',
+  ]);
+});
+
+test('a run with a successful operation gets no diagnosis', () => {
+  expect(warningsOf('ok', [status('n1', follower)], ['error'])).toBeUndefined();
+});

@@ -1,0 +1,90 @@
+/** Says what the statuses and logs of the nodes show, for a run in which operations never succeeded. */
+import type { Op } from '../../history/op.ts';
+import { sampleOf } from '../invariants/samples.ts';
+import { joined } from '../wording.ts';
+import { NODE_LOG, shownLine, type LogLines } from './log-lines.ts';
+import { templateOf } from './log-template.ts';
+
+const PROBLEM =
+  /error|fail|refus|denied|reject|mismatch|unknown|invalid|unable|cannot|timed? ?out|exception|warn/i;
+const MAX_LINES = 50_000;
+const MAX_LINE = 200;
+
+interface NodeStatuses {
+  /** The role and term of the last status, or the state of a node that has never reported one. */
+  readonly last: string;
+  readonly hasReported: boolean;
+}
+
+export class Diagnosis {
+  readonly #nodes = new Map<string, NodeStatuses>();
+  readonly #terms = new Set<number>();
+  readonly #commits = new Set<number>();
+  /** Whether a status has named a leader, which a leader's own status does. */
+  #hasLeader = false;
+
+  push(op: Op): void {
+    const sample = sampleOf(op);
+    if (sample === undefined) return;
+    const { node, state, status } = sample;
+    if (status === undefined) {
+      if (this.#nodes.get(node)?.hasReported !== true)
+        this.#nodes.set(node, { last: state === 'up' ? 'without a status' : state, hasReported: false });
+      return;
+    }
+    const { role, term, commit, leader } = status;
+    this.#nodes.set(node, { last: term === undefined ? role : `${role} in term ${term}`, hasReported: true });
+    if (term !== undefined) this.#terms.add(term);
+    if (commit !== undefined) this.#commits.add(commit);
+    this.#hasLeader ||= leader !== null;
+  }
+
+  sentences(logs: Iterable<LogLines>): readonly string[] {
+    return [...this.#statusSentence(), ...logSentence(logs)];
+  }
+
+  #statusSentence(): readonly string[] {
+    const nodes = [...this.#nodes].sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true }));
+    if (!nodes.some(([, { hasReported }]) => hasReported)) return [];
+    const groups = [...new Set(nodes.map(([, { last }]) => last))].map((text) => {
+      const names = nodes.filter(([, { last }]) => last === text).map(([node]) => node);
+      return `${joined(names)} ${shownLine(text)}`;
+    });
+    return [`last statuses: ${groups.join('; ')}${this.#conclusion()}`];
+  }
+
+  #conclusion(): string {
+    if (this.#terms.size === 0) return '';
+    if (!this.#hasLeader)
+      return '; no status showed a leader, so check that the nodes reach each other and agree on their addresses and IDs';
+    return this.#commits.size > 1 ? '; entries were committed, so check the client' : '';
+  }
+}
+
+/** Quotes the most frequent kind of line that names a problem, or else of any line. */
+function logSentence(logs: Iterable<LogLines>): readonly string[] {
+  const kinds = new Map<string, { readonly node: string; readonly line: string; count: number }>();
+  let hasOutputFile = false;
+  for (const { node, file, lines } of logs) {
+    if (file === NODE_LOG) continue;
+    hasOutputFile = true;
+    let count = 0;
+    for (const line of lines) {
+      if (++count > MAX_LINES) break;
+      // An indented line continues a message.
+      if (!/^\S/.test(line)) continue;
+      const template = templateOf(line.slice(0, 500));
+      const kind = kinds.get(template) ?? { node, line, count: 0 };
+      kind.count++;
+      kinds.set(template, kind);
+    }
+  }
+  const sorted = [...kinds.values()].sort((a, b) => b.count - a.count);
+  const problem = sorted.find(({ line }) => PROBLEM.test(line));
+  const quoted = problem ?? sorted[0];
+  if (quoted === undefined) return hasOutputFile ? ['the nodes printed nothing'] : [];
+  const { node, line, count } = quoted;
+  const text = shownLine(line.length > MAX_LINE ? `${line.slice(0, MAX_LINE)}…` : line);
+  const times = count === 1 ? 'once' : `${count} times`;
+  return [`most frequent ${problem ? 'problem' : 'line'} in the logs (${times}), from ${node}: ${text}`];
+}
