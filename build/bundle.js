@@ -4,6 +4,7 @@
  */
 import { readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { bundlePage } from './page.js';
 import { BUNDLED, ROOT } from './paths.js';
 
 const SCRIPT = join(BUNDLED, 'check.script.js');
@@ -48,4 +49,5 @@ async function bundle() {
   writeFileSync(SCRIPT, script);
 }
 
+await bundlePage();
 if (INPUTS.some((file) => modified(join(ROOT, file)) > modified(SCRIPT))) await bundle();

@@ -23,7 +23,7 @@ const cases: readonly [name: string, history: string, verdict: string, summary: 
      2 1 invoke generate
      3 1 ok     generate 1 @n2`,
     'invalid',
-    /1 id generated more than once: 1 2 times \(ops 1, 3\)/,
+    /1 id generated more than once: id 1 was returned 2 times \(ops 1, 3\)/,
   ],
   [
     'valid: what failed and what is unknown gave nothing out',

@@ -91,7 +91,7 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
     const worst = duplicates[0];
     if (worst) {
       const to = worst.to.map(({ index }) => index).join(', ');
-      const summary = `${counted(duplicates.length, 'id')} generated more than once: ${formatValue(worst.id)} ${worst.times} times (ops ${to}${worst.times > worst.to.length ? ', …' : ''})`;
+      const summary = `${counted(duplicates.length, 'id')} generated more than once: id ${formatValue(worst.id)} was returned ${worst.times} times (ops ${to}${worst.times > worst.to.length ? ', …' : ''})`;
       return { verdict: 'invalid', summary, details };
     }
     if (this.#acknowledged === 0) return { verdict: 'unknown', summary: 'no id was generated', details };

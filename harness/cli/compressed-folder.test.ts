@@ -67,7 +67,9 @@ describe.each([
     const [expected, found] = [plain, compressed].map((folder) =>
       readFileSync(join(folder, 'run/report.html'), 'utf8'),
     );
-    expect(found).toBe(expected);
+    const withoutFiles = (page = ''): string => page.replace(/<section id="files">.*?<\/section>/s, '');
+    expect(withoutFiles(found)).toBe(withoutFiles(expected));
+    expect(found).toContain('href="./history.jsonl.gz"');
   });
 
   test('replay repeats a run whose history is compressed', async () => {

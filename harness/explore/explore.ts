@@ -23,6 +23,8 @@ import { Search, type MutatorResult } from './search/search.ts';
 import type { Space } from './space.ts';
 import { freshCandidate, type Candidate, type Strategy } from './strategy.ts';
 import { counted, NOTHING, type Tally } from './tally.ts';
+import { TraitCounts } from './traits/trait-counts.ts';
+import { traitsIn } from './traits/traits-of.ts';
 import { triage, type FinishedSeed, type Triage } from './triage.ts';
 
 const SEEDS = 2 ** 32;
@@ -90,6 +92,7 @@ export interface Explored {
   readonly unknowns: Failures;
   /** Seeds with a finding that is known, or that the seed's variant expects. */
   readonly known: Failures;
+  readonly traits: TraitCounts;
 }
 
 /** A failing seed that ends the exploration. */
@@ -116,6 +119,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   const failures = new Failures();
   const unknowns = new Failures(MAX_UNKNOWN);
   const known = new Failures(MAX_UNKNOWN);
+  const traits = new TraitCounts(await traitsIn(space, meetings), first, of);
   const { lag = AHEAD, known: signatures = new Set() } = options;
   const search = new Search(space, signatures);
   const strategy = options.strategy ?? search;
@@ -214,8 +218,9 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
       if (judged.fallback !== undefined) options.onFallback?.(judged.fallback);
       if (judged.omitted?.part === 'startup') options.onFailedStart?.(plan.seed, judged.omitted.why);
       coverage.add(judged.marks);
-      code.add(judged.code ?? []);
+      traits.addBlocks(code.add(judged.code ?? []));
       meetings.add(plan, judged.faults ?? [], variants);
+      traits.add(candidate, judged, triaged);
     }
     const seed = { seed: plan.seed, folder: folderOf(outcome), ...(variants && { variants }) };
     const add = (groups: Failures, causes: readonly Finding[], saved?: string): boolean =>
@@ -240,6 +245,6 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
   }
 
   function results(): Explored {
-    return { tally, coverage, code, meetings, mutators: search.results, failures, unknowns, known };
+    return { tally, coverage, code, meetings, mutators: search.results, failures, unknowns, known, traits };
   }
 }

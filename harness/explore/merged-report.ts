@@ -6,6 +6,7 @@ import type { Reach } from './reach.ts';
 import { speedOf, type ExplorationReport } from './report.ts';
 import type { MutatorResult } from './search/search.ts';
 import type { Tally } from './tally.ts';
+import { mergedTraits } from './traits/trait-report.ts';
 
 /** Requires at least one report. The explorations ran in parallel, so the elapsed time is the maximum. */
 export function mergedReport(reports: readonly ExplorationReport[]): ExplorationReport {
@@ -29,6 +30,7 @@ export function mergedReport(reports: readonly ExplorationReport[]): Exploration
     failures: mergedGroups(reports.flatMap(({ failures }) => failures)),
     known: known.length > 0 ? known : undefined,
     recorded: reports.flatMap(({ recorded }) => recorded),
+    traits: mergedTraits(reports.map(({ traits }) => traits)),
   };
 }
 

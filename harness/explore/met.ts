@@ -72,6 +72,12 @@ export class Meetings {
     }
   }
 
+  /** Returns the names of the plan values and variants that a seed has. */
+  valuesOf(plan: Plan, variants: readonly string[] = []): readonly string[] {
+    const values = this.#values.filter((part) => part.has(plan, variants)).map(({ name }) => name);
+    return [...values, ...variants.map((variant) => `variant ${variant}`)];
+  }
+
   /** All coverage items, rarest first. */
   get all(): readonly Met[] {
     const values = this.#values.map(({ name, seeds, reach }): Met => ({ kind: 'value', name, seeds, reach }));

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import { codeReportSchema } from '../coverage/code-report.ts';
 import type { ExplorationReport } from './report.ts';
+import { traitReportSchema } from './traits/trait-report.ts';
 
 const whole = z.number().int().min(0);
 const groupSchema = z.object({
@@ -87,4 +88,6 @@ export const explorationReportSchema = z.object({
       }),
     )
     .readonly(),
+  traits: traitReportSchema.optional(),
+  missingShards: z.array(z.string()).readonly().optional(),
 }) satisfies z.ZodType<ExplorationReport>;

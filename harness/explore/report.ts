@@ -9,6 +9,7 @@ import type { Met } from './met.ts';
 import type { Reach } from './reach.ts';
 import type { MutatorResult } from './search/search.ts';
 import type { Tally } from './tally.ts';
+import type { TraitReport } from './traits/trait-report.ts';
 
 /** A failing seed with a run folder. A simulated seed is run again to get one. */
 export interface Recorded {
@@ -60,6 +61,10 @@ export interface ExplorationReport {
   /** Findings that `--known` lists or a variant expects. Absent if there are none. */
   readonly known?: readonly FailureGroup[] | undefined;
   readonly recorded: readonly Recorded[];
+  /** The traits of passing and failing seeds. Absent in reports of earlier releases. */
+  readonly traits?: TraitReport | undefined;
+  /** The shards that `merge` did not find, such as `3/8`. Absent if there are none. */
+  readonly missingShards?: readonly string[] | undefined;
 }
 
 export interface Circumstances extends Pick<
@@ -80,7 +85,7 @@ export interface Circumstances extends Pick<
 }
 
 export function reportOf(
-  { tally, coverage, meetings, mutators, failures, unknowns, known }: Explored,
+  { tally, coverage, meetings, mutators, failures, unknowns, known, traits }: Explored,
   { plan, elapsed, ...rest }: Circumstances,
 ): ExplorationReport {
   return {
@@ -99,6 +104,7 @@ export function reportOf(
     unknowns: unknowns.groups,
     failures: failures.groups,
     ...(known.count > 0 && { known: known.groups }),
+    traits: traits.report,
   };
 }
 

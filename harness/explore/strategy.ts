@@ -11,6 +11,8 @@ export interface Candidate {
   readonly space: Space;
   readonly variation: Variation;
   readonly plan: Plan;
+  /** The seed for which `freshCandidate` drew it. Equals the plan's seed unless it was derived from another candidate. */
+  readonly drawnFor?: number;
 }
 
 export interface Strategy {
@@ -25,7 +27,8 @@ const ATTEMPTS = 50;
 /** Returns the candidate that `seed` alone determines. `source` selects other candidates for the same seed. */
 export function freshCandidate(root: Space, seed: number, source = seed): Candidate {
   const space = root.configure?.(source) ?? root;
-  return validCandidate(space, seed, (salted) => drawVariation(space, salted === seed ? source : salted));
+  const vary = (salted: number): Variation => drawVariation(space, salted === seed ? source : salted);
+  return { ...validCandidate(space, seed, vary), drawnFor: seed };
 }
 
 /** Returns a plan that has the number `seed`, but runs like `plan`. */

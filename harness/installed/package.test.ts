@@ -63,8 +63,7 @@ describe('the installed package', { tags: ['deep'] }, () => {
     );
     expect(calls.length).toBeGreaterThan(15);
     const missing = calls.filter(({ match: [, locator, caller, argument], url }) => {
-      // Of the files that a template names, `page/${name}.js`, one stands for all.
-      const name = /^["`](.*)["`]$/.exec(argument!)?.[1]?.replace(/^page\/\$\{\w+\}/, 'page/main');
+      const name = /^"(.*)"$/.exec(argument!)?.[1];
       const locate = locators[locator as 'builtModule' | 'compiledFile'];
       return name === undefined || !existsSync(locate(new URL(caller!, url).href, name));
     });

@@ -45,7 +45,9 @@ export function findingsOf({ checks, explanation }: Checked): readonly Finding[]
 
 /** Returns a summary in the words of the releases that derived signatures from it. */
 function releasedSummary(summary: string): string {
-  return summary.replace(/^(not linearizable.*?): no valid order allows /s, '$1: nothing explains ');
+  return summary
+    .replace(/^(not linearizable.*?): no valid order allows /s, '$1: nothing explains ')
+    .replace(/( generated more than once): id (.*) was returned /s, '$1: $2 ');
 }
 
 /** Returns the kind of a check without `anomalies`: it knows only one kind, or an earlier release recorded it. */

@@ -21,19 +21,25 @@ const failed = (checker: string, summary: string, details: Details) => [
   { checker, verdict: 'invalid' as const, summary, details },
 ];
 
-test('keeps a bounded window around the first op, and involved operations outside the window', () => {
-  const { focus, operations, involved } = excerptOf({ indexes: [8001, 2] }, 10_000);
+test('an excerpt has a bounded window around the first op, and the involved operations outside it', () => {
+  const { focus, operations, involved, complete } = excerptOf({ indexes: [8001, 2] }, 10_000);
   expect(focus).toBe(8000);
   expect([operations.length, operations[0]!.id, operations.at(-1)!.id]).toEqual([500, 7502, 8500]);
   expect(involved.map(({ text }) => text)).toEqual(['add 1 → ok', 'add 4000 → ok']);
+  expect(complete).toEqual({ from: 7502, until: 8500 });
 });
 
-test('finds operations by value if the check names no op', () => {
+test('an excerpt reaches back to an involved operation that is at most 2,000 operations earlier', () => {
+  const { operations, complete } = excerptOf({ indexes: [3001, 100] }, 1600);
+  expect([operations.length, complete]).toEqual([1600, { from: null, until: null }]);
+});
+
+test('an excerpt finds operations by value if the check names no op', () => {
   const evidence = evidenceOf(failed('set', '1 lost', { lost: { count: 1, first: [700] } }), null);
   expect(excerptOf(evidence, 2000)).toMatchObject({ focus: 1400, involved: [{ id: 1400 }] });
 });
 
-test('shows the end of the history if there is no evidence, by index if there are no times', () => {
+test('without evidence or times, an excerpt has the end of the history, positioned by index', () => {
   const { focus, hasTimes, operations } = excerptOf({}, 2000, 0);
   expect([focus, hasTimes, operations.at(-1)!.until]).toEqual([3998, false, 3999]);
 });
@@ -47,6 +53,9 @@ test.each<[string, string, Details, number[]]>([
     { duplicated: { first: [{ id: 1, to: [{ index: 3 }, { index: 9 }] }] } },
     [3, 9],
   ],
-])('finds the ops of a violation of %s', (checker, summary, details, indexes) => {
-  expect(evidenceOf(failed(checker, summary, details), null).indexes).toEqual(indexes);
-});
+])(
+  'the evidence of a violation of %s lists the ops that its details name',
+  (checker, summary, details, indexes) => {
+    expect(evidenceOf(failed(checker, summary, details), null).indexes).toEqual(indexes);
+  },
+);

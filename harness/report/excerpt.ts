@@ -6,6 +6,8 @@ import type { HistoryExcerpt, HistoryOperation } from './page/data.ts';
 
 /** The number of operations to keep on each side of the violation. */
 const RADIUS = 250;
+/** The excerpt also reaches back to the earliest involved operation, if that takes at most this many operations. */
+const MAX_BEFORE = 2000;
 const MAX_INVOLVED = 30;
 const MAX_TEXT = 160;
 
@@ -26,6 +28,9 @@ export class Excerpt {
   #before: Pair[] = [];
   readonly #after: Pair[] = [];
   #hasTimes = false;
+  /** Whether operations before `#before` or after `#after` were dropped. */
+  #hasEarlier = false;
+  #hasLater = false;
 
   constructor({ indexes, values }: Evidence) {
     this.#indexes = new Set(indexes);
@@ -47,17 +52,26 @@ export class Excerpt {
 
   /** Returns the end of the history if the violation names no operation, and null if there are no operations. */
   finish(): HistoryExcerpt | null {
-    const nearby = [...this.#before.slice(-RADIUS), ...this.#after];
+    const before = this.#before.slice(-MAX_BEFORE);
+    const firstInvolved = before.findIndex(({ isInvolved }) => isInvolved);
+    const start = Math.max(0, (firstInvolved === -1 ? before.length : firstInvolved + 1) - RADIUS);
+    const nearby = [...before.slice(start), ...this.#after];
     if (nearby.length === 0) return null;
     const center = this.#center ?? Infinity;
     const focus = this.#involved.find(
       (pair) => pair.invocation.index === center || pair.completion?.index === center,
     );
     const involved = [...this.#involved].sort((a, b) => a.invocation.index - b.invocation.index);
+    const operations = nearby.map((pair) => this.#operationOf(pair));
+    const hasEarlier = this.#hasEarlier || before.length - start < this.#before.length;
     return {
       hasTimes: this.#hasTimes,
       focus: (focus ?? this.#before.at(-1) ?? nearby[0]!).invocation.index,
-      operations: nearby.map((pair) => this.#operationOf(pair)),
+      operations,
+      complete: {
+        from: hasEarlier ? operations[0]!.from : null,
+        until: this.#hasLater ? operations.at(-1)!.from : null,
+      },
       involved: involved.map((pair) => this.#operationOf(pair)),
     };
   }
@@ -66,8 +80,12 @@ export class Excerpt {
     const pair: Pair = { invocation, isInvolved: false };
     this.#open.set(invocation.process, pair);
     if (invocation.index <= (this.#center ?? Infinity)) {
-      if (this.#before.push(pair) > 2 * RADIUS) this.#before = this.#before.slice(-RADIUS);
+      if (this.#before.push(pair) > 2 * MAX_BEFORE) {
+        this.#before = this.#before.slice(-MAX_BEFORE);
+        this.#hasEarlier = true;
+      }
     } else if (this.#after.length < RADIUS) this.#after.push(pair);
+    else this.#hasLater = true;
     return pair;
   }
 
@@ -88,7 +106,7 @@ export class Excerpt {
       id: invocation.index,
       process: String(invocation.process),
       key: invocation.key ?? null,
-      text: describe(invocation, completion),
+      text: operationText(invocation, completion),
       outcome: completion?.type === 'ok' || completion?.type === 'fail' ? completion.type : 'info',
       node: completion?.node ?? null,
       from: position(invocation),
@@ -99,7 +117,7 @@ export class Excerpt {
 }
 
 /** Formats an operation as `put k1 "9" → ok` or `get k1 → "9"`. */
-function describe({ f, key, value }: Op, completion: Op | undefined): string {
+export function operationText({ f, key, value }: Op, completion: Op | undefined): string {
   const argument = value === undefined || value === null ? undefined : shortened(value);
   const request = [f, key, argument].filter((part) => part !== undefined).join(' ');
   if (completion === undefined) return `${request} → no response`;

@@ -1,22 +1,51 @@
 /** Extracts the fault windows for the report, with the client results during each fault. */
 import type { AvailabilityDetails } from '../../checkers/run/availability.ts';
+import { memberOf } from '../../history/json.ts';
+import type { Op } from '../../history/op.ts';
 import { HAND } from '../../nemesis/index.ts';
 import type { Json } from '../../systems/contract.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { cut } from './counterexample.ts';
 import type { FaultWindow } from './page/data.ts';
 
-export function faultsOf(checks: RunVerdict['checks']): readonly FaultWindow[] {
+/** Collects how the history describes each fault, such as `n1 | n2 n3` for a partition. */
+export class FaultDescriptions {
+  readonly #byStart = new Map<string, string>();
+  /** The time at which each nemesis lane last began an operation. */
+  readonly #invoked = new Map<Op['process'], number>();
+
+  push({ process, type, f, time, value }: Op): void {
+    if (typeof process !== 'string' || !f.endsWith('.start')) return;
+    if (type === 'invoke') return void this.#invoked.set(process, time);
+    const about = memberOf(value, 'about');
+    if (typeof about !== 'string') return;
+    for (const start of [time, this.#invoked.get(process)])
+      this.#byStart.set(`${process} ${start}`, cut(about));
+  }
+
+  /** `start` is the time in ns at which the start of the fault was invoked or completed. */
+  get(lane: string, start: number): string | undefined {
+    return this.#byStart.get(`${lane} ${start}`);
+  }
+}
+
+export function faultsOf(
+  checks: RunVerdict['checks'],
+  descriptions = new FaultDescriptions(),
+): readonly FaultWindow[] {
   const details = checks.find(({ checker }) => checker === 'availability')?.details;
   // The cast is safe: `details` has the type that the checker documents for its result.
   const windows = (details as unknown as AvailabilityDetails | null)?.windows ?? [];
-  return windows.map(
-    ({ fault, lane, targets, parameters, from, started, until, ok, fail, info, firstOk }) => {
+  return windows
+    .toSorted((a, b) => (a.started ?? a.from) - (b.started ?? b.from))
+    .map(({ fault, lane, targets, parameters, from, started, until, ok, fail, info, firstOk }) => {
       const names = Array.isArray(targets) ? targets.map(String) : [];
+      const about =
+        descriptions.get(lane, started ?? from) ?? (names.length > 0 ? names.join(' ') : aboutOf(parameters));
       return {
         name: fault,
         targets: names,
-        about: `${names.length > 0 ? names.join(' ') : aboutOf(parameters)}${lane === `nemesis-${HAND}` ? ' (by hand)' : ''}`,
+        about: `${about}${lane === `nemesis-${HAND}` ? ' (by hand)' : ''}`,
         from: (started ?? from) / 1e6,
         until: (until ?? Math.max(...windows.map((other) => other.until ?? other.from))) / 1e6,
         ok,
@@ -24,8 +53,7 @@ export function faultsOf(checks: RunVerdict['checks']): readonly FaultWindow[] {
         info,
         firstOk,
       };
-    },
-  );
+    });
 }
 
 function aboutOf(parameters: Json): string {

@@ -25,5 +25,5 @@ test('a foreign history is reported with the given options and without invented 
   expect(html).toContain('lock given twice');
   expect(html).toContain(`locks.edn --model mutex`);
   expect(html).not.toContain('Operations during faults');
-  expect(html).not.toContain('<h2>The plan</h2>');
+  expect(html).not.toContain('<h2>Plan</h2>');
 });

@@ -5,16 +5,15 @@ import type { Progress } from '../judge/check-progress.ts';
 import { prepare, type CheckRequest } from '../judge/prepare.ts';
 import { judgePrepared } from '../judge/judged.ts';
 import { readMeant } from '../interpret/read-meant.ts';
-import { version } from '../runner/environment.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
-import { plural } from '../words/text.ts';
+import { count } from '../words/text.ts';
 import { counterexampleOf, cut } from './counterexample.ts';
 import { evidenceOf } from './evidence.ts';
 import { Excerpt } from './excerpt.ts';
-import { faultsOf } from './faults-of.ts';
+import { FaultDescriptions, faultsOf } from './faults-of.ts';
 import { drawnProofs } from './proofs.ts';
-import { reportHtml } from './html.ts';
+import { runPageHtml } from './html/run-page.ts';
 import { Series } from './series.ts';
 
 export interface HistoryReport {
@@ -38,29 +37,33 @@ export async function reportOfHistory(
   const { history, about } = prepared;
   const judgeOptions = prepared.judgeOptions(progress);
   const series = new Series();
+  const descriptions = new FaultDescriptions();
   const checks = judged.checks as readonly CheckResult[] as RunVerdict['checks'];
   const excerpt = judged.verdict === 'invalid' ? new Excerpt(evidenceOf(checks, explanation)) : undefined;
   const push = (op: Op): void => {
     series.push(op);
+    descriptions.push(op);
     excerpt?.push(op);
   };
   await readMeant(history, push, judgeOptions.reading);
-  const html = reportHtml({
-    plan: path,
-    about: `${plural(judged.ops, 'operation')} · ${about} · Faultline ${version()}`,
-    verdict: judged.verdict,
+  const html = runPageHtml({
+    kind: 'History',
+    title: path,
+    status: { text: judged.verdict, tone: judged.verdict },
+    facts: [
+      ['Operations', count(judged.ops)],
+      ['Checked as', about],
+    ],
     explanation: explanation ?? null,
-    checks: checks.map(({ checker, verdict, summary }) => ({ checker, verdict, summary: cut(summary) })),
+    checks: checks.map((check) => ({ ...check, summary: cut(check.summary) })),
     counterexample: counterexampleOf(checks, judgeOptions.workload.model) ?? null,
     history: excerpt?.finish() ?? null,
     proofs: drawnProofs(checks),
     diagrams: [],
     series: series.finish(),
-    faults: faultsOf(checks),
-    planText: null,
-    environment: {},
-    reproduce: [['faultline check', ...[path, ...typed].map(shellWord)].join(' ')],
-    logs: {},
+    faults: faultsOf(checks, descriptions),
+    commands: [['faultline check', ...[path, ...typed].map(shellWord)].join(' ')],
+    logs: null,
   });
   return { history, html };
 }

@@ -1,122 +1,133 @@
-/** Builds a run's HTML report from the verdict, plan, history and node logs in its folder. */
+/** Builds a run's page from the verdict, plan, history and node logs in its folder. */
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { isClientOp } from '../../history/op.ts';
 import { readOps } from '../../history/reader.ts';
-import { logEpochOf } from '../store/log-epoch.ts';
-import { plural } from '../words/text.ts';
 import { AskedOps } from '../messages/asked.ts';
-import { version } from '../runner/environment.ts';
-import type { RunFolder } from '../store/run-folder.ts';
+import { logEpochOf } from '../store/log-epoch.ts';
 import { readVerdict } from '../store/read-verdict.ts';
+import type { RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
+import { readWhy } from '../store/why.ts';
+import { count } from '../words/text.ts';
 import { counterexampleOf, cut, modelOf } from './counterexample.ts';
 import { diagramsOf } from './diagrams.ts';
 import { evidenceOf } from './evidence.ts';
 import { Excerpt } from './excerpt.ts';
-import { faultsOf } from './faults-of.ts';
+import { FaultDescriptions, faultsOf } from './faults-of.ts';
+import { utc } from './html/components.ts';
+import { filesSection } from './html/files-section.ts';
+import { REPORT_FILE, savedLinks, type Links } from './html/links.ts';
+import { runPageHtml, type RunPage } from './html/run-page.ts';
+import { runStatus } from './html/run-status.ts';
+import { selectLogs } from './log-selection.ts';
+import { logFilesIn } from './node-logs.ts';
+import type { RunData } from './page/data.ts';
 import { drawnProofs } from './proofs.ts';
-import { reportHtml } from './html.ts';
-import { logsAround } from './node-logs.ts';
-import type { Counterexample, ReportData } from './page/data.ts';
+import { relevantOps } from './relevant-ops.ts';
 import { Series } from './series.ts';
 import { shorterThan } from './shorter.ts';
-import { relevantOps } from './relevant-ops.ts';
-
-/** Time in ms before and after the violation for which logs are included. */
-const LOG_MARGIN = 500;
+import { stacksOf } from './stacks.ts';
 
 /** The number of message diagrams for a violation without a counterexample. Each one reads the whole message log. */
 const MAX_DIAGRAMS = 3;
+/** The number of faults around whose start and end the logs of a run without a violation are kept. */
+const MAX_LOGGED_FAULTS = 20;
 
 /** Thrown if a folder has no finished run, or one in an unsupported format. */
 export class NoRunError extends Error {
   override readonly name = 'NoRunError';
 }
 
-/** Returns the run's report as HTML. Throws `NoRunError`, `HistoryFormatError` and file system errors. */
-export async function reportOf(folder: RunFolder): Promise<string> {
-  return reportHtml(await reportData(folder));
+/** Returns the run's page as HTML. Throws `NoRunError`, `HistoryFormatError` and file system errors. */
+export async function reportOf(
+  folder: RunFolder,
+  links: Links = savedLinks(join(folder.path, REPORT_FILE)),
+): Promise<string> {
+  const verdict = verdictOf(folder);
+  const { invoked, ...fromHistory } = await readRunHistory(folder, verdict);
+  const run = {
+    ...fromHistory,
+    counterexample: counterexampleOf(verdict.checks, await modelOf(folder)) ?? null,
+  };
+  const logLinks = logFilesIn(folder.nodes).map(({ node, file }) => [node, links.file(file)] as const);
+  return runPageHtml({
+    ...run,
+    kind: 'Run',
+    title: verdict.plan,
+    status: runStatus(verdict),
+    home: links.home,
+    facts: [
+      ['Seed', verdict.seed],
+      ['Host', verdict.host],
+      ['Operations', count(verdict.ops)],
+      ['Expected', verdict.expect],
+      ['Started (UTC)', [utc(new Date(verdict.started)), verdict.interrupted && ', interrupted']],
+    ],
+    explanation: verdict.explanation,
+    checks: checksOf(verdict, invoked),
+    commands: verdict.reproduce,
+    stacks: stacksOf(folder.path),
+    why: readWhy(folder.path),
+    proofs: drawnProofs(verdict.checks),
+    logs: selectLogs(folder.nodes, logEpochOf(folder.path, verdict) ?? 0, timesOfInterest(run)),
+    logLinks: Object.fromEntries(logLinks),
+    files: filesSection(folder.path, links),
+    planText: readFileSync(folder.plan, 'utf8'),
+    environment: verdict.environment,
+  });
 }
 
-async function reportData(folder: RunFolder): Promise<ReportData> {
-  const verdict = verdictOf(folder);
-  const series = new Series();
-  const evidence =
-    verdict.verdict === 'invalid' ? evidenceOf(verdict.checks, verdict.explanation) : undefined;
-  const relevant = relevantOps(verdict.checks);
-  const telling = new AskedOps(
+async function readRunHistory(
+  folder: RunFolder,
+  { verdict, checks, explanation }: RunVerdict,
+): Promise<Pick<RunPage, 'history' | 'series' | 'faults' | 'diagrams'> & { readonly invoked: number }> {
+  const evidence = verdict === 'invalid' ? evidenceOf(checks, explanation) : undefined;
+  const relevant = relevantOps(checks);
+  const traced = new AskedOps(
     relevant.length > 0 ? relevant : (evidence?.indexes.slice(0, MAX_DIAGRAMS) ?? []),
   );
+  const [series, descriptions] = [new Series(), new FaultDescriptions()];
   const excerpt = evidence && new Excerpt(evidence);
   let invoked = 0;
   await readOps(folder.history, (op) => {
-    series.push(op);
-    telling.push(op);
-    excerpt?.push(op);
+    for (const collector of [series, descriptions, traced, excerpt]) collector?.push(op);
     if (isClientOp(op) && op.type === 'invoke') invoked++;
   });
-  const shorter = shorterThan(verdict, invoked);
-  const counterexample = counterexampleOf(verdict.checks, await modelOf(folder));
-  const history = excerpt?.finish() ?? null;
-  const focus = history?.operations.find(({ id }) => id === history.focus);
-  const around = counterexample
-    ? rangeOf(counterexample)
-    : focus && { from: focus.from, until: focus.until ?? focus.from };
-  const epoch = logEpochOf(folder.path, verdict);
   return {
-    plan: verdict.plan,
-    about: aboutOf(verdict),
-    verdict: verdict.verdict,
-    explanation: verdict.explanation,
-    checks: [
-      ...exitsFirst(verdict.checks).map(({ checker, verdict, summary }) => ({
-        checker,
-        verdict,
-        summary: cut(summary),
-      })),
-      ...(shorter === undefined
-        ? []
-        : [{ checker: 'history', verdict: 'unknown' as const, summary: shorter }]),
-    ],
-    counterexample: counterexample ?? null,
-    history,
-    proofs: drawnProofs(verdict.checks),
-    diagrams: await diagramsOf(folder.history, telling.found),
+    invoked,
+    history: excerpt?.finish() ?? null,
     series: series.finish(),
-    faults: faultsOf(verdict.checks),
-    planText: readFileSync(folder.plan, 'utf8'),
-    environment: verdict.environment,
-    reproduce: verdict.reproduce,
-    logs:
-      around === undefined
-        ? {}
-        : logsAround(folder.nodes, around.from - LOG_MARGIN, around.until + LOG_MARGIN, epoch),
+    faults: faultsOf(checks, descriptions),
+    diagrams: await diagramsOf(folder.history, traced.found),
   };
 }
 
-function aboutOf({ expect, met, verdict, ops, seed, host, started }: RunVerdict): string {
-  const end = met ? (verdict === 'unknown' ? ', unknown allowed' : ', as found') : '';
-  return `expected ${expect}${end} · ${plural(ops, 'operation')} · seed ${seed} · host ${host} · ${started} · Faultline ${version()}`;
+/** Returns the times of the violation's operations, or else those of the last faults and the end of the run. */
+function timesOfInterest({ counterexample, history, faults, series }: Omit<RunData, 'logs'>): number[] {
+  const operations = [
+    ...(counterexample?.operations ?? []),
+    ...(history?.involved ?? []),
+    ...(history?.operations.filter(({ id }) => id === history.focus) ?? []),
+  ];
+  const periods = operations.length > 0 ? operations : faults.slice(-MAX_LOGGED_FAULTS);
+  const times = periods.flatMap(({ from, until }) => [from, until ?? from]);
+  return [...new Set(operations.length > 0 ? times : [...times, series.end])];
+}
+
+function checksOf(verdict: RunVerdict, invoked: number): RunPage['checks'] {
+  // A node that exited, for example with a panic, usually explains the other results.
+  const rank = (check: RunVerdict['checks'][number]): number =>
+    Number(check.checker === 'nodes' && check.verdict !== 'valid');
+  const checks = verdict.checks
+    .toSorted((a, b) => rank(b) - rank(a))
+    .map((check) => ({ ...check, summary: cut(check.summary) }));
+  const summary = shorterThan(verdict, invoked);
+  return summary === undefined ? checks : [...checks, { checker: 'history', verdict: 'unknown', summary }];
 }
 
 function verdictOf({ verdict, path }: RunFolder): RunVerdict {
   const read = readVerdict(verdict);
   if ('verdict' in read) return read.verdict;
   throw new NoRunError(read.missing ? `${path} ${read.problem}` : read.problem);
-}
-
-function rangeOf({ operations, blocked }: Counterexample): { readonly from: number; readonly until: number } {
-  const last = operations.find(({ id }) => id === blocked)!;
-  return { from: Math.min(...operations.map(({ from }) => from)), until: last.until ?? last.from };
-}
-
-/**
- * Moves a failed `nodes` check to the front, because a node that exited, for example with a panic, usually explains the
- * other results.
- */
-function exitsFirst<Check extends { checker: string; verdict: string }>(
-  checks: readonly Check[],
-): readonly Check[] {
-  const rank = ({ checker, verdict }: Check): number => Number(checker === 'nodes' && verdict !== 'valid');
-  return checks.toSorted((a, b) => rank(b) - rank(a));
 }

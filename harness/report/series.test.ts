@@ -17,15 +17,16 @@ function operation(
   ];
 }
 
-test('counts and latencies per bucket of a short run', () => {
+test('a series has the counts and latencies of each bucket', () => {
   const series = new Series();
   for (const op of operation(0, 1, 2, 'ok')) series.push(op);
   for (const op of operation(1, 2, 7, 'ok')) series.push(op);
   for (const op of operation(2, 9, 5, 'fail')) series.push(op);
-  for (const op of operation(3, 26, 1, 'info')) series.push(op);
+  for (const op of operation(3, 34, 1, 'info')) series.push(op);
   series.push({ index: 0, time: 0, process: 'nemesis', type: 'info', f: 'heal' });
   expect(series.finish()).toEqual({
     width: 12.5,
+    end: 35,
     buckets: [
       { ok: 2, fail: 0, info: 0, p50: 7, p99: 7 },
       { ok: 0, fail: 1, info: 0, p50: null, p99: null },
@@ -34,7 +35,23 @@ test('counts and latencies per bucket of a short run', () => {
   });
 });
 
-test('a run of any length has a few hundred buckets, with complete totals', () => {
+test.each([
+  [1000, 200],
+  [100_000, 25],
+])('a run of %i operations in 5 s gets buckets of %i ms, so that each has enough of them', (total, width) => {
+  const series = new Series();
+  for (let index = 0; index < total; index++)
+    for (const op of operation(0, (4999 * index) / total, 0.01, 'ok')) series.push(op);
+  expect(series.finish().width).toBe(width);
+});
+
+test('a very short last bucket is merged into the previous one', () => {
+  const series = new Series();
+  for (const op of [...operation(0, 1, 1, 'ok'), ...operation(0, 12, 1, 'ok')]) series.push(op);
+  expect(series.finish()).toMatchObject({ end: 13, buckets: [{ ok: 2 }] });
+});
+
+test('a run of any length has at most 300 buckets, which count every operation', () => {
   fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.integer({ min: 0, max: 10_000_000 }), fc.integer({ min: 0, max: 50 })), {
@@ -48,7 +65,9 @@ test('a run of any length has a few hundred buckets, with complete totals', () =
         expect(buckets.length).toBeLessThanOrEqual(300);
         expect(buckets.reduce((sum, { ok }) => sum + ok, 0)).toBe(times.length);
         for (const [index, { ok }] of buckets.entries()) {
-          const inside = times.filter(([at, took]) => Math.floor((at + took) / width) === index).length;
+          const inside = times.filter(
+            ([at, took]) => Math.min(buckets.length - 1, Math.floor((at + took) / width)) === index,
+          ).length;
           expect(ok).toBe(inside);
         }
       },

@@ -1,14 +1,17 @@
 /** Aggregates operation counts and latencies into at most a few hundred equal time buckets. */
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
-import type { Bucket } from './page/data.ts';
+import type { TimeSeries } from './page/data.ts';
 
 /** Maximum number of buckets, and their minimum width in ms. A screen could not show more detail. */
-const PIECES = 300;
-const LEAST = 12.5;
+const MAX_BUCKETS = 300;
+const MIN_WIDTH = 12.5;
+/** A bucket with fewer operations shows mostly noise. Buckets are widened to reach this mean, while enough remain. */
+const MIN_OPERATIONS = 30;
+const MIN_BUCKETS = 8;
 /** Limit on latency samples per bucket. At the limit, every second sample is dropped. */
-const KEPT = 2000;
+const MAX_SAMPLES = 2000;
 
-interface Piece {
+interface OpenBucket {
   ok: number;
   fail: number;
   info: number;
@@ -20,9 +23,10 @@ interface Piece {
 
 /** Takes all ops in order. Memory does not grow with their number. */
 export class Series {
-  #width = LEAST;
-  #pieces: Piece[] = [];
-  #hasTimes = false;
+  #width = MIN_WIDTH;
+  #buckets: OpenBucket[] = [];
+  /** The time of the last completion. */
+  #end = 0;
   readonly #invoked = new Map<ProcessId, number>();
 
   push(op: Op): void {
@@ -32,20 +36,25 @@ export class Series {
       return;
     }
     const ms = op.time / 1e6;
-    this.#hasTimes ||= ms > 0;
-    while (ms >= this.#width * PIECES) this.#halve();
-    const piece = this.#at(Math.floor(ms / this.#width));
-    piece[op.type]++;
+    this.#end = Math.max(this.#end, ms);
+    while (ms >= this.#width * MAX_BUCKETS) this.#widen();
+    const bucket = this.#bucketAt(Math.floor(ms / this.#width));
+    bucket[op.type]++;
     const invoked = this.#invoked.get(op.process);
     this.#invoked.delete(op.process);
-    if (op.type === 'ok' && invoked !== undefined) keep(piece, (op.time - invoked) / 1e6);
+    if (op.type === 'ok' && invoked !== undefined) addSample(bucket, (op.time - invoked) / 1e6);
   }
 
   /** Returns no buckets for a history without timestamps, which cannot be charted. */
-  finish(): { readonly width: number; readonly buckets: readonly Bucket[] } {
+  finish(): TimeSeries {
+    while (this.#isNoisy) this.#widen();
+    // The rate of a very short last bucket would be far from the others by chance.
+    const isShort = this.#end - (this.#buckets.length - 1) * this.#width < this.#width / 2;
+    if (isShort && this.#buckets.length > 1) merge(this.#buckets.at(-2)!, this.#buckets.pop()!);
     return {
       width: this.#width,
-      buckets: (this.#hasTimes ? this.#pieces : []).map(({ ok, fail, info, latencies }) => {
+      end: this.#end,
+      buckets: (this.#end > 0 ? this.#buckets : []).map(({ ok, fail, info, latencies }) => {
         const sorted = Float64Array.from(latencies).sort();
         const quantile = (q: number): number | null =>
           sorted.length === 0
@@ -56,37 +65,45 @@ export class Series {
     };
   }
 
-  #at(index: number): Piece {
-    while (this.#pieces.length <= index) {
-      this.#pieces.push({ ok: 0, fail: 0, info: 0, latencies: [], stride: 1, seen: 0 });
+  get #isNoisy(): boolean {
+    const counts = this.#buckets.map(({ ok, fail, info }) => ok + fail + info).filter((count) => count > 0);
+    const total = counts.reduce((sum, count) => sum + count, 0);
+    return this.#buckets.length >= 2 * MIN_BUCKETS && total < MIN_OPERATIONS * counts.length;
+  }
+
+  #bucketAt(index: number): OpenBucket {
+    while (this.#buckets.length <= index) {
+      this.#buckets.push({ ok: 0, fail: 0, info: 0, latencies: [], stride: 1, seen: 0 });
     }
-    return this.#pieces[index]!;
+    return this.#buckets[index]!;
   }
 
   /** Merges adjacent buckets in pairs, doubling their width. */
-  #halve(): void {
+  #widen(): void {
     this.#width *= 2;
-    const joined: Piece[] = [];
-    for (let at = 0; at < this.#pieces.length; at += 2) {
-      const [a, b] = [this.#pieces[at]!, this.#pieces[at + 1]];
-      if (b !== undefined) {
-        a.ok += b.ok;
-        a.fail += b.fail;
-        a.info += b.info;
-        for (const latency of b.latencies) keep(a, latency);
-      }
+    const joined: OpenBucket[] = [];
+    for (let at = 0; at < this.#buckets.length; at += 2) {
+      const [a, b] = [this.#buckets[at]!, this.#buckets[at + 1]];
+      if (b !== undefined) merge(a, b);
       joined.push(a);
     }
-    this.#pieces = joined;
+    this.#buckets = joined;
   }
 }
 
-function keep(piece: Piece, latency: number): void {
-  if (piece.seen++ % piece.stride !== 0) return;
-  piece.latencies.push(latency);
-  if (piece.latencies.length < KEPT) return;
-  piece.latencies = piece.latencies.filter((_, at) => at % 2 === 0);
-  piece.stride *= 2;
+function merge(target: OpenBucket, source: OpenBucket): void {
+  target.ok += source.ok;
+  target.fail += source.fail;
+  target.info += source.info;
+  for (const latency of source.latencies) addSample(target, latency);
+}
+
+function addSample(bucket: OpenBucket, latency: number): void {
+  if (bucket.seen++ % bucket.stride !== 0) return;
+  bucket.latencies.push(latency);
+  if (bucket.latencies.length < MAX_SAMPLES) return;
+  bucket.latencies = bucket.latencies.filter((_, at) => at % 2 === 0);
+  bucket.stride *= 2;
 }
 
 function round(ms: number): number {

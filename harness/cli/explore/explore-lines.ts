@@ -48,7 +48,9 @@ export function explorationLines(
         ]
       : []),
     ...(verbose && failures.length > 0 ? ['', ...howToRepeat(report)] : []),
-    ...(folder === undefined ? [] : [chalk.dim(`full report:   ${printableLine(folder)}`)]),
+    ...(folder === undefined
+      ? []
+      : [chalk.dim(`full report:   faultline report ${printableLine(shellWord(folder))} --open`)]),
   ];
 }
 

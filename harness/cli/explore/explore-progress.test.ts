@@ -7,6 +7,7 @@ import { catalogue, planFrom, SMALL } from '../../explore/fixtures/plans.ts';
 import { Meetings } from '../../explore/met.ts';
 import { spaceOf } from '../../explore/space.ts';
 import { NOTHING } from '../../explore/tally.ts';
+import { TraitCounts } from '../../explore/traits/trait-counts.ts';
 import { exploreProgress } from './explore-progress.ts';
 import { outputTo } from '../output.ts';
 
@@ -21,6 +22,7 @@ const explored: Explored = {
   failures: new Failures(),
   unknowns: new Failures(),
   known: new Failures(),
+  traits: new TraitCounts(() => [], 1, 1),
 };
 
 function shown(live: boolean, columns: number, earlier = 0): { at(ms: number): string; clear(): string } {

@@ -23,6 +23,7 @@ import type { ShrinkReport } from '../../shrink/report.ts';
 import { FOUND } from '../../shrink/shrink.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
+import { addShrunkRun } from '../../store/shrunk-runs.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { plural } from '../../words/text.ts';
 import { replayCommandFor as replay } from '../shared/commands.ts';
@@ -140,6 +141,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
       `faultline run ${shellWord(relative(process.cwd(), join(path, 'plan.yaml')))}`,
       replay(path),
     ]);
+    addShrunkRun(path, at);
     const report = JSON.parse(readFileSync(new RunFolder(at).shrink, 'utf8')) as ShrinkReport;
     for (const line of shrinkLines({ report, verdict, folder: at }, smallest, {
       verbose,

@@ -16,6 +16,7 @@ import { makeFolder } from '../../store/make-folder.ts';
 import { isInside } from '../../store/run-files.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { safeCommands, seeAgain } from '../../store/see-again.ts';
+import { shrunkRunsOf } from '../../store/shrunk-runs.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
 import { exploreExit } from '../explore/explore-exit.ts';
@@ -176,7 +177,8 @@ function brought(
 }
 
 /** Copies a file or folder of a shard into `out`, if the shard uploaded it, and returns its path. */
-function broughtTo(out: string, path: string, { out: from }: FoundRecord): string {
+function broughtTo(out: string, path: string, found: FoundRecord): string {
+  const { out: from } = found;
   const [source, target] = [resolve(from, path), resolve(out, path)];
   // A shard record is untrusted input: copy nothing from outside the shard's folder, and nothing to outside `out`.
   const isCopied =
@@ -186,6 +188,7 @@ function broughtTo(out: string, path: string, { out: from }: FoundRecord): strin
     makeFolder(join(target, '..'));
     const filter = (file: string): boolean => lstatSync(file).isFile() || lstatSync(file).isDirectory();
     cpSync(realpathSync(source), target, { recursive: true, filter });
+    for (const shrunk of shrunkRunsOf(source)) broughtTo(out, relative(from, shrunk), found);
   }
   return relative(process.cwd(), target);
 }
@@ -200,7 +203,8 @@ function explored(merged: Merged, { out, trend, verbose }: MergeCliOptions): Tol
   const shards = reports.flatMap(({ code }) => code ?? []);
   const code = saveMergedCode(shards, () => relative(process.cwd(), folder.make()));
   const exploration = { ...mergedReport(reports), code };
-  folder.saveReport(exploration);
+  const missingShards = merged.missing.map((shard) => `${shard}/${merged.campaign.of}`);
+  folder.saveReport({ ...exploration, ...(missingShards.length > 0 && { missingShards }) });
   const { started } = merged.records[0]!.record;
   const lines = [
     ...explorationLines(exploration, relative(process.cwd(), folder.path!), { verbose }),

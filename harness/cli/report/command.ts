@@ -1,13 +1,13 @@
-/** `faultline report [RUN|HISTORY]`: writes an HTML report. */
+/** `faultline report [RUN|CAMPAIGN|HISTORY]`: writes an HTML report. */
 import { Command } from 'commander';
 import { withInterpretationOptions, type InterpretationNames } from '../options/interpretation-options.ts';
 import type { ReportCliOptions } from './report.ts';
 
 export function reportCommand(names: InterpretationNames): Command {
   const command = new Command('report')
-    .description('write a self-contained HTML report of a run or history')
-    .argument('[run]', 'run folder, or a history file to check first', 'results/latest')
-    .option('--out <file>', 'output file; defaults to report.html in the run folder or next to the history');
+    .description('write a self-contained HTML report of a run, campaign or history')
+    .argument('[run]', 'folder of a run or campaign, or a history file to check first', 'results/latest')
+    .option('--out <file>', 'output file; defaults to report.html in the folder or next to the history');
   command.option('--open', 'open the report in a browser');
   return withInterpretationOptions(command, names)
     .addHelpText(
@@ -16,6 +16,7 @@ export function reportCommand(names: InterpretationNames): Command {
 Examples:
   faultline report --open
   faultline report results/raft-kv/2026-11-25T234426Z-1 --out report.html
+  faultline report results/etcd/explored-2026-11-25T234426Z-1 --open
   faultline report locks.edn --model mutex`,
     )
     .action(async (run: string, options: ReportCliOptions) => {

@@ -1,13 +1,17 @@
-/** Implements `faultline report`: writes a run, or a history after checking it, as one HTML file. */
+/** Implements `faultline report`: writes a run, a campaign, or a history after checking it, as one HTML file. */
 import { existsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { HistoryFormatError } from '../../../history/reader.ts';
+import { campaignPageHtml, linkedRuns } from '../../campaign-page/campaign-page.ts';
+import { campaignFolderAt, readCampaign } from '../../campaign-page/stored-campaign.ts';
 import { progressOf } from '../../judge/check-progress.ts';
 import type { UserOptions } from '../../judge/interpretation.ts';
 import { CHECK_MEMORY, CHECK_TIMEOUT_MS } from '../../judge/limits.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import { reportOfHistory } from '../../report/history-report.ts';
+import { REPORT_FILE, savedLinks } from '../../report/html/links.ts';
 import { NoRunError, reportOf } from '../../report/run-report.ts';
+import { replaceFileAtomically } from '../../store/run-files.ts';
 import { findRunFolder, RunFolder } from '../../store/run-folder.ts';
 import { EXIT } from '../exit-codes.ts';
 import { asArguments } from '../options/interpretation-options.ts';
@@ -21,16 +25,23 @@ export interface ReportCliOptions extends UserOptions {
 
 export async function report(run: string, { out, open = false, ...said }: ReportCliOptions): Promise<number> {
   if (run !== '-' && !existsSync(run)) {
-    complain(`no run at ${run}: run a plan first, or name a run's folder or a history`);
+    complain(`no run at ${run}: run a plan first, or name a run's folder, a campaign's folder or a history`);
     return EXIT.usage;
   }
   const typed = asArguments(said);
+  const campaign = run === '-' ? undefined : campaignFolderAt(run);
+  if (campaign !== undefined && typed.length > 0) {
+    complain(`${typed[0]} applies to a history, and ${run} is a campaign`);
+    return EXIT.usage;
+  }
   const folder = run === '-' ? undefined : findRunFolder(run);
   try {
     const file =
-      folder !== undefined && typed.length === 0
-        ? await ofRun(folder, out)
-        : await ofHistory(run, out, said, typed);
+      campaign !== undefined
+        ? await ofCampaign(campaign, out)
+        : folder !== undefined && typed.length === 0
+          ? await ofRun(folder, out)
+          : await ofHistory(run, out, said, typed);
     stdout.line(relative(process.cwd(), file) || file);
     if (open) await openInBrowser(file);
     return EXIT.met;
@@ -45,9 +56,21 @@ export async function report(run: string, { out, open = false, ...said }: Report
   }
 }
 
-async function ofRun(folder: RunFolder, out = join(folder.path, 'report.html')): Promise<string> {
-  folder.write(out, await reportOf(folder));
+async function ofRun(folder: RunFolder, out = join(folder.path, REPORT_FILE)): Promise<string> {
+  folder.write(out, await reportOf(folder, savedLinks(out)));
   return out;
+}
+
+/** Without `out`, also writes the pages of the runs to which the campaign's page links. */
+async function ofCampaign(path: string, out: string | undefined): Promise<string> {
+  const campaign = readCampaign(path);
+  for (const run of out === undefined ? linkedRuns(campaign) : [])
+    await ofRun(new RunFolder(run)).catch((error: unknown) =>
+      complain(`no page for ${relative(process.cwd(), run)}: ${(error as Error).message}`),
+    );
+  const file = out ?? join(path, REPORT_FILE);
+  replaceFileAtomically(file, campaignPageHtml(campaign, savedLinks(file)));
+  return file;
 }
 
 async function ofHistory(
@@ -66,8 +89,8 @@ async function ofHistory(
   };
   try {
     const { history, html } = await reportOfHistory(path, checkRequest, typed, progress);
-    const file = out ?? join(path === '-' ? '.' : dirname(history), 'report.html');
-    new RunFolder(dirname(file)).write(file, html);
+    const file = out ?? join(path === '-' ? '.' : dirname(history), REPORT_FILE);
+    replaceFileAtomically(file, html);
     return file;
   } finally {
     progress.clear();

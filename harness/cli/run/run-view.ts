@@ -6,6 +6,9 @@ import { executionOf } from '../../hosts/execution.ts';
 import type { RunEvent } from '../../runner/events.ts';
 import type { Live } from '../../runner/live.ts';
 import type { Plan } from '../../plan/index.ts';
+import { statusLine } from '../../words/status-line.ts';
+import { stderr } from '../output.ts';
+import { runProgress } from './run-progress.ts';
 import { plainPrinter } from '../shared/plain.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
@@ -43,5 +46,22 @@ export function quietView(write: Write): RunView {
 }
 
 export function plainView(write: Write, format: VerboseOptions): RunView {
-  return { onEvent: plainPrinter(write, format), live: undefined, say: write, close: () => false };
+  const progress = runProgress(statusLine(stderr));
+  const say: Write = (line) => {
+    progress.clear();
+    write(line);
+  };
+  const print = plainPrinter(say, format);
+  return {
+    onEvent(event) {
+      print(event);
+      progress.onEvent(event);
+    },
+    live: undefined,
+    say,
+    close() {
+      progress.clear();
+      return false;
+    },
+  };
 }

@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 
 export function serveCommand(): Command {
   return new Command('serve')
-    .description('serve a local web page that lists all runs and campaigns, with the report of each run')
+    .description('browse all runs and campaigns, with their pages and files, on a local web server')
     .option('--out <dir>', 'directory of run folders', 'results')
     .addOption(portOption('port to listen on, at 127.0.0.1; 0 picks a free port'))
     .addHelpText(

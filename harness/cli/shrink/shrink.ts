@@ -22,6 +22,7 @@ import { complain, stderr, stdout } from '../output.ts';
 import { storedFindings } from '../../judge/findings.ts';
 import { tooLongToShrink } from '../../judge/needs.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
+import { addShrunkRun } from '../../store/shrunk-runs.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { statusLine } from '../../words/status-line.ts';
 import { isCommandFolder } from '../../seeds/saved-command.ts';
@@ -112,6 +113,8 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
       return EXIT.unknown;
     }
     const { folder, report, verdict } = result;
+    const original = findRunFolder(path);
+    if (original !== undefined) addShrunkRun(original.path, folder);
     if (options.json) stdout.json({ folder, report, verdict });
     else if (verdict.interrupted) stdout.line(interruptedLine(folder));
     else stdout.lines(shrinkLines(result, result.plan, options));
@@ -165,6 +168,7 @@ export const shrinkFound: ShrinkFound = async (folder, { signature, out, signal,
     write,
   });
   if (result === undefined) return false;
+  addShrunkRun(folder, result.folder);
   if (result.verdict.interrupted) write(interruptedLine(result.folder));
   else for (const line of shrinkLines(result, result.plan, { verbose, expect: plan.expect })) write(line);
   return true;

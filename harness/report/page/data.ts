@@ -1,45 +1,65 @@
-/** Data for the report page, embedded as JSON. Times are in ms since the start of the run. */
+/** The data that pages embed as JSON for their script. Times are in ms since the start of the run. */
 
-export interface ReportData {
-  /** The plan's name, or the path of a standalone history. */
-  readonly plan: string;
-  /** One-line description of what was checked, when and where. */
-  readonly about: string;
-  readonly verdict: Verdict;
-  readonly explanation: { readonly pattern: string; readonly sentences: readonly string[] } | null;
-  readonly checks: readonly {
-    readonly checker: string;
-    readonly verdict: Verdict;
-    readonly summary: string;
-  }[];
+export interface ScriptData {
+  readonly run?: RunData;
+  readonly why?: readonly WhyChart[];
+  readonly growth?: readonly GrowthChart[];
+}
+
+export interface RunData {
   readonly counterexample: Counterexample | null;
   /** The operations around the violation. Null unless the verdict is invalid. */
   readonly history: HistoryExcerpt | null;
-  /** Proofs of transaction isolation violations. */
-  readonly proofs: readonly TransactionProof[];
-  /** Message diagrams of the most relevant operations. Empty if no messages were recorded. */
-  readonly diagrams: readonly Diagram[];
-  /** Throughput and latency over time. `buckets` is empty if nothing was recorded. */
-  readonly series: { readonly width: number; readonly buckets: readonly Bucket[] };
+  readonly series: TimeSeries;
   readonly faults: readonly FaultWindow[];
-  /** The plan as YAML. Null for a standalone history. */
-  readonly planText: string | null;
-  readonly environment: { readonly [name: string]: string };
-  readonly reproduce: readonly string[];
-  /** Each node's log lines from around the violation. */
-  readonly logs: { readonly [node: string]: readonly LogLine[] };
+  /** Null if no node has a log. */
+  readonly logs: NodeLogs | null;
 }
 
-/** A contiguous part of the history around a violation. */
+export interface Interval {
+  readonly from: number;
+  readonly until: number;
+}
+
+/** How many runs failed after branching from the original run at each time. */
+export interface WhyChart {
+  /** The ID of the chart's element. */
+  readonly id: string;
+  readonly points: readonly { readonly at: number; readonly runs: number; readonly failed: number }[];
+  /** The interval in which the failure became inevitable. */
+  readonly interval: Interval | null;
+}
+
+/** Counts that grow during a campaign. */
+export interface GrowthChart {
+  /** The ID of the chart's element. */
+  readonly id: string;
+  /** Numbers of seeds, in ascending order. */
+  readonly seeds: readonly number[];
+  /** Each line has one value for each entry of `seeds`. */
+  readonly lines: readonly { readonly name: string; readonly values: readonly number[] }[];
+}
+
+/** Throughput and latency over time. `buckets` is empty if nothing was recorded. */
+export interface TimeSeries {
+  readonly width: number;
+  /** The end of the last bucket, which may be narrower or wider than the others. */
+  readonly end: number;
+  readonly buckets: readonly Bucket[];
+}
+
+/** The part of the history around a violation. */
 export interface HistoryExcerpt {
   /** False if the history has no timestamps. Op indexes then serve as positions on the axis. */
   readonly hasTimes: boolean;
-  /** The ID of the operation on which the view is centered. */
+  /** The ID of the operation that is most relevant to the violation. */
   readonly focus: number;
-  /** The operations in invocation order. Never empty. */
+  /** Consecutive operations, in invocation order. Never empty. */
   readonly operations: readonly HistoryOperation[];
   /** The operations that the violation refers to, including those outside `operations`. */
   readonly involved: readonly HistoryOperation[];
+  /** The period in which `operations` contains every invocation. A null end is the start or end of the history. */
+  readonly complete: { readonly from: number | null; readonly until: number | null };
 }
 
 export interface HistoryOperation {
@@ -151,4 +171,24 @@ export interface FaultWindow {
 export interface LogLine {
   readonly time: number;
   readonly text: string;
+}
+
+/** The logs of all nodes, merged in order of time. Of long logs, only the lines near the violation are included. */
+export interface NodeLogs {
+  readonly nodes: readonly string[];
+  readonly lines: readonly NodeLogLine[];
+  /** The number of lines in the complete logs. */
+  readonly total: number;
+  /** The periods of which lines are missing. */
+  readonly gaps: readonly LogGap[];
+}
+
+export interface NodeLogLine extends LogLine {
+  /** An index of `NodeLogs.nodes`. */
+  readonly node: number;
+}
+
+export interface LogGap extends Interval {
+  readonly node: number;
+  readonly lines: number;
 }

@@ -1,27 +1,57 @@
-/** DOM helpers for the page. Run data is only inserted as text and attributes, never as markup. */
-import type { ReportData } from './data.ts';
+/** DOM helpers. Data is inserted only as text and as attributes, never as markup. */
 
-export const data = JSON.parse(document.getElementById('data')!.textContent) as ReportData;
 const SVG = 'http://www.w3.org/2000/svg';
 type Attributes = { readonly [name: string]: string | number };
+type Children = readonly (Node | string)[];
 
-export function element(
-  name: string,
-  attributes: Attributes = {},
-  ...children: readonly (Node | string)[]
-): HTMLElement {
-  const made = document.createElement(name);
-  for (const [key, value] of Object.entries(attributes)) made.setAttribute(key, String(value));
-  made.append(...children);
-  return made;
+/** The width in px of a character of the timelines' font. */
+export const CHAR_WIDTH = 7.3;
+
+export function element(name: string, attributes: Attributes = {}, ...children: Children): HTMLElement {
+  return filled(document.createElement(name), attributes, children);
 }
 
-export function svg(name: string, attributes: Attributes = {}, text?: string): SVGElement {
-  const made = document.createElementNS(SVG, name);
-  for (const [key, value] of Object.entries(attributes)) made.setAttribute(key, String(value));
-  if (text !== undefined) made.textContent = text;
-  return made;
+export function svg(name: string, attributes: Attributes = {}, ...children: Children): SVGElement {
+  return filled(document.createElementNS(SVG, name), attributes, children);
 }
 
-export const at = (id: string): HTMLElement => document.getElementById(id)!;
+function filled<T extends Element>(target: T, attributes: Attributes, children: Children): T {
+  for (const [name, value] of Object.entries(attributes)) target.setAttribute(name, String(value));
+  target.append(...children);
+  return target;
+}
+
+export const byId = <T extends HTMLElement = HTMLElement>(id: string): T => document.getElementById(id) as T;
+
+export const all = <T extends HTMLElement = HTMLElement>(selector: string): T[] => [
+  ...document.querySelectorAll<T>(selector),
+];
+
+/** Calls the action that is named after a pressed key, unless the key is part of a shortcut of the browser. */
+export function onKeys(target: Element, actions: { readonly [key: string]: () => void }): void {
+  target.addEventListener('keydown', (event) => {
+    const { key, ctrlKey, metaKey, altKey } = event as KeyboardEvent;
+    if (ctrlKey || metaKey || altKey || !Object.hasOwn(actions, key)) return;
+    event.preventDefault();
+    actions[key]!();
+  });
+}
+
+/** Calls `draw` whenever the width of `target` changes, including when a hidden element appears. */
+export function onResize(target: HTMLElement, draw: () => void): void {
+  let width = target.offsetWidth;
+  new ResizeObserver(() => {
+    if (target.offsetWidth === width) return;
+    width = target.offsetWidth;
+    draw();
+  }).observe(target);
+}
+
 export const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
+
+/** Truncates text to fit `width` px in the timelines' font. Returns '' if too little of it would remain. */
+export function fitted(text: string, width: number): string {
+  const room = Math.floor(width / CHAR_WIDTH);
+  if (text.length <= room) return text;
+  return room < 4 ? '' : `${text.slice(0, room - 1)}…`;
+}

@@ -1,17 +1,15 @@
 /** Formats a verdict for the terminal. */
 import chalk from 'chalk';
 import { existsSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { relative } from 'node:path';
 import type { LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
 import type { RecoveryDetails } from '../../../checkers/run/recovery.ts';
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import type { CheckResult, Verdict } from '../../../checkers/types.ts';
 import type { Explanation } from '../../explain/index.ts';
-import { readDumps, STACKS_FILE } from '../../hosts/lockstep/stacks/dump.ts';
-import { stackLines } from '../../hosts/lockstep/stacks/stack-text.ts';
-import { isSafeFile } from '../../store/run-files.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import { hasOnlyKnown, type RunVerdict } from '../../store/verdict.ts';
+import { stacksOf } from '../stacks.ts';
 import { counterexampleLines } from './counterexample.ts';
 import { measureLines } from './measures.ts';
 import { nodeWordLines } from './node-words.ts';
@@ -112,8 +110,8 @@ function findingLines(run: RunVerdict, folder: string, room: Room): readonly str
 }
 
 function dumpLines(folder: string): readonly string[] {
-  const dumps = isSafeFile(folder, join(folder, STACKS_FILE)) ? readDumps(folder) : [];
-  return dumps.length === 0 ? [] : ['', ...stackLines(dumps, folder)];
+  const lines = stacksOf(folder);
+  return lines.length === 0 ? [] : ['', ...lines];
 }
 
 function expectationText(run: RunVerdict): string {

@@ -1,0 +1,81 @@
+/** The section of a campaign's page on the code of a program that its seeds reached. */
+import { basename, join } from 'node:path';
+import { CODE_FILES } from '../coverage/code-files.ts';
+import type { CodeReport } from '../coverage/code-report.ts';
+import type { ExplorationReport } from '../explore/report.ts';
+import { chart, code, link, longTable, narrowColumn, note, ratio } from '../report/html/components.ts';
+import type { Section } from '../report/html/document.ts';
+import type { Links } from '../report/html/links.ts';
+import { joined, markup, type Content } from '../report/html/markup.ts';
+import type { GrowthChart } from '../report/page/data.ts';
+import { isSafeFile } from '../store/run-files.ts';
+import { count, elided, plural } from '../words/text.ts';
+import type { StoredCampaign } from './stored-campaign.ts';
+
+const MAX_ROWS = 12;
+const MAX_PACKAGES = 300;
+const MAX_NAME = 80;
+
+/** The blocks of different shards overlap, so a merged campaign shows the shard that reached the most. */
+export function codeGrowthOf({ traits, code }: ExplorationReport): GrowthChart | undefined {
+  const [curve = []] = (traits?.blocks ?? []).toSorted((a, b) => (b.at(-1)?.[1] ?? 0) - (a.at(-1)?.[1] ?? 0));
+  if (code === undefined || curve.length < 2) return undefined;
+  const values = [0, ...curve.map(([, blocks]) => blocks)];
+  return {
+    id: 'code-growth',
+    seeds: [0, ...curve.map(([seeds]) => seeds)],
+    lines: [{ name: 'blocks', values }],
+  };
+}
+
+export function codeSection(
+  { path, report }: StoredCampaign,
+  growth: GrowthChart | undefined,
+  links: Links,
+): Section | undefined {
+  if (report.code === undefined) return undefined;
+  const { enteredFunctions, functions, reachedBlocks, blocks, binaries, packages } = report.code;
+  const shards = report.traits?.blocks.length ?? 1;
+  const title = `Blocks reached, by the number of seeds${shards > 1 ? `, in the best of ${shards} shards` : ''}`;
+  const rows = packages
+    .filter((each) => each.enteredFunctions < each.functions && (each.isOwn || each.enteredFunctions > 0))
+    .slice(0, MAX_PACKAGES)
+    .map((each) => [each.name, ratio(each.enteredFunctions, each.functions, 'valid'), neverEntered(each)]);
+  const files = [CODE_FILES.neverEntered, CODE_FILES.lcov].flatMap((name) => {
+    const file = join(path, basename(report.code!.folder), name);
+    return isSafeFile(path, file) ? [link(links.file(file), code(name))] : [];
+  });
+  const programs = binaries.map((binary) => basename(binary.path)).join(', ');
+  const body = [
+    markup`<p>The seeds entered ${count(enteredFunctions)} of ${plural(functions, 'function')} and reached ${count(reachedBlocks)} of ${plural(blocks, 'block')} in ${programs}.</p>`,
+    growth && chart(growth.id, title),
+    rows.length > 0 && [
+      markup`<h3>Functions that no seed entered</h3>`,
+      longTable(
+        ['Package or file', narrowColumn('Functions entered'), 'The largest of the others'],
+        rows,
+        MAX_ROWS,
+      ),
+    ],
+    binaries.some(({ hasLines }) => !hasLines) &&
+      note('Without debug information, a function that ran only inlined counts as not entered.'),
+    files.length > 0 && note(['Complete data: ', joined(files, ', ')]),
+  ];
+  return { id: 'code', title: 'Code coverage', label: 'Code', body };
+}
+
+function neverEntered({
+  functions,
+  enteredFunctions,
+  neverEntered: names,
+}: CodeReport['packages'][number]): Content {
+  const others = functions - enteredFunctions - names.length;
+  const rest = names.length === 0 ? `${count(others)} without a name` : ` and ${count(others)} more`;
+  return [
+    joined(
+      names.map((name) => code(elided(name, MAX_NAME))),
+      ', ',
+    ),
+    others > 0 && markup`<span class="soft">${rest}</span>`,
+  ];
+}

@@ -1,0 +1,66 @@
+/** Shows what failing seeds share that passing seeds lack, and keeps apart the differences that may be chance. */
+import type { Sample, TraitReport } from '../explore/traits/trait-report.ts';
+import { partsOfTrait } from '../explore/traits/traits-of.ts';
+import { code, folded, longTable, narrowColumn, note, ratio } from '../report/html/components.ts';
+import type { Tone } from '../report/html/document.ts';
+import { markup, type Content } from '../report/html/markup.ts';
+import { count, plural } from '../words/text.ts';
+import { compare, type Difference } from './comparison.ts';
+
+const MAX_ROWS = 5;
+const MAX_SIGNIFICANT = 40;
+
+/** `failing` is the sample of `seeds` failing seeds; it lacks those that steering derived from other seeds. */
+export function comparisonHtml(
+  traits: TraitReport | undefined,
+  failing: Sample | undefined,
+  seeds: number,
+  tone: Tone,
+): Content {
+  if (traits === undefined)
+    return note('This campaign was recorded without the traits of its seeds. Run it again to compare them.');
+  const { passing } = traits;
+  const advice = ['To compare more seeds, explore with ', code('--keep-going --no-steer'), '.'];
+  if (failing === undefined || failing.seeds === 0)
+    return note(['Each failing seed was derived from another seed, so none can be compared. ', advice]);
+  if (passing.seeds === 0)
+    return note('No independently generated seed passed, so there is nothing to compare with.');
+  const { compared, differences } = compare(failing, passing, Object.keys(traits.findings).length + 1);
+  const significant = differences.filter(({ isSignificant }) => isSignificant).slice(0, MAX_SIGNIFICANT);
+  const list = (shown: readonly Difference[], barTone: Tone): Content =>
+    longTable(
+      [narrowColumn('Kind'), 'Trait', narrowColumn('Failing seeds'), narrowColumn('Passing seeds')],
+      shown.map((each) => [
+        ...partsOfTrait(each.trait),
+        ratio(each.failing, failing.seeds, barTone),
+        ratio(each.passing, passing.seeds),
+      ]),
+      MAX_ROWS,
+    );
+  const basis = [
+    `Compared ${plural(compared, 'trait')} of ${count(failing.seeds)} failing and ${plural(passing.seeds, 'passing seed')}`,
+    failing.seeds < seeds ? ', without the seeds that were derived from others. ' : '. ',
+  ];
+  if (significant.length === 0)
+    return [
+      markup`<p>No difference between failing and passing seeds is larger than chance would produce.</p>`,
+      note([basis, advice]),
+      differences.length > 0 &&
+        folded(
+          'The largest differences, which may be chance',
+          list(differences.slice(0, MAX_ROWS), 'neutral'),
+        ),
+    ];
+  const hasMark = significant.some(({ trait }) => partsOfTrait(trait)[0] === 'mark');
+  return [
+    list(significant, tone),
+    note([
+      basis,
+      'These differences are too large to be chance, but do not prove a cause',
+      hasMark && ', and a mark may be an effect of the failure',
+      '. ',
+      code('faultline why'),
+      ' tests causes.',
+    ]),
+  ];
+}

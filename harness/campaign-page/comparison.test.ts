@@ -1,0 +1,68 @@
+import { expect, test } from 'vitest';
+import { stream } from '../../nemesis/random.ts';
+import type { Sample } from '../explore/traits/trait-report.ts';
+import { compare, fisher } from './comparison.ts';
+
+const significant = (failing: Sample, passing: Sample): readonly string[] =>
+  compare(failing, passing)
+    .differences.filter(({ isSignificant }) => isSignificant)
+    .map(({ trait }) => trait);
+
+function choose(n: number, k: number): bigint {
+  let result = 1n;
+  for (let index = 0; index < k; index++) result = (result * BigInt(n - index)) / BigInt(index + 1);
+  return result;
+}
+
+test.each([
+  [4, 4, 0, 4],
+  [3, 4, 1, 4],
+  [0, 3, 5, 9],
+  [10, 12, 40, 200],
+  [1, 1, 0, 999],
+])("Fisher's test of %i of %i against %i of %i equals the exact sum", (a, m, b, n) => {
+  let ways = 0n;
+  for (let k = a; k <= Math.min(m, a + b); k++) ways += choose(m, k) * choose(n, a + b - k);
+  expect(fisher(a, m, b, n) / (Number(ways) / Number(choose(m + n, a + b)))).toBeCloseTo(1, 8);
+});
+
+test('a trait of all 12 failing seeds and a third of 90 passing seeds is significant, with its counts', () => {
+  const failing = { seeds: 12, with: { 'statement: merge': 12, 'fault: crash': 7, 'fault: pause': 12 } };
+  const passing = { seeds: 90, with: { 'statement: merge': 30, 'fault: crash': 45, 'fault: pause': 90 } };
+  expect(compare(failing, passing)).toMatchObject({
+    compared: 2,
+    differences: [
+      { trait: 'statement: merge', failing: 12, passing: 30, isSignificant: true },
+      { trait: 'fault: crash', isSignificant: false },
+    ],
+  });
+});
+
+test('a trait of the only failing seed and of none of 20 passing seeds is not significant', () => {
+  expect(significant({ seeds: 1, with: { 'fault: crash': 1 } }, { seeds: 20, with: {} })).toEqual([]);
+});
+
+test('an overlap is not significant if one of its faults explains the difference', () => {
+  const sample = (seeds: number, crash: number, pause: number, both: number): Sample => ({
+    seeds,
+    with: { 'fault: crash': crash, 'fault: pause': pause, 'overlap: crash with pause': both },
+  });
+  expect(significant(sample(100, 100, 50, 50), sample(1000, 200, 500, 100))).toEqual(['fault: crash']);
+  expect(significant(sample(100, 100, 100, 100), sample(1000, 500, 500, 100))).toContain(
+    'overlap: crash with pause',
+  );
+});
+
+test('if 60 traits are unrelated to the failure, at most 1% of campaigns show a significant one', () => {
+  const random = stream(1, 'comparison');
+  const sample = (seeds: number): Sample => {
+    const drawn = (percent: number): number =>
+      Array.from({ length: seeds }, () => random.int(100) < percent).filter(Boolean).length;
+    return {
+      seeds,
+      with: Object.fromEntries(Array.from({ length: 60 }, (_, n) => [`mark: ${n}`, drawn(5 + n)])),
+    };
+  };
+  const campaigns = Array.from({ length: 300 }, () => significant(sample(8), sample(40)));
+  expect(campaigns.filter(({ length }) => length > 0).length).toBeLessThanOrEqual(3);
+});

@@ -1,0 +1,133 @@
+/** The section of a campaign's page for one finding. */
+import { relative } from 'node:path';
+import { titleOf } from '../../checkers/transactions/explain.ts';
+import type { Failure } from '../explore/failures.ts';
+import { isListed, quotedSignature } from '../findings/finding.ts';
+import { findingsOf } from '../judge/findings.ts';
+import { cut } from '../report/counterexample.ts';
+import { block, callout, code, command, copyable, folded, link, note } from '../report/html/components.ts';
+import { badge, type Section } from '../report/html/document.ts';
+import type { Links } from '../report/html/links.ts';
+import { joined, markup, type Content } from '../report/html/markup.ts';
+import { whyContent } from '../report/html/why-section.ts';
+import { headingOf, proofsIn } from '../report/proofs.ts';
+import { stacksOf } from '../report/stacks.ts';
+import { shellWord } from '../words/shell-words.ts';
+import { count, plural } from '../words/text.ts';
+import { comparisonHtml } from './comparison-html.ts';
+import type { CampaignFinding } from './findings.ts';
+import { eventLines, scriptOf, type ShrunkCase } from './shrunk-case.ts';
+import { locate, type StoredCampaign } from './stored-campaign.ts';
+import type { StoredRun } from './stored-run.ts';
+
+const MAX_SEEDS = 100;
+
+/** Returns a path as a word of a command that is typed in the current directory. */
+export function pathWord(path: string): string {
+  const near = relative(process.cwd(), path) || '.';
+  return shellWord(near.startsWith('-') ? `./${near}` : near);
+}
+
+export const whyChartId = ({ id }: CampaignFinding): string => `${id}-why`;
+
+export function findingSection(finding: CampaignFinding, campaign: StoredCampaign, links: Links): Section {
+  const { id, signature, group, status, example, why } = finding;
+  const { tally, traits } = campaign.report;
+  const [first] = group.failures;
+  const page = example && links.run(example.folder.path);
+  const stacks = example === undefined ? [] : stacksOf(example.folder.path);
+  const facts = [
+    `${count(group.count)} of ${plural(tally.seeds, 'seed')}`,
+    ...(first ? [`first seed ${first.seed}${first.variants ? ` (${first.variants.join(' ')})` : ''}`] : []),
+    ...(page ? [link(page, `Open the run of seed ${example.verdict.seed}`)] : []),
+  ];
+  const body = [
+    markup`<p>${badge(status)} ${joined(facts, ' · ')}</p>`,
+    explanation(finding, example),
+    stacks.length > 0 && folded('The stacks of this run', block(stacks)),
+    markup`<h3>What its seeds share</h3>`,
+    comparisonHtml(traits, traits?.findings[signature], group.count, status.tone),
+    why && folded('The experiments of faultline why', whyContent(why, whyChartId(finding))),
+    shrunkContent(finding, links),
+    markup`<h3>Commands</h3>`,
+    commands(finding, campaign),
+    status.text === 'new' && copyable(quotedSignature(group), 'For --known'),
+    group.failures.length > 1 && folded('Its seeds', seedList(group.failures, group.count, campaign, links)),
+  ];
+  return { id, title: signature, label: false, body };
+}
+
+/** A run's explanation describes only its first finding, so it is not shown for another. */
+function explanation({ group, signature, status }: CampaignFinding, run: StoredRun | undefined): Content {
+  const summary = callout(status.tone, undefined, [cut(group.summary)]);
+  if (run === undefined) return summary;
+  const { checks, explanation } = run.verdict;
+  const proof =
+    group.checker === 'transactions' && proofsIn(checks).find((each) => titleOf(each) === group.kind);
+  if (proof) {
+    const transactions = proof.transactions.map(({ steps }, index) => [`T${index + 1}: `, code(cut(steps))]);
+    return callout(status.tone, headingOf(proof), [...transactions, ...proof.sentences]);
+  }
+  const [main] = findingsOf(run.verdict);
+  const isExplained = explanation !== null && main !== undefined && isListed(main, new Set([signature]));
+  return isExplained ? callout(status.tone, explanation.pattern, explanation.sentences) : summary;
+}
+
+function shrunkContent(finding: CampaignFinding, links: Links): Content {
+  const { example, shrunk, group } = finding;
+  const heading = markup`<h3>Shrunk case</h3>`;
+  // The script reproduces the run's first anomaly, which its first line names.
+  const script = example && group.checker === 'transactions' ? scriptOf(example) : undefined;
+  if (example && script?.text.split('\n', 1)[0]!.includes(`: ${group.kind},`))
+    return [
+      heading,
+      block([script.text]),
+      command(`faultline script ${pathWord(example.folder.path)} ${pathWord(script.file)}`, 'Run the script'),
+    ];
+  if (shrunk === undefined) return false;
+  const { run, from, to, minimal, signature, changedFrom } = shrunk;
+  const size = ({ nodes, ops, faults }: ShrunkCase['to']): string =>
+    `${plural(nodes, 'node')}, ${plural(ops, 'operation')}, ${plural(faults, 'fault')}`;
+  const events = eventLines(run);
+  const page = links.run(run.folder.path);
+  return [
+    heading,
+    markup`<p>${size(to)} <span class="soft">(from ${size(from)})</span>${page && [' · ', link(page, 'Open the shrunk run')]}</p>`,
+    changedFrom !== undefined &&
+      markup`<p class="warning">The finding changed to ${code(signature ?? '')}, which may be another bug.</p>`,
+    !minimal && note('Shrinking stopped early, so this case may not be minimal.'),
+    events.length > 0 && block(events),
+    command(`faultline run ${pathWord(run.folder.plan)}`, 'Run this case'),
+  ];
+}
+
+function commands(
+  { signature, group, example, shrunk, why }: CampaignFinding,
+  campaign: StoredCampaign,
+): Content {
+  const plan = locate(campaign, group.failures[0]?.plan);
+  const again = plan !== undefined && command(`faultline run ${pathWord(plan)}`, 'Run the seed');
+  if (example === undefined) return again || note('No run or plan of this finding is in the results folder.');
+  const run = pathWord(example.folder.path);
+  const choice = findingsOf(example.verdict).length > 1 ? ` --finding ${shellWord(signature)}` : '';
+  return [
+    command(`faultline replay ${run}`, 'Replay'),
+    again,
+    shrunk === undefined && command(`faultline shrink ${run}${choice}`, 'Shrink'),
+    why === undefined && command(`faultline why ${run}${choice}`, 'Find the cause'),
+  ];
+}
+
+/** Lists seeds, each linked to its saved plan. `total` includes those that the report does not list. */
+export function seedList(
+  failures: readonly Failure[],
+  total: number,
+  campaign: StoredCampaign,
+  links: Links,
+): Content {
+  const seeds = failures.slice(0, MAX_SEEDS).map(({ seed, plan }) => {
+    const file = locate(campaign, plan);
+    return link(file && links.file(file), seed);
+  });
+  return markup`<p>${joined(seeds, ', ')}${total > seeds.length && ` and ${count(total - seeds.length)} more`}</p>`;
+}

@@ -1,0 +1,90 @@
+/** Reads the folder of a campaign, which may have been moved or downloaded since `explore` or `merge` wrote it. */
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { explorationReportSchema } from '../explore/report-schema.ts';
+import type { ExplorationReport } from '../explore/report.ts';
+import { NoRunError } from '../report/run-report.ts';
+import { foldersIn } from '../store/folder-files.ts';
+import { isInside, whyUnsafe } from '../store/run-files.ts';
+
+const REPORT = 'report.json';
+const FOLDER_NAME = /^explored-(\d{4}-\d\d-\d\d)T(\d\d)(\d\d)(\d\d)Z/;
+/** Campaigns are normally at `<out>/<plan>/<campaign>`, but a CI server unpacks each artifact into a folder of its own. */
+const MAX_DEPTH = 4;
+
+export interface StoredCampaign {
+  /** The absolute path of the folder. */
+  readonly path: string;
+  readonly report: ExplorationReport;
+}
+
+/** Returns the campaign folder that `path` names, directly or by its report or page. */
+export function campaignFolderAt(path: string): string | undefined {
+  const folder = resolve([REPORT, 'report.html'].includes(basename(path)) ? dirname(path) : path);
+  if (!statSync(folder, { throwIfNoEntry: false })?.isDirectory()) return undefined;
+  if (FOLDER_NAME.test(basename(folder))) return folder;
+  // Other tools also write a `report.json` next to their histories.
+  const file = join(folder, REPORT);
+  const isReadable = existsSync(file) && whyUnsafe(folder, file) === undefined;
+  return isReadable && readFileSync(file, 'utf8').includes('"seedsPerSecond"') ? folder : undefined;
+}
+
+/** Returns the campaign folders below `root`, newest first. */
+export function findCampaigns(root: string): readonly string[] {
+  const below = (folder: string, depth: number): readonly string[] =>
+    foldersIn(folder).flatMap((name) => {
+      const path = join(folder, name);
+      if (FOLDER_NAME.test(name)) return [path];
+      const isRun = existsSync(join(path, 'plan.yaml')) && existsSync(join(path, 'nodes'));
+      return depth === MAX_DEPTH || isRun || name === 'node_modules' ? [] : below(path, depth + 1);
+    });
+  return below(resolve(root), 1).toSorted((a, b) => basename(b).localeCompare(basename(a)));
+}
+
+/** Returns the time in the folder's name, if it still has that name. */
+export function startOf(folder: string): Date | undefined {
+  const [, day, hour, minute, second] = FOLDER_NAME.exec(basename(folder)) ?? [];
+  const start = new Date(`${day}T${hour}:${minute}:${second}Z`);
+  return Number.isNaN(start.getTime()) ? undefined : start;
+}
+
+export function isFinished(folder: string): boolean {
+  return existsSync(join(folder, REPORT));
+}
+
+/** Throws `NoRunError` if the campaign has no readable report. */
+export function readCampaign(path: string): StoredCampaign {
+  const file = join(path, REPORT);
+  if (!isFinished(path))
+    throw new NoRunError(`${path} has no ${REPORT}: the campaign is still running, or was killed`);
+  const unsafe = whyUnsafe(path, file);
+  if (unsafe !== undefined) throw new NoRunError(`${file} ${unsafe}`);
+  let json: unknown;
+  try {
+    json = JSON.parse(readFileSync(file, 'utf8').replace(/^\ufeff/, ''));
+  } catch {
+    throw new NoRunError(`${file} is not JSON`);
+  }
+  const read = explorationReportSchema.safeParse(json);
+  if (read.success) return { path, report: read.data };
+  const { path: field, message } = read.error.issues[0]!;
+  throw new NoRunError(
+    `${file} is not a campaign report that this version can read: ${field.join('.')} ${message}`,
+  );
+}
+
+/**
+ * Returns where a run folder or saved plan of the report is now. The stored path is relative to the directory in which
+ * the campaign ran, so only its end is used, and only within the campaign's results folder.
+ */
+export function locate({ path }: StoredCampaign, stored: string | undefined): string | undefined {
+  if (stored === undefined) return undefined;
+  const [name = '', parent = ''] = stored.split(/[\\/]/).reverse();
+  const siblings = dirname(path);
+  const candidates = /\.yaml$/.test(name)
+    ? [join(siblings, parent, name), join(path, name)]
+    : [join(siblings, name)];
+  return candidates.find(
+    (each) => each !== siblings && existsSync(each) && isInside(realpathSync(siblings), realpathSync(each)),
+  );
+}

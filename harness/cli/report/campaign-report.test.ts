@@ -1,0 +1,182 @@
+/**
+ * Tests the page of a real campaign, as `report` writes it and as `serve` shows it.
+ *
+ * @module-tag deep
+ */
+import { once } from 'node:events';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { basename, dirname, join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import type { ExplorationReport } from '../../explore/report.ts';
+import {
+  expectOnlyText,
+  expectToFit,
+  hasBrowser,
+  hasColour,
+  MARKUP,
+  PHONE,
+  useBrowser,
+} from '../../report/testing/browser.ts';
+import { whyExample } from '../../report/testing/examples.ts';
+import { resultsServer } from '../serve/serve.ts';
+import { faultlineIn } from '../testing/in-process.ts';
+
+/** Only the variant `buggy` can fail. */
+const PLAN = `
+name: small
+system: { name: raft-kv, nodes: 3, options: { checkQuorum: false } }
+host: sim
+workload: { name: kv, clients: 6, rate: 100/s, keys: 1, ops: { get: 5, put: 1 } }
+nemesis: [{ fault: partition, shape: isolate-leader, every: 3s, for: 2500ms, after: 500ms }]
+time: 3s
+seed: 1
+explore:
+  variants:
+    build: { correct: {}, buggy: { system.bugs: [stale-read] } }
+`;
+
+const root = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-campaign-')));
+const ONE_JOB = ['--keep-going', '--no-steer', '--jobs', '1'];
+/** The campaign's folder, relative to `root`, as the output of `explore` names it. */
+let campaign: string;
+let report: ExplorationReport;
+
+const folderIn = (output: string): string => /full report: .* report (\S+) --open/.exec(output)![1]!;
+const textOf = (html: string): string =>
+  html.replaceAll(/<(script|style).*?<\/\1>|<[^>]+>/gs, ' ').replaceAll(/\s+/g, ' ');
+
+async function pageOf(folder: string): Promise<string> {
+  const { exitCode, stdout, stderr } = await faultlineIn(root, 'report', folder);
+  expect([exitCode, stdout, stderr]).toEqual([0, join(folder, 'report.html'), '']);
+  return readFileSync(join(root, stdout), 'utf8');
+}
+
+/** Copies the results to `out`, changes the report there, and returns the campaign's new folder. */
+function copyTo(out: string, changes: object = {}): string {
+  cpSync(join(root, 'results'), join(root, out), { recursive: true });
+  const folder = campaign.replace('results', out);
+  writeFileSync(join(root, folder, 'report.json'), JSON.stringify({ ...report, ...changes }));
+  return folder;
+}
+
+beforeAll(async () => {
+  writeFileSync(join(root, 'small.yaml'), PLAN);
+  campaign = folderIn((await faultlineIn(root, 'explore', 'small.yaml', '--seeds', '70', ...ONE_JOB)).stdout);
+  report = JSON.parse(readFileSync(join(root, campaign, 'report.json'), 'utf8')) as ExplorationReport;
+});
+afterAll(() => rmSync(root, { recursive: true }));
+
+test("a campaign's page has each finding's count, first seed, explanation, traits, shrunk case and commands", async () => {
+  const [{ count, failures }] = report.failures as [ExplorationReport['failures'][number]];
+  const section = textOf(/<section id="finding-1">.*?<\/section>/s.exec(await pageOf(campaign))![0]);
+  expect(section).toContain(`${count} of 70 seeds · first seed ${failures[0]!.seed} (build=buggy)`);
+  expect(section).toMatch(/stale read key .* It already had a value/);
+  expect(section).toMatch(
+    new RegExp(
+      `Passing seeds setting variant build=buggy ${count} of ${count} \\d+ of ${report.tally.valid} `,
+    ),
+  );
+  expect(section).toMatch(/Shrunk case \d nodes?, \d+ operations.* get k1 → .* run results\/small-shrunk\//);
+  expect(section).toContain(`replay ${report.recorded[0]!.folder} `);
+});
+
+test('the commands of a moved campaign name the new place of its files', async () => {
+  const text = textOf(await pageOf(copyTo('downloads/results')));
+  expect(text).toContain(`replay downloads/${report.recorded[0]!.folder} `);
+  expect(text).toContain(`run downloads/${report.failures[0]!.failures[0]!.plan} `);
+  expect(text).toContain('run downloads/results/small-shrunk/');
+});
+
+test('a campaign without traits or run folders has a page that says what is missing', async () => {
+  const folder = join('alone', basename(campaign));
+  mkdirSync(join(root, folder), { recursive: true });
+  expect((await faultlineIn(root, 'report', folder)).stderr).toContain('still running, or was killed');
+  writeFileSync(join(root, folder, 'report.json'), JSON.stringify({ ...report, traits: undefined }));
+  expect(textOf(await pageOf(folder))).toMatch(/recorded without the traits.*No run or plan of this finding/);
+});
+
+test('the page of a merge that lacks a shard is incomplete, although its seeds passed', async () => {
+  const shard = ['--seeds', '4', '--shard', '1/2', '--variant', 'build=correct', '--out', 'shard'];
+  await faultlineIn(root, 'explore', 'small.yaml', ...shard, ...ONE_JOB);
+  const text = textOf(
+    await pageOf(folderIn((await faultlineIn(root, 'merge', 'shard', '--out', 'merged')).stdout)),
+  );
+  expect(text).toMatch(/small incomplete .*Shard 2\/2 is missing/);
+});
+
+describe.runIf(hasBrowser)('in a browser', () => {
+  const open = useBrowser();
+  const urlOf = (folder: string): string => pathToFileURL(join(root, folder, 'report.html')).href;
+
+  test("a campaign's page charts the coverage, and links to the run of a finding and from there to its history", async () => {
+    await pageOf(campaign);
+    const page = await open(urlOf(campaign));
+    await page.locator('#growth').press('End');
+    const marks = report.marks.filter(({ seeds }) => seeds > 0).length;
+    expect(await page.locator('#growth .readout').textContent()).toContain(`After 70 seeds: marks ${marks},`);
+    expect(await hasColour(page, '#growth', 'accent')).toBe(true);
+    expect(await page.locator('#never-reached').textContent()).toContain(report.marks[0]!.mark);
+    await page.click('#finding-1 >> text=Open the run of seed');
+    await page.waitForSelector('#timeline .blocked');
+    expect(await page.getAttribute('#files >> text=history.jsonl >> ..', 'href')).toBe('./history.jsonl');
+  });
+
+  test('findings that share a necessary cause are adjacent, and their markup is shown as text', async () => {
+    const groups = ['a', 'b', MARKUP].map((kind, seed) => ({
+      ...{ checker: 'set', kind, summary: MARKUP, count: 3 - seed },
+      failures: [{ seed, folder: `results/small/run-${seed}`, variants: [MARKUP] }],
+    }));
+    const marks = [{ mark: MARKUP, about: MARKUP, hits: 0, seeds: 0 }];
+    const folder = copyTo('grouped', {
+      failures: groups,
+      unknowns: groups,
+      recorded: [],
+      marks,
+      file: MARKUP,
+    });
+    for (const [seed, { kind }] of groups.entries()) {
+      const run = join(root, dirname(folder), `run-${seed}`);
+      cpSync(join(root, report.recorded[0]!.folder), run, { recursive: true });
+      const why = whyExample(MARKUP, `set: ${kind}`, kind === 'b' ? 'fault: crash' : 'statement: merge');
+      writeFileSync(join(run, 'why.json'), JSON.stringify(why));
+    }
+    await pageOf(folder);
+    const page = await open(urlOf(folder), PHONE);
+    const titles = await page.locator('h2').allTextContents();
+    expect(titles.slice(1, 5).map((title) => title.slice(0, 32))).toEqual([
+      '2 findings need statement: merge',
+      'set: a',
+      `set: ${MARKUP}`.slice(0, 32),
+      'set: b',
+    ]);
+    // The run's own explanation is of another finding.
+    expect(await page.locator('#finding-1').textContent()).not.toContain('stale read');
+    await page.click('#finding-1 >> text=The experiments');
+    await expect.poll(() => hasColour(page, '#finding-1-why', 'invalid')).toBe(true);
+    await expectOnlyText(page);
+    await expectToFit(page);
+  });
+
+  test('the list of serve marks an expected violation, filters its rows, and keeps the filter on reload', async () => {
+    const server = resultsServer(join(root, 'results')).listen(0, '127.0.0.1');
+    onTestFinished(() => void server.close().closeAllConnections());
+    await once(server, 'listening');
+    const page = await open(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`, PHONE);
+    const names = (): Promise<string[]> => page.locator('tbody tr:visible td:first-child').allTextContents();
+    await expectToFit(page);
+    await page.selectOption('[name=result]', 'expected violation');
+    await page.reload();
+    expect(new Set((await names()).map(dirname))).toEqual(new Set(['small-shrunk']));
+    expect(await page.locator('tbody tr:visible .badge.invalid').count()).toBe(0);
+    await page.selectOption('[name=result]', '');
+    await page.fill('[name=q]', 'STALE explored');
+    expect(await names()).toEqual([campaign.replace('results/', '')]);
+    await page.click('tbody tr:visible a');
+    await page.click('text=Open the shrunk run');
+    await page.click('text=All results');
+    await page.waitForSelector('[name=q]');
+  });
+});

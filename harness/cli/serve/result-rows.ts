@@ -1,0 +1,56 @@
+/** Summarizes each run and campaign for the list of results. */
+import { campaignStatus } from '../../campaign-page/campaign-status.ts';
+import { isFinished, readCampaign, startOf } from '../../campaign-page/stored-campaign.ts';
+import { signatureOf } from '../../findings/finding.ts';
+import type { ResultRow } from '../../report/html/results-page.ts';
+import { runStatus } from '../../report/html/run-status.ts';
+import { NoRunError } from '../../report/run-report.ts';
+import { readVerdict } from '../../store/read-verdict.ts';
+import { RunFolder } from '../../store/run-folder.ts';
+import type { RunVerdict } from '../../store/verdict.ts';
+import type { RunPlace } from '../../tui/inspect/runs.ts';
+import type { ResultsSite } from './results-site.ts';
+
+export function runRow({ path, name, started }: RunPlace, { links }: ResultsSite): ResultRow {
+  const row = { name, started, files: links.folder(path) };
+  const read = readVerdict(new RunFolder(path).verdict);
+  if (!('verdict' in read)) return { ...row, ...withoutResult(read.missing ? undefined : read.problem) };
+  const { verdict } = read;
+  const [host, size, findings] = [verdict.host, verdict.ops, findingsOf(verdict)];
+  return { ...row, page: links.run(path), status: runStatus(verdict), host, size, findings };
+}
+
+export function campaignRow(path: string, site: ResultsSite): ResultRow {
+  const row = { name: site.nameOf(path), started: startOf(path), files: site.links.folder(path) };
+  try {
+    const { report } = readCampaign(path);
+    return {
+      ...row,
+      page: site.campaignAddress(path),
+      status: campaignStatus(report),
+      host: report.host,
+      size: report.tally.seeds,
+      findings: [...new Set([...report.failures, ...(report.known ?? [])].map(signatureOf))],
+    };
+  } catch (error) {
+    if (!(error instanceof NoRunError)) throw error;
+    return { ...row, ...withoutResult(isFinished(path) ? error.message : undefined) };
+  }
+}
+
+function withoutResult(problem: string | undefined): Pick<ResultRow, 'page' | 'status' | 'findings'> {
+  const text = problem === undefined ? 'not finished' : 'unreadable';
+  return {
+    page: undefined,
+    status: { text, tone: 'neutral' },
+    findings: problem === undefined ? [] : [problem],
+  };
+}
+
+/** A node's unexpected exit, such as a panic, comes first, because it usually explains the other results. */
+function findingsOf({ verdict, checks, explanation, findings = [] }: RunVerdict): readonly string[] {
+  const exit = checks.find((check) => check.checker === 'nodes' && check.verdict !== 'valid');
+  const decisive = checks.find((check) => check.verdict === verdict);
+  const main = exit?.summary ?? explanation?.pattern ?? (verdict === 'valid' ? undefined : decisive?.summary);
+  return main === undefined ? [] : [main, ...findings.slice(1).map(({ signature }) => signature)];
+}

@@ -1,0 +1,122 @@
+/**
+ * Maps the addresses of `faultline serve` to pages and files. An address only selects among the runs and campaigns that
+ * were found, so nothing else in the results folder, and nothing outside it, is served.
+ */
+import { realpathSync, statSync } from 'node:fs';
+import { dirname, relative, resolve } from 'node:path';
+import { campaignPageHtml } from '../../campaign-page/campaign-page.ts';
+import { findCampaigns, readCampaign } from '../../campaign-page/stored-campaign.ts';
+import { link, note } from '../../report/html/components.ts';
+import { pageHtml } from '../../report/html/document.ts';
+import { fileList } from '../../report/html/files-section.ts';
+import { urlPath, type Links } from '../../report/html/links.ts';
+import { resultsPageHtml } from '../../report/html/results-page.ts';
+import { reportOf } from '../../report/run-report.ts';
+import { filesIn } from '../../store/folder-files.ts';
+import { isInside } from '../../store/run-files.ts';
+import { findRunFolder } from '../../store/run-folder.ts';
+import { findRuns, type RunPlace } from '../../tui/inspect/runs.ts';
+import { campaignRow, runRow } from './result-rows.ts';
+
+export type Resource = { readonly page: string } | { readonly file: string };
+
+/** The results at the time of one request. */
+export class ResultsSite {
+  readonly #out: string;
+  readonly #root: string;
+  readonly #runs: readonly RunPlace[];
+  readonly #campaigns: readonly string[];
+
+  readonly links: Links = {
+    home: '/',
+    file: (path) => `/files/${urlPath(this.nameOf(path))}`,
+    folder: (path) => `/files/${urlPath(this.nameOf(path))}/`,
+    run: (path) =>
+      isInside(this.#root, path) ? `/runs/${encodeURIComponent(this.nameOf(path))}` : undefined,
+  };
+
+  constructor(out: string) {
+    this.#out = out;
+    this.#root = resolve(out);
+    this.#runs = findRuns(this.#root);
+    this.#campaigns = findCampaigns(this.#root);
+  }
+
+  nameOf(path: string): string {
+    return relative(this.#root, path);
+  }
+
+  campaignAddress(path: string): string {
+    return `/campaigns/${encodeURIComponent(this.nameOf(path))}`;
+  }
+
+  /** `address` is the path of a URL. Returns undefined if nothing has that address. */
+  async get(address: string): Promise<Resource | undefined> {
+    if (address === '/') return { page: this.#list() };
+    const [, kind, name = ''] = /^\/(\w+)\/(.+)$/s.exec(decoded(address)) ?? [];
+    const path = resolve(this.#root, name);
+    if (kind === 'files') return this.#files(path);
+    if (kind === 'campaigns' && this.#campaigns.includes(path))
+      return { page: campaignPageHtml(readCampaign(path), this.links) };
+    if (kind !== 'runs') return undefined;
+    const folder = this.#runs.some((run) => run.path === path) ? findRunFolder(path) : undefined;
+    if (folder !== undefined) return { page: await reportOf(folder, this.links) };
+    // `/runs/RUN/NODE.log` is a short address of a node's log.
+    const [, run, node] = /^(.+)\/([^/]+)\.log$/.exec(name) ?? [];
+    return run === undefined ? undefined : this.#files(resolve(this.#root, run, 'nodes', node!, 'node.log'));
+  }
+
+  #list(): string {
+    const campaigns = this.#campaigns.map((path) => campaignRow(path, this));
+    return resultsPageHtml(
+      this.#out,
+      campaigns,
+      this.#runs.map((run) => runRow(run, this)),
+    );
+  }
+
+  #files(path: string): Resource | undefined {
+    const owner = [...this.#runs.map((run) => run.path), ...this.#campaigns].find((each) =>
+      isInside(each, path),
+    );
+    if (owner === undefined || !isWithin(owner, path)) return undefined;
+    const stats = statSync(path);
+    if (stats.isDirectory()) return { page: this.#listing(path, owner) };
+    return stats.isFile() ? { file: path } : undefined;
+  }
+
+  #listing(path: string, owner: string): string {
+    const { links } = this;
+    const isCampaign = this.#campaigns.includes(owner);
+    const files = filesIn(path, path === owner ? 2 : 0);
+    const body = [
+      path !== owner && note(link(links.folder(dirname(path)), 'Parent folder')),
+      files.length === 0 ? note('This folder is empty.') : fileList(path, files, links),
+    ];
+    const page = isCampaign ? this.campaignAddress(owner) : links.run(owner);
+    return pageHtml({
+      kind: 'Files',
+      title: this.nameOf(path),
+      home: links.home,
+      facts: [[isCampaign ? 'Campaign' : 'Run', link(page, this.nameOf(owner))]],
+      sections: [{ id: 'files', title: 'Files', body }],
+    });
+  }
+}
+
+/** Returns whether `path` exists and is still inside `folder` after resolving links. */
+function isWithin(folder: string, path: string): boolean {
+  try {
+    return isInside(realpathSync(folder), realpathSync(path));
+  } catch {
+    return false;
+  }
+}
+
+function decoded(address: string): string {
+  try {
+    return decodeURIComponent(address);
+  } catch {
+    return '';
+  }
+}

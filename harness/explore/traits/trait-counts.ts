@@ -1,0 +1,86 @@
+/** Counts the traits of passing and failing seeds during an exploration. */
+import { signatureOf } from '../../findings/finding.ts';
+import type { JudgedSeed } from '../outcome.ts';
+import type { Candidate } from '../strategy.ts';
+import type { Triage } from '../triage.ts';
+import { sortedRecord, type Sample, type TraitReport } from './trait-report.ts';
+import type { TraitsOf } from './traits-of.ts';
+
+/** Limits for a system that puts data into the names of its marks or findings. */
+const MAX_NAMES = 3000;
+const MAX_FINDINGS = 100;
+
+class SampleCounts {
+  #seeds = 0;
+  readonly #with = new Map<string, number>();
+
+  add(traits: readonly string[]): void {
+    this.#seeds++;
+    for (const trait of traits) this.#with.set(trait, (this.#with.get(trait) ?? 0) + 1);
+  }
+
+  get sample(): Sample {
+    return { seeds: this.#seeds, with: sortedRecord(this.#with) };
+  }
+}
+
+export class TraitCounts {
+  readonly #traitsOf: TraitsOf;
+  readonly #first: number;
+  readonly #shards: number;
+  readonly #passing = new SampleCounts();
+  readonly #failing = new SampleCounts();
+  readonly #findings = new Map<string, SampleCounts>();
+  readonly #firstSeen = new Map<string, number>();
+  readonly #blocks: [seeds: number, blocks: number][] = [];
+  #seeds = 0;
+
+  /** `first` is the campaign's first seed, and `shards` its number of shards. */
+  constructor(traitsOf: TraitsOf, first: number, shards: number) {
+    this.#traitsOf = traitsOf;
+    this.#first = first;
+    this.#shards = shards;
+  }
+
+  add(candidate: Candidate, outcome: JudgedSeed, { status, failures, known }: Triage): void {
+    const { seed } = candidate.plan;
+    const position = Math.floor(((seed - this.#first) >>> 0) / this.#shards) + 1;
+    const signatures = [...new Set([...failures, ...known].map(signatureOf))];
+    for (const signature of signatures) this.#see(`finding: ${signature}`, position);
+    const traits = this.#traitsOf(candidate, outcome).filter((trait) => this.#see(trait, position));
+    if (candidate.drawnFor !== seed) return;
+    if (status === 'valid') this.#passing.add(traits);
+    if (status === 'invalid') this.#failing.add(traits);
+    for (const signature of signatures) {
+      if (!this.#findings.has(signature) && this.#findings.size < MAX_FINDINGS)
+        this.#findings.set(signature, new SampleCounts());
+      this.#findings.get(signature)?.add(traits);
+    }
+  }
+
+  /** Call once for each seed with a verdict. `gained` is the number of blocks that no earlier seed reached. */
+  addBlocks(gained: number): void {
+    this.#seeds++;
+    if (gained > 0) this.#blocks.push([this.#seeds, (this.#blocks.at(-1)?.[1] ?? 0) + gained]);
+  }
+
+  get report(): TraitReport {
+    const [seeds, blocks = 0] = this.#blocks.at(-1) ?? [];
+    const end: [number, number][] = seeds === this.#seeds ? [] : [[this.#seeds, blocks]];
+    return {
+      passing: this.#passing.sample,
+      failing: this.#failing.sample,
+      findings: sortedRecord([...this.#findings].map(([signature, { sample }]) => [signature, sample])),
+      firstSeen: sortedRecord(this.#firstSeen),
+      blocks: blocks === 0 ? [] : [[...this.#blocks, ...end]],
+    };
+  }
+
+  /** Returns false for a name beyond the limit, which is then not counted in any sample. */
+  #see(name: string, position: number): boolean {
+    const earlier = this.#firstSeen.get(name);
+    if (earlier === undefined && this.#firstSeen.size >= MAX_NAMES) return false;
+    this.#firstSeen.set(name, Math.min(earlier ?? position, position));
+    return true;
+  }
+}

@@ -1,0 +1,73 @@
+/**
+ * A trait is something that a seed has or lacks: a fault, a pair of overlapping faults, a setting, a statement form or a
+ * mark. It is named `KIND: NAME`.
+ */
+import { formNames, selected } from '../../../systems/programs/sql/settings.ts';
+import { isSqlSystem } from '../../../systems/programs/sql/system.ts';
+import type { Plan } from '../../plan/index.ts';
+import { systemOf } from '../../programs/system-of.ts';
+import type { Meetings } from '../met.ts';
+import type { JudgedSeed } from '../outcome.ts';
+import type { Space } from '../space.ts';
+import type { Candidate } from '../strategy.ts';
+
+export type TraitKind = 'fault' | 'overlap' | 'action' | 'setting' | 'operation' | 'statement' | 'mark';
+
+export type TraitsOf = (candidate: Candidate, outcome: JudgedSeed) => readonly string[];
+
+const named = (kind: TraitKind, names: readonly string[]): string[] =>
+  names.map((name) => `${kind}: ${name}`);
+
+/** Returns the kind and the name of a trait. */
+export function partsOfTrait(trait: string): readonly [kind: string, name: string] {
+  const end = trait.indexOf(': ');
+  return [trait.slice(0, end), trait.slice(end + 2)];
+}
+
+/** Returns the traits that every seed with this one has too. */
+export function impliedTraits(trait: string): readonly string[] {
+  const [kind, name] = partsOfTrait(trait);
+  return kind === 'overlap' ? named('fault', name.split(' with ')) : [];
+}
+
+export async function traitsIn(space: Space, meetings: Meetings): Promise<TraitsOf> {
+  const formsOf = await statementForms(space.base);
+  return ({ plan, space: { variants } }, { faults = [], marks }) => [
+    ...new Set([
+      ...faults.map((fault) =>
+        fault.includes('+') ? `overlap: ${fault.replace('+', ' with ')}` : `fault: ${fault}`,
+      ),
+      ...named(
+        'action',
+        plan.nemesis.flatMap((entry) => (entry.fault === 'do' ? String(entry.run) : [])),
+      ),
+      ...named('setting', [...meetings.valuesOf(plan, variants), ...listedItems(plan, space)]),
+      ...named('operation', Object.keys(plan.workload.ops ?? {})),
+      ...named('statement', formsOf(plan)),
+      ...named(
+        'mark',
+        Object.keys(marks).filter((mark) => marks[mark]! > 0),
+      ),
+    ]),
+  ];
+}
+
+/** Returns the items of the options that `explore.subsets` varies, which are joined with commas. */
+function listedItems({ system, explore }: Plan, { base }: Space): readonly string[] {
+  const paths = Object.keys({ ...base.explore?.subsets, ...explore?.subsets });
+  return Object.entries(system.options).flatMap(([name, value]) =>
+    paths.includes(`system.options.${name}`)
+      ? String(value)
+          .split(',')
+          .map((item) => `options.${name} has ${item}`)
+      : [],
+  );
+}
+
+/** The option `subset` of an SQL system is a seed, so only the system knows which forms a plan uses. */
+async function statementForms(base: Plan): Promise<(plan: Plan) => readonly string[]> {
+  const system = 'subset' in base.system.options ? await systemOf(base.system) : undefined;
+  if (system === undefined || !isSqlSystem(system)) return () => [];
+  const { dialect, settingsOf } = system.sql.client;
+  return ({ system: { options } }) => formNames(selected(dialect.catalogue, settingsOf(options)));
+}

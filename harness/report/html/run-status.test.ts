@@ -1,0 +1,18 @@
+import { expect, test } from 'vitest';
+import { runStatus } from './run-status.ts';
+
+const KNOWN = [{ signature: 'set: lost element', summary: '', known: true as const }];
+
+test.each([
+  ['invalid', 'valid', false, [], 'invalid', 'invalid'],
+  ['invalid', 'invalid', true, [], 'expected violation', 'expected'],
+  ['invalid', 'invalid', false, [], 'invalid, another finding', 'invalid'],
+  ['invalid', 'valid', true, KNOWN, 'known violation', 'expected'],
+  ['valid', 'invalid', false, [], 'valid, expected invalid', 'invalid'],
+  ['valid', 'valid', true, [], 'valid', 'valid'],
+] as const)(
+  'a run that is %s and expected %s (met: %s) is red only if it fails the command',
+  (verdict, expected, met, findings, text, tone) => {
+    expect(runStatus({ verdict, expect: expected, met, findings: [...findings] })).toEqual({ text, tone });
+  },
+);

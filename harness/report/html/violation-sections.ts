@@ -1,0 +1,100 @@
+/** The sections of a run's page that show a violation: its proof, the history around it and the nodes' logs. */
+import { count, moment, plural } from '../../words/text.ts';
+import type { Counterexample, HistoryExcerpt, NodeLogs, TransactionProof } from '../page/data.ts';
+import { code, link, narrowColumn, note, numberColumn, table } from './components.ts';
+import type { Section } from './document.ts';
+import { joined, markup, type Content } from './markup.ts';
+
+export function counterexampleSection({ key, of, operations, minimal, orders }: Counterexample): Section {
+  const context = operations.filter(({ needed }) => needed === false).map(({ id }) => `op ${id}`);
+  const size =
+    context.length > 0
+      ? `; the proof needs ${operations.length - context.length}, and ${context.join(', ')} ${context.length === 1 ? 'gives' : 'give'} context`
+      : minimal && ', and none can be left out';
+  const options = orders.map(
+    (_, index) => markup`<option value="${index}">Order ${index + 1} of ${orders.length}</option>`,
+  );
+  const body = markup`<p>${operations.length} of the ${count(of)} operations${key !== '' && [' on key ', code(key)]} show the violation${size}. No order of them can include the operation marked ✗.</p>
+<div class="controls"><span class="controls"${orders.length === 0 && ' hidden'}><button id="earlier">Previous step</button><button id="later">Next step</button><select id="orders" aria-label="Order"${orders.length < 2 && ' hidden'}>${options}</select><span id="place" class="soft"></span></span>
+<span class="controls end"><button id="zoom-out" aria-label="Zoom out">−</button><button id="zoom-in" aria-label="Zoom in">+</button><label><input type="checkbox" id="to-scale"> To scale</label></span></div>
+<div id="timeline" class="timeline" tabindex="0" aria-label="Counterexample; the arrow keys step, and plus and minus zoom"></div>
+<p id="state" aria-live="polite"></p>
+<ul id="remaining"></ul>`;
+  return { id: 'counterexample', title: 'Counterexample', body };
+}
+
+export function proofSection(proof: TransactionProof, index: number): Section {
+  const { name, level, transactions, sentences, picture } = proof;
+  const rows = transactions.map(({ process, steps, origin }, row) => [`T${row + 1}`, process, steps, origin]);
+  return {
+    id: `proof-${index + 1}`,
+    title: `${name}: not ${level}`,
+    label: index === 0 && 'Proof',
+    body: [
+      table([narrowColumn('Transaction'), narrowColumn('Process'), 'Steps', 'In the history'], rows),
+      markup`<ol>${sentences.map((sentence) => markup`<li>${sentence}</li>`)}</ol>`,
+      picture.length > 0 && markup`<pre>${picture.join('\n')}</pre>`,
+    ],
+  };
+}
+
+const HISTORY_CONTROLS = [
+  ['ArrowLeft', 'Move left', '←'],
+  ['ArrowRight', 'Move right', '→'],
+  ['-', 'Zoom out', '−'],
+  ['+', 'Zoom in', '+'],
+  ['Home', 'Reset the view', 'Reset'],
+];
+
+/** `listsInvolved` adds a table of the operations that the violation refers to. */
+export function historySection(history: HistoryExcerpt, listsInvolved: boolean): Section {
+  const { operations, involved, focus } = history;
+  const key = operations.find(({ id }) => id === focus)?.key ?? null;
+  const isOneKey = involved.length > 0 && involved.every((operation) => operation.key === key);
+  const filter =
+    key !== null &&
+    operations.some((operation) => operation.key !== key) &&
+    markup`<label><input type="checkbox" id="history-key"${isOneKey && ' checked'}> Only key ${code(key)}</label>`;
+  const buttons = HISTORY_CONTROLS.map(
+    ([action, label, text]) =>
+      markup`<button data-history="${action}" aria-label="${label}">${text}</button>`,
+  );
+  const body = markup`${listsInvolved && involvedTable(history)}
+<div class="controls">${buttons}${filter}<span class="legend end">${involved.length > 0 && markup`<span class="key involved">in the violation</span>`}<span class="key">ok</span><span class="key outcome-fail">failed</span><span class="key outcome-info">unknown outcome</span></span></div>
+<div id="operations" class="timeline" tabindex="0" aria-label="History; the arrow keys move, and plus and minus zoom"></div>
+<p class="note readout" id="operations-readout">Select an operation to see its details. Drag to move, and scroll with Ctrl to zoom.</p>`;
+  return { id: 'history', title: 'History around the violation', label: 'History', body };
+}
+
+function involvedTable({ involved, hasTimes }: HistoryExcerpt): Content {
+  if (involved.length === 0) return false;
+  const rows = involved.map(({ id, process, text, node, from, until }) => [
+    markup`<button class="link" data-operation="${id}">op ${id}</button>`,
+    process,
+    code(text),
+    node,
+    hasTimes && `${moment(from)} – ${until === null ? 'open' : moment(until)}`,
+  ]);
+  const columns = [narrowColumn('Op'), narrowColumn('Process'), 'Operation', 'Node', numberColumn('Time')];
+  return markup`<div id="involved">${table(columns, rows)}</div>`;
+}
+
+export function logsSection(
+  { nodes, lines, total }: NodeLogs,
+  addresses: { readonly [node: string]: string | undefined },
+): Section {
+  const boxes = nodes.map(
+    (node, index) =>
+      markup`<label class="node-${index % 6}"><input type="checkbox" data-node="${index}" checked> ${node}</label>`,
+  );
+  const included =
+    lines.length < total && `This page has ${count(lines.length)} of ${plural(total, 'line')}. `;
+  const files = joined(
+    nodes.map((node) => link(addresses[node], node)),
+    ', ',
+  );
+  const body = markup`<div class="controls"><span id="logs-title" aria-live="polite"></span><span class="controls end">${nodes.length > 1 && boxes}<button id="logs-close" hidden>Close</button></span></div>
+<div id="log-lines" tabindex="0" aria-label="Log lines"></div>
+${note([included, 'Complete logs: ', files])}`;
+  return { id: 'logs', title: 'Node logs', label: 'Logs', body };
+}

@@ -1,0 +1,101 @@
+/** The parts that the timelines of the counterexample and the history share. */
+import { CHAR_WIDTH, fitted, onKeys, seconds, svg } from './dom.ts';
+import type { Selection } from './log-view.ts';
+
+/** The width of the column that names the processes. */
+export const LABEL_WIDTH = 84;
+export const ROW_HEIGHT = 28;
+const AXIS_HEIGHT = 22;
+/** In a narrower bar, the node's name would leave no room for the operation. */
+const MIN_WIDTH_FOR_NODE = 110;
+
+export interface DrawnOperation {
+  readonly id: number;
+  readonly process: string;
+  readonly text: string;
+  readonly node: string | null;
+  readonly from: number;
+  readonly until: number | null;
+}
+
+export interface BarOptions {
+  readonly left: number;
+  readonly right: number;
+  readonly row: number;
+  readonly classes: string;
+  /** Text before the label, such as the operation's place in an order. */
+  readonly prefix?: string;
+  /** The free range of x around the bar. If given, a label that is too long for the bar is put beside it. */
+  readonly room?: readonly [left: number, right: number];
+  readonly details: string;
+  readonly onSelect: () => void;
+}
+
+export function selectionOf({ id, ...operation }: DrawnOperation): Selection {
+  return { ...operation, name: `op ${id}` };
+}
+
+export function detailsOf({ id, process, text, node, from, until }: DrawnOperation, hasTimes = true): string {
+  const time = hasTimes ? `, ${seconds(from)} to ${until === null ? 'the end' : seconds(until)}` : '';
+  return `op ${id}, process ${process}: ${text}${node === null ? '' : ` on ${node}`}${time}`;
+}
+
+export function bar({ id, text, node }: DrawnOperation, options: BarOptions): SVGElement {
+  const { left, right, row, classes, prefix = '', room, details, onSelect } = options;
+  const y = row * ROW_HEIGHT;
+  const isNodeShown = node !== null && (room !== undefined || right - left > MIN_WIDTH_FOR_NODE);
+  const label = `${prefix}${isNodeShown ? `${node}: ` : ''}${text}`;
+  const inside = { x: left + 5, width: right - left - 8, anchor: 'start' };
+  const places =
+    room === undefined || label.length * CHAR_WIDTH <= inside.width
+      ? [inside]
+      : [
+          inside,
+          { x: right + 5, width: room[1] - right - 8, anchor: 'start' },
+          { x: left - 5, width: left - room[0] - 8, anchor: 'end' },
+        ];
+  const { x, width, anchor } = places.reduce((best, place) => (place.width > best.width ? place : best));
+  const shown = fitted(label, width);
+  // A label beside its bar covers the bars of other operations.
+  const length = shown.length * CHAR_WIDTH + 6;
+  const backing = { class: 'backing', x: anchor === 'end' ? x + 3 - length : x - 3, width: length };
+  const group = svg(
+    'g',
+    { class: `bar ${classes}`, role: 'button', 'data-id': id, ...(room && { tabindex: 0 }) },
+    svg('title', {}, details),
+    ...(x === inside.x ? [] : [svg('rect', { ...backing, y: y + 3, height: ROW_HEIGHT - 6 })]),
+    svg('rect', { class: 'body', x: left, y: y + 4, width: right - left, height: ROW_HEIGHT - 8, rx: 3 }),
+    svg('text', { x, y: y + 18, 'text-anchor': anchor }, shown),
+  );
+  group.addEventListener('click', onSelect);
+  onKeys(group, { Enter: onSelect, ' ': onSelect });
+  return group;
+}
+
+/** Marks the bar of one operation as selected, without replacing elements, so that the keyboard focus stays. */
+export function markSelected(frame: HTMLElement, id: number | undefined): void {
+  for (const each of frame.querySelectorAll<SVGElement>('.bar'))
+    each.classList.toggle('selected', each.dataset['id'] === String(id));
+}
+
+export function processLabels(processes: readonly string[]): SVGElement[] {
+  return processes.map((process, row) =>
+    svg('text', { class: 'label', x: 8, y: row * ROW_HEIGHT + 18 }, `process ${process}`),
+  );
+}
+
+export interface Tick {
+  readonly x: number;
+  readonly text: string;
+}
+
+export function axisLabels(ticks: readonly Tick[], width: number): SVGElement {
+  const labels = ticks.map(({ x, text }) =>
+    svg('text', { class: 'label tick', x, y: 15, 'text-anchor': x > width - 36 ? 'end' : 'middle' }, text),
+  );
+  return svg('svg', { width, height: AXIS_HEIGHT }, ...labels);
+}
+
+export function gridLines(ticks: readonly Tick[], height: number): SVGElement[] {
+  return ticks.map(({ x }) => svg('line', { class: 'grid', x1: x, x2: x, y1: 0, y2: height }));
+}

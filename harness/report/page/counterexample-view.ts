@@ -1,0 +1,172 @@
+/** The timeline of a counterexample, with a row per process and controls to step through its orders. */
+import {
+  axisLabels,
+  bar,
+  detailsOf,
+  gridLines,
+  LABEL_WIDTH,
+  markSelected,
+  processLabels,
+  ROW_HEIGHT,
+  selectionOf,
+  type Tick,
+} from './bars.ts';
+import type { Counterexample, FaultWindow, Operation, Step } from './data.ts';
+import { byId, element, onKeys, onResize, svg } from './dom.ts';
+import { faultBand, faultShades, type Axis } from './fault-band.ts';
+import type { OnSelect } from './log-view.ts';
+import { ticks, tickSeconds } from './ticks.ts';
+
+const MAX_ZOOM = 40;
+const MIN_WIDTH = 560;
+const TICK_WIDTH = 100;
+
+export class CounterexampleView {
+  readonly #counterexample: Counterexample;
+  readonly #faults: readonly FaultWindow[];
+  readonly #onSelect: OnSelect;
+  readonly #frame = byId('timeline');
+  readonly #toScale = byId<HTMLInputElement>('to-scale');
+  readonly #orders = byId<HTMLSelectElement>('orders');
+  /** The distinct times of the invocations and completions, in order. */
+  readonly #times: readonly number[];
+  #zoom = 1;
+  #step: number;
+  #selected: number | undefined;
+
+  constructor(counterexample: Counterexample, faults: readonly FaultWindow[], onSelect: OnSelect) {
+    this.#counterexample = counterexample;
+    this.#faults = faults;
+    this.#onSelect = onSelect;
+    const times = counterexample.operations.flatMap(({ from, until }) => [from, until ?? from]);
+    this.#times = [...new Set(times)].sort((a, b) => a - b);
+    this.#step = this.#steps.length - 1;
+  }
+
+  show(): void {
+    const actions = {
+      ArrowLeft: () => this.#goTo(this.#step - 1),
+      ArrowRight: () => this.#goTo(this.#step + 1),
+      '+': () => this.#zoomBy(1.5),
+      '-': () => this.#zoomBy(1 / 1.5),
+    };
+    onKeys(this.#frame, actions);
+    byId('earlier').addEventListener('click', actions.ArrowLeft);
+    byId('later').addEventListener('click', actions.ArrowRight);
+    byId('zoom-in').addEventListener('click', actions['+']);
+    byId('zoom-out').addEventListener('click', actions['-']);
+    this.#toScale.addEventListener('change', () => this.#draw());
+    this.#orders.addEventListener('change', () => this.#goTo(Infinity));
+    const onWheel = (event: WheelEvent): void => {
+      if (!event.ctrlKey) return;
+      event.preventDefault();
+      this.#zoomBy(event.deltaY < 0 ? 1.2 : 1 / 1.2);
+    };
+    this.#frame.addEventListener('wheel', onWheel, { passive: false });
+    onResize(this.#frame, () => this.#draw());
+    this.#draw();
+  }
+
+  get #steps(): readonly Step[] {
+    return this.#counterexample.orders[Number(this.#orders.value)]?.steps ?? [];
+  }
+
+  #goTo(step: number): void {
+    this.#step = Math.max(0, Math.min(this.#steps.length - 1, step));
+    this.#draw();
+  }
+
+  #zoomBy(factor: number): void {
+    this.#zoom = Math.max(1, Math.min(MAX_ZOOM, this.#zoom * factor));
+    this.#draw();
+  }
+
+  /** Unless the axis is to scale, events are evenly spaced, which separates operations that are microseconds apart. */
+  #axis(width: number): Axis {
+    const times = this.#times;
+    const [from, until] = [times[0]!, times.at(-1)!];
+    const fraction = (ms: number): number => {
+      if (this.#toScale.checked || from === until) return (ms - from) / Math.max(1e-6, until - from);
+      const next = Math.max(
+        1,
+        times.findIndex((time) => time >= ms),
+      );
+      return (next - (times[next]! - ms) / (times[next]! - times[next - 1]!)) / (times.length - 1);
+    };
+    return { from, until, x: (ms) => LABEL_WIDTH + 32 + fraction(ms) * (width - LABEL_WIDTH - 80) };
+  }
+
+  #ticks({ from, until, x }: Axis, width: number): readonly Tick[] {
+    const shown: Tick[] = [];
+    for (const time of this.#toScale.checked ? ticks(from, until, width / TICK_WIDTH) : this.#times)
+      if (x(time) >= (shown.at(-1)?.x ?? -Infinity) + 0.8 * TICK_WIDTH)
+        shown.push({ x: x(time), text: tickSeconds(Number(time.toFixed(3))) });
+    return shown;
+  }
+
+  #draw(): void {
+    const { operations } = this.#counterexample;
+    const width = Math.max(MIN_WIDTH, this.#frame.clientWidth) * this.#zoom;
+    const axis = this.#axis(width);
+    const shownTicks = this.#ticks(axis, width);
+    const processes = [...new Set(operations.map(({ process }) => process))];
+    const height = processes.length * ROW_HEIGHT + 4;
+    const placed = this.#steps.slice(1, this.#step + 1).map(({ operation }) => operation!);
+    const picture = svg(
+      'svg',
+      { class: 'rows', width, height, 'aria-label': 'Operations of the counterexample' },
+      faultShades(this.#faults, axis, height),
+      ...gridLines(shownTicks, height),
+      ...processLabels(processes),
+      ...operations.map((each) => this.#bar(each, processes.indexOf(each.process), axis, width, placed)),
+    );
+    this.#frame.replaceChildren(axisLabels(shownTicks, width), faultBand(this.#faults, axis, width), picture);
+    markSelected(this.#frame, this.#selected);
+    this.#explain(placed.length);
+  }
+
+  #bar(operation: Operation, row: number, { x }: Axis, width: number, placed: readonly number[]): SVGElement {
+    const { id, process, from, until } = operation;
+    const { operations, blocked } = this.#counterexample;
+    const siblings = operations.filter((other) => other.process === process);
+    const index = siblings.indexOf(operation);
+    const [before, after] = [siblings[index - 1], siblings[index + 1]];
+    const place = placed.indexOf(id);
+    const kind = id === blocked ? 'blocked' : place >= 0 ? 'placed' : 'waiting';
+    return bar(operation, {
+      left: x(from),
+      right: until === null ? width - 4 : Math.max(x(from) + 6, x(until)),
+      row,
+      classes: until === null ? `${kind} outcome-info` : kind,
+      prefix: id === blocked ? '✗ ' : place >= 0 ? `${place + 1}. ` : '',
+      room: [before ? x(from) : LABEL_WIDTH, after ? x(after.from) : width],
+      details: detailsOf(operation),
+      onSelect: () => {
+        markSelected(this.#frame, (this.#selected = id));
+        this.#onSelect(selectionOf(operation));
+      },
+    });
+  }
+
+  #explain(placed: number): void {
+    const step = this.#steps[this.#step];
+    if (step === undefined) return;
+    const { operations } = this.#counterexample;
+    const textOf = (id: number): string => `op ${id}: ${operations.find((one) => one.id === id)?.text ?? ''}`;
+    byId('place').textContent = `${placed} of ${operations.length} in order`;
+    byId<HTMLButtonElement>('earlier').disabled = this.#step === 0;
+    byId<HTMLButtonElement>('later').disabled = this.#step >= this.#steps.length - 1;
+    const last = step.operation === undefined ? 'Before any operation' : `After ${textOf(step.operation)}`;
+    byId('state').replaceChildren(`${last}, the state is `, element('code', {}, step.state));
+    byId('remaining').replaceChildren(
+      ...step.remaining.map(({ operation, why, possible }) =>
+        element(
+          'li',
+          { class: possible ? 'possible' : 'soft' },
+          element('code', {}, textOf(operation)),
+          ` ${why}`,
+        ),
+      ),
+    );
+  }
+}

@@ -1,0 +1,86 @@
+/** Draws faults as labelled lines above a timeline or chart. */
+import type { FaultWindow, Interval } from './data.ts';
+import { CHAR_WIDTH, fitted, seconds, svg } from './dom.ts';
+
+const ROW = 22;
+const MAX_ROWS = 5;
+
+/** The visible period, and the x coordinate of a time within it. */
+export interface Axis extends Interval {
+  readonly x: (ms: number) => number;
+}
+
+interface Bar {
+  readonly fault: FaultWindow;
+  readonly left: number;
+  readonly right: number;
+}
+
+export function faultText({ name, about }: FaultWindow): string {
+  return about === '' ? name : `${name} ${about}`;
+}
+
+/** Returns a shaded rectangle for each visible fault. */
+export function faultShades(faults: readonly FaultWindow[], axis: Axis, height: number): SVGElement {
+  const shades = barsOf(faults, axis).map(({ left, right }) =>
+    svg('rect', { x: left, width: right - left, height }),
+  );
+  return svg('g', { class: 'shades' }, ...shades);
+}
+
+/**
+ * A label may extend beyond its bar. If the labels need too many rows, only the faults' names are shown, and if those
+ * do too, a label gets the room up to the next bar.
+ */
+export function faultBand(faults: readonly FaultWindow[], axis: Axis, width: number): SVGElement {
+  const bars = barsOf(faults, axis);
+  const layouts = [faultText, ({ name }: FaultWindow) => name, () => ''].map((label) =>
+    rowsOf(bars, label, width),
+  );
+  const rows = layouts.find(({ length }) => length <= MAX_ROWS) ?? layouts.at(-1)!;
+  const band = svg('svg', { class: 'fault-band', width, height: rows.length * ROW, 'aria-label': 'Faults' });
+  for (const [index, row] of rows.entries())
+    for (const [place, { fault, left, right, start }] of row.entries()) {
+      const room = (row[place + 1]?.start ?? width) - start - 2;
+      const y = index * ROW;
+      band.append(
+        svg(
+          'g',
+          { class: 'fault' },
+          svg('title', {}, `${faultText(fault)}, ${seconds(fault.from)} to ${seconds(fault.until)}`),
+          svg('rect', { x: left, y: y + ROW - 6, width: right - left, height: 4, rx: 1 }),
+          svg('text', { x: start, y: y + 12 }, fitted(faultText(fault), room)),
+        ),
+      );
+    }
+  return band;
+}
+
+function barsOf(faults: readonly FaultWindow[], { from, until, x }: Axis): readonly Bar[] {
+  return faults
+    .filter((fault) => fault.until >= from && fault.from <= until)
+    .map((fault) => {
+      const left = x(Math.max(from, fault.from));
+      return { fault, left, right: Math.max(left + 2, x(Math.min(until, fault.until))) };
+    })
+    .sort((a, b) => a.left - b.left);
+}
+
+/** Puts each bar into the first row with room for it and its label, which spans `start` to `end`. */
+function rowsOf(
+  bars: readonly Bar[],
+  label: (fault: FaultWindow) => string,
+  width: number,
+): readonly (readonly (Bar & { readonly start: number })[])[] {
+  const rows: (Bar & { start: number; end: number })[][] = [];
+  for (const bar of bars) {
+    const text = label(bar.fault);
+    const length = text === '' ? 0 : Math.min(text.length, 40) * CHAR_WIDTH + 10;
+    const start = Math.max(0, Math.min(bar.left, width - length));
+    const placed = { ...bar, start, end: Math.max(bar.right, start + length) };
+    const row = rows.find((others) => others.at(-1)!.end <= start + (length === 0 ? 2 : 0));
+    if (row === undefined) rows.push([placed]);
+    else row.push(placed);
+  }
+  return rows;
+}

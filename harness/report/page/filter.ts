@@ -1,0 +1,37 @@
+/** Filters the rows of the list of results. The address keeps the filter, so that it survives a reload. */
+import { all, byId } from './dom.ts';
+
+export function filterResults(): void {
+  const fields = all<HTMLInputElement | HTMLSelectElement>('[data-filter]');
+  if (fields.length === 0) return;
+  const rows = all<HTMLTableRowElement>('main tbody tr').map((row) => ({
+    row,
+    text: [...row.cells].map((cell) => cell.textContent.toLowerCase()).join(' '),
+  }));
+  const matches = ({ row, text }: (typeof rows)[number], field: (typeof fields)[number]): boolean => {
+    if (field instanceof HTMLInputElement)
+      return field.value
+        .toLowerCase()
+        .split(/\s+/)
+        .every((word) => text.includes(word));
+    const cell = [...row.cells].find(({ dataset }) => dataset['title'] === field.dataset['filter']);
+    return field.value === '' || cell?.textContent === field.value;
+  };
+  const apply = (): void => {
+    for (const each of rows) each.row.hidden = !fields.every((field) => matches(each, field));
+    for (const section of all('main section'))
+      section.hidden = section.querySelector('tbody tr:not([hidden])') === null;
+    const shown = rows.filter(({ row }) => !row.hidden).length;
+    byId('filter-count').textContent = shown === rows.length ? '' : `${shown} of ${rows.length} shown`;
+  };
+  const saved = new URLSearchParams(location.search);
+  for (const field of fields) {
+    field.value = saved.get(field.name) ?? '';
+    field.addEventListener('input', () => {
+      apply();
+      const set = fields.filter(({ value }) => value !== '').map(({ name, value }) => [name, value]);
+      history.replaceState(null, '', set.length === 0 ? location.pathname : `?${new URLSearchParams(set)}`);
+    });
+  }
+  apply();
+}

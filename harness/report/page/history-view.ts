@@ -1,0 +1,183 @@
+/** A zoomable timeline of the history around a violation, with a row per process. It opens on the proof. */
+import {
+  axisLabels,
+  bar,
+  detailsOf,
+  gridLines,
+  LABEL_WIDTH,
+  markSelected,
+  processLabels,
+  ROW_HEIGHT,
+  selectionOf,
+} from './bars.ts';
+import type { HistoryExcerpt, HistoryOperation, Interval, RunData } from './data.ts';
+import { all, byId, element, fitted, onKeys, onResize, svg } from './dom.ts';
+import { faultBand, faultShades, type Axis } from './fault-band.ts';
+import type { OnSelect } from './log-view.ts';
+import { onDrag, Viewport } from './viewport.ts';
+import { ticks, tickSeconds } from './ticks.ts';
+
+/** The number of operations that are visible at first on each side of a violation that names only one. */
+const NEIGHBORS = 8;
+/** An operation of the violation is at least this wide, in px. */
+const MIN_INVOLVED_WIDTH = 10;
+
+export class HistoryView {
+  readonly #run: RunData;
+  readonly #excerpt: HistoryExcerpt;
+  readonly #onSelect: OnSelect;
+  readonly #frame = byId('operations');
+  readonly #keyFilter = byId<HTMLInputElement>('history-key') as HTMLInputElement | null;
+  readonly #all: readonly HistoryOperation[];
+  readonly #focus: HistoryOperation;
+  readonly #viewport: Viewport;
+  #selected: number | undefined;
+
+  constructor(run: RunData, excerpt: HistoryExcerpt, onSelect: OnSelect) {
+    this.#run = run;
+    this.#excerpt = excerpt;
+    this.#onSelect = onSelect;
+    const distinct = new Map([...excerpt.operations, ...excerpt.involved].map((each) => [each.id, each]));
+    this.#all = [...distinct.values()].sort((a, b) => a.id - b.id);
+    this.#focus = distinct.get(excerpt.focus)!;
+    this.#viewport = new Viewport(spanOf(this.#all), excerpt.hasTimes ? 0.01 : 4, () => this.#draw());
+  }
+
+  show(): void {
+    const viewport = this.#viewport;
+    const actions: { readonly [key: string]: () => void } = {
+      '+': () => viewport.zoom(1 / 2),
+      '-': () => viewport.zoom(2),
+      ArrowLeft: () => viewport.pan(-1 / 4),
+      ArrowRight: () => viewport.pan(1 / 4),
+      Home: () => viewport.fit(this.#proofSpan()),
+    };
+    onKeys(this.#frame, actions);
+    for (const button of all('[data-history]'))
+      button.addEventListener('click', actions[button.dataset['history']!]!);
+    for (const button of all('[data-operation]')) {
+      const operation = this.#all.find(({ id }) => id === Number(button.dataset['operation']))!;
+      button.addEventListener('click', () => this.#select(operation));
+    }
+    const onWheel = (event: WheelEvent): void => {
+      if (!event.ctrlKey) return;
+      event.preventDefault();
+      const x = event.clientX - this.#frame.getBoundingClientRect().left - LABEL_WIDTH;
+      viewport.zoom(event.deltaY < 0 ? 1 / 1.3 : 1.3, x / this.#plotWidth);
+    };
+    this.#frame.addEventListener('wheel', onWheel, { passive: false });
+    onDrag(this.#frame, (pixels) => viewport.pan(-pixels / this.#plotWidth));
+    this.#keyFilter?.addEventListener('change', () => this.#draw());
+    onResize(this.#frame, () => this.#draw());
+    viewport.fit(this.#proofSpan());
+  }
+
+  get #operations(): readonly HistoryOperation[] {
+    return this.#keyFilter?.checked ? this.#all.filter(({ key }) => key === this.#focus.key) : this.#all;
+  }
+
+  get #plotWidth(): number {
+    return Math.max(160, this.#frame.clientWidth - LABEL_WIDTH);
+  }
+
+  #proofSpan(): Interval {
+    const proof = this.#run.counterexample?.operations ?? this.#excerpt.involved;
+    if (proof.length > 1) return spanOf(proof);
+    const operations = this.#operations;
+    const index = operations.indexOf(this.#focus);
+    const neighbors = operations.slice(Math.max(0, index - NEIGHBORS), index + NEIGHBORS + 1);
+    return spanOf([this.#focus, ...neighbors.map(({ from }) => ({ from, until: from }))]);
+  }
+
+  #select(operation: HistoryOperation): void {
+    markSelected(this.#frame, (this.#selected = operation.id));
+    byId('operations-readout').textContent = detailsOf(operation, this.#excerpt.hasTimes);
+    this.#onSelect(selectionOf(operation));
+  }
+
+  #draw(): void {
+    const { from, until } = this.#viewport;
+    const { hasTimes } = this.#excerpt;
+    const width = LABEL_WIDTH + this.#plotWidth;
+    const x = (position: number): number =>
+      LABEL_WIDTH + Math.max(0, Math.min(1, (position - from) / (until - from))) * (width - LABEL_WIDTH);
+    const axis = { from, until, x };
+    const visible = this.#operations.filter((each) => (each.until ?? until) >= from && each.from <= until);
+    const involved = visible.filter(({ isInvolved }) => isInvolved);
+    const others = visible.filter(({ isInvolved }) => !isInvolved);
+    // The processes of the violation come first, so that the proof is visible without scrolling.
+    const numbered = others.map(({ process }) => process).sort((a, b) => Number(a) - Number(b));
+    const processes = [...new Set([...involved.map(({ process }) => process), ...numbered])];
+    const height = Math.max(2, processes.length) * ROW_HEIGHT + 4;
+    const faults = hasTimes ? this.#run.faults : [];
+    const shownTicks = ticks(from, until, this.#plotWidth / 100)
+      .filter((tick) => tick >= 0 && (hasTimes || Number.isInteger(tick)))
+      .map((tick) => ({ x: x(tick), text: hasTimes ? tickSeconds(tick) : `op ${tick}` }));
+    const picture = svg(
+      'svg',
+      { class: 'rows', width, height, 'aria-label': 'History around the violation' },
+      faultShades(faults, axis, height),
+      ...gridLines(shownTicks, height),
+      ...this.#omissions(axis, height),
+      ...processLabels(processes),
+      ...[...others, ...involved].map((each) =>
+        this.#bar(each, processes.indexOf(each.process), axis, involved),
+      ),
+    );
+    const header = element(
+      'div',
+      { class: 'axis' },
+      axisLabels(shownTicks, width),
+      faultBand(faults, axis, width),
+    );
+    this.#frame.replaceChildren(header, picture);
+    markSelected(this.#frame, this.#selected);
+  }
+
+  /** Marks the periods for which the page has only the operations of the violation. */
+  #omissions({ from, until, x }: Axis, height: number): SVGElement[] {
+    const { complete } = this.#excerpt;
+    const periods = [
+      [x(from), x(complete.from ?? from)],
+      [x(complete.until ?? until), x(until)],
+    ] as const;
+    return periods.flatMap(([left, right]) => {
+      if (right <= left) return [];
+      const text = fitted('other operations omitted', right - left - 12);
+      return svg(
+        'g',
+        { class: 'omitted' },
+        svg('rect', { x: left, width: right - left, height }),
+        svg('text', { class: 'label', x: left + 6, y: height - 12 }, text),
+      );
+    });
+  }
+
+  #bar(
+    operation: HistoryOperation,
+    row: number,
+    axis: Axis,
+    involved: readonly HistoryOperation[],
+  ): SVGElement {
+    const { id, process, outcome, isInvolved } = operation;
+    const left = axis.x(operation.from);
+    const right = Math.max(left + (isInvolved ? MIN_INVOLVED_WIDTH : 2), axis.x(operation.until ?? Infinity));
+    const siblings = involved.filter((other) => other.process === process);
+    const next = siblings.find((other) => other.id > id);
+    const room = [siblings[0] === operation ? LABEL_WIDTH : left, axis.x(next?.from ?? Infinity)] as const;
+    return bar(operation, {
+      left,
+      right,
+      row,
+      classes: `outcome-${outcome}${isInvolved ? ' involved' : ''}`,
+      ...(isInvolved && { room }),
+      details: detailsOf(operation, this.#excerpt.hasTimes),
+      onSelect: () => this.#select(operation),
+    });
+  }
+}
+
+function spanOf(operations: readonly Pick<HistoryOperation, 'from' | 'until'>[]): Interval {
+  const times = operations.flatMap(({ from, until }) => [from, until ?? from]);
+  return { from: Math.min(...times), until: Math.max(...times) };
+}

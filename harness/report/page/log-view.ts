@@ -1,0 +1,139 @@
+/** The merged logs of all nodes. While something is selected, the panel stays at the bottom of the window. */
+import type { NodeLogs } from './data.ts';
+import { all, byId, element, seconds } from './dom.ts';
+
+/** An operation or an interval of a chart. */
+export interface Selection {
+  /** Such as `op 12`. */
+  readonly name: string;
+  readonly text?: string;
+  /** The node that answered. */
+  readonly node: string | null;
+  readonly from: number;
+  /** Null if the operation never completed. */
+  readonly until: number | null;
+}
+
+export type OnSelect = (selection: Selection) => void;
+
+interface Row {
+  readonly time: number;
+  readonly node?: number;
+  readonly text: string;
+  readonly kind: 'line' | 'gap' | 'boundary';
+}
+
+/** The number of rows that are rendered at first on each side of the selection's start, and added on request. */
+const PAGE = 200;
+
+export class LogView {
+  readonly #logs: NodeLogs;
+  readonly #panel = byId('logs');
+  readonly #frame = byId('log-lines');
+  readonly #boxes = all<HTMLInputElement>('input[data-node]');
+  #selection: Selection | undefined;
+
+  constructor(logs: NodeLogs, initial: Selection | undefined) {
+    this.#logs = logs;
+    this.#selection = initial;
+    for (const box of this.#boxes) box.addEventListener('change', () => this.#draw());
+    byId('logs-close').addEventListener('click', () => this.#pin(false));
+    addEventListener('keydown', ({ key }) => key === 'Escape' && this.#pin(false));
+    // A pinned panel is always in view, so a link to it would not scroll.
+    document.querySelector('a[href="#logs"]')?.addEventListener('click', () => this.#pin(false));
+    this.#draw();
+  }
+
+  select(selection: Selection): void {
+    this.#selection = selection;
+    this.#pin(true);
+    this.#draw();
+  }
+
+  #pin(isPinned: boolean): void {
+    this.#panel.classList.toggle('pinned', isPinned);
+    byId('logs-close').hidden = !isPinned;
+  }
+
+  #rows(): readonly Row[] {
+    const { lines, gaps } = this.#logs;
+    const isShown = ({ node }: { readonly node: number }): boolean => this.#boxes[node]?.checked ?? true;
+    const selection = this.#selection;
+    const boundary = (time: number | null | undefined, verb: string): Row[] =>
+      time == null ? [] : [{ time, kind: 'boundary', text: `${selection!.name} ${verb}` }];
+    const omissions = gaps.filter(isShown).map(({ node, from, until, lines }): Row => {
+      const text = `… ${lines.toLocaleString('en')} omitted from ${seconds(from)} to ${seconds(until)}`;
+      // Show the gap next to a selection that lies within it.
+      const time = Math.max(from, Math.min(until, selection?.from ?? from));
+      return { time, node, text, kind: 'gap' };
+    });
+    // The sort is stable, so lines at the time of a boundary fall between the boundaries.
+    return [
+      ...boundary(selection?.from, 'begins'),
+      ...lines.filter(isShown).map((line): Row => ({ ...line, kind: 'line' })),
+      ...omissions,
+      ...boundary(selection?.until, 'ends'),
+    ].sort((a, b) => a.time - b.time);
+  }
+
+  #draw(): void {
+    const rows = this.#rows();
+    const anchor = Math.max(
+      0,
+      rows.findIndex(({ kind }) => kind === 'boundary'),
+    );
+    const first = Math.max(0, anchor - PAGE);
+    const rendered = rows.slice(first, anchor + PAGE).map((row) => this.#render(row));
+    this.#frame.replaceChildren(
+      ...this.#more(rows.slice(0, first), 'earlier'),
+      ...(rendered.length === 0 ? [element('p', { class: 'note' }, 'No log lines.')] : rendered),
+      ...this.#more(rows.slice(anchor + PAGE), 'later'),
+    );
+    this.#frame.scrollTop = (rendered[anchor - first]?.offsetTop ?? 0) - this.#frame.clientHeight / 3;
+    byId('logs-title').replaceChildren(...this.#title(rows));
+  }
+
+  /** Returns a button that renders the next page of `rows`, if there are any. */
+  #more(rows: readonly Row[], side: 'earlier' | 'later'): HTMLElement[] {
+    if (rows.length === 0) return [];
+    const button = element('button', { class: 'link' }, `Show ${side} lines`);
+    const render = (part: readonly Row[]): HTMLElement[] => part.map((row) => this.#render(row));
+    button.addEventListener('click', () =>
+      button.replaceWith(
+        ...(side === 'earlier'
+          ? [...this.#more(rows.slice(0, -PAGE), side), ...render(rows.slice(-PAGE))]
+          : [...render(rows.slice(0, PAGE)), ...this.#more(rows.slice(PAGE), side)]),
+      ),
+    );
+    return [button];
+  }
+
+  #title(rows: readonly Row[]): (Node | string)[] {
+    if (this.#selection === undefined) return [];
+    const { name, text, node, from, until } = this.#selection;
+    const lines = rows.filter((row) => row.kind === 'line' && this.#isDuring(row)).length;
+    const isPartial = rows.some((row) => row.kind === 'gap' && this.#isDuring(row));
+    const amount = `${lines === 0 ? 'No' : lines} ${isPartial ? 'included ' : ''}line${lines === 1 ? '' : 's'}`;
+    return [
+      `${amount} during ${name}`,
+      ...(text === undefined ? [] : [': ', element('code', {}, text)]),
+      `${node === null ? '' : ` on ${node}`}, ${seconds(from)} to ${until === null ? 'the end' : seconds(until)}`,
+    ];
+  }
+
+  #isDuring({ time }: Row): boolean {
+    const selection = this.#selection;
+    return selection !== undefined && time >= selection.from && time <= (selection.until ?? Infinity);
+  }
+
+  #render(row: Row): HTMLElement {
+    const { time, node, text, kind } = row;
+    return element(
+      'div',
+      { class: `log-${kind}${this.#isDuring(row) ? ' during' : ''}` },
+      element('span', { class: 'soft' }, kind === 'gap' ? '' : seconds(time)),
+      element('b', { class: `node-${(node ?? 0) % 6}` }, node === undefined ? '' : this.#logs.nodes[node]!),
+      element('span', {}, text),
+    );
+  }
+}

@@ -1,0 +1,34 @@
+/** `shrunk.json` in a run folder lists the runs to which `shrink` reduced that run, as relative paths, oldest first. */
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { join, relative, resolve } from 'node:path';
+import { z } from 'zod';
+import { isInside, isSafeFile, replaceFile } from './run-files.ts';
+
+const FILE = 'shrunk.json';
+
+export function addShrunkRun(original: string, shrunk: string): void {
+  const path = relative(realpathSync(original), realpathSync(shrunk));
+  try {
+    replaceFile(join(original, FILE), `${JSON.stringify([...listed(original), path], null, 2)}\n`);
+  } catch {
+    // The original run may be read-only, and shrinking has succeeded without the link.
+  }
+}
+
+/** Returns the absolute paths of the shrunk runs that exist in the same results folder as the original. */
+export function shrunkRunsOf(original: string): readonly string[] {
+  return listed(original)
+    .map((path) => resolve(original, path))
+    .filter(
+      (path) => existsSync(path) && isInside(realpathSync(resolve(original, '../..')), realpathSync(path)),
+    );
+}
+
+function listed(folder: string): readonly string[] {
+  const file = join(folder, FILE);
+  try {
+    return isSafeFile(folder, file) ? z.array(z.string()).parse(JSON.parse(readFileSync(file, 'utf8'))) : [];
+  } catch {
+    return []; // the file is damaged
+  }
+}
