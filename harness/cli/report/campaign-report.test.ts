@@ -24,18 +24,29 @@ import { whyExample } from '../../report/testing/examples.ts';
 import { resultsServer } from '../serve/serve.ts';
 import { faultlineIn } from '../testing/in-process.ts';
 
-/** Only the variant `buggy` can fail. */
+/** About half of the seeds of the variant `buggy` fail, and no others. */
 const PLAN = `
 name: small
 system: { name: raft-kv, nodes: 3, options: { checkQuorum: false } }
 host: sim
-workload: { name: kv, clients: 6, rate: 100/s, keys: 1, ops: { get: 5, put: 1 } }
-nemesis: [{ fault: partition, shape: isolate-leader, every: 3s, for: 2500ms, after: 500ms }]
-time: 3s
+workload: { name: kv, ops: { get: 5, put: 1 } }
+time: 3500ms
 seed: 1
 explore:
+  nodes: [3]
+  clients: [12]
+  rate: [100/s]
+  keys: [1]
+  opTimeout: [200ms]
+  ops: { get: [5], put: [1] }
+  sim: { latency: { min: 1ms, max: 5ms } }
+  faults: []
   variants:
-    build: { correct: {}, buggy: { system.bugs: [stale-read] } }
+    build:
+      correct: {}
+      buggy:
+        system.bugs: [stale-read]
+        nemesis: [{ fault: partition, shape: isolate-leader, every: 9s, for: 2s, after: 1s }]
 `;
 
 const root = realpathSync(mkdtempSync(join(tmpdir(), 'faultline-campaign-')));
@@ -64,7 +75,7 @@ function copyTo(out: string, changes: object = {}): string {
 
 beforeAll(async () => {
   writeFileSync(join(root, 'small.yaml'), PLAN);
-  campaign = folderIn((await faultlineIn(root, 'explore', 'small.yaml', '--seeds', '70', ...ONE_JOB)).stdout);
+  campaign = folderIn((await faultlineIn(root, 'explore', 'small.yaml', '--seeds', '90', ...ONE_JOB)).stdout);
   report = JSON.parse(readFileSync(join(root, campaign, 'report.json'), 'utf8')) as ExplorationReport;
 });
 afterAll(() => rmSync(root, { recursive: true }));
@@ -72,11 +83,11 @@ afterAll(() => rmSync(root, { recursive: true }));
 test("a campaign's page has each finding's count, first seed, explanation, traits, shrunk case and commands", async () => {
   const [{ count, failures }] = report.failures as [ExplorationReport['failures'][number]];
   const section = textOf(/<section id="finding-1">.*?<\/section>/s.exec(await pageOf(campaign))![0]);
-  expect(section).toContain(`${count} of 70 seeds · first seed ${failures[0]!.seed} (build=buggy)`);
-  expect(section).toMatch(/stale read key .* It already had a value/);
+  expect(section).toContain(`${count} of 90 seeds · first seed ${failures[0]!.seed} (build=buggy)`);
+  expect(section).toMatch(/stale read key .*: process \d+ read /);
   expect(section).toMatch(
     new RegExp(
-      `Passing seeds setting variant build=buggy ${count} of ${count} \\d+ of ${report.tally.valid} `,
+      `Passing seeds .*setting variant build=buggy ${count} of ${count} \\d+ of ${report.tally.valid} `,
     ),
   );
   expect(section).toMatch(/Shrunk case \d nodes?, \d+ operations.* get k1 → .* run results\/small-shrunk\//);
@@ -116,7 +127,7 @@ describe.runIf(hasBrowser)('in a browser', () => {
     const page = await open(urlOf(campaign));
     await page.locator('#growth').press('End');
     const marks = report.marks.filter(({ seeds }) => seeds > 0).length;
-    expect(await page.locator('#growth .readout').textContent()).toContain(`After 70 seeds: marks ${marks},`);
+    expect(await page.locator('#growth .readout').textContent()).toContain(`After 90 seeds: marks ${marks},`);
     expect(await hasColour(page, '#growth', 'accent')).toBe(true);
     expect(await page.locator('#never-reached').textContent()).toContain(report.marks[0]!.mark);
     await page.click('#finding-1 >> text=Open the run of seed');
