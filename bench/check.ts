@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { cases, type Case } from './check/cases.ts';
 import { Files } from './check/files.ts';
 import { measure, type Measured } from './check/measure.ts';
-import { byDistance, lineOf, TITLE } from './check/table.ts';
+import { byDistance, lineOf, HEADER_ROW } from './check/table.ts';
 
 interface BenchOptions {
   readonly peer?: string;
@@ -68,7 +68,7 @@ async function bench(options: BenchOptions): Promise<void> {
     peer: options.peer,
   };
   const results: Measured[] = [];
-  if (!options.json) console.log(TITLE);
+  if (!options.json) console.log(HEADER_ROW);
   for (const chosen of cases.filter((one) => isWanted(one, options))) {
     const measured = await measure(chosen, means);
     results.push(measured);

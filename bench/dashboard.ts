@@ -10,8 +10,8 @@ import { runVerdictSchema } from '../harness/store/verdict.ts';
 import { Terminal } from '../harness/tui/testing/terminal.ts';
 
 const built = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
-const only = process.argv[process.argv.indexOf('--only') + 1] ?? '';
-const wanted = (part: string): boolean => !process.argv.includes('--only') || only === part;
+const selectedPart = process.argv[process.argv.indexOf('--only') + 1] ?? '';
+const isSelected = (part: string): boolean => !process.argv.includes('--only') || selectedPart === part;
 const line = (name: string, figure: string, goal: string): void =>
   console.log(`${name.padEnd(48)} ${figure.padEnd(34)} ${goal}`);
 const percent = (share: number): string => `${(share * 100).toFixed(1)} %`;
@@ -19,18 +19,18 @@ const median = (values: readonly number[]): number => [...values].sort((a, b) =>
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms));
 
 /** Clock ticks per second in /proc. */
-const TICKS = 100;
-const SECONDS = 10;
+const CLOCK_TICKS_PER_SECOND = 100;
+const RUN_SECONDS = 10;
 
 mkdirSync('results', { recursive: true });
 const folder = mkdtempSync(join('results', 'bench-dashboard-'));
 try {
-  if (wanted('cost')) {
+  if (isSelected('cost')) {
     await cost(80, 24);
     await cost(160, 50);
   }
-  if (wanted('run')) await besideARun();
-  if (wanted('violation')) await violation();
+  if (isSelected('run')) await measureDuringRun();
+  if (isSelected('violation')) await violation();
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }
@@ -38,11 +38,11 @@ try {
 /** Measures the dashboard alone in a separate process, fed with the events of a run at 5,000 ops/s. */
 async function cost(columns: number, rows: number): Promise<void> {
   const stage = built('../harness/tui/dashboard/fixtures/stage.js');
-  const terminal = new Terminal(process.execPath, [stage, 'storm', folder, String(SECONDS)], {
+  const terminal = new Terminal(process.execPath, [stage, 'storm', folder, String(RUN_SECONDS)], {
     columns,
     rows,
   });
-  const screen = await terminal.until('over {', (SECONDS + 30) * 1000);
+  const screen = await terminal.until('over {', (RUN_SECONDS + 30) * 1000);
   terminal.close();
   // Parse the fixture's output.
   const { share, fps } = JSON.parse(/over (\{.*\})/.exec(screen)![1]!) as { share: number; fps: number };
@@ -54,14 +54,14 @@ async function cost(columns: number, rows: number): Promise<void> {
 }
 
 /** Measures the whole harness at a requested 5,000 ops/s, with the dashboard and with plain output. */
-async function besideARun(): Promise<void> {
+async function measureDuringRun(): Promise<void> {
   const shares: Record<'dashboard' | 'plain', number[]> = { dashboard: [], plain: [] };
   for (let round = 0; round < 2; round++) {
     for (const how of ['dashboard', 'plain'] as const) {
       const terminal = faultline(
         'plans/raft-kv.yaml',
         '--time',
-        `${SECONDS + 4}s`,
+        `${RUN_SECONDS + 4}s`,
         '--set',
         'workload.rate=5000/s',
         '--set',
@@ -75,8 +75,8 @@ async function besideARun(): Promise<void> {
       await terminal.until('first operation answered');
       await sleep(2000);
       const before = ticksOf(terminal.pid);
-      await sleep(SECONDS * 1000);
-      shares[how].push((ticksOf(terminal.pid) - before) / TICKS / SECONDS);
+      await sleep(RUN_SECONDS * 1000);
+      shares[how].push((ticksOf(terminal.pid) - before) / CLOCK_TICKS_PER_SECOND / RUN_SECONDS);
       await terminal.exited;
       terminal.close();
     }

@@ -31,7 +31,7 @@ import { settingsFrom } from '../systems/gfs/settings.ts';
 const PATH = '/stream';
 const TIMEOUT = 120_000;
 /** Bytes per client request, typical for an application. */
-const REQUEST = 4 * 1024 * 1024;
+const REQUEST_BYTES = 4 * 1024 * 1024;
 
 /** The chunk size from the GFS paper, and timeouts generous enough for a busy machine. */
 const OPTIONS = {
@@ -60,8 +60,8 @@ try {
   console.log(`${megabytes} MB, three replicas; load ${loadavg()[0]!.toFixed(1)}`);
   const rates: { copy: number[]; write: number[]; read: number[] } = { copy: [], write: [], read: [] };
   for (let round = 0; round < rounds; round++) {
-    rates.copy.push(await copied(bytes, join(folder, `copy-${round}`)));
-    const { write, read } = await streamed(bytes, join(folder, `gfs-${round}`));
+    rates.copy.push(await measureCopy(bytes, join(folder, `copy-${round}`)));
+    const { write, read } = await measureStreaming(bytes, join(folder, `gfs-${round}`));
     rates.write.push(write);
     rates.read.push(read);
     console.log(
@@ -77,7 +77,7 @@ try {
 }
 
 /** MB/s of a plain copy. */
-async function copied(bytes: Buffer, path: string): Promise<number> {
+async function measureCopy(bytes: Buffer, path: string): Promise<number> {
   const source = `${path}-source`;
   writeFileSync(source, bytes);
   const start = performance.now();
@@ -102,7 +102,7 @@ async function copied(bytes: Buffer, path: string): Promise<number> {
 }
 
 /** Returns the MB/s of writing the bytes sequentially through gfs, and of reading them back. */
-async function streamed(
+async function measureStreaming(
   bytes: Buffer,
   directory: string,
 ): Promise<{ readonly write: number; readonly read: number }> {
@@ -118,18 +118,20 @@ async function streamed(
   });
   try {
     const client = new GfsClient(host.clientEnv(1), settingsFrom(config.options), bugsNamed(config.bugs));
-    await ended((done) => client.invoke({ f: 'create', key: PATH }, TIMEOUT, done));
-    await ended((done) => client.writeBytes(PATH, 0, bytes.subarray(0, 1), TIMEOUT, done));
+    await runOperation((done) => client.invoke({ f: 'create', key: PATH }, TIMEOUT, done));
+    await runOperation((done) => client.writeBytes(PATH, 0, bytes.subarray(0, 1), TIMEOUT, done));
     const writing = performance.now();
-    for (let at = 0; at < bytes.length; at += REQUEST) {
-      await ended((done) => client.writeBytes(PATH, at, bytes.subarray(at, at + REQUEST), TIMEOUT, done));
+    for (let at = 0; at < bytes.length; at += REQUEST_BYTES) {
+      await runOperation((done) =>
+        client.writeBytes(PATH, at, bytes.subarray(at, at + REQUEST_BYTES), TIMEOUT, done),
+      );
     }
     const write = rateSince(writing);
     const reading = performance.now();
     const back: Uint8Array[] = [];
-    for (let at = 0; at < bytes.length; at += REQUEST) {
-      await ended((done) =>
-        client.readBytes(PATH, at, REQUEST, TIMEOUT, (completion, content) => {
+    for (let at = 0; at < bytes.length; at += REQUEST_BYTES) {
+      await runOperation((done) =>
+        client.readBytes(PATH, at, REQUEST_BYTES, TIMEOUT, (completion, content) => {
           back.push(content);
           done(completion);
         }),
@@ -145,7 +147,7 @@ async function streamed(
 }
 
 /** Runs one client operation. Rejects unless it succeeds. */
-function ended(operation: (done: (completion: Completion) => void) => void): Promise<void> {
+function runOperation(operation: (done: (completion: Completion) => void) => void): Promise<void> {
   return new Promise((resolve, reject) => {
     operation((completion) => {
       if (completion.type === 'ok') resolve();

@@ -10,7 +10,7 @@ import { openPackage } from '../harness/go-test/go-package.ts';
 import { runSeeds } from '../harness/seeds/seed-loop.ts';
 import { wasmEngine } from '../harness/go-test/wasm/engine.ts';
 
-const GOAL = 20;
+const TARGET_SPEED = 20;
 const FIXTURE = fileURLToPath(new URL('../../harness/go-test/fixtures/lab/raft', import.meta.url));
 
 const [path = FIXTURE, seeds = '20'] = process.argv.slice(2);
@@ -35,9 +35,9 @@ try {
   const [virtual, cpu] = [tally.virtualMs / 1000, (user + system) / 1e6];
   console.log(
     `${tally.runs} runs, ${tally.failed} failed: ${virtual.toFixed(0)} virtual s in ${cpu.toFixed(1)} s of CPU, ` +
-      `${(virtual / cpu).toFixed(0)} per second (goal: ${GOAL})`,
+      `${(virtual / cpu).toFixed(0)} per second (goal: ${TARGET_SPEED})`,
   );
-  if (virtual / cpu < GOAL) process.exitCode = 1;
+  if (virtual / cpu < TARGET_SPEED) process.exitCode = 1;
 } finally {
   rmSync(scratch, { recursive: true, force: true });
 }

@@ -15,20 +15,20 @@ const PROGRAM = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url)
 const PLAN = 'plans/bugs/raft-kv/stale-read.yaml';
 const ROUNDS = 5;
 const STEPS = 40;
-const DOWN = '\x1b[B';
+const DOWN_KEY = '\x1b[B';
 const PAGE_DOWN = '\x1b[6~';
-const SIZE = { columns: 120, rows: 40 };
+const TERMINAL_SIZE = { columns: 120, rows: 40 };
 
 const given = process.argv[2];
 mkdirSync('results', { recursive: true });
 const out = given === undefined ? mkdtempSync(join('results', 'bench-')) : undefined;
 try {
-  await measure(given ?? (await simulated(out!)));
+  await measure(given ?? (await recordSimulatedRun(out!)));
 } finally {
   if (out !== undefined) rmSync(out, { recursive: true, force: true });
 }
 
-async function simulated(out: string): Promise<string> {
+async function recordSimulatedRun(out: string): Promise<string> {
   const set = ['onViolation=continue', 'workload.rate=1000/s', 'workload.keys=50'];
   const loaded = loadPlan(PLAN, { host: 'sim', seed: '1', time: '1020s', set }, await loadCatalogue());
   if ('problems' in loaded) throw new Error(loaded.problems[0]!.message);
@@ -47,7 +47,11 @@ async function measure(run: string): Promise<void> {
   const firsts: number[] = [];
   const bare: number[] = [];
   for (let round = 0; round < ROUNDS; round++) {
-    bare.push(await timed(() => ended(new Terminal(process.execPath, [PROGRAM, '--version'], SIZE))));
+    bare.push(
+      await elapsedMs(() =>
+        waitForExit(new Terminal(process.execPath, [PROGRAM, '--version'], TERMINAL_SIZE)),
+      ),
+    );
     const begin = performance.now();
     const terminal = inspect(run);
     await terminal.frame('[1 summary]');
@@ -62,19 +66,19 @@ async function measure(run: string): Promise<void> {
   await terminal.frame('[1 summary]');
   terminal.type('2');
   await terminal.frame('[2 ops]');
-  console.log(`step while indexing  ${text(await steps(terminal, DOWN, 1, 2))}`);
+  console.log(`step while indexing  ${text(await steps(terminal, DOWN_KEY, 1, 2))}`);
   await terminal.frame(/^(?!.*reading)/s, 120_000);
   console.log(`indexed after        ${(performance.now() - begin).toFixed(0)} ms`);
   const length = Number(/of ([\d,]+) ops/.exec(terminal.text())![1]!.replaceAll(',', ''));
   console.log(`ops                  ${length.toLocaleString('en-US')}`);
-  console.log(`step                 ${text(await steps(terminal, DOWN, 1, STEPS + 2))}`);
+  console.log(`step                 ${text(await steps(terminal, DOWN_KEY, 1, STEPS + 2))}`);
   const page = terminal.lines().length - 7;
   console.log(`page                 ${text(await steps(terminal, PAGE_DOWN, page, undefined))}`);
   console.log(
-    `to the end           ${(await timed(async () => press(terminal, '\x1b[F', `${length.toLocaleString('en-US')} of`))).toFixed(0)} ms`,
+    `to the end           ${(await elapsedMs(async () => press(terminal, '\x1b[F', `${length.toLocaleString('en-US')} of`))).toFixed(0)} ms`,
   );
   console.log(
-    `to the middle        ${(await timed(async () => press(terminal, 'g510s\r', /▶.* 510\.000/))).toFixed(0)} ms`,
+    `to the middle        ${(await elapsedMs(async () => press(terminal, 'g510s\r', /▶.* 510\.000/))).toFixed(0)} ms`,
   );
   await press(terminal, '\x1b[H', / 1 of/);
 
@@ -82,7 +86,7 @@ async function measure(run: string): Promise<void> {
   await press(terminal, '/key=k7 type=ok\r', 'that match');
   await terminal.frame(/ 1 of [\d,]{2,} that match/);
   console.log(`first matches        ${(performance.now() - search).toFixed(0)} ms`);
-  console.log(`step while searching ${text(await steps(terminal, DOWN, 1, 2))}`);
+  console.log(`step while searching ${text(await steps(terminal, DOWN_KEY, 1, 2))}`);
   await terminal.frame(/^(?!.*searching)/s, 120_000);
   console.log(`filter, all ops      ${(performance.now() - search).toFixed(0)} ms`);
   const peak = /VmHWM:\s+(\d+) kB/.exec(readFileSync(`/proc/${terminal.pid}/status`, 'utf8'))?.[1];
@@ -91,7 +95,7 @@ async function measure(run: string): Promise<void> {
 }
 
 function inspect(run: string): Terminal {
-  return new Terminal(process.execPath, [PROGRAM, 'inspect', run], SIZE);
+  return new Terminal(process.execPath, [PROGRAM, 'inspect', run], TERMINAL_SIZE);
 }
 
 /** Returns the latency in ms of each key press. The first moves the cursor to `from`, and each later one by `by`. */
@@ -102,14 +106,14 @@ async function steps(
   from: number | undefined,
 ): Promise<readonly number[]> {
   const times: number[] = [];
-  let at = from ?? place(terminal) + by;
+  let at = from ?? cursorPosition(terminal) + by;
   for (let step = 0; step < STEPS; step++, at += by) {
-    times.push(await timed(() => press(terminal, key, ` ${at.toLocaleString('en-US')} of`)));
+    times.push(await elapsedMs(() => press(terminal, key, ` ${at.toLocaleString('en-US')} of`)));
   }
   return times;
 }
 
-function place(terminal: Terminal): number {
+function cursorPosition(terminal: Terminal): number {
   return Number(/ ([\d,]+) of/.exec(terminal.text())![1]!.replaceAll(',', ''));
 }
 
@@ -124,12 +128,12 @@ async function quit(terminal: Terminal): Promise<void> {
   terminal.close();
 }
 
-async function ended(terminal: Terminal): Promise<void> {
+async function waitForExit(terminal: Terminal): Promise<void> {
   await terminal.exited;
   terminal.close();
 }
 
-async function timed(work: () => Promise<void>): Promise<number> {
+async function elapsedMs(work: () => Promise<void>): Promise<number> {
   const begin = performance.now();
   await work();
   return performance.now() - begin;

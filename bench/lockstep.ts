@@ -16,7 +16,7 @@ const { values } = parseArgs({
     only: { type: 'string', default: '' },
   },
 });
-const MAINS = [
+const CLI_PATHS = [
   fileURLToPath(new URL('../harness/cli/main.js', import.meta.url)),
   ...(values.baseline === undefined ? [] : [resolve(values.baseline, 'dist/harness/cli/main.js')]),
 ];
@@ -25,7 +25,7 @@ const PROGRAM = `#include <pthread.h>
 static void *work(void *name) { for (int i = 0; i < 20; i++) dprintf(1, "%s", (char *)name); return 0; }
 int main(void) { pthread_t other; pthread_create(&other, 0, work, "a"); work("b"); return pthread_join(other, 0); }
 `;
-const ETCD = `name: etcd
+const ETCD_PLAN = `name: etcd
 system: { name: etcd, nodes: 3 }
 workload: { name: kv, clients: 4, keys: 3, rate: 40/s }
 time: 5s
@@ -36,7 +36,10 @@ explore: { nodes: [3], clients: [4], keys: [3], rate: [40/s], time: [5s], faults
 `;
 const explore = (plan: string, seeds: number): string[] =>
   `explore ${plan} --seed 1 --seeds ${seeds} --jobs 1 --no-steer --no-shrink --keep-going`.split(' ');
-const FAST = ['workload.rate=1000/s', 'workload.clients=32', 'nemesis=[]'].flatMap((one) => ['--set', one]);
+const HIGH_RATE_OPTIONS = ['workload.rate=1000/s', 'workload.clients=32', 'nemesis=[]'].flatMap((one) => [
+  '--set',
+  one,
+]);
 const perSeed = (seeds: number) => (cpu: number) => `${((cpu / seeds) * 1000).toFixed(0)} ms`;
 const perSecond = (cpu: number): string => (countOperations() / cpu).toFixed(0);
 const CASES = [
@@ -54,7 +57,7 @@ const CASES = [
   },
   {
     name: 'operations per CPU second, three etcd members at 1000/s',
-    args: ['run', './etcd.yaml', '--host', 'lockstep', '--seed', '1', ...FAST],
+    args: ['run', './etcd.yaml', '--host', 'lockstep', '--seed', '1', ...HIGH_RATE_OPTIONS],
     shown: perSecond,
   },
 ];
@@ -62,12 +65,12 @@ const CASES = [
 const cwd = mkdtempSync(join(tmpdir(), 'faultline-bench-'));
 try {
   chmodSync(cwd, 0o711);
-  writeFileSync(join(cwd, 'etcd.yaml'), ETCD);
+  writeFileSync(join(cwd, 'etcd.yaml'), ETCD_PLAN);
   await execa('cc', ['-O2', '-pthread', '-x', 'c', '-', '-o', 'program'], { cwd, input: PROGRAM });
-  console.log(`median of ${values.rounds} | this checkout${MAINS.length > 1 ? ' | baseline' : ''}`);
+  console.log(`median of ${values.rounds} | this checkout${CLI_PATHS.length > 1 ? ' | baseline' : ''}`);
   for (const { name, args, shown } of CASES.filter((each) => each.name.includes(values.only))) {
     const cells: string[] = [];
-    for (const main of MAINS) cells.push(shown(await medianCpu(main, args)));
+    for (const main of CLI_PATHS) cells.push(shown(await medianCpu(main, args)));
     console.log([name, ...cells].join(' | '));
   }
 } finally {

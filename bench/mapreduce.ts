@@ -18,9 +18,9 @@ import { systems } from '../systems/index.ts';
 import { processorTimeAt } from './mapreduce/processor-time.ts';
 import { makeText } from './mapreduce/text.ts';
 
-const FILES = 16;
+const INPUT_FILES = 16;
 const REDUCERS = 4;
-const SEQUENTIAL = fileURLToPath(new URL('./mapreduce/sequential.js', import.meta.url));
+const SEQUENTIAL_SCRIPT = fileURLToPath(new URL('./mapreduce/sequential.js', import.meta.url));
 const TIMEOUT = 600_000;
 
 const { values } = parseArgs({
@@ -33,14 +33,14 @@ const median = (times: readonly number[]): number => [...times].sort((a, b) => a
 mkdirSync('results', { recursive: true });
 const folder = mkdtempSync(join('results', 'bench-mapreduce-'));
 try {
-  const names = Array.from({ length: FILES }, (_, at) => `input-${at}`);
+  const names = Array.from({ length: INPUT_FILES }, (_, at) => `input-${at}`);
   const input = join(folder, 'input');
   mkdirSync(input);
   for (const [at, name] of names.entries()) {
-    writeFileSync(join(input, name), makeText(at, (megabytes * 1e6) / FILES));
+    writeFileSync(join(input, name), makeText(at, (megabytes * 1e6) / INPUT_FILES));
   }
   console.log(
-    `word count of ${megabytes} MB in ${FILES} files, ${REDUCERS} partitions; load ${loadavg()[0]!.toFixed(1)}`,
+    `word count of ${megabytes} MB in ${INPUT_FILES} files, ${REDUCERS} partitions; load ${loadavg()[0]!.toFixed(1)}`,
   );
   const times: { sequential: number[]; workers: number[] } = { sequential: [], workers: [] };
   for (let round = 0; round < rounds; round++) {
@@ -49,7 +49,7 @@ try {
     if (workers.output !== sequential.output) throw new Error('the outputs differ');
     times.sequential.push(sequential.ms);
     times.workers.push(workers.ms);
-    console.log(`  sequential ${shown(sequential)}, two workers ${shown(workers)}`);
+    console.log(`  sequential ${formatTimes(sequential)}, two workers ${formatTimes(workers)}`);
   }
   const ratio = median(times.sequential) / median(times.workers);
   console.log(
@@ -69,7 +69,7 @@ interface Run {
 }
 
 async function runSequentially(input: string, names: readonly string[]): Promise<Run> {
-  const { stdout } = await execa(process.execPath, [SEQUENTIAL, input, String(REDUCERS), ...names]);
+  const { stdout } = await execa(process.execPath, [SEQUENTIAL_SCRIPT, input, String(REDUCERS), ...names]);
   return JSON.parse(stdout) as Run;
 }
 
@@ -110,7 +110,7 @@ async function runOnWorkers(directory: string, input: string, names: readonly st
 }
 
 /** Formats wall time and CPU time. CPU time is more reliable on a busy machine. */
-function shown({ ms, processor }: Run): string {
+function formatTimes({ ms, processor }: Run): string {
   return `${seconds(ms)} (processor ${seconds(processor)})`;
 }
 

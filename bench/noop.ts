@@ -12,7 +12,7 @@ import { readHistory } from '../history/reader.ts';
 import { GeneratedSource } from '../harness/runner/generated-source.ts';
 import { Load } from '../harness/runner/load.ts';
 import { RealTime } from '../harness/runner/real-time.ts';
-import { Seconds } from '../harness/runner/seconds.ts';
+import { PerSecondStats } from '../harness/runner/seconds.ts';
 import { randomOf } from '../nemesis/random.ts';
 import type { ClientEnv, System } from '../systems/contract.ts';
 import { workloads } from '../workloads/index.ts';
@@ -58,7 +58,7 @@ const history = new HistoryWriter(
   },
 );
 const workload = workloads['kv']!;
-const seconds = new Seconds();
+const seconds = new PerSecondStats();
 let completed = 0;
 let done = (): void => {};
 const enough = new Promise<void>((resolve) => (done = resolve));

@@ -10,9 +10,9 @@ import { chromium } from 'playwright-core';
 import { svgOf } from '../harness/tui/testing/svg.ts';
 import { Terminal } from '../harness/tui/testing/terminal.ts';
 
-const FAULTLINE = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
-const PICTURES = join('docs', 'pictures');
-const SIZE = { columns: 110, rows: 32 };
+const CLI_PATH = fileURLToPath(new URL('../harness/cli/main.js', import.meta.url));
+const PICTURES_FOLDER = join('docs', 'pictures');
+const TERMINAL_SIZE = { columns: 110, rows: 32 };
 
 // Use a typical results folder, since its path appears in the pictures.
 const out = join('results', 'pictures');
@@ -48,17 +48,17 @@ interface Step {
 
 /** Runs a command and captures its screen at the last step, whose keys must end the command. */
 async function picture(name: string, args: readonly string[], steps: readonly Step[]): Promise<void> {
-  const terminal = new Terminal(process.execPath, [FAULTLINE, ...args], SIZE);
+  const terminal = new Terminal(process.execPath, [CLI_PATH, ...args], TERMINAL_SIZE);
   try {
     for (const [at, { shows, keys }] of steps.entries()) {
       await terminal.frame(shows, 120_000);
       if (at === steps.length - 1) {
         const title = `faultline ${args.slice(0, 2).join(' ')}`;
         writeFileSync(
-          join(PICTURES, `${name}.svg`),
-          svgOf(terminal.runs(), { title, columns: SIZE.columns }),
+          join(PICTURES_FOLDER, `${name}.svg`),
+          svgOf(terminal.runs(), { title, columns: TERMINAL_SIZE.columns }),
         );
-        console.log(`${join(PICTURES, name)}.svg`);
+        console.log(`${join(PICTURES_FOLDER, name)}.svg`);
       }
       terminal.type(keys);
     }
@@ -75,13 +75,13 @@ async function report(run: string): Promise<void> {
     console.log('no chromium here: the picture of the report stays as it is');
     return;
   }
-  execaSync(process.execPath, [FAULTLINE, 'report', run]);
+  execaSync(process.execPath, [CLI_PATH, 'report', run]);
   const browser = await chromium.launch({ executablePath, args: ['--no-sandbox'] });
   try {
     const page = await browser.newPage({ viewport: { width: 1100, height: 1400 }, colorScheme: 'light' });
     await page.goto(pathToFileURL(join(run, 'report.html')).href);
-    await page.screenshot({ path: join(PICTURES, 'report.png') });
-    console.log(join(PICTURES, 'report.png'));
+    await page.screenshot({ path: join(PICTURES_FOLDER, 'report.png') });
+    console.log(join(PICTURES_FOLDER, 'report.png'));
   } finally {
     await browser.close();
   }

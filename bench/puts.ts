@@ -4,7 +4,7 @@ import { HistoryWriter } from '../history/writer.ts';
 import { GeneratedSource } from '../harness/runner/generated-source.ts';
 import { Load } from '../harness/runner/load.ts';
 import { RealTime } from '../harness/runner/real-time.ts';
-import { Seconds } from '../harness/runner/seconds.ts';
+import { PerSecondStats } from '../harness/runner/seconds.ts';
 import { randomOf } from '../nemesis/random.ts';
 import type { ClientEnv, SystemConfig, SystemTraits } from '../systems/contract.ts';
 import { workloads } from '../workloads/index.ts';
@@ -29,7 +29,7 @@ export async function putsPerSecond(
     },
   );
   const workload = workloads['kv']!;
-  const seconds = new Seconds();
+  const seconds = new PerSecondStats();
   let ok = 0;
   const load = new Load({
     system,

@@ -26,7 +26,7 @@ import { work } from '../harness/queue/worker.ts';
 import { faultline, PLAN } from './explore/campaigns.ts';
 
 const SAMPLES = 300;
-const CORES_A_WORKER = 8;
+const CORES_PER_WORKER = 8;
 
 interface Sample {
   readonly ms: number;
@@ -86,9 +86,9 @@ function standIns(cores: number): Threads {
 
 async function seedsPerSecond(cores: number): Promise<number> {
   const end = new AbortController();
-  const workers = Array.from({ length: Math.ceil(cores / CORES_A_WORKER) }, async (_, index) => {
+  const workers = Array.from({ length: Math.ceil(cores / CORES_PER_WORKER) }, async (_, index) => {
     const server = await openServer(redis.url);
-    const threads = Math.min(CORES_A_WORKER, cores - index * CORES_A_WORKER);
+    const threads = Math.min(CORES_PER_WORKER, cores - index * CORES_PER_WORKER);
     const shared = standIns(threads);
     await work({
       server,

@@ -16,16 +16,16 @@ import type { ClientEnv } from '../systems/contract.ts';
 import { system } from '../systems/programs/etcd/index.ts';
 import { CLIENTS, putsPerSecond } from './puts.ts';
 
-const IN_SANDBOX = '--in-sandbox';
+const IN_SANDBOX_FLAG = '--in-sandbox';
 const ROUNDS = 3;
-const MS = 4000;
+const DURATION_MS = 4000;
 const config = { bugs: [], options: defaultOptions(system), workload: 'kv' };
 const median = (values: readonly number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1]!;
-const shown = (values: readonly number[], digits = 0): string =>
+const formatValues = (values: readonly number[], digits = 0): string =>
   values.map((one) => one.toFixed(digits)).join(', ');
 
 const [, , flag, given] = process.argv;
-if (flag === IN_SANDBOX && given !== undefined) {
+if (flag === IN_SANDBOX_FLAG && given !== undefined) {
   await puts(given);
   process.exit();
 }
@@ -36,7 +36,7 @@ try {
   const [program = '', ...args] = intoSandbox([
     process.execPath,
     fileURLToPath(import.meta.url),
-    IN_SANDBOX,
+    IN_SANDBOX_FLAG,
     folder,
   ]);
   const sandbox = spawn(program, args, { stdio: [...SANDBOX_STDIO], env: sandboxEnvironment() });
@@ -67,7 +67,7 @@ async function start(): Promise<void> {
     await run;
   }
   console.log(
-    `command to first operation answered, etcd, 3 nodes: ${median(times).toFixed(2)} s (${shown(times, 2)}); goal: under 3 s`,
+    `command to first operation answered, etcd, 3 nodes: ${median(times).toFixed(2)} s (${formatValues(times, 2)}); goal: under 3 s`,
   );
 }
 
@@ -88,15 +88,15 @@ async function puts(directory: string): Promise<void> {
   const rates: { harness: number[]; bare: number[] } = { harness: [], bare: [] };
   const env = (seed: number): ClientEnv => host.clientEnv(seed);
   for (let round = 0; round < ROUNDS; round++) {
-    rates.harness.push(await putsPerSecond(system, config, env, directory, MS));
+    rates.harness.push(await putsPerSecond(system, config, env, directory, DURATION_MS));
     rates.bare.push(await barePuts(env));
   }
   await host.stop();
   const ratios = rates.harness.map((rate, round) => rate / rates.bare[round]!);
   console.log(
-    `puts a second through the harness: ${shown(rates.harness)}; the same client in a bare loop: ${shown(rates.bare)}`,
+    `puts a second through the harness: ${formatValues(rates.harness)}; the same client in a bare loop: ${formatValues(rates.bare)}`,
   );
-  console.log(`  ratio ${median(ratios).toFixed(2)} (${shown(ratios, 2)}); goal: at least 0.9`);
+  console.log(`  ratio ${median(ratios).toFixed(2)} (${formatValues(ratios, 2)}); goal: at least 0.9`);
 }
 
 /** Returns the puts per second of a loop without generator or history, which only counts successes. */
@@ -113,9 +113,9 @@ async function barePuts(env: (seed: number) => ClientEnv): Promise<number> {
     }
     client.close();
   });
-  await new Promise((resolve) => setTimeout(resolve, MS / 2));
+  await new Promise((resolve) => setTimeout(resolve, DURATION_MS / 2));
   const [before, from] = [ok, performance.now()];
-  await new Promise((resolve) => setTimeout(resolve, MS));
+  await new Promise((resolve) => setTimeout(resolve, DURATION_MS));
   const rate = (ok - before) / ((performance.now() - from) / 1000);
   isOver = true;
   await Promise.all(clients);

@@ -15,7 +15,7 @@ import { RunFolder } from '../harness/store/run-folder.ts';
 const PLAN = 'plans/bugs/raft-kv/stale-read.yaml';
 const ROUNDS = 5;
 /** Waits inside the page, since polling would evaluate strings, which the Content Security Policy forbids. */
-const FIRST_PAINT = `new Promise((resolve) =>
+const FIRST_PAINT_SCRIPT = `new Promise((resolve) =>
   new PerformanceObserver((list) => {
     const [entry] = list.getEntriesByName('first-contentful-paint');
     if (entry) resolve(entry.startTime);
@@ -76,7 +76,7 @@ async function firstPaint(file: string): Promise<number | undefined> {
     for (let round = 0; round < ROUNDS; round++) {
       const page = await browser.newPage();
       await page.goto(pathToFileURL(file).href);
-      paints.push(await page.evaluate<number>(FIRST_PAINT));
+      paints.push(await page.evaluate<number>(FIRST_PAINT_SCRIPT));
       await page.close();
     }
   } finally {

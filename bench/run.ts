@@ -12,8 +12,8 @@ import { systems } from '../systems/index.ts';
 import { startEtcd } from './etcd.ts';
 import { putsPerSecond } from './puts.ts';
 
-const only = process.argv[process.argv.indexOf('--only') + 1] ?? '';
-const wanted = (part: string): boolean => !process.argv.includes('--only') || only === part;
+const selectedPart = process.argv[process.argv.indexOf('--only') + 1] ?? '';
+const isSelected = (part: string): boolean => !process.argv.includes('--only') || selectedPart === part;
 const line = (name: string, figure: string, goal: string): void =>
   console.log(`${name.padEnd(44)} ${figure.padEnd(34)} ${goal}`);
 const median = (values: readonly number[]): number => [...values].sort((a, b) => a - b)[values.length >> 1]!;
@@ -22,10 +22,10 @@ const median = (values: readonly number[]): number => [...values].sort((a, b) =>
 mkdirSync('results', { recursive: true });
 const folder = mkdtempSync(join('results', 'bench-'));
 try {
-  if (wanted('noop')) await noop();
-  if (wanted('puts')) await puts();
-  if (wanted('start')) await start();
-  if (wanted('small')) await small();
+  if (isSelected('noop')) await noop();
+  if (isSelected('puts')) await puts();
+  if (isSelected('start')) await start();
+  if (isSelected('small')) await small();
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

@@ -40,12 +40,12 @@ const rows: Row[] = [];
 for (const file of readdirSync(folder).sort()) {
   const bug = basename(file, '.yaml');
   if (named.length > 0 && !named.includes(bug)) continue;
-  const row = await measured(bug, join(folder, file), catalogue, budget.value);
+  const row = await measureBug(bug, join(folder, file), catalogue, budget.value);
   rows.push(row);
   process.stderr.write(`${bug}: ${row.cells.join(' · ')}\n`);
 }
 const sizes = rows.flatMap(({ size }) => size ?? []);
-const head = [
+const headerRow = [
   'bug',
   'seed',
   'found in',
@@ -60,13 +60,13 @@ const head = [
   'took',
   'violation',
 ];
-const lines = [head, head.map(() => '---'), ...rows.map(({ bug, cells }) => [bug, ...cells])];
+const lines = [headerRow, headerRow.map(() => '---'), ...rows.map(({ bug, cells }) => [bug, ...cells])];
 process.stdout.write(lines.map((line) => `| ${line.join(' | ')} |\n`).join(''));
 process.stdout.write(
   `\nmedian of ${sizes.length}: ${median(sizes.map(({ ops }) => ops))} operations, ${median(sizes.map(({ faults }) => faults))} faults\n`,
 );
 
-async function measured(bug: string, file: string, catalogue: Catalogue, budget: number): Promise<Row> {
+async function measureBug(bug: string, file: string, catalogue: Catalogue, budget: number): Promise<Row> {
   const begin = performance.now();
   const found = await firstFailing(file, catalogue);
   if (found === undefined) return { bug, cells: [`none of ${SEEDS}`], size: undefined };

@@ -8,7 +8,7 @@
 import { execa } from 'execa';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { measureBeside, serve } from './sim/beside.ts';
+import { compareWithBuild, serve } from './sim/beside.ts';
 import { runnerIn, seedsOf } from './sim/build.ts';
 
 const { values } = parseArgs({
@@ -49,7 +49,7 @@ if (values.beside !== undefined) {
     console.error(`${values.beside} has no build of Faultline: run \`npm ci && npm run build\` in it`);
     process.exit(2);
   }
-  const { ours, theirs, ratios } = await measureBeside(values.beside, file, collector);
+  const { ours, theirs, ratios } = await compareWithBuild(values.beside, file, collector);
   line('virtual s a second', `${ours.toFixed(0)}, beside ${theirs.toFixed(0)}`);
   line('  times as fast, in each pair of processes', ratios.map((ratio) => ratio.toFixed(2)).join(', '));
   process.exit();
@@ -80,7 +80,7 @@ line(
   'held after each tenth: flat',
 );
 
-interface Measured {
+interface SeedMeasurement {
   /** Virtual seconds per wall second (`speed`) and per CPU second (`cpu`). They differ on a busy machine. */
   readonly speed: number;
   readonly cpu: number;
@@ -88,8 +88,8 @@ interface Measured {
   readonly verdict: string;
 }
 
-async function measure(count: number, first: number): Promise<Measured[]> {
-  const measured: Measured[] = [];
+async function measure(count: number, first: number): Promise<SeedMeasurement[]> {
+  const measured: SeedMeasurement[] = [];
   for (let seed = first; seed < first + count; seed++) {
     const begin = performance.now();
     const used = process.cpuUsage();

@@ -8,13 +8,13 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { startStdioHost } from '../harness/hosts/stdio/host.ts';
-import { PERFECT } from '../harness/hosts/stdio/settings.ts';
+import { PERFECT_NETWORK } from '../harness/hosts/stdio/settings.ts';
 import { LineFile } from '../harness/runner/line-file.ts';
 import { messageLine } from '../harness/runner/message-line.ts';
 
 const NODES = 25;
 /** Messages in flight per node. */
-const BALLS = 100;
+const MESSAGES_IN_FLIGHT = 100;
 const WARM_UP_MS = 2000;
 const MEASURED_MS = 5000;
 const ROUNDS = 3;
@@ -30,7 +30,7 @@ async function measure(isRecorded: boolean): Promise<void> {
   const host = await startStdioHost({
     command: { argv: [process.execPath, node], env: {} },
     nodes: Array.from({ length: NODES }, (_, number) => `n${number}`),
-    network: PERFECT,
+    network: PERFECT_NETWORK,
     topology: undefined,
     directory: folder,
     seed: 1,
@@ -43,7 +43,8 @@ async function measure(isRecorded: boolean): Promise<void> {
   });
   try {
     const client = host.clientEnv(1);
-    for (const id of host.nodes) client.request(id, { type: 'start', balls: BALLS }, 60_000, () => undefined);
+    for (const id of host.nodes)
+      client.request(id, { type: 'start', balls: MESSAGES_IN_FLIGHT }, 60_000, () => undefined);
     await sleep(WARM_UP_MS);
     const carried = (): number => (host.traffic!() as { readonly messages: number }).messages;
     const [before, begin, cpu] = [carried(), performance.now(), process.cpuUsage()];

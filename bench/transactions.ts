@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { simulate, type Traffic } from '../checkers/transactions/testing/store.ts';
+import { simulate, type TrafficSettings } from '../checkers/transactions/testing/store.ts';
 import { Transactions } from '../checkers/transactions/transactions.ts';
 import type { Json, Op } from '../history/op.ts';
 import { runCheckCommand } from './check/check-command.ts';
@@ -17,7 +17,7 @@ import { forgetPeak, memoryOf } from './check/proc.ts';
 import { longFork, snapshotHistory, type Workload } from './check/snapshot-store.ts';
 import { writeHistory } from './check/write-history.ts';
 
-interface Case extends Traffic {
+interface Case extends TrafficSettings {
   readonly name: string;
   /** The goal for time, in seconds, and for memory, in MB. */
   readonly goal: readonly [seconds: number, megabytes: number] | undefined;

@@ -9,7 +9,7 @@ import { INPUT_OPTIONS, OUTPUT_OPTIONS, importMeta } from './plugins.js';
 const IN_SCRIPT = /[\\/]cli[\\/](?:options[\\/]interpretation-names|check[\\/][\w-]+)\.js$/;
 
 /**
- * Returns the script, for `precompiled` in `harness/built.ts`, and the code of the module through which the script
+ * Returns the script, for `harness/precompiled.ts`, and the code of the module through which the script
  * imports everything that it does not contain.
  */
 export async function bundleCheckScript() {

@@ -2,7 +2,7 @@
  * Result type of the checkers that test a history against a list of rules. Each violation names the few operations that
  * prove it.
  */
-import { listed, type Listed } from './listed.ts';
+import { listed, type TruncatedList } from './listed.ts';
 import type { CheckResult } from './types.ts';
 
 export type Breach = {
@@ -14,13 +14,13 @@ export type Breach = {
 };
 
 export type BreachDetails = {
-  readonly breaches: Listed<Breach>;
+  readonly breaches: TruncatedList<Breach>;
   /** The earliest breach of each kind other than the first. */
   readonly otherKinds: readonly Breach[];
 };
 
 /** Returns the invalid result for a non-empty list, with the earliest breach first. */
-export function breached(checker: string, breaches: readonly Breach[]): CheckResult {
+export function resultForBreaches(checker: string, breaches: readonly Breach[]): CheckResult {
   const sorted = breaches.toSorted((a, b) => Math.max(...a.ops) - Math.max(...b.ops));
   const { kind, what } = sorted[0]!;
   const earliest = new Map<string, Breach>();

@@ -31,7 +31,7 @@ export class Budget {
   readonly #deadline: number;
   readonly #memory: number;
   readonly #parent: Budget | undefined;
-  #left: number;
+  #remainingWork: number;
   #sinceClockRead = 0;
 
   constructor(
@@ -39,14 +39,14 @@ export class Budget {
     parent?: Budget,
   ) {
     this.#deadline = deadline;
-    this.#left = work;
+    this.#remainingWork = work;
     this.#memory = memory;
     this.#parent = parent;
   }
 
   /** The work that remains. */
   get left(): number {
-    return this.#left;
+    return this.#remainingWork;
   }
 
   /**
@@ -54,14 +54,14 @@ export class Budget {
    * this budget.
    */
   part(work: number, reserved = 0): Budget {
-    return new Budget({ work: Math.min(work, this.#left), memory: this.#memory - reserved }, this);
+    return new Budget({ work: Math.min(work, this.#remainingWork), memory: this.#memory - reserved }, this);
   }
 
   /** Call before doing the work. Throws `OutOfBudget`; work that is refused is not charged. */
   spend(work: number): void {
-    if (work > this.#left) throw new OutOfBudget('work');
+    if (work > this.#remainingWork) throw new OutOfBudget('work');
     this.#parent?.spend(work);
-    this.#left -= work;
+    this.#remainingWork -= work;
     this.#sinceClockRead += work;
     if (this.#sinceClockRead < WORK_PER_CLOCK_READ || this.#deadline === Infinity) return;
     if (performance.now() > this.#deadline) throw new OutOfBudget('time');

@@ -1,7 +1,7 @@
 /**
  * A map keyed by function name, looked up for every op. A history has few functions, so a list is faster than a Map.
  */
-const LISTED = 8;
+const MAX_LIST_LENGTH = 8;
 
 export class ByFunction<T> {
   /** All entries, in insertion order. */
@@ -24,7 +24,7 @@ export class ByFunction<T> {
   #add(f: string): T {
     const value = this.#make(f);
     this.entries.set(f, value);
-    if (this.#names.length < LISTED) {
+    if (this.#names.length < MAX_LIST_LENGTH) {
       this.#names.push(f);
       this.#values.push(value);
     }

@@ -5,11 +5,11 @@ import type { Json } from '../history/op.ts';
 import { BANK_FUNCTIONS, bank } from './objects/bank.ts';
 import { COUNTER_FUNCTIONS, counterBounds, type CounterOptions } from './objects/counter-bounds.ts';
 import { ECHO_FUNCTIONS, echo } from './objects/echo.ts';
-import { Everywhere } from './objects/everywhere.ts';
+import { ConvergenceChecker } from './objects/everywhere.ts';
 import { FinalSum } from './objects/final-sum.ts';
 import { gfsRegions, REGION_FUNCTIONS } from './gfs/gfs-regions.ts';
 import { RECORD_FUNCTIONS, recordAppend } from './gfs/record-append.ts';
-import { STALENESS } from './gfs/staleness.ts';
+import { MAX_STALENESS_NS } from './gfs/staleness.ts';
 import { Invariants, type SystemInvariants } from './invariants/invariants.ts';
 import { DRAWS_FUNCTIONS, Draws } from './objects/draws.ts';
 import { Leases, type LeaseOptions } from './leases/lease.ts';
@@ -17,7 +17,7 @@ import { LEASE_FUNCTIONS } from './leases/leases.ts';
 import { Linearizable, type LinearizableOptions } from './linearizable/linearizable.ts';
 import { LongLinearizable, type LongOptions } from './linearizable/long/long-linearizable.ts';
 import { Answers } from './run/answers.ts';
-import { LogPattern, PANICS, type LogPatternOptions } from './run/log-pattern.ts';
+import { LogPattern, PANIC_PATTERN, type LogPatternOptions } from './run/log-pattern.ts';
 import { Logs, LOGS_FUNCTIONS } from './objects/logs.ts';
 import { MAPREDUCE_FUNCTIONS, mapreduceOutput } from './mapreduce/mapreduce-output.ts';
 import { Sequential } from './sequential/sequential.ts';
@@ -30,7 +30,7 @@ import { Durability } from './transactions/durability.ts';
 import type { RequestedLevel } from './transactions/levels.ts';
 import { Transactions } from './transactions/transactions.ts';
 import type { Checker, CheckResult } from './types.ts';
-import { audited } from './user-model/audit.ts';
+import { withModelAudit } from './user-model/audit.ts';
 import { WorkloadCheck, type HistoryCheck } from './workload-check.ts';
 import { withDurableAfter, type DurableAfterOptions } from './objects/durable-after.ts';
 import { WellFormed } from './well-formed.ts';
@@ -89,8 +89,8 @@ const catalogue = {
     functions: undefined,
     make: ({ model, long, ...options }) =>
       long === undefined
-        ? audited('linearizable', model, new Linearizable(needed(model), options))
-        : new LongLinearizable(needed(model), options, long),
+        ? withModelAudit('linearizable', model, new Linearizable(requireModel(model), options))
+        : new LongLinearizable(requireModel(model), options, long),
   },
   sequential: {
     name: 'sequential',
@@ -98,10 +98,15 @@ const catalogue = {
     summary: 'all operations have one order that respects each process and the model; for small histories',
     functions: undefined,
     make: ({ model, timeout, deadline, memory, modelOptions }) =>
-      audited(
+      withModelAudit(
         'sequential',
         model,
-        new Sequential(needed(model), { timeout, deadline, memory, nullReads: modelOptions?.nullReads }),
+        new Sequential(requireModel(model), {
+          timeout,
+          deadline,
+          memory,
+          nullReads: modelOptions?.nullReads,
+        }),
       ),
   },
   set: {
@@ -121,7 +126,7 @@ const catalogue = {
     anomaly: 'lost element',
     summary: 'every added element is in the last read of every node; also measures propagation time',
     functions: SET_FUNCTIONS,
-    make: () => new Everywhere(),
+    make: () => new ConvergenceChecker(),
   },
   echo: {
     name: 'echo',
@@ -178,7 +183,7 @@ const catalogue = {
     name: 'gfs-regions',
     summary: 'each read returns a value that GFS allows for its region; stale reads are allowed for a time',
     functions: REGION_FUNCTIONS,
-    readsAgain: { after: STALENESS / 1e6, times: 4 },
+    readsAgain: { after: MAX_STALENESS_NS / 1e6, times: 4 },
     make: gfsRegions,
   },
   'record-append': {
@@ -256,7 +261,7 @@ const catalogue = {
     name: 'log-pattern',
     summary: 'no line of a node’s log matches a pattern; the default pattern matches panics',
     functions: 'any',
-    make: ({ logPattern = PANICS, logs = () => [] }) => new LogPattern(new RegExp(logPattern), logs),
+    make: ({ logPattern = PANIC_PATTERN, logs = () => [] }) => new LogPattern(new RegExp(logPattern), logs),
   },
   workload: {
     name: 'workload',
@@ -274,7 +279,7 @@ function initialInteger({ initial }: ModelOptions = {}): number | undefined {
   return typeof initial === 'number' ? initial : undefined;
 }
 
-function needed(model: Model | undefined): Model {
+function requireModel(model: Model | undefined): Model {
   if (model === undefined) throw new RangeError('this check needs a model, and the workload has none');
   return model;
 }

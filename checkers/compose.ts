@@ -6,12 +6,12 @@ import { type Limits, LimitWatch } from './limits.ts';
 import type { Checker, CheckResult } from './types.ts';
 
 /** Limits are checked once per this many ops. */
-const OPS_PER_LOOK = 256;
+const OPS_PER_LIMIT_CHECK = 256;
 /**
  * Checkers that must not be interrupted: they enforce the deadline themselves, and an interruption would corrupt their
  * shared state or threads.
  */
-const UNINTERRUPTED = ['linearizable', 'sequential', 'draws'];
+const UNINTERRUPTIBLE_CHECKERS = ['linearizable', 'sequential', 'draws'];
 
 export class CheckerSet {
   readonly #watch: LimitWatch | undefined;
@@ -36,7 +36,7 @@ export class CheckerSet {
   }
 
   push(op: Op): void {
-    if (++this.#ops % OPS_PER_LOOK === 0) this.#exceeded ??= this.#watch?.exceeded();
+    if (++this.#ops % OPS_PER_LIMIT_CHECK === 0) this.#exceeded ??= this.#watch?.exceeded();
     if (this.#exceeded !== undefined) return;
     const running = this.#running;
     for (let at = 0; at < running.length; at++) {
@@ -76,14 +76,14 @@ export class CheckerSet {
 
   async #resultOf(name: string, checker: Checker): Promise<CheckResult> {
     if (this.#exceeded !== undefined) return overLimit(name, this.#exceeded);
-    if (this.#failures.has(name)) return crashed(name, this.#failures.get(name));
+    if (this.#failures.has(name)) return crashResult(name, this.#failures.get(name));
     try {
-      const result = await (this.#watch === undefined || UNINTERRUPTED.includes(name)
+      const result = await (this.#watch === undefined || UNINTERRUPTIBLE_CHECKERS.includes(name)
         ? checker.finish()
         : this.#watch.run(() => checker.finish()));
       return withPlainSummary(result);
     } catch (error) {
-      return error instanceof OutOfBudget ? overLimit(name, error) : crashed(name, error);
+      return error instanceof OutOfBudget ? overLimit(name, error) : crashResult(name, error);
     }
   }
 }
@@ -99,7 +99,7 @@ function overLimit(checker: string, { resource }: OutOfBudget): CheckResult {
   return { checker, verdict: 'unknown', summary, details: null };
 }
 
-function crashed(checker: string, error: unknown): CheckResult {
+function crashResult(checker: string, error: unknown): CheckResult {
   const text = error instanceof Error ? error.message : String(error);
   const stack = error instanceof Error ? (error.stack ?? null) : null;
   return {

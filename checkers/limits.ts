@@ -58,9 +58,9 @@ function bytesInUse(): number {
 }
 
 /** The minimum time for a search, even if reading used up the time limit. Enough for most small histories. */
-const LAST_CHANCE_MS = 100;
+const MIN_SEARCH_MS = 100;
 
 /** Returns what is left of `timeout` before `deadline`, in milliseconds. */
 export function timeLeft(timeout: number, deadline = Infinity): number {
-  return Math.min(timeout, Math.max(LAST_CHANCE_MS, Math.round(deadline - performance.now())));
+  return Math.min(timeout, Math.max(MIN_SEARCH_MS, Math.round(deadline - performance.now())));
 }

@@ -4,12 +4,15 @@
  */
 import type { Json } from '../history/op.ts';
 
-export type Listed<T extends Json> = { readonly count: number; readonly first: readonly T[] };
+export type TruncatedList<T extends Json> = { readonly count: number; readonly first: readonly T[] };
 
-const SHOWN = 32;
+const MAX_LISTED = 32;
 
-export function listed<T, Shown extends Json>(items: readonly T[], show: (item: T) => Shown): Listed<Shown> {
-  return { count: items.length, first: items.slice(0, SHOWN).map(show) };
+export function listed<T, Shown extends Json>(
+  items: readonly T[],
+  show: (item: T) => Shown,
+): TruncatedList<Shown> {
+  return { count: items.length, first: items.slice(0, MAX_LISTED).map(show) };
 }
 
 /** Formats a count with its noun: `1 lost element`, `3 lost elements`. */

@@ -10,7 +10,7 @@ import type { RequestedLevel } from './transactions/levels.ts';
 import { OnlineTransactions } from './transactions/online.ts';
 import { OnlineLinearizable, type FoundViolation, type OnlineProgress } from './linearizable/online.ts';
 
-export interface Asked {
+export interface OnlineCheckOptions {
   readonly checks: readonly CheckerName[];
   readonly model: Model | undefined;
   /** The system's invariants. */
@@ -26,7 +26,12 @@ export interface OnlineChecks {
 }
 
 /** Returns undefined if none of the requested checks can run online. */
-export function onlineChecks({ checks, model, invariants = [], isolation }: Asked): OnlineChecks | undefined {
+export function onlineChecks({
+  checks,
+  model,
+  invariants = [],
+  isolation,
+}: OnlineCheckOptions): OnlineChecks | undefined {
   const keys =
     checks.includes('linearizable') && model !== undefined ? new OnlineLinearizable(model) : undefined;
   const breaches =

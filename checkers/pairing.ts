@@ -2,7 +2,7 @@
 import { ByProcess } from '../history/by-process.ts';
 import { isClientOp, type Op } from '../history/op.ts';
 
-export type Paired =
+export type PairingEvent =
   | { readonly kind: 'invoked'; readonly invocation: Op }
   | { readonly kind: 'completed'; readonly invocation: Op; readonly completion: Op };
 
@@ -30,7 +30,7 @@ export class Pairing {
    * Returns the op with its invocation, or undefined for a non-client op. Throws `MalformedHistoryError`, after which
    * this instance is unusable.
    */
-  push(op: Op): Paired | undefined {
+  push(op: Op): PairingEvent | undefined {
     if (op.index <= this.#index)
       throw new MalformedHistoryError(op, `its index does not follow ${this.#index}`);
     if (op.time < this.#time) throw new MalformedHistoryError(op, `its time is before ${this.#time}`);
@@ -45,7 +45,7 @@ export class Pairing {
     for (const open of this.#processes.values()) if (open !== ENDED) yield open;
   }
 
-  #invoke(op: Op): Paired {
+  #invoke(op: Op): PairingEvent {
     const open = this.#processes.get(op.process);
     if (open === ENDED) {
       throw new MalformedHistoryError(op, `process ${op.process} invokes after an op of unknown outcome`);
@@ -57,7 +57,7 @@ export class Pairing {
     return { kind: 'invoked', invocation: op };
   }
 
-  #complete(op: Op): Paired {
+  #complete(op: Op): PairingEvent {
     const open = this.#processes.get(op.process);
     if (open === undefined || open === ENDED) {
       throw new MalformedHistoryError(

@@ -35,12 +35,12 @@ export function codeFolder(): string {
 /** Returns the file if it exists and is no older than any `.tsbuildinfo`. Published packages lack those files. */
 export function bundledFile(name: string): URL | undefined {
   const file = new URL(`bundled/${name}`, dist);
-  const made = modified(file);
+  const made = modificationTime(file);
   if (made === undefined) return undefined;
   const records = ['.tsbuildinfo', '../checkers/porcupine/dist/.tsbuildinfo'];
-  return records.every((record) => made >= (modified(new URL(record, dist)) ?? 0)) ? file : undefined;
+  return records.every((record) => made >= (modificationTime(new URL(record, dist)) ?? 0)) ? file : undefined;
 }
 
-function modified(file: URL): number | undefined {
+function modificationTime(file: URL): number | undefined {
   return statSync(fileURLToPath(file), { throwIfNoEntry: false })?.mtimeMs;
 }

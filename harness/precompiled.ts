@@ -19,7 +19,7 @@ interface ScriptImports {
   readonly modules: { readonly [path: string]: () => Promise<unknown> };
 }
 
-export interface Precompiled<Exports> {
+export interface PrecompiledScript<Exports> {
   readonly exports: Exports;
   /** Stores the bytecode of all functions that have run so far, unless the script was loaded from a cache. */
   storeCache(): void;
@@ -29,7 +29,7 @@ export interface Precompiled<Exports> {
 const MAX_CACHES = 16;
 
 /** Returns undefined if the script is missing or out of date. */
-export function precompiled<Exports>(name: string): Precompiled<Exports> | undefined {
+export function loadPrecompiled<Exports>(name: string): PrecompiledScript<Exports> | undefined {
   const url = bundledFile(`${name}.script.js`);
   if (url === undefined) return undefined;
   const filename = process.getBuiltinModule('node:url').fileURLToPath(url);
@@ -91,10 +91,10 @@ function writeCache(file: string, bytes: Buffer): void {
 }
 
 /** Built-in modules that are slow to load, and that libraries require although few commands use them. */
-const RARE = /^(?:node:)?(?:child_process|zlib|readline|crypto|net)$/;
+const LAZY_BUILTINS = /^(?:node:)?(?:child_process|zlib|readline|crypto|net)$/;
 
 function lazyBuiltin(name: string): unknown {
   const load = (): Record<PropertyKey, unknown> =>
     process.getBuiltinModule(name) as Record<PropertyKey, unknown>;
-  return RARE.test(name) ? new Proxy({}, { get: (_, member) => load()[member] }) : load();
+  return LAZY_BUILTINS.test(name) ? new Proxy({}, { get: (_, member) => load()[member] }) : load();
 }

@@ -4,14 +4,14 @@ import type { Readable, Writable } from 'node:stream';
 import { deserialize, serialize } from 'node:v8';
 
 /** Each message is preceded by its length, in this many bytes. */
-const HEADER = 4;
+const HEADER_SIZE = 4;
 
 /** Emits `message`. It can be passed to `connect` of `rpc.ts`. */
 export class StreamChannel extends EventEmitter {
   readonly #output: Writable;
   #chunks: Buffer[] = [];
   #length = 0;
-  #needed = HEADER;
+  #needed = HEADER_SIZE;
 
   constructor(input: Readable, output: Writable) {
     super();
@@ -23,7 +23,7 @@ export class StreamChannel extends EventEmitter {
 
   postMessage(message: unknown): void {
     const body = serialize(message);
-    const header = Buffer.alloc(HEADER);
+    const header = Buffer.alloc(HEADER_SIZE);
     header.writeUInt32BE(body.length);
     this.#output.write(Buffer.concat([header, body]));
   }
@@ -35,9 +35,9 @@ export class StreamChannel extends EventEmitter {
     let bytes = Buffer.concat(this.#chunks);
     const messages: unknown[] = [];
     for (;;) {
-      this.#needed = HEADER + (bytes.length < HEADER ? 0 : bytes.readUInt32BE());
+      this.#needed = HEADER_SIZE + (bytes.length < HEADER_SIZE ? 0 : bytes.readUInt32BE());
       if (bytes.length < this.#needed) break;
-      messages.push(deserialize(bytes.subarray(HEADER, this.#needed)));
+      messages.push(deserialize(bytes.subarray(HEADER_SIZE, this.#needed)));
       bytes = bytes.subarray(this.#needed);
     }
     [this.#chunks, this.#length] = [[bytes], bytes.length];

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 import { compiledFile } from './built.ts';
 
-const THREAD = fileURLToPath(compiledFile(import.meta.url, 'thread.cjs'));
+const THREAD_SCRIPT = fileURLToPath(compiledFile(import.meta.url, 'thread.cjs'));
 
 export interface ThreadPool {
   /** Runs a task. Rejects if the task throws or its thread exits. An exited thread is replaced for the next task. */
@@ -16,14 +16,14 @@ export interface ThreadPool {
  * Size of the young generation, MB: large enough that most objects of a seed are dead at the next collection, which
  * copies the live ones.
  */
-const YOUNG = 192;
+const YOUNG_GENERATION_MB = 192;
 
 /** `memory` is the heap limit of each thread, in bytes. */
 export function threadPool(module: URL, threads: number, memory: number): ThreadPool {
   // Loaded on first use, because most checks start no thread.
   const { Piscina } = createRequire(import.meta.url)('piscina') as typeof import('piscina');
   const pool = new Piscina({
-    filename: THREAD,
+    filename: THREAD_SCRIPT,
     workerData: module.href,
     minThreads: threads,
     maxThreads: threads,
@@ -31,7 +31,7 @@ export function threadPool(module: URL, threads: number, memory: number): Thread
     recordTiming: false,
     resourceLimits: {
       maxOldGenerationSizeMb: Math.ceil(memory / 2 ** 20),
-      maxYoungGenerationSizeMb: YOUNG,
+      maxYoungGenerationSizeMb: YOUNG_GENERATION_MB,
     },
   });
   // Ignore errors from idle threads. If the problem persists, the next task reports it.

@@ -5,17 +5,17 @@ import { fileURLToPath } from 'node:url';
 /** The folder of Faultline's own modules: `dist/`, or the repository under test. */
 const OWN_CODE = fileURLToPath(new URL('../', import.meta.url));
 /** Libraries, and Faultline's kit for building systems. Errors thrown in these are attributed to the caller. */
-const LIBRARY = /[\\/](systems[\\/]kit|checkers[\\/]porcupine)[\\/]/;
-const PACKAGE = /[\\/]node_modules[\\/]/;
-const FRAME = /^\s+at (?:async )?(?:.*? \()?((?:file:\/\/|\/|[A-Za-z]:\\).*?):(\d+):\d+\)?$/gm;
+const LIBRARY_PATH = /[\\/](systems[\\/]kit|checkers[\\/]porcupine)[\\/]/;
+const PACKAGE_PATH = /[\\/]node_modules[\\/]/;
+const STACK_FRAME = /^\s+at (?:async )?(?:.*? \()?((?:file:\/\/|\/|[A-Za-z]:\\).*?):(\d+):\d+\)?$/gm;
 
 /** Errors whose message already names what the user has to change. */
-const EXPLAINED = ['SetupError', 'ModelError', 'TextEncodingError'];
+const SELF_EXPLANATORY_ERRORS = ['SetupError', 'ModelError', 'TextEncodingError'];
 
 /** Returns a one-line description if the user's plan or code caused `error`, and undefined otherwise. */
 export function userErrorText(error: unknown): string | undefined {
   if (!(error instanceof Error)) return undefined;
-  if (EXPLAINED.includes(error.name)) return error.message;
+  if (SELF_EXPLANATORY_ERRORS.includes(error.name)) return error.message;
   const frames = framesOf(error);
   if (error.name === 'NondeterminismError') return `${error.message}${placeText(frames)}`;
   if (frames[0]?.isOwn !== false) return undefined;
@@ -35,10 +35,10 @@ interface Frame {
 
 /** Returns the calls in Faultline and in the user's code, innermost first. */
 function framesOf({ stack = '' }: Error): readonly Frame[] {
-  return [...stack.matchAll(FRAME)].flatMap(([, where = '', line = '']) => {
+  return [...stack.matchAll(STACK_FRAME)].flatMap(([, where = '', line = '']) => {
     const file = where.startsWith('file:') ? fileURLToPath(where) : where;
     const isOwn = file.startsWith(OWN_CODE);
-    return LIBRARY.test(file) || (!isOwn && PACKAGE.test(file)) ? [] : [{ file, line, isOwn }];
+    return LIBRARY_PATH.test(file) || (!isOwn && PACKAGE_PATH.test(file)) ? [] : [{ file, line, isOwn }];
   });
 }
 

@@ -6,8 +6,8 @@
 import { fstatSync, readSync } from 'node:fs';
 
 /** Magic number, deflate, FEXTRA, no time, unknown system; then 8 extra bytes: the subfield `FL` of 4 bytes. */
-const SIGNATURE = Buffer.from('1f8b08040000000000ff0800464c0400', 'hex');
-const HEADER_BYTES = SIGNATURE.length + 4;
+const BLOCK_SIGNATURE = Buffer.from('1f8b08040000000000ff0800464c0400', 'hex');
+const HEADER_BYTES = BLOCK_SIGNATURE.length + 4;
 const PLAIN_HEADER_BYTES = 10;
 
 /** Loaded on first use, because most histories are not compressed. */
@@ -15,8 +15,8 @@ const zlib = (): typeof import('node:zlib') => process.getBuiltinModule('node:zl
 
 export function toBlock(lines: Buffer): Buffer {
   const body = zlib().gzipSync(lines, { level: 1 }).subarray(PLAIN_HEADER_BYTES);
-  const block = Buffer.concat([SIGNATURE, Buffer.alloc(4), body]);
-  block.writeUInt32LE(block.length, SIGNATURE.length);
+  const block = Buffer.concat([BLOCK_SIGNATURE, Buffer.alloc(4), body]);
+  block.writeUInt32LE(block.length, BLOCK_SIGNATURE.length);
   return block;
 }
 
@@ -34,9 +34,9 @@ export interface Content {
 /** The content of an open file, as long as the file is now. Only a file of blocks is decompressed. */
 export function contentOf(fd: number): Content {
   const { size } = fstatSync(fd);
-  const head = Buffer.alloc(SIGNATURE.length);
+  const head = Buffer.alloc(BLOCK_SIGNATURE.length);
   readSync(fd, head, 0, head.length, 0);
-  if (head.equals(SIGNATURE)) return new Blocks(fd, size);
+  if (head.equals(BLOCK_SIGNATURE)) return new Blocks(fd, size);
   return { size, read: (buffer, offset, length, position) => readSync(fd, buffer, offset, length, position) };
 }
 
@@ -57,7 +57,7 @@ class Blocks implements Content {
     readSync(fd, edge, 4, HEADER_BYTES, 0);
     while (offset + HEADER_BYTES <= fileSize) {
       const length = edge.readUInt32LE(HEADER_BYTES);
-      if (SIGNATURE.compare(edge, 4, HEADER_BYTES) !== 0 || length < HEADER_BYTES)
+      if (BLOCK_SIGNATURE.compare(edge, 4, HEADER_BYTES) !== 0 || length < HEADER_BYTES)
         throw new Error(`the compressed history is damaged at byte ${offset}`);
       offset += length;
       if (offset > fileSize) break;

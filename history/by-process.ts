@@ -2,7 +2,7 @@
 import type { ProcessId } from './op.ts';
 
 /** Process numbers below this limit use the array. No known history exceeds it. */
-const PLACES = 1 << 20;
+const MAX_ARRAY_PROCESS = 1 << 20;
 
 export class ByProcess<T> {
   readonly #row: (T | undefined)[] = [];
@@ -30,5 +30,5 @@ export class ByProcess<T> {
 }
 
 function hasPlace(process: ProcessId): process is number {
-  return typeof process === 'number' && process >>> 0 === process && process < PLACES;
+  return typeof process === 'number' && process >>> 0 === process && process < MAX_ARRAY_PROCESS;
 }

@@ -15,7 +15,7 @@ const CHUNK_BYTES = 1024 * 1024;
 const GZIP = '1f8b';
 const ZSTD = '28b52ffd';
 /** Binary formats that are recognized but not supported. */
-const PACKED: readonly (readonly [magic: string, name: string, command: string])[] = [
+const UNSUPPORTED_FORMATS: readonly (readonly [magic: string, name: string, command: string])[] = [
   ['504b0304', 'a ZIP archive', 'unzip'],
   ['fd377a585a00', 'an xz file', 'xz -d'],
   ['425a68', 'a bzip2 file', 'bunzip2'],
@@ -33,19 +33,19 @@ export async function* chunksOf(file: string, onCut: () => void = () => {}): Asy
   const isKept = isReadOnce(file);
   const fd = isKept ? await keptCopy(file) : openSync(file, 'r');
   try {
-    yield* utf8Of(unpacked(fd, file, onCut), file);
+    yield* utf8Of(decompress(fd, file, onCut), file);
   } finally {
     if (!isKept) closeSync(fd);
   }
 }
 
-function unpacked(fd: number, file: string, onCut: () => void): AsyncIterable<Buffer> | Iterable<Buffer> {
+function decompress(fd: number, file: string, onCut: () => void): AsyncIterable<Buffer> | Iterable<Buffer> {
   const head = Buffer.alloc(8);
   readSync(fd, head, 0, head.length, 0);
   const magic = head.toString('hex');
-  if (magic.startsWith(GZIP)) return gunzipped(fd, file, onCut);
+  if (magic.startsWith(GZIP)) return gunzipChunks(fd, file, onCut);
   if (magic.startsWith(ZSTD)) return unpackedZstd(piecesOf(fd), file, onCut);
-  const packed = PACKED.find(([start]) => magic.startsWith(start));
+  const packed = UNSUPPORTED_FORMATS.find(([start]) => magic.startsWith(start));
   if (packed === undefined) return piecesOf(fd);
   const [, name, command] = packed;
   const hint = command === '' ? '' : `: unpack it first (${command})`;
@@ -88,7 +88,7 @@ function* piecesOf(fd: number): Generator<Buffer> {
     yield chunk.subarray(0, read);
 }
 
-async function* gunzipped(fd: number, file: string, onCut: () => void): AsyncGenerator<Buffer> {
+async function* gunzipChunks(fd: number, file: string, onCut: () => void): AsyncGenerator<Buffer> {
   let given = 0;
   try {
     for await (const chunk of gunzip(fd)) {

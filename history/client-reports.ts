@@ -7,12 +7,12 @@ import { basename, dirname, join } from 'node:path';
 import type { Json } from './op.ts';
 
 const FILE = 'operations.json';
-const CLIENT = /^client-\d+$/;
+const CLIENT_FOLDER = /^client-\d+$/;
 
 /** Returns the per-client files in a report folder. */
 export function clientReports(folder: string): readonly string[] {
   return readdirSync(folder, { withFileTypes: true })
-    .filter((entry) => CLIENT.test(entry.name) && entry.isDirectory())
+    .filter((entry) => CLIENT_FOLDER.test(entry.name) && entry.isDirectory())
     .map(({ name }) => join(folder, name, FILE))
     .filter((path) => statSync(path, { throwIfNoEntry: false })?.isFile());
 }
@@ -20,7 +20,7 @@ export function clientReports(folder: string): readonly string[] {
 /** Returns the report folder if `file` is one of several per-client files. */
 export function reportAround(file: string): string | undefined {
   const folder = dirname(file);
-  if (basename(file) !== FILE || !CLIENT.test(basename(folder))) return undefined;
+  if (basename(file) !== FILE || !CLIENT_FOLDER.test(basename(folder))) return undefined;
   const report = dirname(folder);
   return clientReports(report).length > 1 ? report : undefined;
 }
@@ -38,7 +38,7 @@ export function watchesIn(path: string): readonly Json[] {
   if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return [];
   return readdirSync(path)
     .map((name) => join(path, name, 'watch.json'))
-    .filter((file) => CLIENT.test(basename(dirname(file))) && existsSync(file))
+    .filter((file) => CLIENT_FOLDER.test(basename(dirname(file))) && existsSync(file))
     .flatMap((file) => readFileSync(file, 'utf8').split('\n'))
     .flatMap((line) => {
       try {

@@ -1,5 +1,5 @@
 /** Reads maps and names alike whether they came from JSON or from EDN, whose values are tagged (`formats/edn-value.ts`). */
-import { isList, isObject, tagged } from './json.ts';
+import { isList, isObject, unwrapTag } from './json.ts';
 import { formatValue } from './notation.ts';
 import type { Json } from './op.ts';
 
@@ -8,7 +8,7 @@ export function entriesOf(
   value: Json | undefined,
 ): readonly (readonly [key: Json, value: Json])[] | undefined {
   if (!isObject(value)) return undefined;
-  const pairs = tagged(value, '#map');
+  const pairs = unwrapTag(value, '#map');
   if (isList(pairs)) return pairs.filter(isList).map(([key = null, held = null]) => [key, held]);
   const entries = Object.entries(value);
   return entries.length === 1 && entries[0]![0].startsWith('#') ? undefined : entries;
@@ -16,6 +16,6 @@ export function entriesOf(
 
 /** The text of a string or a keyword; any other value formatted. */
 export function nameOf(value: Json): string {
-  const word = tagged(value, '#keyword') ?? value;
+  const word = unwrapTag(value, '#keyword') ?? value;
   return typeof word === 'string' ? word : formatValue(word);
 }

@@ -14,9 +14,9 @@ const NAMES = [
   'jepsen.log',
   'operations.json',
 ];
-const PACKED = ['', '.gz', '.zst'];
+const COMPRESSION_SUFFIXES = ['', '.gz', '.zst'];
 /** Jepsen's binary test files. A text history is stored next to them. */
-const BINARY = /^test\.(jepsen|fressian)$/;
+const JEPSEN_BINARY_FILE = /^test\.(jepsen|fressian)$/;
 
 /**
  * Resolves `path` to a history. Accepts a history file, a run folder, an etcd robustness report folder, a Jepsen store
@@ -36,13 +36,15 @@ export function historyAt(path: string): string {
       `${path} holds the operations of only one of ${count} clients, and its reads see the others’ writes; pass the folder that contains them all, ${report}`,
     );
   }
-  if (!BINARY.test(basename(path))) return path;
+  if (!JEPSEN_BINARY_FILE.test(basename(path))) return path;
   return inFolder(dirname(path), `expected one beside ${basename(path)}, which is binary`);
 }
 
 /** Returns the history file in `folder`, the folder itself if it holds per-client files, or undefined. */
 export function historyIn(folder: string): string | undefined {
-  const found = NAMES.flatMap((name) => PACKED.map((packed) => join(folder, name + packed))).find(existsSync);
+  const found = NAMES.flatMap((name) =>
+    COMPRESSION_SUFFIXES.map((packed) => join(folder, name + packed)),
+  ).find(existsSync);
   return found ?? (clientReports(folder).length > 0 ? folder : undefined);
 }
 

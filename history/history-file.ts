@@ -11,7 +11,7 @@ import { fromBlocks, toBlock } from './blocks.ts';
 const PIECE_BYTES = 256 * 1024;
 
 /** The bytes that an append added to the file, and whether that file is the compressed one. */
-export interface Appended {
+export interface AppendedRange {
   readonly from: number;
   readonly to: number;
   readonly isCompressed: boolean;
@@ -41,7 +41,7 @@ export class HistoryFile {
     return this.#isCompressed;
   }
 
-  append(lines: Buffer): Appended {
+  append(lines: Buffer): AppendedRange {
     const isCompressed = this.#isCompressed;
     const from = this.#output.size;
     write(this.#output, isCompressed ? toBlock(lines) : lines);
@@ -104,7 +104,7 @@ export class AppendedLines {
     this.#fd = openSync(path, 'r');
   }
 
-  read({ from, to, isCompressed }: Appended): readonly string[] {
+  read({ from, to, isCompressed }: AppendedRange): readonly string[] {
     if (isCompressed && !this.#isCompressed) {
       closeSync(this.#fd);
       this.#fd = openSync(`${this.#path}.gz`, 'r');

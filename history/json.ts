@@ -34,7 +34,7 @@ export function listAt(json: Json | undefined, name: string): readonly Json[] {
 }
 
 /** Unwraps a single-property object such as `{"#keyword": "read"}`, the JSON form of an EDN value. */
-export function tagged(json: Json | undefined, tag: string): Json | undefined {
+export function unwrapTag(json: Json | undefined, tag: string): Json | undefined {
   return isObject(json) && Object.keys(json).length === 1 ? json[tag] : undefined;
 }
 

@@ -5,12 +5,12 @@
 import { isList, isObject } from './json.ts';
 import type { Json } from './op.ts';
 
-const TAG = /\{"#(?:keyword|symbol|char|int|float|decimal|ratio|set|map|tagged)":/;
+const EDN_TAG = /\{"#(?:keyword|symbol|char|int|float|decimal|ratio|set|map|tagged)":/;
 const MAX_EXCERPT = 80;
 
 export function formatValue(value: Json): string {
   const json = JSON.stringify(value);
-  return TAG.test(json) ? edn(value) : json;
+  return EDN_TAG.test(json) ? edn(value) : json;
 }
 
 /** The beginning of a value, for error messages. */
@@ -22,10 +22,10 @@ export function excerpt(value: Json | undefined): string {
 export function withoutTags(text: string): string {
   let done = '';
   let rest = text;
-  for (let start = rest.search(TAG); start >= 0; start = rest.search(TAG)) {
+  for (let start = rest.search(EDN_TAG); start >= 0; start = rest.search(EDN_TAG)) {
     const end = endOfObject(rest, start);
     if (end === undefined) break;
-    done += rest.slice(0, start) + reformatted(rest.slice(start, end));
+    done += rest.slice(0, start) + jsonToEdn(rest.slice(start, end));
     rest = rest.slice(end);
   }
   return done + rest;
@@ -37,7 +37,7 @@ export function tagsAsText(_name: string, value: Json): Json {
   return (entry !== undefined && others.length === 0 ? taggedEdn(...entry) : undefined) ?? value;
 }
 
-function reformatted(json: string): string {
+function jsonToEdn(json: string): string {
   try {
     return edn(JSON.parse(json) as Json);
   } catch {

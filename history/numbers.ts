@@ -2,7 +2,7 @@
  * Numbers that a double cannot hold. A history stores them as `{"#int": "…"}` or `{"#decimal": "…"}`; people see their
  * digits.
  */
-import { isList, isObject, tagged } from './json.ts';
+import { isList, isObject, unwrapTag } from './json.ts';
 import type { Json } from './op.ts';
 
 const INTEGER = /^-?\d+$/;
@@ -11,7 +11,7 @@ const NUMBER = /^-?\d+(\.\d+)?([eE][+-]?\d+)?$/;
 /** Returns the value of an integer of any width, or undefined if `value` is not an integer. */
 export function integerOf(value: Json | undefined): bigint | undefined {
   if (typeof value === 'number') return Number.isInteger(value) ? BigInt(value) : undefined;
-  const digits = tagged(value, '#int');
+  const digits = unwrapTag(value, '#int');
   return typeof digits === 'string' && INTEGER.test(digits) ? BigInt(digits) : undefined;
 }
 
@@ -25,7 +25,7 @@ export function integerJson(integer: bigint): Json {
 export function jsonText(value: Json): string {
   if (isList(value)) return `[${value.map(jsonText).join(',')}]`;
   if (!isObject(value)) return JSON.stringify(value);
-  const digits = tagged(value, '#int') ?? tagged(value, '#decimal');
+  const digits = unwrapTag(value, '#int') ?? unwrapTag(value, '#decimal');
   if (typeof digits === 'string' && NUMBER.test(digits)) return digits;
   const members = Object.entries(value).map(
     ([name, member]) => `${JSON.stringify(name)}:${jsonText(member)}`,

@@ -7,28 +7,28 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { allReports } from './client-reports.ts';
 
-const STDIN = new Set(['/dev/stdin', '/dev/fd/0', '/proc/self/fd/0']);
-const kept = new Map<string, Promise<number>>();
+const STDIN_PATHS = new Set(['/dev/stdin', '/dev/fd/0', '/proc/self/fd/0']);
+const keptCopies = new Map<string, Promise<number>>();
 
 /** Whether `path` is standard input or anything other than a regular file. */
 export function isReadOnce(path: string): boolean {
-  return STDIN.has(path) || !statSync(path).isFile();
+  return STDIN_PATHS.has(path) || !statSync(path).isFile();
 }
 
 /** Returns a file descriptor for the whole content of `path`. The descriptor stays open. */
 export function keptCopy(path: string, signal?: AbortSignal): Promise<number> {
-  let copy = kept.get(path);
-  if (copy === undefined) kept.set(path, (copy = copyOf(path, signal)));
+  let copy = keptCopies.get(path);
+  if (copy === undefined) keptCopies.set(path, (copy = copyOf(path, signal)));
   return copy;
 }
 
 /** Uses a copy that another thread made. A worker thread cannot read standard input itself. */
 export function adoptCopy(path: string, fd: number): void {
-  kept.set(path, Promise.resolve(fd));
+  keptCopies.set(path, Promise.resolve(fd));
 }
 
 async function copyOf(path: string, signal: AbortSignal | undefined): Promise<number> {
-  const isInput = STDIN.has(path);
+  const isInput = STDIN_PATHS.has(path);
   if (isInput && fstatSync(0).isFile()) return 0;
   const folder = mkdtempSync(join(tmpdir(), 'faultline-input-'));
   const copy = openSync(join(folder, 'copy'), 'wx+');

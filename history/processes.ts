@@ -27,12 +27,12 @@ export class Processes {
     if (doing === undefined || doing === ENDED)
       return `expected process ${op.process} to invoke ${op.f} before its ${op.type}`;
     if (doing.f !== op.f || (op.key !== undefined && doing.key !== op.key))
-      return `expected process ${op.process} to complete ${said(doing)}, but found ${op.type} of ${said(op)}`;
+      return `expected process ${op.process} to complete ${describeOp(doing)}, but found ${op.type} of ${describeOp(op)}`;
     this.#doing.set(op.process, op.type === 'info' ? ENDED : undefined);
     return undefined;
   }
 }
 
-function said({ f, key }: Op): string {
+function describeOp({ f, key }: Op): string {
   return key === undefined ? f : `${f} on key ${JSON.stringify(key)}`;
 }

@@ -1,5 +1,5 @@
 /** Parses transaction steps in the notation of Elle, Maelstrom, Jepsen and others. */
-import { isList, tagged } from './json.ts';
+import { isList, unwrapTag } from './json.ts';
 import type { Json } from './op.ts';
 
 /** One access of a transaction. */
@@ -26,7 +26,7 @@ export function stepsOf(value: Json | undefined): readonly Step[] | undefined {
   const steps: Step[] = [];
   for (const step of value) {
     if (!isList(step) || step.length < 2 || step.length > 3) return undefined;
-    const f = STEPS.get(tagged(step[0], '#keyword') ?? step[0]);
+    const f = STEPS.get(unwrapTag(step[0], '#keyword') ?? step[0]);
     if (f === undefined) return undefined;
     steps.push({ f, key: step[1]!, value: step[2] ?? null });
   }

@@ -5,7 +5,7 @@
 import { HistoryFormatError } from './malformed.ts';
 
 const NEWLINE = 10;
-const RETURN = 13;
+const CARRIAGE_RETURN = 13;
 
 type Decoder = InstanceType<typeof TextDecoder>;
 
@@ -15,8 +15,8 @@ export async function* utf8Of(
 ): AsyncGenerator<Buffer> {
   let hasReturns: boolean | undefined;
   for await (const chunk of inUtf8(chunks, file)) {
-    hasReturns ??= chunk.includes(RETURN) && !chunk.includes(NEWLINE);
-    yield hasReturns ? (chunk.map((byte) => (byte === RETURN ? NEWLINE : byte)) as Buffer) : chunk;
+    hasReturns ??= chunk.includes(CARRIAGE_RETURN) && !chunk.includes(NEWLINE);
+    yield hasReturns ? (chunk.map((byte) => (byte === CARRIAGE_RETURN ? NEWLINE : byte)) as Buffer) : chunk;
   }
 }
 
@@ -34,12 +34,12 @@ async function* inUtf8(
     // Skip the byte order mark.
     const start = isFirst && chunk[0] === 0xef && chunk[1] === 0xbb && chunk[2] === 0xbf ? 3 : 0;
     isFirst = false;
-    yield decoder === undefined ? chunk.subarray(start) : decoded(decoder, chunk, file);
+    yield decoder === undefined ? chunk.subarray(start) : decodeChunk(decoder, chunk, file);
   }
-  if (decoder !== undefined) yield decoded(decoder, undefined, file);
+  if (decoder !== undefined) yield decodeChunk(decoder, undefined, file);
 }
 
-function decoded(decoder: Decoder, chunk: Buffer | undefined, file: string): Buffer {
+function decodeChunk(decoder: Decoder, chunk: Buffer | undefined, file: string): Buffer {
   try {
     return Buffer.from(chunk === undefined ? decoder.decode() : decoder.decode(chunk, { stream: true }));
   } catch {

@@ -9,7 +9,7 @@
  * Lines reach the file in index order. If the harness is killed, the file holds a prefix of the history, perhaps
  * with an incomplete last line. A prefix of a linearizable history is linearizable, so it can still be checked.
  */
-import { HistoryFile, type Appended } from './history-file.ts';
+import { HistoryFile, type AppendedRange } from './history-file.ts';
 import { LONG_HISTORY_BYTES } from './long.ts';
 import type { Op } from './op.ts';
 import { opOf, type Entry, type Recorder } from './recorder.ts';
@@ -40,7 +40,7 @@ export class HistoryWriter implements Recorder {
   #closed = false;
   #failed = false;
   readonly #onError: (error: HistoryWriteError) => void;
-  readonly #onFlush: (appended: Appended) => void;
+  readonly #onFlush: (appended: AppendedRange) => void;
 
   /**
    * Creates the file at `path`, which must not exist. `now` returns nanoseconds since the start of the run.
@@ -51,7 +51,7 @@ export class HistoryWriter implements Recorder {
     path: string,
     now: () => number,
     onError: (error: HistoryWriteError) => void,
-    onFlush: (appended: Appended) => void = () => {},
+    onFlush: (appended: AppendedRange) => void = () => {},
     compressAbove = LONG_HISTORY_BYTES,
   ) {
     this.#path = path;
@@ -92,7 +92,7 @@ export class HistoryWriter implements Recorder {
     const lines = Buffer.from(`${this.#pending.join('\n')}\n`);
     this.#pending = [];
     this.#pendingChars = 0;
-    let appended: Appended;
+    let appended: AppendedRange;
     try {
       appended = this.#file.append(lines);
     } catch (cause) {

@@ -16,7 +16,7 @@
  *
  * Each change is tracked until it is undone, so `releaseAll` leaves nothing behind.
  */
-import { extended } from '../history/extended.ts';
+import { extendObject } from '../history/extended.ts';
 import type { NodeId } from '../systems/contract.ts';
 import type { Clock } from './clock.ts';
 import { combineShapes, combineSkews, combineDiskFaults, errorAt, type SkewSince } from './composition.ts';
@@ -116,7 +116,7 @@ export class Holds {
     };
     try {
       for (const { node, skew } of skewed)
-        taken.push(await this.#skews.hold([node], extended(skew, { since })));
+        taken.push(await this.#skews.hold([node], extendObject(skew, { since })));
     } catch (error) {
       await undo(release, error);
       throw error;

@@ -2,14 +2,14 @@
  * The bank workload. Transfers move money between accounts without creating or destroying any, so every read of all
  * accounts must sum to the same total, even during transfers. All accounts form one object.
  */
-import { extended } from '../history/extended.ts';
+import { extendObject } from '../history/extended.ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
 import { integer } from './objects.ts';
-import type { Generator, Random, Words, Workload, WorkloadOptions } from './types.ts';
+import type { Generator, Random, ClientTranslation, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
 /** The greatest amount of one transfer. */
-const MOST = 5;
+const MAX_AMOUNT = 5;
 
 const FUNCTIONS = { transfer: 1, read: 1 };
 
@@ -43,7 +43,7 @@ class BankGenerator implements Generator {
     if (f === 'read') return { f };
     const from = this.#random.int(this.#accounts);
     const to = (from + 1 + this.#random.int(this.#accounts - 1)) % this.#accounts;
-    const amount = 1 + this.#random.int(MOST);
+    const amount = 1 + this.#random.int(MAX_AMOUNT);
     return { f, value: { from: accountName(from), to: accountName(to), amount } };
   }
 
@@ -54,11 +54,11 @@ class BankGenerator implements Generator {
 
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'read' || completion.type !== 'ok') return completion;
-  return extended(completion, { value: balances(value ?? {}) });
+  return extendObject(completion, { value: balances(value ?? {}) });
 }
 
 /** Maps bank operations to transactions. Each account is stored as a list of its credits and debits. */
-function inTransactions({ keys }: Pick<WorkloadOptions, 'keys'>): Words {
+function inTransactions({ keys }: Pick<WorkloadOptions, 'keys'>): ClientTranslation {
   const accounts = Array.from({ length: accountsOf(keys) }, (_, at) => accountName(at));
   return {
     toClient({ f, value }) {
@@ -83,7 +83,7 @@ function inTransactions({ keys }: Pick<WorkloadOptions, 'keys'>): Words {
         account,
         (moved ?? []).reduce((sum, one) => sum + one, 0),
       ]);
-      return extended(completion, { value: Object.fromEntries(sums) as Json });
+      return extendObject(completion, { value: Object.fromEntries(sums) as Json });
     },
   };
 }

@@ -1,5 +1,5 @@
 /** The counter workload. Each read must return a sum that the counter could have had during the read. */
-import { extended } from '../history/extended.ts';
+import { extendObject } from '../history/extended.ts';
 import { counter as counterModel } from 'porcupine-ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
 import { integer, keyName } from './objects.ts';
@@ -7,7 +7,7 @@ import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
 /** The largest increment. Increments vary so that a sum reveals more about which of them it includes. */
-const MOST = 5;
+const MAX_INCREMENT = 5;
 
 const FUNCTIONS = { add: 1, read: 1 };
 
@@ -38,7 +38,7 @@ class CounterGenerator implements Generator {
   next(): Invocation {
     const f = this.#weights.draw(this.#random);
     const key = this.#keys[this.#random.int(this.#keys.length)]!;
-    return f === 'read' ? { f, key } : { f, key, value: 1 + this.#random.int(MOST) };
+    return f === 'read' ? { f, key } : { f, key, value: 1 + this.#random.int(MAX_INCREMENT) };
   }
 
   final(): readonly Invocation[] {
@@ -49,5 +49,5 @@ class CounterGenerator implements Generator {
 /** Discards the result of `add`, which is often the new sum. A missing counter reads as 0. */
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'read' || completion.type !== 'ok') return completion;
-  return extended(completion, { value: integer(value ?? 0) });
+  return extendObject(completion, { value: integer(value ?? 0) });
 }

@@ -3,7 +3,7 @@
  * Clients cannot know the token in advance, so a read after a failover tests that a value chosen by one replica reached
  * the other.
  */
-import { extended } from '../history/extended.ts';
+import { extendObject } from '../history/extended.ts';
 import { KeyedGenerator, type Vocabulary } from './keyed.ts';
 import type { Workload } from './types.ts';
 
@@ -25,7 +25,7 @@ export const draw: Workload = {
   toClient: (invocation) => (invocation.f === 'read' ? { ...invocation, f: 'get' } : invocation),
   fromClient({ f }, { value, ...completion }) {
     if (completion.type !== 'ok') return completion;
-    if (f === 'read') return extended(completion, { value: value ?? null });
-    return value === undefined ? completion : extended(completion, { value });
+    if (f === 'read') return extendObject(completion, { value: value ?? null });
+    return value === undefined ? completion : extendObject(completion, { value });
   },
 };

@@ -25,9 +25,9 @@ export interface Vocabulary {
 }
 
 /** The number of recently written values that a cas may expect. */
-const RECENT = 4;
-/** Divisible by every number up to `RECENT`, so that a random pick modulo the list length is uniform. */
-const PICKS = 12;
+const RECENT_VALUES = 4;
+/** Divisible by every number up to `RECENT_VALUES`, so that a random pick modulo the list length is uniform. */
+const PICK_RANGE = 12;
 /** The percentage of cas operations that expect the last observed value, if there is one. */
 const EXPECT_SEEN = 75;
 
@@ -75,7 +75,7 @@ export class KeyedGenerator implements Generator {
       case 'append':
         return { f, key, value: ` ${++state.count}` };
       case 'cas': {
-        const expected = this.#expected(state);
+        const expected = this.#chooseExpected(state);
         return { f, key, value: [expected, this.#write(state)] };
       }
     }
@@ -103,7 +103,7 @@ export class KeyedGenerator implements Generator {
         state.seen = Array.isArray(value) ? value[1] : undefined;
         return;
       case 'append':
-        state.seen = appended(state.seen, value);
+        state.seen = valueAfterAppend(state.seen, value);
         return;
       case 'delete':
         state.seen = null;
@@ -119,7 +119,7 @@ export class KeyedGenerator implements Generator {
   #write(state: KeyState): Json {
     const value = this.#vocabulary.value(++state.count);
     state.recent.push(value);
-    if (state.recent.length > RECENT) state.recent.shift();
+    if (state.recent.length > RECENT_VALUES) state.recent.shift();
     return value;
   }
 
@@ -127,8 +127,8 @@ export class KeyedGenerator implements Generator {
    * Chooses the expected value of a cas. Always consumes two random numbers, so that a different response from the
    * system does not change all later operations.
    */
-  #expected({ seen, recent }: KeyState): Json {
-    const [chance, picked] = [this.#random.int(100), this.#random.int(PICKS)];
+  #chooseExpected({ seen, recent }: KeyState): Json {
+    const [chance, picked] = [this.#random.int(100), this.#random.int(PICK_RANGE)];
     if (seen !== undefined && seen !== null && chance < EXPECT_SEEN) return seen;
     if (recent.length > 0) return recent[picked % recent.length]!;
     return this.#vocabulary.value(0);
@@ -136,7 +136,7 @@ export class KeyedGenerator implements Generator {
 }
 
 /** Returns a key's value after an append, or undefined if the previous value is unknown. */
-function appended(seen: Json | undefined, value: Json | undefined): Json | undefined {
+function valueAfterAppend(seen: Json | undefined, value: Json | undefined): Json | undefined {
   if (typeof value !== 'string') return undefined;
   if (seen === null) return value;
   return typeof seen === 'string' ? seen + value : undefined;

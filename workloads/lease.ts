@@ -2,7 +2,7 @@
  * The lease workload. A client acquires a lock with a time to live, renews it a few times, and then releases the lock or
  * lets it expire. A client that is stalled or whose operation times out stops renewing.
  */
-import { extended } from '../history/extended.ts';
+import { extendObject } from '../history/extended.ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
 import { integer, keyName } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
@@ -14,7 +14,7 @@ import { Weights } from './weights.ts';
  */
 const FUNCTIONS = { acquire: 1, renew: 12, release: 3, revoke: 0 };
 /** The time to live in ms: the shortest lease that common servers grant with their default settings. */
-const TTL = 2000;
+const TTL_MS = 2000;
 
 export const lease: Workload = {
   name: 'lease',
@@ -31,7 +31,7 @@ export const lease: Workload = {
     if (completion.type !== 'ok') return completion;
     if ((f === 'renew' || f === 'revoke') && value === false)
       return { ...completion, type: 'fail', error: 'not held' };
-    return f === 'acquire' ? extended(completion, { value: integer(value ?? null) }) : completion;
+    return f === 'acquire' ? extendObject(completion, { value: integer(value ?? null) }) : completion;
   },
 };
 
@@ -42,7 +42,7 @@ class LeaseGenerator implements Generator {
   readonly #keys: number;
   #leases = 0;
   /** The `acquire` of the lease that each process believes it holds. */
-  readonly #held = new Map<number, Invocation>();
+  readonly #heldLeases = new Map<number, Invocation>();
   /** The `acquire` operations in progress. */
   readonly #waiting = new Set<Invocation>();
   readonly #processes = new WeakMap<Invocation, number>();
@@ -55,9 +55,9 @@ class LeaseGenerator implements Generator {
 
   next(process: number): Invocation {
     const drawn = this.#weights.draw(this.#random);
-    const held = this.#held.get(process);
+    const held = this.#heldLeases.get(process);
     if (drawn === 'revoke') {
-      const others = [...this.#waiting, ...this.#held.values()];
+      const others = [...this.#waiting, ...this.#heldLeases.values()];
       if (others.length > 0) return { ...others[this.#random.int(others.length)]!, f: drawn };
     }
     const f = drawn === 'revoke' ? 'acquire' : drawn;
@@ -65,7 +65,7 @@ class LeaseGenerator implements Generator {
       held === undefined || f === 'acquire'
         ? this.#acquire(1 + this.#random.int(this.#keys))
         : { ...held, f };
-    if (invocation.f !== 'renew') this.#held.delete(process);
+    if (invocation.f !== 'renew') this.#heldLeases.delete(process);
     if (invocation.f === 'acquire') this.#waiting.add(invocation);
     this.#processes.set(invocation, process);
     return invocation;
@@ -75,8 +75,8 @@ class LeaseGenerator implements Generator {
     this.#waiting.delete(invocation);
     const process = this.#processes.get(invocation);
     if (process === undefined) return;
-    if (type !== 'ok') this.#held.delete(process);
-    else if (invocation.f === 'acquire') this.#held.set(process, invocation);
+    if (type !== 'ok') this.#heldLeases.delete(process);
+    else if (invocation.f === 'acquire') this.#heldLeases.set(process, invocation);
   }
 
   /** Acquires every lock, because each must become free once its holder stops renewing it. */
@@ -85,6 +85,6 @@ class LeaseGenerator implements Generator {
   }
 
   #acquire(key: number): Invocation {
-    return { f: 'acquire', key: keyName(key), value: { holder: `h${++this.#leases}`, ttl: TTL } };
+    return { f: 'acquire', key: keyName(key), value: { holder: `h${++this.#leases}`, ttl: TTL_MS } };
   }
 }

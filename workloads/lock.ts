@@ -6,7 +6,7 @@
  * After an operation with an unknown outcome, a lock may stay held forever or until it expires. Both are valid and
  * clients cannot distinguish them, so the generator retires that lock and uses a new one.
  */
-import { extended } from '../history/extended.ts';
+import { extendObject } from '../history/extended.ts';
 import { fencedMutex } from 'porcupine-ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
 import { integer, keyName, keyNumber } from './objects.ts';
@@ -42,7 +42,7 @@ class LockGenerator implements Generator {
   readonly #locks: string[];
   #made: number;
   /** The locks held by each process. */
-  readonly #held = new Map<number, string[]>();
+  readonly #heldLocks = new Map<number, string[]>();
   readonly #open = new Map<Invocation, Attempt>();
 
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
@@ -55,8 +55,8 @@ class LockGenerator implements Generator {
   /** A process that holds no lock always acquires, and a process that holds every lock always releases. */
   next(process: number): Invocation {
     const drawn = this.#weights.draw(this.#random);
-    const pick = this.#random.int(PICKS);
-    const held = this.#held.get(process) ?? [];
+    const pick = this.#random.int(PICK_RANGE);
+    const held = this.#heldLocks.get(process) ?? [];
     const others = this.#locks.filter((key) => !held.includes(key));
     const f = held.length === 0 ? 'acquire' : others.length === 0 ? 'release' : drawn;
     const among = f === 'release' ? held : others;
@@ -75,14 +75,14 @@ class LockGenerator implements Generator {
     if (attempt === undefined) return;
     this.#open.delete(invocation);
     const { process, key } = attempt;
-    const held = this.#held.get(process) ?? [];
+    const held = this.#heldLocks.get(process) ?? [];
     if (type === 'info') {
       // An unknown outcome ends the process, and no other process can release its locks.
-      this.#held.delete(process);
+      this.#heldLocks.delete(process);
       for (const lost of new Set([...held, key])) this.#replace(lost);
     } else if (type === 'ok') {
       const rest = held.filter((other) => other !== key);
-      this.#held.set(process, invocation.f === 'acquire' ? [...rest, key] : rest);
+      this.#heldLocks.set(process, invocation.f === 'acquire' ? [...rest, key] : rest);
     }
   }
 
@@ -98,7 +98,7 @@ class LockGenerator implements Generator {
 }
 
 /** Much larger than the number of locks, so that a random pick modulo that number is nearly uniform. */
-const PICKS = 2 ** 20;
+const PICK_RANGE = 2 ** 20;
 
 /** Returns the owner name sent with each request, because processes may share a connection. */
 function holderName(process: number): string {
@@ -109,5 +109,5 @@ function holderName(process: number): string {
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f === 'release') return completion.type === 'fail' ? { ...completion, type: 'info' } : completion;
   if (completion.type !== 'ok' || value === undefined) return completion;
-  return extended(completion, { value: integer(value) });
+  return extendObject(completion, { value: integer(value) });
 }

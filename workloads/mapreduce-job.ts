@@ -9,8 +9,8 @@ import type { Invocation, Json } from '../systems/contract.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 
 /** The percentage of `run` operations that resubmit an earlier job. */
-const AGAIN = 20;
-const GRID = 2 ** 30;
+const RESUBMIT_PERCENT = 20;
+const RANDOM_RESOLUTION = 2 ** 30;
 const SYLLABLES = ['ka', 'ro', 'mi', 'ten', 'sul', 'vel'];
 
 interface AskedFor {
@@ -56,11 +56,11 @@ class JobGenerator implements Generator {
 
   /** Consumes the same random numbers regardless of earlier jobs, so that an extra job does not change later jobs. */
   #run(f: 'run' | 'run-module'): Invocation {
-    const [again, which] = [this.#random.int(100), this.#random.int(GRID)];
+    const [again, which] = [this.#random.int(100), this.#random.int(RANDOM_RESOLUTION)];
     const spec = this.#drawSpec(f);
     const known = this.#jobs.filter((job) => job.f === f);
     const isFull = this.#jobs.length >= this.#options.keys;
-    if (known.length > 0 && (isFull || again < AGAIN)) {
+    if (known.length > 0 && (isFull || again < RESUBMIT_PERCENT)) {
       const { key, spec } = known[which % known.length]!;
       return { f, key, value: spec };
     }
@@ -76,7 +76,7 @@ class JobGenerator implements Generator {
     const input = {
       reducers: 1 + random.int(4),
       splits: 1 + random.int(6),
-      seed: random.int(GRID),
+      seed: random.int(RANDOM_RESOLUTION),
       size: 100 + random.int(900),
     };
     if (f === 'run-module') return { kind: 'module', ...input };
@@ -86,7 +86,7 @@ class JobGenerator implements Generator {
   #drawFunction(): string {
     const weights = Object.entries(this.#options.ops).filter(([, weight]) => weight > 0);
     const total = weights.reduce((sum, [, weight]) => sum + weight, 0);
-    let left = (this.#random.int(GRID) / GRID) * total;
+    let left = (this.#random.int(RANDOM_RESOLUTION) / RANDOM_RESOLUTION) * total;
     for (const [f, weight] of weights) {
       left -= weight;
       if (left < 0) return f;

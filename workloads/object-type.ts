@@ -3,7 +3,7 @@ import type { Model } from 'porcupine-ts';
 import type { Invocation, Json } from '../systems/contract.ts';
 import type { Workload } from './types.ts';
 
-const BY_MODEL: { readonly [model: string]: string } = {
+const TYPE_BY_MODEL: { readonly [model: string]: string } = {
   kv: 'kv',
   register: 'kv',
   'string-append': 'text',
@@ -21,7 +21,7 @@ const BY_MODEL: { readonly [model: string]: string } = {
   semaphore: 'lock',
 };
 
-const BY_CHECK: { readonly [check: string]: string } = {
+const TYPE_BY_CHECK: { readonly [check: string]: string } = {
   bank: 'bank',
   counter: 'counter',
   'final-sum': 'counter',
@@ -34,9 +34,9 @@ const BY_CHECK: { readonly [check: string]: string } = {
 /** Returns the declared type, or the type that the model or the checks imply; undefined if nothing implies one. */
 export function objectTypeOf({ object, model, checks, functions }: Workload): string | undefined {
   if (object !== undefined) return object;
-  if (model !== undefined && Object.hasOwn(BY_MODEL, model.name)) return BY_MODEL[model.name];
-  const checked = checks.find((check) => Object.hasOwn(BY_CHECK, check));
-  if (checked !== undefined) return BY_CHECK[checked];
+  if (model !== undefined && Object.hasOwn(TYPE_BY_MODEL, model.name)) return TYPE_BY_MODEL[model.name];
+  const checked = checks.find((check) => Object.hasOwn(TYPE_BY_CHECK, check));
+  if (checked !== undefined) return TYPE_BY_CHECK[checked];
   if (Object.hasOwn(functions, 'transfer')) return 'bank';
   return model !== undefined && Object.hasOwn(functions, 'add') ? byInitialState(model) : undefined;
 }

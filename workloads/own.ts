@@ -2,7 +2,7 @@
  * Workloads defined inline in a plan. The plan specifies the model, the functions to invoke, their weights, their
  * operation names in the client, and their argument values.
  */
-import { extended } from '../history/extended.ts';
+import { extendObject } from '../history/extended.ts';
 import { models } from 'porcupine-ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
 import { integer, keyName } from './objects.ts';
@@ -41,7 +41,7 @@ function signatureOf(model: string, f: string): Signature {
 }
 
 /** The argument types that can be generated if the plan specifies no values. */
-const COUNTED = ['value', 'number', 'integer', 'text', '[expected, new]'];
+const GENERATED_TYPES = ['value', 'number', 'integer', 'text', '[expected, new]'];
 
 /** Returns all functions of a model that need no explicit values, with equal weights. */
 export function usualFunctions(model: string): OwnWorkload['functions'] {
@@ -52,7 +52,7 @@ export function usualFunctions(model: string): OwnWorkload['functions'] {
 /** Returns whether the plan must specify argument values for this function. */
 export function needsValues(model: string, f: string): boolean {
   const { takes } = signatureOf(model, f);
-  return takes !== '' && !isOptional(takes) && !COUNTED.includes(takes);
+  return takes !== '' && !isOptional(takes) && !GENERATED_TYPES.includes(takes);
 }
 
 /** Matches signatures such as `count, or 1`. */
@@ -93,8 +93,8 @@ function isOfTexts({ model, functions }: OwnWorkload): boolean {
 function fromClient({ answers }: Signature, isOfNumbers: boolean, completion: Completion): Completion {
   if (answers === '' || completion.type !== 'ok') return completion;
   const value = completion.value ?? null;
-  if (!isOfNumbers) return extended(completion, { value });
-  return extended(completion, { value: Array.isArray(value) ? value.map(integer) : integer(value) });
+  if (!isOfNumbers) return extendObject(completion, { value });
+  return extendObject(completion, { value: Array.isArray(value) ? value.map(integer) : integer(value) });
 }
 
 interface ObjectState {
@@ -109,7 +109,7 @@ interface ObjectState {
 }
 
 class OwnGenerator implements Generator {
-  readonly #own: OwnWorkload;
+  readonly #definition: OwnWorkload;
   readonly #weights: Weights;
   readonly #random: Random;
   readonly #objects: readonly ObjectState[];
@@ -119,7 +119,7 @@ class OwnGenerator implements Generator {
 
   constructor(own: OwnWorkload, { keys, ops }: WorkloadOptions, random: Random) {
     const names = Object.keys(own.functions);
-    this.#own = own;
+    this.#definition = own;
     this.#weights = new Weights(ops, names);
     this.#random = random;
     this.#isOfTexts = isOfTexts(own);
@@ -141,7 +141,7 @@ class OwnGenerator implements Generator {
     const object = this.#objects[this.#random.int(this.#objects.length)]!;
     const value = this.#value(f, object);
     if (this.#isPut(f)) object.held++;
-    return { f, ...named(object), ...(value !== undefined && { value }) };
+    return { f, ...keyField(object), ...(value !== undefined && { value }) };
   }
 
   listed({ f, key }: Invocation): void {
@@ -155,7 +155,8 @@ class OwnGenerator implements Generator {
     const isGone = this.#isPut(f) ? type === 'fail' : this.#gives(f) && type === 'ok' && answer !== null;
     if (isGone) object.held--;
     if (type !== 'ok' || value === undefined) return;
-    object.last = signatureOf(this.#own.model, f).takes === '[expected, new]' ? (value as Json[])[1]! : value;
+    object.last =
+      signatureOf(this.#definition.model, f).takes === '[expected, new]' ? (value as Json[])[1]! : value;
   }
 
   /** Reads every object. Containers are drained, because only an empty container reveals lost elements. */
@@ -164,31 +165,31 @@ class OwnGenerator implements Generator {
       this.#reads.flatMap((f) =>
         Array.from({ length: this.#gives(f) ? Math.max(0, object.held) + 1 : 1 }, () => ({
           f,
-          ...named(object),
+          ...keyField(object),
         })),
       ),
     );
   }
 
   #gives(f: string): boolean {
-    return signatureOf(this.#own.model, f).answers.endsWith('or empty');
+    return signatureOf(this.#definition.model, f).answers.endsWith('or empty');
   }
 
   #isPut(f: string): boolean {
-    const { takes, answers } = signatureOf(this.#own.model, f);
+    const { takes, answers } = signatureOf(this.#definition.model, f);
     return takes !== '' && answers === '';
   }
 
   #value(f: string, object: ObjectState): Json | undefined {
-    const { value } = this.#own.functions[f]!;
+    const { value } = this.#definition.functions[f]!;
     if (typeof value === 'string') return value.replaceAll('{n}', String(++object.made));
     if (value !== undefined) {
       return isList(value)
         ? value[this.#random.int(value.length)]!
         : value.min + this.#random.int(value.max - value.min + 1);
     }
-    const { takes, answers } = signatureOf(this.#own.model, f);
-    if (!COUNTED.includes(takes)) return undefined;
+    const { takes, answers } = signatureOf(this.#definition.model, f);
+    if (!GENERATED_TYPES.includes(takes)) return undefined;
     // Query a value that is plausibly present, so that both hits and misses occur.
     if (answers !== '') return 1 + this.#random.int(object.made + 1);
     const made = ++object.made;
@@ -197,4 +198,4 @@ class OwnGenerator implements Generator {
   }
 }
 
-const named = ({ key }: ObjectState): { readonly key?: string } => (key === undefined ? {} : { key });
+const keyField = ({ key }: ObjectState): { readonly key?: string } => (key === undefined ? {} : { key });

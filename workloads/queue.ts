@@ -5,7 +5,7 @@
  * The default check requires only that enqueued elements are dequeued. Use `checks: [linearizable]` to also require
  * FIFO order and exactly-once delivery.
  */
-import { extended } from '../history/extended.ts';
+import { extendObject } from '../history/extended.ts';
 import { fifoQueue } from 'porcupine-ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
 import { integer, keyName } from './objects.ts';
@@ -58,12 +58,12 @@ class QueueGenerator implements Generator {
   }
 
   listed({ f, key }: Invocation): void {
-    const queue = this.#named(key);
+    const queue = this.#queueOf(key);
     if (f === 'enqueue' && queue) queue.held++;
   }
 
   completed({ f, key }: Invocation, { type, value }: Completion): void {
-    const queue = this.#named(key);
+    const queue = this.#queueOf(key);
     if (!queue) return;
     const isGone = f === 'enqueue' ? type === 'fail' : type === 'ok' && value !== null;
     if (isGone) queue.held--;
@@ -76,7 +76,7 @@ class QueueGenerator implements Generator {
     );
   }
 
-  #named(key: string | undefined): QueueState | undefined {
+  #queueOf(key: string | undefined): QueueState | undefined {
     return this.#queues.find((queue) => queue.key === key);
   }
 }
@@ -84,5 +84,5 @@ class QueueGenerator implements Generator {
 /** A dequeue without a value means that the queue was empty. */
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'dequeue' || completion.type !== 'ok') return completion;
-  return extended(completion, { value: integer(value ?? null) });
+  return extendObject(completion, { value: integer(value ?? null) });
 }

@@ -2,7 +2,7 @@
  * The register workload: read, write and compare-and-set on one integer per key. It runs on a key-value store, with the
  * integers stored as decimal strings.
  */
-import { extended } from '../history/extended.ts';
+import { extendObject } from '../history/extended.ts';
 import { register as registerModel } from 'porcupine-ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
 import { KeyedGenerator, type Vocabulary } from './keyed.ts';
@@ -36,12 +36,12 @@ function toClient({ f, key, value }: Invocation): Invocation {
   if (word === undefined) throw new RangeError(`this workload has no function ${f}`);
   const words = { f: word, ...(key !== undefined && { key }) };
   if (value === undefined) return words;
-  return extended(words, { value: Array.isArray(value) ? value.map(digits) : digits(value) });
+  return extendObject(words, { value: Array.isArray(value) ? value.map(digits) : digits(value) });
 }
 
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'read' || completion.type !== 'ok') return completion;
-  return extended(completion, { value: value === undefined ? null : integer(value) });
+  return extendObject(completion, { value: value === undefined ? null : integer(value) });
 }
 
 function digits(value: Json): Json {

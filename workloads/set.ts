@@ -5,7 +5,7 @@
  * Reads grow with the set, so a full set is replaced by a new one and not used again until the final reads. This keeps
  * the read volume per second independent of the run's length.
  */
-import { extended } from '../history/extended.ts';
+import { extendObject } from '../history/extended.ts';
 import { set as setModel } from 'porcupine-ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
 import { integer, keyName, keyNumber } from './objects.ts';
@@ -13,7 +13,7 @@ import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 import { Weights } from './weights.ts';
 
 /** The number of elements added to a set before it is replaced. */
-const FULL = 1000;
+const ELEMENTS_PER_SET = 1000;
 
 const FUNCTIONS = { add: 9, read: 1 };
 
@@ -51,7 +51,7 @@ class SetGenerator implements Generator {
     const { key } = set;
     if (f === 'read') return { f, key };
     const value = ++set.added;
-    if (value === FULL) this.#growing[at] = { key: keyName(++this.#sets), added: 0 };
+    if (value === ELEMENTS_PER_SET) this.#growing[at] = { key: keyName(++this.#sets), added: 0 };
     return { f, key, value };
   }
 
@@ -68,5 +68,5 @@ class SetGenerator implements Generator {
 function fromClient({ f }: Invocation, { value, ...completion }: Completion): Completion {
   if (f !== 'read' || completion.type !== 'ok') return completion;
   const elements: Json = value ?? [];
-  return extended(completion, { value: Array.isArray(elements) ? elements.map(integer) : elements });
+  return extendObject(completion, { value: Array.isArray(elements) ? elements.map(integer) : elements });
 }

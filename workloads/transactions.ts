@@ -8,11 +8,11 @@ import { keyName, keyNumber } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
 
 /** The default number of writes per key. */
-const FULL = 32;
+const DEFAULT_WRITES_PER_KEY = 32;
 /** The default maximum number of steps per transaction. */
-const MOST = 4;
+const DEFAULT_MAX_STEPS = 4;
 
-const SHARED = {
+const SHARED_FIELDS = {
   functions: { txn: 1 },
   needs: ['txn'],
   checks: ['transactions'],
@@ -21,7 +21,7 @@ const SHARED = {
 } as const;
 
 export const listAppend: Workload = {
-  ...SHARED,
+  ...SHARED_FIELDS,
   name: 'list-append',
   checks: ['transactions', 'durability'],
   object: 'lists',
@@ -31,7 +31,7 @@ export const listAppend: Workload = {
 };
 
 export const rwRegister: Workload = {
-  ...SHARED,
+  ...SHARED_FIELDS,
   name: 'rw-register',
   about: 'transactions that read and write registers, for stores without lists',
   defaultKeys: 5,
@@ -39,7 +39,7 @@ export const rwRegister: Workload = {
 };
 
 export const longFork: Workload = {
-  ...SHARED,
+  ...SHARED_FIELDS,
   name: 'long-fork',
   about: 'single writes, and multi-key reads that must agree on the order of the writes',
   defaultKeys: 4,
@@ -52,12 +52,12 @@ class TransactionGenerator implements Generator {
   /** The active keys and their write counts. */
   readonly #hot: { key: string; written: number }[];
   #keys: number;
-  readonly #most: number;
+  readonly #maxSteps: number;
   readonly #full: number;
 
   constructor(write: 'append' | 'w', options: WorkloadOptions, random: Random) {
-    const { keys, txnLength = MOST, writesPerKey = FULL } = options;
-    this.#most = txnLength;
+    const { keys, txnLength = DEFAULT_MAX_STEPS, writesPerKey = DEFAULT_WRITES_PER_KEY } = options;
+    this.#maxSteps = txnLength;
     this.#full = writesPerKey;
     this.#write = write;
     this.#random = random;
@@ -66,7 +66,7 @@ class TransactionGenerator implements Generator {
   }
 
   next(): Invocation {
-    const steps = Array.from({ length: 1 + this.#random.int(this.#most) }, (): Json => {
+    const steps = Array.from({ length: 1 + this.#random.int(this.#maxSteps) }, (): Json => {
       const at = this.#random.int(this.#hot.length);
       const { key } = this.#hot[at]!;
       if (this.#random.int(2) === 0) return ['r', key, null];
@@ -91,7 +91,7 @@ class ForkGenerator implements Generator {
   readonly #random: Random;
   readonly #group: number;
   /** The keys of the current group that have not been written yet. */
-  #left: string[] = [];
+  #unwrittenKeys: string[] = [];
   #keys = 0;
 
   constructor({ keys }: WorkloadOptions, random: Random) {
@@ -100,12 +100,14 @@ class ForkGenerator implements Generator {
   }
 
   next(): Invocation {
-    if (this.#left.length === 0) {
-      this.#left = Array.from({ length: this.#group }, (_, index) => keyName(this.#keys + index + 1));
+    if (this.#unwrittenKeys.length === 0) {
+      this.#unwrittenKeys = Array.from({ length: this.#group }, (_, index) =>
+        keyName(this.#keys + index + 1),
+      );
       this.#keys += this.#group;
     }
     if (this.#random.int(3) === 0) {
-      const [key] = this.#left.splice(this.#random.int(this.#left.length), 1);
+      const [key] = this.#unwrittenKeys.splice(this.#random.int(this.#unwrittenKeys.length), 1);
       return { f: 'txn', value: [['w', key!, 1]] };
     }
     const first = this.#keys - this.#group + 1;
@@ -126,10 +128,10 @@ class ForkGenerator implements Generator {
 
 function readsOf(keys: number): readonly Invocation[] {
   const all = Array.from({ length: keys }, (_, index): Json => ['r', keyName(index + 1), null]);
-  const transactions = Math.ceil(keys / MOST);
+  const transactions = Math.ceil(keys / DEFAULT_MAX_STEPS);
   return Array.from({ length: transactions }, (_, at) => ({
     f: 'txn',
-    value: all.slice(at * MOST, (at + 1) * MOST),
+    value: all.slice(at * DEFAULT_MAX_STEPS, (at + 1) * DEFAULT_MAX_STEPS),
   }));
 }
 

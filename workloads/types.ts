@@ -42,7 +42,7 @@ export interface Generator {
 }
 
 /** The functions that translate invocations to a client's format and completions back. */
-export type Words = Pick<Workload, 'toClient' | 'fromClient'>;
+export type ClientTranslation = Pick<Workload, 'toClient' | 'fromClient'>;
 
 export interface Workload {
   readonly name: string;
@@ -63,7 +63,7 @@ export interface Workload {
   toClient(invocation: Invocation): Invocation;
   fromClient(invocation: Invocation, completion: Completion): Completion;
   /** An alternative translation to transactions, for clients that support `txn` but not all of `needs`. */
-  readonly inTransactions?: (options: Pick<WorkloadOptions, 'keys'>) => Words;
+  readonly inTransactions?: (options: Pick<WorkloadOptions, 'keys'>) => ClientTranslation;
   /**
    * The sequential specification of one key, with inputs and outputs as built by `checkers/linearizable/operations.ts`.
    * Without a model, only checkers that do not need one can be used.

@@ -3,7 +3,7 @@
  * outlives the client that opened its stream, and any client may poll that stream.
  */
 import { itemsOf, positionAfter, positionOf } from '../checkers/streams/items.ts';
-import { extended } from '../history/extended.ts';
+import { extendObject } from '../history/extended.ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
 import { keyName } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';
@@ -11,11 +11,11 @@ import { Weights } from './weights.ts';
 
 /** Watchers open and close streams as needed. The weights of `open` and `close` add further reconnections. */
 const FUNCTIONS = { put: 40, delete: 16, batch: 8, trim: 2, poll: 40, open: 1, close: 1 };
-const WATCHERS = 8;
+const WATCHER_COUNT = 8;
 /** The number of watchers that also reconnect voluntarily. The other watchers keep their streams open across faults. */
-const RESTLESS = 2;
+const RECONNECTING_WATCHERS = 2;
 /** How far behind the newest position a trim or a rewound stream may be. */
-const DEPTH = 20;
+const MAX_REWIND = 20;
 const FINAL_STREAM = 'final';
 
 export const watch: Workload = {
@@ -31,7 +31,7 @@ export const watch: Workload = {
   fromClient({ f }, completion) {
     if (completion.type !== 'ok' || !['put', 'delete', 'batch'].includes(f)) return completion;
     // Always set a value, or the history would record the operation's argument as its result.
-    return extended(completion, { value: positionOf(completion.value) ?? completion.value ?? null });
+    return extendObject(completion, { value: positionOf(completion.value) ?? completion.value ?? null });
   },
 };
 
@@ -61,7 +61,7 @@ class WatchGenerator implements Generator {
     this.#random = random;
     this.#keys = keys;
     this.#openAhead = openAhead;
-    this.#watchers = Array.from({ length: WATCHERS }, () => ({
+    this.#watchers = Array.from({ length: WATCHER_COUNT }, () => ({
       stream: '',
       state: 'closed',
       next: 0,
@@ -81,13 +81,13 @@ class WatchGenerator implements Generator {
       return { f, value: keys.map((one) => [one, this.#value()]) };
     }
     if (f === 'trim' && this.#newest > this.#trimmed) {
-      const lag = this.#random.int(2) * this.#random.int(DEPTH);
+      const lag = this.#random.int(2) * this.#random.int(MAX_REWIND);
       this.#trimmed = Math.max(this.#trimmed + 1, this.#newest - lag);
       return { f, value: this.#trimmed };
     }
     const free = this.#watchers.filter(({ isBusy }) => !isBusy);
     if (f === 'put' || f === 'trim' || free.length === 0) return { f: 'put', key, value: this.#value() };
-    const restless = free.filter((watcher) => this.#watchers.indexOf(watcher) < RESTLESS);
+    const restless = free.filter((watcher) => this.#watchers.indexOf(watcher) < RECONNECTING_WATCHERS);
     const reconnects = f !== 'poll' && restless.length > 0;
     const among = reconnects ? restless : free;
     return this.#step(among[this.#random.int(among.length)]!, reconnects);
@@ -132,7 +132,7 @@ class WatchGenerator implements Generator {
     if (watcher.state === 'open' && !reconnects) return { f: 'poll', key: watcher.stream };
     if (watcher.state !== 'closed') return { f: 'close', key: watcher.stream };
     // Sometimes rewind, because servers use different code paths for past changes and for new changes.
-    if (this.#random.int(3) === 0) watcher.next = Math.max(0, watcher.next - this.#random.int(DEPTH));
+    if (this.#random.int(3) === 0) watcher.next = Math.max(0, watcher.next - this.#random.int(MAX_REWIND));
     // Mostly skip trimmed positions. Otherwise frequent trims would end every new stream before it delivers anything.
     if (watcher.next < this.#trimmed && this.#random.int(4) > 0) watcher.next = this.#trimmed;
     if (this.#openAhead !== undefined) watcher.next = this.#newest + 1 + this.#random.int(this.#openAhead);

@@ -2,7 +2,7 @@
 import type { Random } from './types.ts';
 
 /** The resolution of the random choice, which allows fractional weights. */
-const GRID = 2 ** 30;
+const RANDOM_RESOLUTION = 2 ** 30;
 
 export class Weights {
   readonly #weights: readonly (readonly [f: string, weight: number])[];
@@ -19,7 +19,7 @@ export class Weights {
   }
 
   draw(random: Random): string {
-    let left = (random.int(GRID) / GRID) * this.#total;
+    let left = (random.int(RANDOM_RESOLUTION) / RANDOM_RESOLUTION) * this.#total;
     for (const [f, weight] of this.#weights) {
       left -= weight;
       if (left < 0) return f;

@@ -2,14 +2,14 @@
  * Event queue for virtual time: a binary heap ordered by (time, insertion order), so that simultaneous events have a
  * deterministic order.
  */
-interface Planned<T> {
+interface AgendaEntry<T> {
   readonly at: number;
   readonly order: number;
   readonly what: T;
 }
 
 export class Agenda<T> {
-  readonly #heap: Planned<T>[] = [];
+  readonly #heap: AgendaEntry<T>[] = [];
   #planned = 0;
 
   add(at: number, what: T): void {
@@ -25,7 +25,7 @@ export class Agenda<T> {
   }
 
   /** Removes and returns the earliest event, or undefined if the queue is empty. */
-  next(): Planned<T> | undefined {
+  next(): AgendaEntry<T> | undefined {
     const first = this.#heap[0];
     const last = this.#heap.pop();
     if (last === undefined || last === first) return first;
@@ -43,6 +43,6 @@ export class Agenda<T> {
   }
 }
 
-function isBefore<T>(a: Planned<T>, b: Planned<T>): boolean {
+function isBefore<T>(a: AgendaEntry<T>, b: AgendaEntry<T>): boolean {
   return a.at < b.at || (a.at === b.at && a.order < b.order);
 }

@@ -1,5 +1,5 @@
 /** Benchmark cases and their goals. Histories are deterministic, so every machine checks the same files. */
-import type { Traffic } from './simulate.ts';
+import type { TrafficSettings } from './simulate.ts';
 
 /** Goals are upper bounds unless stated otherwise. */
 export interface Goals {
@@ -17,20 +17,20 @@ export interface Goals {
   readonly eventsPerSecond?: number;
 }
 
-interface Named {
+interface NamedCase {
   readonly name: string;
   readonly goals: Goals;
 }
 
 export interface File {
   readonly model: 'register' | 'kv' | 'queue' | 'set';
-  readonly traffic: Traffic;
+  readonly traffic: TrafficSettings;
   /** Position of an injected stale read, as a fraction of the history's length. */
   readonly stale?: number;
 }
 
 /** Checks one history repeatedly in one process. */
-export interface CheckCase extends Named {
+export interface CheckCase extends NamedCase {
   readonly kind: 'check';
   readonly file: File;
   readonly algorithm?: 'general';
@@ -41,14 +41,14 @@ export interface CheckCase extends Named {
 }
 
 /** Counts how many of several histories are decided within the time limit. */
-export interface ShareCase extends Named {
+export interface ShareCase extends NamedCase {
   readonly kind: 'share';
   readonly files: readonly File[];
   readonly seconds: number;
 }
 
 /** Times the `faultline check` command, including reading the file. */
-export interface CommandCase extends Named {
+export interface CommandCase extends NamedCase {
   readonly kind: 'command';
   readonly file: File;
 }
@@ -56,28 +56,28 @@ export interface CommandCase extends Named {
 export type Case = CheckCase | ShareCase | CommandCase;
 
 const MILLION = 1_000_000;
-const REGISTER = { read: 2, write: 1, cas: 1 };
-const KV = { get: 2, put: 1, cas: 1 };
-const APPENDS = { get: 5, put: 2, append: 2, cas: 1 };
+const REGISTER_WEIGHTS = { read: 2, write: 1, cas: 1 };
+const KV_WEIGHTS = { get: 2, put: 1, cas: 1 };
+const APPEND_WEIGHTS = { get: 5, put: 2, append: 2, cas: 1 };
 /** Puts are so rare that a value grows to dozens of appends. */
 const LONG_APPENDS = { get: 50, put: 1, append: 49 };
 
-const QUEUE = { enqueue: 1, dequeue: 1 };
+const QUEUE_WEIGHTS = { enqueue: 1, dequeue: 1 };
 /** Reads are rare, because each returns the whole set. */
-const SET = { add: 1999, read: 1 };
+const SET_WEIGHTS = { add: 1999, read: 1 };
 
-type Store = Pick<Traffic, 'operations' | 'clients' | 'unknown'> & Partial<Traffic>;
+type Store = Pick<TrafficSettings, 'operations' | 'clients' | 'unknown'> & Partial<TrafficSettings>;
 
 function register({ values = 5, ...rest }: Store): File {
-  return { model: 'register', traffic: { seed: 1, keys: 1, weights: REGISTER, values, ...rest } };
+  return { model: 'register', traffic: { seed: 1, keys: 1, weights: REGISTER_WEIGHTS, values, ...rest } };
 }
 
-function kv({ keys = 10, weights = KV, ...rest }: Store): File {
+function kv({ keys = 10, weights = KV_WEIGHTS, ...rest }: Store): File {
   return { model: 'kv', traffic: { seed: 1, values: 'unique', ...rest, keys, weights } };
 }
 
 function collection(model: 'queue' | 'set', traffic: Store): File {
-  const weights = model === 'queue' ? QUEUE : SET;
+  const weights = model === 'queue' ? QUEUE_WEIGHTS : SET_WEIGHTS;
   return { model, traffic: { seed: 1, keys: 1, values: 'unique', ...traffic, weights } };
 }
 
@@ -91,12 +91,12 @@ function nameOf({ model, traffic, stale }: File): string {
     ...(model === 'register' ? [values === 'unique' ? 'unique values' : `${values} values`] : []),
     `${clients} clients`,
     ...(unknown > 0 ? [`${unknown * 100} % unknown`] : []),
-    `${short(operations)} ops`,
+    `${formatCount(operations)} ops`,
     ...(stale === undefined ? [] : [`stale read ${stale === 0.5 ? 'in the middle' : 'at the end'}`]),
   ].join(', ');
 }
 
-function short(count: number): string {
+function formatCount(count: number): string {
   return count >= MILLION ? `${count / MILLION}M` : count >= 1000 ? `${count / 1000}k` : String(count);
 }
 
@@ -108,7 +108,7 @@ function general(file: File): CheckCase {
   return { kind: 'check', name: `general search: ${nameOf(file)}`, file, goals: {}, algorithm: 'general' };
 }
 
-function plain(file: File): CheckCase {
+function arrayCase(file: File): CheckCase {
   return { kind: 'check', name: `from an array: ${nameOf(file)}`, file, goals: {}, plain: true };
 }
 
@@ -130,7 +130,7 @@ function share(clients: number, operations: number): ShareCase {
   );
   return {
     kind: 'share',
-    name: `decided in 10 s: register, 5 values, ${clients} clients, 0 to 5 % unknown, ${short(operations)} ops`,
+    name: `decided in 10 s: register, 5 values, ${clients} clients, 0 to 5 % unknown, ${formatCount(operations)} ops`,
     files,
     seconds: 10,
     goals: { decided: 1 },
@@ -142,7 +142,7 @@ function product<A, B, C>(as: readonly A[], bs: readonly B[], cs: readonly C[]):
 }
 
 const FAST_REGISTER: Goals = { seconds: 0.5, megabytes: 300 };
-const STALE: Goals = { seconds: 0.5, explainedSeconds: 0.5, counterexample: 10 };
+const STALE_READ_GOALS: Goals = { seconds: 0.5, explainedSeconds: 0.5, counterexample: 10 };
 
 export const cases: readonly Case[] = [
   ...product([5, 10, 25, 50], [0, 0.01, 0.05], [1000, 10_000, 100_000]).map(
@@ -161,21 +161,21 @@ export const cases: readonly Case[] = [
   ...[10, 100, 1000].map((keys) =>
     check(kv({ keys, clients: 50, unknown: 0.05, operations: MILLION }), { seconds: 1, megabytes: 1000 }),
   ),
-  plain(kv({ keys: 100, clients: 10, unknown: 0, operations: MILLION })),
-  plain(kv({ keys: 1000, clients: 50, unknown: 0.05, operations: MILLION })),
-  plain(register({ clients: 10, unknown: 0, operations: 100_000 })),
-  ...[APPENDS, LONG_APPENDS].map((weights) =>
+  arrayCase(kv({ keys: 100, clients: 10, unknown: 0, operations: MILLION })),
+  arrayCase(kv({ keys: 1000, clients: 50, unknown: 0.05, operations: MILLION })),
+  arrayCase(register({ clients: 10, unknown: 0, operations: 100_000 })),
+  ...[APPEND_WEIGHTS, LONG_APPENDS].map((weights) =>
     check(kv({ keys: 10, weights, clients: 50, unknown: 0.05, operations: 100_000 }), { seconds: 2 }),
   ),
 
   ...product([5, 10, 50], [0, 0.01, 0.05], [0.5, 0.97]).map(([clients, unknown, part]) =>
-    stale(register({ clients, unknown, operations: 100_000, values: 'unique' }), part, STALE),
+    stale(register({ clients, unknown, operations: 100_000, values: 'unique' }), part, STALE_READ_GOALS),
   ),
   ...[0, 0.05].map((unknown) =>
-    stale(kv({ keys: 10, clients: 50, unknown, operations: 100_000 }), 0.5, STALE),
+    stale(kv({ keys: 10, clients: 50, unknown, operations: 100_000 }), 0.5, STALE_READ_GOALS),
   ),
   ...product([5, 10], [0, 0.01], [0.5]).map(([clients, unknown, part]) =>
-    stale(register({ clients, unknown, operations: 10_000, values: 'unique' }), part, STALE),
+    stale(register({ clients, unknown, operations: 10_000, values: 'unique' }), part, STALE_READ_GOALS),
   ),
 
   ...product([5, 10], [0, 0.05], [1000, 10_000]).map(([clients, unknown, operations]) =>

@@ -5,25 +5,25 @@ import { fileURLToPath } from 'node:url';
 import { childrenCpuMs, familyOf, memoryOf } from './proc.ts';
 import type { Round } from './round.ts';
 
-const MAIN = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
-const LOOK_EVERY_MS = 20;
+const CLI_PATH = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
+const POLL_INTERVAL_MS = 20;
 /** Verdicts indexed by exit code. */
 const VERDICTS = ['valid', 'invalid'] as const;
 
 /** Copies the output to stderr if the history is not valid, so that the explanation can be read. */
 export async function runCheckCommand(history: string, ...options: readonly string[]): Promise<Round> {
   const output: Buffer[] = [];
-  const round = await timed(process.execPath, [MAIN, 'check', history, ...options], output);
+  const round = await timeCommand(process.execPath, [CLI_PATH, 'check', history, ...options], output);
   if (round.verdict !== 'valid') process.stderr.write(Buffer.concat(output));
   return round;
 }
 
 /** Runs a shell command with the history as its last argument. Exit code 0 means valid, and 1 invalid. */
 export function runPeer(command: string, history: string): Promise<Round> {
-  return timed('sh', ['-c', `exec ${command} "$1"`, 'sh', history]);
+  return timeCommand('sh', ['-c', `exec ${command} "$1"`, 'sh', history]);
 }
 
-async function timed(program: string, args: readonly string[], output?: Buffer[]): Promise<Round> {
+async function timeCommand(program: string, args: readonly string[], output?: Buffer[]): Promise<Round> {
   const [start, cpuBefore] = [performance.now(), childrenCpuMs()];
   const child = spawn(program, args, { stdio: ['ignore', output ? 'pipe' : 'ignore', 'inherit'] });
   child.stdout?.on('data', (chunk: Buffer) => output?.push(chunk));
@@ -36,7 +36,7 @@ async function timed(program: string, args: readonly string[], output?: Buffer[]
       peakBytes,
       family.reduce((sum, pid) => sum + (memoryOf(pid, 'VmHWM') ?? 0), 0),
     );
-  }, LOOK_EVERY_MS);
+  }, POLL_INTERVAL_MS);
   const [code] = (await once(child, 'close')) as [number | null];
   const ms = performance.now() - start;
   const cpuMs = childrenCpuMs() - cpuBefore;

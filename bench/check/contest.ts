@@ -5,7 +5,7 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { memoryOf } from './proc.ts';
-import { line, type Loaded, type Round } from './round.ts';
+import { line, type LoadedEvent, type Round } from './round.ts';
 
 export interface Limits {
   /** Time limit per check. */
@@ -21,8 +21,8 @@ export type End =
   | { readonly kind: 'unavailable'; readonly needs: string }
   | { readonly kind: 'failed'; readonly message: string };
 
-export interface Performance {
-  readonly loaded: Loaded | undefined;
+export interface ContestResult {
+  readonly loaded: LoadedEvent | undefined;
   readonly rounds: readonly Round[];
   readonly end: End;
   /** Highest sampled resident memory. */
@@ -33,13 +33,16 @@ export interface Performance {
 const LOAD_SECONDS = 120;
 /** Extra time for a program to report that its own timeout expired. */
 const GRACE_SECONDS = 3;
-const LOOK_EVERY_MS = 50;
+const POLL_INTERVAL_MS = 50;
 
-export async function perform(command: readonly [string, ...string[]], limits: Limits): Promise<Performance> {
+export async function perform(
+  command: readonly [string, ...string[]],
+  limits: Limits,
+): Promise<ContestResult> {
   const [program, ...args] = command;
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'] });
   const rounds: Round[] = [];
-  let loaded: Loaded | undefined;
+  let loaded: LoadedEvent | undefined;
   let end: End = { kind: 'finished' };
   let peakBytes = 0;
   let errors = '';
@@ -53,7 +56,7 @@ export async function perform(command: readonly [string, ...string[]], limits: L
     const bytes = (child.pid !== undefined && memoryOf(child.pid, 'VmRSS')) || 0;
     peakBytes = Math.max(peakBytes, bytes);
     if (bytes > limits.bytes) stop({ kind: 'memory', bytes: limits.bytes });
-  }, LOOK_EVERY_MS);
+  }, POLL_INTERVAL_MS);
   const orphan = (): void => void child.kill('SIGKILL');
   process.once('exit', orphan);
   child.stderr.on('data', (text) => (errors = `${errors}${String(text)}`.slice(-2000)));
@@ -74,13 +77,13 @@ export async function perform(command: readonly [string, ...string[]], limits: L
   if (problem !== undefined && end.kind === 'finished') end = { kind: 'failed', message: problem };
   const last = rounds.at(-1);
   if (last?.verdict === 'unknown' && end.kind === 'finished') {
-    end = undecided(last, limits);
+    end = endOfUnknownVerdict(last, limits);
   }
   return { loaded, rounds, end, peakBytes };
 }
 
 /** An unknown verdict without a reason is a timeout. */
-function undecided({ reason }: Round, { seconds }: Limits): End {
+function endOfUnknownVerdict({ reason }: Round, { seconds }: Limits): End {
   return reason === undefined ? { kind: 'timeout', seconds } : { kind: 'undecided', reason };
 }
 

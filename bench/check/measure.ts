@@ -9,7 +9,7 @@ import {
   type ShareCase,
 } from './cases.ts';
 import { runCheckCommand, runPeer } from './check-command.ts';
-import { perform, type End, type Limits, type Performance } from './contest.ts';
+import { perform, type End, type Limits, type ContestResult } from './contest.ts';
 import type { Files } from './files.ts';
 import type { Round } from './round.ts';
 
@@ -57,7 +57,7 @@ export interface Figure {
   readonly peakBytes: number;
 }
 
-export interface Means {
+export interface MeasureOptions {
   readonly files: Files;
   readonly limits: Limits;
   /** Number of times to repeat each measurement. */
@@ -77,9 +77,9 @@ const MODELS: Readonly<Record<File['model'], readonly string[]>> = {
   queue: ['queue', 'fifoQueue', 'fifo'],
   set: ['set', 'growOnlySet'],
 };
-const OURS = fileURLToPath(new URL('./ours.js', import.meta.url));
+const OUR_CHECKER_PATH = fileURLToPath(new URL('./ours.js', import.meta.url));
 
-export async function measure(one: Case, means: Means): Promise<Measured> {
+export async function measure(one: Case, means: MeasureOptions): Promise<Measured> {
   switch (one.kind) {
     case 'check':
       return means.files.with(one.file, (path) => measureCheck(one, path, means));
@@ -90,10 +90,10 @@ export async function measure(one: Case, means: Means): Promise<Measured> {
   }
 }
 
-async function measureCheck(one: CheckCase, path: string, means: Means): Promise<Measured> {
+async function measureCheck(one: CheckCase, path: string, means: MeasureOptions): Promise<Measured> {
   const { name, goals, algorithm, file } = one;
   const ours = await figures((rounds) => oursOn(one, path, rounds, means.limits.seconds), means);
-  return { name, goals, algorithm, ours, ...wrongIn(file, [ours]) };
+  return { name, goals, algorithm, ours, ...findWrongVerdict(file, [ours]) };
 }
 
 function oursOn(
@@ -105,12 +105,15 @@ function oursOn(
   const { model, stale } = file;
   const explain = stale !== undefined && rounds > 0;
   const options = { models: MODELS[model], online, plain, rounds, seconds, explain, algorithm };
-  return [process.execPath, '--expose-gc', OURS, path, JSON.stringify(options)];
+  return [process.execPath, '--expose-gc', OUR_CHECKER_PATH, path, JSON.stringify(options)];
 }
 
 /** Starts a fresh process for each cold measurement. The first process also takes the warm measurements. */
-async function figures(command: (rounds: number) => Command, { limits, times }: Means): Promise<Figures> {
-  const performances: Performance[] = [];
+async function figures(
+  command: (rounds: number) => Command,
+  { limits, times }: MeasureOptions,
+): Promise<Figures> {
+  const performances: ContestResult[] = [];
   for (let i = 1; i <= times; i++) {
     const performed = await perform(command(i === 1 ? times : 0), limits);
     performances.push(performed);
@@ -160,7 +163,10 @@ export function median(values: readonly number[]): number {
   return [...values].sort((a, b) => a - b)[values.length >> 1]!;
 }
 
-async function measureShare({ name, goals, files, seconds }: ShareCase, means: Means): Promise<Measured> {
+async function measureShare(
+  { name, goals, files, seconds }: ShareCase,
+  means: MeasureOptions,
+): Promise<Measured> {
   const limits = { ...means.limits, seconds };
   let count = 0;
   let ours: Figures = { end: { kind: 'finished' } };
@@ -169,12 +175,12 @@ async function measureShare({ name, goals, files, seconds }: ShareCase, means: M
     const command = (path: string): Command => oursOn({ file }, path, 0, seconds);
     ours = await means.files.with(file, (path) => figures(() => command(path), once));
     if (ours.verdict !== undefined) count++;
-    if (ours.verdict === 'invalid') return { name, goals, ours, ...wrongIn(file, [ours]) };
+    if (ours.verdict === 'invalid') return { name, goals, ours, ...findWrongVerdict(file, [ours]) };
   }
   return { name, goals, ours: { end: { kind: 'finished' } }, decided: { count, of: files.length } };
 }
 
-async function measureCommand(one: CommandCase, path: string, means: Means): Promise<Measured> {
+async function measureCommand(one: CommandCase, path: string, means: MeasureOptions): Promise<Measured> {
   const { name, goals, file } = one;
   const [runs, peerRuns]: [Round[], Round[]] = [[], []];
   for (let i = 0; i < means.times; i++) {
@@ -182,10 +188,10 @@ async function measureCommand(one: CommandCase, path: string, means: Means): Pro
     if (means.peer !== undefined) peerRuns.push(await runPeer(means.peer, path));
   }
   const ours = commandFigures(runs);
-  if (means.peer === undefined) return { name, goals, ours, ...wrongIn(file, [ours]) };
+  if (means.peer === undefined) return { name, goals, ours, ...findWrongVerdict(file, [ours]) };
   const peer = commandFigures(peerRuns);
   const times = ours.cold && peer.cold && peer.cold.ms / ours.cold.ms;
-  return { name, goals, ours, peer, ...(times && { times }), ...wrongIn(file, [ours, peer]) };
+  return { name, goals, ours, peer, ...(times && { times }), ...findWrongVerdict(file, [ours, peer]) };
 }
 
 function commandFigures(runs: readonly Round[]): Figures {
@@ -198,7 +204,7 @@ function commandFigures(runs: readonly Round[]): Figures {
 }
 
 /** Verifies the verdicts. The simulated store is correct, so a history is invalid exactly if it has a stale read. */
-function wrongIn({ stale }: File, all: readonly Figures[]): Pick<Measured, 'wrong'> {
+function findWrongVerdict({ stale }: File, all: readonly Figures[]): Pick<Measured, 'wrong'> {
   const right = stale === undefined ? 'valid' : 'invalid';
   const other = all.find(({ verdict }) => verdict !== undefined && verdict !== right);
   const failed = all.find(({ end }) => end.kind === 'failed')?.end;

@@ -9,42 +9,42 @@ export interface Answer {
   readonly error?: string;
 }
 
-const DONE: Answer = { type: 'ok' };
-const REFUSED: Answer = { type: 'fail', error: MISMATCH };
+const OK_ANSWER: Answer = { type: 'ok' };
+const MISMATCH_ANSWER: Answer = { type: 'fail', error: MISMATCH };
 
 /** A stateful object. `value` is the operation's argument. */
-export interface Simulated {
+export interface SimulatedObject {
   apply(f: string, value: Json | undefined): Answer;
 }
 
 /** Returns an object that supports these operations. */
-export function objectWith(functions: readonly string[]): Simulated {
+export function objectWith(functions: readonly string[]): SimulatedObject {
   if (functions.includes('enqueue')) return new Queue();
   return functions.includes('add') ? new GrowingSet() : new Cell();
 }
 
 /** A register, or equivalently one key of a store. */
-class Cell implements Simulated {
-  #held: Json = null;
+class Cell implements SimulatedObject {
+  #value: Json = null;
 
   /** The argument of a cas is `[expected, next]`. */
   apply(f: string, value: Json | undefined): Answer {
     switch (f) {
       case 'read':
       case 'get':
-        return { type: 'ok', value: this.#held };
+        return { type: 'ok', value: this.#value };
       case 'write':
       case 'put':
-        this.#held = value ?? null;
-        return DONE;
+        this.#value = value ?? null;
+        return OK_ANSWER;
       case 'append':
-        this.#held = `${this.#held === null ? '' : String(this.#held)}${String(value)}`;
-        return DONE;
+        this.#value = `${this.#value === null ? '' : String(this.#value)}${String(value)}`;
+        return OK_ANSWER;
       case 'cas': {
         const [expected, next] = Array.isArray(value) ? value : [];
-        if (this.#held !== expected) return REFUSED;
-        this.#held = next;
-        return DONE;
+        if (this.#value !== expected) return MISMATCH_ANSWER;
+        this.#value = next;
+        return OK_ANSWER;
       }
       default:
         throw new RangeError(`a cell has no ${f}`);
@@ -53,23 +53,23 @@ class Cell implements Simulated {
 }
 
 /** A FIFO queue. Dequeuing from an empty queue returns null. */
-class Queue implements Simulated {
+class Queue implements SimulatedObject {
   readonly #elements: Json[] = [];
 
   apply(f: string, value: Json | undefined): Answer {
     if (f === 'dequeue') return { type: 'ok', value: this.#elements.shift() ?? null };
     this.#elements.push(value ?? null);
-    return DONE;
+    return OK_ANSWER;
   }
 }
 
 /** A grow-only set. A read returns all elements. */
-class GrowingSet implements Simulated {
+class GrowingSet implements SimulatedObject {
   readonly #elements = new Set<Json>();
 
   apply(f: string, value: Json | undefined): Answer {
     if (f === 'read') return { type: 'ok', value: [...this.#elements] };
     this.#elements.add(value ?? null);
-    return DONE;
+    return OK_ANSWER;
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Converts a history to events for the online checker, in the order in which clients saw outcomes or timed out. The
- * package under test may lack the online checker, which `onlineIn` detects.
+ * package under test may lack the online checker, which `findOnlineChecker` detects.
  */
 import { kv, type Model, type Verdict } from 'porcupine-ts';
 import { OperationPairing, type Input, type Output } from '../../checkers/linearizable/operations.ts';
@@ -18,7 +18,7 @@ interface OnlineChecker {
 
 type MakeOnline = (model: Model) => OnlineChecker;
 
-export function onlineIn(exported: Readonly<Record<string, unknown>>): MakeOnline | undefined {
+export function findOnlineChecker(exported: Readonly<Record<string, unknown>>): MakeOnline | undefined {
   const make = exported['online'];
   return isMaker(make) ? make : undefined;
 }

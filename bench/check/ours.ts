@@ -16,7 +16,7 @@ import {
 import { z } from 'zod';
 import { OperationPairing } from '../../checkers/linearizable/operations.ts';
 import { readHistory } from '../../history/reader.ts';
-import { eventsOf, onlineIn, pushAll } from './online.ts';
+import { eventsOf, findOnlineChecker, pushAll } from './online.ts';
 import { forgetPeak, memoryOf } from './proc.ts';
 import type { Line, Round } from './round.ts';
 
@@ -51,7 +51,7 @@ function main(): void {
     return print({ event: 'unavailable', needs: `checkOperations with algorithm: '${options.algorithm}'` });
   }
   const start = performance.now();
-  const loaded = options.online ? pushing(model, file!) : checking(model, file!);
+  const loaded = options.online ? loadOnlineCheck(model, file!) : loadOfflineCheck(model, file!);
   if (loaded === undefined) return print({ event: 'unavailable', needs: 'online in porcupine-ts' });
   const { subject, operations } = loaded;
   print({ event: 'loaded', operations, ms: performance.now() - start });
@@ -68,38 +68,39 @@ function main(): void {
 }
 
 /** The function to time. */
-type Subject = (phase: Round['phase']) => Outcome;
+type TimedFunction = (phase: Round['phase']) => Outcome;
 
 type Outcome = Pick<Round, 'verdict' | 'algorithms' | 'counterexample' | 'reason'> & {
   /** The object retained after the verdict, for measuring its memory. */
   readonly held?: unknown;
 };
 
-interface Loaded {
-  readonly subject: Subject;
+interface LoadedCase {
+  readonly subject: TimedFunction;
   readonly operations: number;
 }
 
 /** Pairs and records operations as the harness does. With `plain`, uses an array sorted by call time. */
-function checking(model: Model, file: string): Loaded {
+function loadOfflineCheck(model: Model, file: string): LoadedCase {
   const pairing = new OperationPairing(model);
   for (const op of readHistory(file)) pairing.push(op);
   const recorded = pairing.finish();
   const { recording, length } = recorded;
   if (!options.plain) {
-    const check = (phase: Round['phase']): CheckedHistory => checkRecording(recording, wanted(phase));
+    const check = (phase: Round['phase']): CheckedHistory =>
+      checkRecording(recording, checkOptionsFor(phase));
     return { subject: (phase) => outcomeOf(check(phase)), operations: length };
   }
   const operations = Array.from({ length }, (_, i) => recorded.at(i));
   operations.sort((a, b) => a.call - b.call);
   return {
-    subject: (phase) => outcomeOf(checkOperations(model, operations, wanted(phase))),
+    subject: (phase) => outcomeOf(checkOperations(model, operations, checkOptionsFor(phase))),
     operations: length,
   };
 }
 
-function pushing(model: Model, file: string): Loaded | undefined {
-  const make = onlineIn(porcupine);
+function loadOnlineCheck(model: Model, file: string): LoadedCase | undefined {
+  const make = findOnlineChecker(porcupine);
   if (!make) return undefined;
   const events = eventsOf([...readHistory(file)]);
   return {
@@ -111,7 +112,7 @@ function pushing(model: Model, file: string): Loaded | undefined {
   };
 }
 
-function round(phase: Round['phase'], subject: Subject): Round {
+function round(phase: Round['phase'], subject: TimedFunction): Round {
   // Collect garbage only before the cold round: a full collection discards compiled code, so no round would be warm.
   if (phase === 'cold') collectGarbage();
   forgetPeak();
@@ -145,7 +146,7 @@ function outcomeOf(checked: CheckedHistory): Outcome {
   };
 }
 
-function wanted(phase: Round['phase']): CheckOptions {
+function checkOptionsFor(phase: Round['phase']): CheckOptions {
   const { algorithm, seconds } = options;
   const counterexample = phase === 'explained';
   // Like Porcupine, compute only the verdict, unless this round measures the counterexample.

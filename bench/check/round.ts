@@ -1,9 +1,9 @@
 /** The JSON lines in which `ours.ts` reports its measurements. */
 import { z } from 'zod';
 
-const loaded = z.object({ event: z.literal('loaded'), operations: z.number(), ms: z.number() });
+const loadedEventSchema = z.object({ event: z.literal('loaded'), operations: z.number(), ms: z.number() });
 
-const checked = z.object({
+const checkedEventSchema = z.object({
   event: z.literal('checked'),
   /** `cold` is the first check in a fresh process. `warm-up` rounds are not counted. */
   phase: z.enum(['cold', 'warm-up', 'warm', 'explained']),
@@ -26,8 +26,8 @@ const checked = z.object({
 
 const unavailable = z.object({ event: z.literal('unavailable'), needs: z.string() });
 
-export const line = z.discriminatedUnion('event', [loaded, checked, unavailable]);
+export const line = z.discriminatedUnion('event', [loadedEventSchema, checkedEventSchema, unavailable]);
 
-export type Loaded = z.infer<typeof loaded>;
-export type Round = z.infer<typeof checked>;
+export type LoadedEvent = z.infer<typeof loadedEventSchema>;
+export type Round = z.infer<typeof checkedEventSchema>;
 export type Line = z.infer<typeof line>;

@@ -11,21 +11,21 @@ import {
 import type { Input, Output } from '../../checkers/linearizable/operations.ts';
 import { OperationPairing } from '../../checkers/linearizable/operations.ts';
 import type { Op } from '../../history/op.ts';
-import { simulate, type Traffic } from './simulate.ts';
+import { simulate, type TrafficSettings } from './simulate.ts';
 import { withStaleRead } from './stale-read.ts';
 
 const REGISTER = { read: 2, write: 1, cas: 1 };
 const KV = { get: 5, put: 2, append: 2, cas: 1 };
 const BASE = { clients: 4, keys: 1, values: 'unique', unknown: 0.1 } as const;
 
-const TRAFFIC: Readonly<Record<string, Omit<Traffic, 'seed' | 'operations'>>> = {
+const TRAFFIC: Readonly<Record<string, Omit<TrafficSettings, 'seed' | 'operations'>>> = {
   'a register of unique values': { ...BASE, weights: REGISTER },
   'a register of few values': { ...BASE, weights: REGISTER, values: 3 },
   'a store': { ...BASE, weights: { get: 2, put: 1, cas: 1 }, keys: 3 },
   'a store with appends': { ...BASE, weights: KV, keys: 2 },
 };
 
-const modelOf = ({ weights }: { weights: Traffic['weights'] }): Model =>
+const modelOf = ({ weights }: { weights: TrafficSettings['weights'] }): Model =>
   ('get' in weights ? kv() : register()) as Model;
 
 function partitionsOf(history: Iterable<Op>): ReadonlyMap<string, readonly Operation<Input, Output>[]> {

@@ -12,7 +12,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { Agenda } from './agenda.ts';
 import { objectWith, type Answer } from './objects.ts';
 
-export interface Traffic {
+export interface TrafficSettings {
   readonly seed: number;
   readonly operations: number;
   readonly clients: number;
@@ -27,12 +27,12 @@ export interface Traffic {
 }
 
 /** Nanoseconds in a unit of virtual time. */
-const UNIT = 100_000;
+const NS_PER_TIME_UNIT = 100_000;
 const GIVE_UP = 20;
-const PAUSE = 0.5;
-const SLOW = { share: 0.05, factor: 4 };
+const CLIENT_PAUSE = 0.5;
+const SLOW_OPERATIONS = { share: 0.05, factor: 4 };
 /** Fraction of timed-out operations that take effect much later, and their delay factor. */
-const LATE = { share: 0.1, factor: 20 };
+const LATE_OPERATIONS = { share: 0.1, factor: 20 };
 
 interface Client {
   process: number;
@@ -40,7 +40,7 @@ interface Client {
   readonly seen: Map<number, Json>;
 }
 
-interface Open {
+interface PendingOperation {
   readonly client: Client;
   readonly index: number;
   readonly f: string;
@@ -51,12 +51,15 @@ interface Open {
 
 type Step =
   | { readonly kind: 'invoke'; readonly client: Client }
-  | { readonly kind: 'apply' | 'complete' | 'give-up'; readonly open: Open };
+  | { readonly kind: 'apply' | 'complete' | 'give-up'; readonly open: PendingOperation };
 
 /** `applied` is called with the index of each invocation when it takes effect. */
-export function* simulate(traffic: Traffic, applied: (index: number) => void = () => {}): Generator<Op> {
+export function* simulate(
+  traffic: TrafficSettings,
+  applied: (index: number) => void = () => {},
+): Generator<Op> {
   const { operations, clients, keys, unknown } = traffic;
-  const draw = new Draw(traffic);
+  const draw = new RandomChoices(traffic);
   const agenda = new Agenda<Step>();
   const objects = Array.from({ length: keys }, () => objectWith(Object.keys(traffic.weights)));
   const names = objects.map((_, key) => (keys === 1 ? undefined : `k${key + 1}`));
@@ -68,13 +71,13 @@ export function* simulate(traffic: Traffic, applied: (index: number) => void = (
   let invoked = 0;
   for (let planned = agenda.next(); planned; planned = agenda.next()) {
     const { at, what: step } = planned;
-    const time = Math.round(at * UNIT);
+    const time = Math.round(at * NS_PER_TIME_UNIT);
     if (step.kind === 'invoke') {
       if (invoked++ >= operations) continue;
       const { client } = step;
       const key = draw.int(keys);
       const { f, value } = draw.invocation(client.seen.get(key) ?? null);
-      const open: Open = { client, index, f, key, value, answer: undefined };
+      const open: PendingOperation = { client, index, f, key, value, answer: undefined };
       const { process } = client;
       yield opOf(index++, time, process, 'invoke', f, names[key], value, undefined, undefined);
       const latency = draw.latency();
@@ -84,7 +87,7 @@ export function* simulate(traffic: Traffic, applied: (index: number) => void = (
       } else {
         agenda.add(at + GIVE_UP, { kind: 'give-up', open });
         if (draw.real() < 0.5) continue;
-        const late = draw.real() < LATE.share ? LATE.factor : 1;
+        const late = draw.real() < LATE_OPERATIONS.share ? LATE_OPERATIONS.factor : 1;
         agenda.add(at + draw.real() * latency * 3 * late, { kind: 'apply', open });
       }
       continue;
@@ -100,7 +103,7 @@ export function* simulate(traffic: Traffic, applied: (index: number) => void = (
       case 'complete': {
         const answer = open.answer!;
         yield opOf(index++, time, process, answer.type, f, names[key], answer.value, undefined, answer.error);
-        const learned = answer.value ?? (answer.type === 'ok' ? written(f, value) : undefined);
+        const learned = answer.value ?? (answer.type === 'ok' ? valueAfter(f, value) : undefined);
         if (learned !== undefined) client.seen.set(key, learned);
         break;
       }
@@ -108,27 +111,27 @@ export function* simulate(traffic: Traffic, applied: (index: number) => void = (
         yield opOf(index++, time, process, 'info', f, names[key], undefined, undefined, 'timeout');
         client.process = processes++;
     }
-    agenda.add(at + draw.real() * PAUSE, { kind: 'invoke', client });
+    agenda.add(at + draw.real() * CLIENT_PAUSE, { kind: 'invoke', client });
   }
 }
 
 /** Returns the key's value after the operation took effect, or undefined if it depends on the previous value. */
-function written(f: string, value: Json | undefined): Json | undefined {
+function valueAfter(f: string, value: Json | undefined): Json | undefined {
   if (f === 'cas') return Array.isArray(value) ? value[1] : undefined;
   return f === 'append' ? undefined : value;
 }
 
 /** Source of all random choices. */
-class Draw {
+class RandomChoices {
   readonly #generator;
-  readonly #traffic: Traffic;
+  readonly #traffic: TrafficSettings;
   readonly #functions: readonly string[];
   readonly #limits: readonly number[];
   /** The `kv` workload stores strings, and `register` stores numbers. */
   readonly #isText: boolean;
   #fresh = 0;
 
-  constructor(traffic: Traffic) {
+  constructor(traffic: TrafficSettings) {
     this.#generator = xoroshiro128plus(traffic.seed);
     this.#traffic = traffic;
     this.#functions = Object.keys(traffic.weights);
@@ -147,7 +150,7 @@ class Draw {
 
   latency(): number {
     const usual = 1 + 9 * this.real();
-    return this.real() < SLOW.share ? usual * SLOW.factor : usual;
+    return this.real() < SLOW_OPERATIONS.share ? usual * SLOW_OPERATIONS.factor : usual;
   }
 
   /**

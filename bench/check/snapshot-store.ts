@@ -10,7 +10,7 @@ export interface Workload {
 
 export type Entry = Pick<Op, 'process' | 'type' | 'f' | 'value'>;
 
-interface Running {
+interface RunningTransaction {
   readonly asked: readonly (readonly [string, number, Json])[];
   /** The steps with the results of the reads, which see the store as it was at the invocation. */
   readonly answered: Json;
@@ -22,7 +22,7 @@ export function snapshotHistory({ transactions, clients, keys, steps }: Workload
   const below = (limit: number): number => (random = (random * 48_271) % 2_147_483_647) % limit;
   const values = new Array<Json>(keys).fill(null);
   const committedAt = new Array<number>(keys).fill(-1);
-  const running = new Map<number, Running>();
+  const running = new Map<number, RunningTransaction>();
   const entries: Entry[] = [];
   let [begun, written] = [0, 0];
   while (begun < transactions || running.size > 0) {

@@ -15,17 +15,17 @@
  */
 import type { Json, Op } from '../../history/op.ts';
 
-interface Known {
+interface KeyKnowledge {
   /** The value read or written by the last completed operation on this key. */
   seen?: Json;
   /** A value that a completed write has definitely overwritten. */
   replaced?: Json;
 }
 
-interface Open {
+interface PendingRead {
   readonly invocation: Op;
   /** Snapshot of the key's `seen` and `replaced` at the time of the invocation. */
-  readonly known: Known;
+  readonly known: KeyKnowledge;
 }
 
 /**
@@ -37,8 +37,8 @@ export function* withStaleRead(
   from: number,
   spoilt: (index: number) => void = () => {},
 ): Generator<Op> {
-  const keys = new Map<string, Known>();
-  const open = new Map<Op['process'], Open>();
+  const keys = new Map<string, KeyKnowledge>();
+  const open = new Map<Op['process'], PendingRead>();
   let isSpoilt = false;
   for (const op of history) {
     if (isSpoilt) {

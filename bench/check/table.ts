@@ -3,7 +3,7 @@ import { timeOf, type Figure, type Figures, type Measured } from './measure.ts';
 
 const COLUMNS = [74, 10, 10, 10, 18, 14, 10, 10] as const;
 
-export const TITLE = columns('case', 'warm', 'cold', 'memory', 'notes', 'peer', 'memory', 'peer/ours');
+export const HEADER_ROW = columns('case', 'warm', 'cold', 'memory', 'notes', 'peer', 'memory', 'peer/ours');
 
 export function lineOf(measured: Measured): string {
   const { name, ours, peer, times, decided, wrong } = measured;

@@ -29,7 +29,7 @@ export function faultline(args: readonly string[], cores?: string): ResultPromis
 export async function compare(slow: Campaign, fast: Campaign): Promise<readonly ExplorationReport[]> {
   const runs: { campaign: Campaign; seconds: number; report: ExplorationReport }[] = [];
   for (const campaign of [fast, slow, slow, fast]) {
-    const { seconds, report } = await timed(campaign);
+    const { seconds, report } = await timeCampaign(campaign);
     const memory = (report.peakMemory / 2 ** 20).toFixed(0);
     console.log(`${campaign.name}: ${report.tally.seeds} seeds in ${seconds.toFixed(1)} s, ${memory} MiB`);
     runs.push({ campaign, seconds, report });
@@ -43,7 +43,7 @@ export async function compare(slow: Campaign, fast: Campaign): Promise<readonly 
   return runs.map(({ report }) => report);
 }
 
-async function timed(campaign: Campaign): Promise<{ seconds: number; report: ExplorationReport }> {
+async function timeCampaign(campaign: Campaign): Promise<{ seconds: number; report: ExplorationReport }> {
   const begin = performance.now();
   const processes = campaign.start();
   try {

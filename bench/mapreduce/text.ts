@@ -1,5 +1,5 @@
 /** Generates text with a few frequent and many rare words, as in natural language. */
-const WORDS = 50_000;
+const VOCABULARY_SIZE = 50_000;
 
 export function makeText(seed: number, size: number): string {
   let state = (seed + 1) * 0x9e3779b1;
@@ -9,7 +9,7 @@ export function makeText(seed: number, size: number): string {
   };
   const lines: string[] = [];
   for (let length = 0; length < size;) {
-    const words = Array.from({ length: 12 }, () => `w${Math.floor(WORDS ** draw()).toString(36)}`);
+    const words = Array.from({ length: 12 }, () => `w${Math.floor(VOCABULARY_SIZE ** draw()).toString(36)}`);
     const line = words.join(' ');
     lines.push(line);
     length += line.length + 1;

@@ -6,13 +6,13 @@ import { execaNode, getEachMessage, sendMessage } from 'execa';
 import { buildIn, seedsOf } from './build.ts';
 
 /** Number of process pairs, since JIT compilation varies between processes. */
-const PAIRS = 3;
-const WARM = 60;
+const PROCESS_PAIRS = 3;
+const WARM_UP_SEEDS = 60;
 const SEEDS = 10;
 const ROUNDS = 10;
 const SECONDS = 20;
 
-export interface Beside {
+export interface BuildComparison {
   /** Virtual seconds per wall second. */
   readonly ours: number;
   readonly theirs: number;
@@ -21,17 +21,18 @@ export interface Beside {
 }
 
 /** `program` must serve seeds if called with `--serve`, using the build in FOLDER if given `--beside FOLDER`. */
-export async function measureBeside(
+export async function compareWithBuild(
   folder: string,
   program: string,
   options: readonly string[],
-): Promise<Beside> {
+): Promise<BuildComparison> {
   const speeds = [];
-  for (let pair = 0; pair < PAIRS; pair++) {
+  for (let pair = 0; pair < PROCESS_PAIRS; pair++) {
     const ours = await server(program, options, []);
     const theirs = await server(program, [], ['--beside', folder]);
     const times = [ours, theirs].map(() => Array.from({ length: SEEDS }, () => Infinity));
-    for (let seed = 0; seed < WARM; seed++) for (const { run } of [ours, theirs]) await run(seed + SEEDS);
+    for (let seed = 0; seed < WARM_UP_SEEDS; seed++)
+      for (const { run } of [ours, theirs]) await run(seed + SEEDS);
     for (let round = 0; round < ROUNDS; round++) {
       for (let seed = 0; seed < SEEDS; seed++) {
         for (const [at, { run }] of [ours, theirs].entries())

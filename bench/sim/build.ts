@@ -13,7 +13,7 @@ type Build = typeof ours;
 const AS_EXPLORED = { watched: false, explained: false, measured: false };
 
 /** Names of the module that exports `simulate` in different releases. */
-const SIMULATE = ['run-in-memory', 'simulate'];
+const SIMULATE_MODULE_NAMES = ['run-in-memory', 'simulate'];
 
 function moduleIn(folder: string, ...path: readonly string[]): string {
   return join(resolve(folder), 'dist', 'harness', ...path);
@@ -21,7 +21,9 @@ function moduleIn(folder: string, ...path: readonly string[]): string {
 
 /** Returns the path of the module that exports `simulate`, or undefined if the folder has no build. */
 export function runnerIn(folder: string): string | undefined {
-  return SIMULATE.map((name) => moduleIn(folder, 'runner', `${name}.js`)).find((file) => existsSync(file));
+  return SIMULATE_MODULE_NAMES.map((name) => moduleIn(folder, 'runner', `${name}.js`)).find((file) =>
+    existsSync(file),
+  );
 }
 
 /** Loads the build of another release from its checkout. */

@@ -4,7 +4,8 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } fr
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-const SOURCE = 'deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian';
+const APT_SOURCE =
+  'deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] http://deb.debian.org/debian';
 
 /** Puts the package's executables into `folder/bin`. Rejects if the suite has another version by now. */
 export async function unpackFromDebian(
@@ -16,7 +17,7 @@ export async function unpackFromDebian(
   try {
     for (const part of ['lists', 'cache/archives'])
       mkdirSync(join(cwd, part, 'partial'), { recursive: true });
-    writeFileSync(join(cwd, 'sources.list'), `${SOURCE} ${suite} main\n`);
+    writeFileSync(join(cwd, 'sources.list'), `${APT_SOURCE} ${suite} main\n`);
     const settings = [
       `Dir::Etc::sourcelist=${cwd}/sources.list`,
       'Dir::Etc::sourceparts=-',

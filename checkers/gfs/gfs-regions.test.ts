@@ -3,13 +3,13 @@ import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
 import { gfsRegions, type RegionDetails } from './gfs-regions.ts';
 import type { ObjectsDetails } from '../objects/objects.ts';
-import { STALENESS } from './staleness.ts';
+import { MAX_STALENESS_NS } from './staleness.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
 import { drawnCalls, simulate, transcript } from '../testing/simulate.ts';
 
 /** The staleness bound in ms: a read that begins this long after a write's acknowledgement must see the write. */
-const LATE = STALENESS / 1e6;
+const LATE = MAX_STALENESS_NS / 1e6;
 
 const cases: readonly [name: string, history: string, verdict: string, summary: RegExp][] = [
   [
@@ -252,7 +252,7 @@ function isValid(history: readonly Op[]): boolean {
    */
   const settled = ({ invocation, completion }: Whole): readonly Whole[] | undefined => {
     const begun = succeeded.filter((write) => write.invocation.index < completion!.index);
-    const isLate = begun.every((write) => write.completion!.time + STALENESS <= invocation.time);
+    const isLate = begun.every((write) => write.completion!.time + MAX_STALENESS_NS <= invocation.time);
     return isLate ? begun : undefined;
   };
   const reads = all.filter(
@@ -277,7 +277,7 @@ function isValid(history: readonly Op[]): boolean {
         ({ invocation, completion }) =>
           completion?.type === 'ok' &&
           invocation.index > since &&
-          completion.time + STALENESS <= read.invocation.time,
+          completion.time + MAX_STALENESS_NS <= read.invocation.time,
       );
     if (value === null) return !hides(-1);
     const seen = writes.find(({ invocation }) => invocation.value === value);
@@ -294,7 +294,10 @@ function isValid(history: readonly Op[]): boolean {
 const histories = fc
   .record({
     drawn: drawnCalls({ write: fc.constant(undefined), read: fc.constant(undefined) }, 9),
-    steps: fc.array(fc.constantFrom(1, STALENESS / 4, STALENESS), { minLength: 40, maxLength: 40 }),
+    steps: fc.array(fc.constantFrom(1, MAX_STALENESS_NS / 4, MAX_STALENESS_NS), {
+      minLength: 40,
+      maxLength: 40,
+    }),
   })
   .map(({ drawn: { calls, schedule }, steps }) => {
     const numbered = calls.map((call, n) => (call.f === 'write' ? { ...call, value: `${n}` } : call));

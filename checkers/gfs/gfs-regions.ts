@@ -23,9 +23,9 @@ import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
 import { identity } from '../identity.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
-import { STALENESS } from './staleness.ts';
+import { MAX_STALENESS_NS } from './staleness.ts';
 
 export const REGION_FUNCTIONS = ['read', 'write'] as const;
 
@@ -59,7 +59,7 @@ export type RegionDetails = {
   readonly reads: number;
   /** The number of reads that began long enough after an acknowledged write to be required to see it or a later one. */
   readonly bounded: number;
-  readonly bad: Listed<BadRead>;
+  readonly bad: TruncatedList<BadRead>;
 };
 
 export function gfsRegions(): Objects {
@@ -79,14 +79,14 @@ interface Write {
  * A read, kept for comparison with later reads: the first to complete of those that saw a given write after the same
  * writes had settled.
  */
-interface Sight {
+interface ObservedRead {
   readonly seen: Omit<BadRead, 'why'>;
   /** The index of the read's completion. */
   readonly ended: number;
 }
 
 /** An acknowledgement. `latest` is the last-invoked write among those acknowledged by `time`. */
-interface Acknowledged {
+interface Acknowledgement {
   readonly time: number;
   readonly latest: Write;
 }
@@ -94,9 +94,9 @@ interface Acknowledged {
 class RegionJudge implements ObjectJudge<RegionDetails> {
   readonly #writes = new Map<number | string, Write>();
   /** The acknowledgements, in time order. */
-  readonly #acknowledged: Acknowledged[] = [];
+  readonly #acknowledged: Acknowledgement[] = [];
   /** Keyed by the number of settled (long acknowledged) writes, then by the observed write. */
-  readonly #sights = new Map<number, Map<Write, Sight>>();
+  readonly #sights = new Map<number, Map<Write, ObservedRead>>();
   readonly #bad: BadRead[] = [];
   #reads = 0;
   #bounded = 0;
@@ -140,8 +140,15 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
       bad: listed(bad, (read) => read),
     };
     if (bad[0]) {
-      const anomalies = firstOfEachKind(bad.map((one) => ({ kind: ANOMALIES[one.why], summary: said(one) })));
-      return { verdict: 'invalid', summary: `${said(bad[0])}${others(bad.length - 1)}`, anomalies, details };
+      const anomalies = firstOfEachKind(
+        bad.map((one) => ({ kind: ANOMALIES[one.why], summary: describeBadRead(one) })),
+      );
+      return {
+        verdict: 'invalid',
+        summary: `${describeBadRead(bad[0])}${moreReadsText(bad.length - 1)}`,
+        anomalies,
+        details,
+      };
     }
     if (this.#reads === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
     const summary = `${counted(this.#reads, 'read')}, each with an allowed value`;
@@ -151,7 +158,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   #read(invocation: Op, completion: Op): void {
     const [value, node] = [completion.value ?? null, completion.node ?? null];
     this.#reads++;
-    const settled = this.#acknowledgedBy(invocation.time - STALENESS);
+    const settled = this.#acknowledgedBy(invocation.time - MAX_STALENESS_NS);
     const floor = this.#acknowledged[settled - 1]?.latest;
     if (floor) this.#bounded++;
     const { index: read } = invocation;
@@ -170,7 +177,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     else if (floor && write.ended < floor.invoked) this.#bad.push({ ...seen, why: 'lost' });
     else {
       if (write.ended === Infinity) write.seen.push({ ...seen, why: 'failed', after: null });
-      const sights = this.#sights.get(settled) ?? new Map<Write, Sight>();
+      const sights = this.#sights.get(settled) ?? new Map<Write, ObservedRead>();
       this.#sights.set(settled, sights);
       if (!sights.has(write)) sights.set(write, { seen, ended: completion.index });
     }
@@ -208,7 +215,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   }
 }
 
-function said({ read, value, why, write, after, other }: BadRead): string {
+function describeBadRead({ read, value, why, write, after, other }: BadRead): string {
   const seen = `a read (op ${read}) saw ${formatValue(value)}`;
   switch (why) {
     case 'nowhere':
@@ -222,6 +229,6 @@ function said({ read, value, why, write, after, other }: BadRead): string {
   }
 }
 
-function others(count: number): string {
+function moreReadsText(count: number): string {
   return count === 0 ? '' : `; and ${counted(count, 'more such read')}`;
 }

@@ -3,13 +3,13 @@ import { describe, expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
 import type { ObjectsDetails } from '../objects/objects.ts';
 import { recordAppend, type RecordDetails } from './record-append.ts';
-import { STALENESS } from './staleness.ts';
+import { MAX_STALENESS_NS } from './staleness.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
 import { drawnCalls, simulate, transcript } from '../testing/simulate.ts';
 
 /** The staleness bound in ms: a read that begins this long after an append's acknowledgement must see the record. */
-const LATE = STALENESS / 1e6;
+const LATE = MAX_STALENESS_NS / 1e6;
 
 const cases: readonly [name: string, history: string, verdict: string, summary: RegExp][] = [
   [
@@ -149,7 +149,10 @@ function appendTo(
 const histories = fc
   .record({
     drawn: drawnCalls({ append: fc.constant(undefined), records: fc.constant(undefined) }, 9),
-    steps: fc.array(fc.constantFrom(1, STALENESS / 4, STALENESS), { minLength: 40, maxLength: 40 }),
+    steps: fc.array(fc.constantFrom(1, MAX_STALENESS_NS / 4, MAX_STALENESS_NS), {
+      minLength: 40,
+      maxLength: 40,
+    }),
   })
   .map(({ drawn: { calls, schedule }, steps }) => {
     const numbered = calls.map((call, n) => (call.f === 'append' ? { ...call, value: `${n}` } : call));
@@ -180,7 +183,7 @@ function isValid(history: readonly Op[]): boolean {
     const isInOrder = records.every(([offset], n) => n === 0 || offset > records[n - 1]![0]);
     const isWhole = acknowledged.every(
       ({ value, end }) =>
-        end!.time + STALENESS > op.time ||
+        end!.time + MAX_STALENESS_NS > op.time ||
         records.some(([offset, record]) => offset === end!.value && record === value),
     );
     return isKnown && isInOrder && isWhole;

@@ -16,9 +16,9 @@ import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { firstOfEachKind } from '../anomalies.ts';
 import { identity } from '../identity.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from '../objects/objects.ts';
-import { STALENESS } from './staleness.ts';
+import { MAX_STALENESS_NS } from './staleness.ts';
 
 export const RECORD_FUNCTIONS = ['append', 'records'] as const;
 
@@ -53,7 +53,7 @@ export type RecordDetails = {
   readonly reads: number;
   /** Records that the last read showed more than once. */
   readonly duplicates: number;
-  readonly bad: Listed<BadRecord>;
+  readonly bad: TruncatedList<BadRecord>;
 };
 
 export function recordAppend(): Objects {
@@ -69,7 +69,7 @@ interface Append {
   readonly seen: BadRecord[];
 }
 
-interface Acknowledged {
+interface AcknowledgedAppend {
   readonly append: Append;
   readonly name: number | string;
   readonly offset: number;
@@ -79,7 +79,7 @@ interface Acknowledged {
 class RecordJudge implements ObjectJudge<RecordDetails> {
   readonly #appends = new Map<number | string, Append>();
   /** The acknowledged appends, in order of acknowledgement. */
-  readonly #acknowledged: Acknowledged[] = [];
+  readonly #acknowledged: AcknowledgedAppend[] = [];
   readonly #byOffset = new Map<number, Append>();
   readonly #bad: BadRecord[] = [];
   #reads = 0;
@@ -96,7 +96,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
   }
 
   completed(invocation: Op, completion: Op): void {
-    if (invocation.f === 'append') this.#appended(invocation, completion);
+    if (invocation.f === 'append') this.#recordAppend(invocation, completion);
     else if (completion.type === 'ok') this.#read(invocation, completion);
   }
 
@@ -111,15 +111,17 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     };
     const more = bad.length > 1 ? `; and ${bad.length - 1} more` : '';
     if (bad[0]) {
-      const anomalies = firstOfEachKind(bad.map((one) => ({ kind: ANOMALIES[one.why], summary: said(one) })));
-      return { verdict: 'invalid', summary: `${said(bad[0])}${more}`, anomalies, details };
+      const anomalies = firstOfEachKind(
+        bad.map((one) => ({ kind: ANOMALIES[one.why], summary: describeBadRecord(one) })),
+      );
+      return { verdict: 'invalid', summary: `${describeBadRecord(bad[0])}${more}`, anomalies, details };
     }
     if (this.#reads === 0) return { verdict: 'unknown', summary: 'no read succeeded', details };
     const summary = `${counted(this.#acknowledged.length, 'record')} acknowledged and found at their offsets, in ${counted(this.#reads, 'read')}`;
     return { verdict: 'valid', summary, details };
   }
 
-  #appended(invocation: Op, completion: Op): void {
+  #recordAppend(invocation: Op, completion: Op): void {
     const name = identity(invocation.value ?? null);
     const append = this.#appends.get(name);
     if (!append || completion.type === 'info') return;
@@ -159,7 +161,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     }
     this.#duplicates = entries.length - new Set(at.values()).size;
     for (const { append, name, offset, time: acknowledged } of this.#acknowledged) {
-      if (acknowledged > time - STALENESS) break;
+      if (acknowledged > time - MAX_STALENESS_NS) break;
       if (at.get(offset) === name) continue;
       const { record, invoked } = append;
       this.#bad.push({ why: 'lost', record, offset, append: invoked, read });
@@ -178,7 +180,7 @@ function entriesOf(completion: Op): readonly (readonly [number, Json])[] {
   });
 }
 
-function said({ why, record, offset, append, read }: BadRecord): string {
+function describeBadRecord({ why, record, offset, append, read }: BadRecord): string {
   const what = `${formatValue(record)} at offset ${offset}`;
   switch (why) {
     case 'nowhere':

@@ -5,4 +5,4 @@
  */
 
 /** The bound in ns. No system under test caches chunk locations for longer. */
-export const STALENESS = 2e9;
+export const MAX_STALENESS_NS = 2e9;

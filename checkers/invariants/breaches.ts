@@ -21,7 +21,7 @@ export interface Breach extends Broken {
   readonly index: number;
 }
 
-export interface Watched {
+export interface InvariantState {
   readonly invariant: Invariant;
   readonly breach: Breach | undefined;
   /** A one-line description of a bug in the invariant itself. */
@@ -29,7 +29,7 @@ export interface Watched {
 }
 
 export class Breaches {
-  readonly #watched: { -readonly [K in keyof Watched]: Watched[K] }[];
+  readonly #watched: { -readonly [K in keyof InvariantState]: InvariantState[K] }[];
   readonly #answers = new Map<string, number>();
 
   constructor(invariants: readonly MakeInvariant[]) {
@@ -41,7 +41,7 @@ export class Breaches {
     return this.#answers;
   }
 
-  get all(): readonly Watched[] {
+  get all(): readonly InvariantState[] {
     return this.#watched;
   }
 
@@ -60,7 +60,7 @@ export class Breaches {
       if (watched.breach !== undefined || watched.bug !== undefined) continue;
       const { invariant } = watched;
       try {
-        const broken = brokenIn(invariant.observe(sample));
+        const broken = parseViolation(invariant.observe(sample));
         if (broken === undefined) continue;
         watched.breach = { invariant: invariant.name, ...broken, time, index };
         found.push(watched.breach);
@@ -80,7 +80,7 @@ function freeze(json: Json | undefined): void {
 }
 
 /** Validates the return value, since invariants written in JavaScript are not type-checked. */
-function brokenIn(returned: unknown): Broken | undefined {
+function parseViolation(returned: unknown): Broken | undefined {
   if (returned === undefined) return undefined;
   const { what, nodes = [], evidence = null } = (returned ?? {}) as Partial<Broken>;
   if (typeof what !== 'string' || !Array.isArray(nodes)) {
@@ -92,19 +92,21 @@ function brokenIn(returned: unknown): Broken | undefined {
 }
 
 /** Matches the first stack frame that has a file path. */
-const FRAME = /^ +at (?:.* \()?((?:file:\/\/|\/|[A-Za-z]:\\).+?):(\d+):\d+\)?$/m;
-const HERE = fileOf(new Error('here'));
+const STACK_FRAME = /^ +at (?:.* \()?((?:file:\/\/|\/|[A-Za-z]:\\).+?):(\d+):\d+\)?$/m;
+const THIS_FILE = fileOf(new Error('here'));
 
 /** Formats an error, with its source location if user code threw it. */
 function bugText(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const text = `${error.name}: ${error.message}`;
-  const [, , line] = FRAME.exec(error.stack ?? '') ?? [];
+  const [, , line] = STACK_FRAME.exec(error.stack ?? '') ?? [];
   const file = fileOf(error);
-  return file === undefined || file === HERE ? text : `${text} (${relative(process.cwd(), file)}:${line})`;
+  return file === undefined || file === THIS_FILE
+    ? text
+    : `${text} (${relative(process.cwd(), file)}:${line})`;
 }
 
 function fileOf({ stack }: Error): string | undefined {
-  const [, where] = FRAME.exec(stack ?? '') ?? [];
+  const [, where] = STACK_FRAME.exec(stack ?? '') ?? [];
   return where?.startsWith('file:') ? fileURLToPath(where) : where;
 }

@@ -80,7 +80,7 @@ export class Invariants implements Checker {
         about,
         compared: compared ?? null,
         ...(bug !== undefined && { bug }),
-        broken: breach === undefined ? null : shown(breach),
+        broken: breach === undefined ? null : breachDetails(breach),
       })),
     };
     const breaches = all.flatMap(({ breach }) => breach ?? []).sort((a, b) => a.index - b.index);
@@ -89,7 +89,7 @@ export class Invariants implements Checker {
     const lack = this.#lack();
     if (lack !== undefined) return this.#result('unknown', lack, details);
     const samples = [...answers.values()].reduce((sum, n) => sum + n, 0);
-    const untested = this.#untested();
+    const untested = this.#untestedInvariants();
     const held = all.map(({ invariant: { name } }) => name).filter((name) => !untested.has(name));
     const nodes = `${answers.size} ${answers.size === 1 ? 'node' : 'nodes'}`;
     const summary =
@@ -104,7 +104,7 @@ export class Invariants implements Checker {
   }
 
   /** Returns the invariants of a program that had nothing to check, by name. */
-  #untested(): ReadonlyMap<string, { readonly why: string; readonly isDefault: boolean }> {
+  #untestedInvariants(): ReadonlyMap<string, { readonly why: string; readonly isDefault: boolean }> {
     return new Map(
       this.#breaches.all.flatMap(({ invariant }) => {
         if (!(invariant instanceof InGroups)) return [];
@@ -126,7 +126,7 @@ export class Invariants implements Checker {
         : `${this.#of.system} has no invariants`;
     }
     if (all.every(({ invariant }) => invariant instanceof InGroups)) {
-      const asked = [...this.#untested()].find(([, { isDefault }]) => !isDefault);
+      const asked = [...this.#untestedInvariants()].find(([, { isDefault }]) => !isDefault);
       return asked && `${asked[0]} was not checked: ${asked[1].why}`;
     }
     if (answers.size === 0) return 'no node status was sampled';
@@ -142,7 +142,7 @@ export class Invariants implements Checker {
   }
 }
 
-function shown({
+function breachDetails({
   time,
   index,
   nodes,

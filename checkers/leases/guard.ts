@@ -8,13 +8,13 @@ import type { Lease } from './leases.ts';
 export const GUARDS = ['none', 'token'] as const;
 export type Guard = (typeof GUARDS)[number];
 
-export interface Guarded {
+export interface GuardResult {
   readonly breaches: readonly Breach[];
   /** The number of writes that the guard refused. */
   readonly refused: number;
 }
 
-export function replayResource(leases: readonly Lease[], guard: Guard): Guarded {
+export function replayResource(leases: readonly Lease[], guard: Guard): GuardResult {
   const accesses = leases.flatMap((lease) => {
     const { granted, release } = lease;
     const read = { lease, index: granted.index, isWrite: false };

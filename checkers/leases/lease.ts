@@ -4,7 +4,7 @@
  * `details`: `BreachDetails` if the verdict is invalid.
  */
 import type { Op } from '../../history/op.ts';
-import { breached } from '../breaches.ts';
+import { resultForBreaches } from '../breaches.ts';
 import { counted } from '../listed.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
@@ -52,7 +52,7 @@ export class Leases implements Checker {
       ...locks.flatMap((leases) => [...tokenBreaches(leases), ...(isTimed ? earlyGrants(leases) : [])]),
       ...resources.flatMap((resource) => resource.breaches),
     ];
-    if (breaches.length > 0) return breached('lease', breaches);
+    if (breaches.length > 0) return resultForBreaches('lease', breaches);
     const handovers = locks.reduce((sum, leases) => sum + leases.length - 1, 0);
     if (handovers === 0) return result('unknown', 'no lock was acquired twice');
     if (guard === 'token' && !hasTokens)

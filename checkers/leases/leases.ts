@@ -10,7 +10,7 @@ import { MalformedOpError } from '../objects/objects.ts';
 export const LEASE_FUNCTIONS = ['acquire', 'renew', 'release', 'revoke'];
 
 /** How much faster than the harness's clock a server's clock may run. */
-const DRIFT = 0.01;
+const MAX_CLOCK_DRIFT = 0.01;
 
 /** What is known about a holder, whether or not its `acquire` has completed. */
 interface Holder {
@@ -35,7 +35,7 @@ export interface Lease extends Holder {
 
 const isGranted = (holder: Holder): holder is Lease => 'granted' in holder;
 
-export function sureUntil({ renewed, ttl, release, revokes }: Lease): number {
+export function guaranteedUntil({ renewed, ttl, release, revokes }: Lease): number {
   const [revoke] = revokes;
   return Math.min(renewed.time + ttl, release?.time ?? Infinity, revoke?.time ?? Infinity);
 }
@@ -71,7 +71,7 @@ export class LeaseLog {
       token: typeof op.value === 'number' ? op.value : undefined,
       acquire: invocation,
       granted: op,
-      ttl: Number(ttl) * 1e6 * (1 - DRIFT),
+      ttl: Number(ttl) * 1e6 * (1 - MAX_CLOCK_DRIFT),
       renewed: invocation,
     };
     this.#holders.set(id, lease);

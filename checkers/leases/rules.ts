@@ -1,7 +1,7 @@
 /** The rules that the leases of one lock must satisfy. `docs/reference/watch-and-lease.md` lists them. */
 import type { Breach } from '../breaches.ts';
 import { seconds } from '../wording.ts';
-import { sureUntil, type Lease } from './leases.ts';
+import { guaranteedUntil, type Lease } from './leases.ts';
 
 export const hasToken = ({ token }: Lease): boolean => token !== undefined;
 
@@ -40,12 +40,13 @@ export function earlyGrants(all: readonly Lease[]): readonly Breach[] {
   /** Among the earlier leases, the one that is certain to last longest. */
   let longest: Lease | undefined;
   for (const lease of hasTokens ? all.toSorted((a, b) => a.token! - b.token!) : all) {
-    const isOrdered = hasTokens || lease.granted.time < sureUntil(lease);
+    const isOrdered = hasTokens || lease.granted.time < guaranteedUntil(lease);
     if (longest !== undefined && (isOrdered || longest.granted.index < lease.acquire.index)) {
       const breach = earlyGrant(longest, lease, hasTokens);
       if (breach !== undefined) breaches.push(breach);
     }
-    if (isOrdered && (longest === undefined || sureUntil(lease) > sureUntil(longest))) longest = lease;
+    if (isOrdered && (longest === undefined || guaranteedUntil(lease) > guaranteedUntil(longest)))
+      longest = lease;
   }
   return breaches;
 }
@@ -60,15 +61,15 @@ function earlyGrant(old: Lease, lease: Lease, hasTokens: boolean): Breach | unde
     old.granted.index < granted.index
       ? `the earlier lease of ${old.holder}`
       : `the lease of ${old.holder}, which has a lower token,`;
-  const lasted = `${other} lasted at least until ${seconds(sureUntil(old))} (op ${old.renewed.index})`;
+  const lasted = `${other} lasted at least until ${seconds(guaranteedUntil(old))} (op ${old.renewed.index})`;
   const ops = [...new Set([old.acquire.index, old.renewed.index, acquire.index])];
-  if (granted.time < sureUntil(old))
-    return { kind: 'two holders', what: `${got(lease)}, but ${lasted}`, ops };
-  if (revoked === undefined || revoked.completion.time >= sureUntil(old)) return undefined;
+  if (granted.time < guaranteedUntil(old))
+    return { kind: 'two holders', what: `${describeGrant(lease)}, but ${lasted}`, ops };
+  if (revoked === undefined || revoked.completion.time >= guaranteedUntil(old)) return undefined;
   const gone = `the lease of ${holder} had been revoked by ${seconds(revoked.completion.time)} (op ${revoked.invocation.index})`;
   return {
     kind: 'lock without a lease',
-    what: `${got(lease)}, but ${gone}, and ${lasted}`,
+    what: `${describeGrant(lease)}, but ${gone}, and ${lasted}`,
     ops: [...ops, revoked.invocation.index],
   };
 }
@@ -76,11 +77,11 @@ function earlyGrant(old: Lease, lease: Lease, hasTokens: boolean): Breach | unde
 function staleRenewal(old: Lease, lease: Lease): Breach {
   return {
     kind: 'stale renewal',
-    what: `${got(lease)}, but ${old.holder} then renewed its earlier lease (op ${old.renewed.index})`,
+    what: `${describeGrant(lease)}, but ${old.holder} then renewed its earlier lease (op ${old.renewed.index})`,
     ops: [old.acquire.index, old.renewed.index, lease.acquire.index],
   };
 }
 
-function got({ holder, acquire, granted }: Lease): string {
+function describeGrant({ holder, acquire, granted }: Lease): string {
   return `${holder} got ${acquire.key ?? 'the lock'} by ${seconds(granted.time)} (op ${acquire.index})`;
 }

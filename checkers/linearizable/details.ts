@@ -102,12 +102,16 @@ export function resultOf(model: Model, found: Omit<LinearizableDetails, 'model' 
   };
 }
 
-const ORDER: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
+const VERDICTS_WORST_FIRST: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 
 function worstFirst(a: KeyDetails, b: KeyDetails): number {
   const first = (key: KeyDetails): number =>
     key.counterexample?.blocked ?? key.unexplained?.invoke ?? Infinity;
-  return ORDER.indexOf(a.verdict) - ORDER.indexOf(b.verdict) || Math.sign(first(a) - first(b)) || 0;
+  return (
+    VERDICTS_WORST_FIRST.indexOf(a.verdict) - VERDICTS_WORST_FIRST.indexOf(b.verdict) ||
+    Math.sign(first(a) - first(b)) ||
+    0
+  );
 }
 
 export function keyDetails(

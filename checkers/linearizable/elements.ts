@@ -32,12 +32,17 @@ export async function checkByElement<S, I, O>(
   const checked = await check(elements);
   return {
     ...checked,
-    partitions: keys.map(({ key, first, end }) => merged(key, checked.partitions.slice(first, end))),
+    partitions: keys.map(({ key, first, end }) =>
+      mergeElementResults(key, checked.partitions.slice(first, end)),
+    ),
   };
 }
 
 /** The result of a key is that of its worst element; among invalid elements, the one that failed first. */
-function merged({ label, operations }: Partition, elements: readonly CheckedPartition[]): CheckedPartition {
+function mergeElementResults(
+  { label, operations }: Partition,
+  elements: readonly CheckedPartition[],
+): CheckedPartition {
   const byId = new Map(operations.map((operation) => [operation.id, operation]));
   const failedAt = ({ blocked }: CheckedPartition): number =>
     blocked === undefined ? Infinity : byId.get(blocked)!.return;
@@ -50,12 +55,12 @@ function merged({ label, operations }: Partition, elements: readonly CheckedPart
     label,
     operations: operations.length,
     elapsed: elements.reduce((sum, { elapsed }) => sum + elapsed, 0),
-    ...(worst.witness && { witness: interleaved(witnesses, (id) => byId.get(id)!.call) }),
+    ...(worst.witness && { witness: mergeWitnesses(witnesses, (id) => byId.get(id)!.call) }),
   };
 }
 
 /** Merges linearizations of independent objects: each operation takes effect at the earliest possible moment. */
-function interleaved(witnesses: readonly (readonly number[])[], callOf: (id: number) => number): number[] {
+function mergeWitnesses(witnesses: readonly (readonly number[])[], callOf: (id: number) => number): number[] {
   return witnesses
     .flatMap((witness) => {
       let moment = -Infinity;

@@ -15,7 +15,7 @@ import { MISMATCH, type Op } from '../../history/op.ts';
 import { Pairing } from '../pairing.ts';
 import {
   RecordedOperations,
-  type Asked,
+  type RequestFields,
   type Input,
   type InputReader,
   type Output,
@@ -32,7 +32,7 @@ export type Outcome =
   | { readonly kind: 'unknown' }
   | { readonly kind: 'none' };
 
-const NOTHING: Outcome = { kind: 'known', output: {} };
+const NO_OUTPUT: Outcome = { kind: 'known', output: {} };
 const MATCHED: Outcome = { kind: 'known', output: { ok: true } };
 const MISMATCHED: Outcome = { kind: 'known', output: { ok: false } };
 const UNKNOWN: Outcome = { kind: 'unknown' };
@@ -51,7 +51,7 @@ export class OperationReader implements InputReader {
     this.needsProcess = Object.hasOwn(models, model.name) && models[model.name]!.needsProcess === true;
   }
 
-  inputOf({ f, key, value, process }: Asked): Input {
+  inputOf({ f, key, value, process }: RequestFields): Input {
     if (this.needsProcess) {
       return { f, process, ...(key !== undefined && { key }), ...(value !== undefined && { value }) };
     }
@@ -64,10 +64,10 @@ export class OperationReader implements InputReader {
     if (type === 'fail') return f === 'cas' && error === MISMATCH ? MISMATCHED : NONE;
     if (f === 'cas') return MATCHED;
     if (this.#nullReads === 'unknown' && (value ?? null) === null && this.#observes(invocation)) return NONE;
-    if (value === undefined) return NOTHING;
+    if (value === undefined) return NO_OUTPUT;
     // Keep a read's result even if its invocation has the same value.
     return value === invocation.value && !this.#observes(invocation)
-      ? NOTHING
+      ? NO_OUTPUT
       : { kind: 'known', output: { value } };
   }
 

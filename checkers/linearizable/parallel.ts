@@ -35,7 +35,7 @@ const THREAD_GRACE_MS = 100;
 /** Small keys are batched into about this many messages per thread. */
 const GROUPS_PER_THREAD = 16;
 /** The prefix of the reason for a key whose thread died. */
-const ENDED = 'the worker thread exited';
+const THREAD_EXITED = 'the worker thread exited';
 
 export interface ParallelOptions extends Omit<CheckOptions, 'onProgress' | 'exhaustive'> {
   readonly signal?: AbortSignal;
@@ -95,7 +95,7 @@ export async function checkInParallel<S, I, O>(
   if (threaded && open.length > 0 && firstTry < timeout) {
     const threads = Math.min(availableParallelism(), open.length, Math.floor(spare / THREAD_MEMORY));
     const memory = memoryFor(threads);
-    const groups = grouped(open, results, threads * GROUPS_PER_THREAD);
+    const groups = groupKeys(open, results, threads * GROUPS_PER_THREAD);
     let undecided = open.length;
     const tell = (): void => onProgress?.(keys - undecided, keys);
     // The checker counts about half of the memory that it really uses, and the operations need extra space.
@@ -120,13 +120,13 @@ export async function checkInParallel<S, I, O>(
           options: forThread({ ...options, memory }, share),
         };
         const before = group.map((key) => results[key]!);
-        const after = (await Promise.race([ask(pool, task, before, signal), overdue])) ?? before;
+        const after = (await Promise.race([checkInThread(pool, task, before, signal), overdue])) ?? before;
         const isTimeLeft = performance.now() - start < timeout;
         group.forEach((key, i) => {
           if (before[i]!.verdict !== 'invalid' || after[i]!.verdict === 'invalid') results[key] = after[i]!;
           const { kind, message } = after[i]!.reason ?? {};
           // A single key may have killed the thread, so retry each key of the group separately.
-          const isAgain = kind === 'timeout' || (message?.startsWith(ENDED) && group.length > 1);
+          const isAgain = kind === 'timeout' || (message?.startsWith(THREAD_EXITED) && group.length > 1);
           if (isAgain && isTimeLeft) groups.push([key]);
           else undecided--;
         });
@@ -159,7 +159,7 @@ function forThread(
 }
 
 /** Splits keys into about `count` groups with similar operation counts, largest keys first. */
-function grouped(keys: readonly number[], results: readonly CheckedPartition[], count: number): number[][] {
+function groupKeys(keys: readonly number[], results: readonly CheckedPartition[], count: number): number[][] {
   const sizeOf = (key: number): number => results[key]!.operations;
   const most = keys.reduce((sum, key) => sum + sizeOf(key), 0) / count;
   const groups: number[][] = [];
@@ -197,7 +197,7 @@ function isOpen(
   return reason?.kind === 'timeout';
 }
 
-async function ask(
+async function checkInThread(
   pool: PartitionThreads,
   task: PartitionTask,
   before: readonly CheckedPartition[],
@@ -212,7 +212,7 @@ async function ask(
     return before.map((result) =>
       result.reason === undefined
         ? result
-        : { ...result, reason: { ...result.reason, kind, message: `${ENDED}: ${message}` } },
+        : { ...result, reason: { ...result.reason, kind, message: `${THREAD_EXITED}: ${message}` } },
     );
   }
 }

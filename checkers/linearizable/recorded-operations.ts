@@ -22,14 +22,14 @@ export interface Output {
 }
 
 /** The fields of an invocation that describe the client's request. */
-export interface Asked {
+export interface RequestFields {
   readonly f: string;
   readonly key?: string | undefined;
   readonly value?: Json | undefined;
   readonly process: ProcessId;
 }
 
-export interface Moment {
+export interface OperationTiming {
   /** The invocation time in ns. */
   readonly invoked: number;
   /**
@@ -40,26 +40,26 @@ export interface Moment {
 }
 
 /** Operations per chunk, and the initial capacity of the first chunk, since most histories are short. */
-const CHUNK = 1 << 12;
-const FIRST = 1 << 6;
-const FLOATS = 5;
-const CALL = 0;
-const RETURN = 1;
-const PROCESS = 2;
-const INVOKED = 3;
-const COMPLETED = 4;
-const INTS = 4;
-const FUNCTION = 0;
-const KEY = 1;
-const NODE = 2;
-const OUTPUT = 3;
+const CHUNK_CAPACITY = 1 << 12;
+const FIRST_CHUNK_CAPACITY = 1 << 6;
+const FLOATS_PER_ROW = 5;
+const CALL_COLUMN = 0;
+const RETURN_COLUMN = 1;
+const PROCESS_COLUMN = 2;
+const INVOKED_COLUMN = 3;
+const COMPLETED_COLUMN = 4;
+const INTS_PER_ROW = 4;
+const FUNCTION_COLUMN = 0;
+const KEY_COLUMN = 1;
+const NODE_COLUMN = 2;
+const OUTPUT_COLUMN = 3;
 /** The partition number that is stored for an operation without a key. */
 const NO_KEY = -1;
 
 /** The outputs that have no value. An operation stores an index into this list. */
-const OUTPUTS: readonly (Output | undefined)[] = [undefined, {}, { ok: true }, { ok: false }];
+const VALUELESS_OUTPUTS: readonly (Output | undefined)[] = [undefined, {}, { ok: true }, { ok: false }];
 /** The code of an output whose value is stored in the `results` column. */
-const VALUE = OUTPUTS.length;
+const VALUE_OUTPUT_CODE = VALUELESS_OUTPUTS.length;
 
 class Chunk {
   #floats: Float64Array;
@@ -68,8 +68,8 @@ class Chunk {
   readonly results: (Json | undefined)[] = [];
 
   constructor(operations: number) {
-    this.#floats = new Float64Array(FLOATS * operations);
-    this.#ints = new Int32Array(INTS * operations);
+    this.#floats = new Float64Array(FLOATS_PER_ROW * operations);
+    this.#ints = new Int32Array(INTS_PER_ROW * operations);
   }
 
   get floats(): Float64Array {
@@ -82,7 +82,7 @@ class Chunk {
 
   /** Grows the chunk to hold an operation at position `at`. */
   reach(at: number): void {
-    if (INTS * at < this.#ints.length) return;
+    if (INTS_PER_ROW * at < this.#ints.length) return;
     const [floats, ints] = [this.#floats, this.#ints];
     this.#floats = new Float64Array(2 * floats.length);
     this.#floats.set(floats);
@@ -95,7 +95,7 @@ class Chunk {
 export interface InputReader {
   /** Whether inputs include the process. */
   readonly needsProcess: boolean;
-  inputOf(asked: Asked): Input;
+  inputOf(asked: RequestFields): Input;
 }
 
 /** Interns recurring strings as numbers. */
@@ -138,9 +138,9 @@ export class RecordedOperations {
 
   /** An undefined `output` means that the outcome is unknown. */
   add(invocation: Op, completion: Op | undefined, output: Output | undefined): void {
-    const at = this.#length++ % CHUNK;
+    const at = this.#length++ % CHUNK_CAPACITY;
     if (at === 0) {
-      this.#last = new Chunk(this.#chunks.length === 0 ? FIRST : CHUNK);
+      this.#last = new Chunk(this.#chunks.length === 0 ? FIRST_CHUNK_CAPACITY : CHUNK_CAPACITY);
       this.#chunks.push(this.#last);
     }
     const chunk = this.#last;
@@ -149,19 +149,19 @@ export class RecordedOperations {
     const { index: id, f, key, value } = invocation;
     const process = invocation.process as number; // clients have numeric processes
     const end = output === undefined ? Infinity : completion!.index;
-    const float = FLOATS * at;
-    floats[float + CALL] = id;
-    floats[float + RETURN] = end;
-    floats[float + PROCESS] = process;
-    floats[float + INVOKED] = invocation.time;
-    floats[float + COMPLETED] = completion?.time ?? NaN;
-    const int = INTS * at;
+    const float = FLOATS_PER_ROW * at;
+    floats[float + CALL_COLUMN] = id;
+    floats[float + RETURN_COLUMN] = end;
+    floats[float + PROCESS_COLUMN] = process;
+    floats[float + INVOKED_COLUMN] = invocation.time;
+    floats[float + COMPLETED_COLUMN] = completion?.time ?? NaN;
+    const int = INTS_PER_ROW * at;
     const of = this.#functions.of(f);
     const partition = this.recording.partitionNamed(key ?? '');
-    ints[int + FUNCTION] = of;
-    ints[int + KEY] = key === undefined ? NO_KEY : partition;
-    ints[int + NODE] = this.#nodes.of(completion?.node ?? invocation.node);
-    ints[int + OUTPUT] = numberOf(output);
+    ints[int + FUNCTION_COLUMN] = of;
+    ints[int + KEY_COLUMN] = key === undefined ? NO_KEY : partition;
+    ints[int + NODE_COLUMN] = this.#nodes.of(completion?.node ?? invocation.node);
+    ints[int + OUTPUT_COLUMN] = numberOf(output);
     values[at] = value;
     results[at] = output?.value;
     const input = this.#reader.inputOf({ f, key, value, process });
@@ -169,18 +169,23 @@ export class RecordedOperations {
   }
 
   at(index: number): Operation<Input, Output> {
-    const { floats, ints, values, results } = this.#chunks[Math.floor(index / CHUNK)]!;
-    const at = index % CHUNK;
-    const id = floats[FLOATS * at + CALL]!;
-    const process = floats[FLOATS * at + PROCESS]!;
-    const output = ints[INTS * at + OUTPUT]!;
+    const { floats, ints, values, results } = this.#chunks[Math.floor(index / CHUNK_CAPACITY)]!;
+    const at = index % CHUNK_CAPACITY;
+    const id = floats[FLOATS_PER_ROW * at + CALL_COLUMN]!;
+    const process = floats[FLOATS_PER_ROW * at + PROCESS_COLUMN]!;
+    const output = ints[INTS_PER_ROW * at + OUTPUT_COLUMN]!;
     return {
       id,
       process,
-      input: this.#input(ints[INTS * at + FUNCTION]!, ints[INTS * at + KEY]!, values[at], process),
-      output: output === VALUE ? { value: results[at]! } : OUTPUTS[output],
+      input: this.#input(
+        ints[INTS_PER_ROW * at + FUNCTION_COLUMN]!,
+        ints[INTS_PER_ROW * at + KEY_COLUMN]!,
+        values[at],
+        process,
+      ),
+      output: output === VALUE_OUTPUT_CODE ? { value: results[at]! } : VALUELESS_OUTPUTS[output],
       call: id,
-      return: floats[FLOATS * at + RETURN]!,
+      return: floats[FLOATS_PER_ROW * at + RETURN_COLUMN]!,
     };
   }
 
@@ -190,17 +195,17 @@ export class RecordedOperations {
   }
 
   /** Returns the operation whose invocation has the index `id`. Takes linear time. */
-  find(id: number): Operation<Input, Output> & Moment {
+  find(id: number): Operation<Input, Output> & OperationTiming {
     for (let i = 0; i < this.#length; i++) {
-      const { floats, ints } = this.#chunks[Math.floor(i / CHUNK)]!;
-      const at = i % CHUNK;
-      if (floats[FLOATS * at + CALL] !== id) continue;
-      const completed = floats[FLOATS * at + COMPLETED]!;
+      const { floats, ints } = this.#chunks[Math.floor(i / CHUNK_CAPACITY)]!;
+      const at = i % CHUNK_CAPACITY;
+      if (floats[FLOATS_PER_ROW * at + CALL_COLUMN] !== id) continue;
+      const completed = floats[FLOATS_PER_ROW * at + COMPLETED_COLUMN]!;
       return {
         ...this.at(i),
-        invoked: floats[FLOATS * at + INVOKED]!,
+        invoked: floats[FLOATS_PER_ROW * at + INVOKED_COLUMN]!,
         completed: Number.isNaN(completed) ? null : completed,
-        node: this.#nodes.texts[ints[INTS * at + NODE]!] ?? null,
+        node: this.#nodes.texts[ints[INTS_PER_ROW * at + NODE_COLUMN]!] ?? null,
       };
     }
     throw new RangeError(`there is no operation ${id}`);
@@ -209,6 +214,6 @@ export class RecordedOperations {
 
 function numberOf(output: Output | undefined): number {
   if (output === undefined) return 0;
-  if (output.value !== undefined) return VALUE;
+  if (output.value !== undefined) return VALUE_OUTPUT_CODE;
   return output.ok === undefined ? 1 : output.ok ? 2 : 3;
 }

@@ -33,7 +33,7 @@ export function mapreduceOutput(): Objects {
 }
 
 /** One response to a `run` or `output` of the job. */
-interface Said {
+interface JobResponse {
   readonly by: 'run' | 'output';
   /** Null if there is no such job. */
   readonly result: Result | null;
@@ -42,9 +42,9 @@ interface Said {
 }
 
 class JobJudge implements ObjectJudge<MapReduceDetails> {
-  readonly #said: Said[] = [];
+  readonly #responses: JobResponse[] = [];
   /** The jobs submitted under this key and their expected results, keyed by the job's JSON. */
-  readonly #asked = new Map<string, Json>();
+  readonly #submittedJobs = new Map<string, Json>();
   readonly #expected = new Map<string, Result>();
   /** The index of the first invocation of a run, followed by the counts of refused runs and of all runs. */
   #firstRun = Infinity;
@@ -55,7 +55,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     if (f === 'output' || f === 'sequential') return;
     this.#runs++;
     this.#firstRun = Math.min(this.#firstRun, index);
-    this.#asked.set(JSON.stringify(value), value ?? null);
+    this.#submittedJobs.set(JSON.stringify(value), value ?? null);
   }
 
   completed(invocation: Op, completion: Op): void {
@@ -70,21 +70,21 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
       return;
     }
     const by = f === 'output' ? 'output' : 'run';
-    this.#said.push({ by, result, invoked: invocation.index, completed: completion.index });
+    this.#responses.push({ by, result, invoked: invocation.index, completed: completion.index });
   }
 
   finish(finalReads: number | undefined): Judgement<MapReduceDetails> {
     const byKind = {
       'phantom output': this.#fromNowhere(),
-      'lost output': this.#lost(),
+      'lost output': this.#findLostOutputs(),
       'wrong output': this.#wrong(),
     };
     const violations = Object.values(byKind).flat();
-    const results = this.#said.filter(({ result }) => result !== null);
-    const [job] = this.#asked.values();
+    const results = this.#responses.filter(({ result }) => result !== null);
+    const [job] = this.#submittedJobs.values();
     const details: MapReduceDetails = {
       runs: results.filter(({ by }) => by === 'run').length,
-      outputs: this.#said.filter(({ by }) => by === 'output').length,
+      outputs: this.#responses.filter(({ by }) => by === 'output').length,
       job: job ?? null,
       violations,
     };
@@ -97,10 +97,10 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
       summary,
       details,
     });
-    if (this.#asked.size > 1) return unknown('several jobs were submitted with one ID');
-    const unproven = [...this.#asked.keys()].some((asked) => !this.#expected.has(asked));
+    if (this.#submittedJobs.size > 1) return unknown('several jobs were submitted with one ID');
+    const unproven = [...this.#submittedJobs.keys()].some((asked) => !this.#expected.has(asked));
     if (unproven && results.length > 0) return unknown('the result of the sequential run is unknown');
-    const wasRead = this.#said.some(({ by, invoked }) => by === 'output' && invoked > (finalReads ?? 0));
+    const wasRead = this.#responses.some(({ by, invoked }) => by === 'output' && invoked > (finalReads ?? 0));
     if (details.runs > 0 && !wasRead) return unknown('the output was not read after the last run');
     if (results.length === 0) return { verdict: 'valid', summary: 'never completed', details };
     const summary = `${counted(details.runs, 'run')} and ${counted(details.outputs, 'output read')}, all equal to the sequential run`;
@@ -110,7 +110,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
   /** Finds outputs of a job that was not yet submitted, or whose submissions all definitely failed. */
   #fromNowhere(): MapReduceDetails['violations'] {
     const isRefused = this.#refused === this.#runs;
-    return this.#said.flatMap(({ by, result, completed }) => {
+    return this.#responses.flatMap(({ by, result, completed }) => {
       if (by === 'run' || result === null || (completed > this.#firstRun && !isRefused)) return [];
       const what =
         completed > this.#firstRun
@@ -121,20 +121,20 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
   }
 
   /** Finds reads that miss a job after it had completed. */
-  #lost(): MapReduceDetails['violations'] {
-    const over = this.#said.find(({ result }) => result !== null);
+  #findLostOutputs(): MapReduceDetails['violations'] {
+    const over = this.#responses.find(({ result }) => result !== null);
     if (over === undefined) return [];
-    return this.#said.flatMap(({ result, invoked, completed }) => {
+    return this.#responses.flatMap(({ result, invoked, completed }) => {
       if (result !== null || invoked < over.completed) return [];
       return [{ what: 'is missing after it completed', ops: [over.completed, completed] }];
     });
   }
 
   #wrong(): MapReduceDetails['violations'] {
-    const [expected] = [...this.#asked.keys()].map((asked) => this.#expected.get(asked));
-    if (expected === undefined || this.#asked.size > 1) return [];
+    const [expected] = [...this.#submittedJobs.keys()].map((asked) => this.#expected.get(asked));
+    if (expected === undefined || this.#submittedJobs.size > 1) return [];
     // Report outputs first, because they include the text and give a better message.
-    const said = [...this.#said].sort((a, b) => Number(a.by === 'run') - Number(b.by === 'run'));
+    const said = [...this.#responses].sort((a, b) => Number(a.by === 'run') - Number(b.by === 'run'));
     return said.flatMap(({ by, result, completed }) => {
       const what = result === null ? undefined : difference(result, expected);
       return what === undefined ? [] : [{ what: `${by}: ${what}`, ops: [completed] }];

@@ -2,7 +2,7 @@
 import { isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 
-export interface Part {
+export interface OutputPartition {
   readonly partition: number;
   readonly length: number;
   readonly crc: number;
@@ -15,7 +15,7 @@ const COUNTERS = ['lines', 'pairs', 'keys', 'out'] as const;
 type Counters = Readonly<Record<(typeof COUNTERS)[number], number>>;
 
 export type Result =
-  | { readonly kind: 'output'; readonly parts: readonly Part[]; readonly counters: Counters }
+  | { readonly kind: 'output'; readonly parts: readonly OutputPartition[]; readonly counters: Counters }
   /** The job's own code threw. */
   | { readonly kind: 'failed'; readonly why: string };
 
@@ -39,14 +39,16 @@ export function difference(found: Result, sequential: Result): string | undefine
   }
   if (found.kind === 'failed') return `failed, though the sequential run does not: ${found.why}`;
   return (
-    partitionTrouble(found, sequential) ?? textTrouble(found, sequential) ?? counterTrouble(found, sequential)
+    partitionDifference(found, sequential) ??
+    textDifference(found, sequential) ??
+    counterDifference(found, sequential)
   );
 }
 
 type Output = Extract<Result, { kind: 'output' }>;
 
 /** Checks that each expected partition appears exactly once, and no other. */
-function partitionTrouble({ parts }: Output, { parts: expected }: Output): string | undefined {
+function partitionDifference({ parts }: Output, { parts: expected }: Output): string | undefined {
   for (const { partition } of expected) {
     const times = parts.filter((part) => part.partition === partition).length;
     if (times === 0) return `lacks partition ${partition}`;
@@ -56,7 +58,7 @@ function partitionTrouble({ parts }: Output, { parts: expected }: Output): strin
   return foreign && `has partition ${foreign.partition}, but there are only ${expected.length} partitions`;
 }
 
-function textTrouble({ parts }: Output, { parts: expected }: Output): string | undefined {
+function textDifference({ parts }: Output, { parts: expected }: Output): string | undefined {
   for (const part of parts) {
     const right = expected.find(({ partition }) => partition === part.partition)!;
     if (part.text !== undefined && right.text !== undefined && part.text !== right.text)
@@ -67,7 +69,7 @@ function textTrouble({ parts }: Output, { parts: expected }: Output): string | u
   return undefined;
 }
 
-function counterTrouble({ counters }: Output, { counters: expected }: Output): string | undefined {
+function counterDifference({ counters }: Output, { counters: expected }: Output): string | undefined {
   const wrong = COUNTERS.find((name) => counters[name] !== expected[name]);
   return wrong && `counted ${counters[wrong]} ${wrong}, the sequential run ${expected[wrong]}`;
 }
@@ -78,20 +80,20 @@ function firstLine(found: string, expected: string): string {
   const at = one.findIndex((line, index) => line !== other[index]);
   // One string may be a prefix of the other.
   const line = at < 0 ? one.length : at;
-  return `line ${line + 1}: ${shown(one[line])} instead of ${shown(other[line])}`;
+  return `line ${line + 1}: ${formatLine(one[line])} instead of ${formatLine(other[line])}`;
 }
 
-function shown(line: string | undefined): string {
+function formatLine(line: string | undefined): string {
   if (line === undefined) return 'an unfinished line';
   if (line === '') return 'the end';
   return JSON.stringify(line.length > 80 ? `${line.slice(0, 80)}…` : line);
 }
 
-function sumOf({ length, crc }: Part): string {
+function sumOf({ length, crc }: OutputPartition): string {
   return `${length} bytes with checksum ${crc}`;
 }
 
-function parsePart(json: Json): Part | undefined {
+function parsePart(json: Json): OutputPartition | undefined {
   if (!isObject(json)) return undefined;
   const { partition, length, crc, text } = json;
   if (!isNumber(partition) || !isNumber(length) || !isNumber(crc)) return undefined;

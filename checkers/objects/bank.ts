@@ -7,7 +7,7 @@
  * account counts as 0. `details`: `BankDetails`.
  */
 import type { Json, Op } from '../../history/op.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const BANK_FUNCTIONS = ['transfer', 'read'] as const;
@@ -19,7 +19,7 @@ export type BankDetails = {
   /** The first successful read, or null. */
   readonly first: BankRead | null;
   /** Reads with a different total, in completion order. */
-  readonly errors: Listed<BankRead>;
+  readonly errors: TruncatedList<BankRead>;
 };
 
 export type BankRead = {

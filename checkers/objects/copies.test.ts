@@ -5,7 +5,7 @@ import { Answers } from '../run/answers.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
 import { echo } from './echo.ts';
-import { Everywhere } from './everywhere.ts';
+import { ConvergenceChecker } from './everywhere.ts';
 import { FinalSum } from './final-sum.ts';
 import { PossibleSums } from './possible-sums.ts';
 
@@ -36,7 +36,7 @@ describe('a replicated set', () => {
     [['[3,7]', '[3,7]'], 'invalid', 'refused element'],
     [['[3,9]', '[3,9]'], 'invalid', 'never added element'],
   ])('a set whose replicas are read as %s is %s', (values, verdict, summary) => {
-    const result = judge(new Everywhere(), reads(...values));
+    const result = judge(new ConvergenceChecker(), reads(...values));
     expect(result.summary).toContain(summary);
     expect(result.verdict).toBe(verdict);
   });

@@ -17,7 +17,7 @@
  * `CounterDetails`.
  */
 import type { Op, ProcessId } from '../../history/op.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const COUNTER_FUNCTIONS = ['add', 'read'] as const;
@@ -31,7 +31,7 @@ export type CounterDetails = {
   readonly adds: number;
   readonly reads: number;
   /** Reads outside their bounds, in completion order. */
-  readonly errors: Listed<ReadBounds>;
+  readonly errors: TruncatedList<ReadBounds>;
   /** The bounds at the end of the history. */
   readonly final: { readonly lower: number; readonly upper: number };
 };
@@ -140,7 +140,7 @@ class Bounds {
   lower: number;
   upper: number;
   exact = true;
-  readonly #seen = new Map<Read, { lower: number; upper: number }>();
+  readonly #readBounds = new Map<Read, { lower: number; upper: number }>();
 
   constructor(initial: number) {
     this.lower = initial;
@@ -152,19 +152,19 @@ class Bounds {
     if ((end === 'begins') === delta > 0) this.upper += delta;
     else this.lower += delta;
     this.exact &&= Number.isSafeInteger(this.lower) && Number.isSafeInteger(this.upper);
-    for (const seen of this.#seen.values()) {
+    for (const seen of this.#readBounds.values()) {
       seen.lower = Math.min(seen.lower, this.lower);
       seen.upper = Math.max(seen.upper, this.upper);
     }
   }
 
   watch(read: Read): void {
-    this.#seen.set(read, { lower: this.lower, upper: this.upper });
+    this.#readBounds.set(read, { lower: this.lower, upper: this.upper });
   }
 
   seenBy(read: Read): { readonly lower: number; readonly upper: number } {
-    const seen = this.#seen.get(read);
-    this.#seen.delete(read);
+    const seen = this.#readBounds.get(read);
+    this.#readBounds.delete(read);
     return seen ?? { lower: this.lower, upper: this.upper };
   }
 }

@@ -58,7 +58,7 @@ export class Draws implements Checker {
       const paired = this.#pairing.push(op);
       if (paired === undefined) return;
       this.#history.push(op);
-      if (paired.kind === 'completed') this.#completed(paired.invocation, paired.completion);
+      if (paired.kind === 'completed') this.#onCompletion(paired.invocation, paired.completion);
       else if (op.f !== 'read' && op.f !== 'draw') {
         this.#unreadable = `op ${op.index} (line ${op.index + 1} of the history), ${op.f}: expected read, draw`;
       }
@@ -84,7 +84,7 @@ export class Draws implements Checker {
     return { checker: 'draws', verdict, summary: `${tokens} drawn; ${summary}`, details };
   }
 
-  #completed(invocation: Op, completion: Op): void {
+  #onCompletion(invocation: Op, completion: Op): void {
     const { type, value = null } = completion;
     if (invocation.f === 'draw') this.#invocations.set(completion.index, invocation.index);
     if (invocation.f === 'read') {

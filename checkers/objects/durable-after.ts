@@ -19,9 +19,9 @@ import type { Checker, CheckResult } from '../types.ts';
 import { SetObservations, type Acknowledgement, type NodeName } from './set-observations.ts';
 import type { Loss, SetOptions } from './set.ts';
 
-const STOPS = ['crash', 'power-loss'];
+const STOP_FAULTS = ['crash', 'power-loss'];
 /** Faults during which a node cannot sync. */
-const HINDRANCES = ['pause', 'disk', ...STOPS];
+const SYNC_BLOCKING_FAULTS = ['pause', 'disk', ...STOP_FAULTS];
 
 export interface DurableAfterOptions {
   /** The time in ms after which an element must be durable. By default no element may be lost. */
@@ -76,7 +76,7 @@ class DurableAfter implements Checker {
     const missed = this.#observations.completionOf(loss.missed);
     const crashes = this.#log.faults.filter(
       (fault) =>
-        STOPS.includes(fault.name) &&
+        STOP_FAULTS.includes(fault.name) &&
         fault.outcome !== 'skipped' &&
         fault.observed !== false &&
         fault.index < missed,
@@ -111,7 +111,8 @@ class DurableAfter implements Checker {
     for (const fault of this.#log.faults) {
       if (fault.from >= end) break;
       const isHit = nodesOf(fault).some((one) => one === node || one === undefined || node === undefined);
-      if (!isHit || !HINDRANCES.includes(fault.name) || !wasOn(fault) || fault.observed === false) continue;
+      if (!isHit || !SYNC_BLOCKING_FAULTS.includes(fault.name) || !wasOn(fault) || fault.observed === false)
+        continue;
       const until = Math.min(fault.until ?? end, end);
       hindered += Math.max(0, until - Math.max(fault.from, countedUntil));
       countedUntil = Math.max(countedUntil, until);

@@ -2,14 +2,14 @@
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identity } from '../identity.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import { Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const ECHO_FUNCTIONS = ['echo'] as const;
 
 export type EchoDetails = {
   readonly answered: number;
-  readonly wrong: Listed<{
+  readonly wrong: TruncatedList<{
     /** Index of the completion. */
     readonly index: number;
     readonly node: string | null;

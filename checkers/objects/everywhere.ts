@@ -5,13 +5,13 @@
  *
  * Functions: `add`, `read`. `details`: `EverywhereDetails`; null if the history could not be read.
  */
-import { FinalReads, unsettled } from './final-reads.ts';
+import { FinalReads, unsettledSummary } from './final-reads.ts';
 import { formatValue } from '../../history/notation.ts';
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { elementAnomaly, violatedBy } from '../anomalies.ts';
 import { identity } from '../identity.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import type { ObjectsDetails } from './objects.ts';
 import type { Quantiles } from './quantiles.ts';
@@ -32,17 +32,17 @@ export type LostElement = {
 export type EverywhereDetails = {
   readonly nodes: readonly string[];
   readonly acknowledged: number;
-  readonly lost: Listed<LostElement>;
+  readonly lost: TruncatedList<LostElement>;
   /** For stable elements, the time in ms from being known until every read contained the element. */
   readonly latency: Quantiles | null;
   /** The number of elements that appear more than once in some read. */
   readonly duplicated: number;
 };
 
-export class Everywhere implements Checker {
+export class ConvergenceChecker implements Checker {
   readonly #set = setFull();
   readonly #adding = new Map<ProcessId, Json>();
-  readonly #known = new Map<number | string, LostElement>();
+  readonly #knownElements = new Map<number | string, LostElement>();
   /** The elements in each node's final read. */
   readonly #last = new Map<string, ReadonlySet<number | string>>();
   readonly #finalReads = new FinalReads();
@@ -60,7 +60,7 @@ export class Everywhere implements Checker {
     const { reads, isSettled, isComplete, note } = this.#finalReads.finish();
     for (const { reader, completion } of reads)
       if (isList(completion.value)) this.#read(reader, completion.value);
-    const missing = this.#lost();
+    const missing = this.#findLostElements();
     const lost = isSettled ? missing : [];
     const nodes = [...this.#last.keys()].sort();
     const everywhere: EverywhereDetails = {
@@ -79,12 +79,12 @@ export class Everywhere implements Checker {
     const strange = (['phantom', 'early', 'refused'] as const).filter((kind) => found[kind].count > 0);
     const problems = [
       ...(lost.length > 0
-        ? [{ kind: 'lost element', summary: lostText(lost, this.#known.size) + note }]
+        ? [{ kind: 'lost element', summary: lostText(lost, this.#knownElements.size) + note }]
         : []),
       ...strange.map((kind) => {
         const { count, first } = found[kind];
         const { element } = first[0]!;
-        const summary = `${counted(count, `${WORDS[kind]} element`)}, such as ${formatValue(element)}`;
+        const summary = `${counted(count, `${KIND_LABELS[kind]} element`)}, such as ${formatValue(element)}`;
         return { ...elementAnomaly(kind, count, element), summary };
       }),
     ];
@@ -102,19 +102,19 @@ export class Everywhere implements Checker {
       if (late !== undefined)
         return result(
           'unknown',
-          unsettled(`the last read of ${late.missing[0]} lacks ${formatValue(late.element)}`),
+          unsettledSummary(`the last read of ${late.missing[0]} lacks ${formatValue(late.element)}`),
         );
       return result(found.stable === 0 ? 'unknown' : 'valid', stabilitySummary(found));
     }
-    if (this.#known.size === 0) return result('unknown', 'nothing was added');
-    return result('valid', arrivedText(this.#known.size, nodes.length, found.stableLatency) + note);
+    if (this.#knownElements.size === 0) return result('unknown', 'nothing was added');
+    return result('valid', arrivedText(this.#knownElements.size, nodes.length, found.stableLatency) + note);
   }
 
   #add({ process, type, value, index, time, node }: Op): void {
     if (type === 'invoke') this.#adding.set(process, value ?? null);
     const element = this.#adding.get(process);
     if (type !== 'ok' || element === undefined) return;
-    this.#known.set(identity(element), {
+    this.#knownElements.set(identity(element), {
       element,
       missing: [],
       acknowledged: { index, time, node: node ?? null },
@@ -126,19 +126,20 @@ export class Everywhere implements Checker {
     this.#last.set(node, there);
     for (const element of elements) {
       const id = identity(element);
-      if (!this.#known.has(id)) this.#known.set(id, { element, missing: [], acknowledged: null });
+      if (!this.#knownElements.has(id))
+        this.#knownElements.set(id, { element, missing: [], acknowledged: null });
     }
   }
 
-  #lost(): readonly LostElement[] {
-    return [...this.#known].flatMap(([id, known]) => {
+  #findLostElements(): readonly LostElement[] {
+    return [...this.#knownElements].flatMap(([id, known]) => {
       const missing = [...this.#last].flatMap(([node, there]) => (there.has(id) ? [] : [node]));
       return missing.length === 0 ? [] : [{ ...known, missing: missing.sort() }];
     });
   }
 }
 
-const WORDS = { phantom: 'never added', early: 'not yet added', refused: 'refused' } as const;
+const KIND_LABELS = { phantom: 'never added', early: 'not yet added', refused: 'refused' } as const;
 
 function lostText(lost: readonly LostElement[], known: number): string {
   const { element, missing } = lost[0]!;

@@ -94,6 +94,6 @@ export class FinalReads {
 }
 
 /** The summary for last reads that disagree when `isSettled` is false. */
-export function unsettled(problem: string): string {
+export function unsettledSummary(problem: string): string {
   return `${problem}; but no read is marked as final (:final? true), and these began too soon after the last update`;
 }

@@ -7,7 +7,7 @@
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
 import type { Checker, CheckResult } from '../types.ts';
-import { FinalReads, unsettled } from './final-reads.ts';
+import { FinalReads, unsettledSummary } from './final-reads.ts';
 import { PossibleSums } from './possible-sums.ts';
 
 export type FinalSumDetails = {
@@ -64,7 +64,7 @@ export class FinalSum implements Checker {
     if (wrong.length > 0) {
       const found = wrong.map((node) => `${last.get(node)!.value} on ${node}`).join(', ');
       const problem = `the additions total ${expected}, but the final reads returned ${found}`;
-      return isSettled ? result('invalid', problem + note) : result('unknown', unsettled(problem));
+      return isSettled ? result('invalid', problem + note) : result('unknown', unsettledSummary(problem));
     }
     if (last.size === 0 || !isComplete) return result('unknown', 'the counter has no final read');
     const where = last.size === 1 ? 'the only node' : `all ${last.size} nodes`;

@@ -8,7 +8,7 @@
  * Each step becomes an op of its own with the index of the original. Ops in Faultline's format pass through unchanged.
  */
 import { entriesOf, nameOf } from '../../history/edn-json.ts';
-import { isList, tagged } from '../../history/json.ts';
+import { isList, unwrapTag } from '../../history/json.ts';
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { MalformedHistoryError } from '../pairing.ts';
@@ -49,7 +49,7 @@ export class JepsenLogs implements Checker {
     if (op.f === 'crash') this.#lastCrash = op.index;
     else if (op.f === 'assign' || op.f === 'subscribe') this.#assign(op, invocation);
     else if (steps !== undefined) this.#transaction(op, steps);
-    else if (op.f === 'txn') throw malformed(op, 'a list of [:send key value] and [:poll] steps');
+    else if (op.f === 'txn') throw malformedError(op, 'a list of [:send key value] and [:poll] steps');
     else if (op.f !== 'debug-topic-partitions') this.#logs.push(op);
   }
 
@@ -88,7 +88,7 @@ export class JepsenLogs implements Checker {
     const completed = op.type === 'ok' ? stepsIn(op.value) : invoked;
     const sent = completed?.filter(isSend);
     if (completed === undefined || sent?.length !== sends.length)
-      throw malformed(op, 'the steps of its invocation, with their results');
+      throw malformedError(op, 'the steps of its invocation, with their results');
     for (const [at, process] of (this.#senders.get(op.process) ?? []).entries())
       this.#logs.push({ ...op, process, f: 'send', value: sent[at]![2] ?? null });
     for (const step of completed) if (!isSend(step)) this.#poll(op, step);
@@ -104,7 +104,7 @@ export class JepsenLogs implements Checker {
       return this.#forgetPositions(op);
     }
     const entries = entriesOf(messages);
-    if (entries === undefined) throw malformed(op, '[:poll {key [[offset value] …]}]');
+    if (entries === undefined) throw malformedError(op, '[:poll {key [[offset value] …]}]');
     const value = Object.fromEntries(entries.map(([key, pairs]) => [nameOf(key), pairs]));
     this.#logs.push({ ...op, f: 'poll', value });
     const consumer = this.#consumers.get(op.process);
@@ -129,10 +129,10 @@ function isSend([f]: Step): boolean {
 }
 
 function keysIn(value: Json | undefined): readonly string[] {
-  const keys = tagged(value, '#set') ?? value;
+  const keys = unwrapTag(value, '#set') ?? value;
   return isList(keys) ? keys.map(nameOf) : [];
 }
 
-function malformed(op: Op, expected: string): MalformedHistoryError {
+function malformedError(op: Op, expected: string): MalformedHistoryError {
   return new MalformedHistoryError(op, `expected ${expected}, but found ${excerpt(op.value)}`);
 }

@@ -17,7 +17,7 @@ import { isList, isObject } from '../../history/json.ts';
 import { integerOf, jsonText } from '../../history/numbers.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { violatedBy } from '../anomalies.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { KnownLog, type LogMessage } from './known-log.ts';
 
@@ -37,7 +37,7 @@ const ANOMALIES: { readonly [kind in Kind]: string } = {
 export type LogsDetails = {
   readonly sent: number;
   readonly polled: number;
-} & { readonly [kind in Kind]: Listed<string> };
+} & { readonly [kind in Kind]: TruncatedList<string> };
 
 /** A client's position in one log. */
 interface Position {
@@ -59,7 +59,7 @@ export class Logs implements Checker {
   readonly #polls: Poll[] = [];
   readonly #positions = new Map<ProcessId, Map<string, Position>>();
   readonly #invocations = new Map<ProcessId, Op>();
-  readonly #found: { readonly [kind in Kind]: string[] } = {
+  readonly #anomalies: { readonly [kind in Kind]: string[] } = {
     moved: [],
     lost: [],
     refused: [],
@@ -88,8 +88,10 @@ export class Logs implements Checker {
         this.#checkMessage(key, log, message);
       }
     }
-    const lists = Object.fromEntries(KINDS.map((kind) => [kind, listed(this.#found[kind], (text) => text)]));
-    const details: LogsDetails = { sent, polled, ...(lists as { [kind in Kind]: Listed<string> }) };
+    const lists = Object.fromEntries(
+      KINDS.map((kind) => [kind, listed(this.#anomalies[kind], (text) => text)]),
+    );
+    const details: LogsDetails = { sent, polled, ...(lists as { [kind in Kind]: TruncatedList<string> }) };
     const result = (verdict: CheckResult['verdict'], summary: string): CheckResult => ({
       checker: 'logs',
       verdict,
@@ -98,7 +100,7 @@ export class Logs implements Checker {
     });
     if (this.#malformed !== undefined) return result('unknown', this.#malformed);
     const problems = KINDS.flatMap((kind) => {
-      const found = this.#found[kind];
+      const found = this.#anomalies[kind];
       return found.length === 0
         ? []
         : [{ kind: ANOMALIES[kind], summary: `${found.length} ${kind}: ${found[0]}` }];
@@ -128,7 +130,7 @@ export class Logs implements Checker {
     const message = this.#log(key).message(value);
     message.send = op;
     const offset = op.type === 'ok' && isList(op.value) ? integerOf(op.value[0]) : undefined;
-    if (offset !== undefined) this.#place(key, message, offset, op);
+    if (offset !== undefined) this.#recordOffset(key, message, offset, op);
   }
 
   /** The result of an `assign` maps each key to the offset at which the next poll begins. */
@@ -153,7 +155,7 @@ export class Logs implements Checker {
       for (const [offset, content] of pairs) {
         const message = this.#log(key).message(content);
         message.isPolled = true;
-        this.#place(key, message, offset, op);
+        this.#recordOffset(key, message, offset, op);
       }
       const offsets = pairs.map(([offset]) => offset);
       const last = offsets.at(-1)!;
@@ -172,15 +174,15 @@ export class Logs implements Checker {
     }
   }
 
-  #place(key: string, message: LogMessage, offset: bigint, { index }: Op): void {
+  #recordOffset(key: string, message: LogMessage, offset: bigint, { index }: Op): void {
     const held = this.#log(key).place(message, offset);
     const what = (): string => jsonText(message.value);
     if (held !== message)
-      this.#found.moved.push(
+      this.#anomalies.moved.push(
         `offset ${offset} of ${key} held both ${jsonText(held.value)} and ${what()} (op ${index})`,
       );
     if (message.offset !== offset)
-      this.#found.moved.push(
+      this.#anomalies.moved.push(
         `${what()} of ${key} was at both offset ${message.offset} and offset ${offset} (op ${index})`,
       );
   }
@@ -194,7 +196,9 @@ export class Logs implements Checker {
       const skipped = log.skip(last === undefined ? from : last + 1n, offset, op.index);
       if (last !== undefined && (offset <= last || skipped !== undefined)) {
         const without = skipped === undefined ? '' : `, without ${skipped}`;
-        this.#found.disorder.push(`${who} with offset ${offset} after ${last}${without} (op ${op.index})`);
+        this.#anomalies.disorder.push(
+          `${who} with offset ${offset} after ${last}${without} (op ${op.index})`,
+        );
       }
       last = offset;
     }
@@ -202,17 +206,17 @@ export class Logs implements Checker {
 
   #checkMessage(key: string, log: KnownLog, { value, offset, send, isPolled, skippedBy }: LogMessage): void {
     const what = (): string => `${jsonText(value)} of ${key}`;
-    if (isPolled && send === undefined) this.#found.phantom.push(`${what()}, which was never sent`);
+    if (isPolled && send === undefined) this.#anomalies.phantom.push(`${what()}, which was never sent`);
     if (isPolled && send?.type === 'fail')
-      this.#found.refused.push(`${what()}, whose send failed (op ${send.index})`);
+      this.#anomalies.refused.push(`${what()}, whose send failed (op ${send.index})`);
     if (isPolled || send?.type !== 'ok' || offset === undefined) return;
     const by = send.node === undefined ? '' : ` by ${send.node}`;
     const sent = `${what()}, acknowledged${by} at offset ${offset} (op ${send.index})`;
     const { fullRead } = log;
     if (skippedBy !== undefined)
-      this.#found.lost.push(`${sent}: no poll returned it, and op ${skippedBy} skipped its offset`);
+      this.#anomalies.lost.push(`${sent}: no poll returned it, and op ${skippedBy} skipped its offset`);
     else if (fullRead !== undefined && fullRead.began > send.index)
-      this.#found.lost.push(`${sent}: no poll returned it, and op ${fullRead.index} read the whole log`);
+      this.#anomalies.lost.push(`${sent}: no poll returned it, and op ${fullRead.index} read the whole log`);
   }
 }
 

@@ -55,7 +55,7 @@ export interface ObjectKind {
   judge(): ObjectJudge;
 }
 
-interface Judged {
+interface ObjectCheck {
   readonly judge: ObjectJudge;
   malformed: MalformedOpError | undefined;
 }
@@ -64,7 +64,7 @@ export class Objects implements Checker {
   readonly #kind: ObjectKind;
   readonly #functions: ReadonlySet<string>;
   readonly #pairing = new Pairing();
-  readonly #objects = new Map<string, Judged>();
+  readonly #objects = new Map<string, ObjectCheck>();
   #finalReads: number | undefined;
   /** The reason why the history cannot be checked. */
   #unreadable: string | undefined;
@@ -96,7 +96,7 @@ export class Objects implements Checker {
       for (const { kind, summary } of anomalies) found.push({ kind, summary: withKey(key, summary) });
       return { key, ...result };
     });
-    objects.sort((a, b) => ORDER.indexOf(a.verdict) - ORDER.indexOf(b.verdict));
+    objects.sort((a, b) => VERDICTS_WORST_FIRST.indexOf(a.verdict) - VERDICTS_WORST_FIRST.indexOf(b.verdict));
     const verdict = composeVerdicts(objects.map((object) => object.verdict));
     const result = this.#result(verdict, summaryOf(objects), { objects });
     return found.length === 0 ? result : { ...result, anomalies: firstOfEachKind(found) };
@@ -122,7 +122,7 @@ export class Objects implements Checker {
     }
   }
 
-  #of(key: string): Judged {
+  #of(key: string): ObjectCheck {
     let object = this.#objects.get(key);
     if (!object) this.#objects.set(key, (object = { judge: this.#kind.judge(), malformed: undefined }));
     return object;
@@ -133,7 +133,7 @@ export class Objects implements Checker {
   }
 }
 
-const ORDER: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
+const VERDICTS_WORST_FIRST: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 
 function notUnderstood(malformed: MalformedOpError): Judgement<null> {
   return { verdict: 'unknown', summary: malformed.message, details: null };

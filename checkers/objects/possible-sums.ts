@@ -2,7 +2,7 @@
 import type { OpType } from '../../history/op.ts';
 
 /** Beyond this many distinct sums, every integer between the minimum and the maximum is accepted. */
-const MOST = 100_000;
+const MAX_DISTINCT_SUMS = 100_000;
 
 export class PossibleSums {
   #sure = 0;
@@ -19,7 +19,7 @@ export class PossibleSums {
     this.#range = { least: least + Math.min(0, delta), greatest: greatest + Math.max(0, delta) };
     if (this.#isExact) {
       this.#doubtful = new Set([...this.#doubtful].flatMap((sum) => [sum, sum + delta]));
-      this.#isExact = this.#doubtful.size <= MOST;
+      this.#isExact = this.#doubtful.size <= MAX_DISTINCT_SUMS;
     }
   }
 

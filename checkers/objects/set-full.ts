@@ -24,12 +24,12 @@
  */
 import type { Json, Op } from '../../history/op.ts';
 import { elementAnomaly, violatedBy, type Anomaly, type ElementClass } from '../anomalies.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import { Objects, type Judgement, type ObjectJudge } from './objects.ts';
 import { quantiles, type Quantiles } from './quantiles.ts';
 import { contentOf, Element, Elements, type Provenance } from './set-elements.ts';
-import { describeOrder, SetOrder, type Interval, type Leveled, type OrderViolation } from './set-order.ts';
-import { outcomeOf, timeline, type Moment, type Outcome, type Timeline } from './set-timeline.ts';
+import { describeOrder, SetOrder, type Interval, type HasLevel, type OrderViolation } from './set-order.ts';
+import { outcomeOf, timeline, type OpPosition, type Outcome, type Timeline } from './set-timeline.ts';
 import { SET_FUNCTIONS, type SetOptions } from './set.ts';
 
 export interface SetFullOptions extends SetOptions {
@@ -41,9 +41,9 @@ export type ElementDetails = {
   readonly element: Json;
   /** Indices of the invocations of its adds. */
   readonly adds: readonly number[];
-  readonly known: Moment | null;
-  readonly lastPresent: Moment | null;
-  readonly lastAbsent: Moment | null;
+  readonly known: OpPosition | null;
+  readonly lastPresent: OpPosition | null;
+  readonly lastAbsent: OpPosition | null;
   /** The element's latency in ms, or null if the element is neither stale nor lost. */
   readonly latency: number | null;
 };
@@ -60,14 +60,14 @@ export type SetFullDetails = {
   /** The number of acknowledged elements that were never read. */
   readonly unproven: number;
   /** The stale elements, highest latency first. */
-  readonly stale: Listed<ElementDetails>;
-  readonly lost: Listed<ElementDetails>;
-  readonly recovered: Listed<ElementDetails>;
-  readonly refused: Listed<ElementDetails>;
-  readonly early: Listed<ElementDetails>;
-  readonly phantom: Listed<ElementDetails>;
+  readonly stale: TruncatedList<ElementDetails>;
+  readonly lost: TruncatedList<ElementDetails>;
+  readonly recovered: TruncatedList<ElementDetails>;
+  readonly refused: TruncatedList<ElementDetails>;
+  readonly early: TruncatedList<ElementDetails>;
+  readonly phantom: TruncatedList<ElementDetails>;
   /** `times` is the highest number of occurrences in one read. */
-  readonly duplicated: Listed<{ readonly element: Json; readonly times: number }>;
+  readonly duplicated: TruncatedList<{ readonly element: Json; readonly times: number }>;
   /** The latency in ms of all stable elements, counting 0 for those that were never stale. */
   readonly stableLatency: Quantiles | null;
   readonly lostLatency: Quantiles | null;
@@ -84,7 +84,7 @@ export function setFull(options: SetFullOptions = {}): Objects {
 }
 
 /** Stores the state on the element itself, because every read lists all elements again. */
-class SeenElement extends Element implements Leveled {
+class SeenElement extends Element implements HasLevel {
   readonly line = timeline();
   level = Infinity;
   /** The number of the last read that contained the element, and the occurrences in that read. */
@@ -158,8 +158,10 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
   #details(): SetFullDetails {
     const all = [...this.#elements.all()].map((element) => ({ element, outcome: outcomeOf(element.line) }));
     const asked = all.filter(({ element }) => element.wasAskedFor);
-    const ended = (kind: Outcome['kind']): Judged[] => asked.filter(({ outcome }) => outcome.kind === kind);
-    const from = (provenance: Provenance): Judged[] => all.filter((one) => provenanceOf(one) === provenance);
+    const ended = (kind: Outcome['kind']): ElementOutcome[] =>
+      asked.filter(({ outcome }) => outcome.kind === kind);
+    const from = (provenance: Provenance): ElementOutcome[] =>
+      all.filter((one) => provenanceOf(one) === provenance);
     const [stable, stale, missing, neverRead] = [
       ended('stable'),
       ended('stale'),
@@ -183,12 +185,12 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
       stable: stable.length + stale.length,
       neverRead: neverRead.length,
       unproven: neverRead.filter(({ element }) => element.mustBeFrom < Infinity).length,
-      stale: listed(stale.sort(slowestFirst), show),
-      lost: listed(lost, show),
-      recovered: listed(from('recovered'), show),
-      refused: listed(from('refused'), show),
-      early: listed(from('early'), show),
-      phantom: listed(from('phantom'), show),
+      stale: listed(stale.sort(slowestFirst), elementDetails),
+      lost: listed(lost, elementDetails),
+      recovered: listed(from('recovered'), elementDetails),
+      refused: listed(from('refused'), elementDetails),
+      early: listed(from('early'), elementDetails),
+      phantom: listed(from('phantom'), elementDetails),
       duplicated: listed([...this.#duplicates], ([{ value }, times]) => ({ element: value, times })),
       stableLatency: quantiles([...stable, ...stale].map(latencyOf)),
       lostLatency: quantiles(lost.map(latencyOf)),
@@ -216,22 +218,22 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
   }
 }
 
-function sawPresent(line: Timeline, read: Moment, completion: Op): void {
+function sawPresent(line: Timeline, read: OpPosition, completion: Op): void {
   line.known ??= moment(completion);
   line.firstSeen ??= completion.index;
   if (!line.lastPresent || line.lastPresent.index < read.index) line.lastPresent = read;
 }
 
-function sawAbsent(line: Timeline, read: Moment): void {
+function sawAbsent(line: Timeline, read: OpPosition): void {
   if (!line.lastAbsent || line.lastAbsent.index < read.index) line.lastAbsent = read;
 }
 
-interface Judged {
+interface ElementOutcome {
   readonly element: SeenElement;
   readonly outcome: Outcome;
 }
 
-function show({ element, outcome }: Judged): ElementDetails {
+function elementDetails({ element, outcome }: ElementOutcome): ElementDetails {
   const { line } = element;
   return {
     element: element.value,
@@ -244,7 +246,7 @@ function show({ element, outcome }: Judged): ElementDetails {
 }
 
 /** Returns undefined if the element was never seen. */
-function provenanceOf({ element }: Judged): Provenance | undefined {
+function provenanceOf({ element }: ElementOutcome): Provenance | undefined {
   const seen = element.line.firstSeen;
   return seen === undefined ? undefined : element.provenance(seen);
 }
@@ -253,7 +255,7 @@ function provenanceOf({ element }: Judged): Provenance | undefined {
  * Yields the add intervals for the order check. Skips elements whose adds all failed, and elements that were neither
  * acknowledged nor seen.
  */
-function* mayBeAdds(judged: readonly Judged[]): Generator<readonly [Leveled, Interval]> {
+function* mayBeAdds(judged: readonly ElementOutcome[]): Generator<readonly [HasLevel, Interval]> {
   for (const { element } of judged) {
     const [invoked, completed] = [element.mayBeFrom, element.mustBeFrom];
     if (invoked === Infinity || (completed === Infinity && element.line.firstSeen === undefined)) continue;
@@ -261,11 +263,11 @@ function* mayBeAdds(judged: readonly Judged[]): Generator<readonly [Leveled, Int
   }
 }
 
-function latencyOf({ outcome }: Judged): number {
+function latencyOf({ outcome }: ElementOutcome): number {
   return outcome.kind === 'never-read' ? 0 : outcome.latency;
 }
 
-function slowestFirst(a: Judged, b: Judged): number {
+function slowestFirst(a: ElementOutcome, b: ElementOutcome): number {
   return latencyOf(b) - latencyOf(a);
 }
 
@@ -289,6 +291,6 @@ export function stabilitySummary({
   return parts.join(', ');
 }
 
-function moment({ index, time }: Op): Moment {
+function moment({ index, time }: Op): OpPosition {
   return { index, time };
 }

@@ -22,7 +22,7 @@ export interface Interval {
   readonly completed: number;
 }
 
-interface Placed extends Interval {
+interface OrderedInterval extends Interval {
   readonly place: number;
 }
 
@@ -36,7 +36,7 @@ export type OrderViolation =
       readonly second: number;
     };
 
-export interface Leveled {
+export interface HasLevel {
   /** The size of the smallest read that contains the element, or Infinity if there is none yet. */
   level: number;
 }
@@ -45,11 +45,11 @@ export class SetOrder {
   /** The sizes of the chain's reads in ascending order, and one read of each size. */
   readonly #sizes: number[] = [];
   readonly #readOf = new Map<number, number>();
-  readonly #reads: Placed[] = [];
+  readonly #reads: OrderedInterval[] = [];
   #violation: OrderViolation | undefined;
 
   /** Adds a read. `elements` must have no duplicates. */
-  read(invocation: Op, completion: Op, elements: readonly Leveled[]): void {
+  read(invocation: Op, completion: Op, elements: readonly HasLevel[]): void {
     if (this.#violation) return;
     const size = elements.length;
     this.#reads.push({ invoked: invocation.index, completed: completion.index, place: 2 * size });
@@ -78,7 +78,7 @@ export class SetOrder {
   }
 
   /** `adds` has the interval in which each element may have been added, excluding failed adds. */
-  violation(adds: Iterable<readonly [Leveled, Interval]>): OrderViolation | undefined {
+  violation(adds: Iterable<readonly [HasLevel, Interval]>): OrderViolation | undefined {
     if (this.#violation) return this.#violation;
     const placed = [...this.#reads];
     for (const [{ level }, interval] of adds) {
@@ -86,8 +86,8 @@ export class SetOrder {
     }
     // Scan from the last position to the first, tracking the earliest completion in later positions.
     placed.sort((a, b) => (a.place === b.place ? 0 : b.place - a.place));
-    let later: Placed | undefined;
-    let same: Placed | undefined;
+    let later: OrderedInterval | undefined;
+    let same: OrderedInterval | undefined;
     for (const one of placed) {
       if (same && same.place > one.place) {
         if (!later || same.completed < later.completed) later = same;

@@ -1,15 +1,15 @@
 /** Classifies a set element by when reads did and did not contain it. See `set-full.ts` for the terms. */
 
 /** The index and time (ns) of an op in the history. */
-export type Moment = { readonly index: number; readonly time: number };
+export type OpPosition = { readonly index: number; readonly time: number };
 
 export interface Timeline {
-  known: Moment | undefined;
+  known: OpPosition | undefined;
   /** The completion index of the first read that contains the element. */
   firstSeen: number | undefined;
   /** The invocations of the last read with the element and of the last read without it. */
-  lastPresent: Moment | undefined;
-  lastAbsent: Moment | undefined;
+  lastPresent: OpPosition | undefined;
+  lastAbsent: OpPosition | undefined;
 }
 
 /** The classification of an element. `latency` is in ms. */
@@ -27,11 +27,13 @@ export function outcomeOf({ known, lastPresent, lastAbsent }: Timeline): Outcome
   if (!known) return { kind: 'never-read' };
   const missed = lastAbsent !== undefined && lastAbsent.index > known.index;
   if (lastPresent && lastPresent.index > (lastAbsent?.index ?? -1)) {
-    return missed ? { kind: 'stale', latency: between(known, lastAbsent) } : { kind: 'stable', latency: 0 };
+    return missed
+      ? { kind: 'stale', latency: millisecondsBetween(known, lastAbsent) }
+      : { kind: 'stable', latency: 0 };
   }
-  return missed ? { kind: 'lost', latency: between(known, lastPresent) } : { kind: 'never-read' };
+  return missed ? { kind: 'lost', latency: millisecondsBetween(known, lastPresent) } : { kind: 'never-read' };
 }
 
-function between(known: Moment, later: Moment | undefined): number {
+function millisecondsBetween(known: OpPosition, later: OpPosition | undefined): number {
   return later ? Math.max(0, later.time - known.time) / NS_PER_MS : 0;
 }

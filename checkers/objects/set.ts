@@ -19,7 +19,7 @@
 import type { Json, Op } from '../../history/op.ts';
 import { elementAnomaly, violatedBy, type Anomaly, type ElementClass } from '../anomalies.ts';
 import { identity } from '../identity.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import { Objects, type Judgement, type ObjectJudge } from './objects.ts';
 import { contentOf, Element, Elements } from './set-elements.ts';
 
@@ -46,12 +46,12 @@ export type SetDetails = {
   /** The invocation index of the checked read, or null if there is none. */
   readonly read: number | null;
   readonly ok: number;
-  readonly recovered: Listed<Json>;
-  readonly lost: Listed<Json>;
-  readonly unexpected: Listed<Json>;
-  readonly refused: Listed<Json>;
-  readonly duplicated: Listed<Json>;
-  readonly unproven: Listed<Json>;
+  readonly recovered: TruncatedList<Json>;
+  readonly lost: TruncatedList<Json>;
+  readonly unexpected: TruncatedList<Json>;
+  readonly refused: TruncatedList<Json>;
+  readonly duplicated: TruncatedList<Json>;
+  readonly unproven: TruncatedList<Json>;
   /** The number of missing elements that `mayBeLost` allows. Absent if there are none. */
   readonly excused?: number;
 };

@@ -9,7 +9,7 @@
  * Function: `tick` returns a number. `details`: `TicksDetails`.
  */
 import type { Op } from '../../history/op.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const TICKS_FUNCTIONS = ['tick'] as const;
@@ -18,11 +18,11 @@ export type TicksDetails = {
   readonly attempted: number;
   readonly acknowledged: number;
   /** The violations, in completion order. */
-  readonly backwards: Listed<Backwards>;
+  readonly backwards: TruncatedList<TimeReversal>;
 };
 
 /** Two responses, in which the later request got the earlier time. Indices refer to completions. */
-type Backwards = {
+type TimeReversal = {
   readonly before: number;
   readonly told: number;
   readonly after: number;
@@ -42,7 +42,7 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
   /** The highest time returned so far. `#floors` holds its value at each pending invocation, by index. */
   #latest: Answer | undefined;
   readonly #floors = new Map<number, Answer | undefined>();
-  readonly #backwards: Backwards[] = [];
+  readonly #backwards: TimeReversal[] = [];
   #attempted = 0;
   #acknowledged = 0;
 

@@ -22,7 +22,7 @@ import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { elementAnomaly, violatedBy, type Anomaly, type ElementClass } from '../anomalies.ts';
 import { identity } from '../identity.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const QUEUE_FUNCTIONS = ['enqueue', 'dequeue', 'drain'] as const;
@@ -34,18 +34,18 @@ export interface TotalQueueOptions {
   readonly duplicates?: 'violation' | 'report';
 }
 
-export type Several = { readonly element: Json; readonly times: number };
+export type ElementCount = { readonly element: Json; readonly times: number };
 
 export type TotalQueueDetails = {
   readonly attempted: number;
   readonly acknowledged: number;
   readonly dequeued: number;
-  readonly lost: Listed<Several>;
-  readonly remaining: Listed<Several>;
-  readonly unexpected: Listed<Several>;
-  readonly refused: Listed<Several>;
-  readonly duplicated: Listed<Several>;
-  readonly recovered: Listed<Several>;
+  readonly lost: TruncatedList<ElementCount>;
+  readonly remaining: TruncatedList<ElementCount>;
+  readonly unexpected: TruncatedList<ElementCount>;
+  readonly refused: TruncatedList<ElementCount>;
+  readonly duplicated: TruncatedList<ElementCount>;
+  readonly recovered: TruncatedList<ElementCount>;
   /** The number of elements that removals of unknown outcome may have taken, or null for any number. */
   readonly excused: number | null;
   /** The invocation index of the last successful drain, or of an equivalent empty dequeue. */
@@ -92,13 +92,13 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   invoked(invocation: Op): void {
     if (invocation.f === 'dequeue') this.#dequeues++;
     else if (invocation.f === 'drain') this.#drains++;
-    else this.#enqueued(invocation).attempted++;
+    else this.#tallyForEnqueue(invocation).attempted++;
   }
 
   completed(invocation: Op, completion: Op): void {
     const { f, type, index, value } = completion;
     if (f === 'enqueue') {
-      const tally = this.#enqueued(invocation);
+      const tally = this.#tallyForEnqueue(invocation);
       if (type === 'ok') tally.acknowledged.push(index);
       else if (type === 'fail') tally.failed++;
       return;
@@ -127,14 +127,14 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
       summary,
       details,
     });
-    const lost = this.#times((tally) => this.#lost(tally));
+    const lost = this.#sumOverTallies((tally) => this.#lostCopies(tally));
     const violations = this.#violations(details, lost);
     if (violations.length > 0) return { ...violatedBy(violations), details };
     if (lost > 0) {
       const many = `${counted(lost, 'acknowledged element')} never dequeued`;
       return judgement('unknown', `${many}; dequeues with an unknown outcome may have removed them`);
     }
-    const remaining = this.#times((tally) => this.#remaining(tally));
+    const remaining = this.#sumOverTallies((tally) => this.#remainingCopies(tally));
     if (remaining > 0) {
       const many = `${counted(remaining, 'acknowledged element')} never dequeued`;
       return judgement('unknown', `${many}; no later drain shows whether they are still queued`);
@@ -143,7 +143,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     return judgement('valid', summaryOf(details));
   }
 
-  #enqueued(invocation: Op): Tally {
+  #tallyForEnqueue(invocation: Op): Tally {
     if (invocation.value === undefined) throw new MalformedOpError(invocation, 'expected an element');
     return this.#of(invocation.value);
   }
@@ -166,16 +166,16 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   }
 
   /** Returns the minimum number of lost copies, by matching dequeues with the enqueues before the drain first. */
-  #lost({ acknowledged, out }: Tally): number {
+  #lostCopies({ acknowledged, out }: Tally): number {
     const drained = this.#drained ?? -1;
     return Math.max(0, acknowledged.filter((index) => index < drained).length - out);
   }
 
-  #remaining(tally: Tally): number {
-    return Math.max(0, tally.acknowledged.length - tally.out) - this.#lost(tally);
+  #remainingCopies(tally: Tally): number {
+    return Math.max(0, tally.acknowledged.length - tally.out) - this.#lostCopies(tally);
   }
 
-  #times(count: (tally: Tally) => number): number {
+  #sumOverTallies(count: (tally: Tally) => number): number {
     return [...this.#tallies.values()].reduce((sum, tally) => sum + count(tally), 0);
   }
 
@@ -193,16 +193,16 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
 
   #details(): TotalQueueDetails {
     const tallies = [...this.#tallies.values()];
-    const those = (count: (tally: Tally) => number): Listed<Several> => {
+    const those = (count: (tally: Tally) => number): TruncatedList<ElementCount> => {
       const found = tallies.filter((tally) => count(tally) > 0);
       return listed(found, (tally) => ({ element: tally.element, times: count(tally) }));
     };
     return {
-      attempted: this.#times(({ attempted }) => attempted),
-      acknowledged: this.#times(({ acknowledged }) => acknowledged.length),
-      dequeued: this.#times(({ out }) => out),
-      lost: those((tally) => this.#lost(tally)),
-      remaining: those((tally) => this.#remaining(tally)),
+      attempted: this.#sumOverTallies(({ attempted }) => attempted),
+      acknowledged: this.#sumOverTallies(({ acknowledged }) => acknowledged.length),
+      dequeued: this.#sumOverTallies(({ out }) => out),
+      lost: those((tally) => this.#lostCopies(tally)),
+      remaining: those((tally) => this.#remainingCopies(tally)),
       unexpected: those(({ unexpected }) => unexpected),
       refused: those(refusedTimes),
       duplicated: those(duplicatedTimes),

@@ -7,7 +7,7 @@
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op, ProcessId } from '../../history/op.ts';
 import { identity } from '../identity.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import { MalformedOpError, Objects, type Judgement, type ObjectJudge } from './objects.ts';
 
 export const UNIQUE_IDS_FUNCTIONS = ['generate'] as const;
@@ -16,7 +16,7 @@ export type UniqueIdsDetails = {
   readonly attempted: number;
   readonly acknowledged: number;
   /** The ids that were generated more than once, most frequent first. */
-  readonly duplicated: Listed<{
+  readonly duplicated: TruncatedList<{
     readonly id: Json;
     readonly times: number;
     /** The first few operations that returned the id. */
@@ -33,7 +33,7 @@ export type Receipt = {
   readonly node: string | null;
 };
 
-const MOST_RECEIPTS = 8;
+const MAX_RECEIPTS = 8;
 
 export function uniqueIds(): Objects {
   return new Objects({
@@ -77,7 +77,7 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
     let duplicate = this.#duplicates.get(name);
     if (!duplicate) this.#duplicates.set(name, (duplicate = { id, times: 1, to: [first] }));
     duplicate.times++;
-    if (duplicate.to.length < MOST_RECEIPTS) duplicate.to.push(receipt);
+    if (duplicate.to.length < MAX_RECEIPTS) duplicate.to.push(receipt);
   }
 
   finish(): Judgement<UniqueIdsDetails> {

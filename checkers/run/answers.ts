@@ -4,14 +4,18 @@
  * `AnswersDetails`.
  */
 import { isClientOp, type Op } from '../../history/op.ts';
-import { listed, type Listed } from '../listed.ts';
+import { listed, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
 
 export const WRONG_ANSWER = 'wrong answer: ';
 
 export type AnswersDetails = {
   readonly answered: number;
-  readonly wrong: Listed<{ readonly index: number; readonly node: string | null; readonly what: string }>;
+  readonly wrong: TruncatedList<{
+    readonly index: number;
+    readonly node: string | null;
+    readonly what: string;
+  }>;
   /** The functions that never succeeded, each with its last error. */
   readonly never: { readonly [f: string]: string };
 };

@@ -16,11 +16,11 @@ import { WorkloadPauses } from './workload-pauses.ts';
 export type AvailabilityDetails = {
   readonly windows: readonly WindowDetails[];
   /** The totals while any fault was active, and while none was. */
-  readonly inside: Served;
-  readonly outside: Served;
+  readonly inside: PeriodOutcomes;
+  readonly outside: PeriodOutcomes;
 };
 
-export type Served = Outcomes & {
+export type PeriodOutcomes = Outcomes & {
   readonly seconds: number;
   /** The outcomes by function, for functions with a completion. */
   readonly functions: { readonly [f: string]: Outcomes };
@@ -28,7 +28,7 @@ export type Served = Outcomes & {
 
 export type Outcomes = { readonly ok: number; readonly fail: number; readonly info: number };
 
-export type WindowDetails = Served & {
+export type WindowDetails = PeriodOutcomes & {
   readonly fault: string;
   readonly lane: string;
   readonly parameters: Json;
@@ -78,7 +78,7 @@ export class Availability implements Checker {
 
   finish(): CheckResult {
     const faults = this.#log.faults.filter(wasOn);
-    const served = (filter: (segment: Segment) => boolean): Served =>
+    const served = (filter: (segment: Segment) => boolean): PeriodOutcomes =>
       sum(this.#segments.filter(filter), this.#pauses);
     const details: AvailabilityDetails = {
       windows: faults.map((fault) =>
@@ -130,7 +130,7 @@ export class Availability implements Checker {
   }
 
   /** Returns the elapsed ns, excluding workload pauses. */
-  #between(from: number, until: number): number {
+  #activeTimeBetween(from: number, until: number): number {
     return until - from - this.#pauses.within(from, until);
   }
 
@@ -145,7 +145,7 @@ export class Availability implements Checker {
     return (this.#current = segment);
   }
 
-  #window(fault: Fault, served: Served): WindowDetails {
+  #window(fault: Fault, served: PeriodOutcomes): WindowDetails {
     const firstOk = this.#firstOk.get(fault);
     return {
       fault: fault.name,
@@ -156,13 +156,13 @@ export class Availability implements Checker {
       from: fault.from,
       started: startOf(fault),
       until: fault.until ?? null,
-      firstOk: firstOk === undefined ? null : this.#between(fault.from, firstOk) / 1e6,
+      firstOk: firstOk === undefined ? null : this.#activeTimeBetween(fault.from, firstOk) / 1e6,
       ...served,
     };
   }
 }
 
-function sum(segments: readonly Segment[], pauses: WorkloadPauses): Served {
+function sum(segments: readonly Segment[], pauses: WorkloadPauses): PeriodOutcomes {
   const total = { ok: 0, fail: 0, info: 0, seconds: 0 };
   const functions = new Map<string, Counts>();
   for (const segment of segments) {
@@ -182,7 +182,7 @@ function sum(segments: readonly Segment[], pauses: WorkloadPauses): Served {
 }
 
 function summaryOf({ windows, inside, outside }: AvailabilityDetails): string {
-  const rate = ({ ok, seconds }: Served): string =>
+  const rate = ({ ok, seconds }: PeriodOutcomes): string =>
     `${ok} ok${seconds === 0 ? '' : ` in ${seconds.toFixed(1)} s`}`;
   // Do not claim that there were no faults, since they may not have been recorded.
   if (windows.length === 0) return rate(outside);

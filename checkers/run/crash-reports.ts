@@ -26,11 +26,11 @@ interface Format {
 }
 
 /** How many lines after a heading are searched for the cause. */
-const CONTEXT = 200;
+const CONTEXT_LINES = 200;
 const MAX_REPORTS = 100;
 /** Only the start of a line is matched, which bounds the time that the patterns take. */
 const MAX_HEADING = 1000;
-const DISCONNECT =
+const DISCONNECT_PATTERN =
   /BrokenPipe|Broken pipe|ConnectionReset|Connection reset|ConnectionAborted|\bECONNRESET\b|\bEPIPE\b/;
 
 const FORMATS: readonly Format[] = [
@@ -38,7 +38,7 @@ const FORMATS: readonly Format[] = [
   { heading: /^panic: /, cause: (line, following) => (isRecovered(line, following) ? undefined : line) },
   {
     heading: /^fatal error: (?!.*No such file)|^SIG(SEGV|BUS|ILL|FPE|ABRT): |^WARNING: DATA RACE/,
-    cause: itself,
+    cause: wholeLine,
   },
   // Rust. Newer releases print the thread's id, and the message on the next line.
   {
@@ -51,23 +51,23 @@ const FORMATS: readonly Format[] = [
     heading: /^Exception in thread ".*" /,
     cause: (line) => line.replace(/^Exception in thread ".*?" /, 'uncaught '),
   },
-  { heading: /^# +(SIG[A-Z]+|Internal Error) \(|^Found one Java-level deadlock/, cause: itself },
+  { heading: /^# +(SIG[A-Z]+|Internal Error) \(|^Found one Java-level deadlock/, cause: wholeLine },
   // Python: threads, processes, and the callbacks and tasks of asyncio.
   {
     heading:
       /^Exception in thread [^"].*:$|^Exception ignored in thread started by|^Process [\w-]+(:\d+)*:$|(^|:)(Exception in callback |Task exception was never retrieved|Unhandled exception in client_connected_cb)/,
     cause: (_, following) => pythonException(following),
   },
-  { heading: /^Fatal Python error: /, cause: itself },
+  { heading: /^Fatal Python error: /, cause: wholeLine },
   // Ruby
   { heading: /^#<Thread:.* terminated with exception/, cause: (line, [next]) => next ?? line },
   // Node.js and .NET
-  { heading: /^FATAL ERROR: .*(heap|Allocation|v8::)|^Unhandled exception\. /, cause: itself },
+  { heading: /^FATAL ERROR: .*(heap|Allocation|v8::)|^Unhandled exception\. /, cause: wholeLine },
   // C and C++
   {
     heading:
       /^\S+: \S+:\d+: .*Assertion .* failed|^Assertion failed: |^\*\*\* .* \*\*\*: terminated|^(free|malloc|realloc)\(\): |^double free or corruption/,
-    cause: itself,
+    cause: wholeLine,
   },
   {
     heading: /^terminate called /,
@@ -77,7 +77,7 @@ const FORMATS: readonly Format[] = [
     heading: /^(==\d+== ?)?(ERROR|WARNING): \w+Sanitizer: /,
     cause: (line, following) => following.find((one) => one.startsWith('SUMMARY: ')) ?? line,
   },
-  { heading: /^\S+:\d+:\d+: runtime error: /, cause: itself },
+  { heading: /^\S+:\d+:\d+: runtime error: /, cause: wholeLine },
   // A supervisor or a shell that outlives its child. Faults use SIGKILL and SIGTERM, which do not count.
   {
     heading:
@@ -99,14 +99,14 @@ export function crashReportsIn(output: Iterable<string>): readonly CrashReport[]
     const text = shownLine(cause.trim());
     const template = kindOfQuote(text);
     if (!reports.has(template))
-      reports.set(template, { text, template, heading, line, isDisconnect: DISCONNECT.test(text) });
+      reports.set(template, { text, template, heading, line, isDisconnect: DISCONNECT_PATTERN.test(text) });
   };
   let line = 0;
   for (const raw of output) {
     line++;
     const text = raw.includes('\u001b') ? stripVTControlCharacters(raw) : raw;
     for (const { following } of open) following.push(text);
-    if (open[0]?.following.length === CONTEXT) closeFirst();
+    if (open[0]?.following.length === CONTEXT_LINES) closeFirst();
     const heading = text.slice(0, MAX_HEADING).trimEnd();
     if (reports.size < MAX_REPORTS && ANY_HEADING.test(heading)) open.push({ heading, line, following: [] });
   }
@@ -114,7 +114,7 @@ export function crashReportsIn(output: Iterable<string>): readonly CrashReport[]
   return [...reports.values()];
 }
 
-function itself(line: string): string {
+function wholeLine(line: string): string {
   return line;
 }
 

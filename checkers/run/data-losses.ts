@@ -23,7 +23,7 @@ export type NodeLoss = {
 /** `time` is when the fault was requested, in ns. */
 export type TimedLoss = NodeLoss & { readonly time: number };
 
-const SHOWN = 3;
+const MAX_LISTED = 3;
 
 /** Reads the `lost` member of a fault's evidence. */
 export function lossesIn(evidence: Json): readonly NodeLoss[] {
@@ -59,13 +59,13 @@ export function hasUndone({ files, names }: NodeLoss): boolean {
 /** Describes what a crash undid, such as `640 bytes of log, rename a to b`, or `nothing`. */
 export function describeUndone(loss: NodeLoss): string {
   const { files, names } = loss;
-  const moreFiles = loss.moreFiles + Math.max(0, files.length - SHOWN);
-  const moreNames = loss.moreNames + Math.max(0, names.length - SHOWN);
+  const moreFiles = loss.moreFiles + Math.max(0, files.length - MAX_LISTED);
+  const moreNames = loss.moreNames + Math.max(0, names.length - MAX_LISTED);
   const parts = [
-    ...files.slice(0, SHOWN).map(({ file, bytes }) => `${counted(bytes, 'byte')} of ${file}`),
-    ...(moreFiles > 0 ? [`data of ${counted(moreFiles, 'more file')}`] : []),
-    ...names.slice(0, SHOWN).map((change) => `“${change}”`),
-    ...(moreNames > 0 ? [counted(moreNames, 'more name change')] : []),
+    ...files.slice(0, MAX_LISTED).map(({ file, bytes }) => `${countWithNoun(bytes, 'byte')} of ${file}`),
+    ...(moreFiles > 0 ? [`data of ${countWithNoun(moreFiles, 'more file')}`] : []),
+    ...names.slice(0, MAX_LISTED).map((change) => `“${change}”`),
+    ...(moreNames > 0 ? [countWithNoun(moreNames, 'more name change')] : []),
   ];
   return parts.join(', ') || 'nothing';
 }
@@ -76,13 +76,13 @@ export function summarizeLosses(losses: readonly NodeLoss[]): readonly string[] 
   const kills = losses.length - power.length;
   const bytes = power.reduce((sum, loss) => sum + loss.bytes, 0);
   const names = power.reduce((sum, loss) => sum + loss.names.length + loss.moreNames, 0);
-  const undone = `${counted(bytes, 'unsynced byte')}${names > 0 ? ` and ${counted(names, 'name change')}` : ''}`;
+  const undone = `${countWithNoun(bytes, 'unsynced byte')}${names > 0 ? ` and ${countWithNoun(names, 'name change')}` : ''}`;
   return [
-    ...(kills > 0 ? [`${counted(kills, 'process kill')} kept unsynced data`] : []),
-    ...(power.length > 0 ? [`${counted(power.length, 'power loss', 'es')} undid ${undone}`] : []),
+    ...(kills > 0 ? [`${countWithNoun(kills, 'process kill')} kept unsynced data`] : []),
+    ...(power.length > 0 ? [`${countWithNoun(power.length, 'power loss', 'es')} undid ${undone}`] : []),
   ];
 }
 
-function counted(count: number, noun: string, suffix = 's'): string {
+function countWithNoun(count: number, noun: string, suffix = 's'): string {
   return `${count.toLocaleString('en-US')} ${noun}${count === 1 ? '' : suffix}`;
 }

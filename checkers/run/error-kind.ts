@@ -8,7 +8,7 @@ const NO_ANSWER = [
 ];
 
 /** The node cannot serve the request now, or another node must. */
-const TEMPORARY = [
+const TEMPORARY_ERRORS = [
   /\bstatus (30\d|40[1389]|42[139]|50[234])\b|^(HTTP )?(Error )?(429|50[234])\b/i,
   /leader|primary|master|standby|quorum|majority|elect|redirect|moved|wrong.?(node|shard|group|server|owner)|not.(the.)?owner|routing|\bstale/i,
   /unavailable|not.available|not.ready|not.yet|for now|temporar|try.?again|retry|later|busy|overload|too.many|throttl|rate.limit/i,
@@ -21,5 +21,5 @@ const TEMPORARY = [
 /** An error is `definite` if nothing in it suggests that the same request could succeed later or elsewhere. */
 export function errorKind(error: string | undefined): 'no answer' | 'temporary' | 'definite' {
   if (error === undefined || NO_ANSWER.some((pattern) => pattern.test(error))) return 'no answer';
-  return TEMPORARY.some((pattern) => pattern.test(error)) ? 'temporary' : 'definite';
+  return TEMPORARY_ERRORS.some((pattern) => pattern.test(error)) ? 'temporary' : 'definite';
 }

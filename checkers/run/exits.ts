@@ -4,12 +4,12 @@ import { wasOn, type Fault } from './faults.ts';
 import { kindOfQuote } from './log-template.ts';
 
 /** The prefix of the kind of every crash. */
-export const CRASH = 'crash: ';
+export const CRASH_PREFIX = 'crash: ';
 
 /** Errors that are more likely caused by the machine or by the plan than by the program. */
-export const EXTERNAL =
+export const EXTERNAL_CAUSE =
   /killed by SIG(KILL|TERM|INT|HUP)|could not be started|already in use|EADDRINUSE|no space left|ENOSPC|function not implemented|ENOSYS|not up after|in the foreground|is meant to exit/i;
-const ENDING = /^it (?:exited with code (\d+)|was killed by (SIG\w+))(?:: (.*))?/s;
+const EXIT_PATTERN = /^it (?:exited with code (\d+)|was killed by (SIG\w+))(?:: (.*))?/s;
 const FATAL_SIGNALS = ['SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE'];
 
 export interface Exit {
@@ -36,11 +36,11 @@ export interface ExitContext {
  */
 export function isCrash(exit: Exit, { faults, hasServed, isRestartDisturbed }: ExitContext): boolean {
   const { node, how, reason } = exit;
-  if (EXTERNAL.test(reason)) return false;
+  if (EXTERNAL_CAUSE.test(reason)) return false;
   const isDiskSuspect = ({ mayHalt, until }: Fault): boolean =>
     mayHalt.includes(node) && (how === 'halted' || until === undefined);
   if (faults.some(isDiskSuspect)) return false;
-  const [, , signal = '', cause = ''] = ENDING.exec(reason) ?? [];
+  const [, , signal = '', cause = ''] = EXIT_PATTERN.exec(reason) ?? [];
   if (FATAL_SIGNALS.includes(signal) || isCrashReport(cause)) return true;
   return hasServed && !isRestartDisturbed && !faults.some((fault) => allowsExit(fault, node));
 }
@@ -57,11 +57,11 @@ function allowsExit(fault: Fault, node: string): boolean {
 
 /** Returns the kind of a crash from the first line of its reason. Omits output that may be unrelated to the crash. */
 export function kindOfCrash(reason: string): string {
-  const [, code, signal, cause] = ENDING.exec(reason) ?? [];
-  if (code === undefined && signal === undefined) return CRASH + kindOfQuote(reason);
+  const [, code, signal, cause] = EXIT_PATTERN.exec(reason) ?? [];
+  if (code === undefined && signal === undefined) return CRASH_PREFIX + kindOfQuote(reason);
   if (cause !== undefined && (signal === undefined || isCrashReport(cause)))
-    return CRASH + kindOfQuote(cause);
-  return CRASH + (signal === undefined ? `exit code ${code}` : `killed by ${signal}`);
+    return CRASH_PREFIX + kindOfQuote(cause);
+  return CRASH_PREFIX + (signal === undefined ? `exit code ${code}` : `killed by ${signal}`);
 }
 
 function isCrashReport(line: string): boolean {

@@ -27,23 +27,23 @@ export interface ProofSpan {
   readonly isLoss?: boolean;
 }
 
-type Started = Fault & { readonly started: Moment };
+type StartedFault = Fault & { readonly started: Moment };
 
 const MAX_FAULTS = 3;
 /** Faults that end a node's process. */
 const STOP_KINDS = ['crash', 'power-loss', 'shutdown'] as const;
-const STOPS: readonly string[] = STOP_KINDS;
+const STOP_FAULTS: readonly string[] = STOP_KINDS;
 /** Faults whose effect is never undone. */
-const PERMANENT = ['flip'];
+const PERMANENT_FAULTS = ['flip'];
 
-const STATES: { readonly [fault: string]: readonly [one: string, several: string] } = {
+const NODE_FAULT_PHRASES: { readonly [fault: string]: readonly [one: string, several: string] } = {
   partition: ['was cut off', 'were cut off'],
   pause: ['was paused', 'were paused'],
   hold: ['had a thread held', 'had a thread held'],
   disk: ['had a disk fault', 'had a disk fault'],
   clock: ['had a wrong clock', 'had wrong clocks'],
 };
-const NETWORK: { readonly [fault: string]: string } = {
+const NETWORK_FAULT_PHRASES: { readonly [fault: string]: string } = {
   partition: 'The network was partitioned',
   delay: 'Messages were delayed',
   packet: 'The network was unreliable',
@@ -84,7 +84,7 @@ export function stopBetween(
     .filter(hasStarted)
     .find(
       (fault) =>
-        STOPS.includes(fault.name) &&
+        STOP_FAULTS.includes(fault.name) &&
         fault.started.index > from &&
         fault.started.index < until &&
         (node === undefined || targetsOf(fault).includes(node)),
@@ -97,52 +97,56 @@ export function stopKindOf({ name, evidence }: Fault): (typeof STOP_KINDS)[numbe
   return STOP_KINDS.find((kind) => kind === name);
 }
 
-function hasStarted(fault: Fault): fault is Started {
+function hasStarted(fault: Fault): fault is StartedFault {
   const failedAction = fault.name === 'do' && fault.observed === false;
   return wasOn(fault) && fault.started !== undefined && !fault.idle && !failedAction;
 }
 
-function overlaps(fault: Started, { from, completed, answeredBy }: ProofSpan): boolean {
+function overlaps(fault: StartedFault, { from, completed, answeredBy }: ProofSpan): boolean {
   const stopping = fault.stopping?.index ?? Infinity;
   if (fault.started.index > completed) return false;
-  if (stopping < from && !PERMANENT.includes(fault.name)) return false;
+  if (stopping < from && !PERMANENT_FAULTS.includes(fault.name)) return false;
   // Ignore a stop or pause of the responding node that lasted until the response arrived: the node must have responded
   // before the fault.
-  const silences = STOPS.includes(fault.name) || fault.name === 'pause';
+  const silences = STOP_FAULTS.includes(fault.name) || fault.name === 'pause';
   const hitsAnswer = answeredBy !== undefined && targetsOf(fault).includes(answeredBy);
   return !(silences && hitsAnswer && stopping > completed);
 }
 
-function describe(fault: Started, all: readonly Started[], span: ProofSpan): string {
+function describe(fault: StartedFault, all: readonly StartedFault[], span: ProofSpan): string {
   const { name, started, about } = fault;
   const targets = targetsOf(fault);
   const detail = about === undefined || about === targets.join(' ') ? '' : ` (${about})`;
   if (targets.length === 0) {
-    const what = Object.hasOwn(NETWORK, name) ? NETWORK[name] : `A ${name} fault was active`;
-    return `${what} ${period(fault)}${detail}.`;
+    const what = Object.hasOwn(NETWORK_FAULT_PHRASES, name)
+      ? NETWORK_FAULT_PHRASES[name]
+      : `A ${name} fault was active`;
+    return `${what} ${formatPeriod(fault)}${detail}.`;
   }
   const isOne = targets.length === 1;
   const who =
     isOne && targets[0] === span.answeredBy ? `${targets[0]}, which gave this answer,` : joined(targets);
-  if (STOPS.includes(name)) {
+  if (STOP_FAULTS.includes(name)) {
     const how = { shutdown: 'had been shut down', crash: 'had been killed', 'power-loss': 'had lost power' }[
       stopKindOf(fault)!
     ];
-    return `${who} ${how} by ${when(started)}${detail}${restart(fault, all, isOne)}.`;
+    return `${who} ${how} by ${formatTime(started)}${detail}${restart(fault, all, isOne)}.`;
   }
-  if (name === 'flip') return `${who} had a bit flipped on disk by ${when(started)}.`;
+  if (name === 'flip') return `${who} had a bit flipped on disk by ${formatTime(started)}.`;
   if (name === 'do') {
     const action = about === undefined ? 'an action' : `the action ${about.split(' on ')[0]}`;
-    return `${who} had run ${action} by ${when(started)}.`;
+    return `${who} had run ${action} by ${formatTime(started)}.`;
   }
-  const state = Object.hasOwn(STATES, name) ? STATES[name]![isOne ? 0 : 1] : `had a ${name} fault`;
-  return `${who} ${state} ${period(fault)}${detail}.`;
+  const state = Object.hasOwn(NODE_FAULT_PHRASES, name)
+    ? NODE_FAULT_PHRASES[name]![isOne ? 0 : 1]
+    : `had a ${name} fault`;
+  return `${who} ${state} ${formatPeriod(fault)}${detail}.`;
 }
 
 /**
  * Describes the restart after a crash. Omits the restart if it failed, or if another fault kept one of the nodes down.
  */
-function restart(fault: Started, all: readonly Started[], isOne: boolean): string {
+function restart(fault: StartedFault, all: readonly StartedFault[], isOne: boolean): string {
   const { stopping } = fault;
   if (stopping === undefined || (fault.outcome === 'stopped' && !fault.undone)) return '';
   const targets = targetsOf(fault);
@@ -151,24 +155,25 @@ function restart(fault: Started, all: readonly Started[], isOne: boolean): strin
   const isHeld = all.some(
     (other) =>
       other !== fault &&
-      STOPS.includes(other.name) &&
+      STOP_FAULTS.includes(other.name) &&
       other.index < stopping.index &&
       (other.stopping?.index ?? Infinity) > stopping.index &&
       targetsOf(other).some((node) => targets.includes(node)),
   );
   if (stayedDown || isHeld) return '';
-  const at = when(stopping) === when(fault.started) ? 'immediately' : `at ${when(stopping)}`;
+  const at =
+    formatTime(stopping) === formatTime(fault.started) ? 'immediately' : `at ${formatTime(stopping)}`;
   return ` and ${isOne ? 'was' : 'were'} started again ${at}`;
 }
 
-function period({ started, stopping }: Started): string {
-  if (stopping === undefined) return `from ${when(started)} on`;
-  const [from, until] = [when(started), when(stopping)];
+function formatPeriod({ started, stopping }: StartedFault): string {
+  if (stopping === undefined) return `from ${formatTime(started)} on`;
+  const [from, until] = [formatTime(started), formatTime(stopping)];
   return from === until ? `for an instant at ${from}` : `from ${from} to ${until}`;
 }
 
 /** Formats the time of an op, or its index if the history has no timestamps. */
-function when({ index, time }: Moment): string {
+function formatTime({ index, time }: Moment): string {
   return time === 0 ? `op ${index}` : seconds(time);
 }
 

@@ -50,10 +50,10 @@ export interface Fault {
 /** `starting` lasts until the start completes. `skipped` and `failed` faults were never active. */
 export type FaultOutcome = 'starting' | 'on' | 'stopped' | 'skipped' | 'failed';
 
-const LANE = /^nemesis-(\d+|hand)$/;
+const LANE_PATTERN = /^nemesis-(\d+|hand)$/;
 /** Matches the lanes that `jepsen-faults.ts` creates for Jepsen's nemesis. */
-const FOREIGN = /^nemesis-(?!\d+$|hand$)/;
-const PHASE = /^(.+)\.(start|stop)$/;
+const FOREIGN_LANE_PATTERN = /^nemesis-(?!\d+$|hand$)/;
+const PHASE_PATTERN = /^(.+)\.(start|stop)$/;
 
 /** Takes all ops of a history in order. */
 export class FaultLog {
@@ -67,12 +67,12 @@ export class FaultLog {
   push(op: Op): Fault | undefined {
     if (typeof op.process !== 'string') return undefined;
     const foreign = this.#jepsen.read(op);
-    if (foreign !== undefined) return this.#take(foreign, foreign.process as string);
-    return LANE.test(op.process) ? this.#take(op, op.process) : undefined;
+    if (foreign !== undefined) return this.#recordOp(foreign, foreign.process as string);
+    return LANE_PATTERN.test(op.process) ? this.#recordOp(op, op.process) : undefined;
   }
 
-  #take(op: Op, lane: string): Fault | undefined {
-    const phase = PHASE.exec(op.f);
+  #recordOp(op: Op, lane: string): Fault | undefined {
+    const phase = PHASE_PATTERN.exec(op.f);
     if (!phase) return undefined;
     if (phase[2] === 'start' && op.type === 'invoke') return this.#begin(op, lane, phase[1]!);
     const fault = this.#current.get(lane);
@@ -81,8 +81,8 @@ export class FaultLog {
       fault.stopping = { index: op.index, time: op.time };
       return fault;
     }
-    if (phase[2] === 'start') this.#started(fault, op);
-    else this.#stopped(fault, op);
+    if (phase[2] === 'start') this.#onStarted(fault, op);
+    else this.#onStopped(fault, op);
     return fault;
   }
 
@@ -108,7 +108,7 @@ export class FaultLog {
     return fault;
   }
 
-  #started(fault: Fault, op: Op): void {
+  #onStarted(fault: Fault, op: Op): void {
     const skipped = field(op.value, 'skipped');
     fault.targets = field(op.value, 'targets') ?? null;
     const [index, time] = ['index', 'time'].map((name) => field(field(op.value, 'since'), name));
@@ -124,7 +124,7 @@ export class FaultLog {
     this.#observe(fault, op);
   }
 
-  #stopped(fault: Fault, op: Op): void {
+  #onStopped(fault: Fault, op: Op): void {
     fault.outcome = 'stopped';
     fault.until = op.time;
     fault.undone = op.type === 'ok';
@@ -149,7 +149,9 @@ export function startOf({ started, from }: Fault): number {
 
 /** Returns whether Faultline's harness wrote the op. */
 export function isOurs({ process }: Op): boolean {
-  return process === 'host' || process === 'runner' || (typeof process === 'string' && LANE.test(process));
+  return (
+    process === 'host' || process === 'runner' || (typeof process === 'string' && LANE_PATTERN.test(process))
+  );
 }
 
 /**
@@ -157,7 +159,7 @@ export function isOurs({ process }: Op): boolean {
  * nor which faults were planned.
  */
 export function isForeign({ lane }: Fault): boolean {
-  return FOREIGN.test(lane);
+  return FOREIGN_LANE_PATTERN.test(lane);
 }
 
 /** Returns whether the fault was ever active. */

@@ -4,7 +4,7 @@ import { MISMATCH, type Json, type Op } from '../../history/op.ts';
 /** Distinct errors counted for each function; further ones are ignored. */
 const MAX_ERRORS = 100;
 const MAX_ERROR_LENGTH = 200;
-const TRANSACTIONS = new Set(['txn', 'transaction']);
+const TRANSACTION_FUNCTIONS = new Set(['txn', 'transaction']);
 const STEP_NAMES: ReadonlyMap<string, string> = new Map([
   ['r', 'a read'],
   ['w', 'a write'],
@@ -81,7 +81,7 @@ export class FunctionOutcomes {
   /** Counts a client op. Must not be called with other ops. */
   push(op: Op): void {
     tallyOf(this.#functions, op.f).add(op);
-    if (!TRANSACTIONS.has(op.f)) return;
+    if (!TRANSACTION_FUNCTIONS.has(op.f)) return;
     const steps = op.type === 'invoke' ? op.value : this.#open.get(op.process);
     if (op.type === 'invoke') this.#open.set(op.process, steps);
     else this.#open.delete(op.process);
@@ -90,7 +90,7 @@ export class FunctionOutcomes {
 
   /** The functions that were invoked and never succeeded, the most often invoked first. */
   neverSucceeded(): readonly FailedFunction[] {
-    const hasCommitted = [...TRANSACTIONS].some((f) => this.#functions.get(f)?.hasSucceeded);
+    const hasCommitted = [...TRANSACTION_FUNCTIONS].some((f) => this.#functions.get(f)?.hasSucceeded);
     const steps = [...(hasCommitted ? this.#steps : [])].map(
       ([kind, tally]) => [`txn with ${STEP_NAMES.get(kind) ?? `a step ${kind}`}`, tally] as const,
     );

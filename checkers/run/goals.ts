@@ -3,7 +3,7 @@
  * counts come from the `traffic` entry that the host records before the final reads. `details`: `GoalsDetails`.
  */
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
-import { Everywhere, type EverywhereDetails } from '../objects/everywhere.ts';
+import { ConvergenceChecker, type EverywhereDetails } from '../objects/everywhere.ts';
 import type { Quantiles } from '../objects/quantiles.ts';
 import type { Checker, CheckResult } from '../types.ts';
 
@@ -27,7 +27,7 @@ export type GoalsDetails = {
 
 export class GoalsMet implements Checker {
   readonly #goals: Goals;
-  readonly #everywhere: Everywhere | undefined;
+  readonly #everywhere: ConvergenceChecker | undefined;
   #traffic: Json | undefined;
   #isFinal = false;
   #operations = 0;
@@ -36,7 +36,7 @@ export class GoalsMet implements Checker {
 
   constructor(goals: Goals) {
     this.#goals = goals;
-    this.#everywhere = goals.stable && new Everywhere();
+    this.#everywhere = goals.stable && new ConvergenceChecker();
   }
 
   push(op: Op): void {

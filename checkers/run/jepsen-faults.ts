@@ -40,7 +40,7 @@ const NAMES: readonly (readonly [fault: string, start: RegExp, stop: RegExp])[] 
 const STOP_ANY = /^(?:stop|recover|restore|heal)$/;
 
 /** Nemesis actions that only inspect the system and inject no fault. */
-const HARMLESS = /^(?:check|log|sleep|status|wait)\b/;
+const NON_FAULT_ACTIONS = /^(?:check|log|sleep|status|wait)\b/;
 
 /** Takes the ops of a history in order. */
 export class JepsenNemesis {
@@ -65,16 +65,16 @@ export class JepsenNemesis {
       if (!hasFailed) this.#count(step);
       // A fault whose stop failed is still active.
       if (!isRecorded || (hasFailed && step[1] === 'stop')) return undefined;
-      return inOurTerms(op, step, hasFailed ? 'info' : 'ok');
+      return toFaultOp(op, step, hasFailed ? 'info' : 'ok');
     }
     const step = this.#stepOf(op.f);
     if (step === undefined) {
-      if (!HARMLESS.test(op.f)) this.unrecognized.add(op.f);
+      if (!NON_FAULT_ACTIONS.test(op.f)) this.unrecognized.add(op.f);
       return undefined;
     }
     const isRecorded = (this.#on.get(step[0]) ?? 0) === (step[1] === 'start' ? 0 : 1);
     this.#doing = { f: op.f, step, isRecorded };
-    return isRecorded ? inOurTerms(op, step, 'invoke') : undefined;
+    return isRecorded ? toFaultOp(op, step, 'invoke') : undefined;
   }
 
   #count([fault, way]: Step): void {
@@ -106,7 +106,7 @@ export class JepsenNemesis {
   }
 }
 
-function inOurTerms(op: Op, [fault, way]: Step, type: Op['type']): Op {
+function toFaultOp(op: Op, [fault, way]: Step, type: Op['type']): Op {
   const targets = way === 'start' && type === 'ok' ? targetsOf(fault, op.value ?? null) : [];
   const value: Json = targets.length === 0 ? {} : { targets };
   return { ...op, process: `${PROCESS}-${fault}`, f: `${fault}.${way}`, type, value };

@@ -5,8 +5,8 @@
 
 /** Buckets per power of two. Values below twice this number are exact. */
 const STEPS = 1024;
-const BITS = 10;
-const POWERS = Array.from({ length: 54 }, (_, power) => 2 ** power);
+const PRECISION_BITS = 10;
+const POWERS_OF_TWO = Array.from({ length: 54 }, (_, power) => 2 ** power);
 
 export class Latencies {
   /** Indexed by `placeOf`. */
@@ -63,8 +63,8 @@ export class Latencies {
 function placeOf(time: number): number {
   if (time < 2 * STEPS) return time;
   const high = Math.floor(time / 2 ** 31);
-  const power = (high === 0 ? 31 - Math.clz32(time) : 62 - Math.clz32(high)) - BITS;
-  return power * STEPS + Math.floor(time / POWERS[power]!);
+  const power = (high === 0 ? 31 - Math.clz32(time) : 62 - Math.clz32(high)) - PRECISION_BITS;
+  return power * STEPS + Math.floor(time / POWERS_OF_TWO[power]!);
 }
 
 function greatestIn(place: number): number {

@@ -14,12 +14,12 @@ export interface LogLines {
 export const NODE_LOG = 'node.log';
 
 const MAX_TEXT = 400;
-const COPY = /^\{"time":[\d.]+,"incarnation":\d+,"event":"/;
-const NOT_COPIED = /"event":"(\[faultline: skipped |log-full")/;
+const COPIED_LINE = /^\{"time":[\d.]+,"incarnation":\d+,"event":"/;
+const OMISSION_NOTICE = /"event":"(\[faultline: skipped |log-full")/;
 
 /** Returns the line of output that a record of `node.log` holds. Returns any other line unchanged. */
 export function outputIn(line: string): string {
-  if (!COPY.test(line) || !line.endsWith('"}')) return line;
+  if (!COPIED_LINE.test(line) || !line.endsWith('"}')) return line;
   const strings = stringsIn(line);
   return strings.length === 1 ? strings[0]! : line;
 }
@@ -56,8 +56,8 @@ export class LostOutput {
   push({ node, file }: LogLines, line: string): void {
     if (file !== NODE_LOG) {
       if (isRemovalNotice(line)) this.#removed.add(node);
-    } else if (NOT_COPIED.test(line)) this.#copied.set(node, false);
-    else if (!this.#copied.has(node) && COPY.test(line)) this.#copied.set(node, true);
+    } else if (OMISSION_NOTICE.test(line)) this.#copied.set(node, false);
+    else if (!this.#copied.has(node) && COPIED_LINE.test(line)) this.#copied.set(node, true);
   }
 
   get nodes(): readonly string[] {

@@ -31,20 +31,20 @@ export type LogMatch = {
 };
 
 export interface LogPatternOptions {
-  /** The forbidden pattern. Defaults to `PANICS`. */
+  /** The forbidden pattern. Defaults to `PANIC_PATTERN`. */
   readonly logPattern?: string | undefined;
   /** Returns the logs, with each node's `node.log` before its other logs. A history that is not from a run has none. */
   readonly logs?: (() => Iterable<LogLines>) | undefined;
 }
 
 /** Matches the panics and fatal errors of Go, Rust, Java, C and C++ programs. */
-export const PANICS =
+export const PANIC_PATTERN =
   "^panic: |^fatal error: |^thread '.*' panicked at |^Exception in thread \"|Assertion .* failed|ERROR: \\w+Sanitizer|Segmentation fault";
 
-const SHOWN = 32;
+const MAX_LISTED_MATCHES = 32;
 /** Limit on templates, for lines that vary in a way that a template does not remove. */
 const MAX_TEMPLATES = 100;
-const OVERFLOW = `more than ${MAX_TEMPLATES} different lines`;
+const TOO_MANY_TEMPLATES = `more than ${MAX_TEMPLATES} different lines`;
 
 export class LogPattern implements Checker {
   readonly #pattern: RegExp;
@@ -118,7 +118,7 @@ export class LogPattern implements Checker {
     if (place.file === NODE_LOG) this.#copies.set(plain, copies + 1);
     else if (copies > 0) return void this.#copies.set(plain, copies - 1);
     this.#matches.count++;
-    if (this.#matches.first.length < SHOWN) this.#matches.first.push(match);
+    if (this.#matches.first.length < MAX_LISTED_MATCHES) this.#matches.first.push(match);
     const template = kindOfQuote(plain);
     if (this.#anomalies.has(template)) return;
     const summary = matchText(match);
@@ -128,7 +128,7 @@ export class LogPattern implements Checker {
         kind: kindOfQuote(matchText({ ...place, file: NODE_LOG, text: plain })),
         summary,
       });
-    else this.#anomalies.set(OVERFLOW, { kind: OVERFLOW, summary });
+    else this.#anomalies.set(TOO_MANY_TEMPLATES, { kind: TOO_MANY_TEMPLATES, summary });
   }
 }
 

@@ -12,7 +12,7 @@ import { isClientOp, type Op } from '../../history/op.ts';
 import { firstOfEachKind, type Anomaly } from '../anomalies.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { lossesOf, summarizeLosses, type TimedLoss } from './data-losses.ts';
-import { CRASH, EXTERNAL, isCrash, kindOfCrash } from './exits.ts';
+import { CRASH_PREFIX, EXTERNAL_CAUSE, isCrash, kindOfCrash } from './exits.ts';
 import { FaultLog, isOurs, type Fault } from './faults.ts';
 import type { LogLines } from './log-lines.ts';
 import { kindOfQuote } from './log-template.ts';
@@ -51,7 +51,7 @@ export interface NodesOptions {
 }
 
 /** Faults whose effect is never undone. */
-const PERMANENT = ['flip'];
+const PERMANENT_FAULTS = ['flip'];
 
 export class Nodes implements Checker {
   readonly #options: NodesOptions;
@@ -94,7 +94,7 @@ export class Nodes implements Checker {
   finish(): CheckResult {
     const ended = this.#ended.map((end) => ({ ...end, because: this.#excuse(end) }));
     const losses = lossesOf(this.#faults.faults);
-    const { crashes, warnings } = this.#logged();
+    const { crashes, warnings } = this.#crashesInLogs();
     const logged = crashes.map(({ node, file, line, text }) => ({ node, file, line, text }));
     const details: NodesDetails = {
       ended,
@@ -114,7 +114,7 @@ export class Nodes implements Checker {
     const anomalies = firstOfEachKind([
       ...unexcused.filter(({ failedRestart }) => failedRestart !== undefined).map(exitAnomaly),
       ...unexcused.filter((end) => end.isCrash).map(exitAnomaly),
-      ...crashes.map((crash) => ({ kind: CRASH + crash.template, summary: loggedText(crash) })),
+      ...crashes.map((crash) => ({ kind: CRASH_PREFIX + crash.template, summary: loggedText(crash) })),
     ]);
     if (anomalies[0] !== undefined) return { ...result('invalid', anomalies[0].summary + more), anomalies };
     if (unexcused[0] !== undefined) return result('unknown', exitAnomaly(unexcused[0]).summary + more);
@@ -128,11 +128,11 @@ export class Nodes implements Checker {
 
   #excuse(end: NodeEnd): string | null {
     if (end.how !== 'halted' || end.failedRestart !== undefined) return null;
-    return this.#faults.faults.find((fault) => excuses(fault, end))?.name ?? null;
+    return this.#faults.faults.find((fault) => excusesExit(fault, end))?.name ?? null;
   }
 
   /** Returns the crashes in the logs that are violations, and warnings about the others. */
-  #logged(): { readonly crashes: readonly LoggedCrash[]; readonly warnings: readonly string[] } {
+  #crashesInLogs(): { readonly crashes: readonly LoggedCrash[]; readonly warnings: readonly string[] } {
     const { logs, reported } = this.#options;
     if (logs === undefined || !this.#isOurs) return { crashes: [], warnings: [] };
     const found = loggedCrashesIn(logs);
@@ -155,7 +155,7 @@ export class Nodes implements Checker {
 
   #whyAllowed({ node, text, isDisconnect }: LoggedCrash): string | undefined {
     if (isDisconnect) return 'a peer closed the connection';
-    if (EXTERNAL.test(text)) return 'the machine may have caused it';
+    if (EXTERNAL_CAUSE.test(text)) return 'the machine may have caused it';
     return this.#faults.faults.some(({ mayHalt }) => mayHalt.includes(node))
       ? `the disk of ${node} failed`
       : undefined;
@@ -181,9 +181,12 @@ export function reasonLine(reason: string): string {
   return first.endsWith(':') ? `${first} ${rest.map((line) => line.trim()).join(' | ')}` : first;
 }
 
-function excuses({ name, mayHalt, from, until, outcome, undone }: Fault, { node, time }: NodeEnd): boolean {
+function excusesExit(
+  { name, mayHalt, from, until, outcome, undone }: Fault,
+  { node, time }: NodeEnd,
+): boolean {
   if (!mayHalt.includes(node) || time < from) return false;
-  if (PERMANENT.includes(name)) return true;
+  if (PERMANENT_FAULTS.includes(name)) return true;
   return outcome === 'on' || (undone && until !== undefined && time <= until);
 }
 

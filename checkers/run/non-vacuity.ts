@@ -25,8 +25,8 @@ import { machineIn, neverSucceededText, trafficText, type Machine } from './traf
 import { WorkloadPauses } from './workload-pauses.ts';
 
 /** A compare-and-set that always mismatches is reported only if it was invoked at least this often. */
-const FEW_MISMATCHES = 10;
-const NOT_BEGUN = 'the run ended first; lower `after` or raise `time`';
+const MIN_CAS_ATTEMPTS = 10;
+const NEVER_STARTED_ADVICE = 'the run ended first; lower `after` or raise `time`';
 
 export interface Requirements {
   readonly okOps: number;
@@ -197,7 +197,7 @@ export class NonVacuity implements Checker {
    * chance, and an operation that the plan lists may be meant to mismatch, or to fail after a fault.
    */
   #isHarmless({ error, invoked, firstFailure }: FailedFunction, faults: readonly Fault[]): boolean {
-    if (error?.error === MISMATCH && invoked < FEW_MISMATCHES) return true;
+    if (error?.error === MISMATCH && invoked < MIN_CAS_ATTEMPTS) return true;
     if (this.#require.workload?.isScripted !== true || error === undefined) return false;
     return firstFailure === undefined || faults.some(({ from }) => from <= firstFailure);
   }
@@ -256,7 +256,7 @@ export class NonVacuity implements Checker {
       const lane = `nemesis-${i}`;
       if (lanes.has(lane)) continue;
       const tried = this.#log.faults.findLast((fault) => fault.lane === lane);
-      const why = tried === undefined ? NOT_BEGUN : this.#whyNot(tried);
+      const why = tried === undefined ? NEVER_STARTED_ADVICE : this.#whyNot(tried);
       idle.push(`${lane} never injected a fault: ${why}`);
     }
     return idle;

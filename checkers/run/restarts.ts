@@ -4,7 +4,7 @@
  */
 import { memberOf } from '../../history/json.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
-import { EXTERNAL } from './exits.ts';
+import { EXTERNAL_CAUSE } from './exits.ts';
 import { wasOn, type Fault } from './faults.ts';
 
 export type FailedRestart = {
@@ -20,7 +20,7 @@ interface Restart {
   readonly time: number;
 }
 
-const STOPPING = ['crash', 'power-loss', 'shutdown'];
+const STOP_FAULTS = ['crash', 'power-loss', 'shutdown'];
 
 export class Restarts {
   /** The latest restart of each node that has not answered a client since. */
@@ -34,7 +34,7 @@ export class Restarts {
     } else if (fault !== undefined && op.type === 'invoke' && op.f.endsWith('.stop')) {
       for (const node of targetsOf(fault)) {
         const hasHalted = fault.mayHalt.includes(node) && (this.#lastHalt.get(node) ?? -1) >= fault.from;
-        if (STOPPING.includes(fault.name) || hasHalted) this.#latest.set(node, { fault, time: op.time });
+        if (STOP_FAULTS.includes(fault.name) || hasHalted) this.#latest.set(node, { fault, time: op.time });
       }
     }
   }
@@ -51,7 +51,7 @@ export class Restarts {
     const restart = this.#latest.get(node);
     this.#latest.delete(node);
     if (end.f === 'node.halted') this.#lastHalt.set(node, end.time);
-    if (restart === undefined || EXTERNAL.test(end.error ?? '')) return undefined;
+    if (restart === undefined || EXTERNAL_CAUSE.test(end.error ?? '')) return undefined;
     const { fault, time } = restart;
     // Program hosts record `restarting`. On other hosts a restart lasts until the fault's stop completes.
     const isRestarting = memberOf(end.value ?? null, 'restarting') ?? end.time <= (fault.until ?? Infinity);

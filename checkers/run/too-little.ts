@@ -6,7 +6,7 @@ const NEVER_CAME = /^(the moment .* never came); (.*)$/;
 
 /** Explains why a lane's fault was never active, and what to change. */
 export function neverOnText({ idle, name, problem }: Fault): string {
-  if (idle) return `the fault had nothing to affect${onNothing(name)}`;
+  if (idle) return `the fault had nothing to affect${idleFaultDetail(name)}`;
   if (problem === undefined) return 'the fault did not start';
   const missed = NEVER_CAME.exec(problem);
   if (missed !== null) return missed[1]!;
@@ -29,7 +29,7 @@ export function otherMomentsText({ lane, problem = '' }: Fault): string[] {
   return others === undefined ? [] : [`while ${lane} waited, ${others}`];
 }
 
-function onNothing(name: string): string {
+function idleFaultDetail(name: string): string {
   const nothing: { readonly [name: string]: string } = {
     disk: 'no node wrote to its disk',
     packet: 'no message was affected',

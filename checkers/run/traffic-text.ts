@@ -3,7 +3,7 @@ import { MISMATCH, type Json, type Op } from '../../history/op.ts';
 import type { ErrorCounts, FailedFunction } from './function-outcomes.ts';
 
 /** Below this share of idle CPU time, the machine limits the system's throughput. */
-const BUSY = 0.1;
+const MIN_IDLE_SHARE = 0.1;
 
 /** The machine's load during the run, from the history entry `machine` of process `host`. */
 export interface Machine {
@@ -21,7 +21,7 @@ export function machineIn({ value }: Op): Machine | undefined {
   return { idle, load, processors };
 }
 
-export interface Traffic {
+export interface TrafficCounts {
   /** Operations that succeeded before the final reads. */
   readonly ok: number;
   /** Final reads that succeeded. */
@@ -45,7 +45,7 @@ export function neverSucceededText({ name, invoked, error }: FailedFunction): st
 }
 
 /** Names the machine's load as the cause only if neither errors nor the plan's settings explain the shortfall. */
-export function trafficText(traffic: Traffic, machine: Machine | undefined): string {
+export function trafficText(traffic: TrafficCounts, machine: Machine | undefined): string {
   const { ok, finalReads, needed, nanoseconds, planned, errors, isStopped } = traffic;
   const counts = `${ok} ok ops, ${needed} required${ok + finalReads >= needed ? ' before the final reads' : ''}`;
   const common = errors.mostCommon();
@@ -70,7 +70,7 @@ export function trafficText(traffic: Traffic, machine: Machine | undefined): str
 }
 
 function busyText(machine: Machine | undefined): string {
-  if (machine === undefined || machine.idle >= BUSY) return '';
+  if (machine === undefined || machine.idle >= MIN_IDLE_SHARE) return '';
   const { load, processors } = machine;
   return `; the machine was too busy (load ${load.toFixed(1)} on ${processors} processor${processors === 1 ? '' : 's'}): run it again under less load`;
 }

@@ -15,15 +15,15 @@
  */
 import { isList, memberOf } from '../../history/json.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { errorKind } from './error-kind.ts';
 import { FaultLog } from './faults.ts';
 
 /** The number of last attempts that decide, and the least number. */
-const LAST_ATTEMPTS = 10;
+const DECIDING_ATTEMPTS = 10;
 const MIN_ATTEMPTS = 3;
-const NOT_WRITES = ['get', 'read', 'open', 'poll', 'close'];
+const NON_WRITE_FUNCTIONS = ['get', 'read', 'open', 'poll', 'close'];
 const READ_STEPS = ['r', 'read', 'select'];
 
 export type UnreadableKey = {
@@ -35,7 +35,7 @@ export type UnreadableKey = {
   readonly failed: number;
 };
 
-export type UnreadableDetails = { readonly unreadable: Listed<UnreadableKey> };
+export type UnreadableDetails = { readonly unreadable: TruncatedList<UnreadableKey> };
 
 interface FinalRead {
   readonly f: string;
@@ -114,7 +114,7 @@ export class Unreadable implements Checker {
 
   #write(invocation: Op, { type, index }: Op): void {
     const { f, key = '', value = null } = invocation;
-    if (NOT_WRITES.includes(f)) return;
+    if (NON_WRITE_FUNCTIONS.includes(f)) return;
     if (f === 'delete' || (f === 'put' && value === null))
       this.#deleted.set(key, Math.max(type === 'ok' ? index : Infinity, this.#deleted.get(key) ?? 0));
     else if (type === 'ok')
@@ -133,7 +133,7 @@ export class Unreadable implements Checker {
     read.failures =
       completion.type === 'ok'
         ? undefined
-        : read.failures && [...read.failures, completion].slice(-LAST_ATTEMPTS);
+        : read.failures && [...read.failures, completion].slice(-DECIDING_ATTEMPTS);
   }
 
   #unreadable({ f, keys, failures = [] }: FinalRead): UnreadableKey | undefined {

@@ -29,14 +29,14 @@ export interface SearchLimits {
   readonly configurations: number;
 }
 
-export type Searched = { readonly configurations: number } & (
+export type SearchResult = { readonly configurations: number } & (
   | { readonly kind: 'explained'; readonly order: readonly ObjectOperation[] }
-  | ({ readonly kind: 'inexplicable' } & Stuck)
-  | ({ readonly kind: 'undecided'; readonly why: string } & Stuck)
+  | ({ readonly kind: 'inexplicable' } & FurthestPoint)
+  | ({ readonly kind: 'undecided'; readonly why: string } & FurthestPoint)
 );
 
 /** The furthest point that the search reached. */
-export interface Stuck {
+export interface FurthestPoint {
   /** An operation that needs a state that no operation produces, so that no search was necessary. */
   readonly impossible?: ObjectOperation;
   readonly longest: readonly ObjectOperation[];
@@ -54,7 +54,7 @@ interface Step {
   readonly isPure: boolean;
   /** The number of the required state, or -1 if there is no single such state. */
   readonly needs: number;
-  /** The number of the resulting state, -1 if the state is unchanged, or `ANY` if unknown. */
+  /** The number of the resulting state, -1 if the state is unchanged, or `ANY_STATE` if unknown. */
   readonly makes: number;
   readonly kind: Effect<unknown>['kind'] | undefined;
 }
@@ -70,15 +70,15 @@ interface Configuration {
 }
 
 const NONE = -1;
-const ANY = -2;
-const STEPS_PER_LOOK = 256;
+const ANY_STATE = -2;
+const STEPS_PER_CLOCK_READ = 256;
 
 export function findOrder(
   model: Model,
   processes: readonly (readonly ObjectOperation[])[],
   objects: number,
   limits: SearchLimits,
-): Searched {
+): SearchResult {
   return new Search(model, processes, objects, limits).run();
 }
 
@@ -88,8 +88,8 @@ class Search {
   readonly #states: States;
   readonly #initial: number;
   readonly #processes: readonly (readonly Step[])[];
-  readonly #objects: readonly Demand[];
-  readonly #seen = new Set<string>();
+  readonly #objects: readonly StateDemand[];
+  readonly #visited = new Set<string>();
   readonly #order: Step[] = [];
   #known: number;
   #longest: readonly Step[] = [];
@@ -108,7 +108,7 @@ class Search {
     this.#processes = processes.map((operations, process) =>
       operations.map((operation) => this.#step(operation, process)),
     );
-    this.#objects = Array.from({ length: objects }, () => new Demand());
+    this.#objects = Array.from({ length: objects }, () => new StateDemand());
     for (const step of this.#processes.flat()) this.#objects[step.operation.object]!.add(step);
     this.#known = this.#processes.flat().filter(({ isKnown }) => isKnown).length;
     this.#at = {
@@ -117,7 +117,7 @@ class Search {
     };
   }
 
-  run(): Searched {
+  run(): SearchResult {
     const impossible = this.#impossible();
     if (impossible) return { ...this.#stuck('inexplicable'), impossible };
     const stack: Configuration[] = [];
@@ -127,12 +127,12 @@ class Search {
       if (entered !== undefined) {
         if (this.#known === 0) {
           const order = this.#order.map(({ operation }) => operation);
-          return { kind: 'explained', order, configurations: this.#seen.size };
+          return { kind: 'explained', order, configurations: this.#visited.size };
         }
         stack.push(entered);
         entered = undefined;
       }
-      const why = this.#over(steps);
+      const why = this.#exceededLimit(steps);
       if (why !== undefined) return { ...this.#stuck('undecided'), kind: 'undecided', why };
       const top = stack.at(-1);
       if (top === undefined) return this.#stuck('inexplicable');
@@ -155,9 +155,9 @@ class Search {
   #try(from: Configuration, step: Step): Configuration | undefined {
     const { object } = step.operation;
     const before = from.states[object]!;
-    const after = this.#after(before, step);
+    const after = this.#stateAfter(before, step);
     if (after === NONE || (after === before && !step.isKnown)) return undefined;
-    this.#take(step);
+    this.#applyStep(step);
     if (after !== before && this.#objects[object]!.misses(before)) return undefined;
     const positions = from.positions.with(step.process, from.positions[step.process]! + 1);
     return this.#enter(positions, from.states.with(object, after));
@@ -172,8 +172,8 @@ class Search {
         let step = steps[positions[process]!];
         while (step && this.#needNotWait(step, states[step.operation.object]!)) {
           const { object } = step.operation;
-          states[object] = this.#after(states[object]!, step);
-          this.#take(step);
+          states[object] = this.#stateAfter(states[object]!, step);
+          this.#applyStep(step);
           positions[process]!++;
           step = steps[positions[process]!];
           progress = true;
@@ -183,8 +183,8 @@ class Search {
     const heads = this.#processes.map((steps, process) => steps[positions[process]!]);
     const next = heads.filter((step): step is Step => step !== undefined && !step.isPure);
     const name = `${positions.join()};${states.join()}`;
-    if (this.#seen.has(name)) return undefined;
-    this.#seen.add(name);
+    if (this.#visited.has(name)) return undefined;
+    this.#visited.add(name);
     if (this.#order.length > this.#longest.length) {
       this.#longest = [...this.#order];
       this.#at = { positions, states };
@@ -194,7 +194,7 @@ class Search {
   }
 
   #needNotWait(step: Step, state: number): boolean {
-    if (step.isPure) return this.#after(state, step) !== NONE;
+    if (step.isPure) return this.#stateAfter(state, step) !== NONE;
     return (
       step.kind === 'write' &&
       step.isKnown &&
@@ -202,7 +202,7 @@ class Search {
     );
   }
 
-  #take(step: Step): void {
+  #applyStep(step: Step): void {
     this.#order.push(step);
     this.#objects[step.operation.object]!.remove(step);
     if (step.isKnown) this.#known--;
@@ -216,7 +216,7 @@ class Search {
     }
   }
 
-  #after(state: number, { operation }: Step): number {
+  #stateAfter(state: number, { operation }: Step): number {
     const after = this.#model.step(this.#states.state(state), operation.input, operation.output);
     return after === ILLEGAL ? NONE : this.#states.number(after);
   }
@@ -230,32 +230,33 @@ class Search {
       process,
       isKnown: operation.return !== Infinity,
       isPure,
-      needs: this.#needs(effect),
+      needs: this.#requiredState(effect),
       makes: isPure ? NONE : this.#makes(effect),
       kind: effect?.kind,
     };
   }
 
-  #needs(effect: Effect<unknown> | undefined): number {
+  #requiredState(effect: Effect<unknown> | undefined): number {
     if (effect?.kind === 'read') return this.#states.number(effect.state);
     return effect?.kind === 'cas' ? this.#states.number(effect.from) : NONE;
   }
 
   #makes(effect: Effect<unknown> | undefined): number {
     if (effect?.kind === 'write') return this.#states.number(effect.state);
-    return effect?.kind === 'cas' || effect?.kind === 'attempt' ? this.#states.number(effect.to) : ANY;
+    return effect?.kind === 'cas' || effect?.kind === 'attempt' ? this.#states.number(effect.to) : ANY_STATE;
   }
 
-  #over(steps: number): string | undefined {
+  #exceededLimit(steps: number): string | undefined {
     const { deadline, configurations } = this.#limits;
-    if (this.#seen.size > configurations) return `the search stopped after ${configurations} configurations`;
-    if (steps % STEPS_PER_LOOK === 0 && performance.now() > deadline) return 'the search timed out';
+    if (this.#visited.size > configurations)
+      return `the search stopped after ${configurations} configurations`;
+    if (steps % STEPS_PER_CLOCK_READ === 0 && performance.now() > deadline) return 'the search timed out';
     return undefined;
   }
 
   #stuck<Kind extends 'inexplicable' | 'undecided'>(
     kind: Kind,
-  ): Stuck & { kind: Kind; configurations: number } {
+  ): FurthestPoint & { kind: Kind; configurations: number } {
     const { positions, states } = this.#at;
     const heads = this.#processes.map((steps, process) => steps[positions[process]!]);
     return {
@@ -263,13 +264,13 @@ class Search {
       longest: this.#longest.map(({ operation }) => operation),
       blocked: heads.filter((step) => step?.isKnown).map((step) => step!.operation),
       states: states.map((state) => this.#states.state(state)),
-      configurations: this.#seen.size,
+      configurations: this.#visited.size,
     };
   }
 }
 
 /** Counts, for one object, the remaining operations that need or produce each state. */
-class Demand {
+class StateDemand {
   readonly #needed = new Map<number, number>();
   readonly #makers = new Map<number, number>();
   /** The number of operations that depend on more than one state. */
@@ -285,7 +286,7 @@ class Demand {
 
   /** Whether an operation still needs this state although no remaining operation produces it. */
   misses(state: number): boolean {
-    const makers = (this.#makers.get(state) ?? 0) + (this.#makers.get(ANY) ?? 0);
+    const makers = (this.#makers.get(state) ?? 0) + (this.#makers.get(ANY_STATE) ?? 0);
     return (this.#needed.get(state) ?? 0) > 0 && makers === 0;
   }
 

@@ -28,8 +28,8 @@ import {
   changesNothing,
   findOrder,
   type ObjectOperation,
-  type Searched,
-  type Stuck,
+  type SearchResult,
+  type FurthestPoint,
 } from './sequential-search.ts';
 import type { Checker, CheckResult, Verdict } from '../types.ts';
 
@@ -177,7 +177,7 @@ class Judgement {
     return this.#start + this.#limits.timeout * share;
   }
 
-  #search(keys: readonly Key[], deadline: number, kept?: ReadonlySet<number>): Searched {
+  #search(keys: readonly Key[], deadline: number, kept?: ReadonlySet<number>): SearchResult {
     const { configurations } = this.#limits;
     const processes = byProcess(keys).map((own) =>
       kept ? own.filter(({ id, ...call }) => kept.has(id) || !changesNothing(this.#model, call)) : own,
@@ -188,37 +188,37 @@ class Judgement {
   }
 
   #valid(by: SequentialDetails['by'], order: readonly number[] | null): CheckResult {
-    const details = { ...this.#about(by), order, blocked: [], conflict: null };
+    const details = { ...this.#commonDetails(by), order, blocked: [], conflict: null };
     const { operations, processes } = details;
     const many = `${counted(operations, 'operation')} of ${processes} ${processes === 1 ? 'process' : 'processes'}`;
     return result('valid', `${many} are sequentially consistent`, details);
   }
 
-  #unknown(found: Searched & { kind: 'undecided' }): CheckResult {
+  #unknown(found: SearchResult & { kind: 'undecided' }): CheckResult {
     const most = `the longest order found has ${counted(found.longest.length, 'operation')}`;
     return result('unknown', `no verdict: ${found.why}; ${most}`, {
-      ...this.#about('search'),
+      ...this.#commonDetails('search'),
       order: ids(found.longest),
-      blocked: found.blocked.map((operation) => this.#blocked(operation, found, this.#keys)),
+      blocked: found.blocked.map((operation) => this.#toBlockedOperation(operation, found, this.#keys)),
       conflict: null,
     });
   }
 
-  #invalid(found: Searched & { kind: 'inexplicable' }, keys: readonly Key[]): CheckResult {
+  #invalid(found: SearchResult & { kind: 'inexplicable' }, keys: readonly Key[]): CheckResult {
     const key = keys.length === 1 ? keys[0]!.label : undefined;
     const conflict = found.impossible ? [found.impossible] : this.#conflict(keys);
     const details: SequentialDetails = {
-      ...this.#about(key === undefined ? 'search' : { key }),
+      ...this.#commonDetails(key === undefined ? 'search' : { key }),
       order: ids(found.longest),
-      blocked: found.blocked.map((operation) => this.#blocked(operation, found, keys)),
-      conflict: conflict?.map((operation) => this.#explained(operation, keys)) ?? null,
+      blocked: found.blocked.map((operation) => this.#toBlockedOperation(operation, found, keys)),
+      conflict: conflict?.map((operation) => this.#toExplainedOperation(operation, keys)) ?? null,
     };
     const on = key === undefined || key === '' ? '' : ` on key ${JSON.stringify(key)}`;
     const reason = found.impossible
-      ? `no operation produces the state that ${named(details.conflict ?? [])} requires`
+      ? `no operation produces the state that ${describeOperations(details.conflict ?? [])} requires`
       : details.conflict === null || details.conflict.length === 0
-        ? `${named(details.blocked)} would be next, but no order can continue from there`
-        : `no order of the updates fits ${named(details.conflict)}`;
+        ? `${describeOperations(details.blocked)} would be next, but no order can continue from there`
+        : `no order of the updates fits ${describeOperations(details.conflict)}`;
     return result('invalid', `not sequentially consistent${on}: ${reason}`, details);
   }
 
@@ -234,7 +234,7 @@ class Judgement {
     });
   }
 
-  #explained(
+  #toExplainedOperation(
     { id, process, input, output, object }: ObjectOperation,
     keys: readonly Key[],
   ): ExplainedOperation {
@@ -244,15 +244,19 @@ class Judgement {
     return { invoke: id, process, key: keys[object]!.label, description };
   }
 
-  #blocked(operation: ObjectOperation, { states }: Stuck, keys: readonly Key[]): BlockedOperation {
+  #toBlockedOperation(
+    operation: ObjectOperation,
+    { states }: FurthestPoint,
+    keys: readonly Key[],
+  ): BlockedOperation {
     const state = states[operation.object];
     return {
-      ...this.#explained(operation, keys),
+      ...this.#toExplainedOperation(operation, keys),
       state: withoutTags(this.#model.describeState?.(state) ?? String(state)),
     };
   }
 
-  #about(by: SequentialDetails['by']): Omit<SequentialDetails, 'order' | 'blocked' | 'conflict'> {
+  #commonDetails(by: SequentialDetails['by']): Omit<SequentialDetails, 'order' | 'blocked' | 'conflict'> {
     return {
       model: this.#model.name,
       operations: this.#keys.reduce((sum, { operations }) => sum + operations.length, 0),
@@ -269,7 +273,7 @@ function result(verdict: Verdict, summary: string, details: SequentialDetails | 
   return { checker: 'sequential', verdict, summary, details };
 }
 
-function named(operations: readonly ExplainedOperation[]): string {
+function describeOperations(operations: readonly ExplainedOperation[]): string {
   const first = operations.slice(0, 4).map(({ description, invoke }) => `${description} (op ${invoke})`);
   return `${first.join(', ')}${operations.length > first.length ? ', …' : ''}`;
 }

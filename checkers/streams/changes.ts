@@ -20,7 +20,7 @@ interface Write {
   placed?: { readonly position: number; readonly op: number };
 }
 
-export interface Known {
+export interface KnownPosition {
   readonly position: number;
   readonly changes: readonly Change[];
   /** The acknowledged write, or else the first poll that returned the change. */
@@ -34,14 +34,14 @@ export const changeText = ({ key, value }: Change): string =>
   value === null ? `the deletion of ${key}` : `${key}=${formatValue(value)}`;
 
 export class Changes {
-  readonly known = new Map<number, Known>();
+  readonly known = new Map<number, KnownPosition>();
   /** The acknowledged write with the highest position so far. */
-  highest: Known | undefined;
+  highest: KnownPosition | undefined;
   readonly #onBreach: (breach: Breach) => void;
   readonly #puts = new Map<string, Write>();
   /** The deletions of each key that are pending or have an unknown outcome, oldest first. */
   readonly #unsettledDeletes = new Map<string, Set<Write>>();
-  readonly #pending = new Map<number, { readonly write: Write; readonly floor: Known | undefined }>();
+  readonly #pending = new Map<number, { readonly write: Write; readonly floor: KnownPosition | undefined }>();
 
   constructor(onBreach: (breach: Breach) => void) {
     this.#onBreach = onBreach;
@@ -118,7 +118,7 @@ export class Changes {
    * Returns the known changes that nothing can have overwritten, in ascending order of position. Call only after all
    * events have been recorded.
    */
-  latest(): readonly Known[] {
+  latest(): readonly KnownPosition[] {
     const deletes = [...this.#unsettledDeletes.values()].flatMap((writes) => [...writes]);
     // A write that has neither failed nor been seen may have any position.
     const unplaced = [...this.#puts.values(), ...deletes].filter(
@@ -135,7 +135,7 @@ export class Changes {
       .reverse();
   }
 
-  #learn(position: number, op: number, write: Write): Known {
+  #learn(position: number, op: number, write: Write): KnownPosition {
     write.placed = { position, op };
     const known = { position, changes: write.changes, op, write };
     if (!this.known.has(position)) this.known.set(position, known);

@@ -1,6 +1,6 @@
 /** Checks what one change stream delivered against the known changes: order, gaps, progress and whole batches. */
 import type { Breach } from '../breaches.ts';
-import { changeText, type Known } from './changes.ts';
+import { changeText, type KnownPosition } from './changes.ts';
 import { positionAfter, type ChangeEvent, type StreamItem } from './items.ts';
 
 /** `at-least-once` allows repeated events. `latest` allows a stream to skip a change that was overwritten. */
@@ -11,7 +11,7 @@ export type Delivery = (typeof DELIVERIES)[number];
 export interface Store {
   readonly delivery: Delivery;
   /** The changes that a stream must not skip, in ascending order of position. */
-  readonly known: readonly Known[];
+  readonly known: readonly KnownPosition[];
   /** Returns whether a trim up to `position` was invoked before op `index` and did not fail. */
   wasTrimmed(position: number, index: number): boolean;
   onBreach(breach: Breach): void;
@@ -121,7 +121,7 @@ export class Stream {
     });
   }
 
-  #firstKnownFrom(position: number): Known | undefined {
+  #firstKnownFrom(position: number): KnownPosition | undefined {
     const { known } = this.#store;
     let [low, high] = [0, known.length];
     while (low < high) {

@@ -6,7 +6,7 @@
  */
 import { memberOf } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
-import { breached, type Breach } from '../breaches.ts';
+import { resultForBreaches, type Breach } from '../breaches.ts';
 import { counted } from '../listed.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
@@ -34,7 +34,7 @@ export interface WatchOptions {
   readonly delivery?: Delivery | undefined;
 }
 
-interface Followed {
+interface StreamSummary {
   readonly streams: readonly Stream[];
   /** The streams that the final reads polled. */
   readonly final: ReadonlyMap<string, Stream>;
@@ -64,8 +64,8 @@ export class Watch implements Checker {
     const paired = this.#pairing.push(op);
     if (paired === undefined || this.#problem !== undefined) return;
     try {
-      if (paired.kind === 'invoked') this.#invoked(op);
-      else this.#completed(paired.invocation, op);
+      if (paired.kind === 'invoked') this.#onInvocation(op);
+      else this.#onCompletion(paired.invocation, op);
     } catch (error) {
       if (!(error instanceof MalformedOpError)) throw error;
       this.#problem = error.message;
@@ -76,7 +76,7 @@ export class Watch implements Checker {
     if (this.#problem !== undefined) return result('unknown', this.#problem);
     const events = this.#learnEvents();
     const { streams, final, spans } = this.#followStreams();
-    if (this.#breaches.length > 0) return breached('watch', this.#breaches);
+    if (this.#breaches.length > 0) return resultForBreaches('watch', this.#breaches);
     if (events === 0) return result('unknown', 'no stream delivered an event');
     const last = this.#changes.highest?.position ?? -Infinity;
     const behind = [...final].find(([, { isOpen, next }]) => isOpen && next <= last);
@@ -105,15 +105,16 @@ export class Watch implements Checker {
     );
   }
 
-  #invoked(invocation: Op): void {
+  #onInvocation(invocation: Op): void {
     const { f, index, value } = invocation;
     if (!WATCH_FUNCTIONS.includes(f))
       throw new MalformedOpError(invocation, `expected ${WATCH_FUNCTIONS.join(', ')}`);
     if (WRITES.includes(f)) this.#changes.invoked(invocation);
-    else if (f === 'trim') this.#trims.set(index, positionOf(value) ?? malformed(invocation, 'a position'));
+    else if (f === 'trim')
+      this.#trims.set(index, positionOf(value) ?? throwMalformed(invocation, 'a position'));
   }
 
-  #completed(invocation: Op, completion: Op): void {
+  #onCompletion(invocation: Op, completion: Op): void {
     const { f, key = '', index, value } = invocation;
     const isOk = completion.type === 'ok';
     const step = { stream: key, op: index, end: completion.index };
@@ -122,11 +123,11 @@ export class Watch implements Checker {
     else if (completion.type === 'fail') this.#trims.delete(index);
     else if (f === 'close') this.#steps.push({ ...step, f });
     else if (f === 'open' && isOk) {
-      const from = positionOf(memberOf(value, 'from')) ?? malformed(invocation, '{ from: position }');
+      const from = positionOf(memberOf(value, 'from')) ?? throwMalformed(invocation, '{ from: position }');
       this.#steps.push({ ...step, f, from });
     } else if (f === 'poll') {
       const expected = 'a list of events, lists of events, { progress } or { ended }';
-      const items = isOk ? (itemsOf(completion.value) ?? malformed(completion, expected)) : undefined;
+      const items = isOk ? (itemsOf(completion.value) ?? throwMalformed(completion, expected)) : undefined;
       this.#steps.push({ ...step, f, items });
     }
   }
@@ -144,7 +145,7 @@ export class Watch implements Checker {
     return count;
   }
 
-  #followStreams(): Followed {
+  #followStreams(): StreamSummary {
     const trims = [...this.#trims];
     const store: Store = {
       delivery: this.#delivery,
@@ -178,7 +179,7 @@ export class Watch implements Checker {
   }
 }
 
-function malformed(op: Op, expected: string): never {
+function throwMalformed(op: Op, expected: string): never {
   throw new MalformedOpError(op, `expected ${expected}`);
 }
 

@@ -8,13 +8,13 @@
  */
 import type { Json, Op, OpType } from '../../history/op.ts';
 
-const LINE =
+const OP_LINE =
   /^\s*([\d.]+)\s+(\S+)\s+(invoke|ok|fail|info)\s+([\w.-]+)(?:\s+([a-z]\w*))?(?:\s+([^!@\s].*?))?(?:\s+!(\S+))?(?:\s+@(\S+))?\s*$/;
 
 export function ops(text: string): Op[] {
   const lines = text.split('\n').filter((line) => line.trim() !== '');
   return lines.map((line, index) => {
-    const match = LINE.exec(line);
+    const match = OP_LINE.exec(line);
     if (!match) throw new Error(`no op: ${line}`);
     const [, time, process, type, f, key, value, error, node] = match;
     return {

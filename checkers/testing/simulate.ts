@@ -23,7 +23,7 @@ export type Apply<S> = (
   key?: string,
 ) => readonly [S, Json | undefined];
 
-interface Open extends Call {
+interface PendingCall extends Call {
   /** Undefined until the call takes effect. */
   answer: { readonly value: Json | undefined } | undefined;
 }
@@ -35,7 +35,7 @@ export function simulate<S>(
   schedule: readonly number[],
 ): Op[] {
   const history: Op[] = [];
-  const open = new Map<number, Open>();
+  const open = new Map<number, PendingCall>();
   /** The current process number of each client, which changes after an unknown outcome. */
   const names = new Map<number, number>();
   let state = init;

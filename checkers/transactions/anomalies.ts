@@ -2,11 +2,11 @@
 import { type Anomaly, anomalyOf, titleOf } from './explain.ts';
 import { type Proof, RULED_OUT } from './judge.ts';
 import { implies, type Level, type RequestedLevel, weakest } from './levels.ts';
-import type { Misread } from './misread.ts';
-import { Cast, type Evidence } from './proofs/cast.ts';
+import type { ReadAnomaly } from './misread.ts';
+import { ProofLabels, type Evidence } from './proofs/cast.ts';
 import { ownAccount } from './proofs/own.ts';
 import { cycleCensus } from './census.ts';
-import type { Checked } from './limits.ts';
+import type { LevelCheckResult } from './limits.ts';
 
 /** An anomaly with the weakest level that it violates. */
 export type LevelAnomaly = Anomaly & { readonly level: RequestedLevel };
@@ -15,19 +15,25 @@ export type LevelAnomaly = Anomaly & { readonly level: RequestedLevel };
  * Anomalies in which the reads of a key disagree on its contents. They suppress the anomalies that are derived from the
  * key's append order, which would be spurious.
  */
-const DISORDERS: readonly Misread['name'][] = ['duplicate element', 'incompatible order', 'aborted read'];
-const NEED_ORDER: readonly Misread['name'][] = ['future read', 'intermediate read', 'lost update'];
+const ORDER_ANOMALIES: readonly ReadAnomaly['name'][] = [
+  'duplicate element',
+  'incompatible order',
+  'aborted read',
+];
+const NEED_ORDER: readonly ReadAnomaly['name'][] = ['future read', 'intermediate read', 'lost update'];
 
 export function anomaliesOf(
   evidence: Evidence,
-  { judged: { broken, misreads = [] }, dependencies }: Checked,
+  { judged: { broken, misreads = [] }, dependencies }: LevelCheckResult,
   requested: Level,
 ): { readonly broken: readonly LevelAnomaly[]; readonly others: readonly LevelAnomaly[] } {
   const violates = (level: Level): boolean => implies(requested, level);
-  const kindOf = (misread: Misread): string =>
-    misread.name === 'internal' ? ownAccount(new Cast(evidence), misread).title! : misread.name;
-  const kinds = new Map<string, Misread[]>();
-  const disordered = new Set(misreads.filter(({ name }) => DISORDERS.includes(name)).map(({ key }) => key));
+  const kindOf = (misread: ReadAnomaly): string =>
+    misread.name === 'internal' ? ownAccount(new ProofLabels(evidence), misread).title! : misread.name;
+  const kinds = new Map<string, ReadAnomaly[]>();
+  const disordered = new Set(
+    misreads.filter(({ name }) => ORDER_ANOMALIES.includes(name)).map(({ key }) => key),
+  );
   for (const misread of misreads) {
     if (NEED_ORDER.includes(misread.name) && disordered.has(misread.key)) continue;
     const kind = kindOf(misread);
@@ -89,7 +95,7 @@ function membersOf({ transactions }: Anomaly): string {
  * Returns a proof for the first anomalous read, with a count of the others. A transaction that repeats a wrong read
  * counts once.
  */
-function firstOf(misreads: readonly Misread[]): Proof {
+function firstOf(misreads: readonly ReadAnomaly[]): Proof {
   const distinct = new Set(
     misreads.map(({ reader, key, element }) => `${key} ${reader < 0 ? `e${element}` : reader}`),
   );

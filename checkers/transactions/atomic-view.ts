@@ -5,15 +5,15 @@
  */
 import { components, Graph, WRITE_READ, WRITE_WRITE } from './graph.ts';
 import type { Proof } from './judge.ts';
-import type { Misread } from './misread.ts';
-import type { Access, Cast } from './proofs/cast.ts';
+import type { ReadAnomaly } from './misread.ts';
+import type { Access, ProofLabels } from './proofs/cast.ts';
 import { OK } from './recording.ts';
 
 /**
  * A read that `reader` made after seeing the element `seen` of the transaction `other`. `other` also wrote `element` to
  * the key that was read.
  */
-interface LaterRead extends Omit<Misread, 'name'> {
+interface LaterRead extends Omit<ReadAnomaly, 'name'> {
   readonly returned: readonly number[];
 }
 
@@ -21,7 +21,7 @@ interface LaterRead extends Omit<Misread, 'name'> {
  * Returns a proof if the level is violated. Reads of a register value that has several possible writers are left out, so
  * a history with such reads is at best undecided. The elements of lists must be unique.
  */
-export function atomicViewOf(cast: Cast): Proof | 'holds' | 'undecided' {
+export function atomicViewOf(cast: ProofLabels): Proof | 'holds' | 'undecided' {
   const graph = new Graph(cast.recording.length);
   const { later, unseen, hasAmbiguous } = laterReads(cast, graph);
   if (unseen.length > 0)
@@ -33,7 +33,7 @@ export function atomicViewOf(cast: Cast): Proof | 'holds' | 'undecided' {
   return violationIn(cast, graph, later) ?? (hasAmbiguous ? 'undecided' : 'holds');
 }
 
-function violationIn(cast: Cast, graph: Graph, later: readonly LaterRead[]): Proof | undefined {
+function violationIn(cast: ProofLabels, graph: Graph, later: readonly LaterRead[]): Proof | undefined {
   const { writers, isOfRegisters } = cast.recording;
   const isOlder = ({ returned, key, element, other }: LaterRead): boolean => {
     if (!isOfRegisters) return !returned.includes(element);
@@ -71,15 +71,15 @@ interface Reads {
   /** The reads that a transaction made after seeing another writer of the same key, and that lack that writer's element. */
   readonly later: readonly LaterRead[];
   /** The reads that lack a write of their own transaction. */
-  readonly unseen: readonly Misread[];
+  readonly unseen: readonly ReadAnomaly[];
   readonly hasAmbiguous: boolean;
 }
 
 /** Also adds the write-read edges to `graph`. */
-function laterReads(cast: Cast, graph: Graph): Reads {
+function laterReads(cast: ProofLabels, graph: Graph): Reads {
   const { recording } = cast;
   const { writers, outcomes, length, isOfRegisters, repeats, keys } = recording;
-  const [found, unseen]: [LaterRead[], Misread[]] = [[], []];
+  const [found, unseen]: [LaterRead[], ReadAnomaly[]] = [[], []];
   let hasAmbiguous = false;
   for (let reader = 0; reader < length; reader++) {
     if (outcomes.at(reader) !== OK) continue;

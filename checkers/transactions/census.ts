@@ -8,14 +8,14 @@ import { components, READ_WRITE, WRITE_READ, WRITE_WRITE } from './graph.ts';
 import type { Proof } from './judge.ts';
 import type { Level } from './levels.ts';
 import { cycleName } from './proofs/cycle-names.ts';
-import { merged, stepsOf, type Step } from './proofs/cycle-steps.ts';
+import { mergeSteps, stepsOf, type Step } from './proofs/cycle-steps.ts';
 import type { Recording } from './recording.ts';
 
 /** The most edges that all searches together, and one search, may examine. Counts are lower bounds beyond that. */
 const TOTAL_WORK = 2_000_000;
 const SEARCH_WORK = 2000;
 
-const DEPENDENCIES = WRITE_WRITE | WRITE_READ;
+const DEPENDENCY_EDGES = WRITE_WRITE | WRITE_READ;
 
 /** A level that each kind of cycle violates. */
 const LEVEL_OF: { readonly [name: string]: Level } = {
@@ -32,7 +32,7 @@ export function cycleCensus(
 ): readonly { readonly level: Level; readonly proof: Proof }[] {
   const kinds = new Map<string, { proof: Proof; length: number; readonly members: Set<string> }>();
   for (const edges of shortCycles(dependencies)) {
-    const steps = merged(recording, dependencies, stepsOf(recording, dependencies, edges));
+    const steps = mergeSteps(recording, dependencies, stepsOf(recording, dependencies, edges));
     const [miss, back] = steps as [Step, Step];
     const isFractured = steps.length === 2 && back.kind === WRITE_READ;
     // Skip this cycle: two different reads of one key are already reported as a non-repeatable read.
@@ -56,7 +56,7 @@ export function cycleCensus(
 
 /** Yields cycles that start with an anti-dependency. Prefers a cycle without a second one, which is more severe. */
 function* shortCycles({ graph }: Dependencies): Generator<readonly number[]> {
-  const { of, cyclic } = components(graph, { kinds: DEPENDENCIES | READ_WRITE });
+  const { of, cyclic } = components(graph, { kinds: DEPENDENCY_EDGES | READ_WRITE });
   const rows = graph.rows();
   let work = 0;
   const pathBetween = (start: number, goal: number, kinds: number): readonly number[] | undefined => {
@@ -82,7 +82,8 @@ function* shortCycles({ graph }: Dependencies): Generator<readonly number[]> {
       const writer = graph.to(edge);
       if (graph.kind(edge) !== READ_WRITE || of[writer] !== of[reader]) continue;
       const back =
-        pathBetween(writer, reader, DEPENDENCIES) ?? pathBetween(writer, reader, DEPENDENCIES | READ_WRITE);
+        pathBetween(writer, reader, DEPENDENCY_EDGES) ??
+        pathBetween(writer, reader, DEPENDENCY_EDGES | READ_WRITE);
       if (back !== undefined) yield [edge, ...back];
     }
   }

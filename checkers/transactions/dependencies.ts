@@ -4,13 +4,13 @@
  */
 import { addLines, addMisses, addTime, edgesOf, type Line, type OutsideRead } from './edges.ts';
 import { Graph, WRITE_READ } from './graph.ts';
-import type { Misread } from './misread.ts';
+import type { ReadAnomaly } from './misread.ts';
 import { FAILED, OK, type Recording, UNKNOWN } from './recording.ts';
 
 export interface Dependencies {
   /** Excludes session edges, which are added on demand. */
   readonly graph: Graph;
-  readonly misreads: readonly Misread[];
+  readonly misreads: readonly ReadAnomaly[];
   readonly lines: readonly Line[];
   readonly outside: readonly OutsideRead[];
   /** By element: its position in its key's append order, or -1. */
@@ -20,7 +20,7 @@ export interface Dependencies {
 }
 
 export function dependenciesOf(recording: Recording): Dependencies {
-  const misreads: Misread[] = [];
+  const misreads: ReadAnomaly[] = [];
   const live = liveOf(recording);
   const lines = linesOf(recording, live, misreads);
   const places = new Int32Array(recording.values.length).fill(-1);
@@ -49,7 +49,7 @@ function liveOf(recording: Recording): Uint8Array {
   return live;
 }
 
-function linesOf(recording: Recording, live: Uint8Array, misreads: Misread[]): Line[] {
+function linesOf(recording: Recording, live: Uint8Array, misreads: ReadAnomaly[]): Line[] {
   const { keys, writers, outcomes, elementKeys } = recording;
   const hasFailed = (element: number): boolean =>
     writers.at(element) >= 0 && outcomes.at(writers.at(element)) === FAILED;
@@ -87,7 +87,7 @@ function linesOf(recording: Recording, live: Uint8Array, misreads: Misread[]): L
 }
 
 /** Up to this many steps are compared pairwise. */
-const FEW = 8;
+const MAX_PAIRWISE_STEPS = 8;
 
 /** Examines the reads of committed transactions: adds write-read edges and records impossible reads. */
 class Reads {
@@ -95,7 +95,7 @@ class Reads {
   readonly #recording: Recording;
   readonly #lines: readonly Line[];
   readonly #graph: Graph;
-  readonly #misreads: Misread[];
+  readonly #misreads: ReadAnomaly[];
   /** By element: 1 where the same transaction appended more to the same key later. */
   readonly #isIntermediate: Uint8Array;
 
@@ -105,7 +105,7 @@ class Reads {
     places: Int32Array,
     live: Uint8Array,
     graph: Graph,
-    misreads: Misread[],
+    misreads: ReadAnomaly[],
   ) {
     this.#recording = recording;
     this.#lines = lines;
@@ -140,12 +140,12 @@ class Reads {
     }
   }
 
-  /** Whether a transaction may access a key twice. Always true for more than `FEW` steps after the first. */
+  /** Whether a transaction may access a key twice. Always true for more than `MAX_PAIRWISE_STEPS` steps after the first. */
   #returns(one: number): boolean {
     const { firsts, stepKeys } = this.#recording;
     const first = firsts.at(one);
     for (let step = first + 1; stepKeys.at(step) >= 0; step++) {
-      if (step - first > FEW) return true;
+      if (step - first > MAX_PAIRWISE_STEPS) return true;
       for (let before = first; before < step; before++) {
         if (stepKeys.at(before) === stepKeys.at(step)) return true;
       }

@@ -11,7 +11,7 @@ import { isList } from '../../history/json.ts';
 import { formatValue } from '../../history/notation.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { identity } from '../identity.ts';
-import { counted, listed, type Listed } from '../listed.ts';
+import { counted, listed, type TruncatedList } from '../listed.ts';
 import { Pairing } from '../pairing.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { keyOf, type RawStep } from './steps.ts';
@@ -30,7 +30,7 @@ export type DurabilityDetails = {
   readonly acknowledged: number;
   /** Acknowledged appends to keys without a final read. */
   readonly unread: number;
-  readonly lost: Listed<LostAppend>;
+  readonly lost: TruncatedList<LostAppend>;
 };
 
 interface FinalReads {

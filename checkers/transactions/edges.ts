@@ -1,6 +1,6 @@
 /** Builds the edges of the dependency graph from append order, anti-dependencies, sessions and real time. */
-import { GATE, Graph, READ_WRITE, SESSION, TIME, WRITE_WRITE } from './graph.ts';
-import type { Misread } from './misread.ts';
+import { GATE_EDGE, Graph, READ_WRITE, SESSION_EDGE, TIME_EDGE, WRITE_WRITE } from './graph.ts';
+import type { ReadAnomaly } from './misread.ts';
 import { OK, type Recording } from './recording.ts';
 
 /** An external read: the transaction saw the first `length` elements of the key's append order. */
@@ -44,7 +44,7 @@ export function addMisses(
   lines: readonly Line[],
   outside: readonly OutsideRead[],
   graph: Graph,
-  misreads: Misread[],
+  misreads: ReadAnomaly[],
 ): void {
   const { writers } = recording;
   const gates = new Map<number, (reader: number) => boolean>();
@@ -74,10 +74,10 @@ function gatesTo(appenders: readonly number[], graph: Graph): (reader: number) =
   const after = before + count; // gate i has a path to the appenders from i on
   graph.nodes += 2 * count;
   for (const [at, appender] of appenders.entries()) {
-    graph.add(before + at, appender, GATE);
-    graph.add(after + at, appender, GATE);
-    if (at > 0) graph.add(before + at, before + at - 1, GATE);
-    if (at < count - 1) graph.add(after + at, after + at + 1, GATE);
+    graph.add(before + at, appender, GATE_EDGE);
+    graph.add(after + at, appender, GATE_EDGE);
+    if (at > 0) graph.add(before + at, before + at - 1, GATE_EDGE);
+    if (at < count - 1) graph.add(after + at, after + at + 1, GATE_EDGE);
   }
   const places = new Map(appenders.map((appender, at) => [appender, at]));
   return (reader) => {
@@ -97,7 +97,7 @@ interface Ends {
   from(transaction: number): number;
   to(transaction: number): number;
 }
-const ITSELF: Ends = { from: (one) => one, to: (one) => one };
+const IDENTITY_ENDS: Ends = { from: (one) => one, to: (one) => one };
 
 /**
  * Adds real-time order to the graph as a chain of auxiliary nodes, one for each transaction start that follows a new
@@ -107,7 +107,7 @@ export function addTime(
   { begins, ends, finished, length }: Recording,
   live: Uint8Array,
   graph: Graph,
-  { from, to }: Ends = ITSELF,
+  { from, to }: Ends = IDENTITY_ENDS,
 ): void {
   let moment = -1;
   let next = 0;
@@ -117,13 +117,13 @@ export function addTime(
     const begin = begins.at(one);
     if (next < finished.length && ends.at(finished.at(next)) < begin) {
       const later = graph.nodes++;
-      if (moment >= 0) graph.add(moment, later, TIME);
+      if (moment >= 0) graph.add(moment, later, TIME_EDGE);
       for (; next < finished.length && ends.at(finished.at(next)) < begin; next++) {
-        graph.add(from(finished.at(next)), later, TIME);
+        graph.add(from(finished.at(next)), later, TIME_EDGE);
       }
       moment = later;
     }
-    if (moment >= 0) graph.add(moment, to(one), TIME);
+    if (moment >= 0) graph.add(moment, to(one), TIME_EDGE);
   }
 }
 
@@ -132,14 +132,14 @@ export function addSessions(
   { outcomes, processes, length }: Recording,
   live: Uint8Array,
   graph: Graph,
-  { from, to }: Ends = ITSELF,
+  { from, to }: Ends = IDENTITY_ENDS,
 ): void {
   const sessions = new Map<number, number>();
   for (let one = 0; one < length; one++) {
     if (live[one] !== 1) continue;
     const process = processes.at(one);
     const before = sessions.get(process);
-    if (before !== undefined) graph.add(from(before), to(one), SESSION);
+    if (before !== undefined) graph.add(from(before), to(one), SESSION_EDGE);
     if (outcomes.at(one) === OK) sessions.set(process, one);
   }
 }

@@ -2,14 +2,14 @@
 import { faultSentences } from '../run/fault-sentences.ts';
 import { seconds } from '../wording.ts';
 import type { Proof } from './judge.ts';
-import { LOST_APPEND, type Account } from './proofs/account.ts';
-import { Cast, type Evidence, type ProofTransaction } from './proofs/cast.ts';
+import { LOST_APPEND, type AnomalyText } from './proofs/account.ts';
+import { ProofLabels, type Evidence, type ProofTransaction } from './proofs/cast.ts';
 import { cycleAccount } from './proofs/cycles.ts';
 import { misreadAccount } from './proofs/misreads.ts';
-import { toldOfRegisters } from './registers/telling.ts';
+import { explainRegisterProof } from './registers/telling.ts';
 import { predicateAccount } from './proofs/phantoms.ts';
 
-export type Anomaly = { readonly [member in keyof Account]: Account[member] } & {
+export type Anomaly = { readonly [member in keyof AnomalyText]: AnomalyText[member] } & {
   /** The transactions that the sentences call T1, T2, … */
   readonly transactions: readonly ProofTransaction[];
   /** The number of further anomalies of the same kind. */
@@ -17,7 +17,7 @@ export type Anomaly = { readonly [member in keyof Account]: Account[member] } & 
 };
 
 export function anomalyOf(evidence: Evidence, proof: Proof): Anomaly {
-  const cast = new Cast(evidence);
+  const cast = new ProofLabels(evidence);
   const account = accountOf(cast, proof);
   const transactions = cast.table();
   const isLoss = account.title === LOST_APPEND;
@@ -49,7 +49,7 @@ export function explanationOf(anomaly: Anomaly): { pattern: string; sentences: r
   return { pattern: titleOf(anomaly), sentences: [...anomaly.sentences, ...legend] };
 }
 
-function accountOf(cast: Cast, proof: Proof): Account {
+function accountOf(cast: ProofLabels, proof: Proof): AnomalyText {
   if (cast.evidence.predicates !== undefined) return predicateAccount(cast, proof);
   switch (proof.kind) {
     case 'misread':
@@ -60,7 +60,7 @@ function accountOf(cast: Cast, proof: Proof): Account {
     case 'forced':
     case 'cases':
     case 'exhausted':
-      return toldOfRegisters(cast.recording, proof, (transaction) => cast.label(transaction));
+      return explainRegisterProof(cast.recording, proof, (transaction) => cast.label(transaction));
   }
 }
 

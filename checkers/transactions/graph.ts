@@ -8,9 +8,9 @@ import { Integers } from './integers.ts';
 export const WRITE_WRITE = 1; // the target appended next to the list
 export const WRITE_READ = 2; // the target read the source's append
 export const READ_WRITE = 4; // the source read the list without the target's append
-export const GATE = 8; // continues a READ_WRITE edge through gate nodes
-export const SESSION = 16; // the target is a later transaction of the same client
-export const TIME = 32; // the source completed before the target began
+export const GATE_EDGE = 8; // continues a READ_WRITE edge through gate nodes
+export const SESSION_EDGE = 16; // the target is a later transaction of the same client
+export const TIME_EDGE = 32; // the source completed before the target began
 
 export class Graph {
   nodes: number;
@@ -78,11 +78,11 @@ export class Graph {
 
   /** Returns the insertion index of the edge at `place`. */
   edge(place: number): number {
-    this.#order ??= this.#ordered();
+    this.#order ??= this.#edgesBySource();
     return this.#order[place]!;
   }
 
-  #ordered(): Int32Array {
+  #edgesBySource(): Int32Array {
     const next = this.rows().slice();
     const order = new Int32Array(this.#from.length);
     for (let edge = 0; edge < order.length; edge++) order[next[this.#from.at(edge)]!++] = edge;
@@ -130,7 +130,7 @@ export function follow(graph: Graph, { kinds, apart }: Rule, state: number, plac
   if ((kind & kinds) === 0) return -1;
   if (apart !== true) return graph.to(place);
   if (kind === READ_WRITE) return state & 1 ? -1 : 2 * graph.to(place) + 1;
-  return 2 * graph.to(place) + (kind === GATE ? 1 : 0);
+  return 2 * graph.to(place) + (kind === GATE_EDGE ? 1 : 0);
 }
 
 export interface Components {
@@ -193,7 +193,7 @@ export function components(graph: Graph, rule: Rule): Components {
 }
 
 /** The approximate number of start nodes tried when searching for a short cycle. */
-const STARTS = 64;
+const CYCLE_START_NODES = 64;
 
 /**
  * Returns the edges of a short cycle in the smallest cyclic component. Length is measured in steps of the explanation:
@@ -211,7 +211,7 @@ export function shortCycle(
   const states = cyclic[0]!;
   const component = of[states[0]!]!;
   const starts = states.filter((state) => Math.floor(state / scale) < transactions);
-  const step = Math.max(1, Math.floor(starts.length / STARTS));
+  const step = Math.max(1, Math.floor(starts.length / CYCLE_START_NODES));
   // By state: the start of the last search that reached it, its predecessor, and the edge used.
   const reachedFrom = new Int32Array(of.length).fill(-1);
   const before = new Int32Array(of.length);
@@ -256,7 +256,7 @@ export function shortCycle(
 
   function isSameStep(one: number, next: number): boolean {
     const [kind, nextKind] = [graph.kind(one), graph.kind(next)];
-    if (nextKind === SESSION) return kind === SESSION;
+    if (nextKind === SESSION_EDGE) return kind === SESSION_EDGE;
     const isWritten = nextKind === WRITE_WRITE && (kind === WRITE_WRITE || kind === READ_WRITE);
     return isWritten && keyOf(one) >= 0 && keyOf(one) === keyOf(next);
   }

@@ -7,7 +7,7 @@ import type { Recording } from './recording.ts';
 import { shellWord } from '../../history/shell-word.ts';
 
 /** A longer option is described instead of quoted. */
-const MOST_CHARACTERS = 200;
+const MAX_OPTION_LENGTH = 200;
 
 /** Returns advice if initial values would explain every read of a value that no transaction wrote. */
 export function initialValueHint(recording: Recording): string | undefined {
@@ -20,7 +20,7 @@ export function initialValueHint(recording: Recording): string | undefined {
   const text = JSON.stringify(
     isUniform ? first : Object.fromEntries(needed.map(([key, value]) => [recording.keys[key]!.name, value])),
   );
-  if (text.length > MOST_CHARACTERS)
+  if (text.length > MAX_OPTION_LENGTH)
     return `If ${counted(needed.length, 'key')} had values before the first transaction, pass them as --init '{"KEY": VALUE, …}'.`;
   return `If ${isUniform ? 'every key had that value' : 'these keys had values'} before the first transaction, pass --init ${shellWord(text)}.`;
 }

@@ -13,20 +13,20 @@
 import type { Resource } from '../budget.ts';
 import { dependenciesOf, type Dependencies } from './dependencies.ts';
 import { addSessions } from './edges.ts';
-import type { Misread } from './misread.ts';
+import type { ReadAnomaly } from './misread.ts';
 import {
   components,
   type Components,
-  GATE,
+  GATE_EDGE,
   READ_WRITE,
   type Rule,
-  SESSION,
+  SESSION_EDGE,
   shortCycle,
-  TIME,
+  TIME_EDGE,
   WRITE_READ,
   WRITE_WRITE,
 } from './graph.ts';
-import { lackOf, type Lack } from './lacks.ts';
+import { findMissedAppend, type MissedAppend } from './lacks.ts';
 import { replayed } from './replay.ts';
 import { hasSchedule } from './schedule.ts';
 import { implies, LEVELS, type Level } from './levels.ts';
@@ -43,7 +43,7 @@ export type Proof = { readonly mayBreakWeaker?: boolean } &
    * A *misread* is an anomalous read that is evident without a cycle. `more` counts further misreads of the same kind.
    */
   (
-    | { readonly kind: 'misread'; readonly misread: Misread; readonly more?: number }
+    | { readonly kind: 'misread'; readonly misread: ReadAnomaly; readonly more?: number }
     /** `edges` are the consecutive edges of the cycle. `more` counts further cyclic components. */
     | {
         readonly kind: 'cycle';
@@ -51,7 +51,7 @@ export type Proof = { readonly mayBreakWeaker?: boolean } &
         readonly edges: readonly number[];
         readonly more?: number;
       }
-    | { readonly kind: 'lack'; readonly dependencies: Dependencies; readonly lack: Lack }
+    | { readonly kind: 'lack'; readonly dependencies: Dependencies; readonly lack: MissedAppend }
     /** A cycle on registers, for which the order of writes is deduced. */
     | { readonly kind: 'forced'; readonly constraints: Constraints; readonly edges: readonly number[] }
     /** A case split: both orders of two versions lead to a contradiction. */
@@ -80,7 +80,7 @@ export interface JudgedTransactions {
   readonly broken: ReadonlyMap<Level, Proof>;
   readonly undecided: ReadonlySet<Level>;
   /** All anomalies that need no cycle, including those that a proof in `broken` makes redundant. */
-  readonly misreads?: readonly Misread[];
+  readonly misreads?: readonly ReadAnomaly[];
   /**
    * The dependency graph of a list-append history. Absent for register histories, and if replaying the history showed
    * it to be strictly serializable, because no graph is then built.
@@ -90,11 +90,11 @@ export interface JudgedTransactions {
   readonly exhausted?: Resource | undefined;
 }
 
-const DEPENDENCIES = WRITE_WRITE | WRITE_READ;
-const ALL = DEPENDENCIES | READ_WRITE | GATE;
+const DEPENDENCY_EDGES = WRITE_WRITE | WRITE_READ;
+const ALL_EDGES = DEPENDENCY_EDGES | READ_WRITE | GATE_EDGE;
 
 /** The weakest level that each kind of misread rules out. */
-export const RULED_OUT: { readonly [name in Misread['name']]: Level } = {
+export const RULED_OUT: { readonly [name in ReadAnomaly['name']]: Level } = {
   'garbage read': 'read-uncommitted',
   'initial value lost': 'read-uncommitted',
   'duplicate element': 'read-uncommitted',
@@ -109,25 +109,25 @@ export const RULED_OUT: { readonly [name in Misread['name']]: Level } = {
 };
 
 /** Levels that cycles alone decide. */
-const BY_CYCLES: { readonly [level in Level]?: Rule } = {
+const CYCLE_RULES: { readonly [level in Level]?: Rule } = {
   'read-uncommitted': { kinds: WRITE_WRITE },
-  'read-committed': { kinds: DEPENDENCIES },
-  'snapshot-isolation': { kinds: ALL, apart: true },
-  serializable: { kinds: ALL },
-  'session-snapshot-isolation': { kinds: ALL | SESSION, apart: true },
-  'session-serializable': { kinds: ALL | SESSION },
-  'strong-snapshot-isolation': { kinds: ALL | TIME, apart: true },
-  'strict-serializable': { kinds: ALL | TIME },
+  'read-committed': { kinds: DEPENDENCY_EDGES },
+  'snapshot-isolation': { kinds: ALL_EDGES, apart: true },
+  serializable: { kinds: ALL_EDGES },
+  'session-snapshot-isolation': { kinds: ALL_EDGES | SESSION_EDGE, apart: true },
+  'session-serializable': { kinds: ALL_EDGES | SESSION_EDGE },
+  'strong-snapshot-isolation': { kinds: ALL_EDGES | TIME_EDGE, apart: true },
+  'strict-serializable': { kinds: ALL_EDGES | TIME_EDGE },
 };
 
 /**
  * The levels that are violated if a transaction misses an append that it depends on. Each is paired with a stronger
  * level; if that level holds, the search is skipped.
  */
-const BY_LACKS: readonly (readonly [Level, stronger: Level, kinds: number])[] = [
-  ['parallel-snapshot-isolation', 'snapshot-isolation', DEPENDENCIES],
+const MISSED_APPEND_RULES: readonly (readonly [Level, stronger: Level, kinds: number])[] = [
+  ['parallel-snapshot-isolation', 'snapshot-isolation', DEPENDENCY_EDGES],
   ['causal', 'parallel-snapshot-isolation', WRITE_READ],
-  ['session-causal', 'session-snapshot-isolation', WRITE_READ | SESSION],
+  ['session-causal', 'session-snapshot-isolation', WRITE_READ | SESSION_EDGE],
 ];
 
 export function judgeLists(recording: Recording): JudgedTransactions {
@@ -148,7 +148,7 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
    * not need them.
    */
   const forKinds = (kinds: number): Dependencies =>
-    (kinds & SESSION) === 0 ? dependencies : (sessions ??= withSessions(recording, dependencies));
+    (kinds & SESSION_EDGE) === 0 ? dependencies : (sessions ??= withSessions(recording, dependencies));
   const broken = new Map<Level, Proof>();
   const undecided = new Set<Level>();
   const breaks = (level: Level, proof: Proof): void => {
@@ -163,7 +163,7 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
   const holds = (level: Level): boolean => !broken.has(level) && !undecided.has(level);
 
   const isOpen = lines.some(({ unread }) => unread.length > 1);
-  const rule = BY_CYCLES[likely]!;
+  const rule = CYCLE_RULES[likely]!;
   const isLikely = misreads.length === 0 && !(isOpen && rule.apart === true);
   const held =
     isLikely && components(forKinds(rule.kinds).graph, rule).cyclic.length === 0 ? likely : undefined;
@@ -171,8 +171,8 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
   for (const level of LEVELS) {
     const misread = misreads.find(({ name }) => RULED_OUT[name] === level);
     if (misread !== undefined)
-      breaks(level, { kind: 'misread', misread, more: othersLike(misread, misreads) });
-    const rule = BY_CYCLES[level];
+      breaks(level, { kind: 'misread', misread, more: countSimilarMisreads(misread, misreads) });
+    const rule = CYCLE_RULES[level];
     if (rule === undefined || broken.has(level) || (held !== undefined && implies(held, level))) continue;
     const of = forKinds(rule.kinds);
     const found = components(of.graph, rule);
@@ -182,7 +182,7 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
       undecided.add(level);
     }
   }
-  for (const [level, stronger, kinds] of BY_LACKS) {
+  for (const [level, stronger, kinds] of MISSED_APPEND_RULES) {
     if (broken.has(level) || holds(stronger)) continue;
     const rule = { kinds: kinds | WRITE_WRITE };
     const of = forKinds(kinds);
@@ -191,9 +191,9 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
       breaks(level, circleIn(of, rule, ordered));
       continue;
     }
-    const lack = lackOf(recording, of, kinds);
+    const lack = findMissedAppend(recording, of, kinds);
     if (lack !== undefined) breaks(level, { kind: 'lack', dependencies: of, lack });
-    else if (isOpen && (kinds & WRITE_WRITE) !== 0 && !lacksNothingInOrder(recording, of, kinds)) {
+    else if (isOpen && (kinds & WRITE_WRITE) !== 0 && !missesNoAppend(recording, of, kinds)) {
       undecided.add(level);
     }
   }
@@ -215,7 +215,7 @@ function withSessions(recording: Recording, dependencies: Dependencies): Depende
 }
 
 /** Counts the other misreads with the same name. */
-export function othersLike({ name }: Misread, misreads: readonly Misread[]): number {
+export function countSimilarMisreads({ name }: ReadAnomaly, misreads: readonly ReadAnomaly[]): number {
   return misreads.filter((other) => other.name === name).length - 1;
 }
 
@@ -232,7 +232,7 @@ function ranksOf({ ends, length }: Recording): Int32Array {
  * Returns whether no transaction misses an append that it depends on, assuming that unread appends are in the current
  * topological order. Tries no other order.
  */
-function lacksNothingInOrder(recording: Recording, dependencies: Dependencies, kinds: number): boolean {
+function missesNoAppend(recording: Recording, dependencies: Dependencies, kinds: number): boolean {
   const graph = dependencies.graph.copy();
   const { of } = components(graph, { kinds });
   for (const { unread } of dependencies.lines) {
@@ -241,11 +241,14 @@ function lacksNothingInOrder(recording: Recording, dependencies: Dependencies, k
     for (let at = 1; at < order.length; at++) graph.add(order[at - 1]!, order[at]!, WRITE_WRITE);
   }
   if (components(graph, { kinds }).cyclic.length > 0) return false;
-  return lackOf(recording, { ...dependencies, graph }, kinds) === undefined;
+  return findMissedAppend(recording, { ...dependencies, graph }, kinds) === undefined;
 }
 
 /** Finds a transaction that sees one append of another transaction and misses a second. */
-function fracturedRead(recording: Recording, { lines, outside, places }: Dependencies): Misread | undefined {
+function fracturedRead(
+  recording: Recording,
+  { lines, outside, places }: Dependencies,
+): ReadAnomaly | undefined {
   const { writers, firsts, stepKeys, stepValues } = recording;
   for (let from = 0, to = 0; from < outside.length; from = to) {
     const { reader } = outside[from]!;

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { OnlineTransactions } from './online.ts';
-import { misjudged } from './testing/known.ts';
+import { findWrongVerdict } from './testing/known.ts';
 import { simulate } from './testing/store.ts';
 
 test(
   'for stores of known isolation, the promised levels hold and stronger ones are violated',
   { tags: ['deep'] },
   () => {
-    for (let seed = 1; seed <= 3; seed++) expect(misjudged(seed)).toBeUndefined();
+    for (let seed = 1; seed <= 3; seed++) expect(findWrongVerdict(seed)).toBeUndefined();
   },
 );
 

@@ -5,10 +5,10 @@
  */
 import type { Dependencies } from './dependencies.ts';
 import type { OutsideRead } from './edges.ts';
-import { components, GATE, type Graph, READ_WRITE, WRITE_WRITE } from './graph.ts';
+import { components, GATE_EDGE, type Graph, READ_WRITE, WRITE_WRITE } from './graph.ts';
 import type { Recording } from './recording.ts';
 
-export interface Lack {
+export interface MissedAppend {
   readonly reader: number;
   readonly key: number;
   /** The element that was appended to the key but is missing from the read. */
@@ -17,13 +17,17 @@ export interface Lack {
   readonly path: readonly number[];
 }
 
-const BATCH = 32;
+const BATCH_SIZE = 32;
 
 /** Follows edges of `kinds`, which must be acyclic. Returns undefined if no append is missed. */
-export function lackOf(recording: Recording, dependencies: Dependencies, kinds: number): Lack | undefined {
+export function findMissedAppend(
+  recording: Recording,
+  dependencies: Dependencies,
+  kinds: number,
+): MissedAppend | undefined {
   const { graph, outside } = dependencies;
   // A missed append is a READ_WRITE edge that closes a cycle, so only cyclic components matter.
-  const { of, cyclic } = components(graph, { kinds: kinds | WRITE_WRITE | READ_WRITE | GATE });
+  const { of, cyclic } = components(graph, { kinds: kinds | WRITE_WRITE | READ_WRITE | GATE_EDGE });
   if (cyclic.length === 0) return undefined;
   const order = components(graph, { kinds }).of;
   const readsOf = new Map<number, OutsideRead[]>();
@@ -37,24 +41,25 @@ export function lackOf(recording: Recording, dependencies: Dependencies, kinds: 
     const nodes = component.filter((node) => node < recording.length).sort((a, b) => order[b]! - order[a]!);
     const inside = of[component[0]!]!;
     const readers = nodes.filter((node) => readsOf.has(node));
-    for (let from = 0; from < readers.length; from += BATCH) {
-      const batch = readers.slice(from, from + BATCH);
+    for (let from = 0; from < readers.length; from += BATCH_SIZE) {
+      const batch = readers.slice(from, from + BATCH_SIZE);
       for (const node of nodes) bits[node] = 0;
       for (const [bit, reader] of batch.entries()) {
         for (const read of readsOf.get(reader)!) {
-          for (const [writer] of lackingIn(recording, dependencies, read)) bits[writer]! |= 1 << bit;
+          for (const [writer] of missedWriters(recording, dependencies, read)) bits[writer]! |= 1 << bit;
         }
       }
-      handOn(graph, kinds, nodes, of, inside, bits);
+      propagateBits(graph, kinds, nodes, of, inside, bits);
       const found = batch.find((reader, bit) => (bits[reader]! & (1 << bit)) !== 0);
-      if (found !== undefined) return shown(recording, dependencies, kinds, readsOf.get(found)!);
+      if (found !== undefined)
+        return shortestPathToReader(recording, dependencies, kinds, readsOf.get(found)!);
     }
   }
   return undefined;
 }
 
 /** Propagates the bits. `nodes` must be in topological order, so that each node's bits are complete. */
-function handOn(
+function propagateBits(
   graph: Graph,
   kinds: number,
   nodes: readonly number[],
@@ -75,7 +80,7 @@ function handOn(
 }
 
 /** Yields the other writers of appends that the read misses, each with the element (-1 for an unread append). */
-function* lackingIn(
+function* missedWriters(
   { writers }: Recording,
   { lines }: Dependencies,
   { reader, key, length }: OutsideRead,
@@ -89,19 +94,19 @@ function* lackingIn(
 }
 
 /** Returns the shortest path from the writer of a missed append to the reader. */
-function shown(
+function shortestPathToReader(
   recording: Recording,
   dependencies: Dependencies,
   kinds: number,
   reads: readonly OutsideRead[],
-): Lack {
+): MissedAppend {
   const { graph } = dependencies;
   const { reader } = reads[0]!;
   const first = graph.rows();
   const by = new Map<number, { readonly from: number; readonly place: number; readonly origin: Origin }>();
   let frontier: number[] = [];
   for (const read of reads) {
-    for (const [writer, element] of lackingIn(recording, dependencies, read)) {
+    for (const [writer, element] of missedWriters(recording, dependencies, read)) {
       if (by.has(writer)) continue;
       by.set(writer, { from: -1, place: -1, origin: { key: read.key, element } });
       frontier.push(writer);

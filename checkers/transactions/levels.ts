@@ -19,7 +19,7 @@ export const LEVELS = [
 export type Level = (typeof LEVELS)[number];
 
 /** The levels that each level directly implies. */
-const WEAKER: { readonly [level in Level]: readonly Level[] } = {
+const IMPLIED_LEVELS: { readonly [level in Level]: readonly Level[] } = {
   'read-uncommitted': [],
   'read-committed': ['read-uncommitted'],
   'read-atomic': ['read-committed'],
@@ -36,7 +36,7 @@ const WEAKER: { readonly [level in Level]: readonly Level[] } = {
 
 /** Whether every history that satisfies `strong` also satisfies `weak`. */
 export function implies(strong: Level, weak: Level): boolean {
-  return strong === weak || WEAKER[strong].some((level) => implies(level, weak));
+  return strong === weak || IMPLIED_LEVELS[strong].some((level) => implies(level, weak));
 }
 
 /** Returns the levels that no other level in the list implies. */

@@ -29,7 +29,7 @@ export interface TransactionOptions {
   readonly onDecided?: ((result: CheckResult) => void) | undefined;
 }
 
-export interface Checked {
+export interface LevelCheckResult {
   readonly judged: JudgedTransactions;
   /** The recording that the proofs refer to. */
   readonly recording: Recording;
@@ -39,7 +39,7 @@ export interface Checked {
   readonly notes: readonly string[];
 }
 
-export const EXCEEDED: { readonly [resource in Resource]: string } = {
+export const LIMIT_MESSAGES: { readonly [resource in Resource]: string } = {
   time: 'the time limit was reached; allow more with faultline check --timeout',
   work: 'the search reached its limit; allow more time with faultline check --timeout',
   memory: 'the memory limit was reached; allow more with faultline check --memory',
@@ -53,8 +53,8 @@ export function checkLevels(
   recording: Recording,
   requested: Level,
   { initial = null, timeout = 120_000, deadline, memory = Infinity }: TransactionOptions,
-  onDecided?: (checked: Checked) => void,
-): Checked {
+  onDecided?: (checked: LevelCheckResult) => void,
+): LevelCheckResult {
   const budget = new Budget(
     deadline === undefined ? { work: timeout * WORK_PER_MS, memory } : { deadline, memory },
   );

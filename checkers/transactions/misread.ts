@@ -1,5 +1,5 @@
 /** An anomaly that a single read shows. */
-export interface Misread {
+export interface ReadAnomaly {
   readonly name:
     | 'garbage read'
     | 'initial value lost'

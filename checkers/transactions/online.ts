@@ -9,15 +9,15 @@ import type { RequestedLevel } from './levels.ts';
 import { DEFAULT_LEVEL, Transactions, type TransactionsDetails } from './transactions.ts';
 
 /** The number of committed transactions before the first check. */
-const FIRST = 50;
-const GROWTH = 1.25;
+const FIRST_CHECK_AFTER = 50;
+const CHECK_INTERVAL_GROWTH = 1.25;
 /** Milliseconds of work for one check on registers. Small, because the run waits for the result. */
 const TIMEOUT = 200;
 
 export class OnlineTransactions {
   readonly #checker: Transactions;
   #committed = 0;
-  #next = FIRST;
+  #next = FIRST_CHECK_AFTER;
 
   constructor(level: RequestedLevel = DEFAULT_LEVEL) {
     this.#checker = new Transactions(level, { timeout: TIMEOUT });
@@ -28,7 +28,7 @@ export class OnlineTransactions {
     this.#checker.push(op);
     if (typeof op.process !== 'number' || op.type !== 'ok' || ++this.#committed < this.#next)
       return undefined;
-    this.#next = this.#committed * GROWTH;
+    this.#next = this.#committed * CHECK_INTERVAL_GROWTH;
     const { verdict, details } = this.#checker.finish();
     if (verdict !== 'invalid') return undefined;
     // The cast is safe: the `transactions` checker documents this type for its details.

@@ -5,7 +5,7 @@
  */
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
-import type { Paired } from '../pairing.ts';
+import type { PairingEvent } from '../pairing.ts';
 import { keyOf, stepsOf, MalformedTransactionError, type RawStep } from './steps.ts';
 
 /** The most reads that selects may be expanded to. */
@@ -23,13 +23,13 @@ export function hasPredicates(value: Json | undefined): boolean {
 }
 
 export class PredicateHistory {
-  readonly #ops: Paired[] = [];
+  readonly #ops: PairingEvent[] = [];
   /** By the index of an invocation: its completion, if the transaction committed. */
   readonly #commits = new Map<number, Op>();
   readonly #invocations = new Map<number, Op>();
   readonly #groups = new Map<string, Set<number>>();
 
-  push(paired: Paired): void {
+  push(paired: PairingEvent): void {
     const { invocation } = paired;
     this.#ops.push(paired);
     if (paired.kind !== 'invoked') {
@@ -37,7 +37,7 @@ export class PredicateHistory {
       return;
     }
     this.#invocations.set(invocation.index, invocation);
-    for (const { isInsert, group, value } of parsed(invocation)) {
+    for (const { isInsert, group, value } of parseSteps(invocation)) {
       if (!isInsert) continue;
       const rows = this.#groups.get(group) ?? new Set();
       if (typeof value !== 'number' || rows.has(value))
@@ -49,7 +49,7 @@ export class PredicateHistory {
   }
 
   /** Yields the ops so far as transactions on lists. */
-  *expanded(): Generator<Paired> {
+  *expanded(): Generator<PairingEvent> {
     let reads = 0;
     const open = new Map<number, Json>();
     for (const paired of this.#ops) {
@@ -60,7 +60,7 @@ export class PredicateHistory {
         continue;
       }
       const commit = this.#commits.get(index);
-      const value = parsed(commit ?? paired.invocation).flatMap((step) =>
+      const value = parseSteps(commit ?? paired.invocation).flatMap((step) =>
         this.#expand(step, commit !== undefined),
       );
       if ((reads += value.length) > MAX_READS)
@@ -75,7 +75,7 @@ export class PredicateHistory {
   /** Describes the steps of the transaction that was invoked at `index`. */
   stepsText(index: number): string {
     const commit = this.#commits.get(index);
-    const texts = parsed(commit ?? this.#invocations.get(index)!).map(
+    const texts = parseSteps(commit ?? this.#invocations.get(index)!).map(
       ({ isInsert, group, low, high, value }) => {
         if (isInsert) return `insert ${String(value)} into ${group}`;
         const range = low === -Infinity ? '' : ` from ${low} to ${high}`;
@@ -87,12 +87,12 @@ export class PredicateHistory {
 
   #commit(invocation: Op, completion: Op): void {
     const shapeOf = (op: Op): string =>
-      JSON.stringify(parsed(op).map((step) => ({ ...step, value: step.isInsert && step.value })));
+      JSON.stringify(parseSteps(op).map((step) => ({ ...step, value: step.isInsert && step.value })));
     if (shapeOf(invocation) !== shapeOf(completion))
       throw new MalformedTransactionError(
         `op ${completion.index}: its steps differ from those of op ${invocation.index}, which it completes`,
       );
-    for (const { isInsert, value } of parsed(completion)) {
+    for (const { isInsert, value } of parseSteps(completion)) {
       if (isInsert || value === null || (isList(value) && value.every((row) => typeof row === 'number')))
         continue;
       throw new MalformedTransactionError(
@@ -134,7 +134,7 @@ function rowsIn(value: Json): readonly number[] {
   return (value ?? []) as readonly number[];
 }
 
-function parsed({ index, value }: Op): readonly Step[] {
+function parseSteps({ index, value }: Op): readonly Step[] {
   return stepsOf(index, value).map((step) => {
     const name = isList(step) && step.length > 1 ? nameOf(step) : undefined;
     const target = name === undefined ? null : step[1]!;

@@ -64,7 +64,7 @@ export class Recording {
   readonly #originals = new Map<number, number>();
   readonly #initial: Json;
   /** By transaction: the first step of its invocation. */
-  readonly #asked = new Integers();
+  readonly #invocationSteps = new Integers();
   readonly #keysByName = new Map<string, number>();
   /** By key number: the key's JSON value, as written in the first step that used the key. */
   readonly #writtenKeys: Json[] = [];
@@ -97,7 +97,7 @@ export class Recording {
     this.ends.push(-1);
     this.outcomes.push(UNKNOWN);
     this.firsts.push(this.stepKeys.length);
-    this.#asked.push(this.stepKeys.length);
+    this.#invocationSteps.push(this.stepKeys.length);
     for (const step of stepsOf(op, value)) {
       const f = functionOf(op, step);
       const key = this.#keyIn(op, step);
@@ -126,7 +126,7 @@ export class Recording {
   /** Records a commit. Its steps must match those of the invocation. */
   succeed(transaction: number, op: number, value: Json | undefined): void {
     const steps = stepsOf(op, value);
-    const first = this.#asked.at(transaction);
+    const first = this.#invocationSteps.at(transaction);
     let at = first;
     for (const step of steps) {
       const key = this.stepKeys.at(at);
@@ -151,7 +151,7 @@ export class Recording {
     this.ends.set(transaction, op);
     this.outcomes.set(transaction, outcome);
     const first = stepKeys.length;
-    let at = this.#asked.at(transaction);
+    let at = this.#invocationSteps.at(transaction);
     for (; stepKeys.at(at) >= 0; at++) {
       if (stepValues.at(at) < 0) continue;
       stepKeys.push(stepKeys.at(at));
@@ -329,7 +329,7 @@ export class Recording {
 
 /** Whether the value is small enough to index the array. */
 function isNear(value: Json, { length }: readonly unknown[]): value is number {
-  return Number.isInteger(value) && (value as number) >= 0 && (value as number) < length + GAP;
+  return Number.isInteger(value) && (value as number) >= 0 && (value as number) < length + MAX_GAP;
 }
-const GAP = 64;
+const MAX_GAP = 64;
 const NO_PREFIX: readonly Json[] = [];

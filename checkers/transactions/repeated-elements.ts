@@ -15,9 +15,9 @@ import { type JudgedTransactions, judgeLists, type Proof } from './judge.ts';
 import { implies, type Level, LEVELS } from './levels.ts';
 import { FAILED, OK, Recording, UNKNOWN } from './recording.ts';
 
-const MOST_ASSIGNMENTS = 720;
+const MAX_ASSIGNMENTS = 720;
 
-interface Repeated {
+interface RepeatedElement {
   /** The element by which reads refer to the value. */
   readonly element: number;
   /** The appends that may have taken effect, in the order of completion, and those that failed. */
@@ -53,7 +53,7 @@ export function judgeRepeatedElements(original: Recording, budget: Budget, assig
     const recording = rewritten(original, new Map([...likely, ...changes]), within);
     return { recording, judged: judgeLists(recording) };
   };
-  const without = (values: readonly Repeated[]): Assignment =>
+  const without = (values: readonly RepeatedElement[]): Assignment =>
     new Map(values.map(({ element }) => [element, null]));
 
   const { recording, judged } = judge(without(ambiguous), budget);
@@ -73,7 +73,7 @@ export function judgeRepeatedElements(original: Recording, budget: Budget, assig
   }
   if (ambiguous.length > 0) {
     const count = ambiguous.reduce((product, value) => product * arrangementCount(value), 1);
-    const isExhaustive = count <= MOST_ASSIGNMENTS;
+    const isExhaustive = count <= MAX_ASSIGNMENTS;
     const lists = ambiguous.map(({ possible, occurrences }) =>
       isExhaustive ? arrangements(possible, occurrences) : [possible],
     );
@@ -94,7 +94,7 @@ export function judgeRepeatedElements(original: Recording, budget: Budget, assig
       }
       return isExhaustive;
     });
-    const proof = exhausted(original, ambiguous);
+    const proof = exhaustedProof(original, ambiguous);
     for (const level of isComplete === true ? alwaysBroken : []) {
       for (const other of LEVELS) if (implies(other, level) && open.delete(other)) broken.set(other, proof);
     }
@@ -102,7 +102,7 @@ export function judgeRepeatedElements(original: Recording, budget: Budget, assig
   return { judged: { ...judged, broken, undecided: open }, recording, omitsElements: ambiguous.length > 0 };
 }
 
-function repeatedIn({ repeats, keys, odd, writers, outcomes, ends }: Recording): readonly Repeated[] {
+function repeatedIn({ repeats, keys, odd, writers, outcomes, ends }: Recording): readonly RepeatedElement[] {
   const occurrences = new Map<number, number>();
   for (const list of [...keys.map(({ spine }) => spine), ...odd]) {
     const counts = new Map<number, number>();
@@ -124,7 +124,7 @@ function repeatedIn({ repeats, keys, odd, writers, outcomes, ends }: Recording):
   }));
 }
 
-function arrangementCount({ possible, occurrences }: Repeated): number {
+function arrangementCount({ possible, occurrences }: RepeatedElement): number {
   let count = 1;
   for (let taken = 0; taken < occurrences; taken++) count *= possible.length - taken;
   return count;
@@ -138,7 +138,7 @@ function arrangements(items: readonly number[], length: number): readonly (reado
   );
 }
 
-function exhausted({ elementKeys, writers }: Recording, ambiguous: readonly Repeated[]): Proof {
+function exhaustedProof({ elementKeys, writers }: Recording, ambiguous: readonly RepeatedElement[]): Proof {
   const transactions = new Set(
     ambiguous.flatMap(({ possible }) => possible.map((write) => writers.at(write))),
   );

@@ -10,7 +10,7 @@ import { FAILED, OK, type Recording, UNKNOWN } from './recording.ts';
  * The conditions that a step can place on its list before its transaction may run. Only a transaction's first step on
  * each list has one.
  */
-const NOTHING = 0;
+const NO_CONDITION = 0;
 const READ = 1;
 const APPEND = 2;
 const APPEND_TO_READ = 3;
@@ -53,7 +53,7 @@ class Replay {
   /** By n: the head of the list of transactions that wait for the first n completed transactions to run. */
   readonly #waitingForTime: Int32Array;
   #ended = 0;
-  #left = 0;
+  #remaining = 0;
   readonly #ready: Int32Array;
   #readyCount = 0;
 
@@ -103,7 +103,7 @@ class Replay {
 
   /** Whether every transaction has run. */
   get isOver(): boolean {
-    return this.#left === 0;
+    return this.#remaining === 0;
   }
 
   /** Returns false if a transaction needs a state that its list has already passed. */
@@ -114,7 +114,7 @@ class Replay {
     const appended = new Int32Array(this.#empty.length).fill(-1);
     for (let one = 0; one < length; one++) {
       if (outcomes.at(one) !== OK && unknown[one] !== 1) continue;
-      this.#left++;
+      this.#remaining++;
       if (!this.#prepare(one, read, appended)) return false;
     }
     // Most stores commit in response order.
@@ -189,26 +189,26 @@ class Replay {
         this.#waitingForTime[this.#after[one]!] = one;
         continue;
       }
-      const state = this.#awaited(one);
-      if (state === LATE) return false;
+      const state = this.#awaitedState(one);
+      if (state === TOO_LATE) return false;
       if (state >= 0) {
         this.#next[one] = this.#waiting[state]!;
         this.#waiting[state] = one;
-      } else if (!this.#take(one)) return false;
+      } else if (!this.#runTransaction(one)) return false;
     }
     return true;
   }
 
-  /** Returns the state that the transaction waits for, -1 if the transaction can run, or `LATE`. */
-  #awaited(one: number): number {
+  /** Returns the state that the transaction waits for, -1 if the transaction can run, or `TOO_LATE`. */
+  #awaitedState(one: number): number {
     const { stepKeys } = this.#recording;
     for (let step = this.#steps[one]!; ; step++) {
       const key = stepKeys.at(step);
       if (key < 0) return -1;
       const asks = this.#asks[step]!;
-      if (asks === NOTHING) continue;
+      if (asks === NO_CONDITION) continue;
       const state = this.#states[step]! < 0 ? -1 - this.#states[step]! : this.#states[step]!;
-      if (this.#now[key]! > state) return LATE;
+      if (this.#now[key]! > state) return TOO_LATE;
       const others = asks === READ ? 0 : this.#readers[state]! - (asks === APPEND_TO_READ ? 1 : 0);
       if (this.#now[key] === state && others === 0) continue;
       // Resume here next time: the earlier steps stay satisfied until the transaction runs.
@@ -217,7 +217,7 @@ class Replay {
     }
   }
 
-  #take(one: number): boolean {
+  #runTransaction(one: number): boolean {
     const { firsts, stepKeys, stepValues, finished } = this.#recording;
     for (let step = firsts.at(one); ; step++) {
       const key = stepKeys.at(step);
@@ -235,7 +235,7 @@ class Replay {
       } else if (this.#asks[step] === READ && --this.#readers[state]! <= 1) this.#wake(this.#waiting, state);
     }
     this.#isDone[one] = 1;
-    this.#left--;
+    this.#remaining--;
     while (this.#ended < finished.length && this.#isDone[finished.at(this.#ended)] === 1) {
       this.#wake(this.#waitingForTime, ++this.#ended);
     }
@@ -249,4 +249,4 @@ class Replay {
   }
 }
 
-const LATE = -2;
+const TOO_LATE = -2;

@@ -3,8 +3,8 @@ import { anomaliesOf, type LevelAnomaly } from './anomalies.ts';
 import { atomicViewOf } from './atomic-view.ts';
 import { anomalyOf } from './explain.ts';
 import type { Level, RequestedLevel } from './levels.ts';
-import type { Checked } from './limits.ts';
-import { Cast, type Evidence } from './proofs/cast.ts';
+import type { LevelCheckResult } from './limits.ts';
+import { ProofLabels, type Evidence } from './proofs/cast.ts';
 
 export interface Decision {
   readonly outcome: 'holds' | 'broken' | 'undecided';
@@ -29,7 +29,7 @@ export function levelToJudge(level: RequestedLevel, hasPredicates: boolean): Lev
 
 export function decide(
   evidence: Evidence,
-  checked: Checked,
+  checked: LevelCheckResult,
   level: RequestedLevel,
   hasRepeats: boolean,
 ): Decision {
@@ -46,7 +46,7 @@ export function decide(
   }
   if (outcomeOf('read-atomic') === 'holds' || decision.outcome !== 'holds') return decision;
   const proof =
-    hasRepeats && !evidence.recording.isOfRegisters ? 'undecided' : atomicViewOf(new Cast(evidence));
+    hasRepeats && !evidence.recording.isOfRegisters ? 'undecided' : atomicViewOf(new ProofLabels(evidence));
   if (typeof proof === 'string') return { ...decision, outcome: proof };
   const anomaly = { level, ...anomalyOf(evidence, proof) };
   return { outcome: 'broken', broken: [anomaly], others: [] };

@@ -10,13 +10,13 @@
 import type { Op } from '../../history/op.ts';
 import { OutOfBudget, withinBudget } from '../budget.ts';
 import { counted } from '../listed.ts';
-import { MalformedHistoryError, type Paired, Pairing } from '../pairing.ts';
+import { MalformedHistoryError, type PairingEvent, Pairing } from '../pairing.ts';
 import { FaultLog } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import type { LevelAnomaly } from './anomalies.ts';
 import { titleOf } from './explain.ts';
 import { implies, type Level, LEVELS, type RequestedLevel, strongest } from './levels.ts';
-import { type Checked, checkLevels, EXCEEDED, type TransactionOptions } from './limits.ts';
+import { type LevelCheckResult, checkLevels, LIMIT_MESSAGES, type TransactionOptions } from './limits.ts';
 import { FAILED, Recording, UNKNOWN } from './recording.ts';
 import { MalformedTransactionError } from './steps.ts';
 import { Timings } from './timings.ts';
@@ -88,14 +88,15 @@ export class Transactions implements Checker {
     if (this.#recording.length === 0)
       return this.#result('unknown', 'there is no transaction to check', null);
     const { onDecided } = this.#options;
-    const early = onDecided && ((checked: Checked): void => onDecided(this.#resultOf(checked)));
+    const early = onDecided && ((checked: LevelCheckResult): void => onDecided(this.#resultOf(checked)));
     const level = levelToJudge(this.#level, this.#predicates !== undefined);
     const checked = withinBudget(() => checkLevels(this.#recording, level, this.#options, early));
-    if (checked instanceof OutOfBudget) return this.#result('unknown', EXCEEDED[checked.resource], null);
+    if (checked instanceof OutOfBudget)
+      return this.#result('unknown', LIMIT_MESSAGES[checked.resource], null);
     return this.#resultOf(checked);
   }
 
-  #resultOf(checked: Checked): CheckResult {
+  #resultOf(checked: LevelCheckResult): CheckResult {
     const { judged } = checked;
     const evidence = {
       recording: checked.recording,
@@ -120,7 +121,7 @@ export class Transactions implements Checker {
     }
     if (decision.outcome === 'undecided') {
       const why = judged.exhausted
-        ? EXCEEDED[judged.exhausted]
+        ? LIMIT_MESSAGES[judged.exhausted]
         : this.#recording.repeats.size > 0 || this.#recording.isOfRegisters
           ? 'values were written more than once, so reads do not show which write they returned; write unique values'
           : 'the order of appends that no read returned is unknown; end with a read of every key';
@@ -143,7 +144,7 @@ export class Transactions implements Checker {
     else this.#faults.push(op);
   }
 
-  #accept(paired: Paired): void {
+  #accept(paired: PairingEvent): void {
     if (this.#recording.length === 0 && hasPredicates(paired.invocation.value))
       this.#predicates ??= new PredicateHistory();
     if (this.#predicates === undefined) this.#record(paired);
@@ -162,7 +163,7 @@ export class Transactions implements Checker {
     }
   }
 
-  #record(paired: Paired): void {
+  #record(paired: PairingEvent): void {
     const { index, process, value } = paired.invocation;
     if (paired.kind === 'invoked') {
       this.#timings.invoked(paired.invocation);
@@ -178,7 +179,7 @@ export class Transactions implements Checker {
     else this.#recording.miss(transaction, completion.index, completion.type === 'fail' ? FAILED : UNKNOWN);
   }
 
-  #details({ judged, notes }: Checked, anomalies: Decision): TransactionsDetails {
+  #details({ judged, notes }: LevelCheckResult, anomalies: Decision): TransactionsDetails {
     const { broken, undecided } = judged;
     const holds = LEVELS.filter((level) => !broken.has(level) && !undecided.has(level));
     return {

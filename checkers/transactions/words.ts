@@ -2,7 +2,7 @@
 import { formatValue } from '../../history/notation.ts';
 import type { Json } from '../../history/op.ts';
 
-export const CIRCLE = 'No order of these transactions satisfies all of these constraints.';
+export const CYCLE_SENTENCE = 'No order of these transactions satisfies all of these constraints.';
 
 export function shown(value: Json): string {
   return formatValue(value);

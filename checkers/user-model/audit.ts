@@ -21,7 +21,7 @@ interface Sample {
 }
 
 /** Returns `checker` itself for a built-in model. */
-export function audited(name: string, model: Model | undefined, checker: Checker): Checker {
+export function withModelAudit(name: string, model: Model | undefined, checker: Checker): Checker {
   return isUserModel(model) ? new Audit(name, model, checker) : checker;
 }
 
@@ -149,12 +149,12 @@ function probe(model: UserModel, samples: readonly Sample[]): Findings {
       findings.hasForged = true;
       const other = attempt(state, input, forged);
       if (accepted.some((text) => text !== snapshot(other)))
-        findings.substitute ??= `${brief(other)} for the made-up ${describeOperation(input, forged)}`;
+        findings.substitute ??= `${describeState(other)} for the made-up ${describeOperation(input, forged)}`;
     }
     // Apply the operation twice: a model without results, such as a mutex, can only reject a repeated operation.
     const again = attempt(next, input, output);
     if (typeof again === 'symbol' || again instanceof Promise)
-      findings.substitute ??= `${brief(again)} for ${describeOperation(input, output)}`;
+      findings.substitute ??= `${describeState(again)} for ${describeOperation(input, output)}`;
     if (findings.mutated !== undefined) break;
     state = next;
   }
@@ -168,22 +168,22 @@ function forgeries({ value, ok }: Output, samples: readonly Sample[]): readonly 
   if (value === undefined) return [];
   const others = samples.filter(({ output }) => output.value !== undefined && output.value !== value);
   const borrowed = [others[0], others.at(-1)].flatMap((other) => other?.output ?? []);
-  return [{ value: altered(value) }, { value: null }, ...borrowed];
+  return [{ value: alterValue(value) }, { value: null }, ...borrowed];
 }
 
-function altered(value: Json): Json {
+function alterValue(value: Json): Json {
   if (typeof value === 'number') return value - 1_000_003;
   if (typeof value === 'boolean') return !value;
   if (value === null || typeof value === 'string') return `${value ?? ''}?`;
-  if (Array.isArray(value)) return [...(value as Json[]).map(altered), altered(value[0] ?? null)];
-  return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, altered(member)]));
+  if (Array.isArray(value)) return [...(value as Json[]).map(alterValue), alterValue(value[0] ?? null)];
+  return Object.fromEntries(Object.entries(value).map(([key, member]) => [key, alterValue(member)]));
 }
 
 function snapshot(state: unknown): string {
   return inspect(state, { depth: 6, maxArrayLength: 1000 });
 }
 
-function brief(state: unknown): string {
+function describeState(state: unknown): string {
   if (state instanceof Promise) return 'a Promise';
   return inspect(state, { depth: 1, breakLength: Infinity, maxArrayLength: 5, maxStringLength: 40 });
 }

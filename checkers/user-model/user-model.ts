@@ -16,7 +16,7 @@ export interface UserModel extends Model<unknown, Input, Output> {
   onStep?: ((state: unknown, input: Input, output: Output | undefined, next: unknown) => void) | undefined;
 }
 
-const OPTIONAL = [
+const OPTIONAL_METHODS = [
   'equal',
   'hash',
   'partition',
@@ -38,7 +38,7 @@ export function isUserModel(model: Model | undefined): model is Model & UserMode
 export function userModel(given: Model<unknown, never, never> | Model): Model {
   const source = given as Model<unknown, Input, Output>;
   let firstError: ModelError | undefined;
-  const guarded = (method: 'init' | 'step' | (typeof OPTIONAL)[number]) => {
+  const guarded = (method: 'init' | 'step' | (typeof OPTIONAL_METHODS)[number]) => {
     const call = source[method] as (...args: unknown[]) => unknown;
     return (...args: unknown[]): unknown => {
       try {
@@ -60,7 +60,9 @@ export function userModel(given: Model<unknown, never, never> | Model): Model {
   };
   const model: UserModel = {
     describeOperation,
-    ...Object.fromEntries(OPTIONAL.flatMap((method) => (source[method] ? [[method, guarded(method)]] : []))),
+    ...Object.fromEntries(
+      OPTIONAL_METHODS.flatMap((method) => (source[method] ? [[method, guarded(method)]] : [])),
+    ),
     ...(source.collection && { collection: source.collection }),
     // Worker threads create models by name and must not mistake this one for a built-in model.
     name: `${source.name}, your own`,

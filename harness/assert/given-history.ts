@@ -3,7 +3,7 @@
  * the array.
  */
 import { z } from 'zod';
-import { own } from '../fields/diagnostic.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 import { historyValue, UnsupportedValue } from './native-values.ts';
 import type { Json, Op } from '../../history/op.ts';
 import type { Entry } from '../../history/recorder.ts';
@@ -35,7 +35,7 @@ const opSchema = z.object({
 });
 
 /** Names of non-client processes. */
-const HARNESS = /nemesis|^(?:host|runner)$/i;
+const NON_CLIENT_PROCESS = /nemesis|^(?:host|runner)$/i;
 
 /** Converts the given ops to history ops. Throws `HistoryMistake` if they are invalid. */
 export function opsOf(given: readonly GivenOp[], keepBigints = false): readonly Op[] {
@@ -48,7 +48,7 @@ export function opsOf(given: readonly GivenOp[], keepBigints = false): readonly 
       throw new HistoryMistake(`op ${at}: ${issue?.path.join('.') || 'it'}: ${issue?.message}`);
     }
     const { index = at, time = at, process, type, f, ...rest } = read.data;
-    if (typeof process === 'string' && type === 'invoke' && !HARNESS.test(process))
+    if (typeof process === 'string' && type === 'invoke' && !NON_CLIENT_PROCESS.test(process))
       throw new HistoryMistake(
         `op ${at}: process: ${process} invokes ${f}: a client process must be a number, not a name`,
       );
@@ -72,7 +72,7 @@ export function opsOf(given: readonly GivenOp[], keepBigints = false): readonly 
 
 /** Returns the ops with the value of `field` as their key. */
 export function keyedBy(field: string, given: readonly GivenOp[]): readonly GivenOp[] {
-  const keys = given.map((op) => own(op, field));
+  const keys = given.map((op) => ownProperty(op, field));
   if (keys.every((key) => key === undefined))
     throw new HistoryMistake(`option \`key\`: no op has a field named ${field}`);
   return given.map((op, at) => {

@@ -15,7 +15,7 @@ import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 import { checkLines } from '../report/terminal/verdict.ts';
 import { HistoryMistake, opsOf } from './given-history.ts';
 import { LIMIT_RULES, type GivenHistory, type Judged, type LinearizableOptions } from './linearizable.ts';
-import { ANY, checkOptions } from './options.ts';
+import { ANY_VALUE_RULE, checkOptions } from './options.ts';
 
 /** These options match the options of `faultline check` with the same names. `timeout` is in ms, `memory` in bytes. */
 export type IsolationOptions = Pick<LinearizableOptions, 'timeout' | 'memory'> & Pick<CheckRequest, 'init'>;
@@ -26,7 +26,7 @@ export async function judgeTransactions(
   level: RequestedLevel,
   options: IsolationOptions = {},
 ): Promise<Judged> {
-  checkOptions(options, { ...LIMIT_RULES, init: ANY }, HistoryMistake);
+  checkOptions(options, { ...LIMIT_RULES, init: ANY_VALUE_RULE }, HistoryMistake);
   if (!REQUESTABLE_LEVELS.includes(level)) {
     const { hint = `expected one of ${REQUESTABLE_LEVELS.join(', ')}` } = didYouMean(
       String(level),
@@ -46,8 +46,8 @@ export async function judgeTransactions(
   };
   const checks =
     typeof history === 'string'
-      ? await ofFile(history, checkRequest)
-      : await ofOps(history, level, checkRequest);
+      ? await checkFile(history, checkRequest)
+      : await checkOps(history, level, checkRequest);
   const { verdict } = checks.find(({ checker }) => checker === 'transactions')!;
   const told = checks.filter((check) => check.checker === 'transactions');
   const said = { valid: `${level}`, invalid: `not ${level}`, unknown: `unknown whether ${level}` }[verdict];
@@ -55,7 +55,7 @@ export async function judgeTransactions(
   return { verdict, message };
 }
 
-async function ofOps(
+async function checkOps(
   history: Exclude<GivenHistory, string>,
   level: RequestedLevel,
   checkRequest: CheckRequest,
@@ -76,7 +76,7 @@ async function ofOps(
   return (await judgement.finish()).checks as readonly CheckResult[];
 }
 
-async function ofFile(path: string, checkRequest: CheckRequest): Promise<readonly CheckResult[]> {
+async function checkFile(path: string, checkRequest: CheckRequest): Promise<readonly CheckResult[]> {
   const silent = { read: () => {}, checked: () => {}, clear: () => {} };
   try {
     const { judged } = await judgePrepared(

@@ -20,7 +20,7 @@ import { historyJudgeOptions } from '../judge/history-options.ts';
 import { prepare, type CheckRequest } from '../judge/prepare.ts';
 import { Judgement } from '../judge/judge.ts';
 import { judgePrepared } from '../judge/judged.ts';
-import { aboutOf } from '../judge/interpretation-text.ts';
+import { describeInterpretation } from '../judge/interpretation-text.ts';
 import type { FailedCas, Interpretation, NilReads } from '../judge/interpretation.ts';
 import { interpretationOf } from '../judge/interpret.ts';
 import { otherChoice, RECHECK_TIMEOUT_MS, type OtherChoice } from '../judge/other-choice.ts';
@@ -32,7 +32,15 @@ import { makeFolder } from '../store/make-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { HistoryMistake, opsOf, type GivenOp, givenValue, keyedBy } from './given-history.ts';
-import { ANY, checkOptions, choice, isPlainObject, positive, TEXT, type OptionRules } from './options.ts';
+import {
+  ANY_VALUE_RULE,
+  checkOptions,
+  choice,
+  isPlainObject,
+  positive,
+  TEXT,
+  type OptionRules,
+} from './options.ts';
 
 /** An array of ops, or the path of a run folder or of a file in any format that `faultline check` reads. */
 export type GivenHistory = readonly GivenOp[] | string;
@@ -68,7 +76,7 @@ export const LIMIT_RULES = { timeout: positive('milliseconds'), memory: positive
 const RULES: OptionRules<LinearizableOptions> = {
   ...LIMIT_RULES,
   key: TEXT,
-  init: ANY,
+  init: ANY_VALUE_RULE,
   nilReads: choice(['initial', 'unknown'] satisfies NilReads[]),
   failedCas: choice(['mismatch', 'observed', 'dropped'] satisfies FailedCas[]),
   map: {
@@ -79,9 +87,9 @@ const RULES: OptionRules<LinearizableOptions> = {
 };
 
 const TIMEOUT_MS = 120_000;
-const MEMORY = 2 ** 30;
+const MEMORY_BYTES = 2 ** 30;
 
-interface Found {
+interface CheckOutcome {
   readonly verdict: Verdict;
   readonly checks: readonly CheckResult[];
   readonly explanation: Explanation | undefined;
@@ -108,7 +116,7 @@ export async function judgeHistory(
       '`nilReads` has no effect on a model of your own; let its `step` accept reads of null',
     );
   if (typeof history === 'string') {
-    const found = await ofFile(history, model, options);
+    const found = await checkFile(history, model, options);
     return { verdict: found.verdict, message: messageOf(found, commandFor(history, model, options)) };
   }
   if (model === undefined) {
@@ -120,25 +128,29 @@ export async function judgeHistory(
     return judgeHistory(keyedBy(key, history), model, others);
   const ops = opsOf(history, isOwn);
   const hasNativeValues = isOwn && ops.some(({ value }, at) => !isDeepStrictEqual(value, history[at]!.value));
-  const found = await ofOps(ops, hasNativeValues ? withNativeValues(model) : model, options);
+  const found = await checkOps(ops, hasNativeValues ? withNativeValues(model) : model, options);
   const { verdict } = found;
-  const kept = verdict === 'valid' ? undefined : keep(ops, options.keepIn ?? 'results');
+  const kept = verdict === 'valid' ? undefined : saveHistory(ops, options.keepIn ?? 'results');
   return { verdict, message: messageOf(found, kept && commandFor(kept, model, options)) };
 }
 
-async function ofOps(ops: readonly Op[], model: GivenModel, options: LinearizableOptions): Promise<Found> {
+async function checkOps(
+  ops: readonly Op[],
+  model: GivenModel,
+  options: LinearizableOptions,
+): Promise<CheckOutcome> {
   const surveyor = new HistoryProfiler();
   for (const op of ops) surveyor.push(op);
   const profile = surveyor.finish();
   const judged = async (
     checkRequest: CheckRequest,
     explain: boolean,
-  ): Promise<Found & { readonly meaning: Interpretation }> => {
-    const meaning = orMistake(() => interpretationOf(profile, 'jsonl', undefined, checkRequest));
-    const { reading, ...asked } = orMistake(() =>
+  ): Promise<CheckOutcome & { readonly meaning: Interpretation }> => {
+    const meaning = rethrowAsMistake(() => interpretationOf(profile, 'jsonl', undefined, checkRequest));
+    const { reading, ...asked } = rethrowAsMistake(() =>
       historyJudgeOptions(meaning, undefined, checkRequest.timeout, checkRequest.ownModel),
     );
-    const meant = meantOps(ops, reading?.wording);
+    const meant = translateOps(ops, reading?.wording);
     const linearizable = { ...asked.linearizable, memory: checkRequest.memory, explain };
     const judgement = new Judgement({ ...asked, linearizable });
     for (const op of meant) judgement.push(op);
@@ -147,9 +159,16 @@ async function ofOps(ops: readonly Op[], model: GivenModel, options: Linearizabl
     const explainer = Explainer.of(results);
     for (const op of explainer === undefined ? [] : meant) explainer?.push(op);
     const explanation = explainer?.finish();
-    return { verdict, checks: results, explanation, operations, about: aboutOf(meaning), meaning };
+    return {
+      verdict,
+      checks: results,
+      explanation,
+      operations,
+      about: describeInterpretation(meaning),
+      meaning,
+    };
   };
-  const checkRequest = wishesOf(model, options);
+  const checkRequest = toCheckRequest(model, options);
   const found = await judged(checkRequest, true);
   const { verdict, checks } = found;
   const other = await otherChoice(
@@ -164,7 +183,7 @@ async function ofOps(ops: readonly Op[], model: GivenModel, options: Linearizabl
 }
 
 /** Translates ops for the model. Throws `HistoryMistake` for an unsupported op, which is a bug in the test. */
-function meantOps(
+function translateOps(
   ops: readonly Op[],
   wording: ConstructorParameters<typeof Translator>[0] | undefined,
 ): readonly Op[] {
@@ -180,13 +199,13 @@ function meantOps(
   return meant;
 }
 
-async function ofFile(
+async function checkFile(
   path: string,
   model: GivenModel | undefined,
   options: LinearizableOptions,
-): Promise<Found> {
+): Promise<CheckOutcome> {
   const silent = { read: () => {}, checked: () => {}, clear: () => {} };
-  const checkRequest = wishesOf(model, options);
+  const checkRequest = toCheckRequest(model, options);
   try {
     const { prepared, judged, explanation, otherChoice } = await judgePrepared(
       await prepare(path, checkRequest, false, silent),
@@ -204,8 +223,8 @@ async function ofFile(
 }
 
 /** Converts the model and options to a check request. Throws `HistoryMistake` if the model name is unknown. */
-function wishesOf(model: GivenModel | undefined, options: LinearizableOptions): CheckRequest {
-  const { timeout = TIMEOUT_MS, memory = MEMORY, keepIn: _, map, init, ...userOptions } = options;
+function toCheckRequest(model: GivenModel | undefined, options: LinearizableOptions): CheckRequest {
+  const { timeout = TIMEOUT_MS, memory = MEMORY_BYTES, keepIn: _, map, init, ...userOptions } = options;
   if (typeof model === 'string' && modelNamed(model) === undefined && !Object.hasOwn(workloads, model))
     throw new HistoryMistake(`there is no model ${model}: expected one of ${Object.keys(models).join(', ')}`);
   return {
@@ -220,7 +239,7 @@ function wishesOf(model: GivenModel | undefined, options: LinearizableOptions): 
   };
 }
 
-function orMistake<T>(decide: () => T): T {
+function rethrowAsMistake<T>(decide: () => T): T {
   try {
     return decide();
   } catch (error) {
@@ -230,7 +249,7 @@ function orMistake<T>(decide: () => T): T {
 }
 
 /** Formats the result. If the verdict is not valid, omits the checks that passed. */
-function messageOf(found: Found, command: string | undefined): string {
+function messageOf(found: CheckOutcome, command: string | undefined): string {
   const { verdict, checks, explanation, operations, about, otherChoice: other } = found;
   const told = verdict === 'valid' ? checks : checks.filter((check) => check.verdict !== 'valid');
   const userOptions =
@@ -275,7 +294,7 @@ function commandFor(
  * Saves the history and returns its path. Returns undefined if saving is disabled or fails, so that a write error does
  * not hide the test failure.
  */
-function keep(ops: readonly Op[], folder: string | false): string | undefined {
+function saveHistory(ops: readonly Op[], folder: string | false): string | undefined {
   if (folder === false || !ops.some(isClientOp)) return undefined;
   const text = ops.map((op) => `${JSON.stringify(op)}\n`).join('');
   const name = createHash('sha256').update(text).digest('hex').slice(0, 12);

@@ -5,7 +5,7 @@
 import { inspect, types } from 'node:util';
 import type { Model } from 'porcupine-ts';
 import { identity } from '../../checkers/identity.ts';
-import { isList, isObject, tagged } from '../../history/json.ts';
+import { isList, isObject, unwrapTag } from '../../history/json.ts';
 import { integerJson } from '../../history/numbers.ts';
 import type { Json } from '../../history/op.ts';
 
@@ -21,8 +21,8 @@ export function historyValue(value: unknown, keepBigints = false, depth = 0): Js
   if (typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return value as Json;
   if (typeof value === 'bigint') return keepBigints ? { '#int': String(value) } : integerJson(value);
   if (Array.isArray(value)) return Array.from(value, convert);
-  if (types.isSet(value)) return { '#set': sorted([...value].map(convert)) };
-  if (types.isMap(value)) return { '#map': sorted([...value].map(convert)) };
+  if (types.isSet(value)) return { '#set': sortCanonically([...value].map(convert)) };
+  if (types.isMap(value)) return { '#map': sortCanonically([...value].map(convert)) };
   if (types.isUint8Array(value)) return { '#tagged': ['bytes', Buffer.from(value).toString('hex')] };
   if (types.isDate(value) && !Number.isNaN(value.getTime()))
     return { '#tagged': ['inst', value.toISOString()] };
@@ -36,7 +36,7 @@ export function historyValue(value: unknown, keepBigints = false, depth = 0): Js
 }
 
 /** Sets and maps are equal regardless of the order of their entries and of the members of objects in them. */
-function sorted(items: readonly Json[]): readonly Json[] {
+function sortCanonically(items: readonly Json[]): readonly Json[] {
   return items
     .map((item) => [String(identity(item)), item] as const)
     .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
@@ -52,7 +52,7 @@ function isPlainObject(value: unknown): value is object {
 function nativeValue(value: Json): unknown {
   if (isList(value)) return value.map(nativeValue);
   if (!isObject(value)) return value;
-  const [digits, set, map, other] = ['#int', '#set', '#map', '#tagged'].map((tag) => tagged(value, tag));
+  const [digits, set, map, other] = ['#int', '#set', '#map', '#tagged'].map((tag) => unwrapTag(value, tag));
   if (typeof digits === 'string') return BigInt(digits);
   if (isList(set)) return new Set(set.map(nativeValue));
   if (isList(map)) return new Map(map.map(nativeValue) as [unknown, unknown][]);

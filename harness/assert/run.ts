@@ -24,7 +24,7 @@ export interface RunPlanOptions extends Omit<Overrides, 'set'> {
   readonly onEvent?: (event: RunEvent) => void;
 }
 
-const SCALAR: OptionRule = {
+const SCALAR_RULE: OptionRule = {
   expected: 'a string or a number',
   accepts: (value) => ['string', 'number'].includes(typeof value),
 };
@@ -33,8 +33,8 @@ const RULES: OptionRules<RunPlanOptions> = {
     expected: `a list such as ['system.nodes=1'], or an object such as { 'system.nodes': 1 }`,
     accepts: (value) => (Array.isArray(value) ? value.every(TEXT.accepts) : isPlainObject(value)),
   },
-  seed: SCALAR,
-  time: SCALAR,
+  seed: SCALAR_RULE,
+  time: SCALAR_RULE,
   host: TEXT,
   bin: TEXT,
   out: TEXT,

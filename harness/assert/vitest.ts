@@ -33,18 +33,18 @@ declare module 'vitest' {
 
 expect.extend({
   async toBeLinearizable(history: GivenHistory, model?: GivenModel, options?: LinearizableOptions) {
-    return matched(await judgeHistory(history, model, options), this.isNot);
+    return toMatcherResult(await judgeHistory(history, model, options), this.isNot);
   },
   async toBeSerializable(history: GivenHistory, options?: IsolationOptions) {
-    return matched(await judgeTransactions(history, 'serializable', options), this.isNot);
+    return toMatcherResult(await judgeTransactions(history, 'serializable', options), this.isNot);
   },
   async toSatisfyLevel(history: GivenHistory, level: RequestedLevel, options?: IsolationOptions) {
-    return matched(await judgeTransactions(history, level, options), this.isNot);
+    return toMatcherResult(await judgeTransactions(history, level, options), this.isNot);
   },
 });
 
 /** Converts a verdict to a matcher result. An `unknown` verdict fails the assertion, with or without `.not`. */
-function matched({ verdict, message }: Judged, isNot = false) {
+function toMatcherResult({ verdict, message }: Judged, isNot = false) {
   const pass = verdict === 'unknown' ? isNot : verdict === 'valid';
   return { pass, message: () => message, actual: verdict, expected: isNot ? 'invalid' : 'valid' };
 }

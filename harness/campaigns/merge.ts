@@ -1,7 +1,7 @@
 /** Groups shard records by campaign, and detects missing, duplicate and mismatched shards. */
 import { differenceOf, isSameCampaign, type Campaign, type FoundRecord } from './shard-record.ts';
 
-export interface Merged {
+export interface MergedCampaign {
   readonly campaign: Campaign;
   /** Sorted by shard number. */
   readonly records: readonly FoundRecord[];
@@ -14,10 +14,10 @@ export interface Merged {
   readonly differs: string | undefined;
 }
 
-export type Merging = { readonly campaigns: readonly Merged[] } | { readonly problem: string };
+export type MergeResult = { readonly campaigns: readonly MergedCampaign[] } | { readonly problem: string };
 
 /** Returns the campaigns by descending number of shards found. */
-export function mergeShards(found: readonly FoundRecord[]): Merging {
+export function mergeShards(found: readonly FoundRecord[]): MergeResult {
   const groups: FoundRecord[][] = [];
   for (const one of found) {
     const group = groups.find(([first]) => isSameCampaign(first!.record.campaign, one.record.campaign));
@@ -26,7 +26,7 @@ export function mergeShards(found: readonly FoundRecord[]): Merging {
   }
   groups.sort((a, b) => b.length - a.length);
   const main = groups[0]?.[0]?.record.campaign;
-  const campaigns: Merged[] = [];
+  const campaigns: MergedCampaign[] = [];
   for (const group of groups) {
     const records = group.sort((a, b) => a.record.shard - b.record.shard);
     const { campaign } = records[0]!.record;

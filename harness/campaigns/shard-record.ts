@@ -79,12 +79,12 @@ export function saveShard(out: string, record: Omit<ShardRecord, 'format'>): str
 }
 
 /** Search depth for shard records. CI servers unpack each artifact into its own folder. */
-const DEPTH = 3;
+const SEARCH_DEPTH = 3;
 
-export type Found = FoundRecord | { readonly file: string; readonly problem: string };
+export type RecordOrProblem = FoundRecord | { readonly file: string; readonly problem: string };
 
 /** Finds shard records in a folder and its subfolders. Throws if the folder does not exist. */
-export function findShards(folder: string, depth = DEPTH): readonly Found[] {
+export function findShards(folder: string, depth = SEARCH_DEPTH): readonly RecordOrProblem[] {
   const entries = readdirSync(folder, { withFileTypes: true });
   return entries
     .filter((entry) => entry.isDirectory())
@@ -98,7 +98,7 @@ export function findShards(folder: string, depth = DEPTH): readonly Found[] {
     });
 }
 
-function readRecord(file: string, out: string): Found {
+function readRecord(file: string, out: string): RecordOrProblem {
   const unsafe = whyUnsafe(out, file);
   if (unsafe !== undefined) return { file, problem: `it ${unsafe}` };
   try {
@@ -121,7 +121,9 @@ export function isSameCampaign(a: Campaign, b: Campaign): boolean {
 /** Describes how `campaign` differs from `other`, such as `seed 2 instead of 1`. */
 export function differenceOf(campaign: Campaign, other: Campaign): string {
   const instead = (what: string, mine: unknown, theirs: unknown): readonly string[] =>
-    isDeepStrictEqual(mine, theirs) ? [] : [`${what} ${shown(mine)} instead of ${shown(theirs)}`];
+    isDeepStrictEqual(mine, theirs)
+      ? []
+      : [`${what} ${formatSetting(mine)} instead of ${formatSetting(theirs)}`];
   const names = ({ plans }: Campaign): readonly string[] => plans.map(({ name }) => name);
   const differences = [
     ...instead('command', campaign.command, other.command),
@@ -147,7 +149,7 @@ export function differenceOf(campaign: Campaign, other: Campaign): string {
   return [...differences, ...new Set(ofPlans)].join(', ');
 }
 
-function shown(value: unknown): string {
+function formatSetting(value: unknown): string {
   return Array.isArray(value) ? value.join(', ') : value === undefined ? 'none' : String(value);
 }
 

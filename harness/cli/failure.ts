@@ -21,9 +21,9 @@ const NO_SPACE = ['ENOSPC', 'EDQUOT'];
 const NO_PLACE = ['EACCES', 'EROFS', 'EPERM', 'ENOENT', 'ENOTDIR', 'EISDIR', 'ENXIO', 'EIO', 'ESTALE'];
 const NO_HANDLES = ['EMFILE', 'ENFILE'];
 /** A file descriptor limit below this is lower than any operating system's default. */
-const FEW_HANDLES = 256;
+const LOW_FILE_LIMIT = 256;
 const NO_PROCESS = ['EAGAIN', 'ENOMEM'];
-const FRAMES = 4;
+const MAX_STACK_FRAMES = 4;
 
 let folder: string | undefined;
 
@@ -43,10 +43,10 @@ export function failureOf(error: unknown): Failure {
   if (usersError !== undefined) return { line: `faultline: ${inOneLine(usersError)}`, exit: EXIT.usage };
   const kept =
     folder === undefined ? '' : `; to check what was recorded: faultline check ${shellWord(folder)}`;
-  return { line: `faultline: ${explained(error)}${kept}`, exit: EXIT.harness };
+  return { line: `faultline: ${explainError(error)}${kept}`, exit: EXIT.harness };
 }
 
-function explained(error: unknown): string {
+function explainError(error: unknown): string {
   if (!(error instanceof Error)) return `internal error: ${inOneLine(String(error))}; please report it`;
   const { code, syscall, path } = systemError(error) ?? {};
   const said = inOneLine(error.message);
@@ -55,7 +55,7 @@ function explained(error: unknown): string {
     return `no space left for results: ${said}; free some space, or choose another place with --out`;
   }
   // Node reports a package as missing if it runs out of file descriptors while opening its package.json.
-  if (NO_HANDLES.includes(code) || (code === 'ERR_MODULE_NOT_FOUND' && fileLimit() < FEW_HANDLES)) {
+  if (NO_HANDLES.includes(code) || (code === 'ERR_MODULE_NOT_FOUND' && fileLimit() < LOW_FILE_LIMIT)) {
     return `too many files are open: ${said}; allow more with "ulimit -n 4096" and try again`;
   }
   if (code === 'ERR_WORKER_OUT_OF_MEMORY') {
@@ -115,7 +115,7 @@ function placesOf(stack: string): readonly string[] {
     ...stack.matchAll(/^\s+at (?:.*\()?(?:file:\/\/)?((?:\/|[A-Za-z]:\\)[^()\n]+):(\d+):(\d+)\)?$/gm),
   ];
   return places
-    .slice(0, FRAMES)
+    .slice(0, MAX_STACK_FRAMES)
     .map(([, file, line, column]) => printableLine(placeOf(file!, Number(line), Number(column))));
 }
 

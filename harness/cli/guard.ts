@@ -8,7 +8,7 @@ import { onMemoryExhausted } from './memory.ts';
 import { complain, onUnwritten, stderr } from './output.ts';
 
 /** Runs `command`, which sets `process.exitCode` itself when it completes normally. */
-export function guarded(command: () => Promise<void>): void {
+export function runGuarded(command: () => Promise<void>): void {
   let isOver = false;
   let unwritten = false;
   const fail = (error: unknown): void => {

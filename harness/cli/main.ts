@@ -4,7 +4,8 @@ import type * as CheckScript from './check/script.ts';
 
 // For a small history, loading the program takes longer than checking it, so `check` starts from a precompiled script.
 const script =
-  process.argv[2] === 'check' && (await import('../precompiled.ts')).precompiled<typeof CheckScript>('check');
+  process.argv[2] === 'check' &&
+  (await import('../precompiled.ts')).loadPrecompiled<typeof CheckScript>('check');
 if (script) {
   // Help and usage errors run too little of the script to make a useful cache.
   const isHelp = process.argv.includes('--help') || process.argv.includes('-h');

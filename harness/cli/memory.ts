@@ -5,17 +5,17 @@
  */
 import { getHeapStatistics } from 'node:v8';
 
-const LOOK_EVERY_MS = 250;
+const POLL_INTERVAL_MS = 250;
 /** The heap usage in bytes at which the debugger is attached. */
-const MUCH = 128 * 2 ** 20;
+const ATTACH_AT_BYTES = 128 * 2 ** 20;
 /** With a small heap limit, attach at this fraction of the limit instead. */
-const PART = 0.25;
+const ATTACH_AT_SHARE = 0.25;
 
 /** Calls `listener` when the main thread runs out of memory. The listener must exit the process. */
 export function onMemoryExhausted(listener: (error: Error) => never): void {
   const look = setInterval(() => {
     const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-    if (used < Math.min(MUCH, limit * PART)) return;
+    if (used < Math.min(ATTACH_AT_BYTES, limit * ATTACH_AT_SHARE)) return;
     clearInterval(look);
     const inspector = process.getBuiltinModule('node:inspector');
     const session = new inspector.Session();
@@ -26,6 +26,6 @@ export function onMemoryExhausted(listener: (error: Error) => never): void {
       return listener(Object.assign(error, { code: 'ERR_WORKER_OUT_OF_MEMORY' }));
     });
     session.post('Debugger.enable');
-  }, LOOK_EVERY_MS);
+  }, POLL_INTERVAL_MS);
   look.unref();
 }

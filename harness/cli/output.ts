@@ -54,7 +54,7 @@ export function complain(problem: string): void {
 }
 
 /** Escapes a line and rewrites any `faultline` commands in it so that they can be pasted into a shell. */
-const shown = (line: string): string => typeable(styledLine(line));
+const displayLine = (line: string): string => typeable(styledLine(line));
 
 /** The parts of a process stream that `outputTo` uses. */
 type Stream = Pick<NodeJS.WriteStream, 'write' | 'isTTY' | 'columns'> & { readonly destroyed?: boolean };
@@ -70,9 +70,9 @@ export function outputTo(stream: Stream): Output {
     get isLeft() {
       return stream.destroyed === true;
     },
-    line: (text) => write([shown(text)]),
-    lines: (texts) => write(texts.map(shown)),
-    block: (text) => write(text.replace(/\n$/, '').split('\n').map(shown)),
+    line: (text) => write([displayLine(text)]),
+    lines: (texts) => write(texts.map(displayLine)),
+    block: (text) => write(text.replace(/\n$/, '').split('\n').map(displayLine)),
     program: (text) => write(text.replace(/\n$/, '').split('\n').map(programLine)),
     help: (text) => write(text.replace(/\n$/, '').split('\n').map(styledLine)),
     json: (value) => write([printableJson(JSON.stringify(value, null, 2))]),

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 
 /** Matches the comment that marks the start of a module in a bundle. */
-const MODULE = /^\/\/ ?(?:#region )?dist\/(\S+\.js)$/;
+const MODULE_COMMENT = /^\/\/ ?(?:#region )?dist\/(\S+\.js)$/;
 
 /** Returns a location such as `harness/runner/load.js:12:5`. For a bundle, also names the original module. */
 export function placeOf(file: string, line: number, column: number): string {
@@ -19,5 +19,5 @@ function moduleAt(bundle: string, line: number): string | undefined {
   } catch {
     return undefined; // a read error must not hide the error being reported
   }
-  return MODULE.exec(lines.findLast((text) => MODULE.test(text)) ?? '')?.[1];
+  return MODULE_COMMENT.exec(lines.findLast((text) => MODULE_COMMENT.test(text)) ?? '')?.[1];
 }

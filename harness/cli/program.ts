@@ -8,7 +8,7 @@ import { stderr, stdout } from './output.ts';
 
 respectNoColour(process.env);
 
-const bare = (): Command =>
+const rootCommand = (): Command =>
   new Command('faultline')
     .description('Test a distributed system by injecting faults and checking the history of its operations.')
     .version(version())
@@ -65,7 +65,7 @@ const COMMANDS: { readonly [name: string]: (names: Names) => Promise<Command> } 
   schema: async () => (await import('./schema/command.ts')).schemaCommand(),
   init: async () => (await import('./init/command.ts')).initCommand(),
   doctor: async () => (await import('./doctor/command.ts')).doctorCommand(),
-  complete: async () => (await import('./complete/command.ts')).completeCommand(knownFor),
+  complete: async () => (await import('./complete/command.ts')).completeCommand(commandsNamed),
 };
 
 const allNames: Names = async () => (await import('./options/interpretation-names.ts')).interpretationNames;
@@ -77,7 +77,7 @@ async function commandStubs(names = Object.keys(COMMANDS)): Promise<readonly Com
 }
 
 /** Returns the command named `word` (none if the name is unknown), or all commands if `word` is undefined. */
-async function knownFor(word: string | undefined): Promise<readonly Command[]> {
+async function commandsNamed(word: string | undefined): Promise<readonly Command[]> {
   if (word === undefined) return commandStubs();
   return commandStubs(Object.hasOwn(COMMANDS, word) ? [word] : []);
 }
@@ -91,7 +91,7 @@ async function commandsFor([first = '', second = '']: readonly string[]): Promis
 
 /** Parses the command line, runs the command and sets the exit code. Rejects on an internal error. */
 export async function main(): Promise<void> {
-  const program = bare();
+  const program = rootCommand();
   for (const command of await commandsFor(process.argv.slice(2)))
     program.addCommand(command.copyInheritedSettings(program));
   try {

@@ -6,10 +6,10 @@ import { SetupError } from '../hosts/prepare.ts';
 import { shownSystem } from '../hosts/system.ts';
 import { envFileBeside } from './env-file.ts';
 
-const CANDIDATES = [['docker', 'compose'], ['docker-compose']];
+const COMPOSE_COMMANDS = [['docker', 'compose'], ['docker-compose']];
 const TIMEOUT = 60_000;
 const MAX_OUTPUT = 64 * 2 ** 20;
-const WARNING = /level=warning|^WARN/;
+const WARNING_LINE = /level=warning|^WARN/;
 
 export interface ComposeConfig {
   /** The normalized project, in the long syntax of the Compose specification. */
@@ -23,7 +23,7 @@ export interface Selection {
   readonly profiles?: readonly string[];
 }
 
-let found: readonly string[] | undefined;
+let composeCommand: readonly string[] | undefined;
 
 /** Calls `use` with the command that runs Compose on `files`. Rejects with `SetupError` if Compose is not installed. */
 export async function withCompose<T>(
@@ -32,7 +32,7 @@ export async function withCompose<T>(
 ): Promise<T> {
   const envFile = envFileBeside(files[0]!);
   try {
-    return await use([...composeProgram(), ...envFile.options, ...repeated('--file', files)]);
+    return await use([...composeProgram(), ...envFile.options, ...repeatOption('--file', files)]);
   } finally {
     envFile.remove();
   }
@@ -43,14 +43,14 @@ export function readConfig(
   files: readonly string[],
   { services = [], profiles = [] }: Selection,
 ): ComposeConfig {
-  const options = [...repeated('--file', files), ...repeated('--profile', profiles)];
+  const options = [...repeatOption('--file', files), ...repeatOption('--profile', profiles)];
   const { stdout, warnings } = config(files, [...options, 'config', '--format', 'json', '--', ...services]);
   return { model: modelIn(stdout), warnings };
 }
 
 /** Returns the profiles that the files mention. Throws `SetupError`. */
 export function profilesOf(files: readonly string[]): readonly string[] {
-  return config(files, [...repeated('--file', files), 'config', '--profiles']).stdout.match(/\S+/g) ?? [];
+  return config(files, [...repeatOption('--file', files), 'config', '--profiles']).stdout.match(/\S+/g) ?? [];
 }
 
 /**
@@ -79,9 +79,9 @@ function config(files: readonly string[], args: readonly string[], input?: strin
   const { status, stdout, stderr, error } = run([...program, ...envFile.options, ...args], input);
   envFile.remove();
   const lines = stderr.split('\n').filter((line) => line.trim() !== '');
-  const warnings = [...new Set(lines.filter((line) => WARNING.test(line)).flatMap(warningIn))];
+  const warnings = [...new Set(lines.filter((line) => WARNING_LINE.test(line)).flatMap(warningIn))];
   if (status === 0) return { stdout, warnings };
-  const reason = error?.message ?? lines.filter((line) => !WARNING.test(line)).join(' ');
+  const reason = error?.message ?? lines.filter((line) => !WARNING_LINE.test(line)).join(' ');
   const causes = warnings.length === 0 ? '' : ` (${warnings.join('; ')})`;
   throw new SetupError(`Compose cannot read ${files.map(shownSystem).join(' with ')}: ${reason}${causes}`);
 }
@@ -101,19 +101,19 @@ function modelIn(json: string): unknown {
 
 /** Returns the command that runs Compose. Throws `SetupError` if it is not installed. */
 export function composeProgram(): readonly string[] {
-  found ??= CANDIDATES.find((command) => {
+  composeCommand ??= COMPOSE_COMMANDS.find((command) => {
     const { status, stdout } = run([...command, 'version', '--short']);
     // Some distributions report the version `dev`.
     return status === 0 && !stdout.startsWith('1.');
   });
-  if (found === undefined)
+  if (composeCommand === undefined)
     throw new SetupError(
       'reading a compose file needs Docker Compose 2 or later; neither `docker compose` nor `docker-compose` provides it',
     );
-  return found;
+  return composeCommand;
 }
 
-function repeated(option: string, values: readonly string[]): readonly string[] {
+function repeatOption(option: string, values: readonly string[]): readonly string[] {
   return values.flatMap((value) => [option, value]);
 }
 

@@ -12,14 +12,14 @@ export interface EnvFile {
   remove(): void;
 }
 
-const ORIGINAL: EnvFile = { options: [], remove: () => undefined };
+const UNCHANGED_ENV_FILE: EnvFile = { options: [], remove: () => undefined };
 
 /** Compose reads `.env` from the folder of the first compose file. Throws `SetupError` if the file is not text. */
 export function envFileBeside(composeFile: string): EnvFile {
   const file = join(dirname(composeFile), '.env');
   const isUsed =
     !process.env['COMPOSE_ENV_FILES'] && !/^(1|true)$/i.test(process.env['COMPOSE_DISABLE_ENV_FILE'] ?? '');
-  if (!isUsed || statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return ORIGINAL;
+  if (!isUsed || statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return UNCHANGED_ENV_FILE;
   const bytes = readFileSync(file);
   let text: string;
   try {
@@ -28,10 +28,10 @@ export function envFileBeside(composeFile: string): EnvFile {
     if (!(error instanceof TextEncodingError)) throw error;
     // Compose accepts a legacy encoding in comments, where it changes no value.
     const line = error.text.split('\n').find((one) => /[\0\ufffd]/.test(one) && !/^\s*#[^\0]*$/.test(one));
-    if (line === undefined && error.text !== '') return ORIGINAL;
+    if (line === undefined && error.text !== '') return UNCHANGED_ENV_FILE;
     throw new SetupError(error.message);
   }
-  if (text === bytes.toString().replaceAll('\r\n', '\n')) return ORIGINAL;
+  if (text === bytes.toString().replaceAll('\r\n', '\n')) return UNCHANGED_ENV_FILE;
   const folder = mkdtempSync(join(tmpdir(), 'faultline-env-'));
   const copy = join(folder, '.env');
   writeFileSync(copy, text, { mode: 0o600 });

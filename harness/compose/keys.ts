@@ -3,15 +3,17 @@ import type { ServiceModel } from './model.ts';
 
 const setOf = (text: string): ReadonlySet<string> => new Set(text.trim().split(/\s+/));
 
-const HONOURED = setOf(`
+const SUPPORTED_KEYS = setOf(`
   image build platform pull_policy profiles command entrypoint environment env_file user group_add working_dir hostname
   domainname container_name links extra_hosts networks sysctls volumes tmpfs configs secrets depends_on healthcheck scale
   deploy stop_signal`);
 
 /** Keys that only describe a service to people or to other tools. */
-const DESCRIPTIVE = setOf('labels label_file annotations attach develop expose logging pull_refresh_after');
+const DESCRIPTIVE_KEYS = setOf(
+  'labels label_file annotations attach develop expose logging pull_refresh_after',
+);
 
-const IGNORED = setOf(`
+const IGNORED_KEYS = setOf(`
   ports restart tty stdin_open init read_only stop_grace_period cap_add cap_drop security_opt dns dns_opt dns_search
   mac_address ulimits shm_size pids_limit blkio_config storage_opt cgroup_parent oom_kill_disable oom_score_adj mem_limit
   mem_reservation mem_swappiness memswap_limit cpus cpuset cpu_count cpu_percent cpu_shares cpu_quota cpu_period
@@ -28,7 +30,7 @@ const IGNORED_VALUES: { readonly [key: string]: RegExp } = {
 /** Limits of a container's own IPC namespace. The sandbox's defaults apply instead. */
 const IPC_SYSCTL = /^(kernel\.(shm|msg|sem)|fs\.mqueue\.)/;
 
-const REASONS: { readonly [key: string]: string } = {
+const REFUSAL_REASONS: { readonly [key: string]: string } = {
   network_mode: 'each node needs a network of its own',
   privileged: 'a service must not change the machine',
   volumes_from: 'mount the same named volumes instead',
@@ -47,7 +49,7 @@ export function sortKeys(service: ServiceModel): SortedKeys {
     ([key, value]) => isSet(value) && !['replicas', 'labels', 'mode'].includes(key),
   );
   const isIgnored = (key: string): boolean =>
-    IGNORED.has(key) ||
+    IGNORED_KEYS.has(key) ||
     (Object.hasOwn(IGNORED_VALUES, key) && IGNORED_VALUES[key]!.test(String(service[key])));
   const isDefault = (key: string): boolean =>
     (key === 'restart' && service.restart === 'no') ||
@@ -63,8 +65,8 @@ export function sortKeys(service: ServiceModel): SortedKeys {
     ],
     refused: [
       ...keys
-        .filter((key) => !HONOURED.has(key) && !DESCRIPTIVE.has(key) && !isIgnored(key))
-        .map((key) => `\`${key}\`${Object.hasOwn(REASONS, key) ? ` (${REASONS[key]})` : ''}`),
+        .filter((key) => !SUPPORTED_KEYS.has(key) && !DESCRIPTIVE_KEYS.has(key) && !isIgnored(key))
+        .map((key) => `\`${key}\`${Object.hasOwn(REFUSAL_REASONS, key) ? ` (${REFUSAL_REASONS[key]})` : ''}`),
       ...sysctls
         .filter((name) => !IPC_SYSCTL.test(name))
         .map((name) => `\`sysctls: ${name}\` (only \`net.*\` belongs to one node)`),

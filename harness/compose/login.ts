@@ -1,5 +1,5 @@
 /** Resolves the references in the `login` of a compose plan, so that the plan itself holds no secret. */
-import { VARIABLE } from '../hosts/settings/attach.ts';
+import { VARIABLE_REFERENCE } from '../hosts/settings/attach.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { variablesOf } from './config.ts';
 import { cachedProject, kindOf, type ProjectChoice } from './project.ts';
@@ -13,7 +13,7 @@ type Login = { readonly [field: string]: string | undefined };
 /** Returns `login` with the values of services' settings and of variables from `.env`. Throws `SetupError`. */
 export function resolvedLogin(login: Login, choice: ProjectChoice): Login {
   const valueOf = (field: string, text: string): string => {
-    const variable = VARIABLE.exec(text)?.[1];
+    const variable = VARIABLE_REFERENCE.exec(text)?.[1];
     if (variable !== undefined)
       return process.env[variable]
         ? text

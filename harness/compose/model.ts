@@ -1,9 +1,9 @@
 /** The parts of the output of `docker compose config` that Faultline uses. */
 import { z } from 'zod';
 
-const words = z.array(z.string());
+const stringList = z.array(z.string());
 const scalar = z.union([z.string(), z.number(), z.boolean()]).transform(String);
-const named = <T extends z.ZodType>(value: T) => z.record(z.string(), value);
+const recordOf = <T extends z.ZodType>(value: T) => z.record(z.string(), value);
 
 const volume = z.object({
   type: z.string(),
@@ -26,30 +26,30 @@ const service = z.looseObject({
     })
     .partial()
     .optional(),
-  profiles: words.default([]),
-  command: words.nullish(),
-  entrypoint: words.nullish(),
-  environment: named(scalar.nullable()).default({}),
+  profiles: stringList.default([]),
+  command: stringList.nullish(),
+  entrypoint: stringList.nullish(),
+  environment: recordOf(scalar.nullable()).default({}),
   user: z.string().optional(),
   group_add: z.array(scalar).default([]),
   working_dir: z.string().optional(),
   hostname: z.string().optional(),
   domainname: z.string().optional(),
   container_name: z.string().optional(),
-  links: words.default([]),
-  extra_hosts: z.union([words, named(z.union([z.string(), words]))]).default([]),
-  networks: named(
-    z.looseObject({ aliases: words.optional(), ipv4_address: z.string().optional() }).nullable(),
+  links: stringList.default([]),
+  extra_hosts: z.union([stringList, recordOf(z.union([z.string(), stringList]))]).default([]),
+  networks: recordOf(
+    z.looseObject({ aliases: stringList.optional(), ipv4_address: z.string().optional() }).nullable(),
   ).default({}),
   network_mode: z.string().optional(),
-  sysctls: named(scalar).default({}),
+  sysctls: recordOf(scalar).default({}),
   volumes: z.array(volume).default([]),
-  tmpfs: words.default([]),
+  tmpfs: stringList.default([]),
   configs: z.array(reference).default([]),
   secrets: z.array(reference).default([]),
-  depends_on: named(z.object({ condition: z.string() })).default({}),
+  depends_on: recordOf(z.object({ condition: z.string() })).default({}),
   healthcheck: z
-    .object({ test: words.optional(), timeout: z.string().optional(), disable: z.boolean().optional() })
+    .object({ test: stringList.optional(), timeout: z.string().optional(), disable: z.boolean().optional() })
     .optional(),
   scale: z.number().optional(),
   deploy: z.looseObject({ replicas: z.number().optional() }).optional(),
@@ -67,18 +67,18 @@ const file = z.object({
 
 export const modelSchema = z.object({
   name: z.string(),
-  services: named(service).default({}),
-  networks: named(z.object({ name: z.string().optional() })).default({}),
-  volumes: named(
+  services: recordOf(service).default({}),
+  networks: recordOf(z.object({ name: z.string().optional() })).default({}),
+  volumes: recordOf(
     z.object({
       name: z.string().optional(),
       external: z.unknown().optional(),
       driver: z.string().optional(),
-      driver_opts: named(scalar).default({}),
+      driver_opts: recordOf(scalar).default({}),
     }),
   ).default({}),
-  configs: named(file).default({}),
-  secrets: named(file).default({}),
+  configs: recordOf(file).default({}),
+  secrets: recordOf(file).default({}),
 });
 
 export type Model = z.output<typeof modelSchema>;

@@ -5,15 +5,19 @@ import type { Mount } from '../../systems/container.ts';
 import type { Model, ServiceModel } from './model.ts';
 
 /** Paths through which a service would control the machine or the container engine. */
-const MACHINE = /^\/$|^\/(proc|sys|dev)(\/|$)|\/(docker|podman|containerd)\.sock$/;
+const HOST_CONTROL_PATH = /^\/$|^\/(proc|sys|dev)(\/|$)|\/(docker|podman|containerd)\.sock$/;
 
 /** A mount, or the description of a volume or option that is not supported. */
-type Translated = Mount | string;
+type MountOrProblem = Mount | string;
 
 /** The values of the variables from which configs and secrets come. */
 export type Variables = { readonly [name: string]: string | undefined };
 
-export function mountsOf(service: ServiceModel, model: Model, variables: Variables): readonly Translated[] {
+export function mountsOf(
+  service: ServiceModel,
+  model: Model,
+  variables: Variables,
+): readonly MountOrProblem[] {
   return [
     ...service.volumes.filter((volume) => !isProvided(volume)).map((volume) => volumeOf(volume, model)),
     ...service.tmpfs.map((entry): Mount => {
@@ -36,7 +40,7 @@ function isProvided({ type, source = '', target }: ServiceModel['volumes'][numbe
   return type === 'bind' && /^\/dev\/(u?random|shm)$/.test(source) && /^\/dev\/(u?random|shm)$/.test(target);
 }
 
-function volumeOf(given: ServiceModel['volumes'][number], { volumes }: Model): Translated {
+function volumeOf(given: ServiceModel['volumes'][number], { volumes }: Model): MountOrProblem {
   const { type, source, target, read_only: isReadOnly = false, tmpfs = {} } = given;
   if (type === 'bind') return bindOf(source ?? '', target, isReadOnly);
   if (type === 'tmpfs') {
@@ -54,12 +58,12 @@ function volumeOf(given: ServiceModel['volumes'][number], { volumes }: Model): T
   return { type, target, name: source, isReadOnly, startsEmpty: given.volume?.nocopy === true };
 }
 
-function bindOf(path: string, target: string, isReadOnly: boolean): Translated {
+function bindOf(path: string, target: string, isReadOnly: boolean): MountOrProblem {
   const source = resolve(path);
   const refusal = `the bind mount of ${source} (a service must not control the machine)`;
   // Mounting /dev/null is the usual way to hide a file of the image.
   if (source === '/dev/null') return { type: 'text', target, text: '' };
-  if (MACHINE.test(source)) return refusal;
+  if (HOST_CONTROL_PATH.test(source)) return refusal;
   const stat = statSync(source, { throwIfNoEntry: false });
   if (stat !== undefined && !stat.isFile() && !stat.isDirectory()) return refusal;
   return { type: 'bind', source, target, isReadOnly };
@@ -71,7 +75,7 @@ function fileOf(
   target: string,
   model: Model,
   variables: Variables,
-): Translated {
+): MountOrProblem {
   const { file, content, environment } = model[section][name] ?? {};
   const what = `\`${section}: ${name}\``;
   if (file !== undefined)

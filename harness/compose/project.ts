@@ -12,7 +12,9 @@ import { modelSchema, type Model, type ServiceModel } from './model.ts';
 import { mountsOf, type Variables } from './mounts.ts';
 
 /** Names that have another meaning in a plan or in a history. */
-const RESERVED = new RegExp(`^(${[...NAMED_TARGETS, CLIENTS, 'others', 'localhost', 'c\\d*'].join('|')})$`);
+const RESERVED_NAME = new RegExp(
+  `^(${[...NAMED_TARGETS, CLIENTS, 'others', 'localhost', 'c\\d*'].join('|')})$`,
+);
 
 export interface Service {
   readonly name: string;
@@ -47,7 +49,7 @@ export interface ProjectChoice {
 /** Throws `SetupError` if Compose cannot read the files, or if they use a key that is refused. */
 export function readProject({ compose, services = [] }: ProjectChoice): Project {
   const files = [compose].flat();
-  const project = checked(surveyProject(files, { services: [services].flat() }));
+  const project = validateProject(surveyProject(files, { services: [services].flat() }));
   const override = files.length === 1 ? overrideOf(files[0]!) : undefined;
   const forgotten =
     override === undefined ? [] : [`${basename(override)} applies only if \`compose\` lists it`];
@@ -57,11 +59,11 @@ export function readProject({ compose, services = [] }: ProjectChoice): Project 
 /** Like `readProject`, but the project may have no services, or services with refused keys. */
 export function surveyProject(files: readonly string[], selection: Selection): Project {
   const { model: config, warnings } = readConfig(files, selection);
-  const model = parsed(config);
+  const model = parseModel(config);
   const names = [...Object.values(model.configs), ...Object.values(model.secrets)].flatMap(
     ({ environment }) => environment ?? [],
   );
-  const project = translated(model, variablesOf(files, names));
+  const project = translateModel(model, variablesOf(files, names));
   return { ...project, notes: [...project.notes, ...warnings] };
 }
 
@@ -77,7 +79,7 @@ export function cachedProject(choice: ProjectChoice): Project {
 
 /** `config` is the output of `docker compose config`. */
 export function projectOf(config: unknown, variables: Variables = {}): Project {
-  return checked(translated(parsed(config), variables));
+  return validateProject(translateModel(parseModel(config), variables));
 }
 
 /** Describes the refused keys of the services, as in "service db: `privileged`". */
@@ -91,7 +93,7 @@ export function refusalsOf(services: readonly Service[]): string {
   return lines.join('; ');
 }
 
-function checked(project: Project): Project {
+function validateProject(project: Project): Project {
   const { services } = project;
   if (services.length === 0)
     throw new SetupError(
@@ -107,14 +109,14 @@ function checked(project: Project): Project {
   return project;
 }
 
-function parsed(config: unknown): Model {
+function parseModel(config: unknown): Model {
   const result = modelSchema.safeParse(config);
   if (result.success) return result.data;
   const { path, message } = result.error.issues[0]!;
   throw new SetupError(`unexpected output of \`docker compose config\` at ${path.join('.')}: ${message}`);
 }
 
-function translated(model: Model, variables: Variables): Project {
+function translateModel(model: Model, variables: Variables): Project {
   const services = Object.entries(model.services)
     .filter(([, service]) => replicasOf(service) > 0)
     .map(([name, service]) => serviceOf(name, service, model, variables));
@@ -157,7 +159,7 @@ function serviceOf(name: string, given: ServiceModel, model: Model, variables: V
 /** Returns the name that a service has in plans. The service's own name still resolves as a host name. */
 export function kindOf(service: string): string {
   const name = service.replaceAll('.', '-').replace(/^[_-]+/, '');
-  return RESERVED.test(name) ? `${name}-service` : name;
+  return RESERVED_NAME.test(name) ? `${name}-service` : name;
 }
 
 export function addressesOf({ networks }: ServiceModel): readonly string[] {

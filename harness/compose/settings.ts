@@ -7,9 +7,9 @@ import type { Service } from './project.ts';
 
 /** A larger file is data, not configuration. */
 const MAX_FILE = 256 * 1024;
-export const SHELL = /^(ba|da|a|z)?sh$/;
-const CONFIGURATION = /\.(conf|cnf|cfg|ini|ya?ml|toml|properties)$/;
-const WORD = /(?:[^\s"'\\;&|<>()]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')+/gs;
+export const SHELL_NAME = /^(ba|da|a|z)?sh$/;
+const CONFIG_FILE_NAME = /\.(conf|cnf|cfg|ini|ya?ml|toml|properties)$/;
+const SHELL_WORD = /(?:[^\s"'\\;&|<>()]|\\.|"(?:[^"\\]|\\.)*"|'[^']*')+/gs;
 
 /**
  * Returns the value of a setting. A name in capitals is a variable, which `NAME_FILE` may replace. Any other name is an
@@ -55,7 +55,7 @@ function valueAt(text: string, path: string): string | undefined {
 export function wordsOf(service: Service): readonly string[] {
   const { entrypoint, command, environment } = service.model;
   const argv = [...(entrypoint ?? []), ...(command ?? [])];
-  const hasShell = argv.some((word) => SHELL.test(posix.basename(word)));
+  const hasShell = argv.some((word) => SHELL_NAME.test(posix.basename(word)));
   const options = Object.entries(environment).flatMap(([name, value]) =>
     /_(ARGS|FLAGS)$/.test(name) && value ? shellWords(value, service) : [],
   );
@@ -82,13 +82,13 @@ export function textOf(service: Service): string {
 /** Returns the configuration files that the command names or, if it names none, those that are mounted. */
 function configurationOf(service: Service): readonly string[] {
   const paths = wordsOf(service).map((word) => word.replace(/^--?[\w.-]+=/, ''));
-  const named = [...new Set(paths.filter((path) => CONFIGURATION.test(path)))];
+  const named = [...new Set(paths.filter((path) => CONFIG_FILE_NAME.test(path)))];
   const texts = named.flatMap((path) => mountedText(service, path) ?? []);
   if (texts.length > 0) return texts;
   // The official images of Redis read no file unless the command names it.
   const isUnread = (target: string): boolean =>
     /^(\/usr\/local)?\/etc\/(redis|valkey)/.test(target) && service.model.build === undefined;
-  return filesIn(service, (target) => CONFIGURATION.test(target) && !isUnread(target));
+  return filesIn(service, (target) => CONFIG_FILE_NAME.test(target) && !isUnread(target));
 }
 
 /** Returns the contents of the mounted files, and of the files directly in mounted folders, whose paths are wanted. */
@@ -126,7 +126,7 @@ function shellWords(script: string, service: Service): readonly string[] {
           ? (environment[name ?? braced!] ?? fallback ?? all)
           : (mountedText(service, file)?.trimEnd() ?? all)),
     );
-  return (script.replaceAll('\\\n', ' ').match(WORD) ?? []).map((word) =>
+  return (script.replaceAll('\\\n', ' ').match(SHELL_WORD) ?? []).map((word) =>
     word.replaceAll(
       /'([^']*)'|"((?:[^"\\]|\\.)*)"|((?:[^"'\\]|\\.)+)/gs,
       (_, literal?: string, quoted?: string, bare?: string) => literal ?? expand(quoted ?? bare!),

@@ -6,15 +6,15 @@ import type { CoveredBinary, CoveredFunction } from './covered-functions.ts';
 
 const MAX_NAMED = 10;
 /** Closures and initializers, whose names tell little. */
-const ANONYMOUS =
+const ANONYMOUS_FUNCTION =
   /\.(?:func|gowrap|deferwrap)\d+(?:\.\d+)*$|-range\d+$|\.init(?:\.\d+)?$|\{\{?(?:closure|lambda)/;
 
-const whole = z.number().int().min(0);
+const wholeNumber = z.number().int().min(0);
 const counts = {
-  functions: whole,
-  enteredFunctions: whole,
-  blocks: whole,
-  reachedBlocks: whole,
+  functions: wholeNumber,
+  enteredFunctions: wholeNumber,
+  blocks: wholeNumber,
+  reachedBlocks: wholeNumber,
 };
 
 export const codeReportSchema = z.object({
@@ -88,7 +88,7 @@ function packagesOf(binaries: readonly CoveredBinary[]): Map<string, CoveredFunc
 
 function neverEntered(functions: readonly CoveredFunction[]): string[] {
   return functions
-    .filter(({ name, isEntered }) => !isEntered && name !== undefined && !ANONYMOUS.test(name))
+    .filter(({ name, isEntered }) => !isEntered && name !== undefined && !ANONYMOUS_FUNCTION.test(name))
     .sort((one, other) => other.blocks - one.blocks)
     .map(({ name }) => shortName(name!));
 }

@@ -13,7 +13,7 @@ export interface Finding {
 }
 
 /** Checks one item or a few related items. Problems should be reported as findings, not by rejecting. */
-export type Look = () => Promise<readonly Finding[]>;
+export type DiagnosticCheck = () => Promise<readonly Finding[]>;
 
 export interface Section {
   readonly title: string;
@@ -21,7 +21,11 @@ export interface Section {
 }
 
 /** Runs a check and converts a thrown error to a finding, which is `missing` if `needed` and otherwise `poor`. */
-export async function looked(name: string, look: Look, needed: boolean): Promise<readonly Finding[]> {
+export async function looked(
+  name: string,
+  look: DiagnosticCheck,
+  needed: boolean,
+): Promise<readonly Finding[]> {
   try {
     return await look();
   } catch (error) {

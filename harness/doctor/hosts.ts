@@ -11,7 +11,7 @@ import { runPlan } from '../runner/run.ts';
 import type { Finding } from './finding.ts';
 
 /** Trial plan that takes two seconds on real processes. */
-const TRIAL = `
+const TRIAL_PLAN = `
 name: doctor
 system: { name: raft-kv, nodes: 3 }
 workload: { name: kv, clients: 3, rate: 50/s, keys: 2 }
@@ -42,25 +42,25 @@ seed: 1
 `;
 
 /** An echo node that speaks Maelstrom's protocol. */
-const ECHO = `require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
+const ECHO_NODE_SOURCE = `require('readline').createInterface({ input: process.stdin }).on('line', (line) => {
   const { src, dest, body: { type, msg_id, echo } } = JSON.parse(line);
   const body = { type: type + '_ok', in_reply_to: msg_id, echo };
   console.log(JSON.stringify({ src: dest, dest: src, body }));
 });`;
 
-const MAELSTROM = TRIAL.replace(
+const MAELSTROM_PLAN = TRIAL_PLAN.replace(
   /system: .*/,
   `system: ${JSON.stringify({
     protocol: 'maelstrom',
     nodes: 3,
-    command: [process.execPath, '-e', ECHO],
+    command: [process.execPath, '-e', ECHO_NODE_SOURCE],
   })}`,
 ).replace(/workload: .*/, 'workload: { name: echo, clients: 3, rate: 50/s }');
 
 const PLANS: Partial<Record<SystemKind, string>> = {
-  modules: TRIAL,
+  modules: TRIAL_PLAN,
   programs: PROGRAM,
-  maelstrom: MAELSTROM,
+  maelstrom: MAELSTROM_PLAN,
 };
 
 export async function hosts(): Promise<readonly Finding[]> {
@@ -74,10 +74,10 @@ async function examine(name: HostName): Promise<Omit<Finding, 'name'>> {
   if (diagnose !== undefined) return diagnose();
   const availability = await available?.();
   if (availability?.available === false) return { state: 'note', found: availability.why };
-  return tried(name, faults);
+  return tryHost(name, faults);
 }
 
-async function tried(host: HostName, faults: readonly string[]): Promise<Omit<Finding, 'name'>> {
+async function tryHost(host: HostName, faults: readonly string[]): Promise<Omit<Finding, 'name'>> {
   const out = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
   const hint = `run a plan with --host ${host} to see the failure, and check its run folder`;
   const isForPrograms = runsPrograms(host);

@@ -4,14 +4,14 @@ import { availableParallelism, cpus, freemem, loadavg, totalmem } from 'node:os'
 import { execa } from 'execa';
 import type { Finding } from './finding.ts';
 
-const NEEDED = [20, 19] as const;
+const MIN_NODE_VERSION = [20, 19] as const;
 /** First Node.js version that strips types, so that a system can be written in TypeScript. */
-const STRIPS = [22, 18] as const;
+const TYPE_STRIPPING_VERSION = [22, 18] as const;
 const GIB = 2 ** 30;
 /** The approximate memory that a run of five nodes needs. */
-const LITTLE_MEMORY = GIB;
+const MIN_MEMORY = GIB;
 /** Open file limits below this are reported. Each node and each link uses a few file descriptors. */
-const FEW_FILES = 1024;
+const MIN_OPEN_FILES = 1024;
 /** Clock sources that can be read without a system call. */
 const FAST_CLOCKS = ['tsc', 'kvm-clock', 'arch_sys_counter', 'hyperv_clocksource_tsc_page'];
 
@@ -22,7 +22,7 @@ export async function machine(): Promise<readonly Finding[]> {
 function node(): Finding {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   const since = ([a, b]: readonly [number, number]): boolean => major > a || (major === a && minor >= b);
-  if (!since(NEEDED)) {
+  if (!since(MIN_NODE_VERSION)) {
     const hint = 'install Node 20.19 or newer, e.g. from https://nodejs.org';
     return {
       name: 'Node',
@@ -32,7 +32,7 @@ function node(): Finding {
       needed: true,
     };
   }
-  const types = since(STRIPS)
+  const types = since(TYPE_STRIPPING_VERSION)
     ? 'can load systems written in TypeScript'
     : 'systems must be JavaScript; TypeScript requires 22.18';
   return { name: 'Node', state: 'ok', found: `${process.versions.node}; ${types}` };
@@ -77,7 +77,7 @@ function memory(): Finding {
   const limited = isLimited ? `, of which a cgroup allows ${gib(limit)}` : '';
   const found = `${gib(totalmem())}, ${gib(freemem())} free${limited}`;
   const usable = isLimited ? limit : totalmem();
-  if (usable >= LITTLE_MEMORY) return { name: 'memory', state: 'ok', found };
+  if (usable >= MIN_MEMORY) return { name: 'memory', state: 'ok', found };
   return { name: 'memory', state: 'poor', found, hint: 'run few nodes, and explore with --jobs 1' };
 }
 
@@ -114,7 +114,7 @@ async function openFiles(): Promise<Finding> {
   const name = 'open files';
   const limit = read('/proc/self/limits')?.match(/^Max open files\s+(\w+)/m)?.[1] ?? (await shellLimit());
   if (limit === undefined) return { name, state: 'note', found: 'the limit is not known' };
-  const few = Number(limit) < FEW_FILES;
+  const few = Number(limit) < MIN_OPEN_FILES;
   return {
     name,
     state: few ? 'poor' : 'ok',

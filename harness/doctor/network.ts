@@ -6,8 +6,8 @@ import { delimiter, join } from 'node:path';
 import type { Finding } from './finding.ts';
 
 /** Tools used for kernel-level network faults. */
-const TOOLS = ['ip', 'nft', 'tc'];
-const FEW_PORTS = 5000;
+const NETWORK_TOOLS = ['ip', 'nft', 'tc'];
+const MIN_PORTS = 5000;
 
 export async function network(): Promise<readonly Finding[]> {
   return [await loopback(), ports(), await namespaces()];
@@ -43,7 +43,7 @@ function ports(): Finding {
     const [low = 0, high = 0] = readFileSync('/proc/sys/net/ipv4/ip_local_port_range', 'utf8')
       .split(/\s+/)
       .map(Number);
-    const few = high - low < FEW_PORTS;
+    const few = high - low < MIN_PORTS;
     const hint = 'widen net.ipv4.ip_local_port_range';
     return {
       name,
@@ -65,7 +65,7 @@ async function namespaces(): Promise<Finding> {
   const made = await execa('unshare', isRoot ? ['-n', 'true'] : ['-rn', 'true'], { reject: false });
   const can = made.exitCode === 0;
   const by = isRoot ? 'as root' : 'as a user';
-  const tools = TOOLS.map((tool) => `${tool} ${isInPath(tool) ? 'is here' : 'is not'}`).join(', ');
+  const tools = NETWORK_TOOLS.map((tool) => `${tool} ${isInPath(tool) ? 'is here' : 'is not'}`).join(', ');
   const found = `${can ? `can be created ${by}` : `cannot be created ${by}`}; ${tools}`;
   return { name, state: 'note', found };
 }

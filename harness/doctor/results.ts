@@ -12,16 +12,16 @@ import {
 import { dirname, join, resolve } from 'node:path';
 import type { Finding } from './finding.ts';
 
-const SYNCS = 20;
-const BLOCK = Buffer.alloc(4096, 1);
+const SYNC_SAMPLES = 20;
+const TEST_BLOCK = Buffer.alloc(4096, 1);
 const SLOW_MS = 20;
-const LITTLE_SPACE = 2 ** 30;
+const MIN_FREE_SPACE = 2 ** 30;
 /** Linux `statfs` type numbers of the in-memory file systems tmpfs and ramfs. */
-const IN_MEMORY = [0x01021994, 0x858458f6];
+const MEMORY_FILE_SYSTEMS = [0x01021994, 0x858458f6];
 
 /** Checks the directory `out`, or its nearest existing ancestor if `out` does not exist yet. */
 export async function results(out: string): Promise<readonly Finding[]> {
-  const folder = existing(resolve(out));
+  const folder = nearestExistingFolder(resolve(out));
   const name = 'results';
   let scratch: string;
   try {
@@ -33,21 +33,21 @@ export async function results(out: string): Promise<readonly Finding[]> {
     ];
   }
   try {
-    return [space(folder), synced(scratch)];
+    return [space(folder), checkSyncLatency(scratch)];
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
 }
 
-function existing(folder: string): string {
-  return existsSync(folder) || dirname(folder) === folder ? folder : existing(dirname(folder));
+function nearestExistingFolder(folder: string): string {
+  return existsSync(folder) || dirname(folder) === folder ? folder : nearestExistingFolder(dirname(folder));
 }
 
 function space(folder: string): Finding {
   const { bavail, bsize } = statfsSync(folder);
   const free = bavail * bsize;
   const found = `writable; ${(free / 2 ** 30).toFixed(1)} GiB free`;
-  if (free >= LITTLE_SPACE) return { name: 'results', state: 'ok', found };
+  if (free >= MIN_FREE_SPACE) return { name: 'results', state: 'ok', found };
   return {
     name: 'results',
     state: 'poor',
@@ -56,14 +56,14 @@ function space(folder: string): Finding {
   };
 }
 
-function synced(scratch: string): Finding {
+function checkSyncLatency(scratch: string): Finding {
   const name = 'fsync';
   const fd = openSync(join(scratch, 'sync'), 'a');
   const times: number[] = [];
   try {
-    for (let n = 0; n < SYNCS; n++) {
+    for (let n = 0; n < SYNC_SAMPLES; n++) {
       const begin = performance.now();
-      writeSync(fd, BLOCK);
+      writeSync(fd, TEST_BLOCK);
       fsyncSync(fd);
       times.push(performance.now() - begin);
     }
@@ -71,9 +71,9 @@ function synced(scratch: string): Finding {
     closeSync(fd);
   }
   times.sort((a, b) => a - b);
-  const median = times[SYNCS / 2]!;
-  const found = `median ${median.toFixed(2)} ms, longest ${times.at(-1)!.toFixed(1)} ms, of ${SYNCS}`;
-  if (process.platform === 'linux' && IN_MEMORY.includes(statfsSync(scratch).type)) {
+  const median = times[SYNC_SAMPLES / 2]!;
+  const found = `median ${median.toFixed(2)} ms, longest ${times.at(-1)!.toFixed(1)} ms, of ${SYNC_SAMPLES}`;
+  if (process.platform === 'linux' && MEMORY_FILE_SYSTEMS.includes(statfsSync(scratch).type)) {
     return {
       name,
       state: 'poor',

@@ -2,7 +2,7 @@
 import type { Finding } from './finding.ts';
 
 /** Minimum terminal size for the dashboard. */
-const LEAST = { columns: 80, rows: 24 };
+const MIN_TERMINAL_SIZE = { columns: 80, rows: 24 };
 
 export async function terminal(): Promise<readonly Finding[]> {
   const { stdout, env } = process;
@@ -17,8 +17,8 @@ export async function terminal(): Promise<readonly Finding[]> {
         ? 'all'
         : String(2 ** depth);
   const found = `${stdout.columns} × ${stdout.rows}; colours: ${colours}${env['CI'] ? '; CI is set, so output is plain text' : ''}`;
-  const small = stdout.columns < LEAST.columns || stdout.rows < LEAST.rows;
-  const hint = `the terminal is small; ${LEAST.columns} × ${LEAST.rows} or larger shows everything`;
+  const small = stdout.columns < MIN_TERMINAL_SIZE.columns || stdout.rows < MIN_TERMINAL_SIZE.rows;
+  const hint = `the terminal is small; ${MIN_TERMINAL_SIZE.columns} × ${MIN_TERMINAL_SIZE.rows} or larger shows everything`;
   return [{ name, state: small ? 'poor' : 'ok', found, ...(small && { hint }) }, unicode()];
 }
 

@@ -1,8 +1,8 @@
 /** Context that an explanation may need in addition to the operations on the violated object. */
 import type { Json } from '../../history/op.ts';
-import type { Act } from './act.ts';
+import type { ObservedOperation } from './act.ts';
 
-export interface About {
+export interface ObjectContext {
   /** The object's initial value according to its model. Undefined if the initial state is not a readable value. */
   readonly initial: Json | undefined;
   /** Whether Faultline recorded the history. If so, the initial value is known and no `--init` hint is needed. */
@@ -10,7 +10,7 @@ export interface About {
   /** Index of the `final-reads` entry, after which the runner reads the final state. */
   readonly finalReads: number | undefined;
   /** Returns the op index of a crash of the node that acknowledged `write`, if one happened before `read` ended. */
-  crashBetween(write: Act, read: Act): number | undefined;
+  crashBetween(write: ObservedOperation, read: ObservedOperation): number | undefined;
   /** Returns another key to which `value` was written, if any. */
   elsewhere(value: Json): string | undefined;
 }
@@ -20,7 +20,7 @@ export interface About {
  * `last`.
  */
 export interface Subject {
-  readonly last: Act;
-  readonly acts: readonly Act[];
-  readonly about: About;
+  readonly last: ObservedOperation;
+  readonly acts: readonly ObservedOperation[];
+  readonly about: ObjectContext;
 }

@@ -2,7 +2,7 @@
 import { MISMATCH, type Json, type ProcessId } from '../../history/op.ts';
 import type { KeyOperation } from './scene.ts';
 
-export interface Act {
+export interface ObservedOperation {
   /** Index of the invocation, which identifies the operation in explanations. */
   readonly op: number;
   /** Index of the completion, or Infinity if the operation may take effect at any later time. */
@@ -25,7 +25,7 @@ export interface Act {
   readonly isInProof?: boolean;
 }
 
-export function actOf({ invocation, completion }: KeyOperation): Act {
+export function actOf({ invocation, completion }: KeyOperation): ObservedOperation {
   const outcome =
     completion === undefined || completion.type === 'info'
       ? 'unknown'
@@ -51,29 +51,33 @@ export function actOf({ invocation, completion }: KeyOperation): Act {
 }
 
 /** Returns whether `a` completed before `b` was invoked. */
-export function isBefore(a: Act, b: Act): boolean {
+export function isBefore(a: ObservedOperation, b: ObservedOperation): boolean {
   return a.end < b.op;
 }
 
 /** Returns whether the operation took effect, may have done so, or still may. */
-export function mayCount({ outcome }: Act): boolean {
+export function mayCount({ outcome }: ObservedOperation): boolean {
   return outcome === 'ok' || outcome === 'unknown';
 }
 
 /** Returns the highest completion index: Infinity if an operation may still take effect, -1 if `acts` is empty. */
-export function endOf(acts: readonly Act[]): number {
+export function endOf(acts: readonly ObservedOperation[]): number {
   return acts.reduce((last, { end }) => Math.max(last, end), -1);
 }
 
 /** Returns whether any other of `acts` could take effect between the start of `from` and the end of `until`. */
-export function isUnderWay(acts: readonly Act[], from: Act, until: Act): boolean {
+export function isUnderWay(
+  acts: readonly ObservedOperation[],
+  from: ObservedOperation,
+  until: ObservedOperation,
+): boolean {
   return acts.some(
     (act) => act !== from && act !== until && mayCount(act) && act.end >= from.op && act.op <= until.end,
   );
 }
 
 /** Returns the operation that ended last. Prefers those in the counterexample, so that sentences and table agree. */
-export function latest<T extends Act>(acts: readonly T[]): T | undefined {
+export function latest<T extends ObservedOperation>(acts: readonly T[]): T | undefined {
   const listed = acts.filter(({ isInProof }) => isInProof);
   return (listed.length > 0 ? listed : acts).reduce<T | undefined>(
     (last, act) => (last === undefined || act.end > last.end ? act : last),

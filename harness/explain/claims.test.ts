@@ -9,7 +9,7 @@ import { explain } from './testing/explained.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { draws } from '../../testing/same-draws.ts';
 import { FAULT_CLAIMS, withFaults } from './claims/faults.ts';
-import { recordsOf, unproven, type Record } from './claims/records.ts';
+import { recordsOf, unverifiedSentences, type Record } from './claims/records.ts';
 
 const PUTS = ['write', 'put', 'append', 'add', 'enqueue', 'push'];
 
@@ -368,7 +368,7 @@ describe.each(Object.keys(models))('%s', (model) => {
       const aboutFaults = found.sentences.filter((sentence) =>
         /^(n\d(?! was stopped)|The same period)/.test(sentence),
       );
-      wrong.push(...unproven(aboutFaults, FAULT_CLAIMS, { ops, revealed: last.end }));
+      wrong.push(...unverifiedSentences(aboutFaults, FAULT_CLAIMS, { ops, revealed: last.end }));
       if (wrong.length === 0) continue;
       expect(wrong, `seed ${seed}\n${all}\n${ops.map((op) => JSON.stringify(op)).join('\n')}`).toEqual([]);
     }

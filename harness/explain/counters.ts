@@ -1,11 +1,11 @@
 /** Explains why a counter cannot have had the value that was read. */
 import type { Json } from '../../history/op.ts';
 import type { Subject } from './about.ts';
-import { isBefore, mayCount, type Act } from './act.ts';
-import { who, type Finding } from './say.ts';
+import { isBefore, mayCount, type ObservedOperation } from './act.ts';
+import { describeProcess, type ViolationText } from './say.ts';
 import { kindOf } from './value.ts';
 
-export function counterIn({ last, acts, about }: Subject): Finding | undefined {
+export function explainCounter({ last, acts, about }: Subject): ViolationText | undefined {
   const read = last.result;
   if (last.f !== 'read') return wrongResult({ last, acts, about });
   if (typeof read !== 'number') {
@@ -26,12 +26,13 @@ export function counterIn({ last, acts, about }: Subject): Finding | undefined {
   const open = changes.filter((act) => !isBefore(act, last));
   const sure = initial + sum(over);
   const [low, high] = [sure + sum(open.filter(isDown)), sure + sum(open.filter((act) => !isDown(act)))];
-  if (read < low || read > high) return outside(read, [low, high], over, open, initial, about.isOurs);
-  return jumped(read, last, acts, changes);
+  if (read < low || read > high)
+    return explainOutOfBounds(read, [low, high], over, open, initial, about.isOurs);
+  return explainCounterJump(read, last, acts, changes);
 }
 
 /** Detects an update that returned a value that the counter cannot have had, either before or after the update. */
-function wrongResult({ last, acts, about }: Subject): Finding | undefined {
+function wrongResult({ last, acts, about }: Subject): ViolationText | undefined {
   const { result } = last;
   if (typeof result !== 'number') return undefined;
   const changes = acts.filter((act) => act !== last && mayCount(act) && act.op < last.end);
@@ -48,14 +49,14 @@ function wrongResult({ last, acts, about }: Subject): Finding | undefined {
   };
 }
 
-function outside(
+function explainOutOfBounds(
   read: number,
   [low, high]: readonly [number, number],
-  over: readonly Act[],
-  open: readonly Act[],
+  over: readonly ObservedOperation[],
+  open: readonly ObservedOperation[],
   initial: number,
   isOurs: boolean,
-): Finding {
+): ViolationText {
   const could = low === high ? `${low}` : `between ${low} and ${high}`;
   const before =
     over.length === 0
@@ -79,7 +80,12 @@ function outside(
 }
 
 /** Detects a change between two reads that the updates in between cannot account for. */
-function jumped(read: number, last: Act, acts: readonly Act[], changes: readonly Act[]): Finding | undefined {
+function explainCounterJump(
+  read: number,
+  last: ObservedOperation,
+  acts: readonly ObservedOperation[],
+  changes: readonly ObservedOperation[],
+): ViolationText | undefined {
   for (const act of acts.toReversed()) {
     const before: Json = act.result;
     if (act.f !== 'read' || act.outcome !== 'ok' || !isBefore(act, last) || typeof before !== 'number')
@@ -95,17 +101,20 @@ function jumped(read: number, last: Act, acts: readonly Act[], changes: readonly
       between.length === 0 ? 'nothing changed it after that' : `the later changes allow ${allowed}`;
     return {
       pattern: read < low ? 'count went back' : 'count jumped',
-      sentences: [`${before} had been read before this operation began, by ${who(act)}, and ${since}.`],
+      sentences: [
+        `${before} had been read before this operation began, by ${describeProcess(act)}, and ${since}.`,
+      ],
     };
   }
   return undefined;
 }
 
-function amountOf({ f, value }: Act): number {
+function amountOf({ f, value }: ObservedOperation): number {
   if (f === 'inc') return 1;
   if (f === 'dec') return -1;
   return f === 'add' && typeof value === 'number' ? value : 0;
 }
 
-const isDown = (act: Act): boolean => amountOf(act) < 0;
-const sum = (acts: readonly Act[]): number => acts.reduce((total, act) => total + amountOf(act), 0);
+const isDown = (act: ObservedOperation): boolean => amountOf(act) < 0;
+const sum = (acts: readonly ObservedOperation[]): number =>
+  acts.reduce((total, act) => total + amountOf(act), 0);

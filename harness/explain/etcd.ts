@@ -2,50 +2,56 @@
 import type { EtcdEntry, EtcdRange, EtcdRequest, EtcdResponse } from '../../history/etcd.ts';
 import { describeExchange } from '../../checkers/linearizable/etcd/describe.ts';
 import type { Subject } from './about.ts';
-import { isBefore, latest, type Act } from './act.ts';
-import { who, type Finding } from './say.ts';
+import { isBefore, latest, type ObservedOperation } from './act.ts';
+import { describeProcess, type ViolationText } from './say.ts';
 
-const requestOf = (act: Act): EtcdRequest => act as unknown as EtcdRequest;
-const responseOf = (act: Act): EtcdResponse | undefined =>
+const requestOf = (act: ObservedOperation): EtcdRequest => act as unknown as EtcdRequest;
+const responseOf = (act: ObservedOperation): EtcdResponse | undefined =>
   act.outcome === 'ok' && act.f !== 'etcd.compact' ? (act.result as EtcdResponse) : undefined;
 
-export function etcdResult(act: Act, at: string): string {
+export function etcdResult(act: ObservedOperation, at: string): string {
   return `process ${act.process} got ${describeExchange(requestOf(act), act.result as EtcdResponse)}${at}`;
 }
 
-export function etcdIn({ last, acts }: Subject): Finding | undefined {
+export function explainEtcd({ last, acts }: Subject): ViolationText | undefined {
   const revision = responseOf(last)?.revision;
   if (revision === undefined) return undefined;
   const ahead = latest(
     acts.filter((act) => isBefore(act, last) && (responseOf(act)?.revision ?? 0) > revision),
   );
   if (ahead !== undefined) {
-    const sentence = `Before this request began, ${who(ahead)} had already seen revision ${responseOf(ahead)!.revision}.`;
+    const sentence = `Before this request began, ${describeProcess(ahead)} had already seen revision ${responseOf(ahead)!.revision}.`;
     return { pattern: 'revision decreased', sentences: [sentence] };
   }
   const twin = createdBy(last) && acts.find((act) => act !== last && createdBy(act) === revision);
   if (twin) {
-    const sentence = `The write of ${who(twin)} also created revision ${revision}, but each write creates its own.`;
+    const sentence = `The write of ${describeProcess(twin)} also created revision ${revision}, but each write creates its own.`;
     return { pattern: 'duplicate revision', sentences: [sentence] };
   }
   return last.f === 'etcd.range' ? (outdatedEntry(last, acts) ?? missingEntry(last, acts)) : undefined;
 }
 
 /** Finds a key in a range's result that an answered write had changed by the revision that was read. */
-function outdatedEntry(read: Act, acts: readonly Act[]): Finding | undefined {
+function outdatedEntry(
+  read: ObservedOperation,
+  acts: readonly ObservedOperation[],
+): ViolationText | undefined {
   const response = responseOf(read)!;
   const revision = (read.value as { readonly revision?: number }).revision ?? response.revision;
   for (const entry of response.results[0]?.entries ?? []) {
     const write = acts.find((act) => replaces(act, entry, revision));
     if (write === undefined) continue;
-    const sentence = `The result has ${entry.key} as of revision ${entry.revision}, but ${who(write)} changed that key at revision ${createdBy(write)}, and the read is of revision ${revision}.`;
+    const sentence = `The result has ${entry.key} as of revision ${entry.revision}, but ${describeProcess(write)} changed that key at revision ${createdBy(write)}, and the read is of revision ${revision}.`;
     return { pattern: 'stale read', sentences: [sentence] };
   }
   return undefined;
 }
 
 /** Finds a key that the result of a range lacks, although an answered write created it and nothing can have deleted it. */
-function missingEntry(read: Act, acts: readonly Act[]): Finding | undefined {
+function missingEntry(
+  read: ObservedOperation,
+  acts: readonly ObservedOperation[],
+): ViolationText | undefined {
   const response = responseOf(read)!;
   const {
     key: start,
@@ -62,13 +68,13 @@ function missingEntry(read: Act, acts: readonly Act[]): Finding | undefined {
     const key = changedKeys(write).find((key) => isCovered(key) && !keys.includes(key));
     if (created > revision || key === undefined) continue;
     if (acts.some((act) => mayDelete(act, key, created, revision))) continue;
-    const sentence = `The result lacks ${key}, which ${who(write)} wrote at revision ${created}. No request can have deleted it by revision ${revision}.`;
+    const sentence = `The result lacks ${key}, which ${describeProcess(write)} wrote at revision ${created}. No request can have deleted it by revision ${revision}.`;
     return { pattern: 'lost write', sentences: [sentence] };
   }
   return undefined;
 }
 
-function mayDelete(act: Act, key: string, from: number, until: number): boolean {
+function mayDelete(act: ObservedOperation, key: string, from: number, until: number): boolean {
   const request = requestOf(act);
   if (request.f !== 'etcd.txn') return request.f === 'etcd.revoke';
   const revision = responseOf(act)?.revision;
@@ -79,16 +85,16 @@ function mayDelete(act: Act, key: string, from: number, until: number): boolean 
   );
 }
 
-function replaces(act: Act, { key, revision }: EtcdEntry, until: number): boolean {
+function replaces(act: ObservedOperation, { key, revision }: EtcdEntry, until: number): boolean {
   const created = createdBy(act);
   return created !== undefined && created > revision && created <= until && changedKeys(act).includes(key);
 }
 
-function createdBy(act: Act): number | undefined {
+function createdBy(act: ObservedOperation): number | undefined {
   return changedKeys(act).length > 0 ? responseOf(act)!.revision : undefined;
 }
 
-function changedKeys(act: Act): readonly string[] {
+function changedKeys(act: ObservedOperation): readonly string[] {
   const [request, response] = [requestOf(act), responseOf(act)];
   if (request.f !== 'etcd.txn' || response === undefined) return [];
   return request.value[response.failed ? 'else' : 'then'].flatMap((step, at) =>

@@ -8,15 +8,15 @@ import type { CheckResult } from '../../checkers/types.ts';
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 
-interface Kept {
+interface RetainedOperation {
   readonly invocation: Op;
   completion?: Op;
 }
 
 /** Operations kept on each side of the violation. */
-const AROUND = 20_000;
+const NEARBY_OPERATIONS = 20_000;
 /** Earlier operations kept of each kind: possible writers, and operations of unknown outcome. */
-const EARLIER = 10_000;
+const EARLIER_OPERATIONS = 10_000;
 /** A node's status is kept if it was recorded at most this long before the violation; nanoseconds. */
 const STATUS_AGE = 2e9;
 
@@ -29,11 +29,11 @@ export class Excerpt {
   readonly #values: readonly Json[];
   readonly #around: number;
   readonly #others: Op[] = [];
-  readonly #open = new Map<ProcessId, Kept>();
-  readonly #required: Kept[] = [];
-  #writers: Kept[] = [];
-  #unknown: Kept[] = [];
-  #recent: Kept[] = [];
+  readonly #open = new Map<ProcessId, RetainedOperation>();
+  readonly #required: RetainedOperation[] = [];
+  #writers: RetainedOperation[] = [];
+  #unknown: RetainedOperation[] = [];
+  #recent: RetainedOperation[] = [];
   #after = 0;
   #elsewhere = 0;
 
@@ -50,7 +50,7 @@ export class Excerpt {
   }
 
   /** Returns undefined unless a segmented check found a counterexample. */
-  static of(checks: readonly CheckResult[], around = AROUND): Excerpt | undefined {
+  static of(checks: readonly CheckResult[], around = NEARBY_OPERATIONS): Excerpt | undefined {
     const found = checks.find(({ checker }) => checker === 'linearizable');
     const details = found?.details as unknown as LinearizableDetails | null | undefined;
     const first = details?.segmented && details.keys[0];
@@ -65,8 +65,8 @@ export class Excerpt {
       if (kept === undefined) return;
       kept.completion = op;
       this.#open.delete(op.process);
-    } else if ((op.key ?? '') === this.#key) this.#invoked(op);
-    else if (this.#elsewhere < EARLIER && this.#values.includes(writtenBy(op) ?? NaN)) {
+    } else if ((op.key ?? '') === this.#key) this.#onInvocation(op);
+    else if (this.#elsewhere < EARLIER_OPERATIONS && this.#values.includes(writtenBy(op) ?? NaN)) {
       this.#elsewhere++;
       this.#others.push(op);
     }
@@ -81,14 +81,14 @@ export class Excerpt {
       .sort((a, b) => a.index - b.index);
   }
 
-  #invoked(invocation: Op): void {
+  #onInvocation(invocation: Op): void {
     const kept = { invocation };
     if (invocation.index < this.#blocked) {
       if (this.#recent.length >= 2 * this.#around) this.#thinOut();
     } else if (this.#after++ >= this.#around) {
       // Far from the violation, keep only possible writers. Keeping some reads but not others could hide a read that
       // contradicts the explanation.
-      if (!this.#mayHaveWritten(invocation) || this.#required.length >= EARLIER) return;
+      if (!this.#mayHaveWritten(invocation) || this.#required.length >= EARLIER_OPERATIONS) return;
       this.#required.push(kept);
       this.#open.set(invocation.process, kept);
       return;
@@ -103,8 +103,8 @@ export class Excerpt {
       else if (this.#mayHaveWritten(kept.invocation)) this.#writers.push(kept);
       else if ((kept.completion?.type ?? 'info') === 'info') this.#unknown.push(kept);
     }
-    this.#writers = this.#writers.slice(-EARLIER);
-    this.#unknown = this.#unknown.slice(-EARLIER);
+    this.#writers = this.#writers.slice(-EARLIER_OPERATIONS);
+    this.#unknown = this.#unknown.slice(-EARLIER_OPERATIONS);
   }
 
   /** Matches substrings too, because a string built by appends contains the argument of each append. */

@@ -3,9 +3,9 @@ import { reasonLine, type NodesDetails } from '../../checkers/run/nodes.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { moment } from '../words/text.ts';
 import type { Period } from './power-losses.ts';
-import type { Finding } from './say.ts';
+import type { ViolationText } from './say.ts';
 
-const CAUSES: Readonly<Record<string, string>> = {
+const STOP_CAUSES: Readonly<Record<string, string>> = {
   crash: 'a crash',
   'power-loss': 'a power loss',
   shutdown: 'a shutdown',
@@ -14,7 +14,7 @@ const CAUSES: Readonly<Record<string, string>> = {
 
 export function explainFailedRestart(
   checks: readonly CheckResult[],
-): (Finding & { readonly period: Period }) | undefined {
+): (ViolationText & { readonly period: Period }) | undefined {
   const check = checks.find(({ checker, verdict }) => checker === 'nodes' && verdict === 'invalid');
   const end = (check?.details as NodesDetails | undefined)?.ended.find(({ failedRestart }) => failedRestart);
   if (end?.failedRestart === undefined) return undefined;
@@ -25,7 +25,7 @@ export function explainFailedRestart(
     pattern: 'failed restart',
     period: { from: faultTime, until: time },
     sentences: [
-      `${node} was stopped by ${CAUSES[fault] ?? fault} that was requested at ${at(faultTime)}, and its restart was requested at ${at(restartTime)}.`,
+      `${node} was stopped by ${STOP_CAUSES[fault] ?? fault} that was requested at ${at(faultTime)}, and its restart was requested at ${at(restartTime)}.`,
       `It exited at ${at(time)}: ${reasonLine(reason)}`,
       `No fault made its disk fail during the restart, and no bit was flipped in its files. Its data is in nodes/${node}/data.`,
     ],

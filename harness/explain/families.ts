@@ -2,26 +2,26 @@
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import type { Subject } from './about.ts';
-import type { Act } from './act.ts';
-import { counterIn } from './counters.ts';
-import { etcdIn, etcdResult } from './etcd.ts';
-import { idIn } from './ids.ts';
-import { fencedIn, mutexIn, ownedIn, permitsIn } from './locks.ts';
-import { logIn } from './logs.ts';
-import { queueIn, type Order } from './queues.ts';
-import { mismatchIn, sightIn } from './registers.ts';
-import { completedAt, type Finding } from './say.ts';
-import { setIn } from './sets.ts';
-import { textIn } from './texts.ts';
-import { transactionIn } from './transactions.ts';
+import type { ObservedOperation } from './act.ts';
+import { explainCounter } from './counters.ts';
+import { explainEtcd, etcdResult } from './etcd.ts';
+import { explainDuplicateId } from './ids.ts';
+import { explainFencedMutex, explainMutex, explainOwnedMutex, explainSemaphore } from './locks.ts';
+import { explainLog } from './logs.ts';
+import { explainQueue, type Order } from './queues.ts';
+import { explainMismatch, explainObservation } from './registers.ts';
+import { completedAt, type ViolationText } from './say.ts';
+import { explainSet } from './sets.ts';
+import { explainText } from './texts.ts';
+import { explainTransaction } from './transactions.ts';
 import { shown } from './value.ts';
 import { seenBy, versionsOf } from './versions.ts';
 
 interface Family {
   /** Describes the result, such as `read 7 from n2`. `at` is the phrase that gives the node and time. */
-  did(last: Act, at: string): string | undefined;
+  did(last: ObservedOperation, at: string): string | undefined;
   /** Returns the first explanation that applies, or undefined. */
-  find(subject: Subject): Finding | undefined;
+  find(subject: Subject): ViolationText | undefined;
 }
 
 const register: Family = {
@@ -36,18 +36,18 @@ const register: Family = {
   find(subject) {
     const { last, acts, about } = subject;
     const versions = versionsOf(acts, about.initial);
-    if (last.outcome === 'mismatch') return mismatchIn(last, expectedBy(last), versions);
+    if (last.outcome === 'mismatch') return explainMismatch(last, expectedBy(last), versions);
     const saw = seenBy(last);
     if (saw === undefined) return undefined;
     const isText = acts.some(({ f }) => f === 'append');
-    if (isText && typeof saw === 'string') return textIn(saw, subject);
-    return sightIn({ act: last, saw }, versions, about);
+    if (isText && typeof saw === 'string') return explainText(saw, subject);
+    return explainObservation({ act: last, saw }, versions, about);
   },
 };
 
 const text: Family = {
   did: ({ process, result }, at) => `process ${process} read ${shown(result ?? '')}${at}`,
-  find: (subject) => textIn(typeof subject.last.result === 'string' ? subject.last.result : '', subject),
+  find: (subject) => explainText(typeof subject.last.result === 'string' ? subject.last.result : '', subject),
 };
 
 const transactions: Family = {
@@ -55,7 +55,7 @@ const transactions: Family = {
     f === 'txn'
       ? `process ${process}'s transaction returned ${shown(result)}${at}`
       : `process ${process} read ${shown(result)}${at}`,
-  find: (subject) => transactionIn(subject, (register) => memberOf(subject.about.initial, register)),
+  find: (subject) => explainTransaction(subject, (register) => memberOf(subject.about.initial, register)),
 };
 
 const set: Family = {
@@ -64,7 +64,7 @@ const set: Family = {
       return `process ${process} was told${at} that the set ${result === true ? 'has' : 'lacks'} ${shown(value)}`;
     return `process ${process} read ${isList(result) && result.length > 0 ? shown(result) : 'an empty set'}${at}`;
   },
-  find: setIn,
+  find: explainSet,
 };
 
 const log: Family = {
@@ -74,17 +74,17 @@ const log: Family = {
     const from = typeof value === 'number' && value > 0 ? ` from offset ${value} on` : '';
     return `process ${process} read ${isList(result) && result.length > 0 ? shown(result) : 'no entry'}${from}${at}`;
   },
-  find: logIn,
+  find: explainLog,
 };
 
 const counter: Family = {
   did: ({ process, result }, at) => `process ${process} read ${shown(result)}${at}`,
-  find: counterIn,
+  find: explainCounter,
 };
 
 const ids: Family = {
   did: ({ process, result }, at) => `process ${process} was given the id ${shown(result)}${at}`,
-  find: idIn,
+  find: explainDuplicateId,
 };
 
 function queue(name: string, order: Order): Family {
@@ -93,7 +93,7 @@ function queue(name: string, order: Order): Family {
       result === null
         ? `process ${process} found the ${name} empty${at}`
         : `process ${process} ${f === 'pop' ? 'popped' : 'dequeued'} ${shown(result)}${at}`,
-    find: (subject) => queueIn(subject, order),
+    find: (subject) => explainQueue(subject, order),
   };
 }
 
@@ -113,7 +113,7 @@ const permits: Family = {
     return `process ${process} ${f}d ${count} ${count === 1 ? 'permit' : 'permits'}${at}`;
   },
   find: (subject) =>
-    permitsIn(subject, typeof subject.about.initial === 'number' ? subject.about.initial : 1),
+    explainSemaphore(subject, typeof subject.about.initial === 'number' ? subject.about.initial : 1),
 };
 
 const FAMILIES: { readonly [model: string]: Family } = {
@@ -122,7 +122,7 @@ const FAMILIES: { readonly [model: string]: Family } = {
   kv: register,
   'string-append': text,
   'multi-register': transactions,
-  etcd: { did: etcdResult, find: etcdIn },
+  etcd: { did: etcdResult, find: explainEtcd },
   log,
   set,
   counter,
@@ -135,10 +135,10 @@ const FAMILIES: { readonly [model: string]: Family } = {
   'unordered-queue': queue('queue', 'any'),
   'priority-queue': queue('queue', 'least'),
   stack: queue('stack', 'lifo'),
-  mutex: lock(mutexIn),
-  'owned-mutex': lock((subject) => ownedIn(subject, false)),
-  'reentrant-mutex': lock((subject) => ownedIn(subject, true)),
-  'fenced-mutex': lock(fencedIn),
+  mutex: lock(explainMutex),
+  'owned-mutex': lock((subject) => explainOwnedMutex(subject, false)),
+  'reentrant-mutex': lock((subject) => explainOwnedMutex(subject, true)),
+  'fenced-mutex': lock(explainFencedMutex),
   semaphore: permits,
 };
 
@@ -148,11 +148,11 @@ export function familyOf(model: string): Family | undefined {
 }
 
 /** Formats the node and time of a response, such as ` from n2 at 12.034 s`. */
-export function whereAndWhen(act: Act): string {
+export function formatNodeAndTime(act: ObservedOperation): string {
   return `${act.node === undefined ? '' : ` from ${act.node}`}${completedAt(act)}`;
 }
 
-function expectedBy({ value }: Act): Json {
+function expectedBy({ value }: ObservedOperation): Json {
   return isList(value) ? value[0]! : value;
 }
 

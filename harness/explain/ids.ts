@@ -1,9 +1,9 @@
 /** Explains a duplicate id from an id generator. */
 import type { Subject } from './about.ts';
-import { who, type Finding } from './say.ts';
+import { describeProcess, type ViolationText } from './say.ts';
 import { isSame, shown } from './value.ts';
 
-export function idIn({ last, acts }: Subject): Finding | undefined {
+export function explainDuplicateId({ last, acts }: Subject): ViolationText | undefined {
   const other = acts.find(
     (act) =>
       act !== last &&
@@ -15,6 +15,6 @@ export function idIn({ last, acts }: Subject): Finding | undefined {
   if (other === undefined) return undefined;
   return {
     pattern: 'duplicate id',
-    sentences: [`${shown(last.result)} was also returned to ${who(other)}.`],
+    sentences: [`${shown(last.result)} was also returned to ${describeProcess(other)}.`],
   };
 }

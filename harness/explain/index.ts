@@ -10,17 +10,17 @@ import { explanationOf } from '../../checkers/transactions/explain.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { readMeant, type Reading } from '../interpret/read-meant.ts';
-import { actOf, type Act } from './act.ts';
+import { readMeant, type TranslatedReadOptions } from '../interpret/read-meant.ts';
+import { actOf, type ObservedOperation } from './act.ts';
 import { CheckExplainer } from './checks/index.ts';
 import { Excerpt } from './excerpt.ts';
 import { explainFailedRestart } from './failed-restart.ts';
 import { LostExplainer } from './lost/index.ts';
 import { LostUpdates } from './lost/updates.ts';
-import { familyOf, whereAndWhen } from './families.ts';
+import { familyOf, formatNodeAndTime } from './families.ts';
 import { periodOf, powerLossSentences, WHOLE_RUN, type Period } from './power-losses.ts';
-import type { Finding } from './say.ts';
-import { Scene } from './scene.ts';
+import type { ViolationText } from './say.ts';
+import { ViolationContext } from './scene.ts';
 import { surroundingsOf } from './surroundings.ts';
 import { shown } from './value.ts';
 
@@ -38,7 +38,7 @@ export interface ExplainOptions {
   readonly leaderRole?: string;
 }
 
-const GENERAL: Finding = {
+const GENERAL_EXPLANATION: ViolationText = {
   pattern: 'no order explains it',
   sentences: ['No order of the operations that respects real time produces this result.'],
 };
@@ -48,7 +48,7 @@ const WITHOUT_KEYS = 'multi-register';
 
 /** Explains a linearizability violation in a second pass over the history. */
 export class Explainer {
-  readonly #scene: Scene;
+  readonly #scene: ViolationContext;
   readonly #details: LinearizableDetails;
   readonly #key: KeyDetails;
   readonly #options: ExplainOptions;
@@ -56,7 +56,7 @@ export class Explainer {
   private constructor(details: LinearizableDetails, key: KeyDetails, options: ExplainOptions) {
     this.#details = details;
     this.#key = key;
-    this.#scene = new Scene(objectOf(key, details));
+    this.#scene = new ViolationContext(objectOf(key, details));
     this.#options = options;
   }
 
@@ -91,18 +91,18 @@ export class Explainer {
     const acts = scene.happenings.map(actOf).map((act) => ({ ...act, isInProof: proof.has(act.op) }));
     const last = acts.find(({ op }) => op === blocked)!;
     const family = familyOf(this.#details.model);
-    const at = whereAndWhen(last);
+    const at = formatNodeAndTime(last);
     const { description } = operations.find(({ invoke }) => invoke === blocked)!;
     const did = family?.did(last, at) ?? `process ${last.process} got the result ${description}${at}`;
     const about = {
       initial: initialOf(this.#details.initial),
       isOurs: scene.isOurs,
       finalReads: scene.finalReads,
-      crashBetween: (write: Act, read: Act) =>
+      crashBetween: (write: ObservedOperation, read: ObservedOperation) =>
         stopBetween(scene.faults, write.node, write.end, read.end)?.index,
       elsewhere: (value: Json) => scene.elsewhere(value),
     };
-    const { pattern, sentences } = family?.find({ last, acts, about }) ?? GENERAL;
+    const { pattern, sentences } = family?.find({ last, acts, about }) ?? GENERAL_EXPLANATION;
     const key = objectOf(this.#key, this.#details) ?? '';
     const where = key === '' ? '' : `key ${shown(key)}: `;
     const around = surroundingsOf(this.#key.counterexample!, scene, this.#options.leaderRole);
@@ -148,15 +148,15 @@ export async function explainFile(
   return { pattern, sentences: [...sentences, ...powerLossSentences(checks, period)] };
 }
 
-type Placed = Explanation & { readonly period?: Period };
+type TimedExplanation = Explanation & { readonly period?: Period };
 
 /** Rereads the history with the options that the judge used, and explains the violation. */
 async function explainViolation(
   file: string,
   checks: readonly CheckResult[],
-  reading: Reading = {},
+  reading: TranslatedReadOptions = {},
   options: ExplainOptions = {},
-): Promise<Placed | undefined> {
+): Promise<TimedExplanation | undefined> {
   const invalid = checks.filter(({ verdict }) => verdict === 'invalid');
   const check = invalid.find(({ checker }) => checker === 'durability') ?? invalid[0];
   if (check === undefined) return undefined;
@@ -169,7 +169,11 @@ async function explainViolation(
   return { ...explainer.finish(), period: explainer.period };
 }
 
-async function explainCheck(file: string, check: CheckResult, reading: Reading): Promise<Placed> {
+async function explainCheck(
+  file: string,
+  check: CheckResult,
+  reading: TranslatedReadOptions,
+): Promise<TimedExplanation> {
   if (check.checker === 'transactions') {
     const anomaly = (check.details as TransactionsDetails).broken[0]!;
     return { ...explanationOf(anomaly), period: periodOf(anomaly.transactions) };

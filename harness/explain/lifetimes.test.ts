@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { actOf } from './act.ts';
-import { overlapping } from './lifetimes.ts';
-import { Scene } from './scene.ts';
+import { explainOverlappingValues } from './lifetimes.ts';
+import { ViolationContext } from './scene.ts';
 import { historyOf } from './testing/explained.ts';
 import { versionsOf } from './versions.ts';
 
@@ -12,11 +12,11 @@ const HISTORY =
 test.each([1, 2])(
   'the explanation of two values at once cites op %d if the counterexample lists it',
   (read) => {
-    const scene = new Scene('');
+    const scene = new ViolationContext('');
     for (const op of historyOf(HISTORY.split('; '))) scene.push(op);
     const proof = [0, read, 3, 6, 9];
     const acts = scene.happenings.map(actOf).map((act) => ({ ...act, isInProof: proof.includes(act.op) }));
-    const { sentences } = overlapping({ act: acts.at(-1)!, saw: 60 }, versionsOf(acts, null))!;
+    const { sentences } = explainOverlappingValues({ act: acts.at(-1)!, saw: 60 }, versionsOf(acts, null))!;
     const cited = [...sentences.join(' ').matchAll(/\(op (\d+)\)/g)].map(([, op]) => Number(op));
     expect(cited).toEqual([read, 9, 6, 3]);
   },

@@ -5,33 +5,36 @@
  * invocation precedes that completion, the value is present at some moment between the two.
  */
 import type { Json } from '../../history/op.ts';
-import { mayCount, type Act } from './act.ts';
-import { whose, type Finding } from './say.ts';
+import { mayCount, type ObservedOperation } from './act.ts';
+import { describeOperation, type ViolationText } from './say.ts';
 import { isSame, shown, textOf } from './value.ts';
-import { makersOf, type ValueObservation, type Versions } from './versions.ts';
+import { possibleWriters, type ValueObservation, type Versions } from './versions.ts';
 
 /** The operations that bound the interval in which a value was present. */
 interface Lifetime {
   readonly value: Json;
-  readonly firstOver: Act;
-  readonly lastBegun: Act;
+  readonly firstOver: ObservedOperation;
+  readonly lastBegun: ObservedOperation;
 }
 
-export function overlapping({ act: last }: ValueObservation, versions: Versions): Finding | undefined {
+export function explainOverlappingValues(
+  { act: last }: ValueObservation,
+  versions: Versions,
+): ViolationText | undefined {
   // The value after an append is not just its argument, so this analysis does not apply.
   if (versions.changes.some(({ act }) => act.f === 'append')) return undefined;
   // Try the operations of the counterexample first, so that the sentences cite the same operations as the table.
   const listed = lifetimes(last, versions, ({ isInProof }) => isInProof === true);
   return (
-    overlapIn(listed, last) ??
-    overlapIn(
+    findOverlap(listed, last) ??
+    findOverlap(
       lifetimes(last, versions, () => true),
       last,
     )
   );
 }
 
-function overlapIn(lives: readonly Lifetime[], last: Act): Finding | undefined {
+function findOverlap(lives: readonly Lifetime[], last: ObservedOperation): ViolationText | undefined {
   // The values that were certainly present throughout some interval. The value whose interval ends at the failing
   // operation comes first.
   const whole = lives
@@ -44,33 +47,37 @@ function overlapIn(lives: readonly Lifetime[], last: Act): Finding | undefined {
       const [one, two] = [firstOver.end, lastBegun.op];
       return one < two ? one < until && from < two : from < two && one < until;
     });
-    if (other !== undefined) return finding(all, other);
+    if (other !== undefined) return describeOverlap(all, other);
   }
   return undefined;
 }
 
-function finding(all: Lifetime, other: Lifetime): Finding {
+function describeOverlap(all: Lifetime, other: Lifetime): ViolationText {
   const [value, second] = [shown(all.value), shown(other.value)];
   const isWhole = other.firstOver.end < other.lastBegun.op;
   const when = isWhole
-    ? `from the end of ${whose(other.firstOver)} to the beginning of ${whose(other.lastBegun)}`
+    ? `from the end of ${describeOperation(other.firstOver)} to the beginning of ${describeOperation(other.lastBegun)}`
     : other.firstOver === other.lastBegun
-      ? `during ${whose(other.firstOver)}`
-      : `at some moment between the beginning of ${whose(other.lastBegun)} and the end of ${whose(other.firstOver)}`;
+      ? `during ${describeOperation(other.firstOver)}`
+      : `at some moment between the beginning of ${describeOperation(other.lastBegun)} and the end of ${describeOperation(other.firstOver)}`;
   return {
     pattern: 'two values at once',
     sentences: [
-      `${value} was written only once, so it must have been the current value from the end of ${whose(all.firstOver)} to the beginning of ${whose(all.lastBegun)}.`,
+      `${value} was written only once, so it must have been the current value from the end of ${describeOperation(all.firstOver)} to the beginning of ${describeOperation(all.lastBegun)}.`,
       `But ${second}, also written only once, must have been the current value within that period: ${when}.`,
     ],
   };
 }
 
 /** Returns the lifetime of each value that exactly one operation wrote, as far as the operations that `mayCite` accepts show it. */
-function lifetimes(last: Act, versions: Versions, mayCite: (act: Act) => boolean): readonly Lifetime[] {
+function lifetimes(
+  last: ObservedOperation,
+  versions: Versions,
+  mayCite: (act: ObservedOperation) => boolean,
+): readonly Lifetime[] {
   const { changes, sights, initial } = versions;
-  const by = new Map<string, { value: Json; acts: Act[] }>();
-  const add = (value: Json, act: Act): void => {
+  const by = new Map<string, { value: Json; acts: ObservedOperation[] }>();
+  const add = (value: Json, act: ObservedOperation): void => {
     if (act.op > last.end || !mayCite(act)) return;
     const held = by.get(textOf(value)) ?? { value, acts: [] };
     by.set(textOf(value), held);
@@ -87,8 +94,8 @@ function lifetimes(last: Act, versions: Versions, mayCite: (act: Act) => boolean
   });
 }
 
-/** Counts the possible writers of `value`, including `last`, which `makersOf` omits but may be a compare-and-set. */
-function writersOf(value: Json, versions: Versions, last: Act): number {
+/** Counts the possible writers of `value`, including `last`, which `possibleWriters` omits but may be a compare-and-set. */
+function writersOf(value: Json, versions: Versions, last: ObservedOperation): number {
   const own = versions.changes.some(({ act, to }) => act === last && mayCount(act) && isSame(to, value));
-  return makersOf(value, versions, last).length + (own ? 1 : 0);
+  return possibleWriters(value, versions, last).length + (own ? 1 : 0);
 }

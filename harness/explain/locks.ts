@@ -1,36 +1,42 @@
 /** Explains why a lock or permit cannot have been acquired or released. */
 import type { Subject } from './about.ts';
-import { endOf, isBefore, latest, mayCount, type Act } from './act.ts';
-import { since, times, who, whose, type Finding } from './say.ts';
+import { endOf, isBefore, latest, mayCount, type ObservedOperation } from './act.ts';
+import {
+  describeAcknowledgement,
+  formatTimes,
+  describeProcess,
+  describeOperation,
+  type ViolationText,
+} from './say.ts';
 
 /** A lock that any process may release. */
-export function mutexIn({ last, acts }: Subject): Finding | undefined {
+export function explainMutex({ last, acts }: Subject): ViolationText | undefined {
   const { gains, drops } = movesOf(acts, last);
   const [gained, dropped] = [endOf(gains), endOf(drops)];
   if (last.f === 'acquire') {
     const holder = latest(gains.filter((act) => isSure(act, last) && dropped < Math.min(act.op, last.op)));
-    if (holder !== undefined) return held(holder, last, 'no release was in progress after that');
+    if (holder !== undefined) return describeHeldLock(holder, last, 'no release was in progress after that');
     const [given, back] = [gains.filter((act) => isSure(act, last)).length + 1, drops.length];
     if (given <= back + 1) return undefined;
-    const sentence = `Including this operation, the lock had been acquired ${times(given)}, and ${back === 0 ? 'never released' : `released at most ${times(back)}`}.`;
+    const sentence = `Including this operation, the lock had been acquired ${formatTimes(given)}, and ${back === 0 ? 'never released' : `released at most ${formatTimes(back)}`}.`;
     return { pattern: 'lock given twice', sentences: [sentence] };
   }
   const freed = latest(drops.filter((act) => isSure(act, last) && gained < Math.min(act.op, last.op)));
   if (freed !== undefined) {
-    const sentence = `The lock was free: ${whose(freed)} was ${since(freed, last)}, and no acquire was in progress after that.`;
+    const sentence = `The lock was free: ${describeOperation(freed)} was ${describeAcknowledgement(freed, last)}, and no acquire was in progress after that.`;
     return { pattern: 'release of a free lock', sentences: [sentence] };
   }
   const [back, given] = [drops.filter((act) => isSure(act, last)).length + 1, gains.length];
   if (back <= given) return undefined;
-  const sentence = `Including this operation, the lock had been released ${times(back)}, and ${given === 0 ? 'no operation had acquired it' : `acquired at most ${times(given)}`}.`;
+  const sentence = `Including this operation, the lock had been released ${formatTimes(back)}, and ${given === 0 ? 'no operation had acquired it' : `acquired at most ${formatTimes(given)}`}.`;
   return { pattern: 'release of a free lock', sentences: [sentence] };
 }
 
 /** A lock that only its holder may release. The holder may acquire the lock again only if `isReentrant`. */
-export function ownedIn({ last, acts }: Subject, isReentrant: boolean): Finding | undefined {
+export function explainOwnedMutex({ last, acts }: Subject, isReentrant: boolean): ViolationText | undefined {
   const { gains, drops } = movesOf(acts, last);
-  const counts = new Map<Act['process'], number>();
-  const count = (acts: readonly Act[], by: number): void => {
+  const counts = new Map<ObservedOperation['process'], number>();
+  const count = (acts: readonly ObservedOperation[], by: number): void => {
     for (const { process } of acts) counts.set(process, (counts.get(process) ?? 0) + by);
   };
   count(
@@ -38,7 +44,7 @@ export function ownedIn({ last, acts }: Subject, isReentrant: boolean): Finding 
     1,
   );
   count(drops, -1);
-  const holds = (process: Act['process']): number => counts.get(process) ?? 0;
+  const holds = (process: ObservedOperation['process']): number => counts.get(process) ?? 0;
   if (last.f === 'acquire') {
     const holders = gains.filter(
       (act) => isSure(act, last) && holds(act.process) > 0 && (act.process !== last.process || !isReentrant),
@@ -46,7 +52,7 @@ export function ownedIn({ last, acts }: Subject, isReentrant: boolean): Finding 
     const holder = latest(holders);
     return (
       holder &&
-      held(
+      describeHeldLock(
         holder,
         last,
         `process ${holder.process} had not released it${isReentrant ? ' as often as it had acquired it' : ''}`,
@@ -62,20 +68,20 @@ export function ownedIn({ last, acts }: Subject, isReentrant: boolean): Finding 
   const why =
     mine === 0
       ? `Process ${last.process} had never acquired the lock`
-      : `Process ${last.process} did not hold the lock: it had acquired it ${times(mine)} and released it ${times(back)} before`;
+      : `Process ${last.process} did not hold the lock: it had acquired it ${formatTimes(mine)} and released it ${formatTimes(back)} before`;
   return {
     pattern: "release of another's lock",
     sentences: [
       `${why}.`,
-      ...(holder === undefined ? [] : [`The lock had been acquired by ${who(holder)}.`]),
+      ...(holder === undefined ? [] : [`The lock had been acquired by ${describeProcess(holder)}.`]),
     ],
   };
 }
 
 /** A lock with increasing fencing tokens. */
-export function fencedIn(subject: Subject): Finding | undefined {
+export function explainFencedMutex(subject: Subject): ViolationText | undefined {
   const { last, acts } = subject;
-  const found = ownedIn(subject, false);
+  const found = explainOwnedMutex(subject, false);
   if (found !== undefined || typeof last.result !== 'number') return found;
   const token = last.result;
   const other = latest(
@@ -90,12 +96,12 @@ export function fencedIn(subject: Subject): Finding | undefined {
     ),
   );
   if (other === undefined) return undefined;
-  const sentence = `Token ${String(other.result)} had already been returned to ${who(other)}, and tokens must increase.`;
+  const sentence = `Token ${String(other.result)} had already been returned to ${describeProcess(other)}, and tokens must increase.`;
   return { pattern: 'token went back', sentences: [sentence] };
 }
 
 /** A semaphore with `permits` permits in total. */
-export function permitsIn({ last, acts }: Subject, permits: number): Finding | undefined {
+export function explainSemaphore({ last, acts }: Subject, permits: number): ViolationText | undefined {
   const { gains, drops } = movesOf(acts, last);
   const [sureOut, mayBack] = [sum(gains.filter((act) => isSure(act, last))), sum(drops)];
   if (last.f === 'acquire') {
@@ -106,7 +112,7 @@ export function permitsIn({ last, acts }: Subject, permits: number): Finding | u
       pattern: 'too many permits',
       sentences: [
         `Including this operation, at least ${out} permits were held, but the semaphore has only ${permits}.`,
-        ...(holder === undefined ? [] : [`The previous permit was acquired by ${who(holder)}.`]),
+        ...(holder === undefined ? [] : [`The previous permit was acquired by ${describeProcess(holder)}.`]),
       ],
     };
   }
@@ -116,20 +122,20 @@ export function permitsIn({ last, acts }: Subject, permits: number): Finding | u
   return { pattern: 'too many permits back', sentences: [sentence] };
 }
 
-function held(holder: Act, last: Act, still: string): Finding {
+function describeHeldLock(holder: ObservedOperation, last: ObservedOperation, still: string): ViolationText {
   return {
     pattern: 'lock given twice',
     sentences: [
-      `${isBefore(holder, last) ? 'The lock was held' : 'Another process also got the lock'}: ${whose(holder)} was ${since(holder, last)}, and ${still}.`,
+      `${isBefore(holder, last) ? 'The lock was held' : 'Another process also got the lock'}: ${describeOperation(holder)} was ${describeAcknowledgement(holder, last)}, and ${still}.`,
     ],
   };
 }
 
 /** Returns the other acquires and releases that may have taken effect by the time `last` ended. */
 function movesOf(
-  acts: readonly Act[],
-  last: Act,
-): { readonly gains: readonly Act[]; readonly drops: readonly Act[] } {
+  acts: readonly ObservedOperation[],
+  last: ObservedOperation,
+): { readonly gains: readonly ObservedOperation[]; readonly drops: readonly ObservedOperation[] } {
   const others = acts.filter((act) => act !== last && mayCount(act) && act.op < last.end);
   return {
     gains: others.filter(({ f }) => f === 'acquire'),
@@ -138,9 +144,10 @@ function movesOf(
 }
 
 /** Returns whether `act` had certainly taken effect by the time `last` ended. */
-function isSure(act: Act, last: Act): boolean {
+function isSure(act: ObservedOperation, last: ObservedOperation): boolean {
   return act.outcome === 'ok' && act.end < last.end;
 }
 
-const amountOf = ({ value }: Act): number => (typeof value === 'number' ? value : 1);
-const sum = (acts: readonly Act[]): number => acts.reduce((total, act) => total + amountOf(act), 0);
+const amountOf = ({ value }: ObservedOperation): number => (typeof value === 'number' ? value : 1);
+const sum = (acts: readonly ObservedOperation[]): number =>
+  acts.reduce((total, act) => total + amountOf(act), 0);

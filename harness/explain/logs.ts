@@ -1,15 +1,15 @@
 /** Explains why a log cannot have returned an offset or contained the entries that were read. */
 import { isList } from '../../history/json.ts';
 import type { Subject } from './about.ts';
-import { isBefore, latest, mayCount, type Act } from './act.ts';
-import { who, type Finding } from './say.ts';
-import { sequenceIn } from './sequences.ts';
+import { isBefore, latest, mayCount, type ObservedOperation } from './act.ts';
+import { describeProcess, type ViolationText } from './say.ts';
+import { explainSequence } from './sequences.ts';
 import { isSame } from './value.ts';
 
-export function logIn({ last, acts }: Subject): Finding | undefined {
+export function explainLog({ last, acts }: Subject): ViolationText | undefined {
   const adders = acts.filter(({ f }) => f === 'append');
-  if (last.f === 'append') return offsetIn(last, adders) ?? beyondRead(last, acts);
-  return sequenceIn({
+  if (last.f === 'append') return explainOffset(last, adders) ?? beyondRead(last, acts);
+  return explainSequence({
     last,
     adders,
     resets: [],
@@ -24,11 +24,14 @@ export function logIn({ last, acts }: Subject): Finding | undefined {
 }
 
 /** Returns the offset that an append returned. A result that equals the appended value is not treated as an offset. */
-function offsetOf({ outcome, value, result }: Act): number | undefined {
+function offsetOf({ outcome, value, result }: ObservedOperation): number | undefined {
   return outcome === 'ok' && typeof result === 'number' && !isSame(value, result) ? result : undefined;
 }
 
-function offsetIn(last: Act, adders: readonly Act[]): Finding | undefined {
+function explainOffset(
+  last: ObservedOperation,
+  adders: readonly ObservedOperation[],
+): ViolationText | undefined {
   const offset = offsetOf(last);
   if (offset === undefined) return undefined;
   const others = adders.filter((act) => act !== last && mayCount(act) && act.op < last.end);
@@ -36,13 +39,13 @@ function offsetIn(last: Act, adders: readonly Act[]): Finding | undefined {
   if (same !== undefined) {
     return {
       pattern: 'offset given twice',
-      sentences: [`Offset ${offset} was also returned to ${who(same)}.`],
+      sentences: [`Offset ${offset} was also returned to ${describeProcess(same)}.`],
     };
   }
   const over = others.filter((act) => act.outcome === 'ok' && isBefore(act, last));
   const beyond = latest(over.filter((act) => (offsetOf(act) ?? -1) > offset));
   if (beyond !== undefined) {
-    const sentence = `Offset ${offsetOf(beyond)} had been returned to ${who(beyond)} before this append began, and offsets must increase.`;
+    const sentence = `Offset ${offsetOf(beyond)} had been returned to ${describeProcess(beyond)} before this append began, and offsets must increase.`;
     return { pattern: 'offset went back', sentences: [sentence] };
   }
   if (offset >= over.length && offset <= others.length) return undefined;
@@ -53,7 +56,7 @@ function offsetIn(last: Act, adders: readonly Act[]): Finding | undefined {
   return { pattern: 'wrong offset', sentences: [sentence] };
 }
 
-function beyondRead(last: Act, acts: readonly Act[]): Finding | undefined {
+function beyondRead(last: ObservedOperation, acts: readonly ObservedOperation[]): ViolationText | undefined {
   const offset = offsetOf(last);
   if (offset === undefined) return undefined;
   const read = latest(
@@ -71,7 +74,7 @@ function beyondRead(last: Act, acts: readonly Act[]): Finding | undefined {
   return {
     pattern: 'offset went back',
     sentences: [
-      `There was already an entry at offset ${offset}: ${who(read)} had read it before this append began.`,
+      `There was already an entry at offset ${offset}: ${describeProcess(read)} had read it before this append began.`,
     ],
   };
 }

@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
-import type { About } from './about.ts';
-import type { Act } from './act.ts';
+import type { ObjectContext } from './about.ts';
+import type { ObservedOperation } from './act.ts';
 import { lostWriteSentence } from './lost-write.ts';
 import type { ValueObservation } from './versions.ts';
 
 /** The sentence for a write that n1 acknowledged at time 0 and that the only final read lacks. */
 function sentence(node: string, seconds: number): string | undefined {
-  const write = { op: 0, end: 1, node: 'n1', invoked: 0, completed: 0 } as Act;
-  const last = { op: 3, end: 4, node, invoked: seconds * 1e9 } as Act;
+  const write = { op: 0, end: 1, node: 'n1', invoked: 0, completed: 0 } as ObservedOperation;
+  const last = { op: 3, end: 4, node, invoked: seconds * 1e9 } as ObservedOperation;
   const sights = [{ act: last, saw: null } as ValueObservation];
-  const about = { finalReads: 2, crashBetween: () => undefined } as unknown as About;
+  const about = { finalReads: 2, crashBetween: () => undefined } as unknown as ObjectContext;
   return lostWriteSentence({ write, last, sights, hasWrite: () => false, lacksWrite: () => true }, about);
 }
 

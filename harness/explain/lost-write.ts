@@ -1,16 +1,16 @@
 /** Distinguishes a write that is lost from one that is only late. */
 import type { Json } from '../../history/op.ts';
-import type { About } from './about.ts';
-import type { Act } from './act.ts';
+import type { ObjectContext } from './about.ts';
+import type { ObservedOperation } from './act.ts';
 import type { ValueObservation } from './versions.ts';
 
 /** For this long after an acknowledgement, in nanoseconds, another node that lacks the write may only be behind. */
 const REPLICATION_LAG = 1e9;
 
 export interface MissedWrite {
-  readonly write: Act;
+  readonly write: ObservedOperation;
   /** The operation that should have seen the write. */
-  readonly last: Act;
+  readonly last: ObservedOperation;
   readonly sights: readonly ValueObservation[];
   /** Whether a value that was read shows that the write survived. */
   hasWrite(saw: Json): boolean;
@@ -24,13 +24,13 @@ export interface MissedWrite {
  */
 export function lostWriteSentence(
   { write, last, sights, hasWrite, lacksWrite }: MissedWrite,
-  about: About,
+  about: ObjectContext,
 ): string | undefined {
   const crash = about.crashBetween(write, last);
   const after = sights.filter(({ act }) => act.end > Math.min(crash ?? Infinity, last.op));
   if (after.some(({ saw }) => hasWrite(saw))) return undefined;
   const { finalReads = Infinity } = about;
-  const mayLag = ({ node, invoked }: Act): boolean =>
+  const mayLag = ({ node, invoked }: ObservedOperation): boolean =>
     crash === undefined &&
     node !== write.node &&
     invoked - (write.completed ?? write.invoked) < REPLICATION_LAG;

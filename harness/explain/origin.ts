@@ -1,23 +1,23 @@
 /** Explains an element that an answer contains although no operation can have put it there. */
-import { mayCount, type Act } from './act.ts';
-import { invokedAt, refused, whose, type Finding } from './say.ts';
+import { mayCount, type ObservedOperation } from './act.ts';
+import { invokedAt, describeFailedWithEffect, describeOperation, type ViolationText } from './say.ts';
 import { shown } from './value.ts';
 
-interface Wording {
+interface OriginWording {
   /** The past participle for the operation, such as `added` or `enqueued`. */
   readonly verb: string;
   /** The noun for the operation, as in the violation's name `early NOUN`. */
   readonly noun: string;
   /** Returns the explanation for an element that no operation tried to add. */
-  never(): Finding;
+  never(): ViolationText;
 }
 
 /** `attempts` are all operations that tried to add the element. Returns undefined if one of them explains `last`. */
 export function impossibleOrigin(
-  attempts: readonly Act[],
-  last: Act,
-  { verb, noun, never }: Wording,
-): Finding | undefined {
+  attempts: readonly ObservedOperation[],
+  last: ObservedOperation,
+  { verb, noun, never }: OriginWording,
+): ViolationText | undefined {
   const inTime = attempts.filter(({ op }) => op < last.end);
   if (inTime.some(mayCount)) return undefined;
   const [failed, late] = [inTime[0], attempts.find(mayCount)];
@@ -27,13 +27,13 @@ export function impossibleOrigin(
       attempts.length === 1
         ? `The only operation that would have ${verb} ${element}`
         : `No ${failed.f} of ${element} had succeeded by then. The first`;
-    return { pattern: 'dirty read', sentences: refused(failed, lead) };
+    return { pattern: 'dirty read', sentences: describeFailedWithEffect(failed, lead) };
   }
   if (late === undefined) return never();
   return {
     pattern: `early ${noun}`,
     sentences: [
-      `${shown(late.value)} was ${verb} only after this operation had completed, by ${whose(late)}${invokedAt(late)}.`,
+      `${shown(late.value)} was ${verb} only after this operation had completed, by ${describeOperation(late)}${invokedAt(late)}.`,
     ],
   };
 }

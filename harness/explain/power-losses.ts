@@ -4,7 +4,7 @@ import type { NodesDetails } from '../../checkers/run/nodes.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { moment, plural } from '../words/text.ts';
 
-const SHOWN = 3;
+const MAX_LISTED = 3;
 
 /** From the first invocation that a proof cites to the response that revealed the violation, in ns. */
 export interface Period {
@@ -37,7 +37,7 @@ export function powerLossSentences(
     | undefined;
   const losses = (details?.losses ?? []).filter((loss) => hasUndone(loss) && loss.time <= until);
   const during = losses.filter(({ time }) => time >= from);
-  const shown = during.length > 0 ? during.slice(0, SHOWN) : losses.slice(-SHOWN);
+  const shown = during.length > 0 ? during.slice(0, MAX_LISTED) : losses.slice(-MAX_LISTED);
   const sentences = shown.map(
     (loss) =>
       `The power loss of ${loss.node} requested at ${moment(loss.time / 1e6)} undid what was not synced: ${describeUndone(loss)}.`,

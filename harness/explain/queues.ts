@@ -1,26 +1,33 @@
 /** Explains why a queue or stack cannot have returned an element, or cannot have been empty. */
 import type { Json } from '../../history/op.ts';
 import type { Subject } from './about.ts';
-import { isBefore, latest, mayCount, type Act } from './act.ts';
+import { isBefore, latest, mayCount, type ObservedOperation } from './act.ts';
 import { impossibleOrigin } from './origin.ts';
-import { since, times, typeHint, who, whose, type Finding } from './say.ts';
+import {
+  describeAcknowledgement,
+  formatTimes,
+  typeHint,
+  describeProcess,
+  describeOperation,
+  type ViolationText,
+} from './say.ts';
 import { isSame, listed, shown, textOf } from './value.ts';
 
 export type Order = 'fifo' | 'lifo' | 'least' | 'any';
 
-interface Moves {
-  readonly last: Act;
-  readonly puts: readonly Act[];
+interface QueueOperations {
+  readonly last: ObservedOperation;
+  readonly puts: readonly ObservedOperation[];
   /** Dequeues or pops that returned an element. */
-  readonly takes: readonly Act[];
+  readonly takes: readonly ObservedOperation[];
   /** Dequeues or pops with an unknown outcome, which may have removed any element. */
-  readonly blind: readonly Act[];
+  readonly blind: readonly ObservedOperation[];
 }
 
-export function queueIn({ last, acts }: Subject, order: Order): Finding | undefined {
+export function explainQueue({ last, acts }: Subject, order: Order): ViolationText | undefined {
   if (last.f !== 'dequeue' && last.f !== 'pop') return undefined;
   const takers = acts.filter((act) => act.f === last.f && act !== last && act.op < last.end);
-  const moves: Moves = {
+  const moves: QueueOperations = {
     last,
     puts: acts.filter(({ f }) => f === 'enqueue' || f === 'push'),
     takes: takers.filter((act) => act.outcome === 'ok' && act.result !== null),
@@ -29,15 +36,15 @@ export function queueIn({ last, acts }: Subject, order: Order): Finding | undefi
   const element = last.result;
   if (element === null) return notEmpty(moves);
   return (
-    outOfNowhere(element, moves) ??
-    takenTwice(element, moves) ??
+    explainImpossibleElement(element, moves) ??
+    explainDuplicateRemoval(element, moves) ??
     (order === 'any' ? undefined : overtaken(element, moves, order))
   );
 }
 
-const putVerb = ({ f }: Act): string => (f === 'pop' ? 'pushed' : 'enqueued');
+const putVerb = ({ f }: ObservedOperation): string => (f === 'pop' ? 'pushed' : 'enqueued');
 
-function outOfNowhere(element: Json, { last, puts }: Moves): Finding | undefined {
+function explainImpossibleElement(element: Json, { last, puts }: QueueOperations): ViolationText | undefined {
   const verb = putVerb(last);
   const attempts = puts.filter(({ value }) => isSame(value, element));
   const values = puts.filter(mayCount).map(({ value }) => value);
@@ -51,35 +58,38 @@ function outOfNowhere(element: Json, { last, puts }: Moves): Finding | undefined
   });
 }
 
-function takenTwice(element: Json, { last, puts, takes }: Moves): Finding | undefined {
+function explainDuplicateRemoval(
+  element: Json,
+  { last, puts, takes }: QueueOperations,
+): ViolationText | undefined {
   // Count only removals that ended before `last`: a later removal may have taken a copy that was added later.
   const before = takes.filter((act) => isSame(act.result, element) && act.end < last.end);
   const own = puts.filter((act) => isSame(act.value, element) && mayCount(act) && act.op < last.end);
   if (before.length < own.length) return undefined;
-  const often = before.length === 1 ? '' : ` ${times(before.length)}, including`;
+  const often = before.length === 1 ? '' : ` ${formatTimes(before.length)}, including`;
   const bound = own.every((act) => act.end < last.end) ? '' : 'at most ';
   return {
     pattern: 'duplicate element',
     sentences: [
-      `${shown(element)} had already been returned${often} to ${who(latest(before)!)}. It was ${putVerb(last)} ${bound}${times(own.length)} by then.`,
+      `${shown(element)} had already been returned${often} to ${describeProcess(latest(before)!)}. It was ${putVerb(last)} ${bound}${formatTimes(own.length)} by then.`,
     ],
   };
 }
 
 /** A value that was added more often than it can have been removed. Equal values are indistinguishable. */
-interface Surplus {
+interface RemainingValue {
   readonly value: Json;
-  readonly puts: readonly Act[];
+  readonly puts: readonly ObservedOperation[];
   readonly taken: number;
 }
 
 /** Returns the values that were certainly present throughout `last`, using only the puts that `counts` accepts. */
-function insideOf(
-  { last, puts, takes, blind }: Moves,
-  counts: (put: Act) => boolean = () => true,
-): readonly Surplus[] {
+function certainlyPresentValues(
+  { last, puts, takes, blind }: QueueOperations,
+  counts: (put: ObservedOperation) => boolean = () => true,
+): readonly RemainingValue[] {
   if (blind.length > 0) return [];
-  const byValue = new Map<string, { value: Json; puts: Act[]; taken: number }>();
+  const byValue = new Map<string, { value: Json; puts: ObservedOperation[]; taken: number }>();
   for (const act of puts) {
     if (act.outcome !== 'ok' || !isBefore(act, last) || !counts(act)) continue;
     const text = textOf(act.value);
@@ -93,52 +103,56 @@ function insideOf(
 }
 
 /** Prefers a value that was never removed, because the operation that added the value is then a complete proof. */
-function clearest(inside: readonly Surplus[]): readonly Surplus[] {
+function clearest(inside: readonly RemainingValue[]): readonly RemainingValue[] {
   const untaken = inside.filter(({ taken }) => taken === 0);
   return untaken.length > 0 ? untaken : inside;
 }
 
-function notEmpty(moves: Moves): Finding | undefined {
+function notEmpty(moves: QueueOperations): ViolationText | undefined {
   const { last } = moves;
-  const inside = insideOf(moves);
+  const inside = certainlyPresentValues(moves);
   const act = latest(clearest(inside).flatMap(({ puts }) => puts));
   if (act === undefined) return undefined;
   const { value, puts, taken } = inside.find((one) => one.puts.includes(act))!;
   const left =
     taken === 0
       ? 'had not been removed'
-      : `had been ${putVerb(last)} at least ${times(puts.length)} and removed at most ${times(taken)}`;
+      : `had been ${putVerb(last)} at least ${formatTimes(puts.length)} and removed at most ${formatTimes(taken)}`;
   return {
     pattern: 'wrongly empty',
     sentences: [
-      `The collection was not empty: ${whose(act)} was ${since(act, last)}, and ${shown(value)} ${left}.`,
+      `The collection was not empty: ${describeOperation(act)} was ${describeAcknowledgement(act, last)}, and ${shown(value)} ${left}.`,
       ...(inside.length > 1 ? [`It held at least ${listed(inside.map((one) => one.value))}.`] : []),
     ],
   };
 }
 
 /** Finds another element that had to be removed first. */
-function overtaken(element: Json, moves: Moves, order: Exclude<Order, 'any'>): Finding | undefined {
+function overtaken(
+  element: Json,
+  moves: QueueOperations,
+  order: Exclude<Order, 'any'>,
+): ViolationText | undefined {
   const { last } = moves;
   const own = moves.puts.filter((act) => isSame(act.value, element) && mayCount(act) && act.op < last.end);
-  const isAhead = (act: Act): boolean => {
+  const isAhead = (act: ObservedOperation): boolean => {
     if (isSame(act.value, element)) return false;
     if (order === 'least')
       return typeof act.value === 'number' && typeof element === 'number' && act.value < element;
     return own.every((one) => (order === 'fifo' ? isBefore(act, one) : isBefore(one, act)));
   };
-  const [ahead] = clearest(insideOf(moves, isAhead));
+  const [ahead] = clearest(certainlyPresentValues(moves, isAhead));
   if (ahead === undefined) return undefined;
   const { puts, taken } = ahead;
   const [first, other, it] = [puts[0]!, shown(ahead.value), shown(element)];
-  const often = `at least ${times(puts.length)}`;
-  const out = `had been removed at most ${times(taken)}`;
+  const often = `at least ${formatTimes(puts.length)}`;
+  const out = `had been removed at most ${formatTimes(taken)}`;
   const why =
     taken === 0
       ? {
-          fifo: `${other} had been enqueued before ${it} was, by ${whose(first)}, and was still in the queue`,
-          lifo: `${other} had been pushed after ${it}, by ${whose(first)}, and was still above it`,
-          least: `${other} is smaller and was in the queue: ${whose(first)} was ${since(first, last)}, and it had not been removed`,
+          fifo: `${other} had been enqueued before ${it} was, by ${describeOperation(first)}, and was still in the queue`,
+          lifo: `${other} had been pushed after ${it}, by ${describeOperation(first)}, and was still above it`,
+          least: `${other} is smaller and was in the queue: ${describeOperation(first)} was ${describeAcknowledgement(first, last)}, and it had not been removed`,
         }
       : {
           fifo: `${other} had been enqueued ${often} before ${it} was, and ${out}`,

@@ -6,31 +6,43 @@
  */
 import { formatValue } from '../../history/notation.ts';
 import type { Json } from '../../history/op.ts';
-import type { About } from './about.ts';
-import { endOf, isBefore, isUnderWay, latest, mayCount, type Act } from './act.ts';
-import { overlapping } from './lifetimes.ts';
+import type { ObjectContext } from './about.ts';
+import { endOf, isBefore, isUnderWay, latest, mayCount, type ObservedOperation } from './act.ts';
+import { explainOverlappingValues } from './lifetimes.ts';
 import { lostWriteSentence } from './lost-write.ts';
-import { invokedAt, refused, since, typeHint, who, whose, type Finding } from './say.ts';
+import {
+  invokedAt,
+  describeFailedWithEffect,
+  describeAcknowledgement,
+  typeHint,
+  describeProcess,
+  describeOperation,
+  type ViolationText,
+} from './say.ts';
 import { isSame, shown, textOf } from './value.ts';
-import { makersOf, seenBy, type Change, type ValueObservation, type Versions } from './versions.ts';
+import { possibleWriters, seenBy, type Change, type ValueObservation, type Versions } from './versions.ts';
 import { shellWord } from '../words/shell-words.ts';
 
-export function sightIn(last: ValueObservation, versions: Versions, about: About): Finding | undefined {
+export function explainObservation(
+  last: ValueObservation,
+  versions: Versions,
+  about: ObjectContext,
+): ViolationText | undefined {
   return (
-    outOfNowhere(last, versions, about) ??
-    replaced(last, versions, about) ??
-    comeBack(last, versions) ??
-    usedTwice(last, versions) ??
+    explainImpossibleValue(last, versions, about) ??
+    explainOverwrittenValue(last, versions, about) ??
+    explainReappearingValue(last, versions) ??
+    explainDoubleReplacement(last, versions) ??
     disagreement(last, versions) ??
-    overlapping(last, versions)
+    explainOverlappingValues(last, versions)
   );
 }
 
-function outOfNowhere(
+function explainImpossibleValue(
   { act: last, saw }: ValueObservation,
   { changes, initial }: Versions,
-  about: About,
-): Finding | undefined {
+  about: ObjectContext,
+): ViolationText | undefined {
   if (initial === undefined || isSame(saw, initial)) return undefined;
   const attempts = changes.filter(({ to, act }) => isSame(to, saw) && act !== last).map(({ act }) => act);
   // Ignore failed writes that began after `last` completed, because they cannot have written the value.
@@ -61,7 +73,7 @@ function outOfNowhere(
     return {
       pattern: 'early value',
       sentences: [
-        `${shown(saw)} was written only after this operation had completed, by ${whose(first!)}${invokedAt(first!)}.`,
+        `${shown(saw)} was written only after this operation had completed, by ${describeOperation(first!)}${invokedAt(first!)}.`,
       ],
     };
   }
@@ -70,14 +82,18 @@ function outOfNowhere(
     writers.length === 1
       ? 'The only operation that would have written it'
       : 'Every attempt to write it before this answer failed. The first';
-  return { pattern: 'dirty read', sentences: refused(inTime[0]!, only) };
+  return { pattern: 'dirty read', sentences: describeFailedWithEffect(inTime[0]!, only) };
 }
 
 /** Formats a value as a shell argument. */
 /** Detects that a later write, acknowledged before `last` began, had overwritten the observed value. */
-function replaced(last: ValueObservation, versions: Versions, about: About): Finding | undefined {
+function explainOverwrittenValue(
+  last: ValueObservation,
+  versions: Versions,
+  about: ObjectContext,
+): ViolationText | undefined {
   const { act, saw } = last;
-  const makers = makersOf(saw, versions, act).map((maker) => maker.act);
+  const makers = possibleWriters(saw, versions, act).map((maker) => maker.act);
   const made = endOf(makers);
   const later = versions.changes.filter(
     (change) =>
@@ -109,7 +125,7 @@ function replaced(last: ValueObservation, versions: Versions, about: About): Fin
   return {
     pattern: loss === undefined ? 'stale read' : 'lost write',
     sentences: [
-      `${how} ${whose(over)}, ${since(over, act)}.`,
+      `${how} ${describeOperation(over)}, ${describeAcknowledgement(over, act)}.`,
       ...(writer === undefined || saw === null
         ? []
         : [`That write began after ${shown(saw)} had been written (op ${writer.op}).`]),
@@ -123,11 +139,11 @@ function replaced(last: ValueObservation, versions: Versions, about: About): Fin
  * the `later` writes.
  */
 function lossOf(
-  over: Act,
+  over: ObservedOperation,
   later: readonly Change[],
   last: ValueObservation,
   { sights }: Versions,
-  about: About,
+  about: ObjectContext,
 ): string | undefined {
   const written = new Set(later.map(({ to }) => textOf(to)));
   const appended = later.flatMap(({ act }) => (act.f === 'append' ? [String(act.value)] : []));
@@ -138,8 +154,11 @@ function lossOf(
 }
 
 /** Detects a value that reappeared: another value was observed after all possible writes of this one had ended. */
-function comeBack({ act: last, saw }: ValueObservation, versions: Versions): Finding | undefined {
-  const makers = makersOf(saw, versions, last).map(({ act }) => act);
+function explainReappearingValue(
+  { act: last, saw }: ValueObservation,
+  versions: Versions,
+): ViolationText | undefined {
+  const makers = possibleWriters(saw, versions, last).map(({ act }) => act);
   const made = endOf(makers);
   const begun = beginnings(versions, last);
   let first: ValueObservation | undefined;
@@ -152,10 +171,10 @@ function comeBack({ act: last, saw }: ValueObservation, versions: Versions): Fin
   }
   if (first === undefined) return undefined;
   const changes = versions.changes.map((change) => change.act);
-  const others = makersOf(first.saw, versions, last);
+  const others = possibleWriters(first.saw, versions, last);
   const isQuiet = first.act.f !== 'cas' && !isUnderWay(changes, first.act, last);
   const [seen, back] = [shown(first.saw), shown(saw)];
-  const when = `${shown(first.saw)} was seen by ${who(first.act)}, before this operation began.`;
+  const when = `${shown(first.saw)} was seen by ${describeProcess(first.act)}, before this operation began.`;
   if (isQuiet && makers.length === 1 && others.length === 1) {
     return {
       pattern: 'stale read',
@@ -188,7 +207,7 @@ function comeBack({ act: last, saw }: ValueObservation, versions: Versions): Fin
 const NO_WRITE = 'No write was in progress between the two reads.';
 
 /** Maps each value except the initial one to its first write's invocation index. Empty if `initial` is unknown. */
-function beginnings({ changes, initial }: Versions, last: Act): ReadonlyMap<string, number> {
+function beginnings({ changes, initial }: Versions, last: ObservedOperation): ReadonlyMap<string, number> {
   const begun = new Map<string, number>();
   for (const { act, to } of changes) {
     const value = textOf(to);
@@ -200,7 +219,10 @@ function beginnings({ changes, initial }: Versions, last: Act): ReadonlyMap<stri
 }
 
 /** Detects that a compare-and-set had already replaced the observed value, which was present only once. */
-function usedTwice({ act: last, saw }: ValueObservation, versions: Versions): Finding | undefined {
+function explainDoubleReplacement(
+  { act: last, saw }: ValueObservation,
+  versions: Versions,
+): ViolationText | undefined {
   if (!isMadeOnce(saw, versions, last)) return undefined;
   const other = versions.sights.find(
     ({ act, saw: found }) =>
@@ -208,38 +230,38 @@ function usedTwice({ act: last, saw }: ValueObservation, versions: Versions): Fi
       act.end < last.end &&
       act.f === 'cas' &&
       isSame(found, saw) &&
-      !isSame(leftBy(act, versions), saw) &&
-      (isBefore(act, last) || (last.f === 'cas' && !isSame(leftBy(last, versions), saw))),
+      !isSame(valueWrittenBy(act, versions), saw) &&
+      (isBefore(act, last) || (last.f === 'cas' && !isSame(valueWrittenBy(last, versions), saw))),
   );
   if (other === undefined) return undefined;
   if (last.f !== 'cas') {
     return {
       pattern: 'stale read',
       sentences: [
-        `${shown(saw)} was stored only once, and had been replaced by ${whose(other.act)}, ${since(other.act, last)}.`,
+        `${shown(saw)} was stored only once, and had been replaced by ${describeOperation(other.act)}, ${describeAcknowledgement(other.act, last)}.`,
       ],
     };
   }
   return {
     pattern: 'lost update',
     sentences: [
-      `${shown(saw)} was also found by ${whose(other.act)}. It was stored only once, and the first of the two operations replaced it, so one update is lost.`,
+      `${shown(saw)} was also found by ${describeOperation(other.act)}. It was stored only once, and the first of the two operations replaced it, so one update is lost.`,
     ],
   };
 }
 
-function leftBy(act: Act, { changes }: Versions): Json {
+function valueWrittenBy(act: ObservedOperation, { changes }: Versions): Json {
   return changes.find((change) => change.act === act)!.to;
 }
 
 /** Returns whether `value` has exactly one origin: a single write, or the initial state. */
-function isMadeOnce(value: Json, versions: Versions, last: Act): boolean {
+function isMadeOnce(value: Json, versions: Versions, last: ObservedOperation): boolean {
   if (versions.initial === undefined) return false;
-  return makersOf(value, versions, last).length === (isSame(value, versions.initial) ? 0 : 1);
+  return possibleWriters(value, versions, last).length === (isSame(value, versions.initial) ? 0 : 1);
 }
 
 /** Detects two values that were observed in both orders. */
-function disagreement({ act: last }: ValueObservation, versions: Versions): Finding | undefined {
+function disagreement({ act: last }: ValueObservation, versions: Versions): ViolationText | undefined {
   // Limit the search to recent observations, because all pairs are compared.
   const some = versions.sights
     .filter(({ act }) => act.end <= last.end)
@@ -281,7 +303,11 @@ function ordersText(
 }
 
 /** Explains why a compare-and-set cannot have found a value other than the expected one. */
-export function mismatchIn(last: Act, expected: Json, versions: Versions): Finding | undefined {
+export function explainMismatch(
+  last: ObservedOperation,
+  expected: Json,
+  versions: Versions,
+): ViolationText | undefined {
   const others = versions.changes.filter(
     ({ to, act }) => !isSame(to, expected) && mayCount(act) && act !== last,
   );
@@ -298,7 +324,7 @@ export function mismatchIn(last: Act, expected: Json, versions: Versions): Findi
     return {
       pattern: 'wrong mismatch',
       sentences: [
-        `The value was ${shown(expected)} after ${whose(writer)}, ${since(writer, last)}, and no other write was in progress after that.`,
+        `The value was ${shown(expected)} after ${describeOperation(writer)}, ${describeAcknowledgement(writer, last)}, and no other write was in progress after that.`,
       ],
     };
   }

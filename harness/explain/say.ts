@@ -1,10 +1,10 @@
 /** Phrases from which explanations are built. */
 import type { Json } from '../../history/op.ts';
 import { milliseconds } from '../words/text.ts';
-import type { Act } from './act.ts';
+import type { ObservedOperation } from './act.ts';
 import { isAlike, kindOf, shown } from './value.ts';
 
-export interface Finding {
+export interface ViolationText {
   /** The kind of violation, such as `stale read` or `lost write`. */
   readonly pattern: string;
   /** Sentences that explain why the result is impossible. */
@@ -14,17 +14,18 @@ export interface Finding {
 export const seconds = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
 
 /** Returns whether the operation has timestamps. In a history without timestamps, all ops are at time 0. */
-const isTimed = ({ invoked, completed = 0 }: Act): boolean => invoked > 0 || completed > 0;
+const isTimed = ({ invoked, completed = 0 }: ObservedOperation): boolean => invoked > 0 || completed > 0;
 
 /** Formats the invocation time, such as `, invoked at 0.030 s`. */
-export const invokedAt = (act: Act): string => (isTimed(act) ? `, invoked at ${seconds(act.invoked)}` : '');
+export const invokedAt = (act: ObservedOperation): string =>
+  isTimed(act) ? `, invoked at ${seconds(act.invoked)}` : '';
 
 /** Formats the completion time, such as ` at 0.030 s`. */
-export const completedAt = (act: Act): string =>
+export const completedAt = (act: ObservedOperation): string =>
   act.completed === undefined || !isTimed(act) ? '' : ` at ${seconds(act.completed)}`;
 
 /** Names an operation, such as `process 3's write of 7 (op 12)`. */
-export function whose({ process, f, value, op }: Act): string {
+export function describeOperation({ process, f, value, op }: ObservedOperation): string {
   if (f === 'txn') return `process ${process}'s transaction (op ${op})`;
   const did = f === 'cas' ? 'compare-and-set' : f;
   const written = f === 'cas' && Array.isArray(value) ? (value as readonly Json[])[1]! : value;
@@ -34,7 +35,7 @@ export function whose({ process, f, value, op }: Act): string {
 /**
  * Formats when a write completed relative to a read, such as `acknowledged at 0.030 s, 10.0 ms before the read began`.
  */
-export function since(act: Act, last: Act): string {
+export function describeAcknowledgement(act: ObservedOperation, last: ObservedOperation): string {
   const acknowledged = `acknowledged${completedAt(act)}`;
   if (act.end > last.op) return `${acknowledged}, while the ${nounOf(last)} was in progress`;
   if (!isTimed(act)) return `${acknowledged} before the ${nounOf(last)} began`;
@@ -43,16 +44,16 @@ export function since(act: Act, last: Act): string {
 }
 
 /** Names an operation's process and time, such as `process 1 at 0.040 s (op 3)`. */
-export function who(act: Act): string {
+export function describeProcess(act: ObservedOperation): string {
   const at = isTimed(act) ? ` at ${seconds(act.completed ?? act.invoked)}` : '';
   return `process ${act.process}${at} (op ${act.op})`;
 }
 
-export function times(n: number): string {
+export function formatTimes(n: number): string {
   return n === 1 ? 'once' : n === 2 ? 'twice' : `${n} times`;
 }
 
-function nounOf({ f }: Act): string {
+function nounOf({ f }: ObservedOperation): string {
   if (f === 'cas') return 'compare-and-set';
   return f === 'get' || f === 'read' ? 'read' : f === 'txn' ? 'transaction' : f;
 }
@@ -61,16 +62,16 @@ function nounOf({ f }: Act): string {
  * Describes an operation that was reported as failed but took effect. Often the client could not know the outcome: an
  * error such as a timeout leaves open whether the operation took effect.
  */
-export function refused(act: Act, effect: string): readonly string[] {
+export function describeFailedWithEffect(act: ObservedOperation, effect: string): readonly string[] {
   const error = act.error === undefined ? '' : ` (${act.error})`;
-  const hint = OPEN.test(act.error ?? '')
+  const hint = INDEFINITE_ERROR.test(act.error ?? '')
     ? 'That error does not show whether the operation took effect, so the client must report it as `info`, not as `fail`.'
     : '`fail` means that the operation definitely had no effect; a client that cannot know that must report `info`.';
-  return [`${effect}, ${whose(act)}, was reported as \`fail\`${error}.`, hint];
+  return [`${effect}, ${describeOperation(act)}, was reported as \`fail\`${error}.`, hint];
 }
 
 /** Matches errors that leave the outcome of a request unknown. */
-const OPEN =
+const INDEFINITE_ERROR =
   /time.?d?.?out|deadline|timeout|connection|socket|reset|closed|hang.?up|broken.?pipe|\beof\b|unavailable|unknown|indeterminate|interrupt|cancel|lost/i;
 
 /** Returns a hint if the observed value differs from a written value only in its type. */

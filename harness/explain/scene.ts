@@ -14,13 +14,13 @@ export interface KeyOperation {
 }
 
 /** The role and term that a node reported at `time` (ns). */
-export interface Belief {
+export interface ReportedRole {
   readonly time: number;
   readonly role: string;
   readonly term: number;
 }
 
-export class Scene {
+export class ViolationContext {
   readonly happenings: KeyOperation[] = [];
   /** Index of the `final-reads` entry, after which the runner reads the final state. */
   finalReads: number | undefined;
@@ -29,7 +29,7 @@ export class Scene {
   readonly #key: string | undefined;
   readonly #open = new Map<ProcessId, KeyOperation>();
   readonly #faults = new FaultLog();
-  readonly #beliefs = new Map<string, Belief[]>();
+  readonly #beliefs = new Map<string, ReportedRole[]>();
   /** Maps each value written to other keys to the first such key. */
   readonly #elsewhere = new Map<string, string>();
 
@@ -51,8 +51,8 @@ export class Scene {
   }
 
   /** Returns each node's latest status at `time`, unless that status is older than `within`. Both are in ns. */
-  beliefsAt(time: number, within: number): ReadonlyMap<string, Belief> {
-    const last = new Map<string, Belief>();
+  beliefsAt(time: number, within: number): ReadonlyMap<string, ReportedRole> {
+    const last = new Map<string, ReportedRole>();
     for (const [node, beliefs] of this.#beliefs) {
       const belief = beliefs.findLast((one) => one.time <= time);
       if (belief !== undefined && time - belief.time <= within) last.set(node, belief);

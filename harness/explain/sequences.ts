@@ -1,8 +1,15 @@
 /** Explains impossible reads of an append-only sequence, such as a log or an appended string. */
 import type { Json } from '../../history/op.ts';
-import { isBefore, latest, mayCount, type Act } from './act.ts';
+import { isBefore, latest, mayCount, type ObservedOperation } from './act.ts';
 import { impossibleOrigin } from './origin.ts';
-import { since, times, typeHint, who, whose, type Finding } from './say.ts';
+import {
+  describeAcknowledgement,
+  formatTimes,
+  typeHint,
+  describeProcess,
+  describeOperation,
+  type ViolationText,
+} from './say.ts';
 import { isSame, shown, textOf } from './value.ts';
 
 export interface Sequence {
@@ -12,36 +19,39 @@ export interface Sequence {
   readonly from: number;
 }
 
-export interface Growth {
-  readonly last: Act;
+export interface AppendHistory {
+  readonly last: ObservedOperation;
   /** All append operations. The `value` of each is the appended element. */
-  readonly adders: readonly Act[];
+  readonly adders: readonly ObservedOperation[];
   /** All operations that may have replaced the whole sequence. */
-  readonly resets: readonly Act[];
+  readonly resets: readonly ObservedOperation[];
   /** Returns the sequence that `act` read, or undefined if `act` is not a read. */
-  seen(act: Act): Sequence | undefined;
-  readonly acts: readonly Act[];
+  seen(act: ObservedOperation): Sequence | undefined;
+  readonly acts: readonly ObservedOperation[];
   /** Returns the position of an appended element, if the append reported one. */
-  positionOf?(adder: Act): number | undefined;
+  positionOf?(adder: ObservedOperation): number | undefined;
   /** Returns a sentence if an append that the last read lacks is lost and not only late. */
-  lossOf?(adder: Act): string | undefined;
+  lossOf?(adder: ObservedOperation): string | undefined;
 }
 
-export function sequenceIn(growth: Growth): Finding | undefined {
+export function explainSequence(growth: AppendHistory): ViolationText | undefined {
   const seen = growth.seen(growth.last);
   if (seen === undefined) return undefined;
   return (
-    unasked(seen, growth) ??
-    repeated(seen, growth) ??
-    missing(seen, growth) ??
-    turned(seen, growth) ??
-    differing(seen, growth)
+    explainUnappendedElement(seen, growth) ??
+    explainDuplicateAppend(seen, growth) ??
+    explainMissingAppend(seen, growth) ??
+    explainWrongOrder(seen, growth) ??
+    explainDivergentReads(seen, growth)
   );
 }
 
 /** Detects an element that was never appended, was appended only later, or whose append failed. */
-function unasked({ pieces }: Sequence, { last, adders }: Growth): Finding | undefined {
-  const byPiece = grouped(adders);
+function explainUnappendedElement(
+  { pieces }: Sequence,
+  { last, adders }: AppendHistory,
+): ViolationText | undefined {
+  const byPiece = groupByValue(adders);
   for (const piece of pieces) {
     const origin = impossibleOrigin(byPiece.get(textOf(piece)) ?? [], last, {
       verb: 'appended',
@@ -62,26 +72,29 @@ function unasked({ pieces }: Sequence, { last, adders }: Growth): Finding | unde
   return undefined;
 }
 
-function repeated({ pieces }: Sequence, { last, adders }: Growth): Finding | undefined {
+function explainDuplicateAppend(
+  { pieces }: Sequence,
+  { last, adders }: AppendHistory,
+): ViolationText | undefined {
   const held = new Map<string, number>();
   for (const piece of pieces) held.set(textOf(piece), (held.get(textOf(piece)) ?? 0) + 1);
-  const asked = grouped(adders.filter((act) => mayCount(act) && act.op < last.end));
+  const asked = groupByValue(adders.filter((act) => mayCount(act) && act.op < last.end));
   for (const piece of pieces) {
     const [count, appends] = [held.get(textOf(piece))!, asked.get(textOf(piece)) ?? []];
     if (count <= appends.length) continue;
     const bound = appends.every((act) => act.end < last.end) ? '' : 'at most ';
-    const sentence = `The result contains ${shown(piece)} ${times(count)}, but it had been appended ${bound}${times(appends.length)}.`;
+    const sentence = `The result contains ${shown(piece)} ${formatTimes(count)}, but it had been appended ${bound}${formatTimes(appends.length)}.`;
     return { pattern: 'duplicate append', sentences: [sentence] };
   }
   return undefined;
 }
 
 /** Detects a missing element whose append was acknowledged before the read began. */
-function missing({ pieces, from }: Sequence, growth: Growth): Finding | undefined {
+function explainMissingAppend({ pieces, from }: Sequence, growth: AppendHistory): ViolationText | undefined {
   const { last, adders } = growth;
   const held = new Set(pieces.map(textOf));
   // A read from an offset need not contain an element, unless the append reported a position in that range.
-  const isAsked = (act: Act): boolean => from === 0 || (growth.positionOf?.(act) ?? -1) >= from;
+  const isAsked = (act: ObservedOperation): boolean => from === 0 || (growth.positionOf?.(act) ?? -1) >= from;
   const lost = latest(
     adders.filter(
       (act) =>
@@ -97,40 +110,45 @@ function missing({ pieces, from }: Sequence, growth: Growth): Finding | undefine
   // If the same value was appended more than once, a later read may show another copy instead of the missing one.
   const isUnique = adders.every((act) => act === lost || !mayCount(act) || !isSame(act.value, lost.value));
   const isLate =
-    isUnique && growth.acts.some((act) => isBefore(last, act) && holds(growth.seen(act), lost.value));
+    isUnique && growth.acts.some((act) => isBefore(last, act) && containsPiece(growth.seen(act), lost.value));
   return missedAppend(lost, last, loss, isLate);
 }
 
 /** `loss` is the sentence that says why the append is lost, if it is. */
-export function missedAppend(append: Act, last: Act, loss: string | undefined, isLate = false): Finding {
+export function missedAppend(
+  append: ObservedOperation,
+  last: ObservedOperation,
+  loss: string | undefined,
+  isLate = false,
+): ViolationText {
   return {
     pattern: loss === undefined ? 'stale read' : 'lost write',
     sentences: [
-      `The result does not include ${whose(append)}, ${since(append, last)}.`,
+      `The result does not include ${describeOperation(append)}, ${describeAcknowledgement(append, last)}.`,
       ...(loss === undefined ? [] : [loss]),
       ...(isLate ? ['A later read contains it, so it was delayed, not lost.'] : []),
     ],
   };
 }
 
-function holds(seen: Sequence | undefined, piece: Json): boolean {
+function containsPiece(seen: Sequence | undefined, piece: Json): boolean {
   return seen?.pieces.some((held) => isSame(held, piece)) === true;
 }
 
 /** Returns whether no operation can have replaced the sequence between `act` and the end of the last read. */
-function isKeptSince(act: Act, { last, resets }: Growth): boolean {
+function isKeptSince(act: ObservedOperation, { last, resets }: AppendHistory): boolean {
   return resets.every(
     (reset) => reset === act || !mayCount(reset) || isBefore(reset, act) || reset.op > last.end,
   );
 }
 
 /** Detects an element that precedes another element that was appended earlier. */
-function turned({ pieces }: Sequence, { adders }: Growth): Finding | undefined {
+function explainWrongOrder({ pieces }: Sequence, { adders }: AppendHistory): ViolationText | undefined {
   const once = new Map(
-    [...grouped(adders)].flatMap(([text, all]) => (all.length === 1 ? [[text, all[0]!] as const] : [])),
+    [...groupByValue(adders)].flatMap(([text, all]) => (all.length === 1 ? [[text, all[0]!] as const] : [])),
   );
   // The last-invoked append among the elements so far. No later element's append may have ended before that invocation.
-  let newest: Act | undefined;
+  let newest: ObservedOperation | undefined;
   for (const piece of pieces) {
     const act = once.get(textOf(piece));
     if (act === undefined) continue;
@@ -138,7 +156,7 @@ function turned({ pieces }: Sequence, { adders }: Growth): Finding | undefined {
       return {
         pattern: 'wrong order',
         sentences: [
-          `${shown(newest.value)} precedes ${shown(act.value)}, but was appended after it: ${whose(act)} completed before ${whose(newest)} began.`,
+          `${shown(newest.value)} precedes ${shown(act.value)}, but was appended after it: ${describeOperation(act)} completed before ${describeOperation(newest)} began.`,
         ],
       };
     }
@@ -148,7 +166,7 @@ function turned({ pieces }: Sequence, { adders }: Growth): Finding | undefined {
 }
 
 /** Detects two reads that disagree at a position, or a later read that is shorter than an earlier one. */
-function differing(seen: Sequence, growth: Growth): Finding | undefined {
+function explainDivergentReads(seen: Sequence, growth: AppendHistory): ViolationText | undefined {
   const { last, acts, resets } = growth;
   if (resets.some(mayCount)) return undefined;
   for (const act of acts.toReversed()) {
@@ -159,7 +177,7 @@ function differing(seen: Sequence, growth: Growth): Finding | undefined {
     for (let at = start; at < end; at++) {
       const [here, there] = [seen.pieces[at - seen.from]!, other.pieces[at - other.from]!];
       if (isSame(here, there)) continue;
-      const sentence = `At the position where this read has ${shown(here)}, ${who(act)} read ${shown(there)}. Appends never change earlier content, so both reads cannot be right.`;
+      const sentence = `At the position where this read has ${shown(here)}, ${describeProcess(act)} read ${shown(there)}. Appends never change earlier content, so both reads cannot be right.`;
       return { pattern: 'disagreement', sentences: [sentence] };
     }
     const isShorter = seen.from + seen.pieces.length < other.from + other.pieces.length;
@@ -168,15 +186,17 @@ function differing(seen: Sequence, growth: Growth): Finding | undefined {
     return {
       pattern: 'order flip',
       sentences: [
-        `${shown(next)} had already been read by ${who(act)}, which completed before this read began. Appended content is never removed.`,
+        `${shown(next)} had already been read by ${describeProcess(act)}, which completed before this read began. Appended content is never removed.`,
       ],
     };
   }
   return undefined;
 }
 
-function grouped(adders: readonly Act[]): ReadonlyMap<string, readonly Act[]> {
-  const groups = new Map<string, Act[]>();
+function groupByValue(
+  adders: readonly ObservedOperation[],
+): ReadonlyMap<string, readonly ObservedOperation[]> {
+  const groups = new Map<string, ObservedOperation[]>();
   for (const act of adders) {
     const text = textOf(act.value);
     const group = groups.get(text);

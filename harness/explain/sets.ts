@@ -2,12 +2,19 @@
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import type { Subject } from './about.ts';
-import { isBefore, latest, mayCount, type Act } from './act.ts';
+import { isBefore, latest, mayCount, type ObservedOperation } from './act.ts';
 import { impossibleOrigin } from './origin.ts';
-import { since, times, typeHint, who, whose, type Finding } from './say.ts';
+import {
+  describeAcknowledgement,
+  formatTimes,
+  typeHint,
+  describeProcess,
+  describeOperation,
+  type ViolationText,
+} from './say.ts';
 import { isSame, listed, shown, textOf } from './value.ts';
 
-export function setIn({ last, acts }: Subject): Finding | undefined {
+export function explainSet({ last, acts }: Subject): ViolationText | undefined {
   if (last.f === 'contains') {
     return last.result === true
       ? wronglyHeld([last.value], last, acts)
@@ -19,24 +26,28 @@ export function setIn({ last, acts }: Subject): Finding | undefined {
     return { pattern: 'no set', sentences: ['The result is not a list of elements.'] };
   const held = new Set(elements.map(textOf));
   return (
-    namedTwice(elements) ??
+    explainDuplicateElement(elements) ??
     wronglyHeld(elements, last, acts) ??
     wronglyMissing(held, last, acts) ??
-    crossed(held, last, acts)
+    explainIncomparableReads(held, last, acts)
   );
 }
 
-function namedTwice(elements: readonly Json[]): Finding | undefined {
+function explainDuplicateElement(elements: readonly Json[]): ViolationText | undefined {
   const counts = new Map<string, number>();
   for (const element of elements) counts.set(textOf(element), (counts.get(textOf(element)) ?? 0) + 1);
   const twice = elements.find((element) => counts.get(textOf(element))! > 1);
   if (twice === undefined) return undefined;
-  const sentence = `The result contains ${shown(twice)} ${times(counts.get(textOf(twice))!)}, but a set cannot contain duplicates.`;
+  const sentence = `The result contains ${shown(twice)} ${formatTimes(counts.get(textOf(twice))!)}, but a set cannot contain duplicates.`;
   return { pattern: 'duplicate element', sentences: [sentence] };
 }
 
 /** Detects an element that is present but cannot be. */
-function wronglyHeld(elements: readonly Json[], last: Act, acts: readonly Act[]): Finding | undefined {
+function wronglyHeld(
+  elements: readonly Json[],
+  last: ObservedOperation,
+  acts: readonly ObservedOperation[],
+): ViolationText | undefined {
   const byElement = changesOf(acts);
   const added = acts.filter((act) => act.f === 'add' && mayCount(act)).map(({ value }) => value);
   for (const element of elements) {
@@ -60,7 +71,7 @@ function wronglyHeld(elements: readonly Json[], last: Act, acts: readonly Act[])
       return {
         pattern: 'removed element',
         sentences: [
-          `${shown(element)} had been removed by ${whose(gone)}, ${since(gone, last)}, and was not added again in between.`,
+          `${shown(element)} had been removed by ${describeOperation(gone)}, ${describeAcknowledgement(gone, last)}, and was not added again in between.`,
         ],
       };
     }
@@ -71,11 +82,11 @@ function wronglyHeld(elements: readonly Json[], last: Act, acts: readonly Act[])
 /** Detects elements that are missing but must be present. If `asked` is given, only those elements are checked. */
 function wronglyMissing(
   held: ReadonlySet<string>,
-  last: Act,
-  acts: readonly Act[],
+  last: ObservedOperation,
+  acts: readonly ObservedOperation[],
   asked?: readonly Json[],
-): Finding | undefined {
-  const missing: Act[] = [];
+): ViolationText | undefined {
+  const missing: ObservedOperation[] = [];
   for (const { adds, removes } of changesOf(acts).values()) {
     const { value } = (adds[0] ?? removes[0])!;
     if (held.has(textOf(value)) || (asked !== undefined && !asked.some((one) => isSame(one, value))))
@@ -94,7 +105,7 @@ function wronglyMissing(
   if (act !== undefined) {
     const others =
       missing.length > 1 ? [`In total, the result lacks ${listed(missing.map(({ value }) => value))}.`] : [];
-    const again = acts.find((one) => isBefore(last, one) && holds(one, act.value));
+    const again = acts.find((one) => isBefore(last, one) && sawElement(one, act.value));
     // If the element was added again, the later read may have seen the second add instead.
     const isAddedAgain = acts.some(
       (one) =>
@@ -107,7 +118,7 @@ function wronglyMissing(
     return {
       pattern: again ? 'stale read' : 'lost element',
       sentences: [
-        `${shown(act.value)} had been added by ${whose(act)}, ${since(act, last)}, and no operation removed it in between.`,
+        `${shown(act.value)} had been added by ${describeOperation(act)}, ${describeAcknowledgement(act, last)}, and no operation removed it in between.`,
         ...others,
         ...(again && !isAddedAgain
           ? [`A later read has ${shown(act.value)} again, so it was delayed, not lost.`]
@@ -115,16 +126,16 @@ function wronglyMissing(
       ],
     };
   }
-  return vanished(held, last, acts, asked);
+  return explainVanishedElement(held, last, acts, asked);
 }
 
 /** Detects a missing element that was observed earlier and not removed since. */
-function vanished(
+function explainVanishedElement(
   held: ReadonlySet<string>,
-  last: Act,
-  acts: readonly Act[],
+  last: ObservedOperation,
+  acts: readonly ObservedOperation[],
   asked: readonly Json[] | undefined,
-): Finding | undefined {
+): ViolationText | undefined {
   const byElement = changesOf(acts);
   for (const act of acts.toReversed()) {
     if (!isBefore(act, last)) continue;
@@ -140,7 +151,7 @@ function vanished(
     return {
       pattern: 'order flip',
       sentences: [
-        `${shown(seen)} had been seen in the set by ${who(act)}, and no operation removed it in between.`,
+        `${shown(seen)} had been seen in the set by ${describeProcess(act)}, and no operation removed it in between.`,
       ],
     };
   }
@@ -148,7 +159,11 @@ function vanished(
 }
 
 /** Detects two reads that each have an element the other lacks, although nothing was removed. */
-function crossed(held: ReadonlySet<string>, last: Act, acts: readonly Act[]): Finding | undefined {
+function explainIncomparableReads(
+  held: ReadonlySet<string>,
+  last: ObservedOperation,
+  acts: readonly ObservedOperation[],
+): ViolationText | undefined {
   if (acts.some((act) => act.f === 'remove' && mayCount(act))) return undefined;
   for (const act of acts.toReversed()) {
     if (act === last || act.op > last.end || act.f !== 'read' || act.outcome !== 'ok') continue;
@@ -160,29 +175,29 @@ function crossed(held: ReadonlySet<string>, last: Act, acts: readonly Act[]): Fi
     return {
       pattern: 'disagreement',
       sentences: [
-        `The result contains ${shown(onlyHere)} without ${shown(onlyThere)}, but ${who(act)} read ${shown(onlyThere)} without ${shown(onlyHere)}. Nothing was removed, so whichever read came second must have both.`,
+        `The result contains ${shown(onlyHere)} without ${shown(onlyThere)}, but ${describeProcess(act)} read ${shown(onlyThere)} without ${shown(onlyHere)}. Nothing was removed, so whichever read came second must have both.`,
       ],
     };
   }
   return undefined;
 }
 
-function elementsSeenBy({ f, outcome, value, result }: Act): readonly Json[] {
+function elementsSeenBy({ f, outcome, value, result }: ObservedOperation): readonly Json[] {
   if (outcome !== 'ok') return [];
   if (f === 'contains') return result === true ? [value] : [];
   return f === 'read' && isList(result) ? result : [];
 }
 
-function holds(act: Act, element: Json): boolean {
+function sawElement(act: ObservedOperation, element: Json): boolean {
   return elementsSeenBy(act).some((one) => isSame(one, element));
 }
 
 interface Changes {
-  readonly adds: Act[];
-  readonly removes: Act[];
+  readonly adds: ObservedOperation[];
+  readonly removes: ObservedOperation[];
 }
 
-function changesOf(acts: readonly Act[]): ReadonlyMap<string, Changes> {
+function changesOf(acts: readonly ObservedOperation[]): ReadonlyMap<string, Changes> {
   const changes = new Map<string, Changes>();
   for (const act of acts) {
     if (act.f !== 'add' && act.f !== 'remove') continue;

@@ -1,27 +1,30 @@
 /** Explains an impossible read of a string by the last operation that could have changed it, or by an earlier read. */
 import type { Json } from '../../history/op.ts';
 import type { Subject } from './about.ts';
-import { isBefore, latest, mayCount, type Act } from './act.ts';
-import { since, who, whose, type Finding } from './say.ts';
+import { isBefore, latest, mayCount, type ObservedOperation } from './act.ts';
+import { describeAcknowledgement, describeProcess, describeOperation, type ViolationText } from './say.ts';
 import { isSame, shown } from './value.ts';
 import { seenBy } from './versions.ts';
 
 /** `changes` are all operations that may have changed the string. `resets` are those that replace the whole string. */
-export function settledIn(
+export function explainSettledValue(
   saw: Json,
   { last, acts }: Subject,
-  changes: readonly Act[],
-  resets: readonly Act[],
-): Finding | undefined {
+  changes: readonly ObservedOperation[],
+  resets: readonly ObservedOperation[],
+): ViolationText | undefined {
   return (
-    seenSince(saw, last, acts, changes) ??
-    leftByLast(saw, last, latest(settled(changes, last))) ??
-    begunByLast(saw, last, latest(settled(resets, last)))
+    explainByEarlierRead(saw, last, acts, changes) ??
+    explainByLastChange(saw, last, latest(settledWrites(changes, last))) ??
+    explainByLastOverwrite(saw, last, latest(settledWrites(resets, last)))
   );
 }
 
 /** Returns the successful operations that began after all others in `all` had ended, and ended before `last` began. */
-function settled(all: readonly Act[], last: Act): readonly Act[] {
+function settledWrites(
+  all: readonly ObservedOperation[],
+  last: ObservedOperation,
+): readonly ObservedOperation[] {
   const some = all.filter((act) => act !== last && mayCount(act) && act.op < last.end);
   return some.filter(
     (act) =>
@@ -29,7 +32,12 @@ function settled(all: readonly Act[], last: Act): readonly Act[] {
   );
 }
 
-function seenSince(saw: Json, last: Act, acts: readonly Act[], changes: readonly Act[]): Finding | undefined {
+function explainByEarlierRead(
+  saw: Json,
+  last: ObservedOperation,
+  acts: readonly ObservedOperation[],
+  changes: readonly ObservedOperation[],
+): ViolationText | undefined {
   const other = acts.findLast((act) => {
     const seen = isBefore(act, last) && act.f !== 'cas' ? seenBy(act) : undefined;
     return (
@@ -39,11 +47,15 @@ function seenSince(saw: Json, last: Act, acts: readonly Act[], changes: readonly
     );
   });
   if (other === undefined) return undefined;
-  const sentence = `${shown(seenBy(other)!)} had been read by ${who(other)}, and no operation that could change it was in progress after that.`;
+  const sentence = `${shown(seenBy(other)!)} had been read by ${describeProcess(other)}, and no operation that could change it was in progress after that.`;
   return { pattern: 'stale read', sentences: [sentence] };
 }
 
-function leftByLast(saw: Json, last: Act, change: Act | undefined): Finding | undefined {
+function explainByLastChange(
+  saw: Json,
+  last: ObservedOperation,
+  change: ObservedOperation | undefined,
+): ViolationText | undefined {
   if (change === undefined || change.f === 'cas') return undefined;
   const { f, value } = change;
   const isLeft =
@@ -59,13 +71,19 @@ function leftByLast(saw: Json, last: Act, change: Act | undefined): Finding | un
         : `the value was then ${shown(value)}`;
   return {
     pattern: 'stale read',
-    sentences: [`The last change was ${whose(change)}, ${since(change, last)}; ${left}.`],
+    sentences: [
+      `The last change was ${describeOperation(change)}, ${describeAcknowledgement(change, last)}; ${left}.`,
+    ],
   };
 }
 
-function begunByLast(saw: Json, last: Act, reset: Act | undefined): Finding | undefined {
+function explainByLastOverwrite(
+  saw: Json,
+  last: ObservedOperation,
+  reset: ObservedOperation | undefined,
+): ViolationText | undefined {
   if (reset?.f !== 'put' || typeof reset.value !== 'string') return undefined;
   if (typeof saw === 'string' && saw.startsWith(reset.value)) return undefined;
-  const sentence = `The last overwrite was ${whose(reset)}, ${since(reset, last)}, so the value must start with ${shown(reset.value)}.`;
+  const sentence = `The last overwrite was ${describeOperation(reset)}, ${describeAcknowledgement(reset, last)}, so the value must start with ${shown(reset.value)}.`;
   return { pattern: 'stale read', sentences: [sentence] };
 }

@@ -5,11 +5,11 @@
  */
 import type { CounterexampleDetails } from '../../checkers/linearizable/linearizable.ts';
 import { faultSentences } from '../../checkers/run/fault-sentences.ts';
-import type { Scene } from './scene.ts';
+import type { ViolationContext } from './scene.ts';
 import { seconds } from './say.ts';
 
 /** Maximum age of a node status that is still considered current, in ns. */
-const RECENT = 1e9;
+const MAX_STATUS_AGE_NS = 1e9;
 
 export interface Surroundings {
   readonly sentences: readonly string[];
@@ -19,7 +19,7 @@ export interface Surroundings {
 
 export function surroundingsOf(
   { operations, blocked }: CounterexampleDetails,
-  scene: Scene,
+  scene: ViolationContext,
   leaderRole: string | undefined,
 ): Surroundings {
   const last = operations.find(({ invoke }) => invoke === blocked)!;
@@ -36,8 +36,13 @@ export function surroundingsOf(
 }
 
 /** Describes two simultaneous leaders with different terms, if the stale leader is among `nodes`. */
-function splitAt(time: number, nodes: readonly string[], scene: Scene, role: string): string | undefined {
-  const leading = [...scene.beliefsAt(time, RECENT)].filter(([, belief]) => belief.role === role);
+function splitAt(
+  time: number,
+  nodes: readonly string[],
+  scene: ViolationContext,
+  role: string,
+): string | undefined {
+  const leading = [...scene.beliefsAt(time, MAX_STATUS_AGE_NS)].filter(([, belief]) => belief.role === role);
   const [newest, ...older] = leading.sort(([, a], [, b]) => b.term - a.term);
   const stale = older.find(([node, { term }]) => nodes.includes(node) && term < newest![1].term);
   if (newest === undefined || stale === undefined) return undefined;

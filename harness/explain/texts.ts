@@ -1,16 +1,16 @@
 /** Explains reads of appended strings by splitting them into the pieces that were appended. */
 import type { Json } from '../../history/op.ts';
-import { isBefore, latest, mayCount, type Act } from './act.ts';
+import { isBefore, latest, mayCount, type ObservedOperation } from './act.ts';
 import { lostWriteSentence } from './lost-write.ts';
-import type { Finding } from './say.ts';
-import { missedAppend, sequenceIn, type Sequence } from './sequences.ts';
-import { settledIn } from './settled.ts';
+import type { ViolationText } from './say.ts';
+import { missedAppend, explainSequence, type Sequence } from './sequences.ts';
+import { explainSettledValue } from './settled.ts';
 import type { Subject } from './about.ts';
 import { shown } from './value.ts';
 import { seenBy } from './versions.ts';
 
 /** Explains why the operation `last` cannot have read the string `saw`. */
-export function textIn(saw: string, subject: Subject): Finding | undefined {
+export function explainText(saw: string, subject: Subject): ViolationText | undefined {
   const { last, acts, about } = subject;
   const adders = acts.filter(
     ({ f, value }) => (f === 'append' || f === 'put') && typeof value === 'string' && value !== '',
@@ -19,7 +19,7 @@ export function textIn(saw: string, subject: Subject): Finding | undefined {
     ({ f, outcome }) => (f === 'put' || f === 'delete' || f === 'cas') && outcome !== 'mismatch',
   );
   const pieces = new Set(adders.map(({ value }) => value as string));
-  const lossOf = (write: Act): string | undefined => {
+  const lossOf = (write: ObservedOperation): string | undefined => {
     const hasWrite = (text: Json): boolean =>
       typeof text === 'string' && text.includes(write.value as string);
     const sights = acts.flatMap((act) => {
@@ -32,22 +32,27 @@ export function textIn(saw: string, subject: Subject): Finding | undefined {
   // text.
   if (!resets.some(({ f }) => f === 'cas') && (about.initial ?? '') === '') {
     const parts = partsOf(saw, pieces);
-    if ('rest' in parts) return unspelt(saw, parts.rest);
-    const seen = (act: Act): Sequence | undefined => {
+    if ('rest' in parts) return explainUnwrittenText(saw, parts.rest);
+    const seen = (act: ObservedOperation): Sequence | undefined => {
       const text = act === last ? saw : seenBy(act);
       const found = typeof text === 'string' ? partsOf(text, pieces) : undefined;
       return found !== undefined && 'only' in found ? { pieces: found.only, from: 0 } : undefined;
     };
-    const finding = sequenceIn({ last, adders, resets, acts, seen, lossOf });
+    const finding = explainSequence({ last, adders, resets, acts, seen, lossOf });
     if (finding !== undefined) return finding;
   }
   const changes = [...new Set([...adders, ...resets])];
-  const lost = lacking(saw, last, adders, resets);
-  return lost ? missedAppend(lost, last, lossOf(lost)) : settledIn(saw, subject, changes, resets);
+  const lost = findMissingWrite(saw, last, adders, resets);
+  return lost ? missedAppend(lost, last, lossOf(lost)) : explainSettledValue(saw, subject, changes, resets);
 }
 
 /** Returns an acknowledged write whose text occurs nowhere in `saw`. Needs no boundaries between pieces. */
-function lacking(saw: string, last: Act, adders: readonly Act[], resets: readonly Act[]): Act | undefined {
+function findMissingWrite(
+  saw: string,
+  last: ObservedOperation,
+  adders: readonly ObservedOperation[],
+  resets: readonly ObservedOperation[],
+): ObservedOperation | undefined {
   return latest(
     adders.filter(
       (act) =>
@@ -61,7 +66,7 @@ function lacking(saw: string, last: Act, adders: readonly Act[], resets: readonl
   );
 }
 
-function unspelt(saw: string, from: number): Finding {
+function explainUnwrittenText(saw: string, from: number): ViolationText {
   const [before, after] = [saw.slice(0, from), saw.slice(from)];
   const where =
     before === ''

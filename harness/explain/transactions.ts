@@ -4,11 +4,11 @@ import { isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { stepsOf, type Step } from '../../history/steps.ts';
 import type { Subject } from './about.ts';
-import { endOf, type Act } from './act.ts';
-import { sightIn } from './registers.ts';
-import { whose, type Finding } from './say.ts';
+import { endOf, type ObservedOperation } from './act.ts';
+import { explainObservation } from './registers.ts';
+import { describeOperation, type ViolationText } from './say.ts';
 import { isSame, shown } from './value.ts';
-import { makersOf, type Versions } from './versions.ts';
+import { possibleWriters, type Versions } from './versions.ts';
 
 /** A transaction's accesses, by register. */
 interface Accesses {
@@ -21,10 +21,10 @@ interface Accesses {
 }
 
 /** `initialOf` returns a register's initial value, or undefined if that is unknown. */
-export function transactionIn(
+export function explainTransaction(
   { last, acts, about }: Subject,
   initialOf: (register: string) => Json | undefined,
-): Finding | undefined {
+): ViolationText | undefined {
   const all = new Map(acts.map((act) => [act, accessesOf(act)]));
   const { reads, broken } = all.get(last)!;
   if (broken !== undefined) {
@@ -41,7 +41,7 @@ export function transactionIn(
   // Try null reads last, because null can also mean that the register was not read.
   const seen = [...reads].sort(([, a], [, b]) => Number(a === null) - Number(b === null));
   for (const [register, saw] of seen) {
-    const finding = sightIn({ act: last, saw }, versionsOf(register), about);
+    const finding = explainObservation({ act: last, saw }, versionsOf(register), about);
     if (finding === undefined) continue;
     const [first, ...rest] = finding.sentences;
     return {
@@ -49,30 +49,30 @@ export function transactionIn(
       sentences: [`It read ${shown(saw)} from ${shown(register)}. ${first}`, ...rest],
     };
   }
-  return fractured(last, seen, versionsOf, all);
+  return explainFracturedRead(last, seen, versionsOf, all);
 }
 
 /** Detects a fractured read: `last` saw one write of a transaction, but an older value in place of another write. */
-function fractured(
-  last: Act,
+function explainFracturedRead(
+  last: ObservedOperation,
   seen: readonly (readonly [string, Json])[],
   versionsOf: (register: string) => Versions,
-  all: ReadonlyMap<Act, Accesses>,
-): Finding | undefined {
+  all: ReadonlyMap<ObservedOperation, Accesses>,
+): ViolationText | undefined {
   for (const [register, saw] of seen) {
     const versions = versionsOf(register);
-    const makers = makersOf(saw, versions, last);
+    const makers = possibleWriters(saw, versions, last);
     const [maker] = makers;
     if (makers.length !== 1 || versions.initial === undefined || isSame(saw, versions.initial)) continue;
     for (const [other, found] of seen) {
       const [wrote] = valueIn(all.get(maker!.act)!.writes, other);
       if (other === register || wrote === undefined || isSame(wrote, found)) continue;
-      const older = makersOf(found, versionsOf(other), last).map(({ act }) => act);
+      const older = possibleWriters(found, versionsOf(other), last).map(({ act }) => act);
       if (endOf(older) >= maker!.act.op) continue;
       return {
         pattern: 'fractured read',
         sentences: [
-          `It saw only part of ${whose(maker!.act)}, which wrote ${shown(saw)} to ${shown(register)} and ${shown(wrote)} to ${shown(other)}: from ${shown(other)} it read an older value (${shown(found)}).`,
+          `It saw only part of ${describeOperation(maker!.act)}, which wrote ${shown(saw)} to ${shown(register)} and ${shown(wrote)} to ${shown(other)}: from ${shown(other)} it read an older value (${shown(found)}).`,
         ],
       };
     }
@@ -85,7 +85,7 @@ function valueIn(values: ReadonlyMap<string, Json>, register: string): readonly 
   return value === undefined ? [] : [value];
 }
 
-function accessesOf({ f, key, value, result, outcome }: Act): Accesses {
+function accessesOf({ f, key, value, result, outcome }: ObservedOperation): Accesses {
   const reads = new Map<string, Json>();
   const writes = new Map<string, Json>();
   let broken: Accesses['broken'];

@@ -1,6 +1,6 @@
 /** Structural comparison and human-readable formatting of values in explanations. */
 import { formatValue } from '../../history/notation.ts';
-import { isList, tagged } from '../../history/json.ts';
+import { isList, unwrapTag } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 
 const MAX_VALUE = 80;
@@ -21,12 +21,12 @@ export function isSame(a: Json, b: Json): boolean {
 
 /** Returns whether two values differ only in type: `5` and `"5"`, `:a` and `"a"`. */
 export function isAlike(a: Json, b: Json): boolean {
-  return !isSame(a, b) && a !== null && b !== null && bare(a) === bare(b);
+  return !isSame(a, b) && a !== null && b !== null && untypedText(a) === untypedText(b);
 }
 
-function bare(value: Json): string {
-  if (Array.isArray(value)) return `[${(value as readonly Json[]).map(bare).join(',')}]`;
-  const word = tagged(value, '#keyword') ?? value;
+function untypedText(value: Json): string {
+  if (Array.isArray(value)) return `[${(value as readonly Json[]).map(untypedText).join(',')}]`;
+  const word = unwrapTag(value, '#keyword') ?? value;
   return typeof word === 'object' ? textOf(word) : String(word).trim();
 }
 
@@ -46,7 +46,7 @@ export function listed(values: readonly Json[]): string {
 
 /** Names the type of a value, such as `a number`. */
 export function kindOf(value: Json): string {
-  if (tagged(value, '#keyword') !== undefined) return 'a keyword';
+  if (unwrapTag(value, '#keyword') !== undefined) return 'a keyword';
   if (typeof value === 'object') return isList(value) ? 'a list' : 'an object';
   return typeof value === 'string' ? 'a string' : `a ${typeof value}`;
 }

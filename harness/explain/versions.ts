@@ -1,18 +1,18 @@
 /** The values that operations on a register observed and wrote. */
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import { mayCount, type Act } from './act.ts';
+import { mayCount, type ObservedOperation } from './act.ts';
 import { isSame } from './value.ts';
 
 /** An operation that set, or tried to set, the object to `to`. */
 export interface Change {
-  readonly act: Act;
+  readonly act: ObservedOperation;
   readonly to: Json;
 }
 
 /** An operation that observed the value `saw`. */
 export interface ValueObservation {
-  readonly act: Act;
+  readonly act: ObservedOperation;
   readonly saw: Json;
 }
 
@@ -22,10 +22,10 @@ export interface Versions {
   readonly initial: Json | undefined;
 }
 
-export function versionsOf(acts: readonly Act[], initial: Json | undefined): Versions {
+export function versionsOf(acts: readonly ObservedOperation[], initial: Json | undefined): Versions {
   return {
     changes: acts.flatMap((act) => {
-      const to = leftBy(act);
+      const to = valueWrittenBy(act);
       return to === undefined ? [] : [{ act, to }];
     }),
     sights: acts.flatMap((act) => {
@@ -37,20 +37,24 @@ export function versionsOf(acts: readonly Act[], initial: Json | undefined): Ver
 }
 
 /** Returns the value that an operation observed, or undefined if there is none. */
-export function seenBy({ f, value, result, outcome }: Act): Json | undefined {
+export function seenBy({ f, value, result, outcome }: ObservedOperation): Json | undefined {
   if (outcome !== 'ok') return undefined;
   if (f === 'read' || f === 'get') return result;
   return f === 'cas' && isList(value) ? value[0] : undefined;
 }
 
-function leftBy({ f, value }: Act): Json | undefined {
+function valueWrittenBy({ f, value }: ObservedOperation): Json | undefined {
   if (f === 'write' || f === 'put' || f === 'append') return value;
   if (f === 'cas' && isList(value)) return value[1];
   return f === 'delete' ? null : undefined;
 }
 
 /** Returns the other operations that may have written `value` by the time `last` ended. */
-export function makersOf(value: Json, { changes }: Versions, last: Act): readonly Change[] {
+export function possibleWriters(
+  value: Json,
+  { changes }: Versions,
+  last: ObservedOperation,
+): readonly Change[] {
   return changes.filter(
     ({ act, to }) => isSame(to, value) && mayCount(act) && act.op < last.end && act !== last,
   );

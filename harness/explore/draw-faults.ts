@@ -12,7 +12,7 @@ import { stream, type Random } from '../../nemesis/random.ts';
 import {
   duration,
   longestDelay,
-  type Drawing,
+  type FaultDrawContext,
   type DrawnFields,
   type FaultSpace,
   type Scene,
@@ -49,7 +49,7 @@ export function isRestart(family: FaultName): boolean {
 }
 
 /** Generates the fields of an entry other than its timing. */
-export function drawParameters(fault: FaultName, drawing: Drawing): DrawnFields {
+export function drawParameters(fault: FaultName, drawing: FaultDrawContext): DrawnFields {
   for (;;) {
     const parameters = faultDefinitions[fault].exploration.draw(drawing);
     if (drawing.space.program?.hasRoles !== false || !needsRoles(parameters)) return parameters;

@@ -1,9 +1,9 @@
 /** Validation helpers that detect amounts in a plan that would have no effect. */
-import { own, type Diagnostic } from '../fields/diagnostic.ts';
-import { parseDuration, parseShare, type Parsed } from '../fields/units.ts';
+import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
+import { parseDuration, parseShare, type ParseResult } from '../fields/units.ts';
 import type { ValidationContext } from './definition.ts';
 
-type Parse = (value: unknown) => Parsed;
+type Parse = (value: unknown) => ParseResult;
 export const asDuration: Parse = (value) =>
   parseDuration(value, { min: -Infinity, max: Infinity, negative: true });
 export const asShare: Parse = (value) => parseShare(value, { min: -Infinity, max: Infinity, such: '' });
@@ -15,8 +15,8 @@ export function checkDrawn(
   field: string,
   { parse, nothing }: { readonly parse: Parse; readonly nothing: string },
 ): Diagnostic[] {
-  const value = own(entry, field);
-  const [min, max] = [own(value, 'min') ?? value, own(value, 'max') ?? value].map(parse);
+  const value = ownProperty(entry, field);
+  const [min, max] = [ownProperty(value, 'min') ?? value, ownProperty(value, 'max') ?? value].map(parse);
   if (!min || !max || !('value' in min) || !('value' in max)) return [];
   const wrong = (message: string): Diagnostic[] => [{ path: [...path, field], at: 'value', message }];
   if (min.value > max.value) return wrong('min is greater than max');

@@ -13,17 +13,17 @@ export interface ManualFaultKind {
   readonly choices: readonly ManualFaultChoice[];
 }
 
-export interface Offer {
+export interface ManualFaultContext {
   readonly nodes: readonly NodeId[];
   /** The system's name for the leader role. */
   readonly leaderRole: string;
 }
 
 /** Placeholder timing. A manual fault lasts until it is healed. */
-export const BY_HAND = { kind: 'always' } as const;
+export const MANUAL_TIMING = { kind: 'always' } as const;
 
 export function forTargets(
-  { nodes, leaderRole }: Offer,
+  { nodes, leaderRole }: ManualFaultContext,
   entryOf: (target: Target) => NemesisEntry,
 ): readonly ManualFaultChoice[] {
   return [
@@ -36,11 +36,11 @@ export function forTargets(
   ];
 }
 
-const LINKS = { nodes: 'links between nodes', clients: 'client links', all: 'all links' } as const;
+const LINK_SET_LABELS = { nodes: 'links between nodes', clients: 'client links', all: 'all links' } as const;
 
 export function forLinks(entryOf: (links: LinkSet) => NemesisEntry): readonly ManualFaultChoice[] {
   return (['nodes', 'clients', 'all'] as const).map((links) => ({
-    label: LINKS[links],
+    label: LINK_SET_LABELS[links],
     entry: entryOf(links),
   }));
 }

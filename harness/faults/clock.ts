@@ -6,14 +6,14 @@ import { percent } from '../../nemesis/packet.ts';
 import { chance, magnitude, pick, threeDigits } from './draw.ts';
 import { MAX_OFFSET, duration, fields, offset, share } from '../fields/fields.ts';
 import { GROUP_NAME } from '../fields/topology.ts';
-import { own, quoted, type Diagnostic } from '../fields/diagnostic.ts';
-import { flat, formatDuration, formatShare, spanOf } from '../fields/units.ts';
+import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
+import { collapseSpan, formatDuration, formatShare, spanOf } from '../fields/units.ts';
 import { milliseconds } from '../words/text.ts';
 import { asDuration, asShare, checkDrawn, isZero } from './amounts.ts';
-import { BY_HAND, forTargets } from './by-hand.ts';
+import { MANUAL_TIMING, forTargets } from './by-hand.ts';
 import { drawTarget, duration as drawnDuration, type DrawnFields } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { belongsTo, drawn, faultField, target, timing, when, WHO } from './fields.ts';
+import { belongsTo, amountOrRange, faultField, target, timingFields, when, TARGET_HELP } from './fields.ts';
 import { spanWords, targetWords } from './words.ts';
 
 const { defaults } = faults.clock;
@@ -21,23 +21,23 @@ const { defaults } = faults.clock;
 const drift = share({ min: -0.5, max: 1, such: 'a drift such as 2% or -0.5%' });
 /** The largest jump in ms if the plan has not asked for clock faults. Systems that rely on clocks tolerate this much. */
 const MILD_JUMP = 200;
-const SPEED = 'a positive number: clock ms per real ms';
+const RATE_EXPECTATION = 'a positive number: clock ms per real ms';
 
 const written = fields({
   fault: faultField('clock'),
-  target: target.prefault(defaults.target).describe(WHO),
+  target: target.prefault(defaults.target).describe(TARGET_HELP),
   mode: z
     .enum(CLOCK_MODES)
     .prefault(defaults.mode)
     .describe(
       '`bump` shifts the clock by `offset`, `drift` changes its speed, and `strobe` jumps back and forth by `offset`.',
     ),
-  offset: drawn(offset(MAX_OFFSET))
+  offset: amountOrRange(offset(MAX_OFFSET))
     .optional()
     .describe(
       `Clock offset, such as 500ms, -2s or { min: -1s, max: 1s }, chosen per node. Defaults to ${formatDuration(CLOCK_DEFAULTS.offset.min)}.`,
     ),
-  drift: drawn(drift)
+  drift: amountOrRange(drift)
     .optional()
     .describe(
       `Change in clock speed, such as 2%, -0.5% or { min: -1%, max: 1% }, chosen per node. Defaults to ${formatShare(CLOCK_DEFAULTS.drift.min)}.`,
@@ -45,7 +45,7 @@ const written = fields({
   period: duration({ positive: true })
     .optional()
     .describe(`Time between the jumps of a strobe. Defaults to ${formatDuration(CLOCK_DEFAULTS.period)}.`),
-  ...timing('clock'),
+  ...timingFields('clock'),
 });
 
 const scheduled = fields({
@@ -58,8 +58,8 @@ const scheduled = fields({
           .prefault('0s')
           .describe('Clock offset. Negative values set the clock back.'),
         rate: z
-          .number({ error: SPEED })
-          .gt(0, { error: SPEED })
+          .number({ error: RATE_EXPECTATION })
+          .gt(0, { error: RATE_EXPECTATION })
           .prefault(1)
           .describe('Clock speed, where 1 is real time.'),
       }),
@@ -86,9 +86,9 @@ export const clock: FaultDefinition<'clock', z.output<typeof written>, z.output<
   },
   toWritten(entry) {
     const { fault, target, mode } = entry;
-    if (entry.mode === 'drift') return { fault, target, mode, drift: flat(entry.drift) };
+    if (entry.mode === 'drift') return { fault, target, mode, drift: collapseSpan(entry.drift) };
     const period = entry.mode === 'strobe' && { period: entry.period };
-    return { fault, target, mode, offset: flat(entry.offset), ...period };
+    return { fault, target, mode, offset: collapseSpan(entry.offset), ...period };
   },
   mistakes: (entry, around) => [
     ...foreignFields(entry, around),
@@ -147,7 +147,7 @@ export const clock: FaultDefinition<'clock', z.output<typeof written>, z.output<
         mode: 'bump',
         offset,
         target,
-        timing: BY_HAND,
+        timing: MANUAL_TIMING,
       })),
     })),
 };
@@ -171,22 +171,25 @@ const MODES_OF: { readonly [field: string]: readonly string[] } = {
 };
 
 function foreignFields(entry: object, around: ValidationContext): readonly Diagnostic[] {
-  const mode = String(own(entry, 'mode') ?? defaults.mode);
+  const mode = String(ownProperty(entry, 'mode') ?? defaults.mode);
   if (!CLOCK_MODES.some((known) => known === mode)) return [];
   return Object.entries(MODES_OF).flatMap(([field, modes]) =>
     modes.includes(mode)
       ? []
-      : belongsTo(entry, around, field, { what: `mode ${quoted(mode)}`, only: `mode ${modes.join(' or ')}` }),
+      : belongsTo(entry, around, field, {
+          what: `mode ${inBackticks(mode)}`,
+          only: `mode ${modes.join(' or ')}`,
+        }),
   );
 }
 
 function checkSkews(entry: object, { path }: ValidationContext): readonly Diagnostic[] {
-  const skews = own(entry, 'skews');
+  const skews = ownProperty(entry, 'skews');
   if (typeof skews !== 'object' || skews === null || Array.isArray(skews)) return [];
   const isNone = (skew: unknown): boolean =>
     typeof skew === 'object' &&
-    isZero(own(skew, 'offset') ?? 0, asDuration) &&
-    (own(skew, 'rate') ?? 1) === 1;
+    isZero(ownProperty(skew, 'offset') ?? 0, asDuration) &&
+    (ownProperty(skew, 'rate') ?? 1) === 1;
   if (!Object.values(skews).every(isNone)) return [];
   const message = 'a clock fault that skews no clock has no effect';
   const expected = 'a node with an offset other than 0 or a rate other than 1';

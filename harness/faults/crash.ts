@@ -2,16 +2,16 @@ import type { z } from 'zod';
 import { describeUndone, lossesIn } from '../../checkers/run/data-losses.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
-import { BY_HAND, forTargets } from './by-hand.ts';
+import { MANUAL_TIMING, forTargets } from './by-hand.ts';
 import type { Evidence, FaultDefinition } from './definition.ts';
-import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
+import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
 import { drawStruck, struck } from './struck.ts';
 import { targetWords } from './words.ts';
 
 const written = fields({
   fault: faultField('crash'),
-  target: target.prefault(faults.crash.defaults.target).describe(WHO),
-  ...timing('crash', {}),
+  target: target.prefault(faults.crash.defaults.target).describe(TARGET_HELP),
+  ...timingFields('crash', {}),
 });
 
 const scheduled = fields({ ...when('crash', false), nodes });
@@ -42,7 +42,7 @@ export const crash: FaultDefinition<'crash', z.output<typeof written>, z.output<
   byHand: (offer) => [
     {
       label: 'crash: kill, restart when healed',
-      choices: forTargets(offer, (target) => ({ fault: 'crash', target, timing: BY_HAND })),
+      choices: forTargets(offer, (target) => ({ fault: 'crash', target, timing: MANUAL_TIMING })),
     },
   ],
 };

@@ -8,8 +8,8 @@ import type { EffectOf, EntryOf, FaultName } from '../../nemesis/faults.ts';
 import type { Json } from '../../history/op.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
 import type { Diagnostic, Path } from '../fields/diagnostic.ts';
-import type { ManualFaultKind, Offer } from './by-hand.ts';
-import type { DrawnFields, Drawing } from './drawing.ts';
+import type { ManualFaultKind, ManualFaultContext } from './by-hand.ts';
+import type { DrawnFields, FaultDrawContext } from './drawing.ts';
 
 /** `Written` is a parsed entry of a plan's `nemesis`, and `Scheduled` a parsed entry of its `schedule`. */
 export interface FaultDefinition<N extends FaultName, Written, Scheduled> {
@@ -36,7 +36,7 @@ export interface FaultDefinition<N extends FaultName, Written, Scheduled> {
 
   readonly exploration: Exploration;
   /** Returns the manual faults that the dashboard offers. */
-  byHand(offer: Offer): readonly ManualFaultKind[];
+  byHand(offer: ManualFaultContext): readonly ManualFaultKind[];
 }
 
 type Fields<Parsed> = z.core.$ZodTypeDiscriminable & z.ZodType<Parsed>;
@@ -55,7 +55,7 @@ export interface ValidationContext {
 
 interface Exploration {
   /** Generates random parameters in plan syntax. Omitted fields take their defaults. */
-  draw(drawing: Drawing): DrawnFields;
+  draw(drawing: FaultDrawContext): DrawnFields;
   /** The fault takes effect as soon as it starts. Other faults need traffic to be observed. */
   readonly isAtOnce?: true;
   /** The fault may be generated as active during the whole run. */

@@ -5,31 +5,31 @@ import { linkSetText } from '../../nemesis/link-sets.ts';
 import { chance, magnitude } from './draw.ts';
 import { duration, fields } from '../fields/fields.ts';
 import { linksField, pairedLinks } from '../fields/links.ts';
-import { own, type Diagnostic } from '../fields/diagnostic.ts';
+import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration, nanoseconds } from '../fields/units.ts';
 import { milliseconds, plural } from '../words/text.ts';
 import { asDuration, isZero } from './amounts.ts';
-import { BY_HAND, forLinks } from './by-hand.ts';
+import { MANUAL_TIMING, forLinks } from './by-hand.ts';
 import { drawLinks, duration as drawnDuration, longestDelay } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { faultField, timing, when } from './fields.ts';
+import { faultField, timingFields, when } from './fields.ts';
 
 const { defaults } = faults.delay;
-const ON_TOP = 'Maximum random delay added on top of `delay`, chosen per message.';
+const JITTER_HELP = 'Maximum random delay added on top of `delay`, chosen per message.';
 
 const written = fields({
   fault: faultField('delay'),
   links: z.enum(LINK_SETS).prefault(defaults.links).describe('The links to affect.'),
   delay: duration().prefault(formatDuration(defaults.delay)).describe('Delay added to every message.'),
-  jitter: duration().prefault(formatDuration(defaults.jitter)).describe(ON_TOP),
-  ...timing('delay'),
+  jitter: duration().prefault(formatDuration(defaults.jitter)).describe(JITTER_HELP),
+  ...timingFields('delay'),
 });
 
 const scheduled = fields({
   ...when('delay'),
   links: linksField.describe('The links to delay.'),
   delay: duration().describe('Delay added to every message.'),
-  jitter: duration().prefault('0s').describe(ON_TOP),
+  jitter: duration().prefault('0s').describe(JITTER_HELP),
 });
 
 export const delay: FaultDefinition<'delay', z.output<typeof written>, z.output<typeof scheduled>> = {
@@ -70,14 +70,14 @@ export const delay: FaultDefinition<'delay', z.output<typeof written>, z.output<
   byHand: () => [
     {
       label: 'delay: 50 ms on every message',
-      choices: forLinks((links) => ({ fault: 'delay', links, delay: 50, jitter: 0, timing: BY_HAND })),
+      choices: forLinks((links) => ({ fault: 'delay', links, delay: 50, jitter: 0, timing: MANUAL_TIMING })),
     },
   ],
 };
 
 function checkAmounts(entry: object, { path }: ValidationContext): Diagnostic[] {
-  const jitter = own(entry, 'jitter') ?? 0;
-  if (!isZero(own(entry, 'delay'), asDuration) || !isZero(jitter, asDuration)) return [];
+  const jitter = ownProperty(entry, 'jitter') ?? 0;
+  if (!isZero(ownProperty(entry, 'delay'), asDuration) || !isZero(jitter, asDuration)) return [];
   const message = 'a delay of 0 without jitter has no effect';
   return [{ path: [...path, 'delay'], at: 'value', message }];
 }

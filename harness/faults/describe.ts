@@ -12,23 +12,23 @@ import { momentText } from '../../nemesis/moments/moment.ts';
 /** Describes a nemesis entry, such as `pause the leader every 7 s for 1 s`. */
 export function describeNemesis(entry: NemesisEntry): string {
   const end = entry.timing.until === undefined ? '' : ` until ${milliseconds(entry.timing.until)}`;
-  return `${definitionOf(entry.fault).describe(entry)}${entry.among ? ` among ${entry.among.join(', ')}` : ''} ${when(entry.timing)}${end}`;
+  return `${definitionOf(entry.fault).describe(entry)}${entry.among ? ` among ${entry.among.join(', ')}` : ''} ${describeTiming(entry.timing)}${end}`;
 }
 
-function when(timing: Timing): string {
+function describeTiming(timing: Timing): string {
   switch (timing.kind) {
     case 'always':
       return 'all the time';
     case 'clock':
-      return `every ${span(timing.every)} for ${span(timing.for)}`;
+      return `every ${formatSpan(timing.every)} for ${formatSpan(timing.for)}`;
     case 'moment':
-      return `${timing.after ? `${milliseconds(timing.after)} past` : 'at'} the moment “${momentText(timing.moment)}”, for ${span(timing.for)}`;
+      return `${timing.after ? `${milliseconds(timing.after)} past` : 'at'} the moment “${momentText(timing.moment)}”, for ${formatSpan(timing.for)}`;
     case 'mark':
-      return `${timing.after ? `${milliseconds(timing.after)} after` : 'whenever'} a node reaches “${timing.mark}”, for ${span(timing.for)}`;
+      return `${timing.after ? `${milliseconds(timing.after)} after` : 'whenever'} a node reaches “${timing.mark}”, for ${formatSpan(timing.for)}`;
   }
 }
 
-function span({ min, max }: Span): string {
+function formatSpan({ min, max }: Span): string {
   return min === max ? milliseconds(min) : `${milliseconds(min)}…${milliseconds(max)}`;
 }
 

@@ -6,32 +6,32 @@ import { TROUBLES } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { magnitude, pick } from './draw.ts';
 import { duration, fields } from '../fields/fields.ts';
-import { own, quoted, type Diagnostic } from '../fields/diagnostic.ts';
+import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration } from '../fields/units.ts';
 import { count, milliseconds } from '../words/text.ts';
-import { BY_HAND, forTargets } from './by-hand.ts';
+import { MANUAL_TIMING, forTargets } from './by-hand.ts';
 import { drawTarget, duration as drawnDuration } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { belongsTo, faultField, nodes, target, timing, when, WHO } from './fields.ts';
+import { belongsTo, faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
 import { targetWords } from './words.ts';
 
 const { defaults } = faults.disk;
 const KINDS = '`slow` delays every sync, `fail` makes every sync fail, and `full` leaves no free space.';
-const LONGER = `Latency added to each sync on a slow disk. Defaults to ${formatDuration(SLOW_DISK)}.`;
+const DELAY_HELP = `Latency added to each sync on a slow disk. Defaults to ${formatDuration(SLOW_DISK)}.`;
 
 const written = fields({
   fault: faultField('disk'),
-  target: target.prefault(defaults.target).describe(WHO),
+  target: target.prefault(defaults.target).describe(TARGET_HELP),
   trouble: z.enum(TROUBLES).prefault(defaults.trouble).describe(KINDS),
-  delay: duration({ positive: true }).optional().describe(LONGER),
-  ...timing('disk'),
+  delay: duration({ positive: true }).optional().describe(DELAY_HELP),
+  ...timingFields('disk'),
 });
 
 const scheduled = fields({
   ...when('disk'),
   nodes,
   trouble: z.enum(TROUBLES).describe(KINDS),
-  delay: duration({ positive: true }).optional().describe(LONGER),
+  delay: duration({ positive: true }).optional().describe(DELAY_HELP),
 });
 
 export const disk: FaultDefinition<'disk', z.output<typeof written>, z.output<typeof scheduled>> = {
@@ -88,12 +88,17 @@ export const disk: FaultDefinition<'disk', z.output<typeof written>, z.output<ty
         trouble: 'slow',
         delay: 100,
         target,
-        timing: BY_HAND,
+        timing: MANUAL_TIMING,
       })),
     },
     {
       label: 'disk: fails',
-      choices: forTargets(offer, (target) => ({ fault: 'disk', trouble: 'fail', target, timing: BY_HAND })),
+      choices: forTargets(offer, (target) => ({
+        fault: 'disk',
+        trouble: 'fail',
+        target,
+        timing: MANUAL_TIMING,
+      })),
     },
   ],
 };
@@ -106,7 +111,7 @@ function total(disks: { readonly [node: string]: Json }, name: string): number {
 }
 
 function checkDelay(entry: object, around: ValidationContext): Diagnostic[] {
-  const trouble = own(entry, 'trouble') ?? defaults.trouble;
+  const trouble = ownProperty(entry, 'trouble') ?? defaults.trouble;
   if (trouble !== 'fail' && trouble !== 'full') return [];
-  return belongsTo(entry, around, 'delay', { what: `trouble ${quoted(trouble)}`, only: 'trouble slow' });
+  return belongsTo(entry, around, 'delay', { what: `trouble ${inBackticks(trouble)}`, only: 'trouble slow' });
 }

@@ -1,9 +1,9 @@
 import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
 import { fields, text } from '../fields/fields.ts';
-import { own, unknownWord, type Diagnostic } from '../fields/diagnostic.ts';
+import { ownProperty, unknownWord, type Diagnostic } from '../fields/diagnostic.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
+import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
 import { targetWords } from './words.ts';
 
 const written = fields({
@@ -11,8 +11,8 @@ const written = fields({
   run: text('the name of an action').describe(
     "The action to run: one from the system's README or from `system.actions`.",
   ),
-  target: target.prefault(faults.do.defaults.target).describe(WHO),
-  ...timing('do', {}),
+  target: target.prefault(faults.do.defaults.target).describe(TARGET_HELP),
+  ...timingFields('do', {}),
 });
 
 const scheduled = fields({
@@ -21,7 +21,7 @@ const scheduled = fields({
   run: text('the name of an action').describe('The action to run.'),
 });
 
-export const doing: FaultDefinition<'do', z.output<typeof written>, z.output<typeof scheduled>> = {
+export const doFault: FaultDefinition<'do', z.output<typeof written>, z.output<typeof scheduled>> = {
   written,
   toEntry: ({ fault, run, target }, timing) => ({ fault, run, target, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
@@ -40,7 +40,7 @@ export const doing: FaultDefinition<'do', z.output<typeof written>, z.output<typ
 };
 
 function checkAction(entry: object, { path, actions }: ValidationContext): Diagnostic[] {
-  const run = own(entry, 'run');
+  const run = ownProperty(entry, 'run');
   if (typeof run !== 'string' || actions.includes(run)) return [];
   if (actions.length === 0)
     return [{ path: [...path, 'run'], at: 'value', message: 'this system has no actions' }];

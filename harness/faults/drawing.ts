@@ -48,7 +48,7 @@ interface DenseSpace {
   readonly hasBursts: boolean;
 }
 
-export interface Drawing {
+export interface FaultDrawContext {
   readonly space: FaultSpace;
   readonly scene: Scene;
   /** Whether a mark triggers the fault. */
@@ -63,7 +63,7 @@ export type DrawnFields = {
   readonly [field: string]: string | boolean | { readonly [part: string]: string | number };
 };
 
-export function drawTarget({ scene, triggered, random }: Drawing): NamedTarget {
+export function drawTarget({ scene, triggered, random }: FaultDrawContext): NamedTarget {
   if (triggered && chance(60, random)) return 'trigger';
   return pick(
     NAMED_TARGETS.filter((name) => name !== 'trigger' && (NODES_FOR_TARGET[name] ?? 1) <= scene.nodes),
@@ -71,7 +71,7 @@ export function drawTarget({ scene, triggered, random }: Drawing): NamedTarget {
   );
 }
 
-export function drawLinks({ random }: Drawing): LinkSet {
+export function drawLinks({ random }: FaultDrawContext): LinkSet {
   return pick<LinkSet>(LINK_SETS, random);
 }
 

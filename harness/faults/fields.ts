@@ -4,22 +4,22 @@ import { NAMED_TARGETS, type NamedTarget, type Target } from '../../nemesis/entr
 import { faults, type FaultName } from '../../nemesis/faults.ts';
 import { NODE_ID, duration, fields, oneOrMore, text } from '../fields/fields.ts';
 import { GROUP_NAME } from '../fields/topology.ts';
-import { own, type Diagnostic } from '../fields/diagnostic.ts';
+import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration, type DurationLimits } from '../fields/units.ts';
 import type { ValidationContext } from './definition.ts';
 import { momentFields } from './moment-fields.ts';
 
 /** Schema of a fixed amount or a `{ min, max }` range that is sampled each time. */
-export function drawn<Amount extends ReturnType<typeof duration>>(amount: Amount) {
+export function amountOrRange<Amount extends ReturnType<typeof duration>>(amount: Amount) {
   return z.union([amount, fields({ min: amount, max: amount }).describe('Sampled uniformly each time.')]);
 }
 
-function span(limits: DurationLimits) {
-  return drawn(duration(limits));
+function durationOrRange(limits: DurationLimits) {
+  return amountOrRange(duration(limits));
 }
 
 /** Description of the `target` field. */
-export const WHO =
+export const TARGET_HELP =
   'The nodes to affect: a named set that is chosen each time, a node such as n1, or one node with a given role, kind or process. `trigger` is the node that reached the mark or moment of `on`, and the default with a moment.';
 
 export const target = z.codec(
@@ -58,7 +58,7 @@ export function faultField<Name extends FaultName>(fault: Name) {
  * Timing fields: periodic (`every`, `for`, `after`), triggered by a named event or a file operation of a node (`on`, `for`,
  * `every`), or `always`.
  */
-export function timing(fault: FaultName, lasts: DurationLimits = { positive: true }) {
+export function timingFields(fault: FaultName, lasts: DurationLimits = { positive: true }) {
   const { every, for: length } = faults[fault].defaults;
   return {
     among: oneOrMore('a node, kind or process')
@@ -66,12 +66,12 @@ export function timing(fault: FaultName, lasts: DurationLimits = { positive: tru
       .describe(
         'Limits the fault to these nodes, kinds or processes: targets are chosen from them, and only links between them are affected.',
       ),
-    every: span({ positive: true })
+    every: durationOrRange({ positive: true })
       .optional()
       .describe(
         `Time from one start to the next, or with \`on\`, the minimum gap between faults. Defaults to ${formatDuration(every)}.`,
       ),
-    for: span(lasts)
+    for: durationOrRange(lasts)
       .optional()
       .describe(
         `Duration of each fault. Must be shorter than \`every\`. Defaults to ${formatDuration(length)}.`,
@@ -120,7 +120,7 @@ export function belongsTo(
   field: string,
   { what, only }: { readonly what: string; readonly only: string },
 ): Diagnostic[] {
-  if (own(entry, field) === undefined) return [];
+  if (ownProperty(entry, field) === undefined) return [];
   const message = `${what} takes no ${field}`;
   return [{ path: [...path, field], at: 'name', message, expected: `${field} only with ${only}` }];
 }

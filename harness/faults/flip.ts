@@ -6,28 +6,28 @@ import { minorityOf } from '../../nemesis/grudge.ts';
 import { fields } from '../fields/fields.ts';
 import { plural } from '../words/text.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
+import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
 import { targetWords } from './words.ts';
 
-const PLACE = 'a number from 0 (inclusive) to 1 (exclusive)';
+const POSITION_EXPECTATION = 'a number from 0 (inclusive) to 1 (exclusive)';
 /** A node with corrupt data may be lost permanently, so the cluster must tolerate losing one. */
-const LEAST_NODES = 3;
+const MIN_NODES = 3;
 
 const written = fields({
   fault: faultField('flip'),
   target: target
     .prefault(faults.flip.defaults.target)
-    .describe(`${WHO} At most a minority of nodes is affected in one run.`),
-  ...timing('flip', {}),
+    .describe(`${TARGET_HELP} At most a minority of nodes is affected in one run.`),
+  ...timingFields('flip', {}),
 });
 
 const scheduled = fields({
   ...when('flip', false),
   nodes,
   where: z
-    .number({ error: PLACE })
-    .min(0, { error: PLACE })
-    .lt(1, { error: PLACE })
+    .number({ error: POSITION_EXPECTATION })
+    .min(0, { error: POSITION_EXPECTATION })
+    .lt(1, { error: POSITION_EXPECTATION })
     .describe("Position of the bit, as a fraction of the node's stored data."),
 });
 
@@ -38,7 +38,7 @@ export const flip: FaultDefinition<'flip', z.output<typeof written>, z.output<ty
   mistakes(_, { path, nodes }) {
     if (nodes === undefined || minorityOf(nodes) > 0) return [];
     const message = `a flipped bit can disable a node permanently, and a cluster of ${plural(nodes, 'node')} cannot lose one`;
-    const expected = `a system of at least ${LEAST_NODES} nodes`;
+    const expected = `a system of at least ${MIN_NODES} nodes`;
     return [{ path: [...path, 'fault'], at: 'value', message, expected }];
   },
 
@@ -57,7 +57,7 @@ export const flip: FaultDefinition<'flip', z.output<typeof written>, z.output<ty
     return ` (${told.join('; ')})`;
   },
 
-  exploration: { onlyIfAsked: true, leastNodes: LEAST_NODES, draw: () => ({}) },
+  exploration: { onlyIfAsked: true, leastNodes: MIN_NODES, draw: () => ({}) },
   // Not offered as a manual fault, because a flip cannot be undone.
   byHand: () => [],
 };

@@ -1,29 +1,29 @@
 import { z } from 'zod';
 import { isHarnessMoment } from '../../nemesis/moments/moment.ts';
-import { own, type Diagnostic } from '../fields/diagnostic.ts';
+import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import { fields } from '../fields/fields.ts';
 import type { FaultDefinition, ValidationContext } from './definition.ts';
-import { faultField, nodes, timing, when } from './fields.ts';
+import { faultField, nodes, timingFields, when } from './fields.ts';
 import { operationIn } from './moment-fields.ts';
 import { struck } from './struck.ts';
 
 const written = fields({
   fault: faultField('hold'),
   target: z.literal('trigger').prefault('trigger').describe('The node that reached the moment of `on`.'),
-  ...timing('hold'),
+  ...timingFields('hold'),
 });
 
 const scheduled = fields({ ...when('hold'), nodes });
 
 function mistakes(entry: object, { path }: ValidationContext): readonly Diagnostic[] {
-  const on = own(entry, 'on');
+  const on = ownProperty(entry, 'on');
   if (typeof on !== 'object' || isHarnessMoment({ operation: operationIn(on) })) {
     const message =
       '`hold` delays the thread that enters a function, changes a file or uses a connection, so it needs such a moment';
     const field = on === undefined ? 'fault' : 'on';
     return [{ path: [...path, field], at: 'value', message, hint: 'for example, on: { enter: WAL.Save }' }];
   }
-  if (own(entry, 'after') === undefined) return [];
+  if (ownProperty(entry, 'after') === undefined) return [];
   const message = '`hold` takes no `after`: the thread would have moved on';
   return [{ path: [...path, 'after'], at: 'name', message, hint: 'choose a later occurrence with `nth`' }];
 }

@@ -5,7 +5,7 @@ import { clock } from './clock.ts';
 import { crash } from './crash.ts';
 import { delay } from './delay.ts';
 import { disk } from './disk.ts';
-import { doing } from './do.ts';
+import { doFault } from './do.ts';
 import type { FaultDefinition } from './definition.ts';
 import { flip } from './flip.ts';
 import { hold } from './hold.ts';
@@ -30,7 +30,7 @@ const catalogue = {
   clock,
   disk,
   flip,
-  do: doing,
+  do: doFault,
   quiet,
   stall,
   hold,
@@ -41,24 +41,24 @@ type Scheduled<N extends FaultName> = z.output<(typeof catalogue)[N]['scheduled'
 export type WrittenEntry = Written<FaultName>;
 export type ScheduledEntry = Scheduled<FaultName>;
 
-type Faces = { readonly [N in FaultName]: FaultDefinition<N, Written<N>, Scheduled<N>> };
-export const faultDefinitions: Faces = catalogue;
+type FaultDefinitions = { readonly [N in FaultName]: FaultDefinition<N, Written<N>, Scheduled<N>> };
+export const faultDefinitions: FaultDefinitions = catalogue;
 
 export function definitionOf<N extends FaultName>(fault: N): FaultDefinition<N, Written<N>, Scheduled<N>> {
   return faultDefinitions[fault];
 }
 
-const all = Object.values(catalogue);
+const allDefinitions = Object.values(catalogue);
 
 /** An entry of a plan's `nemesis`. */
 export const writtenSchema: z.ZodType<WrittenEntry> = union(
-  all.map(({ written }) => written),
+  allDefinitions.map(({ written }) => written),
   'a mapping such as { fault: pause, target: one, every: 5s, for: 1s }',
 );
 
 /** An entry of a plan's `schedule`. */
 export const scheduledSchema: z.ZodType<ScheduledEntry> = union(
-  all.map(({ scheduled }) => scheduled),
+  allDefinitions.map(({ scheduled }) => scheduled),
   'a mapping such as { at: 1s, for: 300ms, fault: pause, nodes: [n1] }',
 );
 

@@ -1,17 +1,19 @@
 /** The plan syntax of a moment, such as `{ before: sync, file: '*.wal', nth: 3 }`. */
 import { z } from 'zod';
 import { FILE_OPERATIONS, parseOperation, type Moment } from '../../nemesis/moments/moment.ts';
-import { own } from '../fields/diagnostic.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 import { count, fields, text } from '../fields/fields.ts';
 import { GROUP_NAME } from '../fields/topology.ts';
 
 const PATTERN = "a file pattern such as '*.wal'";
-const STEP = "an operation other than write, such as 'sync *.wal' or 'rename db.tmp to db'";
+const OPERATION_EXPECTATION = "an operation other than write, such as 'sync *.wal' or 'rename db.tmp to db'";
 const MAX_NTH = 1_000_000_000;
 
 const step = z
-  .string({ error: STEP })
-  .refine((given) => (parseOperation(given)?.operation ?? 'write') !== 'write', { error: STEP });
+  .string({ error: OPERATION_EXPECTATION })
+  .refine((given) => (parseOperation(given)?.operation ?? 'write') !== 'write', {
+    error: OPERATION_EXPECTATION,
+  });
 
 export const momentFields = fields({
   before: z.enum(FILE_OPERATIONS).optional().describe('Holds a node just before this file operation.'),
@@ -61,8 +63,8 @@ export type WrittenMoment = z.output<typeof momentFields>;
 
 /** Returns the operation of a raw moment. */
 export function operationIn(moment: unknown): unknown {
-  if (own(moment, 'enter') !== undefined) return 'enter';
-  return own(moment, 'before') ?? own(moment, 'after') ?? own(moment, 'during');
+  if (ownProperty(moment, 'enter') !== undefined) return 'enter';
+  return ownProperty(moment, 'before') ?? ownProperty(moment, 'after') ?? ownProperty(moment, 'during');
 }
 
 /** Converts a validated moment, which has one of `before`, `after`, `during` and `enter`. */

@@ -6,17 +6,17 @@ import { probabilitiesText } from '../../nemesis/packet.ts';
 import { chance, magnitude, threeDigits } from './draw.ts';
 import { fields, share } from '../fields/fields.ts';
 import { linksField, pairedLinks } from '../fields/links.ts';
-import { own, type Diagnostic, type Path } from '../fields/diagnostic.ts';
+import { ownProperty, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 import { formatShare } from '../fields/units.ts';
 import { count, plural } from '../words/text.ts';
 import { asShare, isZero } from './amounts.ts';
-import { BY_HAND, forLinks } from './by-hand.ts';
+import { MANUAL_TIMING, forLinks } from './by-hand.ts';
 import { drawLinks } from './drawing.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, timing, when } from './fields.ts';
+import { faultField, timingFields, when } from './fields.ts';
 
 const { defaults } = faults.packet;
-const CHANCES = ['loss', 'duplicate', 'reorder'] as const;
+const PROBABILITY_FIELDS = ['loss', 'duplicate', 'reorder'] as const;
 
 const perMessage = share({ min: 0, max: 1, such: 'a probability such as 5% or 0.05' });
 const written = fields({
@@ -35,7 +35,7 @@ const written = fields({
   reorder: perMessage
     .optional()
     .describe('Probability that a message is overtaken by later ones. Defaults to 0.'),
-  ...timing('packet'),
+  ...timingFields('packet'),
 });
 
 const chanceOf = share({ min: 0, max: 1, such: 'a probability such as 5%' }).prefault('0%');
@@ -62,14 +62,17 @@ export const packet: FaultDefinition<'packet', z.output<typeof written>, z.outpu
   },
   toWritten: ({ timing: _, ...entry }) => entry,
   mistakes(entry, { path }) {
-    const chances = CHANCES.filter((field) => own(entry, field) !== undefined);
-    if (!chances.includes('loss') || !chances.every((field) => isZero(own(entry, field), asShare))) return [];
+    const chances = PROBABILITY_FIELDS.filter((field) => ownProperty(entry, field) !== undefined);
+    if (!chances.includes('loss') || !chances.every((field) => isZero(ownProperty(entry, field), asShare)))
+      return [];
     return [noEffect([...path, 'loss'])];
   },
 
   scheduled,
   scheduledMistakes: (entry, { path }) =>
-    CHANCES.every((field) => isZero(own(entry, field) ?? 0, asShare)) ? [noEffect([...path, 'fault'])] : [],
+    PROBABILITY_FIELDS.every((field) => isZero(ownProperty(entry, field) ?? 0, asShare))
+      ? [noEffect([...path, 'fault'])]
+      : [],
   toEffect({ fault, loss, duplicate, reorder, ...written }) {
     const links = pairedLinks(written.links).flat();
     const chances = { loss, duplicate, reorder };
@@ -90,7 +93,7 @@ export const packet: FaultDefinition<'packet', z.output<typeof written>, z.outpu
     draw(drawing) {
       const { random } = drawing;
       // Set at least one of the three probabilities, or the fault's default probability would apply.
-      const kinds = CHANCES.filter(() => chance(50, random));
+      const kinds = PROBABILITY_FIELDS.filter(() => chance(50, random));
       const drawn = kinds.length > 0 ? kinds : (['loss'] as const);
       return {
         links: drawLinks(drawing),
@@ -104,7 +107,7 @@ export const packet: FaultDefinition<'packet', z.output<typeof written>, z.outpu
       choices: forLinks((links) => ({
         fault: 'packet',
         links,
-        timing: BY_HAND,
+        timing: MANUAL_TIMING,
         loss: 0.05,
         duplicate: 0,
         reorder: 0,

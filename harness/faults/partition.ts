@@ -6,14 +6,14 @@ import { shapes } from '../../nemesis/grudge.ts';
 import { chance, pick } from './draw.ts';
 import { fields } from '../fields/fields.ts';
 import { linksField, pairedLinks } from '../fields/links.ts';
-import { lookup, oneOf, own, quoted, type Diagnostic } from '../fields/diagnostic.ts';
+import { lookup, oneOf, ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { count } from '../words/text.ts';
-import { BY_HAND, type ManualFaultChoice } from './by-hand.ts';
+import { MANUAL_TIMING, type ManualFaultChoice } from './by-hand.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
-import { faultField, target, timing, when } from './fields.ts';
+import { faultField, target, timingFields, when } from './fields.ts';
 
 const { defaults } = faults.partition;
-const MODE =
+const MODE_HELP =
   '`stall` holds data until the partition heals, `reset` resets connections, and `discard` drops messages.';
 
 const written = fields({
@@ -26,21 +26,21 @@ const written = fields({
     .enum(DIRECTIONS)
     .prefault(defaults.direction)
     .describe('The direction to block, as seen from the isolated side.'),
-  mode: z.enum(MODES).prefault(defaults.mode).describe(MODE),
+  mode: z.enum(MODES).prefault(defaults.mode).describe(MODE_HELP),
   target: target
     .optional()
     .describe('The nodes to isolate, for the shapes `one` and `clients`. Random by default.'),
-  ...timing('partition'),
+  ...timingFields('partition'),
 });
 
 const scheduled = fields({
   ...when('partition'),
   links: linksField.describe('The links to cut.'),
-  mode: z.enum(MODES).prefault(defaults.mode).describe(MODE),
+  mode: z.enum(MODES).prefault(defaults.mode).describe(MODE_HELP),
 });
 
 /** Shapes that are generated twice as often, because they separate nodes that must agree. */
-const TELLING: readonly PartitionShape[] = ['isolate-leader', 'majority-minority', 'one'];
+const PREFERRED_SHAPES: readonly PartitionShape[] = ['isolate-leader', 'majority-minority', 'one'];
 
 export const partition: FaultDefinition<'partition', z.output<typeof written>, z.output<typeof scheduled>> = {
   written,
@@ -79,7 +79,7 @@ export const partition: FaultDefinition<'partition', z.output<typeof written>, z
       const shape = lone
         ? 'one'
         : pick(
-            [...SHAPES, ...TELLING].filter((name) => shapes[name].minNodes <= scene.nodes),
+            [...SHAPES, ...PREFERRED_SHAPES].filter((name) => shapes[name].minNodes <= scene.nodes),
             random,
           );
       const { sided, targeted } = shapes[shape];
@@ -92,7 +92,7 @@ export const partition: FaultDefinition<'partition', z.output<typeof written>, z
     },
   },
   byHand({ nodes, leaderRole }) {
-    const cut = { fault: 'partition', direction: 'both', mode: 'stall', timing: BY_HAND } as const;
+    const cut = { fault: 'partition', direction: 'both', mode: 'stall', timing: MANUAL_TIMING } as const;
     const alone = nodes.map((node): ManualFaultChoice => ({
       label: `${node} alone`,
       entry: { ...cut, shape: 'one', target: { node } },
@@ -115,7 +115,7 @@ export const partition: FaultDefinition<'partition', z.output<typeof written>, z
 };
 
 function checkShape(entry: object, { path, nodes, shapes }: ValidationContext): readonly Diagnostic[] {
-  const name = own(entry, 'shape');
+  const name = ownProperty(entry, 'shape');
   const shape = lookup(shapes, name);
   if (shape === undefined) return [];
   const mistakes: Diagnostic[] = [];
@@ -124,18 +124,18 @@ function checkShape(entry: object, { path, nodes, shapes }: ValidationContext): 
   };
   const fitting = (fits: (other: ValidationContext['shapes']['one']) => boolean): string =>
     oneOf(Object.entries(shapes).flatMap(([other, spec]) => (fits(spec) ? [other] : [])));
-  const shown = quoted(String(name));
+  const shown = inBackticks(String(name));
 
   if (nodes !== undefined && nodes < shape.minNodes) {
     const able = fitting(({ minNodes }) => minNodes <= nodes);
     const message = `shape ${shown} needs at least ${shape.minNodes} nodes; this system has ${nodes}`;
     wrong('shape', 'value', message, able);
   }
-  const direction = own(entry, 'direction');
+  const direction = ownProperty(entry, 'direction');
   if (!shape.sided && (direction === 'in' || direction === 'out')) {
     wrong('direction', 'value', `shape ${shown} isolates no side, so it has no direction`, 'both');
   }
-  if (!shape.targeted && own(entry, 'target') !== undefined) {
+  if (!shape.targeted && ownProperty(entry, 'target') !== undefined) {
     const able = fitting(({ targeted }) => targeted);
     wrong('target', 'name', `shape ${shown} takes no target`, `target only with shape ${able}`);
   }

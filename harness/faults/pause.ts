@@ -1,16 +1,16 @@
 import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
-import { BY_HAND, forTargets } from './by-hand.ts';
+import { MANUAL_TIMING, forTargets } from './by-hand.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
+import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
 import { drawStruck, struck } from './struck.ts';
 import { targetWords } from './words.ts';
 
 const written = fields({
   fault: faultField('pause'),
-  target: target.prefault(faults.pause.defaults.target).describe(WHO),
-  ...timing('pause'),
+  target: target.prefault(faults.pause.defaults.target).describe(TARGET_HELP),
+  ...timingFields('pause'),
 });
 
 const scheduled = fields({ ...when('pause'), nodes });
@@ -32,7 +32,7 @@ export const pause: FaultDefinition<'pause', z.output<typeof written>, z.output<
   byHand: (offer) => [
     {
       label: 'pause: stop processes',
-      choices: forTargets(offer, (target) => ({ fault: 'pause', target, timing: BY_HAND })),
+      choices: forTargets(offer, (target) => ({ fault: 'pause', target, timing: MANUAL_TIMING })),
     },
   ],
 };

@@ -7,11 +7,11 @@ import { crashEvidence } from './crash.ts';
 import { pick } from './draw.ts';
 import { drawTarget } from './drawing.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
+import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
 import { targetWords } from './words.ts';
 
 const { defaults } = faults['power-loss'];
-const SEED = `an integer from 0 to ${MAX_SEED}`;
+const SEED_EXPECTATION = `an integer from 0 to ${MAX_SEED}`;
 
 const loses = z
   .enum(LOSSES)
@@ -22,9 +22,9 @@ const loses = z
 
 const written = fields({
   fault: faultField('power-loss'),
-  target: target.prefault(defaults.target).describe(WHO),
+  target: target.prefault(defaults.target).describe(TARGET_HELP),
   loses,
-  ...timing('power-loss', {}),
+  ...timingFields('power-loss', {}),
 });
 
 const scheduled = fields({
@@ -32,9 +32,9 @@ const scheduled = fields({
   nodes,
   loses,
   seed: z
-    .int({ error: SEED })
-    .min(0, { error: SEED })
-    .max(MAX_SEED, { error: SEED })
+    .int({ error: SEED_EXPECTATION })
+    .min(0, { error: SEED_EXPECTATION })
+    .max(MAX_SEED, { error: SEED_EXPECTATION })
     .prefault(0)
     .describe('Chooses the pages and names that survive.'),
 });

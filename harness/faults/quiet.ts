@@ -1,11 +1,11 @@
 import type { z } from 'zod';
 import { QUIET } from '../../nemesis/quiet.ts';
 import { fields } from '../fields/fields.ts';
-import { own } from '../fields/diagnostic.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, timing, when } from './fields.ts';
+import { faultField, timingFields, when } from './fields.ts';
 
-const written = fields({ fault: faultField('quiet'), ...timing('quiet') });
+const written = fields({ fault: faultField('quiet'), ...timingFields('quiet') });
 const scheduled = fields(when('quiet'));
 
 export const quiet: FaultDefinition<'quiet', z.output<typeof written>, z.output<typeof scheduled>> = {
@@ -13,7 +13,7 @@ export const quiet: FaultDefinition<'quiet', z.output<typeof written>, z.output<
   toEntry: ({ fault }, timing) => ({ fault, timing }),
   toWritten: ({ fault }) => ({ fault }),
   mistakes: (entry, { path }) =>
-    own(entry, 'always') === true
+    ownProperty(entry, 'always') === true
       ? [{ path: [...path, 'always'], at: 'name', message: 'a run that is always quiet has no operations' }]
       : [],
 

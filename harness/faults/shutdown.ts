@@ -2,14 +2,14 @@ import type { z } from 'zod';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
+import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
 import { drawStruck, struck } from './struck.ts';
 import { targetWords } from './words.ts';
 
 const written = fields({
   fault: faultField('shutdown'),
-  target: target.prefault(faults.shutdown.defaults.target).describe(WHO),
-  ...timing('shutdown', {}),
+  target: target.prefault(faults.shutdown.defaults.target).describe(TARGET_HELP),
+  ...timingFields('shutdown', {}),
 });
 
 const scheduled = fields({ ...when('shutdown', false), nodes });

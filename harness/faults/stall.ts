@@ -3,7 +3,7 @@ import { stallOf } from '../../nemesis/stall.ts';
 import { MAX_CLIENTS, count, fields } from '../fields/fields.ts';
 import { pick } from './draw.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, timing, when } from './fields.ts';
+import { faultField, timingFields, when } from './fields.ts';
 
 const written = fields({
   fault: faultField('stall'),
@@ -11,7 +11,7 @@ const written = fields({
     .enum(['clients', 'all', 'one', 'random'])
     .prefault('clients')
     .describe('The clients to stall: all of them (`clients` or `all`), one, or a random number.'),
-  ...timing('stall'),
+  ...timingFields('stall'),
 });
 
 const scheduled = fields({
@@ -22,7 +22,7 @@ const scheduled = fields({
     .describe('The clients to stall, numbered from 0.'),
 });
 
-const WHO = { all: 'all clients', one: 'a client', random: 'some clients' };
+const CLIENT_LABELS = { all: 'all clients', one: 'a client', random: 'some clients' };
 
 export const stall: FaultDefinition<'stall', z.output<typeof written>, z.output<typeof scheduled>> = {
   written,
@@ -34,7 +34,7 @@ export const stall: FaultDefinition<'stall', z.output<typeof written>, z.output<
   toEffect: ({ clients }) => stallOf(clients),
   toScheduled: ({ fault, clients }) => ({ fault, clients: [...clients] }),
 
-  describe: ({ clients }) => `stall ${WHO[clients]}`,
+  describe: ({ clients }) => `stall ${CLIENT_LABELS[clients]}`,
   evidence: () => '',
 
   exploration: {

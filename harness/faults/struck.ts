@@ -1,7 +1,7 @@
 /** Shared definition of faults that hit whole nodes and have no parameter except the target. */
-import { drawTarget, type Drawing, type DrawnFields } from './drawing.ts';
+import { drawTarget, type FaultDrawContext, type DrawnFields } from './drawing.ts';
 
-interface Struck<Name> {
+interface NodeFaultEffect<Name> {
   readonly fault: Name;
   readonly nodes: readonly string[];
 }
@@ -12,8 +12,8 @@ export const struck = {
     { fault, target }: Entry,
     timing: Timing,
   ): { fault: Entry['fault']; target: Entry['target']; timing: Timing } => ({ fault, target, timing }),
-  toEffect: <Name>({ fault, nodes }: Struck<Name>) => ({ fault, about: nodes.join(' '), nodes }),
-  toScheduled: <Name>({ fault, nodes }: Struck<Name>) => ({ fault, nodes: [...nodes] }),
+  toEffect: <Name>({ fault, nodes }: NodeFaultEffect<Name>) => ({ fault, about: nodes.join(' '), nodes }),
+  toScheduled: <Name>({ fault, nodes }: NodeFaultEffect<Name>) => ({ fault, nodes: [...nodes] }),
 };
 
-export const drawStruck = (drawing: Drawing): DrawnFields => ({ target: drawTarget(drawing) });
+export const drawStruck = (drawing: FaultDrawContext): DrawnFields => ({ target: drawTarget(drawing) });

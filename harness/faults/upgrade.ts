@@ -2,9 +2,9 @@ import type { z } from 'zod';
 import { memberOf } from '../../history/json.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { fields, text } from '../fields/fields.ts';
-import { own, type Diagnostic } from '../fields/diagnostic.ts';
+import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import type { FaultDefinition } from './definition.ts';
-import { faultField, nodes, target, timing, when, WHO } from './fields.ts';
+import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
 import { targetWords } from './words.ts';
 
 const to = text('a folder').describe(
@@ -14,8 +14,8 @@ const to = text('a folder').describe(
 const written = fields({
   fault: faultField('upgrade'),
   to,
-  target: target.prefault(faults.upgrade.defaults.target).describe(WHO),
-  ...timing('upgrade', {}),
+  target: target.prefault(faults.upgrade.defaults.target).describe(TARGET_HELP),
+  ...timingFields('upgrade', {}),
 });
 
 const scheduled = fields({ ...when('upgrade', false), nodes, to });
@@ -25,7 +25,7 @@ export const upgrade: FaultDefinition<'upgrade', z.output<typeof written>, z.out
   toEntry: ({ fault, to, target }, timing) => ({ fault, to, target, timing }),
   toWritten: ({ timing: _, ...entry }) => entry,
   mistakes(entry, { path }): Diagnostic[] {
-    if (own(entry, 'always') !== true) return [];
+    if (ownProperty(entry, 'always') !== true) return [];
     return [
       {
         path: [...path, 'always'],

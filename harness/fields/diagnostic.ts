@@ -17,15 +17,15 @@ export interface Diagnostic {
 const MAX_SHOWN = 60;
 
 /** Wraps text in backticks, truncating it if it is long. */
-export function quoted(text: string): string {
+export function inBackticks(text: string): string {
   const line = printableLine(text);
   return `\`${line.length > MAX_SHOWN ? `${line.slice(0, MAX_SHOWN)}…` : line}\``;
 }
 
 /** Describes a value for the "found …" part of an error message. */
-export function shown(value: unknown): string {
+export function describeFoundValue(value: unknown): string {
   if (value === null || value === undefined) return 'nothing';
-  if (typeof value === 'string') return value.trim() === '' ? 'an empty string' : quoted(value);
+  if (typeof value === 'string') return value.trim() === '' ? 'an empty string' : inBackticks(value);
   if (Array.isArray(value)) return value.length === 0 ? 'an empty list' : 'a list';
   if (typeof value === 'object') return 'a mapping';
   return `${typeof value === 'number' ? 'the number ' : ''}${String(value)}`;
@@ -45,14 +45,14 @@ export function unknownWord(path: Path, what: string, word: string, known: reado
   return {
     path,
     at: 'value',
-    message: `unknown ${what} ${quoted(word)}`,
+    message: `unknown ${what} ${inBackticks(word)}`,
     expected: known.length === 0 ? `none, because no ${what} is available` : oneOf(known),
     ...didYouMean(word, known),
   };
 }
 
 export function wrongValue(path: Path, value: unknown, expected: string, hint?: string): Diagnostic {
-  const message = `expected ${expected}, found ${shown(value)}`;
+  const message = `expected ${expected}, found ${describeFoundValue(value)}`;
   return { path, at: 'value', message, expected, ...(hint !== undefined && { hint }) };
 }
 
@@ -61,7 +61,7 @@ export function missingField(path: Path, expected: string): Diagnostic {
 }
 
 /** Returns an own property of `value`, or undefined if `value` is not an object or only inherits the property. */
-export function own(value: unknown, key: string | number): unknown {
+export function ownProperty(value: unknown, key: string | number): unknown {
   return typeof value === 'object' && value !== null && Object.hasOwn(value, key)
     ? (value as Record<string | number, unknown>)[key]
     : undefined;
@@ -73,12 +73,12 @@ export function lookup<T>(table: { readonly [name: string]: T }, name: unknown):
 }
 
 /** A range of offsets in the source text; `end` is exclusive. */
-export interface Place {
+export interface SourceRange {
   readonly start: number;
   readonly end: number;
 }
 
-export interface SyntaxDiagnostic extends Place {
+export interface SyntaxDiagnostic extends SourceRange {
   readonly message: string;
   readonly hint?: string;
 }

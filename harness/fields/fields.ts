@@ -14,7 +14,7 @@ import {
   parseRate,
   parseShare,
   type DurationLimits,
-  type Parsed,
+  type ParseResult,
   type ShareLimits,
 } from './units.ts';
 
@@ -30,7 +30,7 @@ export const MAX_OFFSET = 24 * 3_600_000;
 export const NODE_ID = /^n(?:0|[1-9]\d{0,3})$/;
 
 /** A role name, such as `leader`. */
-export const ROLE = /^[a-z][a-z-]{0,99}$/;
+export const ROLE_PATTERN = /^[a-z][a-z-]{0,99}$/;
 
 /** One name, or a list of names. */
 export function oneOrMore(what: string) {
@@ -50,7 +50,7 @@ export function fields<Shape extends z.core.$ZodLooseShape>(shape: Shape) {
 /** A schema for a value with a unit, such as `150ms`, that parses to a number. */
 function quantity(
   jsonSchema: object,
-  parse: (input: unknown) => Parsed,
+  parse: (input: unknown) => ParseResult,
   format: (value: number) => string | number,
 ) {
   return z.codec(

@@ -5,13 +5,13 @@
 import { z } from 'zod';
 import type { Endpoint, Link } from '../../nemesis/host.ts';
 
-const END = '[A-Za-z0-9][\\w-]*';
+const ENDPOINT_PATTERN = '[A-Za-z0-9][\\w-]*';
 /** Matches a link. A two-way link between names that contain `-` must be written with `<>`. */
-const LINK = new RegExp(`^(?:(${END})(>|<>)(${END})|(\\w+)(-)(\\w+))$`);
-const SUCH = 'a link such as n1>n2, or n1-n2 for both ways';
+const LINK_PATTERN = new RegExp(`^(?:(${ENDPOINT_PATTERN})(>|<>)(${ENDPOINT_PATTERN})|(\\w+)(-)(\\w+))$`);
+const LINK_EXPECTATION = 'a link such as n1>n2, or n1-n2 for both ways';
 
 function partsOf(text: string): readonly string[] {
-  return (LINK.exec(text) ?? []).slice(1).filter((part) => part !== undefined);
+  return (LINK_PATTERN.exec(text) ?? []).slice(1).filter((part) => part !== undefined);
 }
 
 /** Returns the two ends of a written link, or undefined if the text is not a link. */
@@ -21,13 +21,13 @@ export function endsOf(text: string): readonly string[] | undefined {
 }
 
 const link = z.codec(
-  z.unknown().meta({ type: 'string', pattern: LINK.source }),
+  z.unknown().meta({ type: 'string', pattern: LINK_PATTERN.source }),
   z.custom<readonly Link[]>(),
   {
     decode: (input, { issues }): readonly Link[] => {
       const [from, way, to] = typeof input === 'string' ? partsOf(input) : [];
       if (from === undefined || to === undefined || from === to) {
-        issues.push({ code: 'custom', input, message: SUCH });
+        issues.push({ code: 'custom', input, message: LINK_EXPECTATION });
         return [];
       }
       return way === '>'
@@ -48,14 +48,14 @@ const link = z.codec(
 export const linksField = z.codec(
   z.array(link, { error: 'a list of links' }).min(1, { error: 'at least one link' }),
   z.custom<readonly Link[]>(),
-  { decode: (written) => once(written.flat()), encode: pairedLinks },
+  { decode: (written) => uniqueLinks(written.flat()), encode: pairedLinks },
 );
 
 /** Groups each link with its reverse, if present, so that the pair can be written as `n1-n2`. */
 export function pairedLinks(links: readonly Link[]): (readonly Link[])[] {
   const has = (from: Endpoint, to: Endpoint): Link | undefined =>
     links.find((other) => other.from === from && other.to === to);
-  return once(links).flatMap(({ from, to }, index, all) => {
+  return uniqueLinks(links).flatMap(({ from, to }, index, all) => {
     const back = has(to, from);
     if (back === undefined) return [[{ from, to }]];
     const isFirst = !all.slice(0, index).some((other) => other.from === to && other.to === from);
@@ -63,6 +63,6 @@ export function pairedLinks(links: readonly Link[]): (readonly Link[])[] {
   });
 }
 
-function once(links: readonly Link[]): Link[] {
+function uniqueLinks(links: readonly Link[]): Link[] {
   return [...new Map(links.map((link) => [`${link.from}>${link.to}`, link])).values()];
 }

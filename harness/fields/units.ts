@@ -3,9 +3,9 @@
  * is ambiguous. Formatting a parsed value yields text that parses to the same value.
  */
 import type { Span } from '../../nemesis/entry.ts';
-import { shown } from './diagnostic.ts';
+import { describeFoundValue } from './diagnostic.ts';
 
-export type Parsed =
+export type ParseResult =
   | { readonly value: number }
   /** `problem` is the complete message; `expected` is the part that describes valid input. */
   | { readonly problem: string; readonly expected: string; readonly hint?: string };
@@ -15,8 +15,8 @@ export const MAX_DURATION = 7 * 24 * 3_600_000;
 const MIN_RATE = 0.001;
 const MAX_RATE = 1_000_000_000;
 
-const MS = { h: 3_600_000, m: 60_000, s: 1000, ms: 1, us: 0.001 } as const;
-type Unit = keyof typeof MS;
+const MS_PER_UNIT = { h: 3_600_000, m: 60_000, s: 1000, ms: 1, us: 0.001 } as const;
+type Unit = keyof typeof MS_PER_UNIT;
 
 /** Common spellings of units, for "did you mean" hints. */
 const UNIT_WORDS: readonly (readonly [RegExp, Unit])[] = [
@@ -58,9 +58,9 @@ export interface ShareLimits {
 }
 
 /** Parses a duration (`1s`, `1.5s`, `150ms`, `1m30s`, `0`) to ms, rounded to nanoseconds. */
-export function parseDuration(input: unknown, limits: DurationLimits = {}): Parsed {
+export function parseDuration(input: unknown, limits: DurationLimits = {}): ParseResult {
   const { min = 0, max = MAX_DURATION, positive = false, negative = false } = limits;
-  const wrong = (expected: string, hint?: string): Parsed => refusal(input, expected, hint);
+  const wrong = (expected: string, hint?: string): ParseResult => refusal(input, expected, hint);
   const such = negative ? 'a duration such as 500ms or -2s' : 'a duration such as 1s or 150ms';
   if (typeof input === 'number') {
     if (input !== 0) return wrong(such, unitHint(input, negative));
@@ -85,11 +85,13 @@ export function parseDuration(input: unknown, limits: DurationLimits = {}): Pars
     const hasBarePart = parts.some(([, , unit]) => unit === '');
     return wrong(
       such,
-      hasBarePart ? 'each number needs a unit, as in `1m30s`' : `units are ${Object.keys(MS).join(', ')}`,
+      hasBarePart
+        ? 'each number needs a unit, as in `1m30s`'
+        : `units are ${Object.keys(MS_PER_UNIT).join(', ')}`,
     );
   }
   const size = nanoseconds(
-    bare ?? parts.reduce((sum, [, digits, unit]) => sum + Number(digits) * MS[unit as Unit], 0),
+    bare ?? parts.reduce((sum, [, digits, unit]) => sum + Number(digits) * MS_PER_UNIT[unit as Unit], 0),
   );
   const value = sign === '-' && size > 0 ? -size : size;
   if (value > max || value < min) {
@@ -108,16 +110,16 @@ export function nanoseconds(ms: number): number {
 export function formatDuration(ms: number): string {
   if (ms === 0) return '0s';
   for (const unit of ['h', 'm', 's'] as const) {
-    if (ms % MS[unit] === 0) return `${ms / MS[unit]}${unit}`;
+    if (ms % MS_PER_UNIT[unit] === 0) return `${ms / MS_PER_UNIT[unit]}${unit}`;
   }
   // The number never prints in exponent notation, because a parsed duration has at most six decimals.
   return `${ms}ms`;
 }
 
 /** Parses a rate (`500/s`, `10/m`, `max`) to operations per second. `max` becomes Infinity. */
-export function parseRate(input: unknown): Parsed {
+export function parseRate(input: unknown): ParseResult {
   const such = 'a rate such as 500/s, or max';
-  const wrong = (expected: string, hint?: string): Parsed => refusal(input, expected, hint);
+  const wrong = (expected: string, hint?: string): ParseResult => refusal(input, expected, hint);
   if (typeof input === 'number') {
     if (input === Infinity) return wrong(such, 'did you mean `max`?');
     return wrong(such, input > 0 ? `did you mean \`${input}/s\`?` : undefined);
@@ -150,8 +152,8 @@ export function formatRate(perSecond: number): string {
 }
 
 /** Parses a fraction (`5%`, `0.05`, `-0.5%`). `5%` becomes 0.05. */
-export function parseShare(input: unknown, { min, max, such }: ShareLimits): Parsed {
-  const wrong = (expected: string, hint?: string): Parsed => refusal(input, expected, hint);
+export function parseShare(input: unknown, { min, max, such }: ShareLimits): ParseResult {
+  const wrong = (expected: string, hint?: string): ParseResult => refusal(input, expected, hint);
   let value: number;
   if (typeof input === 'number') value = input;
   else {
@@ -176,13 +178,13 @@ export function formatShare(share: number): string | number {
   return percent / 100 === share && !String(percent).includes('e') ? `${percent}%` : share;
 }
 
-function refusal(input: unknown, expected: string, hint: string | undefined): Parsed {
-  const problem = `expected ${expected}, found ${shown(input)}`;
+function refusal(input: unknown, expected: string, hint: string | undefined): ParseResult {
+  const problem = `expected ${expected}, found ${describeFoundValue(input)}`;
   return { problem, expected, ...(hint !== undefined && { hint }) };
 }
 
 function isUnit(text: string): text is Unit {
-  return Object.hasOwn(MS, text);
+  return Object.hasOwn(MS_PER_UNIT, text);
 }
 
 /** Suggests a unit for a bare number: ms from 500 up, seconds below. */
@@ -196,6 +198,6 @@ export function spanOf(length: number | Span): Span {
   return typeof length === 'number' ? { min: length, max: length } : length;
 }
 
-export function flat({ min, max }: Span): number | Span {
+export function collapseSpan({ min, max }: Span): number | Span {
   return min === max ? min : { min, max };
 }

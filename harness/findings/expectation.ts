@@ -1,5 +1,5 @@
 /** Decides which findings a plan or a variant expects, and whether a run with known findings tested enough. */
-import { CRASH } from '../../checkers/run/exits.ts';
+import { CRASH_PREFIX } from '../../checkers/run/exits.ts';
 import { isListed, type Finding } from './finding.ts';
 
 export interface Expectation {
@@ -9,21 +9,21 @@ export interface Expectation {
 }
 
 /** The checks that report a failure of the program itself instead of a wrong result. */
-const FAILURES = ['nodes', 'log-pattern', 'assertions', 'recovery'];
+const PROGRAM_FAILURE_CHECKS = ['nodes', 'log-pattern', 'assertions', 'recovery'];
 /** The checks whose findings leave the other checks without the operations that they need. */
-const DISABLING = ['nodes', 'recovery', 'unreadable'];
+const DISABLING_CHECKS = ['nodes', 'recovery', 'unreadable'];
 
 /** A bare `expect: invalid` in a plan stands for any finding except a crash, which would hide the intended one. */
 export function isExpected(finding: Finding, { expect, expectedFindings }: Expectation): boolean {
   if (expectedFindings !== undefined) return isListed(finding, new Set(expectedFindings));
-  return expect === 'invalid' && !(finding.checker === 'nodes' && finding.kind.startsWith(CRASH));
+  return expect === 'invalid' && !(finding.checker === 'nodes' && finding.kind.startsWith(CRASH_PREFIX));
 }
 
 /** A bare `expect: invalid` in a variant stands for a weak guarantee, so it covers only wrong results. */
 export function isDocumented(finding: Finding, variant: Expectation): boolean {
   return (
     isExpected(finding, variant) &&
-    (variant.expectedFindings !== undefined || !FAILURES.includes(finding.checker))
+    (variant.expectedFindings !== undefined || !PROGRAM_FAILURE_CHECKS.includes(finding.checker))
   );
 }
 
@@ -37,5 +37,5 @@ export function fulfils(findings: readonly Finding[], expectation: Expectation):
 
 /** Returns whether the findings of a run explain why some of its checks have no verdict. */
 export function explainsUnknown(findings: readonly Finding[]): boolean {
-  return findings.some(({ checker }) => DISABLING.includes(checker));
+  return findings.some(({ checker }) => DISABLING_CHECKS.includes(checker));
 }

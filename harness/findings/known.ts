@@ -17,7 +17,7 @@ const signature = z
 const entrySchema = z.union([signature, z.object({ signature }).transform((entry) => entry.signature)]);
 
 /** Matches an entry whose signature has no quotes, which YAML would reject or read as a mapping. */
-const UNQUOTED = /^(\s*(?:-\s+)?signature:\s+|\s*-\s+)(?!signature:|note:)([\w-]+): (.*?)\s*$/gm;
+const UNQUOTED_ENTRY = /^(\s*(?:-\s+)?signature:\s+|\s*-\s+)(?!signature:|note:)([\w-]+): (.*?)\s*$/gm;
 
 export function readKnown(file: string): { readonly known: Known } | { readonly problem: string } {
   let doc: Document;
@@ -62,7 +62,7 @@ function readDocument(file: string): Document {
   // The rest of the line is the signature, including any "#", which stands for a number there.
   return parseDocument(
     text.replaceAll(
-      UNQUOTED,
+      UNQUOTED_ENTRY,
       (_, start: string, checker: string, kind: string) => start + quotedSignature({ checker, kind }),
     ),
   );

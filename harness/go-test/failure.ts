@@ -8,8 +8,8 @@ export interface Failure {
   readonly place?: string;
 }
 
-const LONGEST_MESSAGE = 200;
-const CRASH = /^(?:panic|fatal error): .*/m;
+const MAX_MESSAGE_LENGTH = 200;
+const CRASH_LINE = /^(?:panic|fatal error): .*/m;
 const TIMEOUT = /^panic: test timed out after (\S+)/m;
 /** Matches a message that `t.Fatalf` or `t.Errorf` printed. */
 const TEST_LOG = /^ +(\w[\w.-]*\.go:\d+): (.*)/gm;
@@ -17,28 +17,28 @@ const TEST_LOG = /^ +(\w[\w.-]*\.go:\d+): (.*)/gm;
 const TESTER_FATAL = /Fatal: (.*)(?:[^]*?^ +\S.*?([\w.-]+\.go:\d+)$)?/m;
 const LOG_PREFIX = /^(\d{4}\/\d\d\/\d\d )?(\d\d:\d\d:\d\d(\.\d+)? )?/;
 /** A frame of a Go stack trace: the function, and its file on the next line. */
-const FRAME = /^(\S+)\(.*\)\n\t.*?([\w.-]+\.go:\d+)/gm;
+const STACK_FRAME = /^(\S+)\(.*\)\n\t.*?([\w.-]+\.go:\d+)/gm;
 const STANDARD_FUNCTION =
   /^(panic$|(runtime|testing|sync|time|reflect|log|fmt|os|internal|encoding|math|sort|slices)[./])/;
 
 export function failureOf({ status, output }: Pick<TestRun, 'status' | 'output'>): Failure {
-  const { message, place } = status === 'hung' ? hang(output) : reported(output);
-  return { message: elided(message.trim(), LONGEST_MESSAGE), ...(place !== undefined && { place }) };
+  const { message, place } = status === 'hung' ? hang(output) : reportedFailure(output);
+  return { message: elided(message.trim(), MAX_MESSAGE_LENGTH), ...(place !== undefined && { place }) };
 }
 
 /** Whether the output shows a panic, a fatal error of the runtime or a timeout. */
 export function hasCrashed(output: string): boolean {
-  return CRASH.test(output);
+  return CRASH_LINE.test(output);
 }
 
-interface Found {
+interface FailureMessage {
   readonly message: string;
   readonly place?: string | undefined;
 }
 
-function hang(output: string): Found {
+function hang(output: string): FailureMessage {
   // Under the tracer, the stuck goroutine is unknown, so use the tracer's own message about the stuck thread.
-  if (!output.includes('\nfaultline: ')) return reported(output);
+  if (!output.includes('\nfaultline: ')) return reportedFailure(output);
   return {
     message:
       'a goroutine runs without ever blocking; look for a loop with no sleep, lock or channel operation',
@@ -46,9 +46,9 @@ function hang(output: string): Found {
   };
 }
 
-function reported(output: string): Found {
+function reportedFailure(output: string): FailureMessage {
   const timeout = TIMEOUT.exec(output);
-  const crash = CRASH.exec(output);
+  const crash = CRASH_LINE.exec(output);
   // A failed test often crashes or hangs while it cleans up, so an explicit failure takes precedence.
   const fatal = TESTER_FATAL.exec(output);
   const logged = [...output.matchAll(TEST_LOG)].at(-1);
@@ -72,6 +72,7 @@ function reported(output: string): Found {
 }
 
 function firstOwnFrame(trace: string): string | undefined {
-  for (const [, name = '', place] of trace.matchAll(FRAME)) if (!STANDARD_FUNCTION.test(name)) return place;
+  for (const [, name = '', place] of trace.matchAll(STACK_FRAME))
+    if (!STANDARD_FUNCTION.test(name)) return place;
   return undefined;
 }

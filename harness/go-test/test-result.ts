@@ -7,24 +7,24 @@ import { kindOfMessage } from '../seeds/message-pattern.ts';
 import type { GoFinding, TestRun } from './engine.ts';
 import { failureOf, hasCrashed, type Failure } from './failure.ts';
 
-export interface Ending {
+export interface ProcessOutcome {
   readonly status: 'exited' | 'failed' | 'hung';
   readonly output: string;
   readonly assertions: readonly SeedFinding[];
 }
 
 /** A test that prints without a final newline leaves its text before the result. */
-const RESULT = /--- (PASS|FAIL|SKIP): (\S+) \([\d.]+s\)$/gm;
-const SECTION = /^=== (?:RUN|CONT|NAME) +(\S+)$/m;
+const RESULT_LINE = /--- (PASS|FAIL|SKIP): (\S+) \([\d.]+s\)$/gm;
+const SECTION_LINE = /^=== (?:RUN|CONT|NAME) +(\S+)$/m;
 const NOTHING_MATCHED = /^testing: warning: no tests to run$/m;
 
 /** `status` is `exited` for exit code 0. */
 export function testResult(
   test: string,
-  { status, output, assertions }: Ending,
+  { status, output, assertions }: ProcessOutcome,
 ): Pick<TestRun, 'status' | 'findings' | 'skips'> {
   const results = new Map(
-    [...output.matchAll(RESULT)]
+    [...output.matchAll(RESULT_LINE)]
       .filter(([, , name]) => name === test || name!.startsWith(`${test}/`))
       .map(([, result, name]) => [name!, result!]),
   );
@@ -69,7 +69,7 @@ function findingOf(test: string, { message, place }: Failure): GoFinding {
 
 /** Returns the output of one test or subtest. */
 function logOf(name: string, output: string): string {
-  const parts = output.split(SECTION);
+  const parts = output.split(SECTION_LINE);
   return parts.filter((_, at) => at % 2 === 0 && parts[at - 1] === name).join('');
 }
 

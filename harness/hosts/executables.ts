@@ -65,7 +65,7 @@ export function needsOf([program = '']: readonly string[]): readonly Executable[
  * Replaces each word that names a file next to the plan, such as `./server` or `server.py`, with its absolute path. A
  * program name without a dot or slash is left for PATH.
  */
-export function placed(words: readonly string[], folder: string): readonly string[] {
+export function withAbsoluteFiles(words: readonly string[], folder: string): readonly string[] {
   return words.map((word, index) => {
     const path = resolve(folder, word);
     return word !== '' && (index > 0 || /[./]/.test(word)) && isFile(path) ? path : word;

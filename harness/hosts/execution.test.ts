@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { executionOf, type Executed } from './execution.ts';
+import { executionOf, type ExecutionFields } from './execution.ts';
 
-test.each<[Executed, string, string]>([
+test.each<[ExecutionFields, string, string]>([
   [{ host: 'sim' }, 'isVirtual isDeterministic', 'thread'],
   [{ host: 'netns' }, '', 'processes'],
   [{ host: 'lockstep' }, 'isVirtual isDeterministic isTraced', 'processes'],

@@ -15,12 +15,12 @@ export interface Execution extends Pick<HostDefinition, 'isVirtual' | 'isDetermi
 }
 
 /** The fields of a plan that decide its execution. */
-export interface Executed {
+export interface ExecutionFields {
   readonly host: HostName;
   readonly network?: { readonly lockstep?: boolean | undefined } | undefined;
 }
 
-export function executionOf({ host, network }: Executed): Execution {
+export function executionOf({ host, network }: ExecutionFields): Execution {
   const ordersMessages = network?.lockstep === true;
   const definition = ordersMessages ? hosts.lockstep : hosts[host];
   const { isVirtual, isDeterministic, start } = definition;

@@ -39,7 +39,7 @@ async function load(path: string): Promise<unknown> {
 }
 
 /** Reports a failure as a problem of the plan or the machine, not as an internal error. */
-export async function prepared<T>(part: Promise<T>): Promise<T> {
+export async function rethrowAsSetupError<T>(part: Promise<T>): Promise<T> {
   try {
     return await part;
   } catch (error) {

@@ -3,33 +3,39 @@ import { z } from 'zod';
 import type { Invariant } from '../../systems/contract.ts';
 import { thrownText } from '../user-error.ts';
 
-const words = z.array(z.string({ error: 'expected a string' }), { error: 'expected a list of strings' });
-const explained = z.record(z.string(), z.string({ error: 'expected a string' }), {
+const stringList = z.array(z.string({ error: 'expected a string' }), { error: 'expected a list of strings' });
+const descriptionMap = z.record(z.string(), z.string({ error: 'expected a string' }), {
   error: 'expected a mapping of names to one-line descriptions',
 });
 const count = z.int({ error: 'expected a whole number' }).min(1, { error: 'expected 1 or more' });
-const made = z.custom<unknown>((value) => typeof value === 'function', { error: 'expected a function' });
-const about = { about: z.string({ error: 'expected a string' }) };
+const functionSchema = z.custom<unknown>((value) => typeof value === 'function', {
+  error: 'expected a function',
+});
+const aboutField = { about: z.string({ error: 'expected a string' }) };
 const number = z.number({ error: 'expected a number' });
 
 const optionShape = z.discriminatedUnion(
   'kind',
   [
-    z.object({ ...about, kind: z.literal('duration'), default: number, min: number, max: number }),
-    z.object({ ...about, kind: z.literal('count'), default: number, min: number, max: number }),
-    z.object({ ...about, kind: z.literal('flag'), default: z.boolean({ error: 'expected true or false' }) }),
-    z.object({ ...about, kind: z.literal('choice'), default: z.string(), values: words }),
-    z.object({ ...about, kind: z.literal('text'), default: z.string() }),
+    z.object({ ...aboutField, kind: z.literal('duration'), default: number, min: number, max: number }),
+    z.object({ ...aboutField, kind: z.literal('count'), default: number, min: number, max: number }),
+    z.object({
+      ...aboutField,
+      kind: z.literal('flag'),
+      default: z.boolean({ error: 'expected true or false' }),
+    }),
+    z.object({ ...aboutField, kind: z.literal('choice'), default: z.string(), values: stringList }),
+    z.object({ ...aboutField, kind: z.literal('text'), default: z.string() }),
   ],
   { error: "expected an option of kind 'duration', 'count', 'flag', 'choice' or 'text'" },
 );
 
-const INVARIANT = 'expected a function that makes a new { name, about, observe } each time';
+const INVARIANT_EXPECTATION = 'expected a function that makes a new { name, about, observe } each time';
 const invariantShape = z.unknown().superRefine((make, context) => {
   try {
-    if (!makesInvariants(make)) context.addIssue(INVARIANT);
+    if (!makesInvariants(make)) context.addIssue(INVARIANT_EXPECTATION);
   } catch (error) {
-    context.addIssue(`${INVARIANT}, but it threw: ${thrownText(error)}`);
+    context.addIssue(`${INVARIANT_EXPECTATION}, but it threw: ${thrownText(error)}`);
   }
 });
 
@@ -49,12 +55,12 @@ const programShape = z
       needs: z.array(z.object({ name: z.string(), package: z.string().optional() }), {
         error: 'expected a list of { name, package }',
       }),
-      command: made.optional(),
-      processes: z.record(z.string(), made).optional(),
+      command: functionSchema.optional(),
+      processes: z.record(z.string(), functionSchema).optional(),
       kinds: z
         .record(z.string(), z.object({ nodes: z.object({ default: count, min: count, max: count }) }))
         .optional(),
-      ready: made.optional(),
+      ready: functionSchema.optional(),
     },
     { error: 'expected { needs, command, ready, … }' },
   )
@@ -66,28 +72,30 @@ const programShape = z
 const traitsShape = z.object(
   {
     name: z.string({ error: 'expected a string' }),
-    ...about,
-    roles: words,
+    ...aboutField,
+    roles: stringList,
     leaderRole: z.string({ error: 'expected one of the roles' }),
     nodes: z
       .object({ default: count, min: count, max: count }, { error: 'expected { default, min, max }' })
       .refine(({ default: usual, min, max }) => min <= usual && usual <= max, {
         error: 'expected min ≤ default ≤ max',
       }),
-    operations: words,
-    bugs: explained,
+    operations: stringList,
+    bugs: descriptionMap,
     options: z.record(z.string(), optionShape, { error: 'expected a mapping of options' }),
-    marks: explained.optional(),
+    marks: descriptionMap.optional(),
     invariants: z.array(invariantShape, { error: 'expected a list of functions' }).optional(),
-    createClient: made,
+    createClient: functionSchema,
   },
   { error: 'expected an object' },
 );
 
 const nodesShape = traitsShape.extend({
-  createNode: made,
+  createNode: functionSchema,
   actions: z
-    .record(z.string(), z.object({ ...about, run: made }), { error: 'expected a mapping of actions' })
+    .record(z.string(), z.object({ ...aboutField, run: functionSchema }), {
+      error: 'expected a mapping of actions',
+    })
     .optional(),
 });
 const programSystemShape = traitsShape.extend({ program: programShape });
@@ -98,8 +106,8 @@ export function wrongSystem(value: unknown): string | undefined {
   const read = (isProgram ? programSystemShape : nodesShape).safeParse(value);
   if (read.success) return undefined;
   const wrong = read.error.issues.map(({ path, message }) => `${['system', ...path].join('.')}: ${message}`);
-  const more = wrong.length > MOST ? `, and ${wrong.length - MOST} more` : '';
-  return `${wrong.slice(0, MOST).join('; ')}${more}`;
+  const more = wrong.length > MAX_PROBLEMS ? `, and ${wrong.length - MAX_PROBLEMS} more` : '';
+  return `${wrong.slice(0, MAX_PROBLEMS).join('; ')}${more}`;
 }
 
-const MOST = 5;
+const MAX_PROBLEMS = 5;

@@ -15,8 +15,8 @@ import { systems } from '../../systems/index.ts';
 import { SetupError } from './prepare.ts';
 
 /** Index files tried for a folder, in order. */
-const INDEX = ['index.js', 'index.mjs', 'index.ts'];
-const ENDINGS = ['.js', '.mjs', '.ts'];
+const INDEX_FILES = ['index.js', 'index.mjs', 'index.ts'];
+const MODULE_EXTENSIONS = ['.js', '.mjs', '.ts'];
 
 /** Matches a path (`./…`, `../…`, `/…`) or a `file:` URL. */
 export const SYSTEM_PATH = /^\.{0,2}[\\/]|^[A-Za-z]:[\\/]|^file:/;
@@ -30,7 +30,7 @@ export function isSystemPath(name: string): boolean {
 export function absoluteSystem(name: string, folder: string): string {
   if (!isSystemPath(name)) return name;
   try {
-    return name.startsWith('file:') ? fileURLToPath(name) : resolve(real(folder), name);
+    return name.startsWith('file:') ? fileURLToPath(name) : resolve(realFolder(folder), name);
   } catch {
     return name; // not a valid file URL; loading reports the error
   }
@@ -42,14 +42,14 @@ export function absoluteSystem(name: string, folder: string): string {
  */
 export function writtenSystem(name: string, folder: string): string {
   if (!isSystemPath(name)) return name;
-  const [here, from] = [real('.') + sep, real(folder)];
+  const [here, from] = [realFolder('.') + sep, realFolder(folder)];
   if (!`${name}${sep}`.startsWith(here) || !`${from}${sep}`.startsWith(here)) return name;
   const path = relative(from, name).replaceAll(sep, '/');
   return path.startsWith('../') ? path : `./${path}`;
 }
 
 /** Resolves symlinks such as `results/latest`, because relative paths are relative to the real folder. */
-function real(folder: string): string {
+function realFolder(folder: string): string {
   try {
     return realpathSync(folder);
   } catch {
@@ -63,7 +63,7 @@ export function shownSystem(name: string): string {
 }
 
 /** Cache of built-in systems. A campaign needs one for every seed, and `import()` is slow even for loaded modules. */
-const loaded = new Map<string, AnySystem>();
+const builtInCache = new Map<string, AnySystem>();
 
 /**
  * Loads a system. Rejects with `SetupError`, which explains the failure and how to fix it. The export is not validated
@@ -72,12 +72,12 @@ const loaded = new Map<string, AnySystem>();
 export async function systemNamed(name: string): Promise<AnySystem> {
   if (isSystemPath(name))
     return (await exportedAt(absoluteSystem(name, process.cwd()), 'system')) as AnySystem;
-  const known = loaded.get(name);
+  const known = builtInCache.get(name);
   if (known !== undefined) return known;
   const entry = Object.hasOwn(systems, name) ? systems[name] : undefined;
   if (entry === undefined) throw new SetupError(`there is no system named ${JSON.stringify(name)}`);
   const { system } = await entry();
-  loaded.set(name, system);
+  builtInCache.set(name, system);
   return system;
 }
 
@@ -114,14 +114,14 @@ export async function exportedAt(path: string, name: 'system' | 'workload'): Pro
 
 /** Resolves a module path: a folder's index file, or a file with or without its extension. */
 function fileOf(path: string, name: string): string {
-  const tried = [path, ...ENDINGS.map((ending) => path + ending)];
+  const tried = [path, ...MODULE_EXTENSIONS.map((ending) => path + ending)];
   const isFolder = statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
-  const candidates = isFolder ? INDEX.map((name) => join(path, name)) : tried;
+  const candidates = isFolder ? INDEX_FILES.map((name) => join(path, name)) : tried;
   const found = candidates.find((file) => existsSync(file) && statSync(file).isFile());
   if (found !== undefined) return found;
   throw new SetupError(
     isFolder
-      ? `the ${name} folder ${shownSystem(path)} has none of ${INDEX.join(', ')}`
+      ? `the ${name} folder ${shownSystem(path)} has none of ${INDEX_FILES.join(', ')}`
       : `there is no ${name} module at ${shownSystem(path)}; paths are relative to the plan's folder`,
   );
 }

@@ -6,7 +6,7 @@ import { AmbiguousHistoryError } from './ambiguous-history-error.ts';
 export type FunctionNames = ReadonlyMap<string, string>;
 
 /** Groups of synonyms, in lower case and without separators. */
-const SAME: readonly (readonly string[])[] = [
+const SYNONYMS: readonly (readonly string[])[] = [
   ['read', 'get', 'r', 'load', 'finalread'],
   ['write', 'put', 'w', 'set', 'store'],
   ['cas', 'compareandset', 'compareandswap', 'compareexchange'],
@@ -20,11 +20,11 @@ const SAME: readonly (readonly string[])[] = [
   ['dec', 'decrement', 'decr'],
   ['delete', 'del'],
 ];
-const MEANT = new Set([
-  ...SAME.flat(),
+const KNOWN_FUNCTIONS = new Set([
+  ...SYNONYMS.flat(),
   ...'append push pop remove generate drain txn transfer tick draw echo send'.split(' '),
 ]);
-const WITH_ARGUMENT = new Set([
+const FUNCTIONS_WITH_ARGUMENT = new Set([
   'write',
   'put',
   'cas',
@@ -38,19 +38,19 @@ const WITH_ARGUMENT = new Set([
 
 /** Whether the function requires an argument. */
 export function needsArgument(f: string): boolean {
-  return WITH_ARGUMENT.has(f);
+  return FUNCTIONS_WITH_ARGUMENT.has(f);
 }
 
 /** Like `needsArgument`, but also recognizes synonyms. */
 export function asksForArgument(f: string): boolean {
-  return wordFor(f, [...WITH_ARGUMENT]) !== undefined;
+  return wordFor(f, [...FUNCTIONS_WITH_ARGUMENT]) !== undefined;
 }
 
 /** Returns the name in `known` that matches `f` or a synonym of `f`, or undefined. */
 export function wordFor(f: string, known: readonly string[]): string | undefined {
   if (known.includes(f)) return f;
   const plain = plainOf(f);
-  const same = SAME.find((words) => words.includes(plain)) ?? [plain];
+  const same = SYNONYMS.find((words) => words.includes(plain)) ?? [plain];
   return known.find((name) => plainOf(name) === plain) ?? known.find((name) => same.includes(name));
 }
 
@@ -92,7 +92,7 @@ export function namesFor(
   const [f, { asked }] = one;
   const hasArgument = [...asked].some((shape) => shape !== 'nothing');
   // Do not guess for a numeric code or a name with a known, different meaning.
-  if (MEANT.has(plainOf(f)) || /^\d+$/.test(f)) return names;
+  if (KNOWN_FUNCTIONS.has(plainOf(f)) || /^\d+$/.test(f)) return names;
   const free = known.filter((name) => !taken.has(name) && needsArgument(name) === hasArgument);
   if (free.length === 1) names.set(f, free[0]!);
   return names;

@@ -1,19 +1,19 @@
 /** Reads a history and translates its ops for the model or checker. */
 import type { Op } from '../../history/op.ts';
 import { readOps, type FormatName, type ReadOptions } from '../../history/reader.ts';
-import { Translator, type Wording } from './translator.ts';
+import { Translator, type TranslationSettings } from './translator.ts';
 import { AmbiguousHistoryError } from './ambiguous-history-error.ts';
 
-export interface Reading extends Omit<ReadOptions, 'problemOf'> {
+export interface TranslatedReadOptions extends Omit<ReadOptions, 'problemOf'> {
   /** How to translate the ops. Undefined if they need no translation. */
-  readonly wording?: Wording | undefined;
+  readonly wording?: TranslationSettings | undefined;
 }
 
 /** Like `readOps`. Also throws `AmbiguousHistoryError` if an invocation lacks an argument and never completes. */
 export async function readMeant(
   file: string,
   push: (op: Op) => void,
-  { wording, ...reading }: Reading = {},
+  { wording, ...reading }: TranslatedReadOptions = {},
 ): Promise<FormatName> {
   if (wording === undefined) return readOps(file, push, reading);
   const translator = new Translator(wording, push);

@@ -1,5 +1,5 @@
 /** Classifies the values of a history by shape. */
-import { isList, tagged } from '../../history/json.ts';
+import { isList, unwrapTag } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { stepsOf } from '../../history/steps.ts';
 
@@ -10,7 +10,7 @@ export function shapeOf(value: Json | undefined): Shape {
   if (value === undefined || value === null) return 'nothing';
   if (typeof value !== 'object') return 'plain';
   if (stepsOf(value) !== undefined) return 'steps';
-  if (isList(value) || tagged(value, '#set') !== undefined) return 'list';
+  if (isList(value) || unwrapTag(value, '#set') !== undefined) return 'list';
   // EDN-only values are objects with a single `#…` property.
   return '#map' in value || !Object.keys(value).some((name) => name.startsWith('#')) ? 'map' : 'plain';
 }

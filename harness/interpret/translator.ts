@@ -4,7 +4,7 @@
  * buffered to preserve the order.
  */
 import { excerpt } from '../../history/notation.ts';
-import { extended } from '../../history/extended.ts';
+import { extendObject } from '../../history/extended.ts';
 import { isList } from '../../history/json.ts';
 import { KeyNames } from '../../history/formats/key-names.ts';
 import { isClientOp, MISMATCH, type Op, type ProcessId } from '../../history/op.ts';
@@ -13,7 +13,7 @@ import { stepsOf } from '../../history/steps.ts';
 import { keyedCas, pairOf } from './shapes.ts';
 
 /** The translation settings. */
-export interface Wording {
+export interface TranslationSettings {
   /** The functions to rename, or undefined if there are none. */
   readonly functions: FunctionNames | undefined;
   readonly keys: 'as they are' | 'in values' | 'in steps';
@@ -26,19 +26,19 @@ export interface Wording {
 }
 
 export class Translator {
-  readonly #wording: Wording;
+  readonly #wording: TranslationSettings;
   readonly #give: (op: Op) => void;
   readonly #isPlain: boolean;
   readonly #names = new KeyNames();
   /** Ops buffered since the first invocation that is waiting for its argument. */
-  readonly #held: Op[] = [];
+  readonly #bufferedOps: Op[] = [];
   readonly #waiting = new Map<ProcessId, number>();
   /** The function and key of each process's current step, for completions that omit the step. */
   readonly #doing = new Map<ProcessId, Pick<Op, 'f' | 'key'>>();
   /** Processes that are writing `false`. For them, a `false` result is the written value and not a failure. */
   readonly #writesFalse = new Set<ProcessId>();
 
-  constructor(wording: Wording, give: (op: Op) => void) {
+  constructor(wording: TranslationSettings, give: (op: Op) => void) {
     this.#wording = wording;
     this.#give = give;
     this.#isPlain = wording.functions === undefined && wording.keys === 'as they are';
@@ -50,11 +50,11 @@ export class Translator {
       this.#pass(read);
       return undefined;
     }
-    const op = this.#isPlain ? read : this.#worded(read);
+    const op = this.#isPlain ? read : this.#translate(read);
     if (typeof op === 'string') return op;
     if (op.type === 'invoke') {
       if ((op.value === undefined || op.value === null) && this.#waitsFor(op)) {
-        this.#waiting.set(op.process, this.#held.push(op) - 1);
+        this.#waiting.set(op.process, this.#bufferedOps.push(op) - 1);
         return undefined;
       }
       if (op.value === false) this.#writesFalse.add(op.process);
@@ -68,7 +68,7 @@ export class Translator {
   /** Flushes the buffer. Returns an error message if a pending invocation lacks its argument. */
   end(): string | undefined {
     for (const at of this.#waiting.values()) {
-      const op = this.#held[at]!;
+      const op = this.#bufferedOps[at]!;
       const problem = this.#unknownArgument(op);
       if (problem !== undefined) return `op ${op.index}: ${problem}`;
     }
@@ -82,7 +82,7 @@ export class Translator {
   }
 
   #completeLate(at: number, completion: Op): string | undefined {
-    const invocation = this.#held[at]!;
+    const invocation = this.#bufferedOps[at]!;
     const { key = completion.key } = invocation;
     const value = needsArgument(invocation.f) ? (completion.value ?? invocation.value) : invocation.value;
     const whole: Op = {
@@ -101,7 +101,7 @@ export class Translator {
     const problem =
       completion.type === 'fail' && value === undefined ? undefined : this.#wording.problemOf?.(whole);
     if (problem !== undefined) return problem;
-    this.#held[at] = this.#wording.words?.(whole) ?? whole;
+    this.#bufferedOps[at] = this.#wording.words?.(whole) ?? whole;
     this.#waiting.delete(completion.process);
     return undefined;
   }
@@ -120,11 +120,11 @@ export class Translator {
     const hasWrittenFalse = this.#writesFalse.size > 0 && this.#writesFalse.delete(op.process);
     if (type !== 'ok' || (value !== false && f !== 'cas')) return this.#check(op);
     if (f === 'cas') {
-      if (value === false) return this.#check(failed(op, MISMATCH));
+      if (value === false) return this.#check(asFailure(op, MISMATCH));
       if (value === undefined || value === null || value === true || isList(value)) return this.#check(op);
       return `expected true or false from cas, or nothing, but found ${excerpt(value)}`;
     }
-    if (f === 'acquire' || f === 'release') return this.#check(failed(op, 'refused'));
+    if (f === 'acquire' || f === 'release') return this.#check(asFailure(op, 'refused'));
     if (hasWrittenFalse || !needsArgument(f) || f === 'contains') return this.#check(op);
     return `expected ${f} to be ok, but it returned false: use fail if it had no effect, or info if that is unknown`;
   }
@@ -137,54 +137,55 @@ export class Translator {
   }
 
   #pass(op: Op): void {
-    if (this.#held.length === 0) {
+    if (this.#bufferedOps.length === 0) {
       this.#give(op);
       return;
     }
-    this.#held.push(op);
+    this.#bufferedOps.push(op);
     if (this.#waiting.size === 0) this.#flush();
   }
 
   #flush(): void {
-    for (const op of this.#held.splice(0)) this.#give(op);
+    for (const op of this.#bufferedOps.splice(0)) this.#give(op);
   }
 
   /** Returns the op with the model's function name and key, or an error message. */
-  #worded(read: Op): Op | string {
+  #translate(read: Op): Op | string {
     const { functions, keys } = this.#wording;
-    const op = keys === 'in steps' ? this.#stepped(read) : read;
+    const op = keys === 'in steps' ? this.#fromSingleStep(read) : read;
     if (typeof op === 'string') return op;
     const named = { ...op, f: functions?.get(op.f) ?? op.f };
-    return keys === 'in values' ? this.#keyed(named) : named;
+    return keys === 'in values' ? this.#withKey(named) : named;
   }
 
-  #keyed({ value, ...op }: Op): Op | string {
-    if (op.key !== undefined) return value === undefined ? op : extended(op, { value });
+  #withKey({ value, ...op }: Op): Op | string {
+    if (op.key !== undefined) return value === undefined ? op : extendObject(op, { value });
     if (value === undefined || value === null) return op;
     const pair = pairOf(value) ?? (op.f === 'cas' ? keyedCas(value) : undefined);
     if (pair !== undefined) {
       const isAsked = op.type === 'invoke' && !needsArgument(op.f) && pair[1] === null;
       const key = this.#names.of(pair[0]);
-      return isAsked ? extended(op, { key }) : extended(op, { key, value: pair[1] });
+      return isAsked ? extendObject(op, { key }) : extendObject(op, { key, value: pair[1] });
     }
     // For a function that takes no argument, the value is the key, as in `acquire door`.
-    if (op.type !== 'invoke') return extended(op, { value });
-    if (!needsArgument(op.f)) return extended(op, { key: this.#names.of(value) });
+    if (op.type !== 'invoke') return extendObject(op, { value });
+    if (!needsArgument(op.f)) return extendObject(op, { key: this.#names.of(value) });
     return `expected a value [key value], but found ${excerpt(value)}`;
   }
 
-  #stepped({ value, ...op }: Op): Op | string {
+  #fromSingleStep({ value, ...op }: Op): Op | string {
     const [step, ...more] = stepsOf(value) ?? [];
-    if (step === undefined && op.type !== 'invoke') return extended(op, this.#doing.get(op.process) ?? {});
+    if (step === undefined && op.type !== 'invoke')
+      return extendObject(op, this.#doing.get(op.process) ?? {});
     if (step === undefined || step.f === 'other' || more.length > 0)
       return `expected a transaction of one read or write, but found ${excerpt(value ?? null)}`;
     const doing = { f: step.f, key: this.#names.of(step.key) };
     if (op.type === 'invoke') this.#doing.set(op.process, doing);
     const isAsked = op.type === 'invoke' && step.f === 'read';
-    return extended(op, isAsked ? doing : { value: step.value, ...doing });
+    return extendObject(op, isAsked ? doing : { value: step.value, ...doing });
   }
 }
 
-function failed({ value: _, ...op }: Op, error: string): Op {
-  return extended(op, { type: 'fail' as const, error });
+function asFailure({ value: _, ...op }: Op, error: string): Op {
+  return extendObject(op, { type: 'fail' as const, error });
 }

@@ -3,13 +3,13 @@ import { Durability } from '../../checkers/transactions/durability.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import { composeVerdicts } from '../../checkers/types.ts';
 import type { JudgeResult } from './judge.ts';
-import { readMeant, type Reading } from '../interpret/read-meant.ts';
+import { readMeant, type TranslatedReadOptions } from '../interpret/read-meant.ts';
 
 /** Reads the history a second time if it has final reads, so that other histories are not slowed down. */
 export async function withDurability(
   judged: JudgeResult,
   file: string,
-  reading?: Reading,
+  reading?: TranslatedReadOptions,
 ): Promise<JudgeResult> {
   const [first] = judged.checks;
   const details =

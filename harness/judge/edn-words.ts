@@ -5,18 +5,18 @@
  * only where they are structure (the result of a set's read, the name of a step), never where they are stored data.
  */
 import { entriesOf, nameOf } from '../../history/edn-json.ts';
-import { isList, tagged } from '../../history/json.ts';
+import { isList, unwrapTag } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
 
 export type Conversion = (op: Op) => Op;
 
 const CONVERSIONS: { readonly [name: string]: Conversion } = {
-  set: ofResults('read', (value) => listOf(value)),
-  'set-full': ofResults('read', (value) => listOf(value ?? [])),
-  everywhere: ofResults('read', (value) => listOf(value ?? [])),
-  'total-queue': ofResults('drain', (value) => listOf(value ?? [])),
-  bank: ofResults('read', balancesOf),
-  echo: ofResults('echo', echoOf),
+  set: convertResults('read', (value) => listOf(value)),
+  'set-full': convertResults('read', (value) => listOf(value ?? [])),
+  everywhere: convertResults('read', (value) => listOf(value ?? [])),
+  'total-queue': convertResults('drain', (value) => listOf(value ?? [])),
+  bank: convertResults('read', balancesOf),
+  echo: convertResults('echo', echoOf),
   'final-sum': asAddition,
   'multi-register': (op) => (op.value === undefined ? op : { ...op, value: stepsOrRegisters(op.value) }),
 };
@@ -35,19 +35,19 @@ export function asAddition(op: Op): Op {
 }
 
 /** Many stores return nil for a counter to which nothing has been added. */
-export const nilAsZero: Conversion = ofResults('read', (value) => value ?? 0);
+export const nilAsZero: Conversion = convertResults('read', (value) => value ?? 0);
 
 export function withoutNilReads(op: Op): Op {
   return op.f === 'read' && op.type === 'ok' && (op.value ?? null) === null ? { ...op, type: 'fail' } : op;
 }
 
-function ofResults(f: string, convert: (value: Json) => Json): Conversion {
+function convertResults(f: string, convert: (value: Json) => Json): Conversion {
   return (op) =>
     op.f === f && op.type === 'ok' && op.value !== undefined ? { ...op, value: convert(op.value) } : op;
 }
 
 function listOf(value: Json): Json {
-  return tagged(value, '#set') ?? value;
+  return unwrapTag(value, '#set') ?? value;
 }
 
 /** Older tests read a list of balances. SQL drivers return decimals, and null for a missing row. */
@@ -56,7 +56,7 @@ function balancesOf(value: Json): Json {
   if (entries === undefined) return value;
   return Object.fromEntries(
     entries.map(([account, balance]) => {
-      const digits = tagged(balance, '#decimal') ?? tagged(balance, '#float') ?? balance;
+      const digits = unwrapTag(balance, '#decimal') ?? unwrapTag(balance, '#float') ?? balance;
       const isInteger = typeof digits === 'string' && /^-?\d+(?:\.0*)?$/.test(digits);
       return [nameOf(account), isInteger ? Number(digits) : (balance ?? 0)];
     }),
@@ -75,7 +75,9 @@ function stepsOrRegisters(value: Json): Json {
   if (!isList(value)) return value;
   return value.map((step) =>
     isList(step)
-      ? step.map((part, i) => (i === 0 ? (tagged(part, '#keyword') ?? part) : i === 1 ? nameOf(part) : part))
+      ? step.map((part, i) =>
+          i === 0 ? (unwrapTag(part, '#keyword') ?? part) : i === 1 ? nameOf(part) : part,
+        )
       : nameOf(step),
   );
 }

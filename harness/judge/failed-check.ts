@@ -6,7 +6,7 @@ import type { CheckResult } from '../../checkers/types.ts';
 export function failureIn(checks: readonly Pick<CheckResult, 'checker' | 'details'>[]): Error | undefined {
   for (const { checker, details } of checks) {
     // Each checker documents the shape of its details. `CheckerSet` supplies those of a checker that threw.
-    const { error, stack, keys } = (details ?? {}) as Partial<LinearizableDetails & Thrown>;
+    const { error, stack, keys } = (details ?? {}) as Partial<LinearizableDetails & ThrownError>;
     const inThread = keys?.find?.(({ reason }) => reason?.kind === 'internal')?.reason?.message;
     const said = typeof error === 'string' ? error : inThread;
     if (said === undefined) continue;
@@ -18,7 +18,7 @@ export function failureIn(checks: readonly Pick<CheckResult, 'checker' | 'detail
   return undefined;
 }
 
-interface Thrown {
+interface ThrownError {
   readonly error: string;
   readonly stack: string | null;
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { breached } from '../../checkers/breaches.ts';
+import { resultForBreaches } from '../../checkers/breaches.ts';
 import type { CheckerName } from '../../checkers/catalogue.ts';
 import type { Json, Op } from '../../history/op.ts';
 import { workloads } from '../../workloads/index.ts';
@@ -118,7 +118,7 @@ test('a verdict of an earlier release has the finding that its explanation names
 });
 
 test('a run passes only if all of its findings are known and its other checks are decided', () => {
-  const watch = breached('watch', [
+  const watch = resultForBreaches('watch', [
     { kind: 'missed event', what: 'a', ops: [1] },
     { kind: 'phantom event', what: 'b', ops: [2] },
   ]);

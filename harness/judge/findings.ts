@@ -9,22 +9,22 @@ import type { RunVerdict } from '../store/verdict.ts';
 
 type Check = Pick<RunVerdict['checks'][number], 'checker' | 'verdict' | 'summary' | 'anomalies'>;
 
-export interface Checked {
+export interface CheckedRun {
   readonly checks: readonly Check[];
   readonly explanation?: Pick<NonNullable<RunVerdict['explanation']>, 'pattern'> | null | undefined;
 }
 
 /** Checks whose summary quotes the program's output. */
-const QUOTING = ['nodes', 'log-pattern', 'assertions'];
+const QUOTING_CHECKS = ['nodes', 'log-pattern', 'assertions'];
 
 /** Returns one finding for each anomaly of each invalid check, in the order of the checks. */
-export function findingsOf({ checks, explanation }: Checked): readonly Finding[] {
+export function findingsOf({ checks, explanation }: CheckedRun): readonly Finding[] {
   return checks
     .filter(({ verdict }) => verdict === 'invalid')
     .flatMap((check, index) => {
       const { checker, summary } = check;
       // The explanation describes only the first invalid check.
-      const pattern = index === 0 && !QUOTING.includes(checker) ? explanation?.pattern : undefined;
+      const pattern = index === 0 && !QUOTING_CHECKS.includes(checker) ? explanation?.pattern : undefined;
       const anomalies = check.anomalies?.length
         ? check.anomalies
         : [{ kind: onlyKindOf(check, pattern), summary }];
@@ -52,7 +52,8 @@ function releasedSummary(summary: string): string {
 
 /** Returns the kind of a check without `anomalies`: it knows only one kind, or an earlier release recorded it. */
 function onlyKindOf({ checker, summary }: Check, pattern: string | undefined): string {
-  if (QUOTING.includes(checker)) return kindOfQuote(summary.replace(/(; see \S+)?(, and \d+ more.*)?$/s, ''));
+  if (QUOTING_CHECKS.includes(checker))
+    return kindOfQuote(summary.replace(/(; see \S+)?(, and \d+ more.*)?$/s, ''));
   if (checker === 'linearizable' && pattern !== undefined) return pattern.replace(/^split brain: /, '');
   if (checker === 'workload') return kindOf(summary);
   const entry = Object.hasOwn(checkersByName, checker) ? checkersByName[checker as CheckerName] : undefined;
@@ -65,12 +66,12 @@ function kindlessNames({ checker, summary }: Check): readonly string[] {
     return [/^not linearizable( on key …)?/.exec(kindOf(summary))?.[0] ?? []].flat();
   if (checker === 'workload') return ['workload violation'];
   const general = GENERAL_PATTERNS[checker];
-  return general === undefined || QUOTING.includes(checker) || checker === 'recovery' ? [] : [general];
+  return general === undefined || QUOTING_CHECKS.includes(checker) || checker === 'recovery' ? [] : [general];
 }
 
 /** Returns whether a run passes: its findings are those that the plan expects, apart from the known ones. */
 export function meetsExpectation(
-  run: Checked & Pick<RunVerdict, 'verdict'>,
+  run: CheckedRun & Pick<RunVerdict, 'verdict'>,
   expectation: Expectation,
   known: Known = new Set(),
 ): boolean {
@@ -82,7 +83,10 @@ export function meetsExpectation(
 }
 
 /** Returns the findings as `verdict.json` stores them. */
-export function storedFindings(run: Checked, known: Known = new Set()): NonNullable<RunVerdict['findings']> {
+export function storedFindings(
+  run: CheckedRun,
+  known: Known = new Set(),
+): NonNullable<RunVerdict['findings']> {
   return findingsOf(run).map((finding) => ({
     signature: signatureOf(finding),
     summary: finding.summary,

@@ -14,16 +14,16 @@ export interface Heap {
 }
 
 /** The fraction of the heap that reading a history may fill. Checking needs about the same amount in addition. */
-const MOST = 0.5;
+const MAX_HEAP_SHARE = 0.5;
 /** Garbage collection takes a second or two, so it is repeated only after usage grows by this share of the heap. */
-const STEP = 0.05;
+const COLLECTION_STEP = 0.05;
 
 /** Monitors heap usage while a history is read. */
 export class HeapMonitor {
   readonly #heap: Heap;
-  #next = MOST;
+  #next = MAX_HEAP_SHARE;
 
-  constructor(heap: Heap = NODE) {
+  constructor(heap: Heap = NODE_HEAP) {
     this.#heap = heap;
   }
 
@@ -33,17 +33,17 @@ export class HeapMonitor {
     if (this.#heap.used() < this.#next * limit) return;
     this.#heap.collect();
     const share = this.#heap.used() / limit;
-    if (share >= MOST) {
+    if (share >= MAX_HEAP_SHARE) {
       const [megabytes, wanted] = [limit / 2 ** 20, (2 * limit) / 2 ** 20].map(Math.round);
       throw new AmbiguousHistoryError(
         `${history}: exceeded Node’s heap limit of ${count(megabytes!)} MB after reading ${count(Math.round(bytes / 2 ** 20))} MB; raise the limit (NODE_OPTIONS=--max-old-space-size=${wanted}), or check fewer keys at a time`,
       );
     }
-    this.#next = Math.max(MOST, share + STEP);
+    this.#next = Math.max(MAX_HEAP_SHARE, share + COLLECTION_STEP);
   }
 }
 
-const NODE: Heap = {
+const NODE_HEAP: Heap = {
   limit: getHeapStatistics().heap_size_limit,
   used: () => getHeapStatistics().used_heap_size,
   collect() {

@@ -1,5 +1,5 @@
 /** Builds the check options from the interpretation of a history. */
-import { extended } from '../../history/extended.ts';
+import { extendObject } from '../../history/extended.ts';
 import type { Model, ModelOptions, Value } from 'porcupine-ts';
 import { modelNamed } from '../../checkers/linearizable/models.ts';
 import { MISMATCH, type Op } from '../../history/op.ts';
@@ -11,8 +11,8 @@ import { asAddition, conversionFor, nilAsZero, withoutNilReads, type Conversion 
 import type { JudgeOptions } from './judge.ts';
 import { goalsOf, requirementsOf } from './plan-options.ts';
 import type { FailedCas, Interpretation } from './interpretation.ts';
-import { MODELS, unfit } from './models.ts';
-import type { Wording } from '../interpret/translator.ts';
+import { MODELS, unsupportedOpDetector } from './models.ts';
+import type { TranslationSettings } from '../interpret/translator.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
 /** `own` is a user-supplied model. `invariants` are those of the plan's system, if checked. Throws `AmbiguousHistoryError`. */
@@ -74,7 +74,7 @@ function wordingOf(
     nilReads,
   }: Interpretation,
   isOwn: boolean,
-): Wording {
+): TranslationSettings {
   const name = model?.value ?? checks[0]!;
   const isAddition = model === undefined ? name === 'counter' : hasAmounts;
   const words = isAddition
@@ -91,12 +91,16 @@ function wordingOf(
     keys:
       keys.value.from === 'value' ? 'in values' : keys.value.from === 'steps' ? 'in steps' : 'as they are',
     hasLateArguments,
-    words: [failedCasOf(failedCas.value), nil, words].reduce(chained),
-    problemOf: !isOwn && model !== undefined && Object.hasOwn(MODELS, name) ? unfit(name) : undefined,
+    words: [failedCasOf(failedCas.value), nil, words].reduce(chainConversions),
+    problemOf:
+      !isOwn && model !== undefined && Object.hasOwn(MODELS, name) ? unsupportedOpDetector(name) : undefined,
   };
 }
 
-function chained(first: Conversion | undefined, second: Conversion | undefined): Conversion | undefined {
+function chainConversions(
+  first: Conversion | undefined,
+  second: Conversion | undefined,
+): Conversion | undefined {
   return first && second ? (op) => second(first(op)) : (first ?? second);
 }
 
@@ -114,7 +118,7 @@ function failedCasOf(failedCas: FailedCas): ((op: Op) => Op) | undefined {
     case 'mismatch':
       return undefined;
     case 'observed': // only a cas that failed without an error counts as a mismatch
-      return (op) => (isFailedCas(op) && op.error === undefined ? extended(op, { error: MISMATCH }) : op);
+      return (op) => (isFailedCas(op) && op.error === undefined ? extendObject(op, { error: MISMATCH }) : op);
     case 'dropped':
       return (op) => (isFailedCas(op) && op.error === MISMATCH ? { ...op, error: 'dropped' } : op);
   }

@@ -7,7 +7,7 @@ import { stepsOf } from '../../history/steps.ts';
 import { keyedCas, pairOf, shapeOf, type Shape } from '../interpret/shapes.ts';
 
 /** The argument shapes (`asked`) and result shapes (`answered`) of a function. */
-export interface Use {
+export interface FunctionShapes {
   readonly asked: ReadonlySet<Shape>;
   /** The shapes of `ok` values that differ from the invocation's value. */
   readonly answered: ReadonlySet<Shape>;
@@ -16,7 +16,7 @@ export interface Use {
 }
 
 export interface HistoryProfile {
-  readonly functions: ReadonlyMap<string, Use>;
+  readonly functions: ReadonlyMap<string, FunctionShapes>;
   /** The functions that returned a number other than their argument. */
   readonly returnNumbers: ReadonlySet<string>;
   /** Whether any op has a key field. */
@@ -39,7 +39,7 @@ export interface HistoryProfile {
   readonly hasOtherSteps: boolean;
 }
 
-type Shapes = { readonly [name in keyof Use]-?: Set<Shape> };
+type Shapes = { readonly [name in keyof FunctionShapes]-?: Set<Shape> };
 
 export class HistoryProfiler {
   readonly #functions = new Map<string, Shapes>();

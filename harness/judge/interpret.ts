@@ -21,7 +21,7 @@ import {
   wordFor,
   type FunctionNames,
 } from '../interpret/function-names.ts';
-import type { Decided, Keys, Interpretation, UserOptions } from './interpretation.ts';
+import type { SourcedSetting, Keys, Interpretation, UserOptions } from './interpretation.ts';
 import { MODELS, modelsFor } from './models.ts';
 import type { Shape } from '../interpret/shapes.ts';
 import type { HistoryProfile } from './history-profile.ts';
@@ -62,7 +62,7 @@ function interpret(
   const model = needsModel
     ? withResults(modelOf(profile, plan, userOptions), profile, userOptions)
     : undefined;
-  const known = userOptions.ownModel === undefined ? knownTo(model?.value, checks) : undefined;
+  const known = userOptions.ownModel === undefined ? supportedFunctions(model?.value, checks) : undefined;
   const names =
     plan !== undefined || known === undefined
       ? (plan === undefined && userOptions.map) || new Map<string, string>()
@@ -75,7 +75,7 @@ function interpret(
         );
   if (plan === undefined && known !== undefined && (model === undefined || profile.transactions === 'none'))
     refuseUnknown(profile, names, known, model?.value, checks);
-  const keys: Decided<Keys> = isTransactional
+  const keys: SourcedSetting<Keys> = isTransactional
     ? { value: { from: 'nowhere' }, from: 'history' }
     : plan !== undefined && userOptions.key === undefined
       ? fromPlan()
@@ -113,7 +113,7 @@ function interpret(
     readsHaveValues:
       ['register', 'cas-register', 'kv'].includes(model?.value ?? '') &&
       [...profile.functions].some(
-        ([f, { asked }]) => !asksForArgument(names.get(f) ?? f) && [...asked].some(isSomething),
+        ([f, { asked }]) => !asksForArgument(names.get(f) ?? f) && [...asked].some(isPresent),
       ),
     isFaultlineRun: plan !== undefined || profile.isFaultlineRun,
     mayNilBeUnknown: (format === 'edn' || format === 'jepsen-log') && !profile.hasUnansweredReads,
@@ -126,11 +126,11 @@ function interpret(
     hasAmounts:
       model?.value.endsWith('counter') === true &&
       [...profile.functions].some(
-        ([f, { asked }]) => ['inc', 'dec'].includes(names.get(f) ?? f) && [...asked].some(isSomething),
+        ([f, { asked }]) => ['inc', 'dec'].includes(names.get(f) ?? f) && [...asked].some(isPresent),
       ),
     hasLateArguments: [...profile.functions].some(
       ([f, { asked, answered }]) =>
-        needsArgument(names.get(f) ?? f) && asked.has('nothing') && [...answered].some(isSomething),
+        needsArgument(names.get(f) ?? f) && asked.has('nothing') && [...answered].some(isPresent),
     ),
   };
 }
@@ -165,24 +165,27 @@ function byKey(init: Json): Json {
     : Object.fromEntries(entries.map(([key, value]) => [nameOf(key), value]));
 }
 
-function chosen<T>(userOptions: T | undefined, otherwise: T): Decided<T> {
+function chosen<T>(userOptions: T | undefined, otherwise: T): SourcedSetting<T> {
   return userOptions === undefined
     ? { value: otherwise, from: 'default' }
     : { value: userOptions, from: 'option' };
 }
 
-function fromPlan(): Decided<Keys> {
+function fromPlan(): SourcedSetting<Keys> {
   return { value: { from: 'member', name: 'key' }, from: 'plan' };
 }
 
 /** Returns the functions that the model or checker supports, or undefined if any function is accepted. */
-function knownTo(model: string | undefined, checks: readonly CheckerName[]): readonly string[] | undefined {
+function supportedFunctions(
+  model: string | undefined,
+  checks: readonly CheckerName[],
+): readonly string[] | undefined {
   if (model !== undefined) return Object.hasOwn(MODELS, model) ? Object.keys(MODELS[model]!) : undefined;
   const { functions } = checkersByName[checks[0]!];
   return functions === 'any' ? undefined : functions;
 }
 
-const OF_STEPS: HistoryProfile['functions'] = new Map(
+const STEP_FUNCTIONS: HistoryProfile['functions'] = new Map(
   ['read', 'write'].map((f) => [f, { asked: new Set(), answered: new Set() }]),
 );
 
@@ -191,7 +194,7 @@ function functionsOf(
   { functions, transactions }: HistoryProfile,
   model: string | undefined,
 ): HistoryProfile['functions'] {
-  return transactions === 'single' && model !== 'multi-register' ? OF_STEPS : functions;
+  return transactions === 'single' && model !== 'multi-register' ? STEP_FUNCTIONS : functions;
 }
 
 function refuseUnknown(
@@ -216,10 +219,10 @@ function refuseUnknown(
 
 /** Switches to the model that checks results if the updates of a counter return numbers. */
 function withResults(
-  model: Decided<string>,
+  model: SourcedSetting<string>,
   { returnNumbers }: HistoryProfile,
   { map, ownModel }: UserOptions,
-): Decided<string> {
+): SourcedSetting<string> {
   if (model.value !== 'counter' || model.from === 'plan' || ownModel !== undefined) return model;
   const hasResults = [...returnNumbers].some(
     (f) => wordFor(map?.get(f) ?? f, ['add', 'inc', 'dec']) !== undefined,
@@ -227,7 +230,11 @@ function withResults(
   return hasResults ? { value: 'atomic-counter', from: 'history' } : model;
 }
 
-function modelOf(profile: HistoryProfile, plan: Plan | undefined, userOptions: UserOptions): Decided<string> {
+function modelOf(
+  profile: HistoryProfile,
+  plan: Plan | undefined,
+  userOptions: UserOptions,
+): SourcedSetting<string> {
   if (userOptions.ownModel !== undefined) return { value: userOptions.ownModel.name, from: 'option' };
   const option = userOptions.model ?? userOptions.workload;
   if (profile.functions.size > 0 && [...profile.functions.keys()].every(isEtcdFunction)) {
@@ -238,7 +245,7 @@ function modelOf(profile: HistoryProfile, plan: Plan | undefined, userOptions: U
   }
   if (option !== undefined) {
     if (profile.transactions === 'many' && option !== 'multi-register' && Object.hasOwn(MODELS, option))
-      throw new AmbiguousHistoryError(TRANSACTIONS);
+      throw new AmbiguousHistoryError(UNSUPPORTED_STEPS_MESSAGE);
     const ofWorkload = Object.hasOwn(MODELS, option) ? undefined : workloads[option]?.model?.name;
     return {
       value: ofWorkload !== undefined && Object.hasOwn(MODELS, ofWorkload) ? ofWorkload : option,
@@ -246,17 +253,17 @@ function modelOf(profile: HistoryProfile, plan: Plan | undefined, userOptions: U
     };
   }
   if (plan !== undefined) return { value: plan.workload.name, from: 'plan' };
-  return { value: guessed(profile, userOptions), from: 'history' };
+  return { value: inferModel(profile, userOptions), from: 'history' };
 }
 
-const TRANSACTIONS =
+const UNSUPPORTED_STEPS_MESSAGE =
   'these are transactions, but isolation can be checked only if their steps are r and append, or r and w; if they only read and write, --model multi-register checks strict serializability and accepts --init';
 
 /** Infers the model. Throws `AmbiguousHistoryError` if the history is ambiguous. */
-function guessed(profile: HistoryProfile, { map = new Map(), init }: UserOptions): string {
+function inferModel(profile: HistoryProfile, { map = new Map(), init }: UserOptions): string {
   const { functions, transactions, hasKeys } = profile;
   if (functions.size === 0) throw new AmbiguousHistoryError('there is no client operation in this history');
-  if (transactions === 'many') throw new AmbiguousHistoryError(TRANSACTIONS);
+  if (transactions === 'many') throw new AmbiguousHistoryError(UNSUPPORTED_STEPS_MESSAGE);
   // Only `multi-register` supports per-key initial values.
   if (transactions === 'single') return entriesOf(init) !== undefined ? 'multi-register' : 'register';
   const shapes = (has: 'asked' | 'answered', wanted: Shape): boolean =>
@@ -273,12 +280,12 @@ function guessed(profile: HistoryProfile, { map = new Map(), init }: UserOptions
     names.some((f) => wordFor(f, ['write']) === 'write')
   ) {
     throw new AmbiguousHistoryError(
-      `${UNSURE} (${listed}, with maps as values); choose one with --model register or --model multi-register`,
+      `${AMBIGUOUS_MODEL_MESSAGE} (${listed}, with maps as values); choose one with --model register or --model multi-register`,
     );
   }
   if (isRegister && isOtherThanWritten(functions, map)) {
     throw new AmbiguousHistoryError(
-      `${UNSURE} (${listed}): the values read do not resemble the values written; choose a model, such as --model set --map add=${shellWord([...functions.keys()].find(asksForArgument) ?? 'write')} for rows that are read together, or --model register`,
+      `${AMBIGUOUS_MODEL_MESSAGE} (${listed}): the values read do not resemble the values written; choose a model, such as --model set --map add=${shellWord([...functions.keys()].find(asksForArgument) ?? 'write')} for rows that are read together, or --model register`,
     );
   }
   if (fits.length === 1) return fits[0]!;
@@ -286,7 +293,7 @@ function guessed(profile: HistoryProfile, { map = new Map(), init }: UserOptions
     fittingOptions(profile, map) ??
     `--model (${Object.keys(MODELS).join(', ')}), and map the function names with --map`;
   throw new AmbiguousHistoryError(
-    codesAdvice(profile, map) ?? `${UNSURE} (${listed}); choose one with ${options}`,
+    codesAdvice(profile, map) ?? `${AMBIGUOUS_MODEL_MESSAGE} (${listed}); choose one with ${options}`,
   );
 }
 
@@ -300,7 +307,7 @@ function isOtherThanWritten(functions: HistoryProfile['functions'], map: Functio
     const needs = asksForArgument(name);
     for (const shape of needs ? [...asked, ...answered] : answered) (needs ? written : read).add(shape);
   }
-  const found = [...read].filter(isSomething);
+  const found = [...read].filter(isPresent);
   const isNew = (shape: Shape): boolean => !written.has(shape);
   return (
     found.some((shape) => shape !== 'plain' && isNew(shape)) ||
@@ -308,14 +315,14 @@ function isOtherThanWritten(functions: HistoryProfile['functions'], map: Functio
   );
 }
 
-const UNSURE = 'cannot tell which model this is for';
+const AMBIGUOUS_MODEL_MESSAGE = 'cannot tell which model this is for';
 
 function keysOf(
   profile: HistoryProfile,
   model: string | undefined,
   names: FunctionNames,
   userOptions: UserOptions,
-): Decided<Keys> {
+): SourcedSetting<Keys> {
   if (userOptions.key !== undefined) return { value: keySourceOf(userOptions.key), from: 'option' };
   if (profile.transactions === 'single' && model !== 'multi-register')
     return { value: { from: 'steps' }, from: 'history' };
@@ -346,8 +353,8 @@ function bareKeyIn({ functions }: HistoryProfile, names: FunctionNames): string 
     const name = names.get(f) ?? f;
     const isLock = name === 'acquire';
     // A read's invocation may hold its result, filled in afterwards, so check such reads too.
-    const isRead = (name === 'read' || name === 'get') && [...answered].some(isSomething);
-    if ((isLock || isRead) && [...asked].some(isSomething)) return f;
+    const isRead = (name === 'read' || name === 'get') && [...answered].some(isPresent);
+    if ((isLock || isRead) && [...asked].some(isPresent)) return f;
   }
   return undefined;
 }
@@ -357,6 +364,6 @@ export function keySourceOf(key: string): KeySource {
   return key === 'value' ? { from: 'value' } : { from: 'member', name: key };
 }
 
-function isSomething(shape: Shape): boolean {
+function isPresent(shape: Shape): boolean {
   return shape !== 'nothing';
 }

@@ -2,9 +2,9 @@
 import { isAbsolute, relative } from 'node:path';
 import { startsWithValue } from './models.ts';
 import { formatValue } from '../../history/notation.ts';
-import type { Decided, Keys, Interpretation, Source } from './interpretation.ts';
+import type { SourcedSetting, Keys, Interpretation, SettingSource } from './interpretation.ts';
 
-export function aboutOf(meaning: Interpretation): string {
+export function describeInterpretation(meaning: Interpretation): string {
   const { model, checks, initial, nilReads, failedCas, functions, level, transactionsOn } = meaning;
   if (level !== undefined)
     return `transactions on ${transactionsOn}, expected to be ${level.value}${initial.value === null ? '' : `, from ${formatValue(initial.value)}`}`;
@@ -22,7 +22,7 @@ export function aboutOf(meaning: Interpretation): string {
   ].join(', ');
 }
 
-const SOURCES: { readonly [source in Source]: string } = {
+const SOURCE_LABELS: { readonly [source in SettingSource]: string } = {
   history: 'detected',
   option: 'from the command line',
   plan: 'from the plan',
@@ -32,8 +32,8 @@ const SOURCES: { readonly [source in Source]: string } = {
 /** Returns a line that gives the source of each choice. */
 export function sourcesOf(meaning: Interpretation): string {
   const { model, keys, initial, nilReads, functions, level } = meaning;
-  const of = (what: string, { from }: Decided<unknown>, option = ''): string =>
-    `${what}: ${SOURCES[from]}${from === 'default' ? ` (set with ${option})` : ''}`;
+  const of = (what: string, { from }: SourcedSetting<unknown>, option = ''): string =>
+    `${what}: ${SOURCE_LABELS[from]}${from === 'default' ? ` (set with ${option})` : ''}`;
   if (level !== undefined) return of('level', level, '--level');
   return [
     ...(model === undefined ? [] : [of('model', model)]),
@@ -69,7 +69,7 @@ function keysOf({
   keys: { value: keys },
   hasKeys,
 }: {
-  readonly keys: Decided<Keys>;
+  readonly keys: SourcedSetting<Keys>;
   readonly hasKeys: boolean;
 }): string {
   if (keys.from === 'value') return 'keys from values';

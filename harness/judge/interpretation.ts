@@ -6,11 +6,11 @@ import type { Json } from '../../history/op.ts';
 import type { KeySource } from '../../history/reader.ts';
 import type { FunctionNames } from '../interpret/function-names.ts';
 
-export type Source = 'history' | 'option' | 'plan' | 'default';
+export type SettingSource = 'history' | 'option' | 'plan' | 'default';
 
-export interface Decided<T> {
+export interface SourcedSetting<T> {
   readonly value: T;
-  readonly from: Source;
+  readonly from: SettingSource;
 }
 
 /** The user's options. An omitted option is inferred from the history or takes its default. */
@@ -41,15 +41,15 @@ export type Keys = KeySource | { readonly from: 'steps' };
 export interface Interpretation {
   readonly checks: readonly CheckerName[];
   /** Undefined if no check needs a model. */
-  readonly model: Decided<string> | undefined;
-  readonly keys: Decided<Keys>;
+  readonly model: SourcedSetting<string> | undefined;
+  readonly keys: SourcedSetting<Keys>;
   /** Whether any op has a key. */
   readonly hasKeys: boolean;
-  readonly initial: Decided<Json>;
-  readonly nilReads: Decided<NilReads>;
-  readonly failedCas: Decided<FailedCas>;
+  readonly initial: SourcedSetting<Json>;
+  readonly nilReads: SourcedSetting<NilReads>;
+  readonly failedCas: SourcedSetting<FailedCas>;
   /** The functions that the model or checker knows under another name. */
-  readonly functions: Decided<FunctionNames>;
+  readonly functions: SourcedSetting<FunctionNames>;
   /** The entries of `--map`, for the reader. */
   readonly aliases: FunctionNames | undefined;
   readonly hasLateArguments: boolean;
@@ -65,7 +65,7 @@ export interface Interpretation {
   /** For registers: whether the invocation of a read already holds its result. */
   readonly readsHaveValues: boolean;
   /** Undefined if no transactions are checked. */
-  readonly level: Decided<RequestedLevel> | undefined;
+  readonly level: SourcedSetting<RequestedLevel> | undefined;
   /** The kind of object that transactions access. */
   readonly transactionsOn: 'lists' | 'registers';
 }

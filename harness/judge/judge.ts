@@ -13,7 +13,7 @@ import type { LinearizableOptions } from '../../checkers/linearizable/linearizab
 import type { LongOptions } from '../../checkers/linearizable/long/long-linearizable.ts';
 import { Assertions } from '../../checkers/run/assertions.ts';
 import type { LogLines } from '../../checkers/run/log-lines.ts';
-import { PANICS } from '../../checkers/run/log-pattern.ts';
+import { PANIC_PATTERN } from '../../checkers/run/log-pattern.ts';
 import { afterEarlyEnd } from '../../checkers/run/early-end.ts';
 import { GoalsMet, type Goals } from '../../checkers/run/goals.ts';
 import { Nodes } from '../../checkers/run/nodes.ts';
@@ -33,7 +33,7 @@ import type { Workload } from '../../workloads/types.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import type { FormatName, TornLine } from '../../history/reader.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import { readMeant, type Reading } from '../interpret/read-meant.ts';
+import { readMeant, type TranslatedReadOptions } from '../interpret/read-meant.ts';
 
 const PARTITION_WORKER = builtModule(import.meta.url, '../../checkers/linearizable/partition-worker');
 
@@ -83,7 +83,7 @@ export interface JudgeOptions {
   /** Additional options for the `linearizable` check. */
   readonly linearizable?: Omit<LinearizableOptions, 'timeout' | 'startThreads'>;
   /** Options for reading and interpreting the history. */
-  readonly reading?: Omit<Reading, 'onTorn' | 'onChange'>;
+  readonly reading?: Omit<TranslatedReadOptions, 'onTorn' | 'onChange'>;
 }
 
 /** The thread that terminates a check at its time or memory limit, and then reports the results received so far. */
@@ -125,7 +125,7 @@ export async function judge(file: string, judgeOptions: JudgeOptions): Promise<J
     },
   });
   if (isLong) return judgeInSegments(file, asked);
-  return finished(judgement, notes, format, asked);
+  return finishJudgement(judgement, notes, format, asked);
 }
 
 async function judgeInSegments(file: string, judgeOptions: JudgeOptions): Promise<JudgeResult> {
@@ -140,7 +140,7 @@ async function judgeInSegments(file: string, judgeOptions: JudgeOptions): Promis
     () => (isLate = long.isLate),
     notes.listeners,
   );
-  const judged = await finished(judgement, notes, format, isLate ? {} : judgeOptions);
+  const judged = await finishJudgement(judgement, notes, format, isLate ? {} : judgeOptions);
   if (!isLate) return judged;
   // The time limit ended reading early, so no check has seen the whole history.
   const seconds = long.timeLimit() / 1000;
@@ -149,7 +149,7 @@ async function judgeInSegments(file: string, judgeOptions: JudgeOptions): Promis
   return { ...judged, verdict: 'unknown', checks };
 }
 
-async function finished(
+async function finishJudgement(
   judgement: Judgement,
   { torn, changes }: ReadingNotes,
   format: FormatName,
@@ -169,7 +169,7 @@ type OnPartial = (
 class ReadingNotes {
   torn: TornLine | undefined;
   readonly changes: string[] = [];
-  readonly listeners: Pick<Reading, 'onTorn' | 'onChange'> = {
+  readonly listeners: Pick<TranslatedReadOptions, 'onTorn' | 'onChange'> = {
     onTorn: (line) => (this.torn = line),
     onChange: (change) => this.changes.push(change),
   };
@@ -210,16 +210,16 @@ export class Judgement {
     const results = await this.#checkers.finish(({ verdict }) => {
       if (verdict === 'invalid' && this.#checkers.partial.pending.length > 0) this.#reportPartial();
     });
-    const checks = this.#shown(results);
+    const checks = this.#visibleChecks(results);
     return { verdict: composeVerdicts(checks.map((check) => check.verdict)), ops: this.#ops, checks };
   }
 
   #reportPartial(): void {
     const { pending, checks } = this.#checkers.partial;
-    this.#onPartial?.({ ops: this.#ops, checks: this.#shown(checks), pending });
+    this.#onPartial?.({ ops: this.#ops, checks: this.#visibleChecks(checks), pending });
   }
 
-  #shown(all: readonly CheckResult[]): RunVerdict['checks'] {
+  #visibleChecks(all: readonly CheckResult[]): RunVerdict['checks'] {
     // `unreadable` only names a cause of unanswered reads, so it appears only if it found one.
     const results = all.filter(({ checker, verdict }) => checker !== 'unreadable' || verdict === 'invalid');
     // The cast is safe: the details are JSON, but zod gives them another type.
@@ -288,7 +288,7 @@ function checkersFor(
     ...(goals && { goals: new GoalsMet(goals) }),
     nodes: new Nodes({
       logs: wasCallRefused === true ? undefined : logs,
-      reported: checks.includes('log-pattern') ? new RegExp(logPattern ?? PANICS) : undefined,
+      reported: checks.includes('log-pattern') ? new RegExp(logPattern ?? PANIC_PATTERN) : undefined,
     }),
     ...(measured && { availability: new Availability(), stats: new Stats() }),
   };

@@ -5,12 +5,12 @@ import { HistoryFormatError } from '../../history/reader.ts';
 import { explainFile, type Explanation } from '../explain/index.ts';
 import type { Progress } from './check-progress.ts';
 import { withDurability } from './durability.ts';
-import { prepare, type Prepared, type CheckRequest } from './prepare.ts';
+import { prepare, type PreparedHistory, type CheckRequest } from './prepare.ts';
 import { judge, type JudgeResult, type JudgeOptions, type Supervisor } from './judge.ts';
 import { otherChoice, RECHECK_TIMEOUT_MS, type OtherChoice } from './other-choice.ts';
 
 export interface JudgedHistory {
-  readonly prepared: Prepared;
+  readonly prepared: PreparedHistory;
   readonly judged: JudgeResult;
   readonly explanation: Explanation | undefined;
   readonly otherChoice: OtherChoice | undefined;
@@ -20,7 +20,7 @@ export interface JudgedHistory {
 export interface HistorySupervisor extends Omit<Supervisor, 'onPartial'> {
   /** `pending` names the checks that have no result yet. */
   onPartial(
-    prepared: Prepared,
+    prepared: PreparedHistory,
     judged: Omit<JudgeResult, 'verdict'>,
     pending: readonly string[],
     explanation?: Explanation,
@@ -32,7 +32,7 @@ export interface HistorySupervisor extends Omit<Supervisor, 'onPartial'> {
  * `HistoryFormatError` and `AmbiguousHistoryError`.
  */
 export async function judgePrepared(
-  prepared: Prepared,
+  prepared: PreparedHistory,
   checkRequest: CheckRequest,
   progress: Progress,
   supervisor?: HistorySupervisor,

@@ -8,17 +8,17 @@ import { nodesIn } from '../store/node-logs.ts';
 import { isSafeFile, whyUnsafe } from '../store/run-files.ts';
 
 /** The output of a node's process. A node with several processes has one file for each. */
-const OUTPUT = /^output(\..+)?\.log$/;
-const CHUNK = 1 << 16;
+const OUTPUT_FILE_NAME = /^output(\..+)?\.log$/;
+const CHUNK_BYTES = 1 << 16;
 /** The maximum line length in characters. Longer lines are split. */
-const MOST_LINE = 1 << 20;
+const MAX_LINE_LENGTH = 1 << 20;
 
 /** Yields nothing if the history is not in a run folder. */
 export function* logsBeside(history: string): Generator<LogLines> {
   const folder = join(dirname(history), 'nodes');
   for (const node of nodesIn(folder)) {
     const files = statSync(join(folder, node)).isDirectory() ? readdirSync(join(folder, node)) : [];
-    for (const file of [NODE_LOG, ...files.filter((name) => OUTPUT.test(name)).sort()]) {
+    for (const file of [NODE_LOG, ...files.filter((name) => OUTPUT_FILE_NAME.test(name)).sort()]) {
       const path = join(folder, node, file);
       if (existsSync(path)) yield { node, file, lines: linesOf(dirname(history), path) };
     }
@@ -43,14 +43,14 @@ export function* linesOf(run: string, path: string): Generator<string> {
   if (unsafe !== undefined) throw new Error(`it ${unsafe}`);
   const fd = openSync(path, 'r');
   try {
-    const bytes = Buffer.alloc(CHUNK);
+    const bytes = Buffer.alloc(CHUNK_BYTES);
     const decoder = new StringDecoder('utf8');
     let rest = '';
     for (let read = readSync(fd, bytes); read > 0; read = readSync(fd, bytes)) {
       const lines = (rest + decoder.write(bytes.subarray(0, read))).split(/\r?\n/);
       rest = lines.pop()!;
       yield* lines;
-      if (rest.length <= MOST_LINE) continue;
+      if (rest.length <= MAX_LINE_LENGTH) continue;
       yield rest;
       rest = '';
     }

@@ -7,7 +7,7 @@ import { SEGMENTED_MODELS } from '../../checkers/linearizable/long/supported.ts'
 import { isUserModel } from '../../checkers/user-model/user-model.ts';
 import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import type { Op } from '../../history/op.ts';
-import { readMeant, type Reading } from '../interpret/read-meant.ts';
+import { readMeant, type TranslatedReadOptions } from '../interpret/read-meant.ts';
 
 /** Whether `linearizable` is among the checks and can work in segments with this model. */
 export function canSegment(checks: readonly CheckerName[], model: Model | undefined): boolean {
@@ -27,7 +27,7 @@ export function looksLong(file: string): boolean {
 /** Reads a long history in one or more passes, which share one time limit. */
 export class LongHistory implements LongOptions {
   readonly #file: string;
-  readonly #reading: Reading;
+  readonly #reading: TranslatedReadOptions;
   readonly #timeout: number;
   readonly #grows: boolean;
   readonly #start: number;
@@ -35,7 +35,13 @@ export class LongHistory implements LongOptions {
   #bytes = 0;
 
   /** If `grows` is set, `timeout` is granted anew for every `LONG_HISTORY_BYTES` that are read. */
-  constructor(file: string, reading: Reading, timeout: number, grows: boolean, deadline?: number) {
+  constructor(
+    file: string,
+    reading: TranslatedReadOptions,
+    timeout: number,
+    grows: boolean,
+    deadline?: number,
+  ) {
     this.#file = file;
     this.#reading = reading;
     this.#timeout = timeout;
@@ -55,7 +61,7 @@ export class LongHistory implements LongOptions {
   readonly reread = (
     push: (op: Op) => void,
     isDone: () => boolean,
-    listeners: Pick<Reading, 'onTorn' | 'onChange'> = {},
+    listeners: Pick<TranslatedReadOptions, 'onTorn' | 'onChange'> = {},
   ): ReturnType<typeof readMeant> => {
     const before = this.#bytes;
     return readMeant(this.#file, push, {

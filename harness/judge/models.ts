@@ -17,7 +17,7 @@ type Argument = 'none' | 'value' | 'text' | 'pair' | 'any';
 type Functions = { readonly [f: string]: Argument };
 
 /** The most commonly used models. */
-const COMMON: { readonly [model: string]: Functions } = {
+const COMMON_MODELS: { readonly [model: string]: Functions } = {
   register: { read: 'none', write: 'value', cas: 'pair' },
   kv: { get: 'none', put: 'value', append: 'text', cas: 'pair', delete: 'none' },
 };
@@ -30,8 +30,8 @@ export const MODELS: { readonly [name: string]: Functions } = {
       Object.fromEntries(Object.keys(functions).map((f) => [f, 'any' as const])),
     ]),
   ),
-  'cas-register': COMMON['register']!,
-  ...COMMON,
+  'cas-register': COMMON_MODELS['register']!,
+  ...COMMON_MODELS,
 };
 
 /**
@@ -46,7 +46,7 @@ export function modelsFor(functions: readonly string[]): readonly string[] {
   const byName = (known: readonly string[], f: string): boolean => known.includes(f);
   const byWord = (known: readonly string[], f: string): boolean => wordFor(f, known) !== undefined;
   for (const has of [byName, byWord]) {
-    const [common] = having(Object.keys(COMMON), has);
+    const [common] = having(Object.keys(COMMON_MODELS), has);
     if (common !== undefined) return [common];
     const all = having(
       Object.keys(MODELS).filter((name) => name !== 'atomic-counter'),
@@ -71,10 +71,10 @@ export function startsWithValue(name: string | undefined): boolean {
 }
 
 /** Returns a function that takes the ops of a history in order and reports any that the model cannot interpret. */
-export function unfit(name: string): (op: Op) => string | undefined {
+export function unsupportedOpDetector(name: string): (op: Op) => string | undefined {
   const known = new Map(Object.entries(MODELS[name]!));
   const argumentOf = new ByFunction((f) => known.get(f));
-  const probe = Object.hasOwn(COMMON, name) || name === 'cas-register' ? undefined : modelProbe(name);
+  const probe = Object.hasOwn(COMMON_MODELS, name) || name === 'cas-register' ? undefined : modelProbe(name);
   return (op) => {
     if (!isClientOp(op)) return undefined;
     const argument = argumentOf.of(op.f);

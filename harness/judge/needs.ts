@@ -43,7 +43,7 @@ const SEGMENTED_MEMORY = 2 ** 30;
 /** Operations per second that are assumed for `rate: max`. */
 const ASSUMED_RATE = 10_000;
 /** Checks that keep nothing for each operation. */
-const STREAMING: readonly CheckerName[] = ['log-pattern', 'answers', 'invariants'];
+const STREAMING_CHECKS: readonly CheckerName[] = ['log-pattern', 'answers', 'invariants'];
 
 /**
  * Estimates the resources that a long run needs, without loading any user module. Returns undefined for a run that is
@@ -57,7 +57,7 @@ export function needsOf(plan: Plan, available: () => Available): Needs | undefin
   const model = isSystemPath(workload.name) && !workload.own ? undefined : workloadOf(workload).model;
   const isSegmented = model !== undefined && SEGMENTED_MODELS.includes(model.name);
   const holding = checks.filter(
-    (name) => !STREAMING.includes(name) && !(name === 'linearizable' && isSegmented),
+    (name) => !STREAMING_CHECKS.includes(name) && !(name === 'linearizable' && isSegmented),
   );
   const bounded = holding.length === 0;
   // The uncompressed history stays on disk until its compressed copy is complete.

@@ -2,7 +2,7 @@
 import type { CheckerName } from '../../checkers/catalogue.ts';
 import type { RequestedLevel } from '../../checkers/transactions/levels.ts';
 import type { FoundViolation, OnlineProgress } from '../../checkers/linearizable/online.ts';
-import type { Appended } from '../../history/history-file.ts';
+import type { AppendedRange } from '../../history/history-file.ts';
 import type { OwnWorkload } from '../../workloads/own.ts';
 import type { Explanation } from '../explain/index.ts';
 
@@ -26,7 +26,7 @@ export type { FoundViolation as SeenViolation } from '../../checkers/linearizabl
 export type { OnlineProgress as OnlineThreadProgress } from '../../checkers/linearizable/online.ts';
 
 export interface OnlineThreadApi {
-  readonly events: { grown(appended: Appended): void };
+  readonly events: { grown(appended: AppendedRange): void };
 }
 
 export interface OnlineThreadOwner {

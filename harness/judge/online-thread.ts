@@ -6,7 +6,7 @@
  * shared state, so running out of memory here only costs time. Any other error is internal and aborts the run.
  */
 import { Worker } from 'node:worker_threads';
-import type { Appended } from '../../history/history-file.ts';
+import type { AppendedRange } from '../../history/history-file.ts';
 import { builtModule } from '../built.ts';
 import type { Explanation } from '../explain/index.ts';
 import { connect, type Peer } from '../rpc.ts';
@@ -61,7 +61,7 @@ export class OnlineThread {
     });
   }
 
-  grown(appended: Appended): void {
+  grown(appended: AppendedRange): void {
     void this.#peer.emit('grown', appended);
   }
 

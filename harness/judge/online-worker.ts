@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { parentPort, workerData } from 'node:worker_threads';
 import { onlineChecks } from '../../checkers/online-checks.ts';
-import { AppendedLines, type Appended } from '../../history/history-file.ts';
+import { AppendedLines, type AppendedRange } from '../../history/history-file.ts';
 import type { Op } from '../../history/op.ts';
 import { systemNamed } from '../hosts/system.ts';
 import { workloadNamed } from '../plan/workload-named.ts';
@@ -33,25 +33,25 @@ const invariants = checks.includes('invariants') ? (await systemNamed(system)).i
 const checker = onlineChecks({ checks, model, invariants, isolation });
 if (checker === undefined) throw new Error('this plan has no check that can run online');
 const history = new AppendedLines(file);
-let found = false;
-let told = -Infinity;
+let hasViolation = false;
+let lastReportTime = -Infinity;
 
-const grown = (appended: Appended): void => {
-  if (found) return;
+const onAppended = (appended: AppendedRange): void => {
+  if (hasViolation) return;
   for (const line of history.read(appended)) {
     // This process wrote the line in full, so it needs no validation.
     const violation = checker.push(JSON.parse(line) as Op);
     if (violation === undefined) continue;
-    found = true;
+    hasViolation = true;
     void run.emit('violation', violation);
     if (tells) void explain(violation);
     break;
   }
-  if (!tells || (!found && performance.now() - told < TELL_EVERY)) return;
-  told = performance.now();
+  if (!tells || (!hasViolation && performance.now() - lastReportTime < TELL_EVERY)) return;
+  lastReportTime = performance.now();
   void run.emit('progress', checker.progress());
 };
-const run = connect<OnlineThreadOwner, OnlineThreadApi>(parentPort, { events: { grown } });
+const run = connect<OnlineThreadOwner, OnlineThreadApi>(parentPort, { events: { grown: onAppended } });
 
 /** Checking stops at the first violation, so the thread is free to compute an explanation. */
 async function explain(violation: SeenViolation): Promise<void> {

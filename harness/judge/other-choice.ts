@@ -39,7 +39,11 @@ export async function otherChoice(
   const details = found.details as unknown as LinearizableDetails | null;
   const counterexample = details?.keys[0]?.counterexample;
   const choices =
-    verdict === 'valid' ? ofValid(meaning) : counterexample ? ofInvalid(meaning, counterexample) : [];
+    verdict === 'valid'
+      ? recheckForValid(meaning)
+      : counterexample
+        ? recheckForInvalid(meaning, counterexample)
+        : [];
   for (const { checkRequest, option, why } of choices) {
     const other = await judgeWith(checkRequest);
     if (other !== verdict && other !== 'unknown') return { option, verdict: other, why };
@@ -48,7 +52,7 @@ export async function otherChoice(
 }
 
 /** Suggests a recheck if a valid verdict may depend on `--nil-reads unknown`. */
-function ofValid({ nilReads }: Interpretation): readonly Choice[] {
+function recheckForValid({ nilReads }: Interpretation): readonly Choice[] {
   if (nilReads.value !== 'unknown') return [];
   return [
     {
@@ -59,7 +63,7 @@ function ofValid({ nilReads }: Interpretation): readonly Choice[] {
   ];
 }
 
-function ofInvalid(
+function recheckForInvalid(
   { model, initial, nilReads, failedCas, isFaultlineRun, mayNilBeUnknown }: Interpretation,
   { operations, blocked }: CounterexampleDetails,
 ): readonly Choice[] {
@@ -68,7 +72,7 @@ function ofInvalid(
   const known = operations.filter(({ outcome }) => outcome === 'known');
   const choices: Choice[] = [];
   const last = operations.find(({ invoke }) => invoke === blocked);
-  const held = last === undefined ? undefined : heldBefore(last);
+  const held = last === undefined ? undefined : observedValue(last);
   const isWritten = known.some(
     ({ f, value }) => f !== 'read' && f !== 'get' && isSame(writtenBy(f, value), held),
   );
@@ -102,7 +106,7 @@ function ofInvalid(
 }
 
 /** Returns the value that the operation observed, according to its result. */
-function heldBefore({ f, value, result }: CounterexampleDetails['operations'][number]): Json | undefined {
+function observedValue({ f, value, result }: CounterexampleDetails['operations'][number]): Json | undefined {
   if (f === 'read' || f === 'get') return result;
   return f === 'cas' && result !== false && Array.isArray(value) ? (value as readonly Json[])[0] : undefined;
 }

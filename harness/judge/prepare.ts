@@ -12,7 +12,7 @@ import { findRunFolder } from '../store/run-folder.ts';
 import { historyJudgeOptions } from './history-options.ts';
 import type { Progress } from './check-progress.ts';
 import type { JudgeOptions } from './judge.ts';
-import { aboutOf } from './interpretation-text.ts';
+import { describeInterpretation } from './interpretation-text.ts';
 import type { Interpretation, UserOptions } from './interpretation.ts';
 import { keySourceOf, interpretationOf } from './interpret.ts';
 import { readMeant } from '../interpret/read-meant.ts';
@@ -35,7 +35,7 @@ export interface CheckRequest extends UserOptions {
   readonly witness?: string;
 }
 
-export interface Prepared {
+export interface PreparedHistory {
   /** The path of the history file. */
   readonly history: string;
   readonly meaning: Interpretation;
@@ -49,7 +49,7 @@ export interface Prepared {
 }
 
 /** The minimum number of client ops sampled to interpret a history. */
-const SURVEYED = 1000;
+const MIN_SAMPLED_OPS = 1000;
 
 /** Samples the start of the history. With `whole`, reads and validates all of it. */
 export async function prepare(
@@ -57,7 +57,7 @@ export async function prepare(
   checkRequest: CheckRequest,
   whole: boolean,
   progress: Progress,
-): Promise<Prepared> {
+): Promise<PreparedHistory> {
   const history = historyAt(path);
   const plan = await planBeside(history, checkRequest);
   const found = await understood(history, plan, checkRequest, whole, progress);
@@ -76,7 +76,7 @@ export async function prepare(
     meaning,
     model: meaning.model?.value ?? 'register',
     initial: meaning.initial.value,
-    about: `${FORMATS[format]}, ${aboutOf(meaning)}`,
+    about: `${FORMATS[format]}, ${describeInterpretation(meaning)}`,
     isSure: found.isWhole,
     judgeOptions: (progress) => ({
       ...asked,
@@ -113,7 +113,7 @@ export function limitsOf(
   };
 }
 
-interface Understood {
+interface InterpretedFile {
   readonly format: FormatName;
   readonly meaning: Interpretation;
   readonly isWhole: boolean;
@@ -126,7 +126,7 @@ async function understood(
   checkRequest: CheckRequest,
   whole: boolean,
   progress: Progress,
-): Promise<Understood> {
+): Promise<InterpretedFile> {
   const { format, profile, isWhole } = await surveyOf(history, checkRequest, whole, progress);
   const isEnough = isWhole || plan !== undefined || hasAnswers(profile);
   try {
@@ -155,7 +155,7 @@ async function surveyOf(
     aliases: map,
     onProgress: (bytes) => {
       progress.read(history, bytes);
-      if (whole || surveyor.ops < SURVEYED) return undefined;
+      if (whole || surveyor.ops < MIN_SAMPLED_OPS) return undefined;
       isWhole = false;
       return 'stop';
     },

@@ -8,9 +8,9 @@ import type { Observation, Rule } from '../../checkers/invariants/status/observa
 import { planTopology } from '../plan/node-names.ts';
 import type { Plan } from '../plan/plan.ts';
 import {
-  applies,
+  invariantApplies,
   consensusInvariantsOf,
-  reports,
+  statusHasField,
   type ConsensusName,
 } from '../programs/chosen-invariants.ts';
 import type { Extension } from '../programs/extended.ts';
@@ -95,14 +95,14 @@ class ReplicaGroups {
         fields.replicaGroups?.findIndex((names) => names.includes(node) || names.includes(kind)) ?? -1;
       const status = fields.kinds?.[kind]?.status ?? fields.status;
       const group = listed < 0 ? `kind ${kind}` : `list ${listed}`;
-      this.#nodes.set(node, { group, status, isNamed: reports(status, 'group') });
+      this.#nodes.set(node, { group, status, isNamed: statusHasField(status, 'group') });
     }
   }
 
   /** Returns undefined if `invariant` does not apply to the node, or if its status lacks the group. */
   of({ node, status }: Observation, invariant?: ConsensusName): string | undefined {
     const known = this.#nodes.get(node);
-    if (known === undefined || (invariant && !applies(invariant, known.status, this.#fields)))
+    if (known === undefined || (invariant && !invariantApplies(invariant, known.status, this.#fields)))
       return undefined;
     if (!known.isNamed) return known.group;
     return status.group === undefined ? undefined : `${known.group} ${status.group}`;

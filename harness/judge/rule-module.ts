@@ -4,7 +4,7 @@ import type { MakeInvariant } from '../../checkers/invariants/breaches.ts';
 import { FunctionRule, type StatusFunction } from '../../checkers/invariants/status/function-rule.ts';
 import type { Rule } from '../../checkers/invariants/status/observation.ts';
 import { systems } from '../../systems/index.ts';
-import { own } from '../fields/diagnostic.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { importedAt, systemNamed } from '../hosts/system.ts';
 import { userError } from '../programs/user-code.ts';
@@ -19,7 +19,7 @@ export async function ruleInModule(name: string, module: string, folder: string)
     ? await importedAt(resolve(folder, module), 'invariant')
     : { system: await systemNamed(module) };
   const listed = [
-    exported['invariants'] ?? own(exported['system'], 'invariants') ?? [],
+    exported['invariants'] ?? ownProperty(exported['system'], 'invariants') ?? [],
   ].flat() as MakeInvariant[];
   const names = namesOf(listed, module);
   if (names.includes(name)) return listed[names.indexOf(name)]!;

@@ -18,7 +18,7 @@ export interface SearchOptions {
 }
 
 /** For these checks `--init` is an integer: the counter's first value, or the bank's total. */
-const WITH_INTEGER: readonly CheckerName[] = ['counter', 'final-sum', 'bank'];
+const INTEGER_INIT_CHECKS: readonly CheckerName[] = ['counter', 'final-sum', 'bank'];
 const FORMATS_WITH_OPERATIONS: readonly FormatName[] = ['jsonl', 'json', 'csv'];
 
 /** Throws `AmbiguousHistoryError` if the user gave an option that no selected check uses. */
@@ -57,7 +57,7 @@ export function refuseUnusedOptions(
   )
     refuse('--failed-cas', `${subject} has no compare-and-set`);
   if (userOptions.init !== undefined && userOptions.init !== null && !isTransactional) {
-    const takesInteger = checks.some((check) => WITH_INTEGER.includes(check));
+    const takesInteger = checks.some((check) => INTEGER_INIT_CHECKS.includes(check));
     if (takesInteger && !Number.isSafeInteger(userOptions.init))
       throw new AmbiguousHistoryError(`--init: ${subject} starts with an integer`);
     if (!takesInteger && !startsWithValue(name)) refuse('--init', `${subject} has no initial value to set`);

@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { formatProblems, loadPlan, type Catalogue, type HostName, type Plan } from '../plan/index.ts';
 import { bugPlan } from '../plan/bug-plans.ts';
 
-export interface Aim {
+export interface BugTarget {
   readonly system: string;
   readonly bug: string;
   /** Paths of the bug's own plan and its swarm plan. Undefined if the plan does not exist. */
@@ -28,7 +28,7 @@ export interface Swarm {
 }
 
 export interface Agenda {
-  readonly aims: readonly Aim[];
+  readonly aims: readonly BugTarget[];
   readonly swarms: readonly Swarm[];
 }
 
@@ -41,7 +41,7 @@ export class BadPlan extends Error {
 export function agendaOf(plans: string, catalogue: Catalogue): Agenda {
   const explored = swarmsIn(join(plans, 'explore'), catalogue).filter(({ plan }) => !runsPrograms(plan.host));
   const aims = Object.entries(catalogue.systems).flatMap(([system, { bugs }]) =>
-    Object.keys(bugs).map((bug): Aim => {
+    Object.keys(bugs).map((bug): BugTarget => {
       const own = bugPlan(system, bug, plans);
       const plan = own === undefined ? undefined : planIn(own, catalogue);
       const swarm = plan?.explore ? own : swarmFor(system, bug, explored, plans);
@@ -52,12 +52,12 @@ export function agendaOf(plans: string, catalogue: Catalogue): Agenda {
   return { aims, swarms: correct.map(({ file, plan }) => ({ file, system: plan.system.name })) };
 }
 
-interface Explored {
+interface SwarmFile {
   readonly file: string;
   readonly plan: Plan;
 }
 
-function swarmsIn(folder: string, catalogue: Catalogue): readonly Explored[] {
+function swarmsIn(folder: string, catalogue: Catalogue): readonly SwarmFile[] {
   if (!existsSync(folder)) return [];
   const names = readdirSync(folder).filter((name) => name.endsWith('.yaml'));
   return names.sort().map((name) => {
@@ -69,7 +69,7 @@ function swarmsIn(folder: string, catalogue: Catalogue): readonly Explored[] {
 function swarmFor(
   system: string,
   bug: string,
-  explored: readonly Explored[],
+  explored: readonly SwarmFile[],
   plans: string,
 ): string | undefined {
   const ofSystem = explored.filter(({ plan }) => plan.system.name === system);

@@ -4,7 +4,7 @@ import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 import { parseDuration, type Catalogue } from '../plan/index.ts';
 import { nearest } from '../fields/nearest.ts';
-import type { Aim } from './agenda.ts';
+import type { BugTarget } from './agenda.ts';
 
 export const HELP = `npm run matrix -- [options]
 
@@ -30,7 +30,7 @@ export type Section = (typeof SECTIONS)[number];
 
 export interface Arguments {
   readonly help: boolean;
-  readonly isAsked: (aim: Pick<Aim, 'system' | 'bug'>) => boolean;
+  readonly isAsked: (aim: Pick<BugTarget, 'system' | 'bug'>) => boolean;
   /** The systems to search. Defaults to all. */
   readonly systems: readonly string[];
   readonly sections: readonly Section[];
@@ -54,7 +54,7 @@ const CORRECT_SEEDS = '2000';
 
 /** Parses the command line. Throws `BadArguments` if it is invalid. */
 export function argumentsFrom(argv: readonly string[], { systems }: Pick<Catalogue, 'systems'>): Arguments {
-  const { values } = parsed(argv);
+  const { values } = parseArguments(argv);
   const bugs = Object.values(systems).flatMap((system) => Object.keys(system.bugs));
   const known = (flag: string, names: readonly string[] = [], all: readonly string[]): readonly string[] => {
     for (const name of names) {
@@ -81,18 +81,18 @@ export function argumentsFrom(argv: readonly string[], { systems }: Pick<Catalog
       (onlyBugs.length === 0 || onlyBugs.includes(bug)),
     systems: onlySystems.length > 0 ? onlySystems : Object.keys(systems),
     sections,
-    correct: whole('correct', values.correct ?? CORRECT_SEEDS),
-    seed: values.seed === undefined ? randomInt(2 ** 31) : whole('seed', values.seed, 0),
-    seeds: whole('seeds', values.seeds),
-    tries: whole('tries', values.tries),
+    correct: parseInteger('correct', values.correct ?? CORRECT_SEEDS),
+    seed: values.seed === undefined ? randomInt(2 ** 31) : parseInteger('seed', values.seed, 0),
+    seeds: parseInteger('seeds', values.seeds),
+    tries: parseInteger('tries', values.tries),
     duration: duration.value,
-    jobs: whole('jobs', values.jobs),
+    jobs: parseInteger('jobs', values.jobs),
     out: values.out,
     json: values.json,
   };
 }
 
-function parsed(argv: readonly string[]) {
+function parseArguments(argv: readonly string[]) {
   try {
     return parseArgs({
       args: [...argv],
@@ -116,7 +116,7 @@ function parsed(argv: readonly string[]) {
   }
 }
 
-function whole(flag: string, text: string, least = 1): number {
+function parseInteger(flag: string, text: string, least = 1): number {
   if (/^\d{1,10}$/.test(text) && Number(text) >= least) return Number(text);
   throw new BadArguments(`--${flag}: expected an integer from ${least} on, found ${text}`);
 }

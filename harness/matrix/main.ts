@@ -20,13 +20,13 @@ import { agendaOf, BadPlan, type Agenda } from './agenda.ts';
 import { argumentsFrom, BadArguments, HELP, type Arguments, type Section } from './arguments.ts';
 import { correctSeeds } from './correct.ts';
 import { holds, isClean, type CorrectRow, type Matrix, type Row } from './rows.ts';
-import { look, type SearchOptions } from './search.ts';
+import { searchForBug, type SearchOptions } from './search.ts';
 import { matrixTable } from './table.ts';
 
 /** Timeout per seed. */
 const SEED_LIMIT_MS = 120_000;
 
-const WAYS: readonly (readonly [section: Section, way: Row['way'], host: Row['host']])[] = [
+const SEARCH_METHODS: readonly (readonly [section: Section, way: Row['way'], host: Row['host']])[] = [
   ['plan', 'plan', 'sim'],
   ['processes', 'plan', 'process'],
   ['swarm', 'swarm', 'sim'],
@@ -88,8 +88,9 @@ async function work(
   say: (line: string) => void,
 ): Promise<Pick<Matrix, 'bugs' | 'correct'>> {
   const asked = aims.filter(isAsked);
-  const searches = WAYS.filter(([section]) => sections.includes(section)).flatMap(([section, way, host]) =>
-    asked.flatMap((aim) => (section === 'processes' && aim.host !== host ? [] : [{ aim, way, host }])),
+  const searches = SEARCH_METHODS.filter(([section]) => sections.includes(section)).flatMap(
+    ([section, way, host]) =>
+      asked.flatMap((aim) => (section === 'processes' && aim.host !== host ? [] : [{ aim, way, host }])),
   );
   const clean = sections.includes('correct') ? swarms.filter(({ system }) => systems.includes(system)) : [];
   const total = searches.length + clean.length;
@@ -100,7 +101,7 @@ async function work(
     const doing = `[${found.length + 1}/${total}] ${name}, ${way} on ${host}`;
     const onSeeds = (seeds: number): void => progress.show(() => `${doing}: ${count(seeds)} seeds`);
     onSeeds(0);
-    const row = await look(aim, way, host, { ...options, onSeeds });
+    const row = await searchForBug(aim, way, host, { ...options, onSeeds });
     progress.clear();
     if (options.signal.aborted) return { bugs: found, correct: [] };
     found.push(row);

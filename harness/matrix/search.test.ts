@@ -11,9 +11,9 @@ import { ExplorationFolder } from '../explore/exploration-folder.ts';
 import { seedThreads } from '../explore/threads.ts';
 import { loadCatalogue, loadPlan } from '../plan/index.ts';
 import { simulate } from '../runner/run-in-memory.ts';
-import type { Aim } from './agenda.ts';
+import type { BugTarget } from './agenda.ts';
 import { correctSeeds } from './correct.ts';
-import { look, type SearchOptions } from './search.ts';
+import { searchForBug, type SearchOptions } from './search.ts';
 
 const catalogue = await loadCatalogue();
 const threads = seedThreads({ threads: 1, limit: 60_000, memory: 2 ** 30 });
@@ -30,7 +30,11 @@ time: 6s
 require: { okOps: 10 }
 `;
 
-function scene(options: Partial<SearchOptions> = {}): { aim: Aim; options: SearchOptions; file: string } {
+function scene(options: Partial<SearchOptions> = {}): {
+  aim: BugTarget;
+  options: SearchOptions;
+  file: string;
+} {
   const out = mkdtempSync(join(tmpdir(), 'matrix-'));
   onTestFinished(() => rmSync(out, { recursive: true }));
   const file = join(out, 'quick.yaml');
@@ -59,7 +63,7 @@ test.each(['plan', 'swarm'] as const)(
   'a bug is found with its %s, and the saved plan reproduces it',
   async (way) => {
     const { aim, options } = scene();
-    const row = await look(aim, way, 'sim', options);
+    const row = await searchForBug(aim, way, 'sim', options);
     expect(row).toMatchObject({ bug: 'ack-before-commit', way, host: 'sim', found: true });
     expect(row.checkers).toEqual(['linearizable']);
     expect(row.seeds).toBeGreaterThan(0);
@@ -72,7 +76,7 @@ test.each(['plan', 'swarm'] as const)(
 test('a bug that does not appear within the seed limit is reported as not found', async () => {
   const { aim, options } = scene({ seeds: 3 });
   const heard: number[] = [];
-  const row = await look({ ...aim, bug: 'snapshot-loses-tail' }, 'plan', 'sim', {
+  const row = await searchForBug({ ...aim, bug: 'snapshot-loses-tail' }, 'plan', 'sim', {
     ...options,
     onSeeds: (seeds) => heard.push(seeds),
   });
@@ -82,7 +86,7 @@ test('a bug that does not appear within the seed limit is reported as not found'
 
 test('a bug without a plan is reported as not found', async () => {
   const { aim, options } = scene();
-  expect(await look({ ...aim, own: undefined }, 'plan', 'sim', options)).toMatchObject({
+  expect(await searchForBug({ ...aim, own: undefined }, 'plan', 'sim', options)).toMatchObject({
     found: false,
     seeds: 0,
     plan: null,

@@ -15,7 +15,7 @@ import type { Finding } from '../findings/finding.ts';
 import { findingsOf } from '../judge/findings.ts';
 import { runPlan } from '../runner/run.ts';
 import { subSeed } from '../../nemesis/random.ts';
-import { BadPlan, type Aim } from './agenda.ts';
+import { BadPlan, type BugTarget } from './agenda.ts';
 import type { Row, SearchMethod } from './rows.ts';
 import { shellWord } from '../words/shell-words.ts';
 
@@ -38,11 +38,11 @@ export interface SearchOptions {
   readonly onSeeds: (seeds: number) => void;
 }
 
-type Found = Pick<Row, 'found' | 'seeds' | 'virtual' | 'checkers' | 'summary' | 'saved'>;
+type SearchOutcome = Pick<Row, 'found' | 'seeds' | 'virtual' | 'checkers' | 'summary' | 'saved'>;
 
 /** Runs one search and returns its row of the matrix. */
-export async function look(
-  aim: Aim,
+export async function searchForBug(
+  aim: BugTarget,
   way: SearchMethod,
   host: Row['host'],
   options: SearchOptions,
@@ -71,12 +71,19 @@ export async function look(
   };
 }
 
-const NOT_FOUND: Found = { found: false, seeds: 0, virtual: 0, checkers: [], summary: null, saved: null };
+const NOT_FOUND: SearchOutcome = {
+  found: false,
+  seeds: 0,
+  virtual: 0,
+  checkers: [],
+  summary: null,
+  saved: null,
+};
 
 /** Loads a plan with the bug, host and seed overridden, set to expect a violation and stop at the first one. */
 function planWith(
   file: string,
-  { system, bug }: Aim,
+  { system, bug }: BugTarget,
   host: Row['host'],
   seed: number,
   catalogue: Catalogue,
@@ -89,7 +96,7 @@ function planWith(
   return loaded.plan;
 }
 
-async function bySwarm(plan: Plan, first: number, options: SearchOptions): Promise<Found> {
+async function bySwarm(plan: Plan, first: number, options: SearchOptions): Promise<SearchOutcome> {
   const { jobs, seeds, duration, signal, catalogue, threads, onSeeds } = options;
   const { tally, failures } = await explore(spaceOf(plan, catalogue), {
     runner: threads,
@@ -118,7 +125,7 @@ async function bySwarm(plan: Plan, first: number, options: SearchOptions): Promi
 }
 
 /** Simulates the unchanged plan with consecutive seeds, on all threads. */
-async function bySeeds(plan: Plan, first: number, options: SearchOptions): Promise<Found> {
+async function bySeeds(plan: Plan, first: number, options: SearchOptions): Promise<SearchOutcome> {
   const { jobs, threads, signal, onSeeds } = options;
   const deadline = performance.now() + options.duration;
   const stop = new AbortController();
@@ -149,7 +156,7 @@ async function bySeeds(plan: Plan, first: number, options: SearchOptions): Promi
 }
 
 /** Runs the plan on real processes, one run at a time so that runs do not compete for the machine. */
-async function onProcesses(plan: Plan, first: number, options: SearchOptions): Promise<Found> {
+async function onProcesses(plan: Plan, first: number, options: SearchOptions): Promise<SearchOutcome> {
   const { signal, onSeeds, out, tries, duration } = options;
   const deadline = performance.now() + duration;
   let runs = 0;

@@ -3,12 +3,12 @@ import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
 import type { TracedOperation } from './trace.ts';
 
 export class AskedOps {
-  readonly #wanted: readonly number[];
+  readonly #wantedIndices: readonly number[];
   readonly #open = new Map<ProcessId, Op>();
-  readonly #found = new Map<number, TracedOperation>();
+  readonly #foundOperations = new Map<number, TracedOperation>();
 
   constructor(wanted: readonly number[]) {
-    this.#wanted = wanted;
+    this.#wantedIndices = wanted;
   }
 
   push(op: Op): void {
@@ -20,15 +20,15 @@ export class AskedOps {
     }
     this.#open.delete(op.process);
     if (invocation === undefined) return;
-    const wanted = this.#wanted.find((index) => index === op.index || index === invocation.index);
-    if (wanted !== undefined) this.#found.set(wanted, { invocation, completion: op });
+    const wanted = this.#wantedIndices.find((index) => index === op.index || index === invocation.index);
+    if (wanted !== undefined) this.#foundOperations.set(wanted, { invocation, completion: op });
   }
 
   /** The operations found, in the requested order. */
   get found(): readonly TracedOperation[] {
     for (const invocation of this.#open.values())
-      if (this.#wanted.includes(invocation.index))
-        this.#found.set(invocation.index, { invocation, completion: undefined });
-    return this.#wanted.flatMap((index) => this.#found.get(index) ?? []);
+      if (this.#wantedIndices.includes(invocation.index))
+        this.#foundOperations.set(invocation.index, { invocation, completion: undefined });
+    return this.#wantedIndices.flatMap((index) => this.#foundOperations.get(index) ?? []);
   }
 }

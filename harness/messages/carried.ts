@@ -9,12 +9,12 @@ import type { Json } from '../../history/op.ts';
 type Id = number | string;
 
 /** Fields that hold message ids in every protocol. */
-const NUMBERS = ['msg_id', 'in_reply_to'];
+const MESSAGE_ID_FIELDS = ['msg_id', 'in_reply_to'];
 
-export class Carried {
+export class PayloadMatcher {
   readonly #elements: ReadonlySet<Id>;
   /** The fields that sometimes hold a value that is not an element of the set. */
-  readonly #others = new Set<string>(NUMBERS);
+  readonly #others = new Set<string>(MESSAGE_ID_FIELDS);
 
   constructor(elements: ReadonlySet<Id>) {
     this.#elements = elements;

@@ -8,29 +8,29 @@ import type { Json } from '../../history/op.ts';
 import { milliseconds, moment, plural } from '../words/text.ts';
 import { leaves } from './carried.ts';
 import { isClient, isService } from './recorded.ts';
-import type { Hop, MessageTrace } from './trace.ts';
+import type { TracedMessage, MessageTrace } from './trace.ts';
 
 export interface DrawnLine {
   readonly text: string;
   readonly kind: 'head' | 'message' | 'lost' | 'note';
 }
 
-const MOST = 40;
-const TIME = 10;
+const MAX_LINES = 40;
+const TIME_WIDTH = 10;
 /** Minimum width for the message text. Lanes are omitted if they would leave less. */
-const WORDS = 32;
+const MIN_TEXT_WIDTH = 32;
 /** Transit times below this are not shown, in ms. */
-const NOTICED = 5;
+const MIN_SHOWN_TRANSIT_MS = 5;
 
 export function drawTrace(way: MessageTrace, width: number): readonly DrawnLine[] {
   const { hops, isSure, missing } = way;
   const first = hops[0]!.sent;
-  const shown = hops.slice(0, MOST);
-  const lanes = new Lanes(shown, width - TIME - WORDS);
-  const room = width - TIME - lanes.width - 4;
+  const shown = hops.slice(0, MAX_LINES);
+  const lanes = new Lanes(shown, width - TIME_WIDTH - MIN_TEXT_WIDTH);
+  const room = width - TIME_WIDTH - lanes.width - 4;
   const lines = shown.map((hop): DrawnLine => {
-    const time = milliseconds((hop.sent - first) / 1e6).padStart(TIME);
-    const text = `${time}  ${lanes.arrow(hop)}  ${sayingOf(hop, way.words, room)}`;
+    const time = milliseconds((hop.sent - first) / 1e6).padStart(TIME_WIDTH);
+    const text = `${time}  ${lanes.arrow(hop)}  ${messageLabel(hop, way.words, room)}`;
     return { text: text.trimEnd(), kind: hop.fate === 'ok' ? 'message' : 'lost' };
   });
   const more = hops.length - shown.length;
@@ -42,9 +42,9 @@ export function drawTrace(way: MessageTrace, width: number): readonly DrawnLine[
       : ['The response may depend on these messages; some may be unrelated.']),
   ];
   return [
-    { text: `${' '.repeat(TIME)}  ${lanes.head}`.trimEnd(), kind: 'head' },
+    { text: `${' '.repeat(TIME_WIDTH)}  ${lanes.head}`.trimEnd(), kind: 'head' },
     ...lines,
-    ...notes.map((text): DrawnLine => ({ text: `${' '.repeat(TIME)}  ${text}`, kind: 'note' })),
+    ...notes.map((text): DrawnLine => ({ text: `${' '.repeat(TIME_WIDTH)}  ${text}`, kind: 'note' })),
   ];
 }
 
@@ -54,7 +54,7 @@ class Lanes {
   /** Width of one lane, or undefined if there is no room for lanes. */
   readonly #lane: number | undefined;
 
-  constructor(hops: readonly Hop[], room: number) {
+  constructor(hops: readonly TracedMessage[], room: number) {
     const names = new Set(hops.flatMap(({ message }) => [nameOf(message.src), nameOf(message.dest)]));
     this.#names = [...names].sort((a, b) => rank(a) - rank(b) || a.localeCompare(b, 'en', { numeric: true }));
     const longest = Math.max(...this.#names.map((name) => name.length));
@@ -72,7 +72,7 @@ class Lanes {
       .join('');
   }
 
-  arrow({ fate, message }: Hop): string {
+  arrow({ fate, message }: TracedMessage): string {
     const [src, dest] = [nameOf(message.src), nameOf(message.dest)];
     const lane = this.#lane;
     if (lane === undefined) return `${src} ${fate === 'ok' ? '─▶' : '─✗'} ${dest}`.padEnd(this.width);
@@ -101,21 +101,21 @@ function nameOf(name: string): string {
   return isClient(name) ? CLIENT : name;
 }
 
-function isOfClient({ message }: Hop): boolean {
+function isOfClient({ message }: TracedMessage): boolean {
   return isClient(message.src) || isClient(message.dest);
 }
 
 /** Formats a message body, truncated to fit, followed by the delivery outcome, which is never truncated. */
-function sayingOf(hop: Hop, words: ReadonlySet<number | string>, room: number): string {
+function messageLabel(hop: TracedMessage, words: ReadonlySet<number | string>, room: number): string {
   const end = endOf(hop);
   const text = bodyText(hop.message.body, words);
   const left = Math.max(12, room - end.length);
   return `${text.length > left ? `${text.slice(0, left - 1)}…` : text}${end}`;
 }
 
-function endOf({ sent, at, fate, again, message }: Hop): string {
+function endOf({ sent, at, fate, again, message }: TracedMessage): string {
   const took = (at - sent) / 1e6;
-  if (fate === 'ok') return took < NOTICED ? '' : ` (${milliseconds(took)} in transit)`;
+  if (fate === 'ok') return took < MIN_SHOWN_TRANSIT_MS ? '' : ` (${milliseconds(took)} in transit)`;
   const how = { cut: 'partition', lost: 'lost in transit', down: `${message.dest} was down` }[fate];
   const more = again === undefined ? '' : `, and ${again.times} more until ${moment(again.last / 1e6)}`;
   return ` ✗ ${how}${more}`;

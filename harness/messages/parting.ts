@@ -3,7 +3,7 @@ import { GREETER } from '../hosts/stdio/network.ts';
 import { isObject } from '../../history/json.ts';
 import { isClient, readMessages, type RecordedMessage } from './recorded.ts';
 
-export interface Parting {
+export interface MessageDivergence {
   /** Number of identical messages, counted from the first request. */
   readonly same: number;
   /** The message in each run, or undefined if that run had ended. Both are undefined if the runs are identical. */
@@ -11,7 +11,7 @@ export interface Parting {
   readonly now: RecordedMessage | undefined;
 }
 
-export async function partingOf(recorded: string, now: string): Promise<Parting> {
+export async function firstDifferentMessage(recorded: string, now: string): Promise<MessageDivergence> {
   const [one, other] = [sinceStart(recorded), sinceStart(now)];
   try {
     for (let same = 0; ; same++) {

@@ -9,7 +9,7 @@
 import { identity } from '../../checkers/identity.ts';
 import { isObject } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { Carried, leaves } from './carried.ts';
+import { PayloadMatcher, leaves } from './carried.ts';
 import { isClient, isService, readMessages, type RecordedMessage } from './recorded.ts';
 
 export interface TracedOperation {
@@ -18,14 +18,14 @@ export interface TracedOperation {
   readonly completion: Op | undefined;
 }
 
-export interface Hop extends RecordedMessage {
+export interface TracedMessage extends RecordedMessage {
   /** How many more times the message was lost on the same link, and when it was last sent (ns). */
   readonly again: { readonly times: number; readonly last: number } | undefined;
 }
 
 export interface MessageTrace {
   /** The messages, in send order. */
-  readonly hops: readonly Hop[];
+  readonly hops: readonly TracedMessage[];
   /** The operation's key and values, used to recognize the messages that carry the operation. */
   readonly words: ReadonlySet<number | string>;
   /** If false, the messages could have affected the response but may be unrelated to the operation. */
@@ -35,17 +35,17 @@ export interface MessageTrace {
 }
 
 /** How long an operation without a completion is traced, in ns. */
-const UNANSWERED = 10e9;
+const UNANSWERED_TRACE_NS = 10e9;
 /** Maximum number of messages to examine. */
-const MOST = 100_000;
+const MAX_MESSAGES = 100_000;
 
 /** Traces an operation. Returns undefined if none of its messages were recorded. */
 export async function traceOf(
   file: string,
   { invocation, completion }: TracedOperation,
 ): Promise<MessageTrace | undefined> {
-  const until = completion?.time ?? invocation.time + UNANSWERED;
-  const meanwhile = await gathered(readMessages(file, invocation.time, until));
+  const until = completion?.time ?? invocation.time + UNANSWERED_TRACE_NS;
+  const meanwhile = await collectMessages(readMessages(file, invocation.time, until));
   const client =
     namedBy(meanwhile, invocation) ?? clientOf(meanwhile, invocation, until, completion?.type === 'ok');
   if (client === undefined) return undefined;
@@ -59,7 +59,12 @@ export async function traceOf(
     const ofClient = meanwhile.filter(({ message }) => message.src === client || message.dest === client);
     // Ignore messages to the node that received the request, which already has the value.
     const toOthers = ({ message }: RecordedMessage): boolean => message.dest !== request.message.dest;
-    const { hops, informed } = carrying([...ofClient, ...spread.messages], client, toOthers, answered);
+    const { hops, informed } = propagatingMessages(
+      [...ofClient, ...spread.messages],
+      client,
+      toOthers,
+      answered,
+    );
     const missing = spread.nodes.filter((node) => !informed.has(node) && node !== request.message.dest);
     return { hops, words, isSure: true, missing };
   }
@@ -70,16 +75,16 @@ export async function traceOf(
       const isAsked = isService(message.dest) && key !== undefined && found.has(identity(key));
       return isAsked || [...words].every((word) => found.has(word));
     };
-    const { hops } = carrying(meanwhile, client, carries, answered);
+    const { hops } = propagatingMessages(meanwhile, client, carries, answered);
     if (hops.some(({ message }) => message.src !== client && message.dest !== client))
       return { hops, words, isSure: true, missing: [] };
   }
-  return { hops: mattering(meanwhile, client), words, isSure: false, missing: [] };
+  return { hops: causallyRelevant(meanwhile, client), words, isSure: false, missing: [] };
 }
 
-async function gathered(messages: AsyncIterable<RecordedMessage>): Promise<RecordedMessage[]> {
+async function collectMessages(messages: AsyncIterable<RecordedMessage>): Promise<RecordedMessage[]> {
   const all: RecordedMessage[] = [];
-  for await (const message of messages) if (all.push(message) === MOST) break;
+  for await (const message of messages) if (all.push(message) === MAX_MESSAGES) break;
   return all.sort((a, b) => a.sent - b.sent || a.at - b.at);
 }
 
@@ -120,7 +125,7 @@ function wordsIn(body: Json): ReadonlySet<number | string> {
   return words;
 }
 
-interface Spread {
+interface Propagation {
   readonly messages: readonly RecordedMessage[];
   /** All nodes that received a client request. */
   readonly nodes: readonly string[];
@@ -130,7 +135,11 @@ interface Spread {
  * For a request that broadcasts a value that no other request has, returns the messages between nodes that carry the
  * value, however late. Returns undefined for any other request.
  */
-async function spreadOf(file: string, request: RecordedMessage, value: Json): Promise<Spread | undefined> {
+async function spreadOf(
+  file: string,
+  request: RecordedMessage,
+  value: Json,
+): Promise<Propagation | undefined> {
   const { body } = request.message;
   if (!isObject(body) || (typeof value !== 'number' && typeof value !== 'string')) return undefined;
   const type = body['type'] ?? null;
@@ -139,7 +148,7 @@ async function spreadOf(file: string, request: RecordedMessage, value: Json): Pr
     return undefined;
   const id = identity(value);
   const elements = new Set<number | string>([id]);
-  const carried = new Carried(elements);
+  const carried = new PayloadMatcher(elements);
   const nodes = new Set<string>();
   const found: RecordedMessage[] = [];
   for await (const one of readMessages(file)) {
@@ -152,7 +161,8 @@ async function spreadOf(file: string, request: RecordedMessage, value: Json): Pr
       elements.add(element);
     } else if (!isClient(dest)) {
       carried.learn(said);
-      if (one.sent >= request.sent && found.length < MOST && carried.in(said).has(id)) found.push(one);
+      if (one.sent >= request.sent && found.length < MAX_MESSAGES && carried.in(said).has(id))
+        found.push(one);
     }
   }
   const messages = found.filter(({ message }) => carried.in(message.body).has(id));
@@ -163,19 +173,19 @@ async function spreadOf(file: string, request: RecordedMessage, value: Json): Pr
  * Selects the messages that carry the request to nodes that had not seen it, and the replies to those messages that
  * were sent by `until` (ns), the time of the response to the client.
  */
-function carrying(
+function propagatingMessages(
   messages: readonly RecordedMessage[],
   client: string,
   carries: (message: RecordedMessage) => boolean,
   until: number,
-): { readonly hops: readonly Hop[]; readonly informed: ReadonlyMap<string, number> } {
+): { readonly hops: readonly TracedMessage[]; readonly informed: ReadonlyMap<string, number> } {
   /**
    * For each node, `aware` is the earliest time at which the node could know of the request, and `informed` is the time
    * at which another node first delivered the request to it.
    */
   const aware = new Map<string, number>();
   const informed = new Map<string, number>();
-  const hops: Hop[] = [];
+  const hops: TracedMessage[] = [];
   const lost = new Map<string, number>();
   /** Messages that await a reply, keyed by the link on which the reply would travel. */
   const open = new Map<string, RecordedMessage>();
@@ -228,7 +238,7 @@ function isAnswer(body: Json, request: Json): boolean {
 }
 
 /** Returns the messages that the request could have caused and that could have affected the response, if any. */
-function mattering(messages: readonly RecordedMessage[], client: string): readonly Hop[] {
+function causallyRelevant(messages: readonly RecordedMessage[], client: string): readonly TracedMessage[] {
   const informed = new Map<string, number>();
   const caused = messages.filter(({ sent, at, fate, message: { src, dest } }) => {
     const isOurs = src === client || dest === client;

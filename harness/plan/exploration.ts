@@ -10,11 +10,11 @@ import type { SwarmFields } from './swarm-fields.ts';
 import { formatDuration } from '../fields/units.ts';
 
 /** The fields whose choices are plain numbers once parsed. */
-const NUMBERS = ['nodes', 'clients', 'rate', 'keys', 'opTimeout', 'time', 'lanes'] as const;
-type NumberField = (typeof NUMBERS)[number];
+const NUMBER_FIELDS = ['nodes', 'clients', 'rate', 'keys', 'opTimeout', 'time', 'lanes'] as const;
+type NumberField = (typeof NUMBER_FIELDS)[number];
 /** The `sim` fields that are per-message probabilities. */
-const SHARES = ['loss', 'duplicate', 'reorder'] as const;
-type ShareField = (typeof SHARES)[number];
+const PROBABILITY_FIELDS = ['loss', 'duplicate', 'reorder'] as const;
+type ShareField = (typeof PROBABILITY_FIELDS)[number];
 
 type Written<T> = T | T[] | { min: T; max: T };
 
@@ -25,16 +25,16 @@ export function exploredFrom(
   const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown, coverage } = written;
   const { actions, dense } = written;
   return {
-    ...numbersOf<NumberField, Written<number>, Choice<number>>(NUMBERS, written, choiceOf),
+    ...numbersOf<NumberField, Written<number>, Choice<number>>(NUMBER_FIELDS, written, choiceOf),
     ...(options && {
-      options: mapped(options, (value, name) => choiceOf(value, (one) => optionValue(one, specs[name]!))),
+      options: mapValues(options, (value, name) => choiceOf(value, (one) => optionValue(one, specs[name]!))),
     }),
-    ...(ops && { ops: mapped(ops, (value) => choiceOf(value)) }),
+    ...(ops && { ops: mapValues(ops, (value) => choiceOf(value)) }),
     ...(sim && {
       sim: {
         ...(sim.latency && { latency: sim.latency }),
         ...(sim.fsync && { fsync: sim.fsync }),
-        ...numbersOf<ShareField, Written<number>, Choice<number>>(SHARES, sim, choiceOf),
+        ...numbersOf<ShareField, Written<number>, Choice<number>>(PROBABILITY_FIELDS, sim, choiceOf),
       },
     }),
     ...(faults && { faults }),
@@ -55,20 +55,20 @@ export function exploredAsWritten(explore: Exploration, durations: readonly stri
   const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown, coverage } = explore;
   const { actions, dense } = explore;
   return {
-    ...numbersOf<NumberField, Choice<number>, Written<number>>(NUMBERS, explore, writtenOf),
+    ...numbersOf<NumberField, Choice<number>, Written<number>>(NUMBER_FIELDS, explore, writtenOf),
     ...(options && {
-      options: mapped(options, (choice, name) =>
+      options: mapValues(options, (choice, name) =>
         writtenOf(choice, (one) =>
           typeof one === 'number' && durations.includes(name) ? formatDuration(one) : one,
         ),
       ),
     }),
-    ...(ops && { ops: mapped(ops, (choice) => writtenOf(choice)) }),
+    ...(ops && { ops: mapValues(ops, (choice) => writtenOf(choice)) }),
     ...(sim && {
       sim: {
         ...(sim.latency && { latency: sim.latency }),
         ...(sim.fsync && { fsync: sim.fsync }),
-        ...numbersOf<ShareField, Choice<number>, Written<number>>(SHARES, sim, writtenOf),
+        ...numbersOf<ShareField, Choice<number>, Written<number>>(PROBABILITY_FIELDS, sim, writtenOf),
       },
     }),
     ...(faults && { faults: faults === 'all' ? faults : [...faults] }),
@@ -102,7 +102,7 @@ function numbersOf<Name extends string, T, U>(
   return made;
 }
 
-function mapped<T, U>(
+function mapValues<T, U>(
   fields: { readonly [name: string]: T },
   to: (value: T, name: string) => U,
 ): { [name: string]: U } {

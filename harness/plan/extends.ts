@@ -5,12 +5,12 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
 import { isAlias, isMap, isScalar, type Document, type YAMLMap } from 'yaml';
-import { own, quoted } from '../fields/diagnostic.ts';
+import { ownProperty, inBackticks } from '../fields/diagnostic.ts';
 import { isMapping, movedTo } from './paths.ts';
 import { planNames } from './plan-names.ts';
 import type { PlanProblem } from './problem.ts';
 import { readText } from './read-text.ts';
-import { locate, parseYaml, position, toData, type Source } from './source.ts';
+import { locate, parseYaml, position, toData, type YamlSource } from './source.ts';
 
 /** Limits the work for files that extend the same bases many times. */
 const MAX_BASES = 64;
@@ -23,25 +23,25 @@ const ALTERNATIVES = [
   ['name', 'model'],
 ];
 /** Fields that select the type of a client or probe. A plan that changes the type inherits only the `to` field. */
-const WAYS = ['http', 'module', 'program', 'sql', 'command', 'send'];
+const TYPE_FIELDS = ['http', 'module', 'program', 'sql', 'command', 'send'];
 /** Mappings that replace the base's instead of being merged, such as `ops`, where an omitted operation has weight 0. */
-const WHOLE = ['ops', 'ok', 'json'];
+const REPLACED_MAPPINGS = ['ops', 'ok', 'json'];
 
-export interface Bases {
+export interface BasePlans {
   /** All files that the plan extends, directly or not, in order of precedence. */
-  readonly sources: readonly Source[];
+  readonly sources: readonly YamlSource[];
   readonly problems: readonly PlanProblem[];
 }
 
 /** Adds the inherited fields to `plan.doc`, and removes its `extends`. */
-export function applyBases(plan: Source): Bases {
-  const sources: Source[] = [];
+export function applyBases(plan: YamlSource): BasePlans {
+  const sources: YamlSource[] = [];
   const problems: PlanProblem[] = [];
-  const visit = ({ file, text, doc }: Source, chain: readonly string[]): void => {
+  const visit = ({ file, text, doc }: YamlSource, chain: readonly string[]): void => {
     const { contents } = doc;
     if (!isMap(contents) || !contents.has('extends')) return;
     const content = toData(doc);
-    const named = 'data' in content ? [own(content.data, 'extends')].flat() : [];
+    const named = 'data' in content ? [ownProperty(content.data, 'extends')].flat() : [];
     // Skip a value of the wrong type, which schema validation reports.
     if (named.length === 0 || !named.every((name): name is string => typeof name === 'string' && name !== ''))
       return;
@@ -51,8 +51,8 @@ export function applyBases(plan: Source): Bases {
     contents.delete('extends');
     for (const name of named.toReversed()) {
       const path = baseFile(name, file);
-      if (path === undefined) return refuse(`no file or built-in plan ${quoted(name)}`);
-      if (chain.includes(realpathSync(path))) return refuse(`${quoted(name)} extends itself`);
+      if (path === undefined) return refuse(`no file or built-in plan ${inBackticks(name)}`);
+      if (chain.includes(realpathSync(path))) return refuse(`${inBackticks(name)} extends itself`);
       if (sources.length >= MAX_BASES) return refuse(`a plan can extend at most ${MAX_BASES} files`);
       const base = readBase(path, problems);
       if (base === undefined) return;
@@ -60,7 +60,7 @@ export function applyBases(plan: Source): Bases {
       visit(base, [...chain, realpathSync(path)]);
       const inherited = toData(base.doc);
       if (!('data' in inherited) || !isMapping(inherited.data))
-        return refuse(`${quoted(name)} is not a mapping of plan fields`);
+        return refuse(`${inBackticks(name)} is not a mapping of plan fields`);
       // Do not inherit `name`: it also names the results folder, which two plans must not share by accident.
       const { name: _, ...fields } = inherited.data;
       inherit(doc, contents, movedTo(fields, dirname(path), dirname(file)), '');
@@ -86,7 +86,7 @@ function baseFile(name: string, plan: string): string | undefined {
 }
 
 /** Returns undefined after adding the reasons to `problems`. */
-function readBase(file: string, problems: PlanProblem[]): Source | undefined {
+function readBase(file: string, problems: PlanProblem[]): YamlSource | undefined {
   const read = readText(file);
   if ('problem' in read) return void problems.push(read.problem);
   const { text } = read;
@@ -100,9 +100,12 @@ function readBase(file: string, problems: PlanProblem[]): Source | undefined {
 function inherit(doc: Document, map: YAMLMap, base: unknown, parent: string): void {
   if (!isMapping(base)) return;
   const isWay = /(^system\.(client|prepare|actions\.[^.]+)|\.status)$/.test(parent);
-  const [way, baseWay] = [WAYS.find((one) => map.has(one)), WAYS.find((one) => own(base, one) !== undefined)];
+  const [way, baseWay] = [
+    TYPE_FIELDS.find((one) => map.has(one)),
+    TYPE_FIELDS.find((one) => ownProperty(base, one) !== undefined),
+  ];
   if (isWay && way !== undefined && baseWay !== undefined && way !== baseWay) {
-    if (own(base, 'to') !== undefined && !map.has('to')) map.set('to', doc.createNode(base['to']));
+    if (ownProperty(base, 'to') !== undefined && !map.has('to')) map.set('to', doc.createNode(base['to']));
     return;
   }
   const chosen = ALTERNATIVES.filter((fields) => fields.some((field) => map.has(field))).flat();
@@ -113,18 +116,18 @@ function inherit(doc: Document, map: YAMLMap, base: unknown, parent: string): vo
       if (!chosen.includes(field)) map.set(field, doc.createNode(value, { aliasDuplicateObjects: false }));
       continue;
     }
-    if (isScalar(written) && written.value === null) hiding.add(written);
+    if (isScalar(written) && written.value === null) removalNulls.add(written);
     const node = isAlias(written) ? written.resolve(doc)?.clone() : written;
-    if (!isMap(node) || WHOLE.includes(field)) continue;
+    if (!isMap(node) || REPLACED_MAPPINGS.includes(field)) continue;
     if (node !== written) map.set(field, Object.assign(node, { anchor: undefined }));
     inherit(doc, node, value, parent === '' ? field : `${parent}.${field}`);
   }
 }
 
 /** Each `null` that removes an inherited field, as opposed to a `null` that is a value. */
-const hiding = new WeakSet<object>();
+const removalNulls = new WeakSet<object>();
 
 function removeNulls(map: YAMLMap): void {
-  map.items = map.items.filter(({ value }) => !isScalar(value) || !hiding.has(value));
+  map.items = map.items.filter(({ value }) => !isScalar(value) || !removalNulls.has(value));
   for (const { value } of map.items) if (isMap(value)) removeNulls(value);
 }

@@ -20,7 +20,7 @@ import { faultOf } from './schedule-fields.ts';
 import { mapStartup } from './startup-field.ts';
 import { writtenSchema } from '../faults/index.ts';
 import { DEFAULTS, isPlanName, type WellFormed } from './schema.ts';
-import { describedIn, entryOf } from './workload-entry.ts';
+import { inlineWorkloadOf, entryOf } from './workload-entry.ts';
 
 /** Random seeds fit in 31 bits, so that they are short enough to retype. */
 const SEEDS = 2 ** 31;
@@ -32,7 +32,7 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
   const known = entryOfSystem(plan.system, systems[plan.system.name ?? '']);
   const layout = layoutOf(plan.system, known);
   const system = known ?? asWritten(plan.system);
-  const ownOne = describedIn(plan.workload);
+  const ownOne = inlineWorkloadOf(plan.workload);
   const workload = ownOne
     ? entryOf(ownWorkload(ownOne))
     : (workloads[plan.workload.name!] ?? workloadAsWritten(plan));
@@ -64,7 +64,7 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
     },
     nemesis: plan.nemesis.map(fieldsToEntry),
     ...(isolation !== undefined && { isolation }),
-    checks: withSaid(checks ?? workload.checks, {
+    checks: withImpliedChecks(checks ?? workload.checks, {
       transactions: isolation,
       'log-pattern': plan.logPattern,
       invariants: (checks ? asksForInvariants(plan.system) : hasInvariants(plan.system)) || undefined,
@@ -83,7 +83,10 @@ function levelIn(checks: WellFormed['checks']): Plan['isolation'] {
 }
 
 /** Adds the checks whose settings are present: `isolation` implies `transactions`, for example. */
-function withSaid(checks: Plan['checks'], said: { readonly [check in CheckName]?: unknown }): Plan['checks'] {
+function withImpliedChecks(
+  checks: Plan['checks'],
+  said: { readonly [check in CheckName]?: unknown },
+): Plan['checks'] {
   const more = (Object.keys(said) as CheckName[]).filter((check) => said[check] !== undefined);
   return [...checks, ...more.filter((check) => !checks.includes(check))];
 }

@@ -4,13 +4,13 @@
  */
 import { readdirSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { own } from '../fields/diagnostic.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 import { basesOf, draftOf } from './load.ts';
-import { planNames, YAML, yamlBelow } from './plan-names.ts';
+import { planNames, YAML_EXTENSION, yamlBelow } from './plan-names.ts';
 import { readText } from './read-text.ts';
 import { parseYaml, toData } from './source.ts';
 
-const ENDINGS = ['.yaml', '.yml'];
+const PLAN_EXTENSIONS = ['.yaml', '.yml'];
 const FOLDER = 'plans';
 /** A YAML file counts as a plan only if it has one of these fields. */
 const FIELDS = ['system', 'workload', 'nemesis', 'extends'];
@@ -45,7 +45,7 @@ function filesOf(asked: string): readonly string[] {
     const found = plansIn(asked);
     return found.length > 0 ? found : [asked];
   }
-  if (kind !== undefined || YAML.test(asked)) return [asked];
+  if (kind !== undefined || YAML_EXTENSION.test(asked)) return [asked];
   return [withEnding(asked) ?? withEnding(join(FOLDER, asked)) ?? shippedPlan(asked) ?? asked];
 }
 
@@ -65,7 +65,9 @@ function shippedPlan(name: string): string | undefined {
 /** Returns the plans directly in `folder`, or those in its subdirectories if there are none. */
 function plansIn(folder: string): readonly string[] {
   const files = entriesOf(folder).filter((entry) => kindOf(join(folder, entry)) === 'file');
-  const plans = files.map((name) => join(folder, name)).filter((file) => YAML.test(file) && isPlan(file));
+  const plans = files
+    .map((name) => join(folder, name))
+    .filter((file) => YAML_EXTENSION.test(file) && isPlan(file));
   return withoutParts(plans.length > 0 ? plans : yamlBelow(folder).filter(isPlan));
 }
 
@@ -84,11 +86,11 @@ function isPlan(file: string): boolean {
   const { doc } = parseYaml(read.text);
   const content = doc === undefined ? undefined : toData(doc);
   if (content === undefined || !('data' in content)) return true;
-  return FIELDS.some((field) => own(content.data, field) !== undefined);
+  return FIELDS.some((field) => ownProperty(content.data, field) !== undefined);
 }
 
 function withEnding(path: string): string | undefined {
-  return ENDINGS.map((ending) => path + ending).find((file) => kindOf(file) === 'file');
+  return PLAN_EXTENSIONS.map((ending) => path + ending).find((file) => kindOf(file) === 'file');
 }
 
 function kindOf(path: string): 'file' | 'folder' | undefined {

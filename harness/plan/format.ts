@@ -3,12 +3,12 @@ import { printableLine } from '../words/printable.ts';
 import type { PlanProblem } from './problem.ts';
 
 /** Color functions, compatible with chalk. */
-export interface Paint {
+export interface Colors {
   red(text: string): string;
   blue(text: string): string;
   bold(text: string): string;
 }
-const plain: Paint = { red: (text) => text, blue: (text) => text, bold: (text) => text };
+const noColors: Colors = { red: (text) => text, blue: (text) => text, bold: (text) => text };
 
 /** Further errors are counted but not printed. */
 const MAX_PROBLEMS = 50;
@@ -16,7 +16,7 @@ const MAX_PROBLEMS = 50;
 const MAX_WIDTH = 120;
 
 /** Returns newline-terminated text, or '' if there are no problems. Control characters are escaped. */
-export function formatProblems(problems: readonly PlanProblem[], paint: Paint = plain): string {
+export function formatProblems(problems: readonly PlanProblem[], paint: Colors = noColors): string {
   if (problems.length === 0) return '';
   const blocks = problems.slice(0, MAX_PROBLEMS).map((problem) => block(problem, paint));
   const files = new Set(problems.map(({ file }) => file));
@@ -26,7 +26,7 @@ export function formatProblems(problems: readonly PlanProblem[], paint: Paint = 
   return `${[...blocks, paint.bold(total)].join('\n\n')}\n`;
 }
 
-function block(problem: PlanProblem, paint: Paint): string {
+function block(problem: PlanProblem, paint: Colors): string {
   const { file, line, column, path, excerpt, option, message, expected, hint } = problem;
   const subject = option ?? path;
   const headline = printableLine(subject === '' ? message : `${subject}: ${message}`);

@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import { isThreadMoment } from '../../nemesis/moments/moment.ts';
 import { operationIn } from '../faults/moment-fields.ts';
-import { own } from '../fields/diagnostic.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 import { fields, oneOrMore } from '../fields/fields.ts';
 import { STARTUP_PHASES } from '../hosts/host.ts';
 import { holdSchema } from '../hosts/lockstep/holds/hold-schema.ts';
@@ -44,14 +44,15 @@ export const holdingHost = HOSTS.find(canHoldThreads)!;
 /** Returns whether a raw plan has `holds`, a moment that stops a thread, or the fault `hold`. */
 export function needsHoldingHost(data: unknown): boolean {
   const entries: unknown[] = [
-    ...['nemesis', 'schedule'].flatMap((field) => own(data, field) ?? []),
-    ...STARTUP_PHASES.flatMap((phase) => own(own(data, 'startup'), phase) ?? []),
+    ...['nemesis', 'schedule'].flatMap((field) => ownProperty(data, field) ?? []),
+    ...STARTUP_PHASES.flatMap((phase) => ownProperty(ownProperty(data, 'startup'), phase) ?? []),
   ];
   return (
-    Boolean(own(data, 'holds')) ||
+    Boolean(ownProperty(data, 'holds')) ||
     entries.some(
       (entry) =>
-        own(entry, 'fault') === 'hold' || isThreadMoment({ operation: operationIn(own(entry, 'on')) }),
+        ownProperty(entry, 'fault') === 'hold' ||
+        isThreadMoment({ operation: operationIn(ownProperty(entry, 'on')) }),
     )
   );
 }

@@ -1,35 +1,36 @@
 /** Selects the default host for a system and tests whether a host can run it. */
 import type { Catalogue, SystemEntry } from '../fields/catalogue.ts';
-import { own } from '../fields/diagnostic.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 import type { SystemKind } from '../hosts/definition.ts';
 import { hostNamed, HOSTS, hosts as definitions, type HostName } from '../hosts/registry.ts';
 import { holdingHost, needsHoldingHost } from './holds-field.ts';
 
-type Traits =
+type SystemHostTraits =
   | Pick<SystemEntry, 'isProgram' | 'hasPorts' | 'protocol' | 'isRunning' | 'hasMachines' | 'hasImages'>
   | undefined;
 
-export function kindOf(system: Traits): SystemKind {
+export function kindOf(system: SystemHostTraits): SystemKind {
   if (system?.isRunning === true) return 'running';
   if (system?.protocol !== undefined) return 'maelstrom';
   return system?.isProgram === true ? 'programs' : 'modules';
 }
 
 /** Returns the default host. If no host can run the system, returns the preferred one, so that its error is reported. */
-export function usualHost(system: Traits, hosts: Catalogue['hosts']): HostName {
+export function usualHost(system: SystemHostTraits, hosts: Catalogue['hosts']): HostName {
   const candidates = HOSTS.filter((name) => definitions[name].runs === kindOf(system));
   return candidates.find((name) => hosts[name]?.available && runsOn(system, name)) ?? candidates[0]!;
 }
 
 /** Returns the plan's unvalidated `host` field, or the default host. */
-export function hostOf(data: unknown, system: Traits, hosts: Catalogue['hosts']): unknown {
-  const needsTracer = needsHoldingHost(data) || own(data, 'cpus') !== undefined;
+export function hostOf(data: unknown, system: SystemHostTraits, hosts: Catalogue['hosts']): unknown {
+  const needsTracer = needsHoldingHost(data) || ownProperty(data, 'cpus') !== undefined;
   return (
-    own(data, 'host') ?? (needsTracer && runsOn(system, holdingHost) ? holdingHost : usualHost(system, hosts))
+    ownProperty(data, 'host') ??
+    (needsTracer && runsOn(system, holdingHost) ? holdingHost : usualHost(system, hosts))
   );
 }
 
-export function runsOn(system: Traits, name: string): boolean {
+export function runsOn(system: SystemHostTraits, name: string): boolean {
   const host = hostNamed(name);
   if ((host?.needsMachines === true) !== (system?.hasMachines === true)) return false;
   if (system?.hasImages === true && host?.runsImages !== true) return false;

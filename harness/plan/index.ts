@@ -3,7 +3,7 @@ export type { NemesisEntry } from '../../nemesis/faults.ts';
 export type { Catalogue } from '../fields/catalogue.ts';
 export { defaultOptions, nemesisEntry } from './fill-in.ts';
 export { findPlans } from './find-plans.ts';
-export { formatProblems, type Paint } from './format.ts';
+export { formatProblems, type Colors } from './format.ts';
 export { planJsonSchema } from './json-schema.ts';
 export { runsPrograms, type HostName } from '../hosts/registry.ts';
 export { pairedLinks } from '../fields/links.ts';

@@ -16,7 +16,7 @@ import { isSystemPath, shownSystem, systemNamed } from '../hosts/system.ts';
 import type { Catalogue, HostEntry, ProgramShape, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { kindOf } from './host-of.ts';
 import { draftOf, modulePathIn, type Draft, type PlanSource } from './load.ts';
-import { own } from '../fields/diagnostic.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 import type { Overrides } from './overrides.ts';
 import { entryOf as entryOfWorkload } from './workload-entry.ts';
 import { workloadNamed } from './workload-named.ts';
@@ -45,11 +45,11 @@ export async function loadCatalogue(
   overrides: Overrides = {},
 ): Promise<Catalogue> {
   const drafts = plans.map((plan) => draftOf(plan, overrides));
-  const ours = await shipped(drafts);
+  const ours = await builtInCatalogue(drafts);
   const modules = await modulesOf(drafts);
   const known = { ...ours.systems, ...modules.systems };
   const parts = drafts.map(({ system }) => system);
-  const kinds = parts.map((system) => kindIn(system, known));
+  const kinds = parts.map((system) => systemKindOf(system, known));
   return {
     ...ours,
     systems: known,
@@ -61,11 +61,11 @@ export async function loadCatalogue(
 
 /** Returns a catalogue that imports no custom modules, for reading the plan of a recorded run. */
 export async function catalogueToRead(plan: PlanSource): Promise<Catalogue> {
-  return { ...(await shipped([draftOf(plan, {})])), isToRead: true };
+  return { ...(await builtInCatalogue([draftOf(plan, {})])), isToRead: true };
 }
 
-async function shipped(plans: readonly Draft[]): Promise<Catalogue> {
-  const named = shippedIn(plans) ?? Object.keys(systems);
+async function builtInCatalogue(plans: readonly Draft[]): Promise<Catalogue> {
+  const named = builtInSystemsUsed(plans) ?? Object.keys(systems);
   const loaded = await Promise.all(
     named.map(async (name) => [name, entryOf((await systems[name]!()).system)] as const),
   );
@@ -77,9 +77,11 @@ async function shipped(plans: readonly Draft[]): Promise<Catalogue> {
  * Returns the built-in systems that the plans use, or undefined if a name is unknown and all are needed for
  * suggestions.
  */
-function shippedIn(plans: readonly Draft[]): readonly string[] | undefined {
+function builtInSystemsUsed(plans: readonly Draft[]): readonly string[] | undefined {
   const parts = plans.map(({ system }) => system);
-  const others = parts.filter((system) => !describesProgram(system)).map((system) => own(system, 'name'));
+  const others = parts
+    .filter((system) => !describesProgram(system))
+    .map((system) => ownProperty(system, 'name'));
   const isKnown = (name: unknown): name is string =>
     typeof name === 'string' && (isSystemPath(name) || Object.hasOwn(systems, name));
   if (plans.length === 0 || !others.every(isKnown)) return undefined;
@@ -96,10 +98,10 @@ async function unavailableHosts(kinds: readonly SystemKind[], needs: Needs): Pro
 }
 
 /** `system` is the unvalidated section of a plan. */
-function kindIn(system: unknown, known: Catalogue['systems']): SystemKind {
-  if (own(system, 'at') !== undefined) return 'running';
-  if (own(system, 'protocol') !== undefined) return 'maelstrom';
-  return describesProgram(system) ? 'programs' : kindOf(known[String(own(system, 'name'))]);
+function systemKindOf(system: unknown, known: Catalogue['systems']): SystemKind {
+  if (ownProperty(system, 'at') !== undefined) return 'running';
+  if (ownProperty(system, 'protocol') !== undefined) return 'maelstrom';
+  return describesProgram(system) ? 'programs' : kindOf(known[String(ownProperty(system, 'name'))]);
 }
 
 interface UserModules extends Required<Pick<Catalogue, 'systems' | 'unusable'>> {

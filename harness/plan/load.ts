@@ -1,14 +1,14 @@
 /** Reads plan files. */
 import { dirname } from 'node:path';
 import type { Catalogue } from '../fields/catalogue.ts';
-import { own } from '../fields/diagnostic.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 import { absoluteSystem, isSystemPath } from '../hosts/system.ts';
 import { applyBases } from './extends.ts';
 import { applyOverrides, type Overrides } from './overrides.ts';
 import { readText } from './read-text.ts';
 import { withCurrentPaths } from './recorded-paths.ts';
 import { resolvePlan, type Resolved } from './resolve.ts';
-import { parseYaml, toData, type Source } from './source.ts';
+import { parseYaml, toData, type YamlSource } from './source.ts';
 
 /** A file path, or plan text together with the path against which its relative paths are resolved. */
 export type PlanSource = string | { readonly text: string; readonly file: string };
@@ -30,23 +30,23 @@ export interface Draft {
 
 export function draftOf(source: PlanSource, overrides: Overrides): Draft {
   const file = typeof source === 'string' ? source : source.file;
-  const plan = parsed(source);
+  const plan = parseSource(source);
   if (plan === undefined) return { file };
   applyBases(plan);
   applyOverrides(plan.doc, overrides);
   const content = toData(plan.doc);
   return 'data' in content
-    ? { file, system: own(content.data, 'system'), workload: own(content.data, 'workload') }
+    ? { file, system: ownProperty(content.data, 'system'), workload: ownProperty(content.data, 'workload') }
     : { file };
 }
 
 /** Returns the files that a plan extends, directly or not. */
 export function basesOf(file: string): readonly string[] {
-  const plan = parsed(file);
+  const plan = parseSource(file);
   return plan === undefined ? [] : applyBases(plan).sources.map((base) => base.file);
 }
 
-function parsed(source: PlanSource): Source | undefined {
+function parseSource(source: PlanSource): YamlSource | undefined {
   const read = typeof source === 'string' ? { ...readText(source), file: source } : source;
   if (!('text' in read)) return undefined;
   const text = withCurrentPaths(read.text, read.file);
@@ -57,6 +57,6 @@ function parsed(source: PlanSource): Source | undefined {
 /** Returns the absolute path of the custom module that the section names, if any. */
 export function modulePathIn(draft: Draft, part: 'system' | 'workload'): string | undefined {
   const { file } = draft;
-  const name = own(draft[part], 'name');
+  const name = ownProperty(draft[part], 'name');
   return typeof name === 'string' && isSystemPath(name) ? absoluteSystem(name, dirname(file)) : undefined;
 }

@@ -5,19 +5,22 @@
 import { isPair, isScalar, visit, type Document, type ParsedNode } from 'yaml';
 import type { SyntaxDiagnostic } from '../fields/diagnostic.ts';
 
-const BLANKS = '\u0085\u00a0\u1680\u2000-\u200d\u2028\u2029\u202f\u205f\u2060\u3000\ufeff';
-const QUOTES = '\u2018-\u201f\u00ab\u00bb';
-const DASHES = '\u2010-\u2015\u2212';
+const UNICODE_SPACES = '\u0085\u00a0\u1680\u2000-\u200d\u2028\u2029\u202f\u205f\u2060\u3000\ufeff';
+const TYPOGRAPHIC_QUOTES = '\u2018-\u201f\u00ab\u00bb';
+const UNICODE_DASHES = '\u2010-\u2015\u2212';
 /** Matches a look-alike character before a key or list item, or between a key and its value. */
-const IN_TEXT = new RegExp(
-  `^ *(?:- +)*(?:[\\w.-]+: *)?([${BLANKS}${QUOTES}${DASHES}]|[\\w.-]+(\uff1a))`,
+const LOOK_ALIKE_IN_LINE = new RegExp(
+  `^ *(?:- +)*(?:[\\w.-]+: *)?([${UNICODE_SPACES}${TYPOGRAPHIC_QUOTES}${UNICODE_DASHES}]|[\\w.-]+(\uff1a))`,
   'mu',
 );
-const AT_START = new RegExp(`^(?:[\\w.-]+:)?([${BLANKS}${QUOTES}${DASHES}])|^[\\w.-]+(\uff1a)`, 'u');
+const LOOK_ALIKE_AT_START = new RegExp(
+  `^(?:[\\w.-]+:)?([${UNICODE_SPACES}${TYPOGRAPHIC_QUOTES}${UNICODE_DASHES}])|^[\\w.-]+(\uff1a)`,
+  'u',
+);
 
 /** Finds the first look-alike character in text that failed to parse, as the likely cause. */
 export function lookAlikeIn(text: string): SyntaxDiagnostic | undefined {
-  const found = IN_TEXT.exec(text);
+  const found = LOOK_ALIKE_IN_LINE.exec(text);
   if (found === null) return undefined;
   return mistakeAt(found.index + found[0].length - 1, (found[2] ?? found[1])!);
 }
@@ -36,7 +39,7 @@ export function lookAlikes(doc: Document, text: string): readonly SyntaxDiagnost
       });
     }
     if (!isScalar(node) || node.type !== 'PLAIN' || !node.range) return;
-    const found = AT_START.exec(text.slice(node.range[0], node.range[1]));
+    const found = LOOK_ALIKE_AT_START.exec(text.slice(node.range[0], node.range[1]));
     if (found !== null)
       mistakes.push(mistakeAt(node.range[0] + found[0].length - 1, (found[1] ?? found[2])!));
   });
@@ -45,9 +48,9 @@ export function lookAlikes(doc: Document, text: string): readonly SyntaxDiagnost
 
 function mistakeAt(start: number, character: string): SyntaxDiagnostic {
   const code = `U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, '0')}`;
-  const [name, plain] = new RegExp(`[${BLANKS}]`, 'u').test(character)
+  const [name, plain] = new RegExp(`[${UNICODE_SPACES}]`, 'u').test(character)
     ? [character === '\u00a0' ? 'a non-breaking space' : 'an invisible character', 'a plain space']
-    : new RegExp(`[${QUOTES}]`, 'u').test(character)
+    : new RegExp(`[${TYPOGRAPHIC_QUOTES}]`, 'u').test(character)
       ? ['a typographic quote', 'a straight quote (" or \')']
       : character === '\uff1a'
         ? ['a wide colon', 'a plain colon']

@@ -1,25 +1,29 @@
 /** Schema of the `network` section: the behavior of the network between Maelstrom nodes while no fault is active. */
 import { z } from 'zod';
-import { PERFECT, SPREADS } from '../hosts/stdio/settings.ts';
+import { PERFECT_NETWORK, LATENCY_DISTRIBUTIONS } from '../hosts/stdio/settings.ts';
 import { duration, fields } from '../fields/fields.ts';
 import { usualProbability } from './sim-fields.ts';
 import { formatDuration, formatShare } from '../fields/units.ts';
 
-const usually = (chance: number) => usualProbability.prefault(formatShare(chance));
+const probabilityWithDefault = (chance: number) => usualProbability.prefault(formatShare(chance));
 
 export const networkSchema = fields({
   latency: duration()
-    .prefault(formatDuration(PERFECT.latency))
+    .prefault(formatDuration(PERFECT_NETWORK.latency))
     .describe('Mean latency of messages between nodes.'),
   spread: z
-    .enum(SPREADS)
-    .prefault(PERFECT.spread)
+    .enum(LATENCY_DISTRIBUTIONS)
+    .prefault(PERFECT_NETWORK.spread)
     .describe(
       'Latency distribution. `uniform` ranges from 0 to twice the mean; `exponential` has a long tail.',
     ),
-  loss: usually(PERFECT.loss).describe('Probability that a message is lost.'),
-  duplicate: usually(PERFECT.duplicate).describe('Probability that a message is duplicated.'),
-  reorder: usually(PERFECT.reorder).describe('Probability that a message is overtaken by later ones.'),
+  loss: probabilityWithDefault(PERFECT_NETWORK.loss).describe('Probability that a message is lost.'),
+  duplicate: probabilityWithDefault(PERFECT_NETWORK.duplicate).describe(
+    'Probability that a message is duplicated.',
+  ),
+  reorder: probabilityWithDefault(PERFECT_NETWORK.reorder).describe(
+    'Probability that a message is overtaken by later ones.',
+  ),
   lockstep: z
     .boolean()
     .optional()

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../systems/contract.ts';
 import type { SystemEntry } from '../fields/catalogue.ts';
 import { MAX_NODES } from '../fields/fields.ts';
-import { own } from '../fields/diagnostic.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 import { topologyOf, type Layout, type Topology } from '../fields/topology.ts';
 import { entriesOf } from './placeholders.ts';
 import type { Plan } from './plan.ts';
@@ -17,7 +17,7 @@ export function planTopology({ system }: Pick<Plan, 'system'>): Topology {
 
 /** Like `planTopology`, for a raw and possibly invalid `system` section. Returns undefined if the size is unknown. */
 export function rawTopology(system: unknown, known: SystemEntry | undefined): Topology | undefined {
-  const count = own(system, 'nodes') ?? known?.nodes.default;
+  const count = ownProperty(system, 'nodes') ?? known?.nodes.default;
   if (typeof count !== 'number' || count < 1) return undefined;
   return topologyOf(plainNames(system, Math.min(count, 10 * MAX_NODES)), layoutOf(system, known));
 }
@@ -25,11 +25,11 @@ export function rawTopology(system: unknown, known: SystemEntry | undefined): To
 /** Returns undefined for single processes of one kind that all serve clients. `system` may be parsed or raw. */
 export function layoutOf(system: unknown, known: Pick<SystemEntry, 'shape'> | undefined): Layout | undefined {
   const shape = known?.shape;
-  const given = own(system, 'kinds');
+  const given = ownProperty(system, 'kinds');
   const hasKinds = shape?.kinds !== undefined && (given !== undefined || shape.needsKinds);
   const kinds = Object.entries(shape?.kinds ?? {}).map(([name, { nodes, processes }]) => {
-    const fields = own(given, name);
-    const count = own(fields, 'nodes');
+    const fields = ownProperty(given, name);
+    const count = ownProperty(fields, 'nodes');
     const length = typeof count === 'number' ? Math.min(count, MAX_NODES) : nodes.default;
     const prefix = /\d$/.test(name) ? `${name}-` : name;
     return {
@@ -38,7 +38,7 @@ export function layoutOf(system: unknown, known: Pick<SystemEntry, 'shape'> | un
       processes,
     };
   });
-  const to = own(own(system, 'client'), 'to') ?? (hasKinds ? shape.clientsTo : undefined);
+  const to = ownProperty(ownProperty(system, 'client'), 'to') ?? (hasKinds ? shape.clientsTo : undefined);
   const layout: Layout = {
     ...(hasKinds ? { kinds } : shape?.processes && { processes: shape.processes }),
     ...(to !== undefined && { clientsTo: [to].flat().map(String) }),
@@ -47,14 +47,14 @@ export function layoutOf(system: unknown, known: Pick<SystemEntry, 'shape'> | un
 }
 
 function plainNames(system: unknown, count: number): readonly NodeId[] {
-  const first = own(system, 'protocol') === undefined ? 1 : 0;
-  const running = entriesOf(own(system, 'at')).map(([node]) => node);
+  const first = ownProperty(system, 'protocol') === undefined ? 1 : 0;
+  const running = entriesOf(ownProperty(system, 'at')).map(([node]) => node);
   if (running.length > 0) return running;
   return namesIn(system) ?? Array.from({ length: count }, (_, index) => `n${index + first}`);
 }
 
 function namesIn(fields: unknown): readonly NodeId[] | undefined {
-  const names = own(fields, 'names');
+  const names = ownProperty(fields, 'names');
   return Array.isArray(names) && names.length > 0 ? names.map(String) : undefined;
 }
 

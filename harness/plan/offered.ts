@@ -1,6 +1,6 @@
 /** Matches the operations of a workload against those that the system's client supports. */
 import type { SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
-import { lookup, oneOf, own, quoted, type Diagnostic } from '../fields/diagnostic.ts';
+import { lookup, oneOf, ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 
 type Weights = WorkloadEntry['functions'];
 
@@ -8,16 +8,18 @@ type Weights = WorkloadEntry['functions'];
 export function usualWeights(workload: WorkloadEntry, system: Pick<SystemEntry, 'operations'>): Weights {
   return Object.fromEntries(
     Object.entries(workload.functions).filter(
-      ([f, weight]) => weight === 0 || offers(system, wordFor(f, workload), workload),
+      ([f, weight]) => weight === 0 || supportsOperation(system, wordFor(f, workload), workload),
     ),
   );
 }
 
 /** Returns the operations that clients will invoke, given the plan's raw `workload` section. */
 export function invokedBy(workload: unknown, functions: Weights): readonly string[] {
-  const operations = own(workload, 'operations');
+  const operations = ownProperty(workload, 'operations');
   if (Array.isArray(operations))
-    return Object.keys(functions).filter((f) => operations.some((operation) => own(operation, 'f') === f));
+    return Object.keys(functions).filter((f) =>
+      operations.some((operation) => ownProperty(operation, 'f') === f),
+    );
   return Object.entries(weightsIn(workload) ?? functions).flatMap(([f, weight]: [string, unknown]) =>
     weight === 0 ? [] : [f],
   );
@@ -30,21 +32,22 @@ export function checkNeeds(
   system: SystemEntry,
   workloads: { readonly [name: string]: WorkloadEntry },
 ): Diagnostic[] {
-  const name = own(given, 'name') ?? own(given, 'model');
+  const name = ownProperty(given, 'name') ?? ownProperty(given, 'model');
   if (workload === undefined) return [];
-  const fits = (entry: WorkloadEntry): boolean => entry.needs.every((word) => offers(system, word, entry));
-  const isLeftOpen = weightsIn(given) === undefined && !Array.isArray(own(given, 'operations'));
+  const fits = (entry: WorkloadEntry): boolean =>
+    entry.needs.every((word) => supportsOperation(system, word, entry));
+  const isLeftOpen = weightsIn(given) === undefined && !Array.isArray(ownProperty(given, 'operations'));
   const lacks = (isLeftOpen ? workload.needs : wordsOf(given, workload)).filter(
-    (word) => !offers(system, word, workload),
+    (word) => !supportsOperation(system, word, workload),
   );
   if (lacks.length === 0) return [];
   const able = Object.entries(workloads).flatMap(([other, entry]) => (fits(entry) ? [other] : []));
   const left = Object.entries(usualWeights(workload, system)).filter(([, weight]) => weight > 0);
   return [
     {
-      path: ['workload', own(given, 'name') === undefined ? 'model' : 'name'],
+      path: ['workload', ownProperty(given, 'name') === undefined ? 'model' : 'name'],
       at: 'value',
-      message: `workload ${quoted(String(name))} needs ${lacks.map(quoted).join(', ')}, which this system does not support`,
+      message: `workload ${inBackticks(String(name))} needs ${lacks.map(inBackticks).join(', ')}, which this system does not support`,
       ...(fits(workload)
         ? { hint: `leave it out: \`ops: { ${left.map(([f, weight]) => `${f}: ${weight}`).join(', ')} }\`` }
         : { expected: able.length > 0 ? oneOf(able) : 'another system: no workload fits this one' }),
@@ -59,7 +62,7 @@ export function wordsOf(given: unknown, workload: WorkloadEntry): readonly strin
 }
 
 /** Returns whether the client supports the operation directly or can emulate it with a transaction. */
-function offers(
+function supportsOperation(
   { operations }: Pick<SystemEntry, 'operations'>,
   word: string,
   { inTransactions }: WorkloadEntry,
@@ -72,6 +75,6 @@ function wordFor(f: string, { words = {} }: WorkloadEntry): string {
 }
 
 function weightsIn(workload: unknown): object | undefined {
-  const ops = own(workload, 'ops');
+  const ops = ownProperty(workload, 'ops');
   return typeof ops === 'object' && ops !== null && !Array.isArray(ops) ? ops : undefined;
 }

@@ -4,7 +4,7 @@
  */
 import { resolve } from 'node:path';
 import { isAlias, isMap, isScalar, isSeq, type Document } from 'yaml';
-import { quoted, shown, type Path } from '../fields/diagnostic.ts';
+import { inBackticks, describeFoundValue, type Path } from '../fields/diagnostic.ts';
 import { parseYaml, toData } from './source.ts';
 
 /** Raw command-line values. A later `set` entry overrides an earlier one; the other fields override `set`. */
@@ -19,7 +19,7 @@ export interface Overrides {
 }
 
 /** The path of an overridden field and the option that set it. */
-export interface Setting {
+export interface OverriddenField {
   readonly option: string;
   readonly path: Path;
 }
@@ -32,16 +32,19 @@ export interface OptionDiagnostic {
   readonly hint?: string;
 }
 
-export interface Applied {
-  readonly settings: readonly Setting[];
+export interface AppliedOverrides {
+  readonly settings: readonly OverriddenField[];
   readonly mistakes: readonly OptionDiagnostic[];
 }
 
 const MAX_STEPS = 10;
 
 /** Modifies `doc` in place. An override that cannot be applied is skipped and returned as an error. */
-export function applyOverrides(doc: Document, { set = [], seed, time, host, bin }: Overrides): Applied {
-  const settings: Setting[] = [];
+export function applyOverrides(
+  doc: Document,
+  { set = [], seed, time, host, bin }: Overrides,
+): AppliedOverrides {
+  const settings: OverriddenField[] = [];
   const mistakes: OptionDiagnostic[] = [];
   const apply = (option: string, path: Path, value: unknown): void => {
     const wrong = put(doc, path, value);
@@ -61,16 +64,16 @@ export function applyOverrides(doc: Document, { set = [], seed, time, host, bin 
   return { settings, mistakes };
 }
 
-type Wrong = Omit<OptionDiagnostic, 'option' | 'path'>;
+type OverrideProblem = Omit<OptionDiagnostic, 'option' | 'path'>;
 
-function splitSetting(text: string): { readonly path: Path; readonly value: unknown } | Wrong {
+function splitSetting(text: string): { readonly path: Path; readonly value: unknown } | OverrideProblem {
   const equals = text.indexOf('=');
   const expected = 'path=value, e.g. workload.rate=100/s';
   if (equals < 0) return { message: `expected ${expected}`, expected };
   const steps = text.slice(0, equals).trim().split('.');
   if (steps.some((step) => step.trim() === '')) {
     return {
-      message: `expected a path such as workload.rate, found ${shown(text.slice(0, equals))}`,
+      message: `expected a path such as workload.rate, found ${describeFoundValue(text.slice(0, equals))}`,
       expected,
     };
   }
@@ -84,25 +87,25 @@ function splitSetting(text: string): { readonly path: Path; readonly value: unkn
 }
 
 /** Sets `value` at `path`, creating missing parents. Returns an error, or undefined on success. */
-function put(doc: Document, path: Path, value: unknown): Wrong | undefined {
+function put(doc: Document, path: Path, value: unknown): OverrideProblem | undefined {
   let parent: unknown = doc.contents;
   for (const [depth, step] of path.entries()) {
-    const above = quoted(path.slice(0, depth).join('.'));
+    const above = inBackticks(path.slice(0, depth).join('.'));
     if (isAlias(parent)) return { message: `${above} is an alias; set the anchored value instead` };
     if (!isMap(parent) && !isSeq(parent))
-      return { message: `${above} has no fields: it is ${shown(valueOf(parent))}` };
+      return { message: `${above} has no fields: it is ${describeFoundValue(valueOf(parent))}` };
     const key = isSeq(parent) ? Number(step) : step;
     if (isSeq(parent) && !(/^\d+$/.test(String(step)) && Number(step) <= parent.items.length)) {
       const expected = `an index into ${above}, starting at 0, or ${parent.items.length} to append`;
-      return { message: `expected ${expected}, found ${shown(step)}`, expected };
+      return { message: `expected ${expected}, found ${describeFoundValue(step)}`, expected };
     }
     const child: unknown = parent.get(key, true);
     const below = path.slice(depth + 1);
     if (below.length === 0 || valueOf(child) === null) {
-      const data = wrapped(below, value);
+      const data = nestUnder(below, value);
       if (data === undefined)
         return {
-          message: `${quoted(path.slice(0, depth + 1).join('.'))} is empty; start with index 0`,
+          message: `${inBackticks(path.slice(0, depth + 1).join('.'))} is empty; start with index 0`,
         };
       parent.set(key, doc.createNode(data));
       return undefined;
@@ -113,7 +116,7 @@ function put(doc: Document, path: Path, value: unknown): Wrong | undefined {
 }
 
 /** Nests `value` under `path`. Returns undefined if a new list would start at an index other than 0. */
-function wrapped(path: Path, value: unknown): unknown {
+function nestUnder(path: Path, value: unknown): unknown {
   let inner = value;
   for (const step of [...path].reverse()) {
     if (/^[1-9]\d*$/.test(String(step))) return undefined;

@@ -4,16 +4,17 @@ import type { Json } from '../../systems/contract.ts';
 import type { Values } from '../../workloads/own.ts';
 import { MAX_WEIGHT, count, fields, text } from '../fields/fields.ts';
 
-const VALUES = 'a list of values, an integer range { min, max }, or a string with the counter {n}';
-const whole = z.int({ error: 'an integer' });
+const VALUES_EXPECTATION =
+  'a list of values, an integer range { min, max }, or a string with the counter {n}';
+const integerSchema = z.int({ error: 'an integer' });
 
 const values: z.ZodType<Values, Values> = z.union(
   [
     z.array(z.json() as z.ZodType<Json, Json>).min(1),
-    fields({ min: whole, max: whole }).refine(({ min, max }) => min <= max),
-    text(VALUES).refine((pattern) => pattern.includes('{n}')),
+    fields({ min: integerSchema, max: integerSchema }).refine(({ min, max }) => min <= max),
+    text(VALUES_EXPECTATION).refine((pattern) => pattern.includes('{n}')),
   ],
-  { error: VALUES },
+  { error: VALUES_EXPECTATION },
 );
 
 export const ownFunctionsSchema = z.record(

@@ -1,8 +1,8 @@
 /** Makes the paths in a raw plan absolute, so that the plan can be used from any directory. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { own } from '../fields/diagnostic.ts';
-import { placed } from '../hosts/executables.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
+import { withAbsoluteFiles } from '../hosts/executables.ts';
 import { absoluteSystem, isSystemPath } from '../hosts/system.ts';
 import { commandLine } from '../programs/command-line.ts';
 import { hasProgramFields } from './program.ts';
@@ -18,9 +18,12 @@ export function isMapping(value: unknown): value is { readonly [field: string]: 
 }
 
 /** Returns `value` with the given fields replaced, if `value` is a mapping that has them. */
-function changing(value: unknown, changes: { readonly [field: string]: (old: unknown) => unknown }): unknown {
+function replaceFields(
+  value: unknown,
+  changes: { readonly [field: string]: (old: unknown) => unknown },
+): unknown {
   if (!isMapping(value)) return value;
-  const changed = Object.entries(changes).filter(([field]) => own(value, field) !== undefined);
+  const changed = Object.entries(changes).filter(([field]) => ownProperty(value, field) !== undefined);
   return { ...value, ...Object.fromEntries(changed.map(([field, change]) => [field, change(value[field])])) };
 }
 
@@ -28,15 +31,17 @@ function changing(value: unknown, changes: { readonly [field: string]: (old: unk
 export function withAbsolutePaths(data: unknown, folder: string): unknown {
   const system = (old: unknown): unknown =>
     isMapping(old) && hasProgramFields(old) ? { folder: './', ...old } : old;
-  return resolvingPaths(changing(data, { system }), folder);
+  return resolvingPaths(replaceFields(data, { system }), folder);
 }
 
 /** Rewrites the paths in the fields of a file in the folder `from`, so that they keep their meaning in the folder `to`. */
 export function movedTo(data: unknown, from: string, to: string): unknown {
   if (resolve(from) === resolve(to)) return data;
   const moved = resolvingPaths(data, from);
-  if (own(own(data, 'system'), 'folder') !== undefined) return moved;
-  return changing(moved, { system: (system) => anchored(system, absoluteSystem('./', from), ['system']) });
+  if (ownProperty(ownProperty(data, 'system'), 'folder') !== undefined) return moved;
+  return replaceFields(moved, {
+    system: (system) => anchored(system, absoluteSystem('./', from), ['system']),
+  });
 }
 
 /** Makes the files in commands, the client module and `{folder}` absolute. `path` is that of `value`. */
@@ -49,7 +54,7 @@ function anchored(value: unknown, folder: string, path: readonly string[]): unkn
   const words = COMMAND_FIELD.test(field) ? commandLine.safeParse(value).data : undefined;
   if (words !== undefined) {
     const isFolder = (word: string): boolean => /^\.\.?\//.test(word) && existsSync(resolve(folder, word));
-    return placed(words, folder).map((word) =>
+    return withAbsoluteFiles(words, folder).map((word) =>
       isFolder(word) ? resolve(folder, word) : withFolder(word, folder),
     );
   }
@@ -75,7 +80,7 @@ function resolvingPaths(data: unknown, folder: string): unknown {
   const faults = (entries: unknown): unknown =>
     Array.isArray(entries)
       ? entries.map((entry: unknown) =>
-          own(entry, 'fault') === 'upgrade' ? changing(entry, { to: directory }) : entry,
+          ownProperty(entry, 'fault') === 'upgrade' ? replaceFields(entry, { to: directory }) : entry,
         )
       : entries;
   const machines = (file: unknown): unknown => {
@@ -83,9 +88,9 @@ function resolvingPaths(data: unknown, folder: string): unknown {
     if (read === false || !('text' in read)) return file;
     return read.text.split('\n').flatMap((line) => line.replace(/#.*/, '').trim() || []);
   };
-  return changing(data, {
+  return replaceFields(data, {
     system: (system) =>
-      changing(system, {
+      replaceFields(system, {
         name: module,
         program: module,
         bin: directory,
@@ -93,9 +98,9 @@ function resolvingPaths(data: unknown, folder: string): unknown {
         machines,
         compose: files,
       }),
-    workload: (workload) => changing(workload, { name: module }),
+    workload: (workload) => replaceFields(workload, { name: module }),
     nemesis: faults,
     schedule: faults,
-    explore: (explore) => changing(explore, { nemesis: faults }),
+    explore: (explore) => replaceFields(explore, { nemesis: faults }),
   });
 }

@@ -1,6 +1,6 @@
 /** Validates the `{placeholders}` in the strings of a plan. */
 import { wordsIn } from '../programs/template-vars.ts';
-import { didYouMean, quoted, type Diagnostic, type Path } from '../fields/diagnostic.ts';
+import { didYouMean, inBackticks, type Diagnostic, type Path } from '../fields/diagnostic.ts';
 
 /** Reports unknown `{placeholders}` in a string, or recursively in a list or mapping. */
 export function checkPlaceholders(path: Path, value: unknown, known: readonly string[]): Diagnostic[] {
@@ -9,7 +9,7 @@ export function checkPlaceholders(path: Path, value: unknown, known: readonly st
     return unknown.slice(0, 1).map((word) => ({
       path,
       at: 'value',
-      message: `unknown placeholder ${quoted(`{${word}}`)}`,
+      message: `unknown placeholder ${inBackticks(`{${word}}`)}`,
       expected: `one of ${known.map((name) => `{${name}}`).join(', ')}, or {{${word}}} for literal braces`,
       ...didYouMean(word, known),
     }));

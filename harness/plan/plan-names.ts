@@ -11,13 +11,13 @@ export interface PlanName {
   readonly about: string;
 }
 
-export const YAML = /\.ya?ml$/i;
+export const YAML_EXTENSION = /\.ya?ml$/i;
 
 /** Returns the built-in plans, sorted by name. */
 export function planNames(plans = shippedPlans()): readonly PlanName[] {
   if (plans === undefined) return [];
   return yamlBelow(plans).map((file) => ({
-    name: relative(plans, file).replace(YAML, '').replaceAll(sep, '/'),
+    name: relative(plans, file).replace(YAML_EXTENSION, '').replaceAll(sep, '/'),
     file: shownPath(file),
     about: remarkOf(readFileSync(file, 'utf8')),
   }));
@@ -31,7 +31,7 @@ export function yamlBelow(folder: string): readonly string[] {
     .flatMap((entry) => {
       const path = join(folder, entry.name);
       if (entry.isDirectory()) return yamlBelow(path);
-      return entry.isFile() && YAML.test(entry.name) ? [path] : [];
+      return entry.isFile() && YAML_EXTENSION.test(entry.name) ? [path] : [];
     });
 }
 

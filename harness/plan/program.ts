@@ -9,7 +9,7 @@ import { definesClient, describesProgram, programFields, type ClientFields } fro
 import { maelstromSystem } from '../programs/maelstrom/system.ts';
 import { sqlActionsOf } from '../programs/sql-client.ts';
 import type { ProgramShape, SystemEntry } from '../fields/catalogue.ts';
-import { own } from '../fields/diagnostic.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 import { layoutOf } from './node-names.ts';
 import { entriesOf } from './placeholders.ts';
 import type { WellFormed } from './schema.ts';
@@ -20,7 +20,7 @@ import type { WellFormed } from './schema.ts';
  */
 export function entryOfSystem(system: unknown, named: SystemEntry | undefined): SystemEntry | undefined {
   if (!describesProgram(system)) return named?.isProgram === true ? extendedEntry(system, named) : named;
-  if (own(system, 'protocol') !== undefined) return entryOfMaelstrom(system);
+  if (ownProperty(system, 'protocol') !== undefined) return entryOfMaelstrom(system);
   return extendedEntry(system, {
     nodes: { ...DESCRIBED_NODES, default: namesCount(system) ?? DESCRIBED_NODES.default },
     bugs: {},
@@ -36,23 +36,23 @@ export function entryOfSystem(system: unknown, named: SystemEntry | undefined): 
 
 function extendedEntry(system: unknown, named: SystemEntry): SystemEntry {
   // The services of a compose file replace the nodes of a named system.
-  const base = own(system, 'compose') === undefined ? named : { ...named, shape: shapeOf(system) };
-  const client = own(system, 'client');
-  const listed = own(client, 'operations');
-  const marks = entriesOf(own(system, 'marks'));
-  const parts = [system, ...entriesOf(own(system, 'kinds')).map(([, kind]) => kind)];
-  const isRunning = own(system, 'at') !== undefined;
+  const base = ownProperty(system, 'compose') === undefined ? named : { ...named, shape: shapeOf(system) };
+  const client = ownProperty(system, 'client');
+  const listed = ownProperty(client, 'operations');
+  const marks = entriesOf(ownProperty(system, 'marks'));
+  const parts = [system, ...entriesOf(ownProperty(system, 'kinds')).map(([, kind]) => kind)];
+  const isRunning = ownProperty(system, 'at') !== undefined;
   const count = isRunning
-    ? entriesOf(own(system, 'at')).length
+    ? entriesOf(ownProperty(system, 'at')).length
     : layoutOf(system, base)?.kinds?.flatMap(({ nodes }) => nodes).length;
   const hasOwnClient =
-    definesClient(client) || own(client, 'sql') !== undefined || base.operations.length === 0;
+    definesClient(client) || ownProperty(client, 'sql') !== undefined || base.operations.length === 0;
   return {
     ...base,
     hasInvariants: base.hasInvariants || hasInvariants(system),
     ...(!isRunning && onMachines(system, base)),
     ...(count !== undefined && { nodes: { default: count, min: count, max: count } }),
-    ...(own(system, 'ports') !== undefined && { hasPorts: true }),
+    ...(ownProperty(system, 'ports') !== undefined && { hasPorts: true }),
     ...(hasImages(system) && { hasImages: true }),
     ...(isRunning && {
       isRunning,
@@ -64,10 +64,10 @@ function extendedEntry(system: unknown, named: SystemEntry): SystemEntry {
     // A running system gets no built-in actions: they manage servers, or affect more than the run's own data.
     actions: [
       ...(isRunning ? [] : [...(base.actions ?? []), ...sqlActionsOf(client)]),
-      ...entriesOf(own(system, 'actions')).map(([name]) => name),
+      ...entriesOf(ownProperty(system, 'actions')).map(([name]) => name),
     ],
     // The roles that a `status` probe reports are known only at run time.
-    ...(parts.some((part) => own(part, 'status') !== undefined) && { roles: undefined }),
+    ...(parts.some((part) => ownProperty(part, 'status') !== undefined) && { roles: undefined }),
     ...(hasOwnClient && {
       objects: {},
       operations: operationsOf({ ...(client as ClientFields), operations: undefined }),
@@ -81,10 +81,10 @@ function extendedEntry(system: unknown, named: SystemEntry): SystemEntry {
 
 /** By default, every machine runs a node. */
 function onMachines(system: unknown, { nodes }: SystemEntry): Partial<SystemEntry> {
-  const machines = own(system, 'machines');
+  const machines = ownProperty(system, 'machines');
   if (machines === undefined) return {};
   const count = Array.isArray(machines) ? machines.length : nodes.default;
-  const wanted = Number(own(system, 'nodes') ?? namesCount(system) ?? count);
+  const wanted = Number(ownProperty(system, 'nodes') ?? namesCount(system) ?? count);
   // `validate/machines.ts` reports a lack of machines.
   const clamped = (number: number): number => Math.min(Math.max(number, nodes.min), nodes.max);
   return {
@@ -99,9 +99,9 @@ function onMachines(system: unknown, { nodes }: SystemEntry): Partial<SystemEntr
 
 function shapeOf(system: unknown): ProgramShape {
   const processesOf = (part: unknown): readonly string[] =>
-    entriesOf(own(part, 'processes')).map(([name]) => name);
-  const kinds = entriesOf(own(system, 'kinds')).map(([name, kind]) => {
-    const hasCommand = (own(kind, 'command') ?? own(kind, 'processes')) !== undefined;
+    entriesOf(ownProperty(part, 'processes')).map(([name]) => name);
+  const kinds = entriesOf(ownProperty(system, 'kinds')).map(([name, kind]) => {
+    const hasCommand = (ownProperty(kind, 'command') ?? ownProperty(kind, 'processes')) !== undefined;
     return [
       name,
       { nodes: { ...DESCRIBED_NODES, default: 1 }, processes: processesOf(hasCommand ? kind : system) },
@@ -112,12 +112,12 @@ function shapeOf(system: unknown): ProgramShape {
 }
 
 function namesCount(system: unknown): number | undefined {
-  const names = own(system, 'names');
+  const names = ownProperty(system, 'names');
   return Array.isArray(names) ? names.length : undefined;
 }
 
 function entryOfMaelstrom(system: unknown): SystemEntry {
-  const protocol = own(system, 'protocol') === 'labrpc' ? 'labrpc' : 'maelstrom';
+  const protocol = ownProperty(system, 'protocol') === 'labrpc' ? 'labrpc' : 'maelstrom';
   const { nodes, operations, roles } = maelstromSystem({ name: '', folder: '/', protocol });
   return {
     nodes: { ...nodes, default: namesCount(system) ?? nodes.default },
@@ -133,7 +133,9 @@ function entryOfMaelstrom(system: unknown): SystemEntry {
 
 /** Returns whether a `system` section, parsed or raw, has program fields other than `user`. */
 export function hasProgramFields(system: unknown): boolean {
-  return Object.keys(programFields).some((field) => field !== 'user' && own(system, field) !== undefined);
+  return Object.keys(programFields).some(
+    (field) => field !== 'user' && ownProperty(system, field) !== undefined,
+  );
 }
 
 /** Returns the program fields as the description of a program named `name`, or as the extension of a named system. */
@@ -144,7 +146,7 @@ export function programOf(
   if (!hasProgramFields(system)) return {};
   const fields = Object.keys(programFields).filter((field) => Object.hasOwn(system, field));
   const given = {
-    ...Object.fromEntries(fields.map((field) => [field, own(system, field)])),
+    ...Object.fromEntries(fields.map((field) => [field, ownProperty(system, field)])),
     folder: system.folder ?? '',
   };
   return describesProgram(system) ? { described: { ...given, name } } : { extension: given };

@@ -23,7 +23,7 @@ This page lists every field of a plan. It is generated from the schema that vali
 export function planReference(): string {
   const plan: Field = planJsonSchema();
   const fields = propertiesOf(plan);
-  const documented: Documented = new Map();
+  const documented: DocumentedFields = new Map();
   return `${[
     INTRODUCTION,
     '## Top-level fields',
@@ -33,10 +33,10 @@ export function planReference(): string {
 }
 
 /** Maps each field that is documented so far, by its name, type and description, to the path of its section. */
-type Documented = Map<string, string>;
+type DocumentedFields = Map<string, string>;
 
 /** Returns the section for a field that has fields of its own, followed by those of its children. */
-function sections(path: string, field: Field, level: string, documented: Documented): string[] {
+function sections(path: string, field: Field, level: string, documented: DocumentedFields): string[] {
   const heading = `${level} \`${path}\``;
   const faults = alternativesOf(fieldOf(field.items));
   if (faults.some(({ properties }) => properties?.['fault'])) return [heading, ...faultSections(faults)];
@@ -63,7 +63,7 @@ function sections(path: string, field: Field, level: string, documented: Documen
 function withoutRepeats(
   path: string,
   all: readonly [string, Field][],
-  documented: Documented,
+  documented: DocumentedFields,
 ): { fields: [string, Field][]; references: string[] } {
   const keyOf = ([name, field]: [string, Field]): string => JSON.stringify([name, field]);
   const sectionOf = (entry: [string, Field]): string | undefined => documented.get(keyOf(entry));

@@ -6,7 +6,7 @@ import { formatProblems } from './format.ts';
 import type { Plan } from './plan.ts';
 import { resolvePlan } from './resolve.ts';
 import { stringifyPlan } from './stringify.ts';
-import { QUIET } from '../hosts/sim/settings.ts';
+import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
 import { catalogue } from './test-catalogue.ts';
 import type { Overrides } from './overrides.ts';
 import { draws } from '../../testing/same-draws.ts';
@@ -187,7 +187,7 @@ test('a minimal plan is completed with defaults', () => {
       durations: ['electionTimeout'],
     },
     host: 'process',
-    sim: QUIET,
+    sim: HEALTHY_SETTINGS,
     seeds: {},
     workload: {
       name: 'kv',

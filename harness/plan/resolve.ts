@@ -6,8 +6,8 @@ import { canHoldThreads, holdingHost } from './holds-field.ts';
 import { fillIn } from './fill-in.ts';
 import { targetingTriggers } from './validate/moments.ts';
 import { checkSemantics } from './validate/index.ts';
-import { own, type Diagnostic, type Path, type SyntaxDiagnostic } from '../fields/diagnostic.ts';
-import { applyOverrides, type Overrides, type Setting } from './overrides.ts';
+import { ownProperty, type Diagnostic, type Path, type SyntaxDiagnostic } from '../fields/diagnostic.ts';
+import { applyOverrides, type Overrides, type OverriddenField } from './overrides.ts';
 import { withAbsolutePaths } from './paths.ts';
 import type { Plan } from './plan.ts';
 import type { PlanProblem } from './problem.ts';
@@ -15,7 +15,7 @@ import { DEFAULTS } from './schema.ts';
 import { withServices } from './services.ts';
 import { checkShape } from './shape.ts';
 import { earlierFaults, fewerOperations } from './shorter-time.ts';
-import { locate, MAX_CHARS, parseYaml, position, toData, type Source } from './source.ts';
+import { locate, MAX_CHARS, parseYaml, position, toData, type YamlSource } from './source.ts';
 import { stringifyPlan } from './stringify.ts';
 
 const MAX_PROBLEMS = 500;
@@ -46,7 +46,7 @@ export function resolvePlan(
     ...words,
   });
   const { doc, mistakes: syntax } = parseYaml(text);
-  if (doc === undefined) return { problems: bounded(syntax, inText) };
+  if (doc === undefined) return { problems: firstProblems(syntax, inText) };
   if (doc.contents === null) {
     return {
       problems: [inText({ start: 0, end: 0, message: 'the file is empty' })],
@@ -59,10 +59,10 @@ export function resolvePlan(
   const planned = doc.get('time') ?? DEFAULTS.time;
   const { settings, mistakes: misfits } = applyOverrides(doc, overrides);
   const content = toData(doc);
-  if ('mistakes' in content) return { problems: bounded([...syntax, ...content.mistakes], inText) };
+  if ('mistakes' in content) return { problems: firstProblems([...syntax, ...content.mistakes], inText) };
 
   const given = withServices(withAbsolutePaths(emptyAsNone(content.data), dirname(file)), catalogue);
-  const written = discarding(withDefaultTargets(given.data));
+  const written = withDiscardDefault(withDefaultTargets(given.data));
   const sets = (...fields: readonly string[]): boolean =>
     settings.some(({ path }) => fields.includes(String(path[0])));
   const isShortened = overrides.time !== undefined;
@@ -72,9 +72,9 @@ export function resolvePlan(
   const meaning = given.mistakes.length > 0 ? given.mistakes : checkSemantics(data, catalogue);
   const mistakes = firstOfEach([...shape.mistakes, ...meaning]);
   const problems = [
-    ...bounded(syntax, inText),
+    ...firstProblems(syntax, inText),
     ...misfits.map(({ path, ...words }) => ({ ...noPlace(file, path), ...words })),
-    ...bounded(mistakes, (mistake) => inPlan(mistake, { file, text, doc }, bases.sources, settings)),
+    ...firstProblems(mistakes, (mistake) => inPlan(mistake, { file, text, doc }, bases.sources, settings)),
   ];
   if (problems.length > 0 || shape.plan === undefined) return { problems: inOrder(problems) };
   const plan = fillIn(shape.plan, file, catalogue);
@@ -98,9 +98,9 @@ export function resolvePlan(
 
 function inPlan(
   mistake: Diagnostic,
-  { file, text, doc }: Source,
-  bases: readonly Source[],
-  settings: readonly Setting[],
+  { file, text, doc }: YamlSource,
+  bases: readonly YamlSource[],
+  settings: readonly OverriddenField[],
 ): PlanProblem {
   const { path, at, ...words } = mistake;
   const place = locate(doc, path, at);
@@ -119,7 +119,10 @@ function inPlan(
 }
 
 /** Converts at most `MAX_PROBLEMS` errors, because computing source positions is slow. */
-function bounded<T>(mistakes: readonly T[], toProblem: (mistake: T) => PlanProblem): readonly PlanProblem[] {
+function firstProblems<T>(
+  mistakes: readonly T[],
+  toProblem: (mistake: T) => PlanProblem,
+): readonly PlanProblem[] {
   const problems = mistakes.slice(0, MAX_PROBLEMS).map(toProblem);
   const next = mistakes[MAX_PROBLEMS];
   if (next === undefined) return problems;
@@ -161,42 +164,43 @@ function emptyAsNone(data: unknown): unknown {
     );
   };
   const plan = without(data, 'nemesis', 'schedule');
-  const system = own(plan, 'system');
+  const system = ownProperty(plan, 'system');
   return system === undefined ? plan : { ...(plan as object), system: without(system, 'bugs', 'options') };
 }
 
 /** Applies the defaults that depend on other fields of a fault, in `nemesis` and in the phases of `startup`. */
 function withDefaultTargets(data: unknown): unknown {
   const applied = (plan: unknown): unknown => isolatingTargets(targetingTriggers(plan));
-  const startup = own(data, 'startup');
+  const startup = ownProperty(data, 'startup');
   if (typeof startup !== 'object' || startup === null || Array.isArray(startup)) return applied(data);
   const phases = Object.entries(startup).map(([phase, nemesis]: [string, unknown]) => [
     phase,
-    own(applied({ nemesis }), 'nemesis'),
+    ownProperty(applied({ nemesis }), 'nemesis'),
   ]);
   return applied({ ...(data as object), startup: Object.fromEntries(phases) as unknown });
 }
 
 /** Defaults `shape` to `one` for a partition that has a `target`, because the default shape takes no target. */
 function isolatingTargets(data: unknown): unknown {
-  const entries = own(data, 'nemesis');
+  const entries = ownProperty(data, 'nemesis');
   if (!Array.isArray(entries)) return data;
   const nemesis = entries.map((entry: unknown) => {
     const isMeant =
-      own(entry, 'fault') === 'partition' &&
-      own(entry, 'target') !== undefined &&
-      own(entry, 'shape') === undefined;
+      ownProperty(entry, 'fault') === 'partition' &&
+      ownProperty(entry, 'target') !== undefined &&
+      ownProperty(entry, 'shape') === undefined;
     return isMeant ? { ...(entry as object), shape: 'one' } : entry;
   });
   return { ...(data as object), nemesis };
 }
 
 /** Defaults partitions between Maelstrom nodes to `mode: discard`, which exposes nodes that do not retry. */
-function discarding(data: unknown): unknown {
-  const entries = own(data, 'nemesis');
-  if (!Array.isArray(entries) || own(own(data, 'system'), 'protocol') === undefined) return data;
+function withDiscardDefault(data: unknown): unknown {
+  const entries = ownProperty(data, 'nemesis');
+  if (!Array.isArray(entries) || ownProperty(ownProperty(data, 'system'), 'protocol') === undefined)
+    return data;
   const nemesis = entries.map((entry: unknown) =>
-    own(entry, 'fault') === 'partition' && own(entry, 'mode') === undefined
+    ownProperty(entry, 'fault') === 'partition' && ownProperty(entry, 'mode') === undefined
       ? { ...(entry as object), mode: 'discard' }
       : entry,
   );

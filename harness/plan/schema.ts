@@ -43,14 +43,14 @@ const MAX_SEED = 2 ** 32 - 1;
 const NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,99}$/;
 const PLAN_NAME = 'a name made of letters, digits, ".", "_" and "-"';
 /** Names reserved in the results directory. */
-const TAKEN = ['latest', 'README.md'];
+const RESERVED_NAMES = ['latest', 'README.md'];
 
 /** Defaults that the second validation pass needs before the plan is resolved. */
 export const DEFAULTS = { time: '30s', clients: 10, rate: 500 } as const;
 
 /** Returns whether `name` is valid as a plan name, which is also used as a directory name. */
 export function isPlanName(name: string): boolean {
-  return NAME.test(name) && !TAKEN.includes(name);
+  return NAME.test(name) && !RESERVED_NAMES.includes(name);
 }
 
 /** A check name, or `{ transactions: LEVEL }`, which also sets the isolation level. */
@@ -61,7 +61,7 @@ const checkSchema = z.union([
 
 const ownSeed = (what: string) => count(0, MAX_SEED).optional().describe(`Seed for ${what}.`);
 
-const SIGNATURE = "a signature in quotes, such as 'set: lost element'";
+const SIGNATURE_EXPECTATION = "a signature in quotes, such as 'set: lost element'";
 
 export const planSchema = fields({
   extends: oneOrMore('a file or built-in plan')
@@ -295,10 +295,12 @@ export const planSchema = fields({
     .union(
       [
         z.enum(['valid', 'invalid']),
-        z.array(z.string().regex(/^[^:]+: ./, { error: SIGNATURE })).min(1, { error: SIGNATURE }),
+        z
+          .array(z.string().regex(/^[^:]+: ./, { error: SIGNATURE_EXPECTATION }))
+          .min(1, { error: SIGNATURE_EXPECTATION }),
       ],
       {
-        error: `valid, invalid, or a list with ${SIGNATURE}`,
+        error: `valid, invalid, or a list with ${SIGNATURE_EXPECTATION}`,
       },
     )
     .prefault('valid')

@@ -3,7 +3,7 @@ import { jobsOf } from '../compose/prepare.ts';
 import { cachedProject, kindOf, type Project, type Service } from '../compose/project.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
 import { MAX_NODES } from '../fields/fields.ts';
-import { own, quoted, unknownWord, type Diagnostic } from '../fields/diagnostic.ts';
+import { ownProperty, inBackticks, unknownWord, type Diagnostic } from '../fields/diagnostic.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { composeFields } from '../programs/container-fields.ts';
 import { isMapping } from './paths.ts';
@@ -18,7 +18,7 @@ export interface WithServices {
 
 /** `data` is a raw plan whose paths are absolute. */
 export function withServices(data: unknown, { isToRead }: Catalogue): WithServices {
-  const system = own(data, 'system');
+  const system = ownProperty(data, 'system');
   const unchanged = { data, mistakes: [], notes: [] };
   if (!isMapping(system) || isToRead === true) return unchanged;
   // The schema reports values of the wrong type.
@@ -39,7 +39,10 @@ export function withServices(data: unknown, { isToRead }: Catalogue): WithServic
   if (services.length === 0)
     mistakes.push({ path: ['system', 'compose'], at: 'value', message: 'every service is a one-time job' });
   if (given !== undefined && !isMapping(given)) return { ...unchanged, mistakes };
-  const kinds = services.map((service) => [service.kind, withNames(service, own(given, service.kind) ?? {})]);
+  const kinds = services.map((service) => [
+    service.kind,
+    withNames(service, ownProperty(given, service.kind) ?? {}),
+  ]);
   return {
     data: { ...(data as object), system: { ...system, kinds: Object.fromEntries(kinds) } },
     mistakes,
@@ -70,7 +73,7 @@ function checkNames(
       const path = ['system', 'kinds', name];
       if (!known.includes(name)) return [{ ...unknownWord(path, 'service', name, known), at: 'name' }];
       if (!jobs.some(({ kind }) => kind === name)) return [];
-      return [{ path, at: 'name', message: `${quoted(name)} is a one-time job, so it has no nodes` }];
+      return [{ path, at: 'name', message: `${inBackticks(name)} is a one-time job, so it has no nodes` }];
     }),
   ];
 }

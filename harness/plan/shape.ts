@@ -5,8 +5,8 @@ import {
   didYouMean,
   missingField,
   oneOf,
-  own,
-  quoted,
+  ownProperty,
+  inBackticks,
   unknownWord,
   wrongValue,
   type Diagnostic,
@@ -41,8 +41,8 @@ export function checkShape(data: unknown): {
 }
 
 /** Returns the fault type of an entry, with typos corrected. */
-export function meantFault(entry: unknown): string | undefined {
-  const fault = own(entry, 'fault');
+export function correctedFaultName(entry: unknown): string | undefined {
+  const fault = ownProperty(entry, 'fault');
   if (typeof fault !== 'string') return undefined;
   return FAULTS.includes(fault) ? fault : nearest(fault, FAULTS);
 }
@@ -50,13 +50,13 @@ export function meantFault(entry: unknown): string | undefined {
 /** The schema skips the fields of an unknown fault, so they are validated here against the closest known fault. */
 function behindUnknownFaults(data: unknown): Issue[] {
   const behind = (field: string, schema: z.ZodType): Issue[] => {
-    const entries = own(data, field);
+    const entries = ownProperty(data, field);
     if (!Array.isArray(entries)) return [];
     return entries.flatMap((entry: unknown, index) => {
-      const fault = meantFault(entry);
-      if (fault === undefined || fault === own(entry, 'fault')) return [];
+      const fault = correctedFaultName(entry);
+      if (fault === undefined || fault === ownProperty(entry, 'fault')) return [];
       const parsed = schema.safeParse({ ...(entry as object), fault });
-      return parsed.success ? [] : parsed.error.issues.map((issue) => under([field, index], issue));
+      return parsed.success ? [] : parsed.error.issues.map((issue) => prefixPath([field, index], issue));
     });
   };
   return [...behind('nemesis', writtenSchema), ...behind('schedule', scheduledSchema)];
@@ -64,7 +64,7 @@ function behindUnknownFaults(data: unknown): Issue[] {
 
 function mistakesOf(issue: Issue, data: unknown): Diagnostic[] {
   const path = issue.path.map((step) => (typeof step === 'symbol' ? String(step) : step));
-  const value = path.reduce<unknown>((at, step) => own(at, step), data);
+  const value = path.reduce<unknown>((at, step) => ownProperty(at, step), data);
   switch (issue.code) {
     case 'unrecognized_keys':
       return issue.keys.map((key) => unknownField([...path, key], key, issue.message.split(', ')));
@@ -75,10 +75,10 @@ function mistakesOf(issue: Issue, data: unknown): Diagnostic[] {
       const words = issue.errors.flat().flatMap((inner) => wordsOf(inner));
       if (typeof value === 'string' && 'hint' in didYouMean(value, words))
         return [notAmong(path, value, words)];
-      const branch = issue.errors.find(isMeant) ?? issue.errors[0]!;
+      const branch = issue.errors.find(hasRightType) ?? issue.errors[0]!;
       // A union with a custom message needs no details from its branches.
       if (issue.message !== 'Invalid input') break;
-      return branch.flatMap((inner) => mistakesOf(under(issue.path, inner), data));
+      return branch.flatMap((inner) => mistakesOf(prefixPath(issue.path, inner), data));
     }
     case 'custom': {
       const { hint, words } = { ...issue.params } as { hint?: string; words?: string[] };
@@ -94,7 +94,7 @@ function mistakesOf(issue: Issue, data: unknown): Diagnostic[] {
 }
 
 /** Returns whether the value had the right type for this union branch and failed only on its contents. */
-function isMeant(issues: readonly Issue[]): boolean {
+function hasRightType(issues: readonly Issue[]): boolean {
   return issues.some(({ code, path }) => path.length > 0 || code === 'unrecognized_keys');
 }
 
@@ -103,7 +103,7 @@ function wordsOf(issue: Issue): readonly string[] {
   return issue.code === 'invalid_value' && issue.path.length === 0 ? issue.values.map(String) : [];
 }
 
-function under(path: readonly PropertyKey[], issue: Issue): Issue {
+function prefixPath(path: readonly PropertyKey[], issue: Issue): Issue {
   return { ...issue, path: [...path, ...issue.path] };
 }
 
@@ -111,7 +111,7 @@ function unknownField(path: Path, field: string, known: readonly string[]): Diag
   return {
     path,
     at: 'name',
-    message: `unknown field ${quoted(field)}`,
+    message: `unknown field ${inBackticks(field)}`,
     expected: oneOf(known),
     ...didYouMean(field, known),
   };

@@ -2,12 +2,12 @@
  * Adapts a plan to a shorter `--time`. The required operation count and the start times of faults are scaled down in
  * proportion. Nemesis durations are kept, because a shorter fault might have no effect.
  */
-import { own } from '../fields/diagnostic.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 import { firstStart, lengthOf } from './validate/timing.ts';
 import type { Plan } from './plan.ts';
 import { formatDuration, parseDuration } from '../fields/units.ts';
 
-export interface Earlier {
+export interface RescheduledPlan {
   /** The raw plan with its faults rescheduled. */
   readonly data: unknown;
   /** A notice for the user; undefined if nothing changed. */
@@ -15,7 +15,7 @@ export interface Earlier {
 }
 
 /** How to reschedule one entry. `begin` and `fields` are absent if the entry cannot be moved. */
-interface Move {
+interface Rescheduling {
   readonly entry: unknown;
   /** Whether the unmodified entry falls outside the shorter run. */
   readonly isLate: boolean;
@@ -28,19 +28,19 @@ interface Move {
  * Moves the start times of faults earlier, in proportion to the shorter run. `data` already has the new `time`;
  * `planned` is the original one.
  */
-export function earlierFaults(data: unknown, planned: unknown): Earlier {
-  const [time, before] = [lengthOf(own(data, 'time')), lengthOf(planned)];
+export function earlierFaults(data: unknown, planned: unknown): RescheduledPlan {
+  const [time, before] = [lengthOf(ownProperty(data, 'time')), lengthOf(planned)];
   if (time === undefined || before === undefined || time >= before || time === 0) return { data };
   const sooner = (ms: number): string => formatDuration(Math.floor((ms * time) / before));
 
-  const drawn = (entry: unknown): Move => {
+  const drawn = (entry: unknown): Rescheduling => {
     const first = firstStart(entry);
     if (first === undefined || first >= before) return { entry, isLate: false };
     const begin = sooner(first);
     return { entry, isLate: first >= time, begin, fields: { after: begin } };
   };
-  const listed = (entry: unknown): Move => {
-    const [at, lasts] = [lengthOf(own(entry, 'at')), lengthOf(own(entry, 'for'))];
+  const listed = (entry: unknown): Rescheduling => {
+    const [at, lasts] = [lengthOf(ownProperty(entry, 'at')), lengthOf(ownProperty(entry, 'for'))];
     if (at === undefined || lasts === undefined || at + lasts > before) return { entry, isLate: false };
     const begin = sooner(at);
     return { entry, isLate: at + lasts > time, begin, fields: { at: begin, for: sooner(lasts) } };
@@ -58,14 +58,14 @@ export function earlierFaults(data: unknown, planned: unknown): Earlier {
     if (list.length > 0) Object.assign(plan, { [field]: entries });
   }
   const begins = all.flatMap(({ entry, begin }) =>
-    begin === undefined ? [] : [`${String(own(entry, 'fault'))} at ${begin}`],
+    begin === undefined ? [] : [`${String(ownProperty(entry, 'fault'))} at ${begin}`],
   );
   const remark = `the plan is written for ${formatDuration(before)}; its faults start earlier to fit into ${formatDuration(time)}: ${begins.join(', ')}`;
   return { data: plan, remark };
 }
 
 function listIn(data: unknown, field: string): readonly unknown[] {
-  const list = own(data, field);
+  const list = ownProperty(data, field);
   return Array.isArray(list) ? list : [];
 }
 

@@ -1,6 +1,6 @@
 /** Schema of the `sim` section: simulated network and disk behavior while no fault is active. */
 import type { Span } from '../../nemesis/entry.ts';
-import { QUIET } from '../hosts/sim/settings.ts';
+import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
 import { duration, fields, share } from '../fields/fields.ts';
 import { formatDuration, formatShare } from '../fields/units.ts';
 
@@ -17,14 +17,18 @@ export function bounds() {
 
 const lengths = ({ min, max }: Span) =>
   bounds().prefault({ min: formatDuration(min), max: formatDuration(max) });
-const usually = (chance: number) => usualProbability.prefault(formatShare(chance));
+const probabilityWithDefault = (chance: number) => usualProbability.prefault(formatShare(chance));
 
 export const simSchema = fields({
-  latency: lengths(QUIET.latency).describe('Message latency. Most values are near the minimum.'),
-  loss: usually(QUIET.loss).describe('Probability that a message is lost.'),
-  duplicate: usually(QUIET.duplicate).describe('Probability that a message is duplicated.'),
-  reorder: usually(QUIET.reorder).describe('Probability that a message is overtaken by later ones.'),
-  fsync: lengths(QUIET.fsync).describe('Fsync latency. Most values are near the minimum.'),
+  latency: lengths(HEALTHY_SETTINGS.latency).describe('Message latency. Most values are near the minimum.'),
+  loss: probabilityWithDefault(HEALTHY_SETTINGS.loss).describe('Probability that a message is lost.'),
+  duplicate: probabilityWithDefault(HEALTHY_SETTINGS.duplicate).describe(
+    'Probability that a message is duplicated.',
+  ),
+  reorder: probabilityWithDefault(HEALTHY_SETTINGS.reorder).describe(
+    'Probability that a message is overtaken by later ones.',
+  ),
+  fsync: lengths(HEALTHY_SETTINGS.fsync).describe('Fsync latency. Most values are near the minimum.'),
 })
   .prefault({})
   .describe(

@@ -21,7 +21,7 @@ import {
   type YAMLError,
 } from 'yaml';
 import { lookAlikeIn, lookAlikes } from './look-alikes.ts';
-import { quoted, type Path, type Place, type SyntaxDiagnostic } from '../fields/diagnostic.ts';
+import { inBackticks, type Path, type SourceRange, type SyntaxDiagnostic } from '../fields/diagnostic.ts';
 
 /** The maximum length of a plan, enough to list about 15,000 operations. */
 export const MAX_CHARS = 2 ** 20;
@@ -30,23 +30,23 @@ const MAX_FIELDS = 1000;
 const MAX_ALIASES = 100;
 const MAX_DEPTH = 50;
 
-export interface Source {
+export interface YamlSource {
   readonly file: string;
   readonly text: string;
   readonly doc: Document;
 }
 
-interface Parsed {
+interface YamlParseResult {
   readonly doc?: Document;
   readonly mistakes: readonly SyntaxDiagnostic[];
 }
 
 /** The most recent texts with their results. Loading a plan asks for it and its bases several times. */
-const recent = new Map<string, Parsed>();
+const recent = new Map<string, YamlParseResult>();
 const MAX_RECENT = 16;
 
 /** Returns the syntax errors, and the document if it is usable. The caller may change the document. */
-export function parseYaml(text: string): Parsed {
+export function parseYaml(text: string): YamlParseResult {
   const parsed = recent.get(text) ?? parseOnce(text);
   recent.delete(text);
   recent.set(text, parsed);
@@ -54,7 +54,7 @@ export function parseYaml(text: string): Parsed {
   return parsed.doc === undefined ? parsed : { ...parsed, doc: parsed.doc.clone() };
 }
 
-function parseOnce(text: string): Parsed {
+function parseOnce(text: string): YamlParseResult {
   const whole = { start: 0, end: 0 };
   if (text.length > MAX_CHARS) {
     const message = `a plan has at most ${MAX_CHARS} characters, this has ${text.length}`;
@@ -106,7 +106,7 @@ export function toData(
  * Returns the source range of a field's name or value, or of its parent if the field is missing. Returns undefined if
  * the field was set by a command-line option.
  */
-export function locate(doc: Document, path: Path, at: 'name' | 'value'): Place | undefined {
+export function locate(doc: Document, path: Path, at: 'name' | 'value'): SourceRange | undefined {
   let node: unknown = doc.contents;
   let place = placeOf(node);
   for (const [depth, step] of path.entries()) {
@@ -131,7 +131,7 @@ export function locate(doc: Document, path: Path, at: 'name' | 'value'): Place |
 }
 
 /** Converts a source range to a 1-based line and column, the line's text and the length to underline. */
-export function position(text: string, { start, end }: Place) {
+export function position(text: string, { start, end }: SourceRange) {
   const from = start === 0 ? 0 : text.lastIndexOf('\n', start - 1) + 1;
   const line = text.slice(0, from).split('\n').length;
   const to = text.indexOf('\n', from);
@@ -150,7 +150,7 @@ function syntaxMistake({ code, message, pos: [start, end] }: YAMLError, text: st
     case 'DUPLICATE_KEY':
       return {
         ...place,
-        message: `${quoted(text.slice(start).split(/[\s:,}]/, 1)[0]!)} is given twice`,
+        message: `${inBackticks(text.slice(start).split(/[\s:,}]/, 1)[0]!)} is given twice`,
         hint: 'keep one of them',
       };
     case 'MULTIPLE_DOCS':
@@ -162,7 +162,7 @@ function syntaxMistake({ code, message, pos: [start, end] }: YAMLError, text: st
     case 'TAG_RESOLVE_FAILED':
       return {
         ...place,
-        message: `tags are not allowed in a plan: ${quoted(text.slice(start, end))}`,
+        message: `tags are not allowed in a plan: ${inBackticks(text.slice(start, end))}`,
         hint: 'remove the tag',
       };
     case 'TAB_AS_INDENT':
@@ -179,7 +179,7 @@ function syntaxMistake({ code, message, pos: [start, end] }: YAMLError, text: st
   }
 }
 
-function placeOf(node: unknown): Place | undefined {
+function placeOf(node: unknown): SourceRange | undefined {
   const range = (node as Partial<Node> | null)?.range;
   return range ? { start: range[0], end: range[1] } : undefined;
 }

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LINK_SETS, MODES, NAMED_TARGETS, type Timing } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/index.ts';
-import { QUIET } from '../hosts/sim/settings.ts';
+import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
 import { formatProblems } from './format.ts';
 import type { Exploration, NemesisEntry, Plan } from './index.ts';
@@ -426,7 +426,7 @@ const drawn: fc.Arbitrary<Plan> = fc.record({
   }),
   host: fc.constant('process' as const),
   sim: fc.oneof(
-    fc.constant(QUIET),
+    fc.constant(HEALTHY_SETTINGS),
     fc.record({ latency: lengths, loss: chance, duplicate: chance, reorder: chance, fsync: lengths }),
   ),
   workload: fc.record({

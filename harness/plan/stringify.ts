@@ -4,7 +4,7 @@ import { Document, isCollection, isMap, isSeq, visit } from 'yaml';
 import { z } from 'zod';
 import type { Goals } from '../../checkers/run/goals.ts';
 import { isSimulator } from '../hosts/registry.ts';
-import { QUIET } from '../hosts/sim/settings.ts';
+import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
 import { writtenSystem } from '../hosts/system.ts';
 import { hasImages } from '../programs/container-fields.ts';
 import { exploredAsWritten } from './exploration.ts';
@@ -17,7 +17,7 @@ import { mapStartup } from './startup-field.ts';
 import { formatDuration } from '../fields/units.ts';
 
 /** Fields that are written in flow style, on one line. */
-const ON_ONE_LINE = [
+const FLOW_STYLE_FIELDS = [
   'bugs',
   'ops',
   'checks',
@@ -104,12 +104,12 @@ export function stringifyPlan(plan: Plan, folder?: string): string {
   if (described?.at !== undefined || hasImages(described)) doc.deleteIn(['system', 'name']);
   if (layout?.kinds !== undefined) doc.deleteIn(['system', 'nodes']);
   if (Object.keys(plan.seeds).length === 0) doc.delete('seeds');
-  if (!isSimulator(plan.host) && isDeepStrictEqual(plan.sim, QUIET)) doc.delete('sim');
+  if (!isSimulator(plan.host) && isDeepStrictEqual(plan.sim, HEALTHY_SETTINGS)) doc.delete('sim');
   if (plan.schedule !== undefined) doc.delete('nemesis');
   visit(doc, {
     Pair: (_, { key, value }) => {
       if (!isCollection(value)) return;
-      if (ON_ONE_LINE.includes(String(key))) value.flow = true;
+      if (FLOW_STYLE_FIELDS.includes(String(key))) value.flow = true;
       // Write each list or range in these sections on one line.
       if (['explore', 'functions'].includes(String(key)) && isMap(value))
         for (const field of value.items) if (isCollection(field.value)) field.value.flow = true;

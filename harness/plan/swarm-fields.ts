@@ -2,7 +2,7 @@
 import { z } from 'zod';
 
 /** The fields that a variant must not change, because they identify the exploration or decide which code is loaded. */
-const FIXED = ['name', 'host', 'seed', 'system', 'system.name', 'explore', 'explore.variants'];
+const FIXED_FIELDS = ['name', 'host', 'seed', 'system', 'system.name', 'explore', 'explore.variants'];
 
 const json = z.json({ error: 'any value' });
 const name = z.string().regex(/^[A-Za-z][\w.-]*$/, { error: 'a name that starts with a letter' });
@@ -11,12 +11,12 @@ function byPath<T extends z.ZodType>(value: T) {
   return z
     .record(z.string(), value, { error: 'a mapping of paths such as system.options.reads to values' })
     .check(({ value: settings, issues }) => {
-      for (const path of Object.keys(settings).filter((one) => FIXED.includes(one)))
+      for (const path of Object.keys(settings).filter((one) => FIXED_FIELDS.includes(one)))
         issues.push({
           code: 'custom',
           input: path,
           path: [path],
-          message: `a path other than ${FIXED.join(', ')}`,
+          message: `a path other than ${FIXED_FIELDS.join(', ')}`,
         });
     });
 }

@@ -21,7 +21,9 @@ export interface UserOptions extends WorkloadOptions {
   drawFunction(): string;
 }
 
-const made = z.custom<unknown>((value) => typeof value === 'function', { error: 'expected a function' });
+const functionSchema = z.custom<unknown>((value) => typeof value === 'function', {
+  error: 'expected a function',
+});
 const shape = z
   .object(
     {
@@ -32,12 +34,18 @@ const shape = z
         .refine((functions) => Object.keys(functions).length > 0, {
           error: 'expected at least one operation',
         }),
-      generator: made,
-      check: made.optional(),
+      generator: functionSchema,
+      check: functionSchema.optional(),
       model: z
-        .union([z.enum(Object.keys(models)), z.object({ name: z.string(), init: made, step: made })], {
-          error: 'expected the name of a model (`faultline list models`), or { name, init, step }',
-        })
+        .union(
+          [
+            z.enum(Object.keys(models)),
+            z.object({ name: z.string(), init: functionSchema, step: functionSchema }),
+          ],
+          {
+            error: 'expected the name of a model (`faultline list models`), or { name, init, step }',
+          },
+        )
         .optional(),
       object: z.string({ error: 'expected an object type, such as counter or set' }).optional(),
       checks: z.array(z.string(), { error: 'expected a list of checks' }).optional(),

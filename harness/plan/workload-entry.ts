@@ -5,7 +5,7 @@ import { objectTypeOf } from '../../workloads/object-type.ts';
 import { ownWorkload, usualFunctions, type OwnWorkload } from '../../workloads/own.ts';
 import type { Workload } from '../../workloads/types.ts';
 import type { Catalogue, WorkloadEntry } from '../fields/catalogue.ts';
-import { lookup, own } from '../fields/diagnostic.ts';
+import { lookup, ownProperty } from '../fields/diagnostic.ts';
 import type { PlanWorkload } from './plan.ts';
 import { ownFunctionsSchema } from './own-fields.ts';
 
@@ -20,8 +20,8 @@ export function entryOf(workload: Workload): WorkloadEntry {
 }
 
 /** Returns the workload defined in a raw `workload` section, or undefined if there is no valid definition. */
-export function describedIn(workload: unknown): OwnWorkload | undefined {
-  const [model, given] = [own(workload, 'model'), own(workload, 'functions')];
+export function inlineWorkloadOf(workload: unknown): OwnWorkload | undefined {
+  const [model, given] = [ownProperty(workload, 'model'), ownProperty(workload, 'functions')];
   if (typeof model !== 'string' || lookup(models, model) === undefined) return undefined;
   if (given === undefined) return { model, functions: usualFunctions(model) };
   const read = z.safeParse(ownFunctionsSchema, given);

@@ -2,16 +2,17 @@
 import { z } from 'zod';
 import { SERVICE_SETTING } from '../compose/login.ts';
 import { fields, text } from '../fields/fields.ts';
-import { ENDPOINT, VARIABLE } from '../hosts/settings/attach.ts';
+import { ENDPOINT_PATTERN, VARIABLE_REFERENCE } from '../hosts/settings/attach.ts';
 import { commandLine } from './command-line.ts';
 
-const ADDRESS = 'an address such as db1.example or 10.0.0.1:2379';
-const SECRET = 'an environment variable such as "${DB_PASSWORD}", because the plan is saved with each run';
+const ADDRESS_EXPECTATION = 'an address such as db1.example or 10.0.0.1:2379';
+const SECRET_EXPECTATION =
+  'an environment variable such as "${DB_PASSWORD}", because the plan is saved with each run';
 const NAME = 'a node name made of letters, digits, "-" and "_"';
 
 const secret = z
-  .string({ error: SECRET })
-  .regex(new RegExp(`${VARIABLE.source}|${SERVICE_SETTING.source}`), { error: SECRET });
+  .string({ error: SECRET_EXPECTATION })
+  .regex(new RegExp(`${VARIABLE_REFERENCE.source}|${SERVICE_SETTING.source}`), { error: SECRET_EXPECTATION });
 const file = text('the path of a PEM file');
 
 const commands = (placeholders: string, seen: string) =>
@@ -24,17 +25,21 @@ const commands = (placeholders: string, seen: string) =>
       .optional()
       .describe(`Command that exits with 0 only while the fault is in effect. ${seen}`),
   }).optional();
-const ofNode = commands('`{node}`, `{host}`', 'By default, the node must stop answering.');
+const nodeFaultCommands = commands('`{node}`, `{host}`', 'By default, the node must stop answering.');
 
 export const attachFields = {
   at: z
     .record(
       z.string().regex(/^(?!clients$)[A-Za-z0-9][\w-]{0,31}$/),
       z
-        .string({ error: ADDRESS })
-        .refine((address) => ENDPOINT.test(address) && Number(ENDPOINT.exec(address)?.[3] ?? 1) < 65_536, {
-          error: ADDRESS,
-        }),
+        .string({ error: ADDRESS_EXPECTATION })
+        .refine(
+          (address) =>
+            ENDPOINT_PATTERN.test(address) && Number(ENDPOINT_PATTERN.exec(address)?.[3] ?? 1) < 65_536,
+          {
+            error: ADDRESS_EXPECTATION,
+          },
+        ),
       { error: ({ code }) => (code === 'invalid_key' ? NAME : 'a mapping such as { n1: db1.example }') },
     )
     .optional()
@@ -77,8 +82,8 @@ export const attachFields = {
       'Connects to the nodes in `at`, or to nodes that run from images, with TLS, and verifies their certificates.',
     ),
   faults: fields({
-    crash: ofNode.describe('How to kill a node and start it again.'),
-    pause: ofNode.describe('How to suspend a node and resume it.'),
+    crash: nodeFaultCommands.describe('How to kill a node and start it again.'),
+    pause: nodeFaultCommands.describe('How to suspend a node and resume it.'),
     partition: commands('`{from}`, `{to}`, `{fromHost}`, `{toHost}`', 'Required.').describe(
       'How to cut and heal one direction of a link.',
     ),

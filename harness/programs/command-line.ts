@@ -1,7 +1,7 @@
 /** Splits a command line into words with shell quoting rules, without any expansion or execution. */
 import { z } from 'zod';
 
-const WORD = /[^\s'"\\]+|'[^']*'|"(?:[^"\\]|\\.)*"|\\./gsy;
+const SHELL_WORD = /[^\s'"\\]+|'[^']*'|"(?:[^"\\]|\\.)*"|\\./gsy;
 
 /** Returns undefined if a quote is not closed. */
 function splitWords(text: string): readonly string[] | undefined {
@@ -17,18 +17,18 @@ function splitWords(text: string): readonly string[] | undefined {
       isOpen = false;
       continue;
     }
-    WORD.lastIndex = at;
-    const part = WORD.exec(text)?.[0];
+    SHELL_WORD.lastIndex = at;
+    const part = SHELL_WORD.exec(text)?.[0];
     if (part === undefined) return undefined;
     at += part.length;
     if (!isOpen) words.push('');
     isOpen = true;
-    words[words.length - 1] += plain(part);
+    words[words.length - 1] += unquote(part);
   }
   return words;
 }
 
-function plain(part: string): string {
+function unquote(part: string): string {
   if (part.startsWith("'")) return part.slice(1, -1);
   if (part.startsWith('"')) return part.slice(1, -1).replaceAll(/\\(["\\$`])/g, '$1');
   return part.startsWith('\\') ? part.slice(1) : part;
@@ -41,18 +41,18 @@ function joinWords(words: readonly string[]): string {
     .join(' ');
 }
 
-const EXPECTED = 'a command line, or a list of its words';
+const COMMAND_EXPECTATION = 'a command line, or a list of its words';
 
 /** Schema of a command in a plan: a string or a list of words. */
 export const commandLine = z.codec(
-  z.union([z.string(), z.array(z.string())], { error: EXPECTED }),
+  z.union([z.string(), z.array(z.string())], { error: COMMAND_EXPECTATION }),
   z.custom<readonly string[]>(),
   {
     decode: (input, { issues }): readonly string[] => {
       const words = typeof input === 'string' ? splitWords(input) : input;
       if (words !== undefined) return words;
       const hint = 'a quote in it is not closed';
-      issues.push({ code: 'custom', input, message: EXPECTED, params: { hint } });
+      issues.push({ code: 'custom', input, message: COMMAND_EXPECTATION, params: { hint } });
       return z.NEVER;
     },
     encode: (words) => joinWords(words),

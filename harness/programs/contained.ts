@@ -92,7 +92,7 @@ function composedProgram(
         await checkHealth(launch, nodes, runOn);
         if (areAllStarted && isSentinel)
           await Promise.all(nodes.map((node) => acceptsConnections(env.reach(node, SENTINEL_PORT))));
-        return !(areAllStarted && isServer) || answers(hooks, env, nodes, runOn);
+        return !(areAllStarted && isServer) || nodesAreReady(hooks, env, nodes, runOn);
       },
     };
     return [name, kind] as const;
@@ -190,7 +190,7 @@ async function checkHealth(
   }
 }
 
-async function answers(
+async function nodesAreReady(
   { ready, status }: Hooks,
   env: ProgramEnv,
   nodes: readonly NodeId[],

@@ -1,6 +1,6 @@
 /** Schema of the `system` fields for nodes that run from container images. */
 import { oneOrMore, text } from '../fields/fields.ts';
-import { own } from '../fields/diagnostic.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 
 /** The fields that a kind can have too. */
 export const imageFields = {
@@ -32,11 +32,11 @@ export const composeFields = {
 
 /** Returns the values of `image` on a plan's `system`, parsed or raw, and on its kinds. */
 export function imagesOf(system: unknown): readonly string[] {
-  const parts = [system, ...Object.values(own(system, 'kinds') ?? {})];
-  return parts.map((part) => own(part, 'image')).filter((image) => typeof image === 'string');
+  const parts = [system, ...Object.values(ownProperty(system, 'kinds') ?? {})];
+  return parts.map((part) => ownProperty(part, 'image')).filter((image) => typeof image === 'string');
 }
 
 /** Returns whether any node of a plan's `system`, parsed or raw, runs from an image. */
 export function hasImages(system: unknown): boolean {
-  return own(system, 'compose') !== undefined || imagesOf(system).length > 0;
+  return ownProperty(system, 'compose') !== undefined || imagesOf(system).length > 0;
 }

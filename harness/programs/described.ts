@@ -1,7 +1,7 @@
 /** Builds a system from a plan's own description of a program. `extended.ts` applies all fields except the commands. */
 import type { Executable, Kind, NodeProgram, ProgramNode, ProgramSystem } from '../../systems/program.ts';
 import type { Launches } from '../compose/launches.ts';
-import { placed } from '../hosts/executables.ts';
+import { withAbsoluteFiles } from '../hosts/executables.ts';
 import { inContainers } from './contained.ts';
 import { imagesOf } from './container-fields.ts';
 import { fieldsOfKind, type NodeFields } from './extended-node.ts';
@@ -11,9 +11,9 @@ import { commandFor } from './node-templates.ts';
 
 export const DESCRIBED_NODES = { default: 3, min: 1, max: 250 };
 /** Matches shells, whose versions are not worth recording. */
-const SHELL = /^(env|(ba|da|z)?sh)$/;
+const SHELL_NAME = /^(env|(ba|da|z)?sh)$/;
 /** Interpreters, which run the user's code but are not part of a release of that code. */
-const INTERPRETER = /^(python[\d.]*|node|deno|bun|java|ruby|perl|php|dotnet|erl|elixir)$/;
+const INTERPRETER_NAME = /^(python[\d.]*|node|deno|bun|java|ruby|perl|php|dotnet|erl|elixir)$/;
 
 export interface ProgramSpec extends Extension {
   readonly name: string;
@@ -85,14 +85,18 @@ function executablesOf(
   commands: readonly (readonly string[])[],
   { version, folder }: ProgramSpec,
 ): readonly Executable[] {
-  const nameOf = (words: readonly string[]): string => fillIn(placed(words, folder)[0] ?? '', { folder });
+  const nameOf = (words: readonly string[]): string =>
+    fillIn(withAbsoluteFiles(words, folder)[0] ?? '', { folder });
   const asked = version === undefined ? undefined : nameOf(version);
   const names = new Set([...commands.map(nameOf), ...(asked === undefined ? [] : [asked])]);
   return [...names]
     .filter((name) => !name.includes('{'))
     .map((name) => ({
       name,
-      isTool: SHELL.test(name) || INTERPRETER.test(name),
-      version: version !== undefined && name === asked ? placed(version, folder).slice(1) : !SHELL.test(name),
+      isTool: SHELL_NAME.test(name) || INTERPRETER_NAME.test(name),
+      version:
+        version !== undefined && name === asked
+          ? withAbsoluteFiles(version, folder).slice(1)
+          : !SHELL_NAME.test(name),
     }));
 }

@@ -4,7 +4,7 @@ import type { Command, NodeProgram, ProgramEnv, ProgramNode, RunOn } from '../..
 import type { KindFields, ProgramFields } from './fields.ts';
 import { pathsRead } from './invariant-fields.ts';
 import { commandFor, textsFor, wordsFor, type Templates } from './node-templates.ts';
-import { acceptsConnections, answerTo, matchingAnswerTo, type Probed } from './probes.ts';
+import { acceptsConnections, answerTo, matchingAnswerTo, type ProbeTarget } from './probes.ts';
 import { lineReader } from './status-lines.ts';
 import { contextOf, hasProbe, statusOf } from './status.ts';
 
@@ -36,7 +36,7 @@ export function extendedNode<Base extends NodeProgram>(
     argv: isFirst ? [...argv, ...wordsFor(node, args, fields)] : argv,
     env: { ...env, ...textsFor(node, fields.env, fields) },
   });
-  const probed = (env: ProgramEnv, node: NodeId, runOn: RunOn): Probed => ({
+  const probed = (env: ProgramEnv, node: NodeId, runOn: RunOn): ProbeTarget => ({
     node,
     env,
     runOn,
@@ -84,7 +84,7 @@ export function extendedNode<Base extends NodeProgram>(
 }
 
 /** Rejects with the reason if the node is not ready. Every condition in `ready` must hold. */
-async function checkReady({ ready = {}, status, client }: NodeFields, probed: Probed): Promise<void> {
+async function checkReady({ ready = {}, status, client }: NodeFields, probed: ProbeTarget): Promise<void> {
   const { port, http, body, command, send, match, log } = ready;
   const { env, node } = probed;
   if (send !== undefined) await matchingAnswerTo({ send, port, match }, probed);

@@ -6,7 +6,7 @@ import type { NodeId } from '../../systems/contract.ts';
 import type { Action, Executable, Program, ProgramEnv, ProgramSystem, RunOn } from '../../systems/program.ts';
 import { errorText } from '../../systems/programs/kit/outcome.ts';
 import { lookup } from '../fields/diagnostic.ts';
-import { needsOf, placed } from '../hosts/executables.ts';
+import { needsOf, withAbsoluteFiles } from '../hosts/executables.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { operationsOf, prepareClients } from './clients/index.ts';
 import type { CreateClient } from './clients/module-client.ts';
@@ -111,7 +111,7 @@ function toolsOf(system: NodeFields): readonly Executable[] {
     .filter(({ env }) => env?.['PATH'] === undefined)
     .flatMap(({ ready, status, prepare = [] }) => [ready, status, ...[prepare].flat()]);
   const needs = probes.flatMap((probe) =>
-    probe?.command ? needsOf(placed(probe.command, system.folder)) : [],
+    probe?.command ? needsOf(withAbsoluteFiles(probe.command, system.folder)) : [],
   );
   const names = new Set(needs.map(({ name }) => name).filter((name) => !name.includes('{')));
   return [...names].map((name) => ({ name, isTool: true }));

@@ -4,14 +4,14 @@
  */
 import { z } from 'zod';
 import { MAX_NODES, count, fields, oneOrMore, text } from '../fields/fields.ts';
-import { own } from '../fields/diagnostic.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 import { TOPOLOGIES } from '../hosts/stdio/topologies.ts';
 import { attachFields } from './attach-fields.ts';
 import { commandLine } from './command-line.ts';
 import { invariantFields } from './invariant-fields.ts';
 import { machineFields } from './machine-fields.ts';
 import { composeFields, hasImages, imageFields } from './container-fields.ts';
-import { METHODS, action, port, prepare, ready, status } from './probe-fields.ts';
+import { HTTP_METHODS, action, port, prepare, ready, status } from './probe-fields.ts';
 import { forms, sqlFields } from './sql-fields.ts';
 
 /** The operations that have a field of their own in an HTTP mapping. Any other operation goes under `requests`. */
@@ -32,20 +32,20 @@ export const FUNCTIONS = [
   'txn',
 ] as const;
 
-const REQUEST = new RegExp(`^(${METHODS.join('|')}) (/\\S*)$`);
+const REQUEST_LINE = new RegExp(`^(${HTTP_METHODS.join('|')}) (/\\S*)$`);
 
 /** Node names are also folder names. `c` followed only by digits is reserved for clients. */
 const NODE_NAME = /^(?!c\d*$)[A-Za-z0-9][A-Za-z0-9_-]{0,69}$/;
 
 const request = z
   .string({ error: 'a request such as GET /kv/{key}' })
-  .regex(REQUEST, { error: 'a request such as GET /kv/{key}' });
+  .regex(REQUEST_LINE, { error: 'a request such as GET /kv/{key}' });
 
 const code = z.int({ error: 'an HTTP status such as 200' }).min(100).max(599);
 const codes = z.union([code, z.array(code)], { error: 'an HTTP status such as 409, or a list of them' });
-const PART = /^(text|json(\.[\w-]+)*)$/;
+const RESPONSE_PART = /^(text|json(\.[\w-]+)*)$/;
 const read = z
-  .union([z.string().regex(PART), z.null()], {
+  .union([z.string().regex(RESPONSE_PART), z.null()], {
     error: 'text, json, a part of the JSON such as json.value, or null',
   })
   .describe('Where the response holds the result of a read, or the flag that confirms a write.');
@@ -292,16 +292,20 @@ export const programFields = {
 
 /** Returns whether a plan's `system`, parsed or raw, describes a program instead of naming a system. */
 export function describesProgram(system: unknown): boolean {
-  const parts = [system, ...Object.values(own(system, 'kinds') ?? {})];
-  const hasCommand = parts.some((part) => (own(part, 'command') ?? own(part, 'processes')) !== undefined);
-  if (own(system, 'at') !== undefined || hasImages(system))
-    return hasCommand || own(system, 'name') === undefined;
-  return hasCommand || (own(system, 'kinds') !== undefined && own(system, 'name') === undefined);
+  const parts = [system, ...Object.values(ownProperty(system, 'kinds') ?? {})];
+  const hasCommand = parts.some(
+    (part) => (ownProperty(part, 'command') ?? ownProperty(part, 'processes')) !== undefined,
+  );
+  if (ownProperty(system, 'at') !== undefined || hasImages(system))
+    return hasCommand || ownProperty(system, 'name') === undefined;
+  return (
+    hasCommand || (ownProperty(system, 'kinds') !== undefined && ownProperty(system, 'name') === undefined)
+  );
 }
 
 /** Returns whether `client`, parsed or raw, is an HTTP mapping, a module or a program. */
 export function definesClient(client: unknown): boolean {
-  return ['http', 'module', 'program'].some((way) => own(client, way) !== undefined);
+  return ['http', 'module', 'program'].some((way) => ownProperty(client, way) !== undefined);
 }
 
 type Outputs<Shape> = {

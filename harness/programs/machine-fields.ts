@@ -3,13 +3,16 @@ import { z } from 'zod';
 import { fields, text } from '../fields/fields.ts';
 import { commandLine } from './command-line.ts';
 
-const DESTINATION = 'a machine as ssh knows it, such as db1 or admin@db1.example';
-const MACHINES = 'a list of machines such as [db1, db2, db3], or a file with one machine on each line';
-const HOST = 'a host name or an IPv4 address';
+const DESTINATION_EXPECTATION = 'a machine as ssh knows it, such as db1 or admin@db1.example';
+const MACHINES_EXPECTATION =
+  'a list of machines such as [db1, db2, db3], or a file with one machine on each line';
+const HOST_EXPECTATION = 'a host name or an IPv4 address';
 const PATTERN = 'a path in the data folder, such as logs/*.log';
 
 // A leading dash would make the destination an option of ssh.
-const destination = z.string({ error: DESTINATION }).regex(/^[\w[][\w@.:/%+[\]-]*$/, { error: DESTINATION });
+const destination = z
+  .string({ error: DESTINATION_EXPECTATION })
+  .regex(/^[\w[][\w@.:/%+[\]-]*$/, { error: DESTINATION_EXPECTATION });
 
 const machine = fields({
   ssh: destination.describe('The machine as `ssh` knows it.'),
@@ -20,8 +23,8 @@ const machine = fields({
       'The address on which the node listens. Defaults to the address at which the SSH connection arrives.',
     ),
   at: z
-    .string({ error: HOST })
-    .regex(/^[\w.-]+$/, { error: HOST })
+    .string({ error: HOST_EXPECTATION })
+    .regex(/^[\w.-]+$/, { error: HOST_EXPECTATION })
     .optional()
     .describe('The host that clients connect to, if NAT forwards it to `ip`. Defaults to `ip`.'),
 });
@@ -30,12 +33,16 @@ export const machineFields = {
   machines: z
     .union(
       [
-        text(MACHINES),
+        text(MACHINES_EXPECTATION),
         z
-          .array(z.union([destination, machine], { error: `${DESTINATION}, or a mapping of ssh, ip, at` }))
+          .array(
+            z.union([destination, machine], {
+              error: `${DESTINATION_EXPECTATION}, or a mapping of ssh, ip, at`,
+            }),
+          )
           .min(1, { error: 'at least one machine' }),
       ],
-      { error: MACHINES },
+      { error: MACHINES_EXPECTATION },
     )
     .optional()
     .describe(

@@ -1,7 +1,7 @@
 /** Expands the placeholders in the commands, variables and files that a plan gives for a node. */
 import type { NodeId } from '../../systems/contract.ts';
 import type { Command, ProgramNode } from '../../systems/program.ts';
-import { placed } from '../hosts/executables.ts';
+import { withAbsoluteFiles } from '../hosts/executables.ts';
 import type { ProgramFields } from './fields.ts';
 import { fillIn, type TemplateVars } from './template-vars.ts';
 
@@ -14,7 +14,7 @@ type Texts = { readonly [name: string]: string };
 
 export function commandFor(node: ProgramNode, words: readonly string[], templates: Templates): Command {
   return {
-    argv: wordsFor(node, placed(words, templates.folder), templates),
+    argv: wordsFor(node, withAbsoluteFiles(words, templates.folder), templates),
     env: textsFor(node, templates.env, templates),
   };
 }

@@ -4,9 +4,9 @@ import { programFields } from './fields.ts';
 import { dialectOf } from './sql-client.ts';
 
 /** Matches a port after a host placeholder, as in `{host}:8080` or `{ip}:8080`. */
-const NAMED = /\{(?:host|ip)\}:(\d{1,5})\b/g;
+const PORT_AFTER_HOST = /\{(?:host|ip)\}:(\d{1,5})\b/g;
 /** Matches the port in a request line, as in `GET :8080/status`. */
-const ASKED = /^[A-Z]+ :(\d{1,5})\//;
+const PORT_IN_REQUEST = /^[A-Z]+ :(\d{1,5})\//;
 
 /**
  * Returns the plan's `ports`, or else every port mentioned in its program fields, probes and client. `system` may be
@@ -20,8 +20,8 @@ export function portsOf(system: unknown): readonly number[] {
   const described = Object.entries(rest).filter(([field]) => Object.hasOwn(programFields, field));
   const texts = textsIn([...described, ready]);
   const named = texts.flatMap((text) => [
-    ...text.matchAll(NAMED),
-    ...[ASKED.exec(text)].filter((found) => found !== null),
+    ...text.matchAll(PORT_AFTER_HOST),
+    ...[PORT_IN_REQUEST.exec(text)].filter((found) => found !== null),
   ]);
   const given = [memberOf(client, 'port'), memberOf(memberOf(client, 'sentinels'), 'port')];
   const sqlPort = typeof given[0] === 'number' ? undefined : dialectOf(client)?.login.port;

@@ -4,8 +4,8 @@ import { duration, fields, text } from '../fields/fields.ts';
 import { commandLine } from './command-line.ts';
 import { statements } from './sql-fields.ts';
 
-export const METHODS = ['GET', 'PUT', 'POST', 'DELETE', 'PATCH', 'HEAD'];
-const ENDPOINT = new RegExp(`^(${METHODS.join('|')}) :(\\d{1,5})(/\\S*)$`);
+export const HTTP_METHODS = ['GET', 'PUT', 'POST', 'DELETE', 'PATCH', 'HEAD'];
+const ENDPOINT_PATTERN = new RegExp(`^(${HTTP_METHODS.join('|')}) :(\\d{1,5})(/\\S*)$`);
 
 export const port = z.codec(
   z.unknown().meta({
@@ -33,7 +33,7 @@ export const port = z.codec(
 
 const endpoint = z
   .string({ error: 'a request such as GET :8080/status' })
-  .regex(ENDPOINT, { error: 'a request such as GET :8080/status' });
+  .regex(ENDPOINT_PATTERN, { error: 'a request such as GET :8080/status' });
 
 const probe = {
   http: endpoint.optional().describe('A request that must succeed, such as `GET :8080/status`.'),

@@ -12,11 +12,11 @@ import type { Probe } from './probe-fields.ts';
 /** Probe timeout in ms, generous for slow machines. */
 const TIMEOUT = 3000;
 /** A text response has no defined end, so it counts as complete after this many ms of silence. */
-const SILENCE = 100;
+const SILENCE_MS = 100;
 const MAX_TEXT = 1024 * 1024;
 
 /** The node that a probe asks. */
-export interface Probed {
+export interface ProbeTarget {
   readonly node: NodeId;
   readonly env: ProgramEnv;
   readonly runOn: RunOn;
@@ -26,7 +26,7 @@ export interface Probed {
 }
 
 /** Returns the node's response. Rejects with the reason if the request fails or the response does not match. */
-export async function matchingAnswerTo(probe: Probe, probed: Probed): Promise<string> {
+export async function matchingAnswerTo(probe: Probe, probed: ProbeTarget): Promise<string> {
   const answer = await answerTo(probe, probed, probe.match);
   if (probe.match === undefined || patternOf(probe.match).test(answer)) return answer;
   throw new Error(
@@ -40,7 +40,7 @@ export function patternOf(match: string): RegExp {
 }
 
 /** Returns the node's response. A text response is read at least until it matches `awaited`. */
-export async function answerTo(probe: Probe, probed: Probed, awaited?: string): Promise<string> {
+export async function answerTo(probe: Probe, probed: ProbeTarget, awaited?: string): Promise<string> {
   const { http, body, command, send } = probe;
   const { node, env, runOn, templates, timeout = TIMEOUT } = probed;
   const about = env.describe?.(node);
@@ -93,7 +93,7 @@ function exchange(address: Address, text: string, awaited: RegExp, timeout: numb
       answer += chunk;
       clearTimeout(silence);
       if (answer.length > MAX_TEXT) finish();
-      else if (awaited.test(answer)) silence = setTimeout(finish, SILENCE);
+      else if (awaited.test(answer)) silence = setTimeout(finish, SILENCE_MS);
     });
     socket.on('error', finish).on('end', finish);
   });

@@ -1,6 +1,6 @@
 /** Applies a plan's SQL fields to a system: adds the SQL client, or changes the client of a built-in SQL system. */
 import type { Program, ProgramSystem } from '../../systems/program.ts';
-import { once } from '../../systems/programs/sql/database.ts';
+import { queryOnNewConnection } from '../../systems/programs/sql/database.ts';
 import { CONNECT_TIMEOUT } from '../../systems/programs/sql/servers.ts';
 import type { Dialect } from '../../systems/programs/sql/dialect.ts';
 import { mysql } from '../../systems/programs/sql/mysql/index.ts';
@@ -43,7 +43,7 @@ export function withPlanSql(system: ProgramSystem, { client, actions = {} }: Pro
     {
       ...base,
       ...(client?.operations && { operations: client.operations }),
-      settingsOf: (options) => changed(base.settingsOf(options), client ?? {}),
+      settingsOf: (options) => withClientFields(base.settingsOf(options), client ?? {}),
     },
     Object.fromEntries(sqlActions),
   );
@@ -53,11 +53,13 @@ export function withPlanSql(system: ProgramSystem, { client, actions = {} }: Pro
 export function sqlReadiness(client: ClientFields | undefined): Program['ready'] {
   const dialect = dialectOf(client);
   if (client === undefined || dialect === undefined) return undefined;
-  const { login } = changed(defaultClient(dialect).settingsOf({}), client);
+  const { login } = withClientFields(defaultClient(dialect).settingsOf({}), client);
   // The client creates a missing MySQL database later.
   const probe = dialect === mysql ? { ...login, database: '' } : login;
   return async (env, nodes) => {
-    await Promise.all(nodes.map((node) => once(dialect, env, node, probe, ['select 1'], CONNECT_TIMEOUT)));
+    await Promise.all(
+      nodes.map((node) => queryOnNewConnection(dialect, env, node, probe, ['select 1'], CONNECT_TIMEOUT)),
+    );
     return true;
   };
 }
@@ -78,7 +80,7 @@ function defaultClient(dialect: Dialect): SqlClient {
   return { dialect, settingsOf: () => settings };
 }
 
-function changed(settings: Settings, client: ClientFields): Settings {
+function withClientFields(settings: Settings, client: ClientFields): Settings {
   const { login } = settings;
   return {
     ...settings,

@@ -6,7 +6,7 @@ import type { PrintedStatus, ProgramEnv } from '../../systems/program.ts';
 import { elided } from '../words/text.ts';
 import { parsedJson } from './json-path.ts';
 import type { StatusFields } from './probe-fields.ts';
-import { answerTo, patternOf, type Probed } from './probes.ts';
+import { answerTo, patternOf, type ProbeTarget } from './probes.ts';
 
 type Field = 'role' | 'leads' | 'id' | 'term' | 'commit' | 'commitTerm' | 'commitHash' | 'group';
 
@@ -22,9 +22,9 @@ export interface StatusContext {
 }
 
 /** What a status depends on, apart from its node. */
-export type Reading = Pick<StatusContext, 'leaderRole' | 'kept'>;
+export type StatusSettings = Pick<StatusContext, 'leaderRole' | 'kept'>;
 
-export function contextOf(env: ProgramEnv, node: NodeId, reading: Reading): StatusContext {
+export function contextOf(env: ProgramEnv, node: NodeId, reading: StatusSettings): StatusContext {
   const hostsOf = (id: NodeId): readonly unknown[] => [id, env.reach(id, 0).host, env.describe?.(id).address];
   return {
     ...reading,
@@ -42,8 +42,8 @@ export function hasProbe({ http, command, send }: StatusFields): boolean {
 /** Rejects with the reason if the node does not respond or its response cannot be read. */
 export async function statusOf(
   fields: StatusFields,
-  probed: Probed,
-  reading: Reading,
+  probed: ProbeTarget,
+  reading: StatusSettings,
 ): Promise<ProgramStatus> {
   const answer = await answerTo(fields, probed, hasGroups(fields.match) ? fields.match : undefined);
   return statusIn(answer, fields, contextOf(probed.env, probed.node, reading));

@@ -1,5 +1,5 @@
 /** Expands `{word}` placeholders in strings. `{{word}}` yields a literal `{word}`. */
-const FILLING = /\{\{(\w+)\}\}|\{(\w+)\}/g;
+const PLACEHOLDER = /\{\{(\w+)\}\}|\{(\w+)\}/g;
 
 export type TemplateVars = { readonly [word: string]: string };
 
@@ -13,7 +13,7 @@ export function fillIn(
   fillings: TemplateVars,
   write = (value: string): string => value,
 ): string {
-  return text.replaceAll(FILLING, (whole, literal?: string, word?: string) => {
+  return text.replaceAll(PLACEHOLDER, (whole, literal?: string, word?: string) => {
     if (literal !== undefined) return `{${literal}}`;
     return word !== undefined && Object.hasOwn(fillings, word) ? write(fillings[word]!) : whole;
   });
@@ -21,5 +21,5 @@ export function fillIn(
 
 /** Returns the names of the placeholders in `text`. */
 export function wordsIn(text: string): readonly string[] {
-  return [...text.matchAll(FILLING)].flatMap(([, , word]) => word ?? []);
+  return [...text.matchAll(PLACEHOLDER)].flatMap(([, , word]) => word ?? []);
 }

@@ -9,7 +9,7 @@ import type { ProgramFields } from './fields.ts';
 
 /** The folder that contains Faultline's compiled code. */
 const OWN_FOLDER = dirname(dirname(dirname(fileURLToPath(import.meta.url)))) + sep;
-const FRAME = /^\s+at (?:async )?(?:.*?\()?((?:file:\/\/)?\/[^\n]+?):(\d+):\d+\)?$/gm;
+const STACK_FRAME = /^\s+at (?:async )?(?:.*?\()?((?:file:\/\/)?\/[^\n]+?):(\d+):\d+\)?$/gm;
 
 let earlierReport: ((error: unknown) => void) | undefined;
 
@@ -48,7 +48,7 @@ export function userError(subject: string, thrown: unknown): Error {
 }
 
 /** Like `userError`, for an error of unknown origin. Returns the error unchanged if Faultline's own code threw it. */
-export function attributed(subject: string | undefined, thrown: unknown): unknown {
+export function attributeError(subject: string | undefined, thrown: unknown): unknown {
   return subject === undefined || framesOf(thrown)[0]?.file.startsWith(OWN_FOLDER) === true
     ? thrown
     : userError(subject, thrown);
@@ -59,7 +59,7 @@ export function attributed(subject: string | undefined, thrown: unknown): unknow
  * `process.exit` in the user's code. Only for the sandbox process. Replaces the reporting of an earlier run.
  */
 export function catchUncaught(subject: string | undefined, onError: (error: unknown) => void): void {
-  const report = (error: unknown): void => onError(attributed(subject, error));
+  const report = (error: unknown): void => onError(attributeError(subject, error));
   if (earlierReport !== undefined)
     process.off('uncaughtException', earlierReport).off('unhandledRejection', earlierReport);
   earlierReport = report;
@@ -86,7 +86,7 @@ function isReported(thrown: unknown): thrown is Error {
 /** Parses the stack frames of an error, innermost first, without Node's internal frames. */
 function framesOf(thrown: unknown): readonly Frame[] {
   const stack = thrown instanceof Error ? (thrown.stack ?? '') : '';
-  return [...stack.matchAll(FRAME)].map(([, where, line]) => ({
+  return [...stack.matchAll(STACK_FRAME)].map(([, where, line]) => ({
     file: where!.startsWith('file:') ? fileURLToPath(where!) : where!,
     line: line!,
   }));

@@ -16,7 +16,7 @@ export interface WorkerAbilities {
   readonly programs?: string | undefined;
 }
 
-const ENDINGS = ['', '.js', '.mjs', '.ts'];
+const MODULE_EXTENSIONS = ['', '.js', '.mjs', '.ts'];
 
 /** Returns why the worker cannot serve the campaign, or undefined if it can. */
 export function whyUnfit(
@@ -47,7 +47,7 @@ function startsPrograms(host: string): boolean {
 /** Resolves a module path in the allowed folder. Returns undefined if it is missing or leads outside that folder. */
 function placeOf(path: string, modules: string): string | undefined {
   const root = realpathSync(modules);
-  const found = ENDINGS.map((ending) => resolve(root, path) + ending).find(existsSync);
+  const found = MODULE_EXTENSIONS.map((ending) => resolve(root, path) + ending).find(existsSync);
   return found !== undefined && realpathSync(found).startsWith(root + sep) ? resolve(root, path) : undefined;
 }
 

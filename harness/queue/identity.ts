@@ -13,13 +13,13 @@ import { version } from '../runner/environment.ts';
 const LEFT_OUT = /\.test\.|\.d\.[cm]?ts$|^(fixtures|testing|bench|node_modules)$/;
 const RELATIVE_IMPORT = /\b(?:from|import|require)\s*\(?\s*['"](\.\.?\/[^'"\n]*)['"]/g;
 /** Suffixes that a path given to `require` may omit. */
-const ENDINGS = ['', '.js', '.json', '/index.js'];
+const MODULE_SUFFIXES = ['', '.js', '.json', '/index.js'];
 
-let known: string | undefined;
+let cachedVersion: string | undefined;
 
 /** Returns the version with a code digest, such as `0.1.0 (3f2a9c41)`, to distinguish builds of one version. */
 export function programVersion(): string {
-  return (known ??= `${version()} (${digestOf(codeFolder())})`);
+  return (cachedVersion ??= `${version()} (${digestOf(codeFolder())})`);
 }
 
 /**
@@ -36,7 +36,9 @@ export function digestOf(path: string): string {
     const content = readFileSync(file);
     hash.update(relative(root, file).replaceAll(sep, '/')).update(content);
     for (const [, specifier] of content.toString().matchAll(RELATIVE_IMPORT)) {
-      const imported = ENDINGS.map((ending) => resolve(dirname(file), specifier!) + ending).find(isFile);
+      const imported = MODULE_SUFFIXES.map((ending) => resolve(dirname(file), specifier!) + ending).find(
+        isFile,
+      );
       if (imported !== undefined) files.add(imported);
     }
   }

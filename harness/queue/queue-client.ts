@@ -15,7 +15,7 @@ import { trialOf } from '../trial/index.ts';
 import { WorkerRegistry, pause } from './worker-registry.ts';
 import { QueueUnusable, reasonOf, type Server } from './redis.ts';
 import {
-  BATCH,
+  SEEDS_PER_BATCH,
   packedPlan,
   queueOf,
   type CampaignNotice,
@@ -36,7 +36,7 @@ export interface QueueClientOptions {
 }
 
 /** Polling interval for finished jobs, far shorter than a batch takes. */
-const LOOK_MS = 50;
+const POLL_INTERVAL_MS = 50;
 /** Interval at which to verify that a pending job still exists. */
 const ASK_MS = 5000;
 /** How long to retry adding a job while the server is full or busy. */
@@ -44,7 +44,7 @@ const FULL_MS = 15_000;
 
 type Answer = Result | Error | { readonly kind: 'aborted' };
 
-interface Out {
+interface OutstandingJob {
   readonly work: Work;
   readonly first: boolean;
   asked: number;
@@ -52,7 +52,7 @@ interface Out {
   readonly settle: (result: Answer) => void;
 }
 
-interface Waiting {
+interface WaitingSeed {
   readonly plan: Plan;
   readonly signal: AbortSignal;
   readonly done: (outcome: SeedOutcome) => void;
@@ -64,10 +64,10 @@ export class QueueClient implements SeedRunner {
   readonly #board: WorkerRegistry<WorkerNotice>;
   readonly #end = new AbortController();
   readonly #broken = new AbortController();
-  readonly #out = new Map<string, Out>();
+  readonly #out = new Map<string, OutstandingJob>();
   readonly #refused = new Set<string>();
   readonly #loops: readonly Promise<void>[];
-  #waiting: Waiting[] = [];
+  #waiting: WaitingSeed[] = [];
   #workers = 0;
   #cores = 0;
   #most = 0;
@@ -123,7 +123,7 @@ export class QueueClient implements SeedRunner {
 
   /** Has a worker record or shrink a plan. Returns the run folder, or undefined if none was produced. */
   async folder(kind: 'record' | 'shrink', plan: Plan, signal: AbortSignal): Promise<PackedRun | undefined> {
-    const request = this.#ask(`${kind}-${plan.name}-${plan.seed}`, { kind, plan: packedPlan(plan) }, true);
+    const request = this.#submit(`${kind}-${plan.name}-${plan.seed}`, { kind, plan: packedPlan(plan) }, true);
     const result = await unlessAborted(request, AbortSignal.any([signal, this.broken]));
     if (result instanceof Error) throw result;
     return result?.kind === 'run' ? result.run : undefined;
@@ -146,25 +146,25 @@ export class QueueClient implements SeedRunner {
   #send(): void {
     const waiting = this.#waiting;
     this.#waiting = [];
-    const size = trialOf(this.#options.campaign).cost === 'thread' ? BATCH : 1;
+    const size = trialOf(this.#options.campaign).cost === 'thread' ? SEEDS_PER_BATCH : 1;
     for (let at = 0; at < waiting.length; at += size) void this.#sendBatch(waiting.slice(at, at + size));
   }
 
-  async #sendBatch(batch: readonly Waiting[]): Promise<void> {
+  async #sendBatch(batch: readonly WaitingSeed[]): Promise<void> {
     const plans = batch.map(({ plan }) => packedPlan(plan));
     // Derive the id from the plans, so that a resumed campaign reuses a job that may already have finished.
     const id = createHash('sha256').update(plans.join()).digest('hex').slice(0, 16);
-    const answer = this.#ask(`seeds-${id}`, { kind: 'seeds', plans });
+    const answer = this.#submit(`seeds-${id}`, { kind: 'seeds', plans });
     const out = this.#out.get(`seeds-${id}`)!;
     // Withdraw an aborted batch of runs on processes, which would occupy a worker for many seconds and delay shrinking.
     if (trialOf(this.#options.campaign).cost === 'processes')
       batch[0]!.signal.addEventListener('abort', () => (out.isWithdrawn = true), { once: true });
     const result = await answer;
     for (const [at, { plan, signal, done }] of batch.entries())
-      if (!signal.aborted) done(this.#taken(plan, result, at));
+      if (!signal.aborted) done(this.#toOutcome(plan, result, at));
   }
 
-  #taken(plan: Plan, result: Answer, at: number): SeedOutcome {
+  #toOutcome(plan: Plan, result: Answer, at: number): SeedOutcome {
     if (result instanceof Error) return { kind: 'crashed', error: result.message };
     if (result.kind === 'aborted') return result;
     const one: SeedResult | undefined = result.kind === 'seeds' ? result.results[at] : undefined;
@@ -176,7 +176,7 @@ export class QueueClient implements SeedRunner {
     return run === undefined ? rest : { ...rest, folder: this.#options.onRun(plan, run) };
   }
 
-  #ask(id: string, work: Work, first = false): Promise<Answer> {
+  #submit(id: string, work: Work, first = false): Promise<Answer> {
     return new Promise((settle) => {
       this.#out.set(id, { work, first, settle, asked: performance.now() });
       void this.#add(id, work, first);
@@ -211,7 +211,7 @@ export class QueueClient implements SeedRunner {
       } catch (error) {
         if (!signal.aborted && !/LOADING|BUSY|Connection is closed/.test(String(error))) this.#break(error);
       }
-      await pause(LOOK_MS, signal);
+      await pause(POLL_INTERVAL_MS, signal);
     }
   }
 

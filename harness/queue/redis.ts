@@ -39,10 +39,10 @@ export interface ServerOptions {
 }
 
 /** Number of attempts for the first connection. Kept low, because the address may be mistyped. */
-const FIRST_TRIES = 3;
+const CONNECT_ATTEMPTS = 3;
 const CONNECT_MS = 5000;
 const FIRST_RESPONSE_MS = 20_000;
-const LONGEST_PAUSE_MS = 2000;
+const MAX_RETRY_DELAY_MS = 2000;
 
 /** Connects to the Redis server at `url`. Rejects with `QueueUnusable` if the server cannot be used. */
 export async function openServer(url: string, options: ServerOptions = {}): Promise<Server> {
@@ -58,8 +58,8 @@ export async function openServer(url: string, options: ServerOptions = {}): Prom
     disconnectTimeout: 200,
     maxRetriesPerRequest: null,
     retryStrategy: (times) => {
-      if (isOpen) return Math.min(LONGEST_PAUSE_MS, 100 * 2 ** times);
-      return times < FIRST_TRIES ? 200 * times : null;
+      if (isOpen) return Math.min(MAX_RETRY_DELAY_MS, 100 * 2 ** times);
+      return times < CONNECT_ATTEMPTS ? 200 * times : null;
     },
   });
   client.on('error', (error) => (lastError = error));
@@ -155,7 +155,7 @@ function shownUrl(url: string): string {
   return `${hostname}:${port || 6379}`;
 }
 
-const REASONS: readonly (readonly [pattern: RegExp, said: string])[] = [
+const ERROR_ADVICE: readonly (readonly [pattern: RegExp, said: string])[] = [
   [/ECONNREFUSED/, 'connection refused; check that the server is running and the port is correct'],
   [/ENOTFOUND|EAI_AGAIN/, 'unknown host name'],
   [/ETIMEDOUT|EHOSTUNREACH|ENETUNREACH/, 'unreachable; a firewall may be blocking the connection'],
@@ -187,7 +187,7 @@ const REASONS: readonly (readonly [pattern: RegExp, said: string])[] = [
 export function reasonOf(error: unknown, shown: string): string {
   const { message = String(error), code = '' } = error as { message?: string; code?: string };
   const text = `${code} ${message}`;
-  const said = REASONS.find(([pattern]) => pattern.test(text))?.[1];
+  const said = ERROR_ADVICE.find(([pattern]) => pattern.test(text))?.[1];
   return `Redis at ${shown}: ${said === undefined ? message : `${said} (${message})`}`;
 }
 

@@ -5,7 +5,7 @@ import type { Plan } from '../plan/index.ts';
 import type { PackedFolder } from './packed-folder.ts';
 
 /** Seeds per batch: enough to amortize the round trip, and few enough to keep the wait for the last batch short. */
-export const BATCH = 4;
+export const SEEDS_PER_BATCH = 4;
 
 /** Campaign description that workers read before taking its jobs. */
 export interface CampaignNotice {
@@ -59,14 +59,14 @@ export type Result =
   | { readonly kind: 'run'; readonly run: PackedRun | undefined };
 
 /** Placeholder for an unlimited rate, since JSON cannot represent `Infinity`. */
-const UNLIMITED = 'Infinity of a plan';
+const UNLIMITED_RATE = 'Infinity of a plan';
 
 export function packedPlan(plan: Plan): string {
-  return JSON.stringify(plan, (_, value: unknown) => (value === Infinity ? UNLIMITED : value));
+  return JSON.stringify(plan, (_, value: unknown) => (value === Infinity ? UNLIMITED_RATE : value));
 }
 
 export function unpackedPlan(text: string): Plan {
-  return JSON.parse(text, (_, value: unknown) => (value === UNLIMITED ? Infinity : value)) as Plan;
+  return JSON.parse(text, (_, value: unknown) => (value === UNLIMITED_RATE ? Infinity : value)) as Plan;
 }
 
 /** Returns the plan with every path below the folder `from` moved below the folder `to`. */

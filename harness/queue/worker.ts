@@ -23,7 +23,7 @@ import makeRunFolder, { type FolderTask } from './folder-worker.ts';
 import { packFolder } from './packed-folder.ts';
 import { QueueUnusable, type Server } from './redis.ts';
 import {
-  BATCH,
+  SEEDS_PER_BATCH,
   movedPlan,
   packedPlan,
   queueOf,
@@ -63,7 +63,7 @@ const STALLED_MS = 3000;
 /** Maximum number of times that a batch is reassigned after losing its worker. */
 const MAX_STALLED = 5;
 
-interface Served {
+interface ServedCampaign {
   readonly campaign: CampaignNotice;
   readonly worker: BullWorker<Work, Result>;
   readonly threads: Threads;
@@ -78,7 +78,7 @@ export async function work(options: WorkerOptions): Promise<void> {
   setMaxListeners(0, giveUp);
   const campaigns = new WorkerRegistry<CampaignNotice>(server.client, 'campaigns');
   const notices = new WorkerRegistry<WorkerNotice>(server.client, 'workers');
-  const served = new Map<string, Served>();
+  const served = new Map<string, ServedCampaign>();
   const refuses: Record<string, string> = {};
   const here = new AbortController();
   const notice = (): WorkerNotice => ({ name, cores: threads, serves: [...served.keys()], refuses });
@@ -113,7 +113,7 @@ export async function work(options: WorkerOptions): Promise<void> {
   await unlessAborted(posted, server.lost);
   if (server.lost.aborted) throw server.lost.reason as QueueUnusable;
 
-  function serve(campaign: CampaignNotice): Served {
+  function serve(campaign: CampaignNotice): ServedCampaign {
     const { limit, fallback, project } = campaign;
     const isCheap = trialOf(campaign).cost === 'thread';
     // Run a JavaScript system on real processes one seed at a time, because concurrent runs would disturb the timing.
@@ -143,7 +143,7 @@ export async function work(options: WorkerOptions): Promise<void> {
         name,
         // A batch is held until its slowest seed ends, so a worker takes twice as many seeds as it has threads, and one
         // more batch to cover the round trip to Redis.
-        concurrency: isCheap ? Math.ceil((2 * threads) / BATCH) + 1 : jobs,
+        concurrency: isCheap ? Math.ceil((2 * threads) / SEEDS_PER_BATCH) + 1 : jobs,
         lockDuration: LOCK_MS,
         stalledInterval: STALLED_MS,
         maxStalledCount: MAX_STALLED,
@@ -153,7 +153,7 @@ export async function work(options: WorkerOptions): Promise<void> {
     return { campaign, worker, threads: pool };
   }
 
-  async function leave({ worker, threads: pool }: Served): Promise<void> {
+  async function leave({ worker, threads: pool }: ServedCampaign): Promise<void> {
     await unlessAborted(worker.close(server.lost.aborted), server.lost).catch(() => undefined);
     await pool.close();
   }

@@ -2,14 +2,14 @@
 import { composeVerdicts } from '../../checkers/types.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
-type Seen = Pick<NonNullable<RunVerdict['seen']>, 'checker' | 'index' | 'description'>;
+type OnlineViolation = Pick<NonNullable<RunVerdict['seen']>, 'checker' | 'index' | 'description'>;
 
 /**
  * Adds an `unknown` check result if the full check does not confirm a violation found online. One of the two checkers
  * is then wrong, so nothing is proven.
  */
 export function confirming<T extends Pick<RunVerdict, 'verdict' | 'checks'>>(
-  seen: Seen | undefined,
+  seen: OnlineViolation | undefined,
   judged: T,
 ): T {
   const whole = judged.checks.find(({ checker }) => checker === seen?.checker);

@@ -17,7 +17,7 @@ export type ToContainer =
 export type FromContainer = { readonly message: unknown } | { readonly end: SandboxEnd };
 
 /** Variables that name files of this machine, which the container's image does not have. */
-const OF_MACHINE = /^(PATH|HOME|SHELL|LANG|LC_\w+|LD_\w+|DYLD_\w+|NODE_PATH)$/;
+const MACHINE_VARIABLES = /^(PATH|HOME|SHELL|LANG|LC_\w+|LD_\w+|DYLD_\w+|NODE_PATH)$/;
 
 export function startContainedSandbox(container: OuterContainer, start: SandboxStartRequest): SandboxProcess {
   const main = fileURLToPath(builtModule(import.meta.url, 'container-main'));
@@ -33,7 +33,7 @@ export function startContainedSandbox(container: OuterContainer, start: SandboxS
     else channel.emit('message', given.message);
   });
   const variables = Object.entries(start.env).filter(
-    ([name]) => name !== 'TMPDIR' && (container.files === 'machine' || !OF_MACHINE.test(name)),
+    ([name]) => name !== 'TMPDIR' && (container.files === 'machine' || !MACHINE_VARIABLES.test(name)),
   );
   post({ start: { ...start, env: Object.fromEntries(variables) }, cwd: process.cwd() });
   const exit = new Promise<string>((resolve) => {

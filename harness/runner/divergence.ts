@@ -17,7 +17,7 @@ export interface Divergence {
 }
 
 /** Number of context lines kept before the first difference. */
-const CONTEXT = 5;
+const CONTEXT_LINES = 5;
 
 /** Compares two trace files line by line. Returns undefined if they are equal. */
 export async function firstDivergence(one: string, two: string): Promise<Divergence | undefined> {
@@ -29,7 +29,7 @@ export async function firstDivergence(one: string, two: string): Promise<Diverge
       if (first !== second) return { line, first, second, before };
       if (first === undefined) return undefined;
       before.push(first);
-      if (before.length > CONTEXT) before.shift();
+      if (before.length > CONTEXT_LINES) before.shift();
     }
   } finally {
     await Promise.all([a.return?.(), b.return?.()]);

@@ -28,7 +28,7 @@ export type RunEvent =
   | { readonly kind: 'up'; readonly ms: number }
   | { readonly kind: 'first-op'; readonly ms: number }
   /** Statistics for the last second of load. `ms` is the time since the run started. */
-  | { readonly kind: 'second'; readonly second: Second; readonly ms: number }
+  | { readonly kind: 'second'; readonly second: SecondStats; readonly ms: number }
   /** A nemesis history entry: the invocation or completion of a fault's start or stop. */
   | { readonly kind: 'fault'; readonly op: Op }
   | { readonly kind: 'host'; readonly event: HostEvent; readonly ms: number }
@@ -69,7 +69,7 @@ export type RunEvent =
   | { readonly kind: 'judged'; readonly verdict: RunVerdict; readonly folder: string };
 
 /** Operations completed during one second of the run. */
-export interface Second {
+export interface SecondStats {
   readonly ok: number;
   readonly fail: number;
   readonly info: number;

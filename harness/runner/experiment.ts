@@ -34,7 +34,7 @@ import { GeneratedSource } from './generated-source.ts';
 import { ScriptedSource } from './listed-source.ts';
 import type { Live, RunHandle } from './live.ts';
 import { Load } from './load.ts';
-import { Seconds } from './seconds.ts';
+import { PerSecondStats } from './seconds.ts';
 import { seedOf } from './seeds.ts';
 import { randomOf, subSeed, type Random } from '../../nemesis/random.ts';
 import {
@@ -71,7 +71,7 @@ export interface ExperimentOptions {
   readonly onFailure?: ((error: unknown) => void) | undefined;
 }
 
-interface Reporting {
+interface EventReporter {
   readonly onEvent: (event: RunEvent) => void;
 }
 
@@ -92,7 +92,7 @@ export async function experiment(
   const { host, timeline, history } = stage;
   const { signal, live, onEvent = ignore } = options;
   const ms = (): number => timeline.now();
-  const seconds = options.onEvent && new Seconds();
+  const seconds = options.onEvent && new PerSecondStats();
   const replies = new Occurrences();
   const { load, writes, succeeded } = makeLoad(
     plan,
@@ -183,7 +183,7 @@ function injectFaults(
     onEvent,
     live,
     schedule = plan.schedule && inLanes(plan.schedule),
-  }: ExperimentOptions & Reporting,
+  }: ExperimentOptions & EventReporter,
   { replies, clients }: Pick<Setting, 'replies' | 'clients'>,
   onHand: (hand: ManualFaults) => void,
 ): Promise<readonly RecordedFault[]> {
@@ -223,7 +223,7 @@ function handleOn(
   load: Load,
   hand: () => ManualFaults | undefined,
   early: AbortController,
-  onEvent: Reporting['onEvent'],
+  onEvent: EventReporter['onEvent'],
 ): RunHandle {
   const note = (f: string): void => void history.record({ process: 'runner', type: 'info', f });
   const tell = (paused: boolean): void => onEvent({ kind: 'workload', paused, ms: timeline.now() });
@@ -273,13 +273,13 @@ function awaitsAppends({ checks, isolation = 'strict-serializable' }: Plan): boo
 function makeLoad(
   plan: Plan,
   { system, workload: asked, host, timeline, history, statements }: RunContext,
-  seconds: Seconds | undefined,
+  seconds: PerSecondStats | undefined,
   replies: Occurrences,
   onFirst: () => void,
   onFailure: ExperimentOptions['onFailure'],
 ): { readonly load: Load; readonly writes: Writes; readonly succeeded: ReadonlySet<string> } {
   const { clients, rate, opTimeout, keys, operations, burst } = plan.workload;
-  const workload = wordedFor(system, asked, keys);
+  const workload = adaptWorkload(system, asked, keys);
   const clientSeed = seedOf(plan, 'workload', CLIENTS);
   const branching = branchingOf(plan.branches, () => timeline.now());
   const drawn = workload.generator(plan.workload, randomOf(seedOf(plan, 'workload', 'workload'), branching));
@@ -324,7 +324,7 @@ function makeLoad(
 }
 
 /** Adapts the workload to use transactions if the system's client lacks an operation that the workload needs. */
-function wordedFor({ operations }: SystemTraits, workload: Workload, keys: number): Workload {
+function adaptWorkload({ operations }: SystemTraits, workload: Workload, keys: number): Workload {
   const isOffered = workload.needs.every((word) => operations.includes(word));
   return isOffered ? workload : { ...workload, ...workload.inTransactions?.({ keys }) };
 }

@@ -13,7 +13,7 @@ const MAX_DRAWS = 200;
 const MAX_DECLINED = 8;
 const MAX_PAUSE_MS = 1000;
 /** The functions other than `get` and `read` that change no data. */
-const OBSERVERS = [
+const READ_ONLY_FUNCTIONS = [
   'open',
   'poll',
   'poll-all',
@@ -28,8 +28,8 @@ const OBSERVERS = [
   'tick',
 ];
 /** The writes that a working system accepts in any state. It may decline others, such as a `cas` or an `acquire`. */
-const UNCONDITIONAL = ['put', 'write', 'add', 'append', 'txn', 'enqueue', 'send', 'generate', 'draw'];
-const SKIPPED: Completion = { type: 'fail', error: 'not sent' };
+const UNCONDITIONAL_WRITES = ['put', 'write', 'add', 'append', 'txn', 'enqueue', 'send', 'generate', 'draw'];
+const NOT_SENT: Completion = { type: 'fail', error: 'not sent' };
 
 /** The source of the final write. */
 export interface Writes {
@@ -75,7 +75,8 @@ export async function finalWrite(options: FinalWriteOptions): Promise<FinalWrite
       if (completion === undefined) continue;
       generator.completed?.(invocation, completion);
       if (completion.type === 'ok') return { invocation, completion, attempts };
-      if (completion.type === 'fail' && !UNCONDITIONAL.includes(invocation.f)) declined.add(invocation.f);
+      if (completion.type === 'fail' && !UNCONDITIONAL_WRITES.includes(invocation.f))
+        declined.add(invocation.f);
       else failures.set(invocation.f, { invocation, completion });
     }
     for (const f of declined) failures.delete(f);
@@ -94,9 +95,9 @@ function nextWrite(
 ): Invocation | undefined {
   for (let draw = 0; draw < MAX_DRAWS; draw++) {
     const invocation = generator.next(process);
-    if (functions.has(invocation.f) && !OBSERVERS.includes(invocation.f) && !isRead(invocation))
+    if (functions.has(invocation.f) && !READ_ONLY_FUNCTIONS.includes(invocation.f) && !isRead(invocation))
       return invocation;
-    generator.completed?.(invocation, SKIPPED);
+    generator.completed?.(invocation, NOT_SENT);
   }
   return undefined;
 }

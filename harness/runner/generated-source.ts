@@ -11,15 +11,15 @@ import type { Random } from '../../nemesis/random.ts';
 import type { Generator } from '../../workloads/types.ts';
 import type { Burst } from '../plan/plan.ts';
 import { BurstClock } from './bursts.ts';
-import type { Idle, Next, Source } from './source.ts';
+import type { IdleClient, NextOperation, OperationSource } from './source.ts';
 
 const MAX_LAG_MS = 100;
 /** Size of a batch of operations whose start times are scattered over the batch's interval. */
-const SCATTERED = 4;
+const SCATTER_BATCH = 4;
 /** Number of possible start times in each operation's share of that interval. */
-const PLACES = 1000;
+const SCATTER_POSITIONS = 1000;
 
-export class GeneratedSource implements Source {
+export class GeneratedSource implements OperationSource {
   readonly #generator: Generator;
   readonly #rate: number;
   /** Due time of operation 0, in ms. Advances when operations are skipped. */
@@ -42,10 +42,10 @@ export class GeneratedSource implements Source {
     this.#scatter = scatter;
   }
 
-  next(time: number, idle: readonly Idle[]): Next {
+  next(time: number, idle: readonly IdleClient[]): NextOperation {
     if (this.#rate !== Infinity) {
       const now = this.#bursts?.at(time) ?? time;
-      const due = this.#origin + (this.#place() * 1000) / this.#rate;
+      const due = this.#origin + (this.#nextDueTime() * 1000) / this.#rate;
       if (due > now) return { wait: this.#bursts?.wait(time, due - now) ?? due - now };
       if (now - due > MAX_LAG_MS) this.#origin += now - due - MAX_LAG_MS;
     }
@@ -57,14 +57,14 @@ export class GeneratedSource implements Source {
   }
 
   /** Returns the due time of the next operation, in units of 1 / rate. */
-  #place(): number {
+  #nextDueTime(): number {
     const scatter = this.#scatter;
     if (scatter === undefined) return this.#started;
     if (this.#places.length === 0)
-      this.#places = Array.from({ length: SCATTERED }, () => scatter.int(SCATTERED * PLACES)).sort(
-        (a, b) => b - a,
-      );
-    return this.#started - (SCATTERED - this.#places.length) + this.#places.at(-1)! / PLACES;
+      this.#places = Array.from({ length: SCATTER_BATCH }, () =>
+        scatter.int(SCATTER_BATCH * SCATTER_POSITIONS),
+      ).sort((a, b) => b - a);
+    return this.#started - (SCATTER_BATCH - this.#places.length) + this.#places.at(-1)! / SCATTER_POSITIONS;
   }
 
   completed(invocation: Invocation, completion: Completion): void {

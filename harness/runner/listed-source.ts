@@ -5,29 +5,33 @@
 import type { Completion, Invocation } from '../../systems/contract.ts';
 import type { Generator } from '../../workloads/types.ts';
 import type { PlanOperation } from '../plan/index.ts';
-import type { Idle, Next, Source } from './source.ts';
+import type { IdleClient, NextOperation, OperationSource } from './source.ts';
 
-type Settling = Pick<Generator, 'completed' | 'isSettled'>;
+type CompletionListener = Pick<Generator, 'completed' | 'isSettled'>;
 
-export class ScriptedSource implements Source {
+export class ScriptedSource implements OperationSource {
   /** Operations not yet invoked, sorted by time. Ties keep the plan's order. */
-  readonly #left: PlanOperation[];
+  readonly #remaining: PlanOperation[];
   readonly #final: readonly Invocation[];
-  readonly #settling: Settling;
+  readonly #settling: CompletionListener;
 
   /** `settling` tracks acknowledged operations to decide whether a final read is complete. */
-  constructor(operations: readonly PlanOperation[], final: readonly Invocation[], settling: Settling = {}) {
-    this.#left = [...operations].sort((a, b) => a.at - b.at);
+  constructor(
+    operations: readonly PlanOperation[],
+    final: readonly Invocation[],
+    settling: CompletionListener = {},
+  ) {
+    this.#remaining = [...operations].sort((a, b) => a.at - b.at);
     this.#final = final;
     this.#settling = settling;
   }
 
-  next(now: number, idle: readonly Idle[]): Next | undefined {
-    for (const [index, { at, client, f, key, value }] of this.#left.entries()) {
+  next(now: number, idle: readonly IdleClient[]): NextOperation | undefined {
+    for (const [index, { at, client, f, key, value }] of this.#remaining.entries()) {
       if (at > now) return { wait: at - now };
       const by = idle.findIndex((one) => one.client === client);
       if (by < 0) continue;
-      this.#left.splice(index, 1);
+      this.#remaining.splice(index, 1);
       return {
         invocation: { f, ...(key !== undefined && { key }), ...(value !== undefined && { value }) },
         by,

@@ -12,7 +12,7 @@ import { ScriptedSource } from './listed-source.ts';
 import { Load } from './load.ts';
 import { RealTime } from './real-time.ts';
 import { randomOf } from '../../nemesis/random.ts';
-import type { Source } from './source.ts';
+import type { OperationSource } from './source.ts';
 
 // These tests use fake timers, so ten seconds are exact and pass instantly.
 let folder: string;
@@ -38,7 +38,7 @@ type Behaviour = (invocation: Invocation, done: (completion: Completion) => void
 
 function loadOf(
   behaviour: Behaviour,
-  options: { clients?: number; rate?: number; opTimeout?: number; source?: Source } = {},
+  options: { clients?: number; rate?: number; opTimeout?: number; source?: OperationSource } = {},
 ): Load {
   let nth = 0;
   const client: Client = {

@@ -17,15 +17,15 @@ import type {
 import { isProgram } from '../../systems/program.ts';
 import { objectTyper } from '../../workloads/object-type.ts';
 import type { Workload } from '../../workloads/types.ts';
-import { extended } from '../../history/extended.ts';
+import { extendObject } from '../../history/extended.ts';
 import type { Recorder } from '../../history/recorder.ts';
 import { ClientHolds } from './client-holds.ts';
-import type { Next, Source } from './source.ts';
+import type { NextOperation, OperationSource } from './source.ts';
 import type { Timeline } from '../hosts/timeline.ts';
 import type { Op } from '../../history/op.ts';
 
 /** Maximum number of consecutive dispatches before yielding to the event loop. */
-const BURST = 256;
+const MAX_BURST = 256;
 /** How long after its timeout an operation that a client has not completed is recorded as `info`, ms. */
 const GRACE_MS = 1000;
 /** The longest pause before an incomplete final read is repeated. */
@@ -36,7 +36,7 @@ export interface LoadOptions {
   readonly system: SystemTraits;
   readonly config: SystemConfig;
   readonly workload: Workload;
-  readonly source: Source;
+  readonly source: OperationSource;
   readonly clients: number;
   /** Operation timeout in ms. */
   readonly opTimeout: number;
@@ -64,10 +64,10 @@ interface Worker {
   process: number;
   connection: Client;
   /** The operation in progress, or undefined if the worker is idle. */
-  current: Pending | undefined;
+  current: PendingOperation | undefined;
 }
 
-interface Pending {
+interface PendingOperation {
   readonly invocation: Invocation;
   /** The invocation as the client received it. */
   readonly request: Invocation;
@@ -85,7 +85,7 @@ export class Load {
   readonly #workers: Worker[];
   #idle: Worker[];
   /** Idle workers that a fault has suspended. */
-  #held: Worker[] = [];
+  #suspendedWorkers: Worker[] = [];
   #nextProcess: number;
   #phase: Phase = 'idle';
   #pumping = false;
@@ -207,14 +207,14 @@ export class Load {
       };
       this.#cancelGuard();
       this.#cancelGuard = timeline.after(2 * opTimeout + GRACE_MS, () =>
-        operations.forEach((_, index) => this.#guarded(() => complete(index, NO_ANSWER))),
+        operations.forEach((_, index) => this.#runGuarded(() => complete(index, NO_ANSWER))),
       );
       for (const [index, { client, invocation }] of operations.entries())
-        this.#guarded(() =>
+        this.#runGuarded(() =>
           this.#workers[client]!.connection.invoke(
-            this.#typed(workload.toClient(invocation)),
+            this.#withObjectType(workload.toClient(invocation)),
             opTimeout,
-            (answer) => this.#guarded(() => complete(index, answer)),
+            (answer) => this.#runGuarded(() => complete(index, answer)),
           ),
         );
       settle();
@@ -244,7 +244,7 @@ export class Load {
     onFailure(error);
   }
 
-  #guarded(work: () => void): void {
+  #runGuarded(work: () => void): void {
     try {
       work();
     } catch (error) {
@@ -253,9 +253,9 @@ export class Load {
   }
 
   /** Adds the type of the object to an invocation for an external program. */
-  #typed(invocation: Invocation): Invocation {
+  #withObjectType(invocation: Invocation): Invocation {
     const object = this.#objectOf?.(invocation);
-    return object === undefined ? invocation : extended(invocation, { object });
+    return object === undefined ? invocation : extendObject(invocation, { object });
   }
 
   /** Continues as a new process, because an operation of the old one may still take effect. */
@@ -287,7 +287,7 @@ export class Load {
   }
 
   #dispatchDue(): void {
-    let burst = BURST;
+    let burst = MAX_BURST;
     while (this.#idle.length > 0) {
       const next = this.#next();
       if (next === undefined) break;
@@ -304,7 +304,7 @@ export class Load {
   readonly #pumpLater = (): void => this.#pump();
 
   /** Returns the operation that is due now. If there is none, a timer or the next completion resumes dispatching. */
-  #next(): Extract<Next, { by: number }> | undefined {
+  #next(): Extract<NextOperation, { by: number }> | undefined {
     if (this.#phase === 'final') {
       const invocation = this.#final.shift();
       return invocation && { invocation, by: this.#idle.length - 1 };
@@ -324,9 +324,15 @@ export class Load {
     const { index } = history.record({ process, type: 'invoke', f, key, value, node: asked });
     if (!this.holds.isEmpty) this.holds.countInvocation(worker.client);
     const translated = workload.toClient(invocation);
-    const pending: Pending = { invocation, index, request: translated, startedAt: timeline.now(), retry };
+    const pending: PendingOperation = {
+      invocation,
+      index,
+      request: translated,
+      startedAt: timeline.now(),
+      retry,
+    };
     worker.current = pending;
-    const typed = this.#typed(translated);
+    const typed = this.#withObjectType(translated);
     const request = retry
       ? { ...typed, ...(asked !== undefined && { node: asked }), final: true as const }
       : typed;
@@ -337,7 +343,7 @@ export class Load {
     });
   }
 
-  #receive(worker: Worker, pending: Pending, answer: Completion): void {
+  #receive(worker: Worker, pending: PendingOperation, answer: Completion): void {
     if (worker.current !== pending) return; // the operation already timed out, or the load was closed
     try {
       this.#complete(worker, pending, answer);
@@ -346,7 +352,11 @@ export class Load {
     }
   }
 
-  #complete(worker: Worker, { invocation, index, request, startedAt }: Pending, answer: Completion): void {
+  #complete(
+    worker: Worker,
+    { invocation, index, request, startedAt }: PendingOperation,
+    answer: Completion,
+  ): void {
     const { history, timeline, workload, onCompletion, source } = this.#options;
     const completion = workload.fromClient(invocation, answer);
     const latency = timeline.now() - startedAt;
@@ -394,14 +404,14 @@ export class Load {
   }
 
   #release(worker: Worker): void {
-    if (!this.holds.isEmpty && this.holds.isHeld(worker.client)) this.#held.push(worker);
+    if (!this.holds.isEmpty && this.holds.isHeld(worker.client)) this.#suspendedWorkers.push(worker);
     else this.#idle.push(worker);
     this.#pump();
   }
 
   #applyHolds(): void {
-    const free = [...this.#held, ...this.#idle];
-    this.#held = free.filter(({ client }) => this.holds.isHeld(client));
+    const free = [...this.#suspendedWorkers, ...this.#idle];
+    this.#suspendedWorkers = free.filter(({ client }) => this.holds.isHeld(client));
     this.#idle = free.filter(({ client }) => !this.holds.isHeld(client));
     this.#pump();
   }

@@ -13,7 +13,12 @@ import { HistoryWriter } from '../../history/writer.ts';
 import { hostEntry } from './experiment.ts';
 import type { Ending, RunOptions } from './running.ts';
 import { seedOf } from './seeds.ts';
-import { virtually, watched, type SimulationEnding, type SimulationOptions } from './simulation.ts';
+import {
+  virtually,
+  createCheckedRecorder,
+  type SimulationEnding,
+  type SimulationOptions,
+} from './simulation.ts';
 import { stdioOptions, type StdioListeners } from './stdio-options.ts';
 
 interface LockstepOptions extends Omit<SimulationOptions, 'onLog' | 'onFate' | 'trace' | 'onOver'> {
@@ -32,7 +37,7 @@ async function inLockstep(
   const workload = await workloadNamed(plan.workload);
   const lockstep = new Lockstep();
   const { timeline } = lockstep;
-  const { history, ...watching } = watched(plan, { system, workload, timeline }, options);
+  const { history, ...watching } = createCheckedRecorder(plan, { system, workload, timeline }, options);
   const ms = (): number => timeline.now();
   const host = await startStdioHost({
     ...stdioOptions(plan),

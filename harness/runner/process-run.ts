@@ -9,7 +9,7 @@ import { prepareSystem, SetupError } from '../hosts/prepare.ts';
 import { executionOf } from '../hosts/execution.ts';
 import { hosts } from '../hosts/registry.ts';
 import { systemOf } from '../programs/system-of.ts';
-import { attributed, catchUncaught, userCodeOf } from '../programs/user-code.ts';
+import { attributeError, catchUncaught, userCodeOf } from '../programs/user-code.ts';
 import { nodeNames, workloadNamed, type Plan } from '../plan/index.ts';
 import { writeFileOperations } from '../store/file-operations.ts';
 import type { RunFolder } from '../store/run-folder.ts';
@@ -157,7 +157,7 @@ export async function realRun(
       const happened = await experiment(
         plan,
         { system, workload, host, timeline, history, statements },
-        { signal, onEvent, schedule, live, onFailure: (error) => fail(attributed(userCode, error)) },
+        { signal, onEvent, schedule, live, onFailure: (error) => fail(attributeError(userCode, error)) },
       );
       // In virtual time the machine's load has no effect, and recording the load would make every history different.
       if (!isVirtual) history.record(machine());

@@ -14,7 +14,7 @@ import { planJudgeOptions } from '../judge/plan-options.ts';
 import { confirming } from './confirm.ts';
 import { simulation } from './simulation.ts';
 
-export interface Simulated extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
+export interface SimulationResult extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
   readonly history: readonly Op[];
   /** The faults that were injected. */
   readonly schedule: readonly RecordedFault[];
@@ -43,7 +43,7 @@ export interface SimulateOptions {
 }
 
 /** Simulates and checks a run. The plan, its seeds and `schedule` determine everything except the checking time. */
-export async function simulate(plan: Plan, options: SimulateOptions = {}): Promise<Simulated> {
+export async function simulate(plan: Plan, options: SimulateOptions = {}): Promise<SimulationResult> {
   const {
     watched = true,
     measured = true,

@@ -32,7 +32,7 @@ export interface RunOutcome {
 }
 
 /** Returns the execution phase of a run, which is loaded lazily. */
-async function driverOf(start: HostStart): Promise<Running> {
+async function executorOf(start: HostStart): Promise<Running> {
   switch (start.driver) {
     case 'simulation':
       return (await import('./simulated-run.ts')).onSimulation;
@@ -116,7 +116,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   return { folder: folder.path, verdict };
 }
 
-interface Recorded {
+interface RecordedRun {
   readonly folder: RunFolder;
   readonly started: Date;
   readonly programs: readonly ProgramVersion[];
@@ -124,7 +124,7 @@ interface Recorded {
 }
 
 /** Runs a plan without checking its history. */
-export async function recordPlan(plan: Plan, options: RunOptions): Promise<Recorded> {
+export async function recordPlan(plan: Plan, options: RunOptions): Promise<RecordedRun> {
   const started = new Date();
   const folder = createRunFolder(options.out, plan.name, plan.seed, started, options.isLatest);
   const { name } = plan.system;
@@ -136,7 +136,7 @@ export async function recordPlan(plan: Plan, options: RunOptions): Promise<Recor
   recordProject(plan, folder.path);
   const nodes = nodeNames(plan);
   options.onEvent({ kind: 'started', plan, nodes, folder: folder.path });
-  const driver = await driverOf(hosts[plan.host].start);
+  const driver = await executorOf(hosts[plan.host].start);
   const running = plan.fromCopy === true ? (await import('./from-copy.ts')).fromCopy(driver) : driver;
   const programs: ProgramVersion[] = [];
   const onEvent: RunOptions['onEvent'] = (event) => {

@@ -2,7 +2,7 @@
 import type { SystemTraits } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
 import { resetRunState } from '../../systems/programs/kit/run-state.ts';
-import { securing } from '../hosts/attached/access.ts';
+import { withCredentials } from '../hosts/attached/access.ts';
 import { redactorOf } from '../hosts/attached/secrets.ts';
 import { portResolver } from '../programs/client-ports.ts';
 import { diskPlanOf, momentsIn } from '../hosts/program/disk/disk-plan.ts';
@@ -73,7 +73,7 @@ async function startHost(
     user,
     copy,
     planFolder: (described ?? extension)?.folder,
-    secure: securing({ folder: '/', ...(described ?? extension) }),
+    secure: withCredentials({ folder: '/', ...(described ?? extension) }),
     moments: momentsIn([...plan.nemesis, ...(plan.schedule ?? [])]),
     disks: diskPlanOf([...plan.nemesis, ...(plan.schedule ?? []), ...schedule], plan.traceFiles),
   });

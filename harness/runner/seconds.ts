@@ -1,22 +1,22 @@
 /** Collects per-second completion counts and latencies during a run. */
 import { Latencies } from '../../checkers/run/latencies.ts';
 import type { Completion } from '../../systems/contract.ts';
-import type { Second } from './events.ts';
+import type { SecondStats } from './events.ts';
 import type { Timeline } from '../hosts/timeline.ts';
 
-export class Seconds {
+export class PerSecondStats {
   /** Latencies in µs. */
   #latencies = new Latencies();
   #counts = { ok: 0, fail: 0, info: 0 };
   #stop: () => void = () => {};
 
   /** Calls `onSecond` once a second from now on. */
-  start(timeline: Timeline, onSecond: (second: Second) => void): void {
+  start(timeline: Timeline, onSecond: (second: SecondStats) => void): void {
     const from = timeline.now();
     let count = 0;
     const next = (): void => {
       this.#stop = timeline.after(from + ++count * 1000 - timeline.now(), () => {
-        onSecond(this.#take());
+        onSecond(this.#takeSecond());
         next();
       });
     };
@@ -32,11 +32,11 @@ export class Seconds {
     this.#stop();
   }
 
-  #take(): Second {
+  #takeSecond(): SecondStats {
     const { ok, fail, info } = this.#counts;
     const some = ok + fail + info > 0;
     const [p50, p99] = this.#latencies.percentiles([50, 99]).map((us) => (some ? us / 1000 : undefined));
-    const second: Second = { ok, fail, info, p50, p99 };
+    const second: SecondStats = { ok, fail, info, p50, p99 };
     this.#latencies = new Latencies();
     this.#counts = { ok: 0, fail: 0, info: 0 };
     return second;

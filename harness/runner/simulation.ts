@@ -78,7 +78,7 @@ export async function simulation(plan: Plan, options: SimulationOptions): Promis
     ...(trace && { trace }),
   });
   const { timeline } = host;
-  const { history, ...watching } = watched(plan, { system, workload, timeline }, options);
+  const { history, ...watching } = createCheckedRecorder(plan, { system, workload, timeline }, options);
   host.start();
   const ending = await virtually(
     plan,
@@ -93,17 +93,17 @@ export async function simulation(plan: Plan, options: SimulationOptions): Promis
 }
 
 /** State of online checking. `signal` also aborts at the first violation if the plan says to stop. */
-export interface Watching {
+export interface OnlineCheckState {
   readonly signal: AbortSignal;
   readonly seen: () => FoundViolation | undefined;
 }
 
 /** Creates the recorder for a run in virtual time, with online checks if they are enabled. */
-export function watched(
+export function createCheckedRecorder(
   plan: Plan,
   { system, workload, timeline }: Omit<RunContext, 'host' | 'history'>,
   options: Pick<SimulationOptions, 'recorder' | 'watched' | 'signal' | 'onEvent'>,
-): Watching & { readonly history: Recorder } {
+): OnlineCheckState & { readonly history: Recorder } {
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
   const recorder = options.recorder(() => Math.round(timeline.now() * 1e6));
@@ -129,7 +129,7 @@ export async function virtually(
   plan: Plan,
   stage: RunContext,
   { onEvent, schedule }: Pick<SimulationOptions, 'onEvent' | 'schedule'>,
-  { signal, seen }: Watching,
+  { signal, seen }: OnlineCheckState,
   drive: <T>(limit: number, work: Promise<T>) => Promise<T>,
 ): Promise<Pick<SimulationEnding, 'schedule' | 'virtual' | 'seen'>> {
   const { host, timeline, history } = stage;

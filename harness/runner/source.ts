@@ -2,24 +2,24 @@
 import type { Completion, Invocation } from '../../systems/contract.ts';
 
 /** An idle client. */
-export interface Idle {
+export interface IdleClient {
   /** 0-based client index. Unchanged when the client's logical process ends. */
   readonly client: number;
   readonly process: number;
 }
 
-export type Next =
+export type NextOperation =
   /** An operation that is due now. `by` is an index into the idle clients. */
   | { readonly invocation: Invocation; readonly by: number }
   /** No operation is due for `wait` ms. */
   | { readonly wait: number };
 
-export interface Source {
+export interface OperationSource {
   /**
    * Returns the next step, or undefined if nothing can start until another client is idle. `now` is in ms since the
    * load started. `idle` is never empty.
    */
-  next(now: number, idle: readonly Idle[]): Next | undefined;
+  next(now: number, idle: readonly IdleClient[]): NextOperation | undefined;
   completed(invocation: Invocation, completion: Completion): void;
   /** Returns the final reads, each to be invoked once after the last heal. */
   final(): readonly Invocation[];

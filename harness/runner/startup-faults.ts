@@ -10,14 +10,17 @@ import { ClientHolds } from './client-holds.ts';
 import type { RunEvent } from './events.ts';
 import { seedOf } from './seeds.ts';
 
-interface Recording {
+interface RecordingContext {
   readonly timeline: Timeline;
   readonly history: Recorder;
   readonly onEvent: (event: RunEvent) => void;
 }
 
 /** Returns the host option `during`. The faults of a phase are healed before the phase counts as complete. */
-export function startupFaults(plan: Plan, { timeline, history, onEvent }: Recording): HostOptions['during'] {
+export function startupFaults(
+  plan: Plan,
+  { timeline, history, onEvent }: RecordingContext,
+): HostOptions['during'] {
   // The lanes are numbered after those of the workload's faults.
   let lanes = plan.nemesis.length + (plan.schedule?.length ?? 0);
   return async (phase, host, work) => {

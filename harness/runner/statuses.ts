@@ -8,7 +8,7 @@
 import type { NodeState } from '../../nemesis/host.ts';
 import type { NodeId, ProgramStatus } from '../../systems/contract.ts';
 import type { Entry, Recorder } from '../../history/recorder.ts';
-import { own } from '../fields/diagnostic.ts';
+import { ownProperty } from '../fields/diagnostic.ts';
 import type { Plan } from '../plan/index.ts';
 import { statusesOf } from '../programs/chosen-invariants.ts';
 import type { Host } from '../hosts/host.ts';
@@ -30,17 +30,17 @@ export interface PolledNode extends NodeOnHost {
   readonly status: ProgramStatus | undefined;
 }
 
-interface Scene {
+interface StatusContext {
   readonly host: Pick<Host, 'nodes' | 'status' | 'state'>;
   readonly history: Recorder;
 }
 
 /** Polls all nodes concurrently and records their statuses in node order, not response order. */
 export async function recordStatuses(
-  { host, history }: Scene,
+  { host, history }: StatusContext,
   onLook: (look: PolledNode) => void = () => {},
 ): Promise<void> {
-  const looks = await Promise.all(host.nodes.map((node) => lookAt(host, node, onLook)));
+  const looks = await Promise.all(host.nodes.map((node) => pollNode(host, node, onLook)));
   for (const { node, status } of looks) history.record(statusEntry(node, host.state(node), status));
 }
 
@@ -55,12 +55,13 @@ export function recordsStatuses({ checks, traceStatus }: Plan): boolean {
 /** Returns whether invariants depend on frequent requests. They do not if the nodes print every change. */
 export function needsFrequentPolls({ checks, system }: Plan): boolean {
   const statuses = statusesOf(system.described ?? system.extension);
-  const isPrinted = statuses.length > 0 && statuses.every((status) => own(status, 'log') !== undefined);
+  const isPrinted =
+    statuses.length > 0 && statuses.every((status) => ownProperty(status, 'log') !== undefined);
   return checks.includes('invariants') && !isPrinted;
 }
 
-async function lookAt(
-  host: Scene['host'],
+async function pollNode(
+  host: StatusContext['host'],
   node: NodeId,
   onLook: (look: PolledNode) => void,
 ): Promise<PolledNode> {
@@ -84,7 +85,7 @@ export interface PollOptions {
 
 /** Polls all nodes in non-overlapping rounds until `signal` aborts. */
 export async function pollStatuses(
-  scene: Scene & { timeline: Timeline },
+  scene: StatusContext & { timeline: Timeline },
   { record, every = POLL_INTERVAL_MS, onLook }: PollOptions,
   signal: AbortSignal,
 ): Promise<void> {
@@ -93,6 +94,6 @@ export async function pollStatuses(
     await timeline.sleepUntil(timeline.now() + every, signal);
     if (signal.aborted) return;
     if (record) await recordStatuses(scene, onLook);
-    else await Promise.all(host.nodes.map((node) => lookAt(host, node, onLook ?? (() => {}))));
+    else await Promise.all(host.nodes.map((node) => pollNode(host, node, onLook ?? (() => {}))));
   }
 }

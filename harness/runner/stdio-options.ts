@@ -1,6 +1,6 @@
 /** Translates a plan for Maelstrom nodes into the options of their host. */
 import type { StdioHostOptions } from '../hosts/stdio/host.ts';
-import { PERFECT } from '../hosts/stdio/settings.ts';
+import { PERFECT_NETWORK } from '../hosts/stdio/settings.ts';
 import type { Plan } from '../plan/index.ts';
 import { commandOf } from '../programs/maelstrom/system.ts';
 
@@ -8,7 +8,7 @@ export type StdioListeners = Pick<StdioHostOptions, 'onFate' | 'onSend' | 'onOut
 
 export function stdioOptions({
   system,
-  network = PERFECT,
+  network = PERFECT_NETWORK,
   workload,
 }: Plan): Pick<StdioHostOptions, 'command' | 'isLab' | 'network' | 'topology'> {
   const command = commandOf(system.described!);

@@ -28,9 +28,9 @@ export interface CommandOutcome {
 type Output = () => Iterable<string>;
 
 /** Matches a line that may say why a program exits with an error, but not a frame of a stack trace. */
-const COMPLAINT = /^(?!\s|\S+\(.*\)$|SUMMARY: |==\d+==).*(?:error|exception|fatal|fail|assert|panic|abort)/i;
+const ERROR_LINE = /^(?!\s|\S+\(.*\)$|SUMMARY: |==\d+==).*(?:error|exception|fatal|fail|assert|panic|abort)/i;
 /** A complaint that is further from the end of the output does not explain the exit. */
-const LAST_LINES = 30;
+const MAX_ERROR_DISTANCE = 30;
 /** Runtimes print long reports, such as the stacks of all threads, between the cause and their exit. */
 const REPORT_LINES = 2000;
 
@@ -51,7 +51,7 @@ export function outcomeOf(
   const findings = [...assertions, ...(failOnCrash ? crashes.map(crashFinding) : [])];
   const [first] = findings;
   if (first !== undefined) return { status: 'failed', reason: `${reason}, but ${first.summary}`, findings };
-  const tests = testCountsIn(plain(output()));
+  const tests = testCountsIn(withoutColors(output()));
   return {
     ...(tests?.passed === 0
       ? { status: 'skipped', reason: `${reason}, but no test ran` }
@@ -83,7 +83,7 @@ function crashFinding({ text, template }: CrashReport): SeedFinding {
 
 /** Returns at least one finding for a command that has failed. */
 function failureFindings(end: TracerEnd, timeout: number, output: Output): readonly SeedFinding[] {
-  const failed = failedTestsIn(plain(output()));
+  const failed = failedTestsIn(withoutColors(output()));
   const tests = failed.tests.map(testFinding);
   const crashes = crashReportsIn(output());
   const summary = describeEnd(end, timeout);
@@ -94,7 +94,7 @@ function failureFindings(end: TracerEnd, timeout: number, output: Output): reado
   // Failed tests explain an exit code, but not a signal.
   if (end.kind === 'exited' && end.code < 128 && tests.length > 0 && failed.isComplete)
     return [...tests, ...crashes.map(crashFinding)];
-  const { last, complaint, count } = endOf(plain(output()));
+  const { last, complaint, count } = endOf(withoutColors(output()));
   const crash = crashes.at(-1);
   const isFatal =
     crash !== undefined &&
@@ -147,7 +147,7 @@ function endOf(lines: Iterable<string>): {
   let count = 0;
   for (const text of lines) {
     count++;
-    if (text.trim() !== '' && tail.push({ text, number: count }) > LAST_LINES) tail.shift();
+    if (text.trim() !== '' && tail.push({ text, number: count }) > MAX_ERROR_DISTANCE) tail.shift();
   }
   const shown = tail.map(({ text, number }) => ({
     text: shownLine(text.replaceAll('\t', ' ').trimEnd()),
@@ -155,11 +155,11 @@ function endOf(lines: Iterable<string>): {
   }));
   return {
     last: shown.at(-1)?.text.trim(),
-    complaint: shown.findLast(({ text }) => COMPLAINT.test(text)),
+    complaint: shown.findLast(({ text }) => ERROR_LINE.test(text)),
     count,
   };
 }
 
-function* plain(lines: Iterable<string>): Generator<string> {
+function* withoutColors(lines: Iterable<string>): Generator<string> {
   for (const line of lines) yield line.includes('\u001b') ? stripVTControlCharacters(line) : line;
 }

@@ -24,13 +24,13 @@ export interface FailedTests {
 }
 
 const GO_LOG = /^ +([\w.-]+\.go:\d+: .*)/;
-const EXCEPTION = /^\s*((?:[\w.$]*(?:Error|Exception|Failure)\b|panic: ).*)/;
+const EXCEPTION_LINE = /^\s*((?:[\w.$]*(?:Error|Exception|Failure)\b|panic: ).*)/;
 
 const RUNNERS: readonly Runner[] = [
   // Go prints a test's log before the result with -v, and otherwise after it.
   { failure: /--- FAIL: (\S+) \(/, before: GO_LOG, after: GO_LOG, end: /^FAIL$/ },
   // unittest, pytest
-  { failure: /^(?:FAIL|ERROR): (\w+ \([\w.<>]+\))/, after: EXCEPTION, end: /^FAILED \(/ },
+  { failure: /^(?:FAIL|ERROR): (\w+ \([\w.<>]+\))/, after: EXCEPTION_LINE, end: /^FAILED \(/ },
   {
     failure: /^(?:FAILED|ERROR) (\S+\.py(?:::.+?)?)(?: - (.*))?$/,
     end: /\d+ (?:failed|errors?)\b.* in [\d.]+s\b/,
@@ -44,22 +44,26 @@ const RUNNERS: readonly Runner[] = [
     // The plan may come first, and then nothing marks the end.
     end: /^/,
   },
-  { failure: /^\s*✖ (?!.*# TODO)(.+) \([\d.]+ms\)$/, after: EXCEPTION, end: /^(?:ℹ fail |✖ failing tests:)/ },
+  {
+    failure: /^\s*✖ (?!.*# TODO)(.+) \([\d.]+ms\)$/,
+    after: EXCEPTION_LINE,
+    end: /^(?:ℹ fail |✖ failing tests:)/,
+  },
   // GoogleTest, JUnit 4
   {
     failure: /^\[ {2}FAILED {2}\] ([\w/]+\.[\w/]+)/,
     before: /^(\S+:\d+: Failure)$/,
     end: /^ *\d+ FAILED TESTS?$/,
   },
-  { failure: /^\d+\) (\w+(?:\[.*\])?\([\w.$]+\))$/, after: EXCEPTION, end: /^Tests run: / },
+  { failure: /^\d+\) (\w+(?:\[.*\])?\([\w.$]+\))$/, after: EXCEPTION_LINE, end: /^Tests run: / },
 ];
 
 const ANY_FAILURE = new RegExp(RUNNERS.map(({ failure }) => failure.source).join('|'));
 /** Matches the start of a test or the result of a successful one, which end the previous test's lines. */
-const BOUNDARY = /^(?:=== (?:RUN|CONT|NAME) |\s*--- (?:PASS|SKIP): |\[ RUN {6}\] |\s*ok\b)/;
+const TEST_BOUNDARY = /^(?:=== (?:RUN|CONT|NAME) |\s*--- (?:PASS|SKIP): |\[ RUN {6}\] |\s*ok\b)/;
 /** Printed for each test program that fails, when `go test` or `cargo test` has built several. */
 const PROGRAM_FAILED = /^FAIL \S+ in \S/;
-const CONTEXT = 100;
+const CONTEXT_LINES = 100;
 const MAX_TESTS = 1000;
 const MAX_LINE = 1000;
 
@@ -92,12 +96,13 @@ export function failedTestsIn(output: Iterable<string>): FailedTests {
       tests.set(name, test);
       open = runner.after && { test, after: runner.after };
       recent = [];
-    } else if (BOUNDARY.test(line)) [open, recent] = [undefined, []];
+    } else if (TEST_BOUNDARY.test(line)) [open, recent] = [undefined, []];
     else {
       const cause = open?.after.exec(line)?.[1];
       if (cause !== undefined) open!.test.cause ??= shownLine(cause);
       // A line that belongs to the previous failure must not explain the next one.
-      else if (recent.push(line) > CONTEXT) [open, recent] = [undefined, recent.slice(CONTEXT / 2)];
+      else if (recent.push(line) > CONTEXT_LINES)
+        [open, recent] = [undefined, recent.slice(CONTEXT_LINES / 2)];
     }
   }
   return { tests: withoutParents([...tests.values()]), isComplete: isComplete && running === undefined };

@@ -1,22 +1,22 @@
 /** Reads the file that receives a command's output. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 
-const CHUNK = 64 * 1024;
+const CHUNK_BYTES = 64 * 1024;
 const INTERVAL_MS = 50;
 
 /** Passes whole lines to `onText` as they are written. Returns a function that passes the rest and stops. */
 export function followOutput(file: string, onText: (text: string) => void): () => void {
   const fd = openSync(file, 'a+');
   const decoder = new TextDecoder();
-  const buffer = Buffer.alloc(CHUNK);
+  const buffer = Buffer.alloc(CHUNK_BYTES);
   let [offset, partial] = [0, ''];
   const read = (): void => {
     for (const { size } = fstatSync(fd); offset < size;) {
-      const length = readSync(fd, buffer, 0, CHUNK, offset);
+      const length = readSync(fd, buffer, 0, CHUNK_BYTES, offset);
       if (length === 0) return;
       offset += length;
       const text = partial + decoder.decode(buffer.subarray(0, length), { stream: true });
-      const end = text.length > 2 * CHUNK ? text.length : text.lastIndexOf('\n');
+      const end = text.length > 2 * CHUNK_BYTES ? text.length : text.lastIndexOf('\n');
       if (end >= 0) onText(text.slice(0, end));
       partial = text.slice(end + 1);
     }
@@ -32,8 +32,8 @@ export function followOutput(file: string, onText: (text: string) => void): () =
 
 export function lastLines(file: string, count: number): readonly string[] {
   const fd = openSync(file, 'r');
-  const buffer = Buffer.alloc(CHUNK);
-  const length = readSync(fd, buffer, 0, CHUNK, Math.max(0, fstatSync(fd).size - CHUNK));
+  const buffer = Buffer.alloc(CHUNK_BYTES);
+  const length = readSync(fd, buffer, 0, CHUNK_BYTES, Math.max(0, fstatSync(fd).size - CHUNK_BYTES));
   closeSync(fd);
   const text = buffer.toString('utf8', 0, length).trimEnd();
   return text === '' ? [] : text.split('\n').slice(-count);

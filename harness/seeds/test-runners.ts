@@ -31,7 +31,7 @@ interface Runner {
   readonly reportingSkips: (args: readonly string[]) => readonly string[];
 }
 
-const GO: Runner = {
+const GO_RUNNER: Runner = {
   withRecorder([go, verb, ...rest], recorder) {
     // `-C` must come first.
     const first = rest[0] === '-C' ? 2 : rest[0]?.startsWith('-C=') === true ? 1 : 0;
@@ -41,7 +41,7 @@ const GO: Runner = {
   // Only a test program gets `-test.` flags. A later `-test.v` of the user's has priority.
   reportingSkips: (args) => (args[0]?.startsWith('-test.') === true ? ['-test.v=true', ...args] : args),
 };
-const CARGO: Runner = {
+const CARGO_RUNNER: Runner = {
   withRecorder(argv, recorder) {
     const setting = `target.'cfg(all())'.runner = ${JSON.stringify(['sh', recorder])}`;
     return argv.toSpliced(verbIndex(argv) + 1, 0, '--config', setting);
@@ -51,7 +51,7 @@ const CARGO: Runner = {
 };
 
 /** Saves the program, which the tool may delete, with its folder, arguments and environment. */
-const RECORDER = `set -e
+const RECORDER_SCRIPT = `set -e
 record=$(mktemp -d "$(dirname "$0")/record-XXXXXX")
 cp "$1" "$record/program"
 printf '%s\\0' "$PWD" "$@" > "$record/command"
@@ -65,7 +65,7 @@ const verbIndex = (argv: readonly string[]): number => (argv[1]?.startsWith('+')
 function runnerOf(argv: readonly string[]): Runner | undefined {
   const [tool, verb] = [basename(argv[0]!), argv[verbIndex(argv)]];
   if (verb !== 'test' && verb !== 'run') return undefined;
-  return tool === 'go' ? GO : tool === 'cargo' ? CARGO : undefined;
+  return tool === 'go' ? GO_RUNNER : tool === 'cargo' ? CARGO_RUNNER : undefined;
 }
 
 export const buildsFirst = (argv: readonly string[]): boolean => runnerOf(argv) !== undefined;
@@ -84,7 +84,7 @@ export async function buildTests(
   const scratch = mkdtempSync(join(resolve(folder), '.building-'));
   try {
     const recorder = join(scratch, 'record.sh');
-    writeFileSync(recorder, RECORDER);
+    writeFileSync(recorder, RECORDER_SCRIPT);
     const [tool, ...args] = runner.withRecorder(argv, recorder);
     const options = { all: true, reject: false, stdin: 'ignore', cancelSignal: signal } as const;
     const { failed, all, shortMessage } = await execa(tool!, args, options);

@@ -15,7 +15,7 @@ export function withSchedule(plan: Plan, schedule: readonly Fault[]): Plan {
 }
 
 /** Removes unused clients and keys, keeping at least the counts in `least`, and renumbers the rest. */
-export function renumbered(plan: Plan, least: { clients?: number; keys?: number } = {}): Plan {
+export function renumberClientsAndKeys(plan: Plan, least: { clients?: number; keys?: number } = {}): Plan {
   const { operations } = plan.workload;
   if (operations === undefined) return plan;
   const clients = [...new Set(operations.map(({ client }) => client))].sort((a, b) => a - b);
@@ -62,21 +62,21 @@ export function withoutNodes(plan: Plan, gone: readonly string[]): Plan {
       return node === undefined ? [] : [{ ...entry, target: { node } }];
     }),
     ...(plan.schedule && {
-      schedule: plan.schedule.flatMap((fault) => renamed(fault, nameOf)),
+      schedule: plan.schedule.flatMap((fault) => renameNodes(fault, nameOf)),
     }),
   };
 }
 
 /** Moves a fault from each node to the node that is `by` places later in `nodes`, wrapping around. */
-export function rotated(fault: Fault, nodes: readonly string[], by: number): Fault {
-  return renamed(fault, (end) => {
+export function rotateNodes(fault: Fault, nodes: readonly string[], by: number): Fault {
+  return renameNodes(fault, (end) => {
     const node = nodeOf(end);
     const index = nodes.indexOf(node);
     return index < 0 ? end : nodes[(index + by) % nodes.length]! + end.slice(node.length);
   })[0]!;
 }
 
-function renamed(given: Fault, nameOf: (end: string) => string | undefined): Fault[] {
+function renameNodes(given: Fault, nameOf: (end: string) => string | undefined): Fault[] {
   const node = given.on?.node && nameOf(given.on.node);
   if (given.on?.node !== undefined && node === undefined) return [];
   const fault = given.on && node ? { ...given, on: { ...given.on, node } } : given;
@@ -140,7 +140,7 @@ export function momentsOf({ workload, schedule }: Plan): readonly number[] {
 }
 
 /** Returns whether all times are within the run, and every fault that needs a duration has one. */
-export function fits({ time, schedule = [], workload }: Plan): boolean {
+export function fitsInRun({ time, schedule = [], workload }: Plan): boolean {
   return (
     (workload.operations ?? []).every(({ at }) => at >= 0 && at < time) &&
     schedule.every((fault) => lasts(fault, time))
@@ -148,8 +148,15 @@ export function fits({ time, schedule = [], workload }: Plan): boolean {
 }
 
 /** Faults that take effect even with a duration of zero. */
-const INSTANT: readonly Effect['fault'][] = ['crash', 'power-loss', 'shutdown', 'upgrade', 'do', 'flip'];
+const INSTANT_FAULTS: readonly Effect['fault'][] = [
+  'crash',
+  'power-loss',
+  'shutdown',
+  'upgrade',
+  'do',
+  'flip',
+];
 
 export function lasts({ at, until, effect }: Fault, time: number): boolean {
-  return at >= 0 && at < time && until <= time && (until > at || INSTANT.includes(effect.fault));
+  return at >= 0 && at < time && until <= time && (until > at || INSTANT_FAULTS.includes(effect.fault));
 }

@@ -6,13 +6,13 @@ import { ddmin } from './ddmin.ts';
 export type HoldTrial = (holds: readonly Hold[]) => Promise<readonly Hold[] | undefined>;
 
 /** How many of the last holds are tried alone. */
-const LAST_TRIED = 6;
+const HOLDS_TRIED_ALONE = 6;
 /** How many passes of one site are tried. */
-const PASSES = 48;
+const MAX_SITE_PASSES = 48;
 /** Above this many holds, other passes of their sites are tried. */
-const FEW = 3;
+const FEW_HOLDS = 3;
 /** Holds are not shortened below this, in ms. */
-const SHORTEST = 0.05;
+const MIN_HOLD_MS = 0.05;
 
 /** `holds` must make the run fail. The last list for which `trial` succeeds with fewer or shorter holds is the result. */
 export async function fewestHolds(holds: readonly Hold[], trial: HoldTrial): Promise<readonly Hold[]> {
@@ -23,7 +23,7 @@ export async function fewestHolds(holds: readonly Hold[], trial: HoldTrial): Pro
     return known.get(key);
   };
   const fewer = await remove(holds, attempt);
-  const moved = fewer.length > FEW ? await moveToOneSite(fewer, attempt) : undefined;
+  const moved = fewer.length > FEW_HOLDS ? await moveToOneSite(fewer, attempt) : undefined;
   // Shorter holds disturb each other less, so more of them may have become removable.
   return remove(await shorten(moved ?? fewer, attempt), attempt);
 }
@@ -31,7 +31,7 @@ export async function fewestHolds(holds: readonly Hold[], trial: HoldTrial): Pro
 async function remove(holds: readonly Hold[], attempt: HoldTrial): Promise<readonly Hold[]> {
   if (holds.length === 0 || (await attempt([])) !== undefined) return [];
   // A failure often follows its cause at once.
-  for (const hold of holds.slice(-LAST_TRIED).toReversed())
+  for (const hold of holds.slice(-HOLDS_TRIED_ALONE).toReversed())
     if ((await attempt([hold])) !== undefined) return [hold];
   return ddmin(holds, async (kept) => (await attempt(kept)) !== undefined);
 }
@@ -49,7 +49,12 @@ async function moveToOneSite(
   let best: readonly Hold[] | undefined;
   for (const hold of bySite.values()) {
     const variants = [...new Set([hold.for, longest])].map((duration) =>
-      Array.from({ length: PASSES }, (_, index) => ({ ...hold, from: 0, pass: index + 1, for: duration })),
+      Array.from({ length: MAX_SITE_PASSES }, (_, index) => ({
+        ...hold,
+        from: 0,
+        pass: index + 1,
+        for: duration,
+      })),
     );
     for (const atEveryPass of variants) {
       const held = await attempt(atEveryPass);
@@ -57,7 +62,7 @@ async function moveToOneSite(
       for (const single of variants.flat()) if ((await attempt([single])) !== undefined) return [single];
       const fewer = await remove(held, attempt);
       if (fewer.length < (best ?? holds).length) best = fewer;
-      if (fewer.length <= FEW) return best;
+      if (fewer.length <= FEW_HOLDS) return best;
     }
   }
   return best;
@@ -67,7 +72,7 @@ async function shorten(holds: readonly Hold[], attempt: HoldTrial): Promise<read
   let kept = holds;
   for (const index of holds.keys()) {
     // A failure can skip a duration, as when it depends on the phase of a loop, so the shortest are tried first.
-    for (let duration = SHORTEST; duration < kept[index]!.for; duration *= 2) {
+    for (let duration = MIN_HOLD_MS; duration < kept[index]!.for; duration *= 2) {
       const shorter = kept.with(index, { ...kept[index]!, for: duration });
       if ((await attempt(shorter)) !== undefined) kept = shorter;
     }

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { Plan } from '../plan/index.ts';
-import type { Simulated } from '../runner/run-in-memory.ts';
+import type { SimulationResult } from '../runner/run-in-memory.ts';
 import type { TrialRun } from '../trial/trial.ts';
 import { sizeOf } from './failing.ts';
 import { fewerFaults } from './passes/faults.ts';
 import { fewerOperations, noGaps } from './passes/operations.ts';
-import { search, type Found, type Progress, type SearchOptions } from './search.ts';
-import { cut, failing, operation, pause, planOf, runOf } from './testing/oracle.ts';
+import { search, type SearchResult, type Progress, type SearchOptions } from './search.ts';
+import { cut, failingRun, operation, pause, planOf, runOf } from './testing/oracle.ts';
 import { findingNamed } from './violation.ts';
 
 const isNotLinearizable = (run: TrialRun): boolean =>
@@ -24,12 +24,12 @@ const hasCut = (plan: Plan): boolean =>
   (plan.schedule ?? []).some(({ effect }) => effect.fault === 'partition');
 
 interface Options extends Partial<Omit<SearchOptions, 'run'>> {
-  judge(plan: Plan): Simulated;
+  judge(plan: Plan): SimulationResult;
 }
 
-async function shrunk(from: Plan, { judge, ...options }: Options): Promise<Found & { runs: number }> {
+async function shrunk(from: Plan, { judge, ...options }: Options): Promise<SearchResult & { runs: number }> {
   let runs = 0;
-  const found = await search(failing(from), isNotLinearizable, {
+  const found = await search(failingRun(from), isNotLinearizable, {
     passes: [fewerFaults, fewerOperations, noGaps],
     goOn: () => true,
     signal: new AbortController().signal,
@@ -43,7 +43,7 @@ async function shrunk(from: Plan, { judge, ...options }: Options): Promise<Found
   return { ...found, runs };
 }
 
-const verdict = (plan: Plan, fails: boolean): Simulated => runOf(plan, fails ? 'invalid' : 'valid');
+const verdict = (plan: Plan, fails: boolean): SimulationResult => runOf(plan, fails ? 'invalid' : 'valid');
 const needsThree = (plan: Plan): boolean => has(plan, 'v300') && has(plan, 'v1700') && hasCut(plan);
 
 test('shrinking leaves only the two operations and the fault that the failure needs', async () => {
@@ -65,7 +65,7 @@ test('the recorded steps lead from the original plan to the smallest, each with 
     'fewer operations',
     'unused clients and keys',
   ]);
-  expect(steps[0]!.from).toEqual(sizeOf(failing(start)));
+  expect(steps[0]!.from).toEqual(sizeOf(failingRun(start)));
   expect(steps.at(-1)!.to).toEqual(sizeOf(smallest));
   for (const [i, step] of steps.slice(1).entries()) expect(step.from).toEqual(steps[i]!.to);
   for (const step of steps) expect(step.failed).toBeGreaterThan(0);
@@ -74,7 +74,7 @@ test('the recorded steps lead from the original plan to the smallest, each with 
 
 test('the search repeats the passes until none makes progress', async () => {
   // The partition is needed only while the write of v0 remains, and that write only while the pause of n2 remains.
-  const judge = (plan: Plan): Simulated =>
+  const judge = (plan: Plan): SimulationResult =>
     verdict(
       plan,
       has(plan, 'v500') &&

@@ -17,7 +17,7 @@ import { sizeOf, type Failing, type Pass, type Size } from './failing.ts';
 import { crashesOf } from './violation.ts';
 
 /** Number of extra network seeds per candidate in each stage. */
-const REDRAWS = [0, 2, 8, 24];
+const EXTRA_SEEDS = [0, 2, 8, 24];
 
 /** A pass that made progress. */
 export interface Step {
@@ -49,7 +49,7 @@ export interface SearchOptions {
   readonly onProgress: (progress: Progress) => void;
 }
 
-export interface Found {
+export interface SearchResult {
   readonly smallest: Failing;
   /**
    * The smallest failing plan whose operations are still generated at random rather than listed. Defaults to the
@@ -66,8 +66,8 @@ export async function search(
   start: Failing,
   shows: (run: TrialRun) => boolean,
   options: SearchOptions,
-): Promise<Found> {
-  const { passes, stages = REDRAWS, signal, goOn, onProgress } = options;
+): Promise<SearchResult> {
+  const { passes, stages = EXTRA_SEEDS, signal, goOn, onProgress } = options;
   /** Number of network seeds with which each candidate did not fail, by digest. */
   const missed = new Map<string, number>();
   /** The crashes of the original run. A candidate with any other crash fails for a different reason. */

@@ -10,11 +10,11 @@ import { trialOf, type Trial, type TrialOptions, type TrialRun } from '../trial/
 import type { Failing } from './failing.ts';
 import { KeptRuns } from './kept-runs.ts';
 import { passesFor } from './passes/index.ts';
-import { search, type Found, type Progress } from './search.ts';
+import { search, type SearchResult, type Progress } from './search.ts';
 import { findingLike, findingNamed } from './violation.ts';
 
 /** Limits for shrinking each kind of violation that an exploration finds. */
-export const FOUND = { budget: { thread: 60_000, processes: 120_000 }, confirmations: 3 } as const;
+export const FINDING_LIMITS = { budget: { thread: 60_000, processes: 120_000 }, confirmations: 3 } as const;
 
 export interface ShrinkOptions {
   readonly catalogue: Catalogue;
@@ -31,7 +31,7 @@ export interface ShrinkOptions {
   readonly trial?: Trial;
 }
 
-export interface Shrunk extends Found {
+export interface Shrunk extends SearchResult {
   readonly start: Failing;
   /** The finding of the smallest plan. */
   readonly violation: Finding;
@@ -59,7 +59,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
   const run = (candidate: Plan): Promise<TrialRun> => trial.run(candidate, { signal, ...kept.next() });
   let result: Failing | undefined;
   try {
-    const failing = toBeShrunk(plan, executionOf(plan).ordersMessages);
+    const failing = prepareForShrinking(plan, executionOf(plan).ordersMessages);
     const [named] = plan.expectedFindings ?? [];
     const tries = {
       times: trial.isDeterministic ? 1 : FIRST_RUNS,
@@ -119,13 +119,14 @@ async function firstFailure(
     if (signal.aborted) return undefined;
     const findings = findingsOf(result);
     const finding = named === undefined ? findings[0] : findingNamed(result, named);
-    if (finding !== undefined) return { plan: expecting(plan, finding, findings), run: result, finding };
+    if (finding !== undefined)
+      return { plan: withExpectedFinding(plan, finding, findings), run: result, finding };
     if (findings[0] === undefined) continue;
     const [checker = '', kind = ''] = named!.split(/: (.*)/s);
     const alike = findingLike(result, { checker, kind });
     if (alike !== undefined || (other === undefined && !isStrict))
       other = {
-        plan: expecting(plan, alike ?? findings[0], findings),
+        plan: withExpectedFinding(plan, alike ?? findings[0], findings),
         run: result,
         finding: alike ?? findings[0],
       };
@@ -136,7 +137,7 @@ async function firstFailure(
 }
 
 /** A bare `expect: invalid` is not met by a crash, so the plan of a crash lists its findings. */
-function expecting(plan: Plan, finding: Finding, all: readonly Finding[]): Plan {
+function withExpectedFinding(plan: Plan, finding: Finding, all: readonly Finding[]): Plan {
   return isExpected(finding, plan)
     ? plan
     : { ...plan, expectedFindings: [...new Set([finding, ...all].map(signatureOf))] };
@@ -151,15 +152,15 @@ function isRunnable(plan: Plan, catalogue: Catalogue): boolean {
 }
 
 /** Maximum time in ms for Maelstrom nodes in lockstep to converge at the end of a run. */
-const SETTLE = 1000;
+const SETTLE_MS = 1000;
 
 /** Maximum length of a plan name before the suffix `-shrunk` is added, since folder names have a length limit. */
-const LONGEST_NAME = 93;
+const MAX_NAME_LENGTH = 93;
 
-function toBeShrunk(plan: Plan, settlesSoon: boolean): Plan {
-  const name = /-shrunk$/.test(plan.name) ? plan.name : `${plan.name.slice(0, LONGEST_NAME)}-shrunk`;
+function prepareForShrinking(plan: Plan, settlesSoon: boolean): Plan {
+  const name = /-shrunk$/.test(plan.name) ? plan.name : `${plan.name.slice(0, MAX_NAME_LENGTH)}-shrunk`;
   // Drop `explore`: a plan found by exploration already has concrete values.
   const { explore: _, expectedFindings: __, ...fixed } = plan;
   const smaller: Plan = { ...fixed, name, expect: 'invalid', onViolation: 'stop', require: { okOps: 1 } };
-  return settlesSoon ? { ...smaller, settle: Math.min(plan.settle ?? SETTLE, SETTLE) } : smaller;
+  return settlesSoon ? { ...smaller, settle: Math.min(plan.settle ?? SETTLE_MS, SETTLE_MS) } : smaller;
 }

@@ -6,14 +6,14 @@ import { kindOfCrash } from '../../checkers/run/exits.ts';
 import { reasonLine } from '../../checkers/run/nodes.ts';
 import { listAt, memberOf } from '../../history/json.ts';
 import { isListed, type Finding } from '../findings/finding.ts';
-import { findingsOf, type Checked } from '../judge/findings.ts';
+import { findingsOf, type CheckedRun } from '../judge/findings.ts';
 import type { TrialRun } from '../trial/trial.ts';
 
 /** The kinds of linearizability violation that a value shows by itself. All others are a matter of order. */
 const WRONG_VALUE = /^(phantom|early|dirty|duplicate) /;
 
 /** Returns the finding of a run that has the given signature, if any. */
-export function findingNamed(run: Checked, signature: string): Finding | undefined {
+export function findingNamed(run: CheckedRun, signature: string): Finding | undefined {
   return findingsOf(run).find((finding) => isListed(finding, new Set([signature])));
 }
 
@@ -22,7 +22,7 @@ export function findingNamed(run: Checked, signature: string): Finding | undefin
  * read, a lost write or a failed compare-and-set, depending on which operation observes it first. These correspond to
  * each other, but an equal kind is preferred.
  */
-export function findingLike(run: Checked, sought: Pick<Finding, 'checker' | 'kind'>): Finding | undefined {
+export function findingLike(run: CheckedRun, sought: Pick<Finding, 'checker' | 'kind'>): Finding | undefined {
   const alike = findingsOf(run).filter(({ checker }) => checker === sought.checker);
   const isOrder = ({ kind }: Pick<Finding, 'kind'>): boolean =>
     sought.checker === 'linearizable' && !WRONG_VALUE.test(kind);

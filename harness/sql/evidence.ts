@@ -7,7 +7,7 @@ import { readOps } from '../../history/reader.ts';
 import { isReadStep } from '../../systems/programs/kit/outcome.ts';
 import { readStatements, statementsBeside } from '../store/statements.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import type { Evidence, Recorded } from './reproducer.ts';
+import type { Evidence, RecordedTransaction } from './reproducer.ts';
 
 /** Maximum number of transactions to collect in addition to those of the proof. The latest are kept. */
 const MAX_OTHERS = 150;
@@ -30,8 +30,9 @@ export async function evidenceOf(
     if (op.f.startsWith('do.')) actions.push(op);
     else if (op.type === 'invoke' && op.f === 'txn' && op.index <= until) invocations.set(op.index, op);
   });
-  const stepsAt = (index: number) => (invocations.get(index)?.value ?? []) as unknown as Recorded['steps'];
-  const keyOf = ([, key]: Recorded['steps'][number]): string => String(isList(key) ? key[0] : key);
+  const stepsAt = (index: number) =>
+    (invocations.get(index)?.value ?? []) as unknown as RecordedTransaction['steps'];
+  const keyOf = ([, key]: RecordedTransaction['steps'][number]): string => String(isList(key) ? key[0] : key);
   const members = proof.transactions.map(({ begin }) => begin);
   const keys = new Set(members.flatMap((index) => stepsAt(index).map(keyOf)));
   const writers = [...invocations.keys()].filter(
@@ -58,9 +59,9 @@ export async function evidenceOf(
 }
 
 /** Returns the SQL actions that overlap the interval, given in ms. An action's answer lists its statements. */
-function maintenanceIn(ops: readonly Op[], from: number, to: number): readonly Recorded[] {
+function maintenanceIn(ops: readonly Op[], from: number, to: number): readonly RecordedTransaction[] {
   const started = new Map<Op['process'], { sent: number; answered: number }>();
-  return ops.flatMap(({ process, f, type, time, value }): Recorded[] => {
+  return ops.flatMap(({ process, f, type, time, value }): RecordedTransaction[] => {
     const ms = time / 1e6;
     if (f === 'do.start')
       started.set(process, {

@@ -1,8 +1,8 @@
 /** Tests which anomalies each isolation level allows, with one script per anomaly, as the Hermitage test suite does. */
-import { filled, textOf } from '../../systems/programs/sql/catalogue.ts';
+import { fillPlaceholders, textOf } from '../../systems/programs/sql/catalogue.ts';
 import { SetupError } from '../hosts/prepare.ts';
 import { answerText } from '../words/statements.ts';
-import { play, type Played, type Server } from './player.ts';
+import { play, type PlayedStatement, type Server } from './player.ts';
 import type { ScriptStep } from './script.ts';
 
 export interface Probe {
@@ -19,8 +19,8 @@ export interface Probe {
 
 const set = (id: number, amount: number): string => `update stock set amount = ${amount} where id = ${id}`;
 const get = (id: number): string => `select amount from stock where id = ${id}`;
-const ALL = 'select amount from stock order by id';
-const LARGE = 'select id from stock where amount >= 300';
+const SELECT_ALL = 'select amount from stock order by id';
+const SELECT_LARGE = 'select id from stock where amount >= 300';
 const add = (id: number): string => `insert into stock values (${id}, 300)`;
 
 const SETUP = [
@@ -34,7 +34,13 @@ export const PROBES: readonly Probe[] = [
   {
     anomaly: 'G0',
     about: 'write cycle',
-    steps: [`T1 ${set(1, 101)}`, ...CHANGE_BOTH, `T1 ${set(2, 201)}`, 'T1 commit', `T3 ${ALL} → (102) (201)`],
+    steps: [
+      `T1 ${set(1, 101)}`,
+      ...CHANGE_BOTH,
+      `T1 ${set(2, 201)}`,
+      'T1 commit',
+      `T3 ${SELECT_ALL} → (102) (201)`,
+    ],
   },
   {
     anomaly: 'G1a',
@@ -73,14 +79,20 @@ export const PROBES: readonly Probe[] = [
   {
     anomaly: 'PMP',
     about: 'predicate-many-preceders',
-    steps: [`T1 ${LARGE} → no rows`, `T2 ${add(3)}`, 'T2 commit', `T1 ${LARGE} → (3)`, 'T1 commit'],
+    steps: [
+      `T1 ${SELECT_LARGE} → no rows`,
+      `T2 ${add(3)}`,
+      'T2 commit',
+      `T1 ${SELECT_LARGE} → (3)`,
+      'T1 commit',
+    ],
   },
   {
     anomaly: 'PMP',
     about: 'predicate-many-preceders',
     isByWriter: true,
     steps: [
-      `T1 ${LARGE} → no rows`,
+      `T1 ${SELECT_LARGE} → no rows`,
       `T2 ${add(3)}`,
       'T2 commit',
       'T1 delete from stock where amount >= 300 → 1 row',
@@ -131,8 +143,8 @@ export const PROBES: readonly Probe[] = [
     anomaly: 'G2',
     about: 'write skew on a predicate',
     steps: [
-      `T1 ${LARGE} → no rows`,
-      `T2 ${LARGE} → no rows`,
+      `T1 ${SELECT_LARGE} → no rows`,
+      `T2 ${SELECT_LARGE} → no rows`,
       `T1 ${add(3)}`,
       `T2 ${add(4)}`,
       'T1 commit',
@@ -182,7 +194,7 @@ export async function isolationTable(server: Server, signal: AbortSignal): Promi
 }
 
 /** Returns the step with its actual result as the expected one. */
-export function withResult(played: Played<ScriptStep>): ScriptStep {
+export function withResult(played: PlayedStatement<ScriptStep>): ScriptStep {
   const answer = answerText(played);
   const expected = played.waited ? `waits${answer === '' ? '' : `, then ${answer}`}` : answer;
   return { text: played.text, session: played.step.session, expected };
@@ -194,7 +206,7 @@ function scriptOf(
   lines: readonly string[],
 ): readonly ScriptStep[] {
   const begin = [...catalogue.session, ...catalogue.forms.begin[0]!.send.map(textOf)].map((text) =>
-    filled(text, { isolation }),
+    fillPlaceholders(text, { isolation }),
   );
   const begun = new Set<string>();
   const steps = lines.flatMap((line): ScriptStep[] => {
@@ -207,7 +219,7 @@ function scriptOf(
 }
 
 /** Throws if a statement got no response or an error other than a conflict, because the test is then inconclusive. */
-function refuseFailures({ dialect }: Server, played: readonly Played<ScriptStep>[]): void {
+function refuseFailures({ dialect }: Server, played: readonly PlayedStatement<ScriptStep>[]): void {
   const failed = played.find(
     ({ error, answered }) =>
       answered === undefined || (error !== undefined && !dialect.conflicts.includes(error.split(':')[0]!)),

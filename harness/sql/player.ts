@@ -8,9 +8,9 @@ import { within } from '../../systems/programs/wire/within.ts';
 import type { ScriptStep } from './script.ts';
 
 /** How long a statement may run without a visible lock wait before the script continues, ms. */
-const SLOW = 3000;
+const SLOW_STATEMENT_MS = 3000;
 /** How long statements may still take after the last step, ms. */
-const DRAIN = 10_000;
+const DRAIN_MS = 10_000;
 
 export interface Server {
   readonly dialect: Dialect;
@@ -18,7 +18,7 @@ export interface Server {
 }
 
 /** A statement that was sent. `sent` and `answered` are sequence numbers that give the observed order of events. */
-export interface Played<Step> extends Omit<SentStatement, 'step'> {
+export interface PlayedStatement<Step> extends Omit<SentStatement, 'step'> {
   readonly step: Step;
   readonly waited: boolean;
 }
@@ -27,12 +27,12 @@ export interface PlayOptions<Step> {
   /**
    * If this returns true for a completed statement, the statement's session rolls back and skips its remaining steps.
    */
-  readonly aborts?: (played: Played<Step>) => boolean;
+  readonly aborts?: (played: PlayedStatement<Step>) => boolean;
   /** If this returns true for a completed statement, the statement's session is closed. */
-  readonly isFinished?: (played: Played<Step>) => boolean;
+  readonly isFinished?: (played: PlayedStatement<Step>) => boolean;
 }
 
-type Entry<Step> = { -readonly [Field in keyof Played<Step>]: Played<Step>[Field] };
+type Entry<Step> = { -readonly [Field in keyof PlayedStatement<Step>]: PlayedStatement<Step>[Field] };
 
 interface Session<Step> {
   readonly connection: Connection;
@@ -46,7 +46,7 @@ export async function play<Step extends ScriptStep>(
   server: Server,
   steps: readonly Step[],
   { aborts, isFinished }: PlayOptions<Step> = {},
-): Promise<readonly Played<Step>[]> {
+): Promise<readonly PlayedStatement<Step>[]> {
   const { dialect } = server;
   const { scripts } = dialect.catalogue;
   const observer = await server.connect();
@@ -77,7 +77,7 @@ export async function play<Step extends ScriptStep>(
 
   /** Returns when the session is idle or waits for a lock. */
   async function settle(session: Session<Step>): Promise<void> {
-    const deadline = performance.now() + SLOW;
+    const deadline = performance.now() + SLOW_STATEMENT_MS;
     const idle = session.queue.then(() => true);
     while ((await within(scripts.pollInterval, idle)) === undefined) {
       const { current } = session;
@@ -111,7 +111,7 @@ export async function play<Step extends ScriptStep>(
     }
     // Closing the idle sessions releases their locks.
     const drained = [...sessions.values()].map((session) => session.queue.then(() => close(session)));
-    await within(DRAIN, Promise.all(drained));
+    await within(DRAIN_MS, Promise.all(drained));
   } finally {
     for (const session of sessions.values()) close(session);
     observer.close();

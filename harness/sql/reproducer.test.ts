@@ -3,7 +3,7 @@ import type { SentStatement } from '../../systems/contract.ts';
 import type { Connection, Result } from '../../systems/programs/sql/dialect.ts';
 import { postgres } from '../../systems/programs/sql/postgres/index.ts';
 import { play, type Server } from './player.ts';
-import { reproduce, type Recorded } from './reproducer.ts';
+import { reproduce, type RecordedTransaction } from './reproducer.ts';
 
 /** A database of lists at read committed, with the statements `read KEY`, `append KEY VALUE`, `lock`, `commit` and `rollback`. */
 function toyServer(): Server {
@@ -56,7 +56,7 @@ test('a script continues past a blocked statement, whose session resumes before 
 });
 
 /** Each step takes one unit of time, starting at `times[i]`; the commit starts at the last time. */
-function recorded(steps: Recorded['steps'], times: readonly number[]): Recorded {
+function recorded(steps: RecordedTransaction['steps'], times: readonly number[]): RecordedTransaction {
   const statements = times.map((sent, step): SentStatement => {
     const [f, key, value] = steps[step] ?? [];
     if (f === undefined) return { text: 'commit', sent, answered: sent + 1, commits: true };
@@ -70,19 +70,19 @@ function recorded(steps: Recorded['steps'], times: readonly number[]): Recorded 
   return { steps, session: ['set isolation weak', 'set other'], statements };
 }
 
-const shrunk = (...transactions: readonly Recorded[]) =>
+const shrunk = (...transactions: readonly RecordedTransaction[]) =>
   reproduce(
     toyServer(),
     ['create unused when unique_violation'],
     { level: 'serializable', anomaly: 'non-repeatable read', isOfLists: true, transactions, budget: 60_000 },
     new AbortController().signal,
   );
-const READER: Recorded['steps'] = [
+const READER: RecordedTransaction['steps'] = [
   ['r', 'x', null],
   ['append', 'y', 1],
   ['r', 'x', null],
 ];
-const WRITER: Recorded['steps'] = [
+const WRITER: RecordedTransaction['steps'] = [
   ['append', 'x', 2],
   ['r', 'z', null],
 ];

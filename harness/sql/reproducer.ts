@@ -11,20 +11,20 @@ import type { SentStatement } from '../../systems/contract.ts';
 import { isReadStep } from '../../systems/programs/kit/outcome.ts';
 import { resultOfRead } from '../../systems/programs/sql/transaction.ts';
 import { withResult } from './isolation.ts';
-import { play, type Played, type Server } from './player.ts';
+import { play, type PlayedStatement, type Server } from './player.ts';
 import type { ScriptStep } from './script.ts';
 
 /** How many orders of the statements are tried. */
-const ORDERS = 30;
+const MAX_ORDERS = 30;
 /** Statements that some forms send after `begin`. Unlike `begin` itself, they can go without changing the transaction. */
-const PREAMBLE = /^(select|savepoint|do) /;
+const PREAMBLE_STATEMENT = /^(select|savepoint|do) /;
 /** Operation numbers and times, which mean nothing in a script. */
 const RUN_DETAILS = / \(op \d+\)| at \d+\.\d+ s\b/g;
 
 type TxnStep = readonly [f: string, key: Json, value: Json];
 
 /** A recorded transaction. Maintenance statements are recorded in the same form, with empty `steps`. */
-export interface Recorded {
+export interface RecordedTransaction {
   readonly steps: readonly TxnStep[];
   readonly session: readonly string[];
   readonly statements: readonly SentStatement[];
@@ -35,7 +35,7 @@ export interface Evidence {
   readonly anomaly: string;
   readonly isOfLists: boolean;
   /** The recorded transactions, starting with those of the proof. */
-  readonly transactions: readonly Recorded[];
+  readonly transactions: readonly RecordedTransaction[];
   /** Time limit in ms. */
   readonly budget: number;
 }
@@ -62,7 +62,7 @@ export async function reproduce(
   const deadline = performance.now() + evidence.budget;
   const isOver = (): boolean => signal.aborted || performance.now() > deadline;
   let tries = 0;
-  let best: readonly Played<Step>[] | undefined;
+  let best: readonly PlayedStatement<Step>[] | undefined;
   const shows = async (steps: readonly Step[]): Promise<boolean> => {
     if (isOver()) return false;
     tries++;
@@ -74,8 +74,8 @@ export async function reproduce(
     best = played;
     return true;
   };
-  for (let order = 0; order < ORDERS && best === undefined; order++)
-    await shows([...schema.map((text) => ({ text })), ...ordered(evidence.transactions, order)]);
+  for (let order = 0; order < MAX_ORDERS && best === undefined; order++)
+    await shows([...schema.map((text) => ({ text })), ...orderStatements(evidence.transactions, order)]);
   if (best === undefined) return { script: undefined, tries };
 
   const current = (): readonly Step[] =>
@@ -105,7 +105,7 @@ export async function reproduce(
     await reduce(({ owner, recorded, text }) => {
       const isOptional =
         text === 'rollback' ||
-        (recorded !== undefined && recorded.step === undefined && PREAMBLE.test(text)) ||
+        (recorded !== undefined && recorded.step === undefined && PREAMBLE_STATEMENT.test(text)) ||
         (owner !== undefined && evidence.transactions[owner]!.steps.length === 0);
       return isOptional
         ? `${owner} ${text}`
@@ -126,7 +126,7 @@ function isEssential(text: string): boolean {
  * Sorts the statements by the time at which they may have taken effect: the request time if `order` is 0, the response
  * time if `order` is 1, and otherwise a random time between the two.
  */
-function ordered(transactions: readonly Recorded[], order: number): readonly Step[] {
+function orderStatements(transactions: readonly RecordedTransaction[], order: number): readonly Step[] {
   const random = randomOf(order);
   const timed = transactions.flatMap(({ session: settings, statements }, owner) => {
     const session = `S${owner}`;
@@ -147,7 +147,7 @@ function ordered(transactions: readonly Recorded[], order: number): readonly Ste
  * Returns whether a statement's result differs from the recorded one in a way that invalidates the script. A client
  * chooses the next statement of a write from the result of the previous one.
  */
-function diverges({ step: { recorded, session }, error, count, rows }: Played<Step>): boolean {
+function diverges({ step: { recorded, session }, error, count, rows }: PlayedStatement<Step>): boolean {
   if (session === undefined || recorded === undefined) return false;
   if (error !== undefined) return recorded.recovers !== true;
   if (recorded.recovers === true) return true;
@@ -156,13 +156,16 @@ function diverges({ step: { recorded, session }, error, count, rows }: Played<St
   return wasChanged !== (count ?? rows!.length) > 0;
 }
 
-function hasCommitted(played: Played<Step>): boolean {
+function hasCommitted(played: PlayedStatement<Step>): boolean {
   const { step, text, answered } = played;
   return step.recorded?.commits === true && text === step.text && answered !== undefined && !diverges(played);
 }
 
 /** Builds the history of a script that was played, and returns its proof of the anomaly. */
-function proofOf({ transactions, level, anomaly, isOfLists }: Evidence, played: readonly Played<Step>[]) {
+function proofOf(
+  { transactions, level, anomaly, isOfLists }: Evidence,
+  played: readonly PlayedStatement<Step>[],
+) {
   const isBroken = played.some(
     ({ step, error, answered }) =>
       answered === undefined || (step.recorded === undefined && error !== undefined),
@@ -206,7 +209,7 @@ function proofOf({ transactions, level, anomaly, isOfLists }: Evidence, played: 
 }
 
 /** Builds the final script, in which each session has the name of its transaction in the proof. */
-function scriptOf(evidence: Evidence, played: readonly Played<Step>[]) {
+function scriptOf(evidence: Evidence, played: readonly PlayedStatement<Step>[]) {
   const { transactions, sentences } = proofOf(evidence, played)!;
   const owners = [
     ...new Set([

@@ -28,7 +28,7 @@ interface ScriptProblem {
 }
 
 /** Matches one SQL token: a comment, a quoted string or name, a word, or any other character. */
-const TOKEN =
+const SQL_TOKEN =
   /--.*|(?=[#/—–-])(?<=;[ \t]*)(?:#|\/\/|[—–-]).*|\/\*[^]*?\*\/|(?<!\w)[eE]'(?:[^'\\]|\\[^]|'')*'|'(?:[^']|'')*'|"(?:[^"]|"")*"|`[^`]*`|\$(\w*)\$[^]*?\$\1\$|\w+|[^]/g;
 /** Also matches what follows a statement in another language's syntax for comments. */
 const COMMENT = /^(?:--|\/\*|(?:#|\/\/|[—–-]).)/;
@@ -56,7 +56,7 @@ export function parseScript(source: string): readonly ScriptStep[] {
   for (const [written] of source
     .replace(/^\uFEFF/, '')
     .replaceAll(/\r\n?/g, '\n')
-    .matchAll(TOKEN)) {
+    .matchAll(SQL_TOKEN)) {
     // Text copied from a web page has no-break spaces, which a database takes for letters.
     const token = /^(?:--|\s$)/.test(written) ? written.replaceAll(/[^\S\n\t]/g, ' ') : written;
     const comment = COMMENT.test(token) ? readComment(token, lastStatementLine === line) : undefined;

@@ -10,10 +10,10 @@ export type Comment =
     }
   | { readonly kind: 'mistake'; readonly message: string };
 
-const TAG = /^--\s*(T\d+)\b\s*(.*?)\s*$/;
+const SESSION_TAG = /^--\s*(T\d+)\b\s*(.*?)\s*$/;
 const EXPECTATION = /^(?:→|->|=>)\s*(.*)$/;
 /** Words after a tag, as in Hermitage's `-- T2. Shows 1 => 10` and `-- T2, BLOCKS`. */
-const PROSE = /^(?:[.,]?$|(?:[.,:;]|-+ )?\s*\p{L})/u;
+const PROSE_AFTER_TAG = /^(?:[.,]?$|(?:[.,:;]|-+ )?\s*\p{L})/u;
 const RESULT_WORDS = /^[:\s-]*(?:expect|should|returns?\b|gives?\b|result|error\b|no rows|waits\b)/i;
 const ARROW = /[→⇒⟶➜]|->/;
 
@@ -21,12 +21,12 @@ const COMMENT_START = /^(?:-+|\/\*+|#+|\/\/|[—–]+)\s*/;
 const NEAR_SESSION = /^[[(]?(?:t|tx|txn|s|session)[\s_-]?\d+/i;
 const NEAR_EXPECTATION = /^(?:[→⇒⟶➜]|=+>|>(?!>)|expect(?:s|ed)?\s*(?::|\(|\d))|^-+>/i;
 
-const FORM = 'write "-- T1" or "-- T1 → RESULT" after the statement, on its last line';
+const TAG_HINT = 'write "-- T1" or "-- T1 → RESULT" after the statement, on its last line';
 
 /** `followsStatement` is true if the comment shares its line with a statement. */
 export function readComment(text: string, followsStatement: boolean): Comment {
-  const mistake = (what: string): Comment => ({ kind: 'mistake', message: `${what}; ${FORM}` });
-  const [, session, rest = ''] = TAG.exec(text) ?? [];
+  const mistake = (what: string): Comment => ({ kind: 'mistake', message: `${what}; ${TAG_HINT}` });
+  const [, session, rest = ''] = SESSION_TAG.exec(text) ?? [];
   if (session === undefined) {
     const body = text.replace(COMMENT_START, '');
     if (NEAR_EXPECTATION.test(body))
@@ -40,10 +40,10 @@ export function readComment(text: string, followsStatement: boolean): Comment {
   if (
     hasProse &&
     followsStatement &&
-    (!PROSE.test(rest) || RESULT_WORDS.test(rest) || ARROW.test(rest) || /^\W*T\d+\W*$/.test(rest))
+    (!PROSE_AFTER_TAG.test(rest) || RESULT_WORDS.test(rest) || ARROW.test(rest) || /^\W*T\d+\W*$/.test(rest))
   )
     return mistake(`the text after ${session} looks like an expectation, but is not one`);
   return { kind: 'tag', session, expected, hasProse };
 }
 
-export const STRAY_TAG = `this tag follows no statement; ${FORM}`;
+export const STRAY_TAG = `this tag follows no statement; ${TAG_HINT}`;

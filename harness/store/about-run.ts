@@ -12,21 +12,21 @@ import { isSafeFile } from './run-files.ts';
 /** Increment if an older reader would misread the folder. Additions alone do not need a new version. */
 const FORMAT = 1;
 export const ABOUT = 'run.json';
-const ENDINGS = ['', '.js', '.mjs', '.ts'];
+const MODULE_EXTENSIONS = ['', '.js', '.mjs', '.ts'];
 
-interface About {
+interface RunMetadata {
   readonly format: number;
   /** Path of the user's system module, if any, relative to the run folder and to the working directory. */
   readonly module: { readonly fromFolder: string; readonly fromProject: string } | undefined;
 }
 
-export function aboutText(faultline: string, module: About['module']): string {
+export function aboutText(faultline: string, module: RunMetadata['module']): string {
   return `${JSON.stringify({ format: FORMAT, faultline, module }, null, 2)}\n`;
 }
 
 /** Throws `SetupError` if a newer Faultline wrote the run folder in a format that this one cannot read. */
 export function refuseNewer(folder: string): void {
-  const format = aboutOf(folder)?.format ?? FORMAT;
+  const format = readRunMetadata(folder)?.format ?? FORMAT;
   if (format <= FORMAT) return;
   throw new SetupError(
     `${folder} was recorded by a newer Faultline: its format is ${format}, and this one reads ${FORMAT}; use that version or a later one`,
@@ -38,17 +38,17 @@ export function refuseNewer(folder: string): void {
  * no module or its recorded path still works, and `missing` if the module is in neither place.
  */
 export function movedModule(folder: string): string | 'missing' | undefined {
-  const module = aboutOf(folder)?.module;
+  const module = readRunMetadata(folder)?.module;
   if (module === undefined || isThere(resolve(folder, module.fromFolder))) return undefined;
   const here = resolve(module.fromProject);
   return isThere(here) ? here : 'missing';
 }
 
 function isThere(path: string): boolean {
-  return ENDINGS.some((ending) => existsSync(path + ending));
+  return MODULE_EXTENSIONS.some((ending) => existsSync(path + ending));
 }
 
-function aboutOf(folder: string): About | undefined {
+function readRunMetadata(folder: string): RunMetadata | undefined {
   if (!isSafeFile(folder, join(folder, ABOUT))) return undefined;
   try {
     return parseAbout(JSON.parse(readFileSync(join(folder, ABOUT), 'utf8')) as Json);
@@ -61,7 +61,7 @@ function aboutOf(folder: string): About | undefined {
  * Parses `run.json` without zod, because every `faultline check` loads this module, and loading zod takes longer than a
  * small check.
  */
-function parseAbout(about: Json): About | undefined {
+function parseAbout(about: Json): RunMetadata | undefined {
   const format = memberOf(about, 'format');
   if (typeof format !== 'number' || !Number.isInteger(format) || format < 1) return undefined;
   const module = memberOf(about, 'module') ?? null;

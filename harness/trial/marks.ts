@@ -35,11 +35,11 @@ export async function marksIn(
 /** Yields the lines that the nodes' programs printed. */
 export function* outputIn(folder: RunFolder): Generator<string> {
   for (const { file, lines } of logsBeside(folder.history))
-    if (file === 'node.log') for (const line of lines) yield printedIn(line);
+    if (file === 'node.log') for (const line of lines) yield printedText(line);
 }
 
 /** The log of a program wraps each line in JSON with its time. The log of a Maelstrom node is plain text. */
-function printedIn(line: string): string {
+function printedText(line: string): string {
   if (!line.startsWith('{"time":')) return line;
   try {
     return String(memberOf(JSON.parse(line) as Json, 'event') ?? line);

@@ -8,19 +8,19 @@ export type KeyName = string;
 /**
  * The maximum number of characters in one input event that count as typing. Longer input is a paste or a mouse report.
  */
-const MOST_AT_ONCE = 4;
+const MAX_TYPED_CHARS = 4;
 
 /** Returns the names of the keys in one input event. Fast typing can deliver several keys at once. */
 export function keyNames(input: string, key: Key): readonly KeyName[] {
   const special = specialName(input, key);
   if (special !== undefined) return [special];
   const typed = [...input];
-  if (typed.length > MOST_AT_ONCE) return [];
-  return typed.map((char) => CONTROLS[char] ?? char);
+  if (typed.length > MAX_TYPED_CHARS) return [];
+  return typed.map((char) => CONTROL_KEYS[char] ?? char);
 }
 
 /** Control keys that arrive as raw characters when they are batched with other input. */
-const CONTROLS: Readonly<Record<string, KeyName>> = {
+const CONTROL_KEYS: Readonly<Record<string, KeyName>> = {
   '\r': 'return',
   '\n': 'return',
   '\t': 'tab',

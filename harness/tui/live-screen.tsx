@@ -11,11 +11,11 @@ import type { Screen } from './screen.ts';
 export function liveScreen(screen: Screen): () => void {
   // In `debug` mode Ink writes only the rendered output, which is empty here.
   const options = { debug: true, exitOnCtrlC: false, patchConsole: false };
-  const ink = render(<Live screen={screen} />, options);
+  const ink = render(<LiveScreen screen={screen} />, options);
   return () => ink.unmount();
 }
 
-function Live({ screen }: { readonly screen: Screen }): null {
+function LiveScreen({ screen }: { readonly screen: Screen }): null {
   const { view } = screen;
   const version = useSyncExternalStore(view.subscribe, view.version);
   useInput((input, key) => {

@@ -13,14 +13,14 @@ export interface Output {
   write(text: string): unknown;
 }
 
-const ENTER = '\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[2J';
-const LEAVE = '\x1b[?7h\x1b[?25h\x1b[?1049l';
-const BEGIN = '\x1b[?2026h';
-const END = '\x1b[?2026l';
+const ENTER_FULL_SCREEN = '\x1b[?1049h\x1b[?25l\x1b[?7l\x1b[2J';
+const LEAVE_FULL_SCREEN = '\x1b[?7h\x1b[?25h\x1b[?1049l';
+const BEGIN_FRAME = '\x1b[?2026h';
+const END_FRAME = '\x1b[?2026l';
 
 export class Painter {
   readonly #out: Output;
-  #shown: readonly string[] = [];
+  #shownLines: readonly string[] = [];
   #isOn = false;
   readonly #onExit = (): void => this.leave();
 
@@ -32,12 +32,12 @@ export class Painter {
     if (this.#isOn) return;
     this.#isOn = true;
     process.on('exit', this.#onExit);
-    this.#out.write(ENTER);
+    this.#out.write(ENTER_FULL_SCREEN);
   }
 
   /** Clears the screen so that the next frame is drawn in full, for example after a resize. */
   clear(): void {
-    this.#shown = [];
+    this.#shownLines = [];
     if (this.#isOn) this.#out.write('\x1b[2J');
   }
 
@@ -46,17 +46,17 @@ export class Painter {
     if (!this.#isOn) return;
     let changes = '';
     for (const [row, text] of lines.entries()) {
-      if (text !== this.#shown[row]) changes += `\x1b[${row + 1};1H${text}`;
+      if (text !== this.#shownLines[row]) changes += `\x1b[${row + 1};1H${text}`;
     }
-    this.#shown = lines;
-    if (changes !== '') this.#out.write(`${BEGIN}${changes}${END}`);
+    this.#shownLines = lines;
+    if (changes !== '') this.#out.write(`${BEGIN_FRAME}${changes}${END_FRAME}`);
   }
 
   leave(): void {
     if (!this.#isOn) return;
     this.#isOn = false;
     process.off('exit', this.#onExit);
-    this.#shown = [];
-    this.#out.write(LEAVE);
+    this.#shownLines = [];
+    this.#out.write(LEAVE_FULL_SCREEN);
   }
 }

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { FOLLOW, scrolled, TOP, topOf, type Scroll } from './scroll.ts';
+import { FOLLOW_END, scrolled, AT_TOP, topOf, type Scroll } from './scroll.ts';
 
 const at = (top: number): Scroll => ({ kind: 'at', top });
 
 test.each<readonly [string, Scroll, number, number, number]>([
-  ['a list that follows its end', FOLLOW, 100, 10, 90],
-  ['a short list', FOLLOW, 3, 10, 0],
+  ['a list that follows its end', FOLLOW_END, 100, 10, 90],
+  ['a short list', FOLLOW_END, 3, 10, 0],
   ['a fixed position', at(20), 100, 10, 20],
   ['a position beyond the end', at(99), 100, 10, 90],
 ])('the top row of a scrolled list is computed for %s', (_, scroll, length, height, top) =>
@@ -13,20 +13,20 @@ test.each<readonly [string, Scroll, number, number, number]>([
 );
 
 test.each<readonly [string, Scroll, Scroll | undefined]>([
-  ['up', FOLLOW, at(89)],
+  ['up', FOLLOW_END, at(89)],
   ['down', at(20), at(21)],
   ['pageup', at(20), at(11)],
   ['pagedown', at(20), at(29)],
-  ['pagedown', at(85), FOLLOW],
+  ['pagedown', at(85), FOLLOW_END],
   ['pageup', at(5), at(0)],
-  ['home', FOLLOW, TOP],
-  ['end', at(3), FOLLOW],
-  ['down', FOLLOW, FOLLOW],
-  ['x', FOLLOW, undefined],
+  ['home', FOLLOW_END, AT_TOP],
+  ['end', at(3), FOLLOW_END],
+  ['down', FOLLOW_END, FOLLOW_END],
+  ['x', FOLLOW_END, undefined],
 ])('the key %s scrolls correctly from the position %o', (key, from, to) =>
   expect(scrolled(from, key, 100, 10)).toEqual(to),
 );
 
 test('a list that is shorter than its pane does not scroll', () => {
-  expect(scrolled(TOP, 'up', 3, 10)).toEqual(TOP);
+  expect(scrolled(AT_TOP, 'up', 3, 10)).toEqual(AT_TOP);
 });

@@ -1,8 +1,8 @@
 /** The scroll position of a list: either a fixed offset, or following the end as the list grows. */
 export type Scroll = { readonly kind: 'follow' } | { readonly kind: 'at'; readonly top: number };
 
-export const FOLLOW: Scroll = { kind: 'follow' };
-export const TOP: Scroll = { kind: 'at', top: 0 };
+export const FOLLOW_END: Scroll = { kind: 'follow' };
+export const AT_TOP: Scroll = { kind: 'at', top: 0 };
 
 /** Returns the index of the first visible item, for a list of `length` items in `height` rows. */
 export function topOf(scroll: Scroll, length: number, height: number): number {
@@ -24,5 +24,5 @@ export function scrolled(scroll: Scroll, key: string, length: number, height: nu
   };
   const wanted = to[key];
   if (wanted === undefined) return undefined;
-  return wanted >= length - height && wanted >= top ? FOLLOW : { kind: 'at', top: Math.max(0, wanted) };
+  return wanted >= length - height && wanted >= top ? FOLLOW_END : { kind: 'at', top: Math.max(0, wanted) };
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { beside, cell, fit, line, numberCell, span, widthOf, wrapped, type Line } from './spans.ts';
+import { sideBySide, cell, fit, line, numberCell, span, widthOf, wrapText, type Line } from './spans.ts';
 
 const text = (one: Line): string => one.map(({ text }) => text).join('');
 
@@ -34,7 +34,7 @@ test('any text fits exactly the given cells and contains no control character', 
 
 test('table columns align text left and numbers right, each in its own width', () => {
   expect(text([cell('n1', 4), numberCell('42', 5), cell('candidate', 5)])).toBe('n1     42cand…');
-  const lines = beside([
+  const lines = sideBySide([
     { lines: [line('a'), line('bb')], width: 3 },
     { lines: [line('right')], width: 5 },
   ]);
@@ -42,12 +42,12 @@ test('table columns align text left and numbers right, each in its own width', (
 });
 
 test('text wraps at spaces, and words longer than a line are split', () => {
-  expect(wrapped('the key could only have been "abcdefghijkl"', 10).map(text)).toEqual([
+  expect(wrapText('the key could only have been "abcdefghijkl"', 10).map(text)).toEqual([
     'the key',
     'could only',
     'have been',
     '"abcdefghi',
     'jkl"',
   ]);
-  expect(wrapped('a\nb', 10).map(text)).toEqual(['a\\nb']);
+  expect(wrapText('a\nb', 10).map(text)).toEqual(['a\\nb']);
 });

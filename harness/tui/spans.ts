@@ -20,7 +20,7 @@ export type Style =
   | 'chosen';
 
 /** Fast path: text made only of printable characters that are one cell wide. */
-const PLAIN = /^[\x20-\x7e·×–—‖…←-↓─-▟■-◯✓✗]*$/;
+const SINGLE_WIDTH_TEXT = /^[\x20-\x7e·×–—‖…←-↓─-▟■-◯✓✗]*$/;
 
 export class Span {
   readonly text: string;
@@ -29,7 +29,7 @@ export class Span {
   readonly width: number;
 
   constructor(text: string, style: Style = 'plain') {
-    const isPlain = PLAIN.test(text);
+    const isPlain = SINGLE_WIDTH_TEXT.test(text);
     this.text = isPlain ? text : printableLine(text);
     this.style = style;
     this.width = isPlain ? text.length : stringWidth(this.text);
@@ -60,7 +60,7 @@ export function fit(line: Line, width: number): Line {
   for (const one of line) {
     if (one.width <= room) kept.push(one);
     else {
-      const text = beginning(one.text, room);
+      const text = fittingPrefix(one.text, room);
       kept.push(new Span(text, one.style));
       room -= kept.at(-1)!.width;
       break;
@@ -81,7 +81,7 @@ export function numberCell(text: string, width: number, style?: Style): Span {
 }
 
 /** Places blocks of lines side by side, padding the shorter ones with blank lines. */
-export function beside(
+export function sideBySide(
   columns: readonly { readonly lines: readonly Line[]; readonly width: number }[],
 ): Line[] {
   const height = Math.max(0, ...columns.map(({ lines }) => lines.length));
@@ -91,14 +91,14 @@ export function beside(
 }
 
 /** Word-wraps `text` to `width` cells, splitting words that are longer than a line. */
-export function wrapped(text: string, width: number, style?: Style): Line[] {
+export function wrapText(text: string, width: number, style?: Style): Line[] {
   const lines: Line[] = [];
   let now = '';
   for (let word of new Span(text).text.split(' ')) {
     while (stringWidth(word) > width) {
       if (now !== '') lines.push(line(now, style));
       now = '';
-      const head = beginning(word, width) || beginning(word, Infinity, 1);
+      const head = fittingPrefix(word, width) || fittingPrefix(word, Infinity, 1);
       lines.push(line(head, style));
       word = word.slice(head.length);
     }
@@ -121,8 +121,8 @@ function fitText(text: string, width: number): string {
 const graphemes = new Intl.Segmenter();
 
 /** Returns the longest prefix that fits in `room` cells and has at most `most` graphemes. */
-function beginning(text: string, room: number, most = Infinity): string {
-  if (PLAIN.test(text)) return text.slice(0, Math.max(0, Math.min(room, most)));
+function fittingPrefix(text: string, room: number, most = Infinity): string {
+  if (SINGLE_WIDTH_TEXT.test(text)) return text.slice(0, Math.max(0, Math.min(room, most)));
   let kept = '';
   let count = 0;
   for (const { segment } of graphemes.segment(text)) {

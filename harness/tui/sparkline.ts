@@ -1,7 +1,7 @@
 /** Draws a bar chart with block characters, one column per value. */
 import { Span, type Line, type Style } from './spans.ts';
 
-const EIGHTHS = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
+const BAR_CHARACTERS = [' ', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
 export interface Column {
   /** The bar's value. Undefined means no data, which is drawn differently from 0. */
@@ -19,7 +19,7 @@ export function sparkline(columns: readonly Column[], max: number, height = 1): 
     for (const [at, column] of columns.entries()) {
       const level = levels[at];
       const isEmpty = level === undefined && row === height - 1;
-      const glyph = isEmpty ? '·' : EIGHTHS[Math.max(0, Math.min(8, (level ?? 0) - below))]!;
+      const glyph = isEmpty ? '·' : BAR_CHARACTERS[Math.max(0, Math.min(8, (level ?? 0) - below))]!;
       if (column.style !== style && text !== '') {
         spans.push(new Span(text, style));
         text = '';

@@ -5,7 +5,7 @@
 import chalk from 'chalk';
 import type { Line, Style } from './spans.ts';
 
-const LOOKS: Readonly<Record<Style, (text: string) => string>> = {
+const STYLE_FUNCTIONS: Readonly<Record<Style, (text: string) => string>> = {
   plain: (text) => text,
   dim: chalk.dim,
   bold: chalk.bold,
@@ -22,6 +22,6 @@ const LOOKS: Readonly<Record<Style, (text: string) => string>> = {
 /** Renders a line with ANSI color codes. */
 export function ansi(line: Line): string {
   let text = '';
-  for (const { text: plain, style } of line) text += LOOKS[style](plain);
+  for (const { text: plain, style } of line) text += STYLE_FUNCTIONS[style](plain);
   return text;
 }

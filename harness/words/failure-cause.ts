@@ -2,7 +2,7 @@
 import { elided } from './text.ts';
 
 /** Lines that a runtime prints only when it aborts. A dump of any length may follow them. */
-const ABORT = anyOf(
+const ABORT_LINE = anyOf(
   /^(panic|fatal error): /, // Go
   /^SIG[A-Z]+: /, // Go, on a signal
   /^Exception in thread "main"/, // Java
@@ -14,7 +14,7 @@ const ABORT = anyOf(
 );
 
 /** Error lines that count only near the end of the output, because programs can survive them. Strongest first. */
-const ERRORS = [
+const ERROR_LINES = [
   /\bPANIC\b|"level":"panic"/,
   anyOf(
     /^(Uncaught |Caused by: |Exception in thread ".*" )?[\w.$]*(Error|Exception)( \[\w+\])?(:|$)/,
@@ -25,12 +25,12 @@ const ERRORS = [
 ];
 
 /** Matches messages that only look fatal: PostgreSQL logs refused connections as FATAL. */
-const HARMLESS = /FATAL: +(the database system is|terminating connection)/;
+const HARMLESS_LINE = /FATAL: +(the database system is|terminating connection)/;
 /** Matches a line of a stack trace. Frames are indented in most languages; Go indents only every other line. */
 const STACK_FRAME = /^\s|^goroutine \d+|^created by |^[\w./*()[\]{}-]+\(.*\)$/;
-const USAGE = /^\s*usage( of \S+)?:/i;
+const USAGE_LINE = /^\s*usage( of \S+)?:/i;
 /** Lines whose message is on the next line. */
-const CONTINUED =
+const CONTINUED_LINE =
   /panicked at \S+:$|^terminate called after|=== ASSERTION FAILED ===|FATAL CONFIG FILE ERROR/;
 
 /** How many lines from the end are searched for errors, not counting stack frames. */
@@ -41,9 +41,9 @@ const MAX_LENGTH = 400;
 /** Returns the line that looks like the cause, or undefined if none does. `output` is oldest first. */
 export function failureCause(output: readonly string[]): string | undefined {
   const lines = output.filter((line) => line.trim() !== '');
-  const index = lastIndex(lines, ABORT) ?? usageError(lines) ?? recentError(lines);
+  const index = lastIndex(lines, ABORT_LINE) ?? usageError(lines) ?? recentError(lines);
   if (index === undefined) return undefined;
-  const cause = lines.slice(index, index + (CONTINUED.test(lines[index]!) ? 2 : 1));
+  const cause = lines.slice(index, index + (CONTINUED_LINE.test(lines[index]!) ? 2 : 1));
   return elided(cause.map((line) => line.trim()).join(' '), MAX_LENGTH);
 }
 
@@ -66,19 +66,21 @@ export function outputTail(output: readonly string[]): string {
 
 /** Most argument parsers print the error before the usage text; Python's prints it last. */
 function usageError(lines: readonly string[]): number | undefined {
-  const usage = lines.findIndex((line) => USAGE.test(line));
+  const usage = lines.findIndex((line) => USAGE_LINE.test(line));
   if (usage === -1) return undefined;
   if (/^\S+: error: /.test(lines.at(-1)!)) return lines.length - 1;
   const first = Math.max(0, usage - TAIL_LINES);
-  const error = lines.slice(first, usage).findIndex((line) => ERRORS.some((pattern) => pattern.test(line)));
+  const error = lines
+    .slice(first, usage)
+    .findIndex((line) => ERROR_LINES.some((pattern) => pattern.test(line)));
   return error === -1 ? Math.max(0, usage - 1) : first + error;
 }
 
 function recentError(lines: readonly string[]): number | undefined {
   const recent = [...lines.keys()]
-    .filter((index) => !STACK_FRAME.test(lines[index]!) && !HARMLESS.test(lines[index]!))
+    .filter((index) => !STACK_FRAME.test(lines[index]!) && !HARMLESS_LINE.test(lines[index]!))
     .slice(-RECENT_LINES);
-  for (const pattern of ERRORS) {
+  for (const pattern of ERROR_LINES) {
     const index = recent.findLast((candidate) => pattern.test(lines[candidate]!));
     if (index !== undefined) return index;
   }

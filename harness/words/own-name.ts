@@ -7,9 +7,9 @@ export const SUBCOMMANDS =
   `run maelstrom go-test exec check explore worker merge replay inspect report serve repeat shrink
   why isolation script validate list schema init doctor complete`.split(/\s+/);
 /** Matches `faultline` before a subcommand. The lookbehind skips commands that were already rewritten. */
-const COMMAND = new RegExp(`(?<!npx )\\bfaultline (?=(?:${SUBCOMMANDS.join('|')})\\b)`, 'g');
+const COMMAND_PATTERN = new RegExp(`(?<!npx )\\bfaultline (?=(?:${SUBCOMMANDS.join('|')})\\b)`, 'g');
 /** npm adds these directories to `PATH` only while a script runs, so the user's shell does not have them. */
-const OF_NPM = join('node_modules', '.bin');
+const NPM_BIN_FOLDER = join('node_modules', '.bin');
 
 export interface Start {
   /** The script that Node is running. */
@@ -20,7 +20,7 @@ export interface Start {
 
 /** Returns `faultline` if it is on `PATH`, and otherwise `npx faultline` or `node PATH`. */
 export function ownName({ file, path, here }: Start): string {
-  const folders = path.split(delimiter).filter((folder) => folder !== '' && !folder.endsWith(OF_NPM));
+  const folders = path.split(delimiter).filter((folder) => folder !== '' && !folder.endsWith(NPM_BIN_FOLDER));
   if (folders.some((folder) => existsSync(join(folder, 'faultline')))) return 'faultline';
   if (basename(file) === 'faultline' || file.includes(`${sep}node_modules${sep}`)) return 'npx faultline';
   if (isOfPackage(file, here)) return 'npx faultline';
@@ -48,7 +48,7 @@ function isOfPackage(file: string, here: string): boolean {
 export function typeable(line: string): string {
   const { argv, env } = process;
   return line.replace(
-    COMMAND,
+    COMMAND_PATTERN,
     () => `${ownName({ file: argv[1] ?? 'faultline', path: env['PATH'] ?? '', here: process.cwd() })} `,
   );
 }

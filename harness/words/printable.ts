@@ -4,7 +4,7 @@
  */
 
 /** Control and format characters (C0, DEL, C1, zero-width, bidirectional, lone surrogates) and line separators. */
-const UNSAFE = /[\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]/gu;
+const UNSAFE_CHARACTER = /[\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]/gu;
 /** CI commands that are interpreted anywhere in a line: `##[error]`, `##vso[…]`, `##teamcity[…]`. */
 const BRACKET_COMMAND = /##(?=\w*\[)/g;
 /** GitHub workflow commands such as `::error …::`, which are interpreted at the start of a line, even if indented. */
@@ -14,12 +14,14 @@ const STYLE = /(\u001b\[(?!(?:5|6|8)m)\d{1,3}(?:;5;\d{1,3})?m)/;
 
 /** Escapes control characters, so that ESC becomes `\x1b`. Newlines and tabs are kept. */
 export function printable(text: string): string {
-  return text.replace(UNSAFE, (char) => (char === '\n' || char === '\t' ? char : escaped(char)));
+  return text.replace(UNSAFE_CHARACTER, (char) =>
+    char === '\n' || char === '\t' ? char : escapeCharacter(char),
+  );
 }
 
 /** Like `printable`, but also escapes newlines, tabs and CI commands. */
 export function printableLine(text: string): string {
-  return withoutCommands(text.replace(UNSAFE, escaped));
+  return withoutCommands(text.replace(UNSAFE_CHARACTER, escapeCharacter));
 }
 
 /** Like `printableLine`, but keeps color sequences. */
@@ -27,7 +29,7 @@ export function styledLine(line: string): string {
   if (!line.includes('\u001b')) return printableLine(line);
   const parts = line.split(STYLE);
   return withoutCommands(
-    parts.map((part, at) => (at % 2 === 1 ? part : part.replace(UNSAFE, escaped))).join(''),
+    parts.map((part, at) => (at % 2 === 1 ? part : part.replace(UNSAFE_CHARACTER, escapeCharacter))).join(''),
   );
 }
 
@@ -56,7 +58,7 @@ function byNumber(unit: number): string {
   return `\\u${unit.toString(16).padStart(4, '0')}`;
 }
 
-function escaped(char: string): string {
+function escapeCharacter(char: string): string {
   if (char === '\n') return '\\n';
   if (char === '\t') return '\\t';
   if (char === '\r') return '\\r';

@@ -2,11 +2,11 @@
 
 export { shellWord } from '../../history/shell-word.ts';
 
-const WORD = /(?:[\w./:=@%+,-]|'[^']*'|\\')+/g;
+const SHELL_WORD = /(?:[\w./:=@%+,-]|'[^']*'|\\')+/g;
 
 /** Splits a command whose words `shellWord` quoted. Returns undefined if it contains any other shell syntax. */
 export function shellWords(command: string): readonly string[] | undefined {
-  const words = command.match(WORD) ?? [];
+  const words = command.match(SHELL_WORD) ?? [];
   if (words.join(' ') !== command) return undefined;
   return words.map((word) => word.replace(/'([^']*)'|\\'/g, (_, quoted?: string) => quoted ?? "'"));
 }

@@ -20,10 +20,10 @@ export function plural(n: number, noun: string): string {
   return `${count(n)} ${noun}${n === 1 ? '' : 's'}`;
 }
 
-const LONGEST = 160;
+const MAX_TEXT_LENGTH = 160;
 
 /** Shortens long text by replacing its middle with the number of omitted characters. */
-export function elided(text: string, longest: number = LONGEST): string {
+export function elided(text: string, longest: number = MAX_TEXT_LENGTH): string {
   if (text.length <= longest) return text;
   const [head, tail] = [text.slice(0, longest / 2), text.slice(-longest / 2)];
   const short = `${head} … ${count(text.length - longest)} characters … ${tail}`;
@@ -31,9 +31,9 @@ export function elided(text: string, longest: number = LONGEST): string {
 }
 
 /** Long enough for a sentence that cites several operations, or for a line of a server's log. */
-const LONGEST_SUMMARY = 280;
+const MAX_SUMMARY_LENGTH = 280;
 
 /** Shortens the summary of a check, which may quote a value of any size. */
 export function elidedSummary(summary: string): string {
-  return elided(summary, LONGEST_SUMMARY);
+  return elided(summary, MAX_SUMMARY_LENGTH);
 }

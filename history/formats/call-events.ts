@@ -6,7 +6,7 @@ import { isObject } from '../json.ts';
 import { HistoryFormatError } from '../malformed.ts';
 import { excerpt } from '../notation.ts';
 import type { Json } from '../op.ts';
-import { callOf, RESULTS, VALUES } from './call.ts';
+import { callOf, RESULT_FIELDS, VALUE_FIELDS } from './call.ts';
 import { FieldError } from './field-error.ts';
 import { Members, type Field } from './members.ts';
 import type { Operations } from './operations.ts';
@@ -16,10 +16,10 @@ import type { ParserOptions } from './parser.ts';
 const KIND_FIELDS = ['type', 'event', 'kind', 'phase', 'eventtype'];
 const ID_FIELDS = ['opid', 'operationid', 'requestid', 'reqid', 'callid', 'id'];
 const TIME_FIELD = /^(?:time|timestamp|ts)(?:ns|us|ms)?$/;
-const CALL = /^(?:call|start|begin|request|invocation)(?:event)?$/i;
-const RETURN = /^(?:return|ret|end|finish|response|reply|complete|completion)(?:event)?$/i;
-const INVOKE = /^:?invoke$/i;
-const OUTCOME = /^:?(?:ok|fail|info)$/i;
+const CALL_KIND = /^(?:call|start|begin|request|invocation)(?:event)?$/i;
+const RETURN_KIND = /^(?:return|ret|end|finish|response|reply|complete|completion)(?:event)?$/i;
+const INVOKE_TYPE = /^:?invoke$/i;
+const OUTCOME_TYPE = /^:?(?:ok|fail|info)$/i;
 
 interface Event {
   readonly isCall: boolean;
@@ -34,13 +34,14 @@ interface Event {
 /** Whether the record is a call or a return, under a name that Jepsen's format does not have. */
 export function isCallEvent(members: Members): boolean {
   const type = String(members.get('type'));
-  return !INVOKE.test(type) && !OUTCOME.test(type) && kindField(members) !== undefined;
+  return !INVOKE_TYPE.test(type) && !OUTCOME_TYPE.test(type) && kindField(members) !== undefined;
 }
 
 /** Whether the record is an `invoke` with an ID, which a `return` may follow. */
 export function isInvocationWithId(members: Members): boolean {
   return (
-    INVOKE.test(String(members.get('type'))) && ID_FIELDS.some((name) => members.named(name) !== undefined)
+    INVOKE_TYPE.test(String(members.get('type'))) &&
+    ID_FIELDS.some((name) => members.named(name) !== undefined)
   );
 }
 
@@ -49,7 +50,7 @@ function kindField(members: Members): string | undefined {
     const value = members.named(name);
     // Porcupine's `Event` has `Kind: false` for a call and `true` for a return.
     if (typeof value === 'boolean') return name === 'kind' && members.named('id') !== undefined;
-    return typeof value === 'string' && (CALL.test(value.trim()) || RETURN.test(value.trim()));
+    return typeof value === 'string' && (CALL_KIND.test(value.trim()) || RETURN_KIND.test(value.trim()));
   });
 }
 
@@ -70,8 +71,8 @@ export class CallEvents {
     const named = kindField(members) ?? KIND_FIELDS.find((name) => members.named(name) !== undefined);
     const kind = named === undefined ? undefined : members.named(named);
     const word = String(kind).trim();
-    const isCall = kind === false || CALL.test(word) || INVOKE.test(word);
-    if (!isCall && kind !== true && !RETURN.test(word) && !OUTCOME.test(word))
+    const isCall = kind === false || CALL_KIND.test(word) || INVOKE_TYPE.test(word);
+    if (!isCall && kind !== true && !RETURN_KIND.test(word) && !OUTCOME_TYPE.test(word))
       throw new FieldError(`expected a call or a return as before, but found ${excerpt(kind)}`);
     const id = ID_FIELDS.find((name) => members.named(name) !== undefined);
     const all = members.fields();
@@ -80,10 +81,10 @@ export class CallEvents {
       // In Porcupine's events, `Value` holds the input of a call and the output of a return.
       .map((field) =>
         field.plain === 'value' && typeof kind === 'boolean'
-          ? renamed(field, isCall ? 'input' : 'output')
+          ? renameField(field, isCall ? 'input' : 'output')
           : field,
       );
-    if (OUTCOME.test(word)) fields.push({ name: 'type', plain: 'type', value: word.replace(':', '') });
+    if (OUTCOME_TYPE.test(word)) fields.push({ name: 'type', plain: 'type', value: word.replace(':', '') });
     this.#events.push({
       isCall,
       id: id === undefined ? undefined : members.named(id),
@@ -105,7 +106,7 @@ export class CallEvents {
     for (const [call, answer] of this.#pairs(events)) {
       try {
         operations.push(
-          this.#joined(call, answer),
+          this.#joinEvents(call, answer),
           [timeOf(call), answer && timeOf(answer)],
           (answer ?? call).line,
         );
@@ -143,18 +144,20 @@ export class CallEvents {
   }
 
   /** Returns the record of the whole operation. The result and the outcome in a call are only placeholders. */
-  #joined(call: Event, answer: Event | undefined): Members {
-    const asked = call.fields.filter(({ plain }) => !isOutcomeName(plain) && !RESULTS.includes(plain));
+  #joinEvents(call: Event, answer: Event | undefined): Members {
+    const asked = call.fields.filter(({ plain }) => !isOutcomeName(plain) && !RESULT_FIELDS.includes(plain));
     const isRead = callOf(membersOf(asked), this.#options).kind === 'read';
-    const argument = asked.find(({ plain }) => VALUES.includes(plain));
+    const argument = asked.find(({ plain }) => VALUE_FIELDS.includes(plain));
     const kept = asked.filter((field) => !isRead || field !== argument);
-    const hasResult = answer?.fields.some(({ plain, value }) => RESULTS.includes(plain) && !isBlank(value));
+    const hasResult = answer?.fields.some(
+      ({ plain, value }) => RESULT_FIELDS.includes(plain) && !isBlank(value),
+    );
     const answered = (answer?.fields ?? []).flatMap((field): Field[] => {
       const { plain, value } = field;
       const earlier = kept.find((other) => other.plain === plain && !isBlank(other.value));
-      if (earlier === undefined) return RESULTS.includes(plain) && !hasResult && !isRead ? [] : [field];
+      if (earlier === undefined) return RESULT_FIELDS.includes(plain) && !hasResult && !isRead ? [] : [field];
       if (earlier !== argument || hasResult || isBlank(value) || value === 0) return [];
-      return JSON.stringify(value) === JSON.stringify(earlier.value) ? [] : [renamed(field, 'result')];
+      return JSON.stringify(value) === JSON.stringify(earlier.value) ? [] : [renameField(field, 'result')];
     });
     return membersOf([
       ...kept.filter(({ plain }) => !answered.some((field) => field.plain === plain)),
@@ -167,7 +170,7 @@ export class CallEvents {
   }
 }
 
-const renamed = ({ value }: Field, name: string): Field => ({ name, plain: name, value });
+const renameField = ({ value }: Field, name: string): Field => ({ name, plain: name, value });
 const membersOf = (fields: readonly Field[]): Members =>
   new Members(Object.fromEntries(fields.map(({ name, value }) => [name, value])));
 

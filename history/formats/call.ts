@@ -24,9 +24,9 @@ export interface Call {
 const FUNCTIONS = ['f', 'op', 'function', 'operation', 'func', 'fn', 'method', 'command', 'cmd', 'action'];
 /** These hold the function only if none of `FUNCTIONS` is present. Otherwise they may hold the outcome. */
 const FUNCTION_FALLBACKS = ['optype', 'type', 'kind'];
-export const VALUES = ['value', 'val', 'v'];
-const ARGUMENTS = [...VALUES, 'arg', 'args', 'argument', 'arg1', 'delta', 'element'];
-export const RESULTS = [
+export const VALUE_FIELDS = ['value', 'val', 'v'];
+const ARGUMENT_FIELDS = [...VALUE_FIELDS, 'arg', 'args', 'argument', 'arg1', 'delta', 'element'];
+export const RESULT_FIELDS = [
   'result',
   'output',
   'answer',
@@ -60,18 +60,19 @@ export function callOf(record: Members, { key, aliases }: ParserOptions): Call {
   const kind = functionKind(aliases?.get(f) ?? f);
   const keyName = key.from === 'member' ? key.name : undefined;
   const pair = kind === 'cas' || kind === 'other' ? casArguments(request) : undefined;
-  const given = pair ?? (request === outer && input !== undefined ? input : request.take(ARGUMENTS)?.value);
-  const result = outer.take(RESULTS);
+  const given =
+    pair ?? (request === outer && input !== undefined ? input : request.take(ARGUMENT_FIELDS)?.value);
+  const result = outer.take(RESULT_FIELDS);
   const response = isResponse(result) ? new UnreadFields(new Members(result.value)) : undefined;
   // A flat record has one `value` for both the argument and the result.
-  const flatValue = input === undefined ? given : outer.take(VALUES)?.value;
-  const returned = response?.take(VALUES)?.value;
+  const flatValue = input === undefined ? given : outer.take(VALUE_FIELDS)?.value;
+  const returned = response?.take(VALUE_FIELDS)?.value;
   return {
     f,
     kind,
     key: keyName === undefined ? undefined : (request.members.key(keyName) ?? record.key(keyName)),
     argument: kind === 'read' && (input === undefined || isZeroValue(given)) ? undefined : given,
-    result: response === undefined ? result : response.take(RESULTS),
+    result: response === undefined ? result : response.take(RESULT_FIELDS),
     // Treat an update's result of 0 as missing, because Go writes 0 for a struct field that was never set.
     value: kind === 'update' ? returned || undefined : response === undefined ? flatValue : returned,
     others: [...outer.rest(), ...(response?.rest('response') ?? [])].filter(
@@ -106,7 +107,7 @@ function casArguments(request: UnreadFields): Json | undefined {
 function isResponse(result: Field | undefined): result is Field & { value: { [name: string]: Json } } {
   if (result === undefined || !isObject(result.value)) return false;
   const names = new Members(result.value).fields().map(({ plain }) => plain);
-  const hasValue = names.some((name) => VALUES.includes(name) || RESULTS.includes(name));
+  const hasValue = names.some((name) => VALUE_FIELDS.includes(name) || RESULT_FIELDS.includes(name));
   if (['output', 'response', 'reply'].includes(result.plain)) return !names[0]?.startsWith('#');
   return names.some(isOutcomeName) && (hasValue || names.every(isOutcomeName));
 }

@@ -5,10 +5,10 @@
 import type { Op, ProcessId } from '../op.ts';
 
 /** Names of Faultline's and Jepsen's non-client processes. */
-const HARNESS = /^(?:nemesis(?![a-z])|host$|runner$)/i;
+const NON_CLIENT_PROCESS = /^(?:nemesis(?![a-z])|host$|runner$)/i;
 
 /** The maximum number of renamed clients to list. */
-const LISTED = 5;
+const MAX_LISTED = 5;
 
 export class Clients {
   readonly #ended = new Set<ProcessId>();
@@ -21,7 +21,7 @@ export class Clients {
 
   /** Returns whether the op can keep its process, and if so records the op. */
   keeps({ process, type }: Pick<Op, 'process' | 'type'>): boolean {
-    if (typeof process === 'string') return type !== 'invoke' || HARNESS.test(process);
+    if (typeof process === 'string') return type !== 'invoke' || NON_CLIENT_PROCESS.test(process);
     if (type === 'invoke' && this.#ended.size > 0 && this.#ended.has(process)) return false;
     if (type === 'info') this.#ended.add(process);
     if (process > this.#highest) this.#highest = process;
@@ -36,8 +36,8 @@ export class Clients {
   /** Describes the renumbering for the user. */
   changes(): readonly string[] {
     const named = [...this.#numbers].filter(([process]) => typeof process === 'string');
-    const listed = named.slice(0, LISTED).map(([process, number]) => `${process} is process ${number}`);
-    const more = named.length > LISTED ? `, and ${named.length - LISTED} more` : '';
+    const listed = named.slice(0, MAX_LISTED).map(([process, number]) => `${process} is process ${number}`);
+    const more = named.length > MAX_LISTED ? `, and ${named.length - MAX_LISTED} more` : '';
     return [
       ...(named.length > 0 ? [`clients were numbered: ${listed.join(', ')}${more}`] : []),
       ...(this.#hasGoneOn ? ['a client that continued after an unknown outcome got a new number'] : []),
@@ -51,7 +51,7 @@ export class Clients {
       if (type === 'info') this.#ended.add(number);
       return number;
     }
-    if (typeof process === 'string' && HARNESS.test(process)) return process;
+    if (typeof process === 'string' && NON_CLIENT_PROCESS.test(process)) return process;
     let number = apart ? undefined : (this.#numbers.get(process) ?? process);
     if (typeof number !== 'number' || this.#ended.has(number)) {
       this.#hasGoneOn ||= number !== undefined && this.#ended.has(number);

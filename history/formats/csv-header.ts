@@ -10,11 +10,11 @@ export interface Header {
 
 const SEPARATORS = [',', ';', '\t', '|'];
 /** The number of lines searched for a header. */
-const LINES = 20;
+const MAX_HEADER_LINES = 20;
 
 /** Returns undefined if none of the first lines has the required columns. */
 export function headerOf(text: string): Header | undefined {
-  for (const [at, line] of text.split('\n', LINES).entries()) {
+  for (const [at, line] of text.split('\n', MAX_HEADER_LINES).entries()) {
     for (const separator of SEPARATORS) {
       const names = line.split(separator).map((name) => name.trim().replace(/^"(.*)"$/, '$1'));
       if (isHeader(names)) return { line: at + 1, separator, names };

@@ -13,8 +13,8 @@ import type { Parser, ParserOptions } from './parser.ts';
 import { Records } from './records.ts';
 import { Utf8 } from './text.ts';
 
-const SCIENTIFIC = /^-?(\d)(?:[.,](\d+))?E\+?(\d+)$/;
-const WORDS: { readonly [word: string]: Json } = {
+const SCIENTIFIC_NUMBER = /^-?(\d)(?:[.,](\d+))?E\+?(\d+)$/;
+const LITERALS: { readonly [word: string]: Json } = {
   true: true,
   false: false,
   null: null,
@@ -77,14 +77,14 @@ function recordOf(cells: readonly string[], { names, separator }: Header): { rea
 }
 
 function valueOf(cell: string): Json {
-  const [, first, digits = '', exponent] = SCIENTIFIC.exec(cell) ?? [];
+  const [, first, digits = '', exponent] = SCIENTIFIC_NUMBER.exec(cell) ?? [];
   // Reject scientific notation only if digits were lost. For example, `1.5E+01` is exact.
   if (first !== undefined && first !== '0' && Number(exponent) > digits.length)
     throw new FieldError(
       `expected a number with all its digits, but found ${cell}: a spreadsheet shortened it; format the column as an integer or as text before saving`,
     );
   const word = cell.toLowerCase();
-  if (Object.hasOwn(WORDS, word)) return WORDS[word]!;
+  if (Object.hasOwn(LITERALS, word)) return LITERALS[word]!;
   if (!/^[-\d[{"]/.test(cell)) return cell;
   try {
     const reader = new JsonReader(cell, 0, true);

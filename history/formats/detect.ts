@@ -4,8 +4,8 @@ import { CsvParser } from './csv.ts';
 import { headerOf } from './csv-header.ts';
 import { EdnParser } from './edn.ts';
 import { JepsenTextParser, LOGGED_OP, PRINTED_OP } from './jepsen-text.ts';
-import { AROUND, JsonParser } from './json.ts';
-import { JsonLinesParser, REMARK } from './jsonl.ts';
+import { WRAPPER_START, JsonParser } from './json.ts';
+import { JsonLinesParser, COMMENT_LINE } from './jsonl.ts';
 import type { Parser, ParserOptions } from './parser.ts';
 
 /** Display names of the formats. */
@@ -40,7 +40,7 @@ export function detectFormat(head: Buffer, file: string): FormatName {
   if (/^\{\s*["}']/.test(start)) {
     if (start.includes('\n')) return /[}'],?$/.test(line) ? 'jsonl' : 'json';
     // A line that extends past this chunk is either a large op or a wrapper object around the whole history.
-    return /[}'],?$/.test(line) || !AROUND.test(start) ? 'jsonl' : 'json';
+    return /[}'],?$/.test(line) || !WRAPPER_START.test(start) ? 'jsonl' : 'json';
   }
   if (/^\[\s*(?:\{\s*["}']|\]\s*$)/.test(start)) return 'json';
   // Porcupine's test data has one map per line, with a `:key` field.
@@ -60,7 +60,8 @@ export function detectFormat(head: Buffer, file: string): FormatName {
 /** Strips leading comment lines if JSON lines follow. The same characters mean other things in EDN and CSV. */
 function withoutRemarks(text: string): string {
   let rest = text;
-  while (REMARK.test(rest) && rest.includes('\n')) rest = rest.slice(rest.indexOf('\n') + 1).trimStart();
+  while (COMMENT_LINE.test(rest) && rest.includes('\n'))
+    rest = rest.slice(rest.indexOf('\n') + 1).trimStart();
   return /^\{\s*"/.test(rest) ? rest : text;
 }
 

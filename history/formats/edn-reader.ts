@@ -9,13 +9,13 @@
  * every other value (`kind: 'exact'`).
  */
 
-import { keyTwice, identity, within, type Edn } from './edn-value.ts';
-import { MAX_WORD, Words } from './edn-words.ts';
+import { keyTwice, identity, qualifyKey, type Edn } from './edn-value.ts';
+import { MAX_WORD, WordCache } from './edn-words.ts';
 import { FormError, Incomplete, type FormReader } from './form-reader.ts';
 import { mix } from './texts.ts';
 
 const MAX_DEPTH = 200;
-const CLOSER: { readonly [opener: string]: string } = { '(': ')', '[': ']', '{': '}' };
+const CLOSING_BRACKETS: { readonly [opener: string]: string } = { '(': ')', '[': ']', '{': '}' };
 const INTEGER = /^[+-]?(?:0|[1-9]\d*)N?$/;
 const HEX = /^([+-]?)0[xX]([0-9a-fA-F]+)N?$/;
 const FLOAT = /^[+-]?(?:0|[1-9]\d*)(?:\.\d*)?(?:[eE][+-]?\d+)?$/;
@@ -39,7 +39,7 @@ const ESCAPES: { readonly [letter: string]: string } = {
   '"': '"',
 };
 
-const BLANK = 32;
+const SPACE = 32;
 const QUOTE = 34;
 const HASH = 35;
 const COMMA = 44;
@@ -51,10 +51,10 @@ const BACKSLASH = 92;
 /** More digits could exceed 2^53. */
 const MAX_DIGITS = 15;
 /** Characters that end a keyword, a symbol or a number. */
-const ENDS = new Uint8Array(2 ** 16);
-for (const char of ' \n,\r\t\f()[]{}";\\') ENDS[char.charCodeAt(0)] = 1;
+const TOKEN_DELIMITERS = new Uint8Array(2 ** 16);
+for (const char of ' \n,\r\t\f()[]{}";\\') TOKEN_DELIMITERS[char.charCodeAt(0)] = 1;
 
-const words = new Words();
+const wordCache = new WordCache();
 
 export class EdnReader implements FormReader<Edn> {
   readonly #text: string;
@@ -99,7 +99,7 @@ export class EdnReader implements FormReader<Edn> {
     if (known !== undefined) return known;
     const start = this.at;
     const char = this.#text[start];
-    if (char === undefined) return this.#ended(start, 'a value');
+    if (char === undefined) return this.#throwAtEnd(start, 'a value');
     if (depth > MAX_DEPTH) throw new FormError(start, `expected at most ${MAX_DEPTH} levels of nesting`);
     switch (char) {
       case '[':
@@ -136,10 +136,10 @@ export class EdnReader implements FormReader<Edn> {
       for (; code >= ZERO && code <= NINE; code = text.charCodeAt(++at)) value = value * 10 + (code - ZERO);
       const digits = at - start;
       const isPlain = digits > 0 && digits <= MAX_DIGITS && (digits === 1 || text.charCodeAt(start) !== ZERO);
-      if (!isPlain || ENDS[code] !== 1) return;
+      if (!isPlain || TOKEN_DELIMITERS[code] !== 1) return;
       items.push(value);
       this.at = at;
-      if (code !== BLANK) return;
+      if (code !== SPACE) return;
     }
   }
 
@@ -150,7 +150,7 @@ export class EdnReader implements FormReader<Edn> {
     let at = start + 1;
     let hash = first;
     let code = text.charCodeAt(at);
-    while (first === QUOTE ? code !== QUOTE && code !== BACKSLASH : ENDS[code] === 0) {
+    while (first === QUOTE ? code !== QUOTE && code !== BACKSLASH : TOKEN_DELIMITERS[code] === 0) {
       if (at - start > MAX_WORD) return undefined;
       hash = mix(hash, code);
       code = text.charCodeAt(++at);
@@ -158,20 +158,20 @@ export class EdnReader implements FormReader<Edn> {
     // A token at the very end of the text may continue in the next chunk.
     if (Number.isNaN(code) || (first === QUOTE && code !== QUOTE)) return undefined;
     if (first === QUOTE) at++;
-    const known = words.find(text, start, at, hash);
+    const known = wordCache.find(text, start, at, hash);
     if (known !== undefined) {
       this.at = at;
       return known;
     }
     const value = first === QUOTE ? this.#string() : this.#atom(this.#token());
-    words.keep(text.slice(start, at), hash, value);
+    wordCache.keep(text.slice(start, at), hash, value);
     return value;
   }
 
   #items(opener: string, depth: number): Edn[] {
     const start = this.at++;
     const items: Edn[] = [];
-    const closer = CLOSER[opener]!;
+    const closer = CLOSING_BRACKETS[opener]!;
     const end = closer.charCodeAt(0);
     for (;;) {
       const code = this.#next(depth);
@@ -179,7 +179,7 @@ export class EdnReader implements FormReader<Edn> {
         this.at++;
         return items;
       }
-      if (Number.isNaN(code)) return this.#ended(start, `${closer} for this ${opener}`);
+      if (Number.isNaN(code)) return this.#throwAtEnd(start, `${closer} for this ${opener}`);
       const before = items.length;
       if (code >= ZERO && code <= NINE) this.#integers(items);
       if (items.length === before) items.push(this.form(depth + 1));
@@ -191,7 +191,7 @@ export class EdnReader implements FormReader<Edn> {
     const items = this.#items('{', depth);
     if (items.length % 2 > 0) throw new FormError(start, 'expected a value for each key of this map');
     if (namespace !== undefined)
-      for (let i = 0; i < items.length; i += 2) items[i] = within(namespace, items[i]!);
+      for (let i = 0; i < items.length; i += 2) items[i] = qualifyKey(namespace, items[i]!);
     const twice = keyTwice(items);
     if (twice !== undefined)
       throw new FormError(start, `expected each key of this map once, but ${twice} is repeated`);
@@ -201,7 +201,7 @@ export class EdnReader implements FormReader<Edn> {
   #dispatch(depth: number): Edn {
     const start = this.at++;
     const char = this.#text[this.at];
-    if (char === undefined) return this.#ended(start, 'a form after #');
+    if (char === undefined) return this.#throwAtEnd(start, 'a form after #');
     if (char === '{') {
       const items = this.#items('{', depth);
       const seen = new Set(items.map(identity));
@@ -219,7 +219,7 @@ export class EdnReader implements FormReader<Edn> {
     if (tag.startsWith(':')) {
       this.#next(depth);
       if (this.#text[this.at] !== '{') {
-        if (this.at >= this.#text.length) return this.#ended(start, `a map after #${tag}`);
+        if (this.at >= this.#text.length) return this.#throwAtEnd(start, `a map after #${tag}`);
         throw new FormError(start, `expected a map after #${tag}`);
       }
       return this.#map(depth, tag.slice(1));
@@ -235,7 +235,7 @@ export class EdnReader implements FormReader<Edn> {
     let from = this.at;
     for (;;) {
       const char = this.#text[this.at];
-      if (char === undefined) return this.#ended(start, '" at the end of this string');
+      if (char === undefined) return this.#throwAtEnd(start, '" at the end of this string');
       if (char === '"') {
         value += this.#text.slice(from, this.at++);
         return value;
@@ -252,10 +252,10 @@ export class EdnReader implements FormReader<Edn> {
   #escape(): string {
     const start = this.at;
     const letter = this.#text[start + 1];
-    if (letter === undefined) return this.#ended(start, 'an escape');
+    if (letter === undefined) return this.#throwAtEnd(start, 'an escape');
     if (letter === 'u') {
       const digits = this.#text.slice(start + 2, start + 6);
-      if (digits.length < 4) return this.#ended(start, 'four hexadecimal digits after \\u');
+      if (digits.length < 4) return this.#throwAtEnd(start, 'four hexadecimal digits after \\u');
       if (!/^[0-9a-fA-F]{4}$/.test(digits))
         throw new FormError(start, 'expected four hexadecimal digits after \\u');
       this.at = start + 6;
@@ -271,7 +271,7 @@ export class EdnReader implements FormReader<Edn> {
   #char(): Edn {
     const start = this.at++;
     const first = this.#text.codePointAt(this.at);
-    if (first === undefined) return this.#ended(start, 'a character after \\');
+    if (first === undefined) return this.#throwAtEnd(start, 'a character after \\');
     const symbol = String.fromCodePoint(first);
     this.at += symbol.length;
     const name = symbol + this.#token();
@@ -293,7 +293,7 @@ export class EdnReader implements FormReader<Edn> {
   /** Reads up to the next delimiter. */
   #token(): string {
     const start = this.at;
-    while (this.at < this.#text.length && ENDS[this.#text.charCodeAt(this.at)] === 0) this.at++;
+    while (this.at < this.#text.length && TOKEN_DELIMITERS[this.#text.charCodeAt(this.at)] === 0) this.at++;
     if (this.at >= this.#text.length && !this.#final) throw new Incomplete();
     return this.#text.slice(start, this.at);
   }
@@ -314,7 +314,7 @@ export class EdnReader implements FormReader<Edn> {
     return { kind: 'exact', type: 'symbol', text: token };
   }
 
-  #ended(start: number, expected: string): never {
+  #throwAtEnd(start: number, expected: string): never {
     if (!this.#final) throw new Incomplete();
     throw new FormError(start, `expected ${expected}, but the history ends`);
   }
@@ -329,7 +329,7 @@ function number(token: string, at: number): Edn {
   const hex = HEX.exec(token);
   if (hex) return integer(BigInt(`0x${hex[2]!}`) * (hex[1] === '-' ? -1n : 1n));
   const ratio = RATIO.exec(token);
-  if (ratio && !/^0+$/.test(ratio[2]!)) return reduced(BigInt(ratio[1]!), BigInt(ratio[2]!));
+  if (ratio && !/^0+$/.test(ratio[2]!)) return reduceRatio(BigInt(ratio[1]!), BigInt(ratio[2]!));
   if (DECIMAL.test(token)) return { kind: 'exact', type: 'decimal', text: token.replace(/^\+|M$/g, '') };
   if (!FLOAT.test(token)) throw new FormError(at, `expected a number, but found ${token}`);
   const value = Number(token);
@@ -344,7 +344,7 @@ function integer(value: bigint): Edn {
   return Number.isSafeInteger(small) ? small : { kind: 'exact', type: 'int', text: String(value) };
 }
 
-function reduced(above: bigint, below: bigint): Edn {
+function reduceRatio(above: bigint, below: bigint): Edn {
   let [a, b] = [above < 0n ? -above : above, below];
   while (b > 0n) [a, b] = [b, a % b];
   return below === a

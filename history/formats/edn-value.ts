@@ -17,18 +17,18 @@ export type Edn =
 export type ExactType = 'int' | 'float' | 'decimal' | 'ratio' | 'char' | 'symbol';
 
 /** Qualifies a key of a `#:namespace{…}` map. */
-export function within(namespace: string, key: Edn): Edn {
+export function qualifyKey(namespace: string, key: Edn): Edn {
   if (!isKeyword(key)) return key;
   if (key.name.startsWith('_/')) return { kind: 'keyword', name: key.name.slice(2) };
   return key.name.includes('/') ? key : { kind: 'keyword', name: `${namespace}/${key.name}` };
 }
 
 /** Up to this many keyword keys are compared pairwise. */
-const FEW = 16;
+const MAX_PAIRWISE_KEYS = 16;
 
 /** Returns a duplicate key of a map, formatted as a string, or undefined. */
 export function keyTwice(items: readonly Edn[]): string | undefined {
-  let areFew = items.length <= 2 * FEW;
+  let areFew = items.length <= 2 * MAX_PAIRWISE_KEYS;
   for (let i = 0; areFew && i < items.length; i += 2) {
     const key = items[i]!;
     areFew = isKeyword(key);
@@ -71,9 +71,9 @@ export function exactJson(value: Edn): ExactJson {
     case 'exact':
       return { [`#${value.type}`]: value.text };
     case 'set':
-      return { '#set': sorted(value.items.map(exactJson)) };
+      return { '#set': sortCanonically(value.items.map(exactJson)) };
     case 'map':
-      return { '#map': sorted(pairsOf(value.items.map(exactJson))) };
+      return { '#map': sortCanonically(pairsOf(value.items.map(exactJson))) };
     case 'tagged':
       return { '#tagged': [value.tag, exactJson(value.value)] };
   }
@@ -100,7 +100,7 @@ function pairsOf(items: readonly ExactJson[]): readonly ExactJson[] {
   return Array.from({ length: items.length / 2 }, (_, i) => [items[2 * i]!, items[2 * i + 1]!]);
 }
 
-function sorted(items: readonly ExactJson[]): readonly ExactJson[] {
+function sortCanonically(items: readonly ExactJson[]): readonly ExactJson[] {
   return items
     .map((item) => [JSON.stringify(item), item] as const)
     .sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))

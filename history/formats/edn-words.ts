@@ -4,13 +4,13 @@
  */
 import type { Edn } from './edn-value.ts';
 
-const SLOTS = 2 ** 12;
+const CACHE_SLOTS = 2 ** 12;
 /** Longer tokens rarely repeat. */
 export const MAX_WORD = 32;
 
-export class Words {
-  readonly #tokens: string[] = new Array<string>(SLOTS).fill('');
-  readonly #values: Edn[] = new Array<Edn>(SLOTS).fill(null);
+export class WordCache {
+  readonly #tokens: string[] = new Array<string>(CACHE_SLOTS).fill('');
+  readonly #values: Edn[] = new Array<Edn>(CACHE_SLOTS).fill(null);
 
   find(text: string, from: number, to: number, hash: number): Edn | undefined {
     const slot = slotOf(hash);
@@ -31,5 +31,5 @@ export class Words {
 }
 
 function slotOf(hash: number): number {
-  return (hash ^ (hash >>> 15)) & (SLOTS - 1);
+  return (hash ^ (hash >>> 15)) & (CACHE_SLOTS - 1);
 }

@@ -6,24 +6,24 @@
 import type { Json, Op, OpType, ProcessId } from '../op.ts';
 import type { KeyNames } from './key-names.ts';
 import { isPlaceholder, isPlainName } from './op-maker.ts';
-import { internalized, opOf } from './op-of.ts';
+import { intern, opOf } from './op-of.ts';
 import { Texts } from './texts.ts';
 
 /** The index or time of an op whose line has none. */
 export const ABSENT = -1;
 
 const NEWLINE = 10;
-const RETURN = 13;
+const CARRIAGE_RETURN = 13;
 const SPACE = 32;
 const QUOTE = 34;
 const COMMA = 44;
 const MINUS = 45;
 const ZERO = 48;
 const NINE = 57;
-const OPEN = 91;
-const CLOSE = 93;
-const BEGIN = 123;
-const END = 125;
+const OPEN_BRACKET = 91;
+const CLOSE_BRACKET = 93;
+const OPEN_BRACE = 123;
+const CLOSE_BRACE = 125;
 /** More digits could exceed 2^53. */
 const MAX_DIGITS = 15;
 /** Deep enough for a transaction: an array of steps that contain arrays. */
@@ -32,23 +32,32 @@ const MAX_DEPTH = 4;
 const LOOKAHEAD = 16;
 
 /** Returns four characters as a little-endian integer. */
-const word = (text: string): number => Buffer.from(text).readInt32LE();
+const fourCharCode = (text: string): number => Buffer.from(text).readInt32LE();
 
 // The first and the last four bytes of each member's name, with its quotes and colon.
-const [INDEX, INDEX_END] = [word('"ind'), word('ex":')];
-const [TIME, TIME_END] = [word('"tim'), word('me":')];
-const [PROCESS, PROCESS_MIDDLE, PROCESS_END] = [word('"pro'), word('cess'), word('ss":')];
-const [TYPE, TYPE_END] = [word('"typ'), word('pe":')];
-const F = word('"f":');
-const [KEY, KEY_END] = [word('"key'), word('ey":')];
-const [VALUE, VALUE_END] = [word('"val'), word('ue":')];
-const [NODE, NODE_END] = [word('"nod'), word('de":')];
-const [ERROR, ERROR_END] = [word('"err'), word('or":')];
-const [INVOKE, INVOKE_END] = [word('"inv'), word('oke"')];
-const OK = word('"ok"');
-const [FAIL, FAIL_END] = [word('"fai'), word('ail"')];
-const [INFO, INFO_END] = [word('"inf'), word('nfo"')];
-const [NULL, TRUE, FALSE, FALSE_END] = [word('null'), word('true'), word('fals'), word('alse')];
+const [INDEX, INDEX_END] = [fourCharCode('"ind'), fourCharCode('ex":')];
+const [TIME, TIME_END] = [fourCharCode('"tim'), fourCharCode('me":')];
+const [PROCESS, PROCESS_MIDDLE, PROCESS_END] = [
+  fourCharCode('"pro'),
+  fourCharCode('cess'),
+  fourCharCode('ss":'),
+];
+const [TYPE, TYPE_END] = [fourCharCode('"typ'), fourCharCode('pe":')];
+const F_MEMBER = fourCharCode('"f":');
+const [KEY, KEY_END] = [fourCharCode('"key'), fourCharCode('ey":')];
+const [VALUE, VALUE_END] = [fourCharCode('"val'), fourCharCode('ue":')];
+const [NODE, NODE_END] = [fourCharCode('"nod'), fourCharCode('de":')];
+const [ERROR, ERROR_END] = [fourCharCode('"err'), fourCharCode('or":')];
+const [INVOKE, INVOKE_END] = [fourCharCode('"inv'), fourCharCode('oke"')];
+const OK = fourCharCode('"ok"');
+const [FAIL, FAIL_END] = [fourCharCode('"fai'), fourCharCode('ail"')];
+const [INFO, INFO_END] = [fourCharCode('"inf'), fourCharCode('nfo"')];
+const [NULL, TRUE, FALSE, FALSE_END] = [
+  fourCharCode('null'),
+  fourCharCode('true'),
+  fourCharCode('fals'),
+  fourCharCode('alse'),
+];
 
 /**
  * The fast parser for one line. Returns undefined for unsupported input instead of throwing, because exceptions are
@@ -69,7 +78,7 @@ export class FastLine {
   /** With `keyNames`, lines are read as another tool's, like `OpMaker` does. Otherwise they are taken literally. */
   constructor(keyNames?: KeyNames) {
     this.#keyNames = keyNames;
-    this.#names = new Texts(9, (text) => (!keyNames || isPlainName(text) ? internalized(text) : undefined));
+    this.#names = new Texts(9, (text) => (!keyNames || isPlainName(text) ? intern(text) : undefined));
   }
 
   open(buffer: Buffer): void {
@@ -82,7 +91,7 @@ export class FastLine {
   read(from: number): Op | undefined {
     const buffer = this.#buffer;
     const view = this.#view;
-    if (from >= this.#limit || buffer[from] !== BEGIN) return undefined;
+    if (from >= this.#limit || buffer[from] !== OPEN_BRACE) return undefined;
     let index = ABSENT;
     let time = ABSENT;
     let process: ProcessId | undefined;
@@ -105,7 +114,7 @@ export class FastLine {
         if ((process = this.#process(at)) === undefined) return undefined;
       } else if (name === TYPE && type === undefined && view.getInt32(at + 3, true) === TYPE_END) {
         if ((type = this.#type(afterSpace(buffer, at + 7))) === undefined) return undefined;
-      } else if (name === F && f === undefined) {
+      } else if (name === F_MEMBER && f === undefined) {
         if ((f = this.#text(this.#names, afterSpace(buffer, at + 4))) === undefined) return undefined;
       } else if (name === KEY && key === undefined && view.getInt32(at + 2, true) === KEY_END) {
         if ((key = this.#key(afterSpace(buffer, at + 6))) === undefined) return undefined;
@@ -118,9 +127,9 @@ export class FastLine {
       } else return undefined;
       at = this.end;
     } while (buffer[at] === COMMA);
-    if (buffer[at++] !== END || process === undefined || type === undefined || f === undefined)
+    if (buffer[at++] !== CLOSE_BRACE || process === undefined || type === undefined || f === undefined)
       return undefined;
-    if (buffer[at] === RETURN) at++;
+    if (buffer[at] === CARRIAGE_RETURN) at++;
     if (buffer[at] !== NEWLINE) return undefined;
     this.end = at + 1;
     if (this.#keyNames !== undefined && value === null && isPlaceholder(type, f)) value = undefined;
@@ -191,7 +200,7 @@ export class FastLine {
   #value(at: number, depth: number): Json | undefined {
     const byte = this.#buffer[at]!;
     if (byte === QUOTE) return this.#text(this.#values, at);
-    if (byte === OPEN) return depth < MAX_DEPTH ? this.#list(at, depth + 1) : undefined;
+    if (byte === OPEN_BRACKET) return depth < MAX_DEPTH ? this.#list(at, depth + 1) : undefined;
     if (byte <= NINE) {
       const number = this.#natural(byte === MINUS ? at + 1 : at);
       return byte !== MINUS ? (number < 0 ? undefined : number) : number > 0 ? -number : undefined;
@@ -206,16 +215,16 @@ export class FastLine {
   /** Literals for up to three items, because an array that grows by `push` reserves room for 17. */
   #list(from: number, depth: number): Json | undefined {
     const buffer = this.#buffer;
-    if (buffer[from + 1] === CLOSE) {
+    if (buffer[from + 1] === CLOSE_BRACKET) {
       this.end = from + 2;
       return [];
     }
     const first = this.#value(from + 1, depth);
     if (first === undefined) return undefined;
-    if (buffer[this.end] !== COMMA) return this.#closed([first]);
+    if (buffer[this.end] !== COMMA) return this.#closeArray([first]);
     const second = this.#value(afterSpace(buffer, this.end + 1), depth);
     if (second === undefined) return undefined;
-    if (buffer[this.end] !== COMMA) return this.#closed([first, second]);
+    if (buffer[this.end] !== COMMA) return this.#closeArray([first, second]);
     const third = this.#value(afterSpace(buffer, this.end + 1), depth);
     if (third === undefined) return undefined;
     const items = [first, second, third];
@@ -224,11 +233,11 @@ export class FastLine {
       if (item === undefined) return undefined;
       items.push(item);
     }
-    return this.#closed(items);
+    return this.#closeArray(items);
   }
 
-  #closed(items: Json): Json | undefined {
-    return this.#buffer[this.end++] === CLOSE ? items : undefined;
+  #closeArray(items: Json): Json | undefined {
+    return this.#buffer[this.end++] === CLOSE_BRACKET ? items : undefined;
   }
 }
 

@@ -18,14 +18,14 @@ import { Order } from './order.ts';
 import { MAX_OP_BYTES, type Parser, type ParserOptions } from './parser.ts';
 import { Utf8 } from './text.ts';
 
-const PRINTED = String.raw`(?:\d+|:[\w.-]+)\s+:(?:invoke|ok|fail|info)(?![\w-])`;
+const PRINTED_PREFIX = String.raw`(?:\d+|:[\w.-]+)\s+:(?:invoke|ok|fail|info)(?![\w-])`;
 /** A line of `history.txt`. */
-export const PRINTED_OP = new RegExp(`^${PRINTED}`);
-const LOGGER = /\bjepsen\.(?:util|print)(?:\/[\w!?*-]+)?\s*[-:]?\s+/;
-export const LOGGED_OP = new RegExp(String.raw`\bjepsen\.(?:util|print)\S*\s*[-:]?\s+${PRINTED}`);
+export const PRINTED_OP = new RegExp(`^${PRINTED_PREFIX}`);
+const LOGGER_PREFIX = /\bjepsen\.(?:util|print)(?:\/[\w!?*-]+)?\s*[-:]?\s+/;
+export const LOGGED_OP = new RegExp(String.raw`\bjepsen\.(?:util|print)\S*\s*[-:]?\s+${PRINTED_PREFIX}`);
 const LOOKS_LIKE_OP = /\bjepsen\.(?:util|print)\b.*\s:(?:invoke|ok|fail|info)(?![\w-])/;
 /** Matches values whose ending shows that they are not truncated. */
-const DELIMITED = /(?:nil|[\])}"])\s*$/;
+const COMPLETE_VALUE = /(?:nil|[\])}"])\s*$/;
 /** Starts an ANSI color sequence. */
 const ESCAPE = '\u001b';
 const LOG_TIME = /^\s*(\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d[.,]\d{3,9})/;
@@ -67,7 +67,7 @@ export class JepsenTextParser implements Parser {
   end(): void {
     const text = this.#rest + this.#utf8.decode(undefined, this.#line + 1);
     if (text.trim() !== '') {
-      const isWhole = DELIMITED.test(text) && (PRINTED_OP.test(text) || LOGGED_OP.test(text));
+      const isWhole = COMPLETE_VALUE.test(text) && (PRINTED_OP.test(text) || LOGGED_OP.test(text));
       if (!isWhole) {
         this.#line++;
         const hint = 'end it with a newline if it is whole, or remove it';
@@ -83,7 +83,7 @@ export class JepsenTextParser implements Parser {
     this.#line++;
     if (line.trim() === '') return;
     const plain = line.includes(ESCAPE) ? stripVTControlCharacters(line) : line;
-    const text = plain.startsWith('{') ? unwrapped(plain) : plain;
+    const text = plain.startsWith('{') ? fromJsonLogLine(plain) : plain;
     this.#isBare ??= PRINTED_OP.test(text);
     const at = this.#isBare ? this.#bareOp(text) : this.#loggedOp(text);
     if (at === undefined) return;
@@ -119,7 +119,7 @@ export class JepsenTextParser implements Parser {
 
   #loggedOp(text: string): number | undefined {
     if (!LOOKS_LIKE_OP.test(text)) return undefined;
-    const logger = LOGGER.exec(text);
+    const logger = LOGGER_PREFIX.exec(text);
     if (LOGGED_OP.test(text) && logger) return logger.index + logger[0].length;
     throw this.#error(0, 'expected an op after the name of the logger: process, type, function, value');
   }
@@ -154,7 +154,7 @@ function errorIn(words: string): Json {
 }
 
 /** Converts a JSON log line to the usual text layout. */
-function unwrapped(line: string): string {
+function fromJsonLogLine(line: string): string {
   try {
     const {
       '@timestamp': time,

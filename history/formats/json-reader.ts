@@ -13,14 +13,14 @@ const BACKSLASH = 92;
 const COMMA = 44;
 const ZERO = 48;
 const NINE = 57;
-const CLOSE = 93;
-const END = 125;
+const CLOSE_BRACKET = 93;
+const CLOSE_BRACE = 125;
 /** More digits could exceed 2^53. */
 const MAX_DIGITS = 15;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 const INTEGER = /^-?\d+$/;
 const WORD = /[\w$+.-]+/y;
-const WORDS: { readonly [word: string]: Json } = { true: true, false: false, null: null };
+const LITERALS: { readonly [word: string]: Json } = { true: true, false: false, null: null };
 /** Hints for literals from other languages that are invalid in JSON. */
 const FOREIGN_WORDS: { readonly [word: string]: string } = {
   True: 'this is Python syntax: write the history with json.dumps',
@@ -50,7 +50,7 @@ export class JsonReader implements FormReader<Json> {
 
   form(depth = 0): Json {
     const char = this.next();
-    if (char === undefined) return this.#ended(this.at, 'a value');
+    if (char === undefined) return this.#throwAtEnd(this.at, 'a value');
     if (depth > MAX_DEPTH) throw new FormError(this.at, `expected at most ${MAX_DEPTH} levels of nesting`);
     if (char === '{') return this.#object(depth);
     if (char === '[') return this.#list(depth);
@@ -91,7 +91,7 @@ export class JsonReader implements FormReader<Json> {
   /** Returns whether the array or object ends here. Otherwise consumes the required comma. */
   #closes(closer: string, start: number, isFirst: boolean): boolean {
     const char = this.next();
-    if (char === undefined) return this.#ended(start, `${closer} for this ${this.#text[start]}`);
+    if (char === undefined) return this.#throwAtEnd(start, `${closer} for this ${this.#text[start]}`);
     if (char === closer) {
       this.at++;
       return true;
@@ -99,7 +99,7 @@ export class JsonReader implements FormReader<Json> {
     if (isFirst) return false;
     if (char !== ',') throw this.#unexpected(`a comma or ${closer}`);
     this.at++;
-    if (this.next() === undefined) return this.#ended(start, `${closer} for this ${this.#text[start]}`);
+    if (this.next() === undefined) return this.#throwAtEnd(start, `${closer} for this ${this.#text[start]}`);
     if (this.next() === closer) throw this.#unexpected('a value after the comma');
     return false;
   }
@@ -117,7 +117,7 @@ export class JsonReader implements FormReader<Json> {
       isPlain = false;
       if (code === BACKSLASH) at++;
     }
-    if (at >= text.length) return this.#ended(start, '" at the end of this string');
+    if (at >= text.length) return this.#throwAtEnd(start, '" at the end of this string');
     this.at = at + 1;
     if (isPlain) return text.slice(start + 1, at);
     try {
@@ -156,7 +156,7 @@ export class JsonReader implements FormReader<Json> {
     const digits = at - this.at;
     if (digits === 0 || digits > MAX_DIGITS || (digits > 1 && text.charCodeAt(this.at) === ZERO))
       return undefined;
-    if (code !== COMMA && code !== CLOSE && code !== END) return undefined;
+    if (code !== COMMA && code !== CLOSE_BRACKET && code !== CLOSE_BRACE) return undefined;
     this.at = at;
     return value;
   }
@@ -167,7 +167,7 @@ export class JsonReader implements FormReader<Json> {
     const word = WORD.exec(this.#text)?.[0] ?? char;
     this.at += word.length;
     if (this.at === this.#text.length && !this.#final) throw new Incomplete();
-    if (Object.hasOwn(WORDS, word)) return WORDS[word]!;
+    if (Object.hasOwn(LITERALS, word)) return LITERALS[word]!;
     const hint = Object.hasOwn(FOREIGN_WORDS, word) ? `; ${FOREIGN_WORDS[word]}` : '';
     throw new FormError(start, `expected a JSON value, but found ${word}${hint}`);
   }
@@ -179,7 +179,7 @@ export class JsonReader implements FormReader<Json> {
     return new FormError(this.at, `expected ${expected}, but found ${char ?? 'the end'}${hint}`);
   }
 
-  #ended(at: number, expected: string): never {
+  #throwAtEnd(at: number, expected: string): never {
     if (!this.#final) throw new Incomplete();
     throw new FormError(at, `expected ${expected}, but the text ends`);
   }

@@ -12,14 +12,14 @@ import { FastLine } from './fast-line.ts';
 import { FieldError } from './field-error.ts';
 import { FormError } from './form-reader.ts';
 import { JsonReader } from './json-reader.ts';
-import { internalized, opOf } from './op-of.ts';
+import { intern, opOf } from './op-of.ts';
 import { opProblem } from './op-problem.ts';
 import { MAX_OP_BYTES, type Parser, type ParserOptions } from './parser.ts';
 import { Records, recordsIn } from './records.ts';
 
 const NEWLINE = 10;
 /** Matches comment lines and Markdown code fences. */
-export const REMARK = /^\s*(?:#\s|\/\/|```)/;
+export const COMMENT_LINE = /^\s*(?:#\s|\/\/|```)/;
 
 export class JsonLinesParser implements Parser {
   readonly #options: ParserOptions;
@@ -109,7 +109,7 @@ export class JsonLinesParser implements Parser {
     this.#line++;
     if (bytes.length > MAX_OP_BYTES) throw this.#tooLong();
     const text = bytes.toString();
-    if (text.trim() === '' || (this.#records !== undefined && REMARK.test(text))) return;
+    if (text.trim() === '' || (this.#records !== undefined && COMMENT_LINE.test(text))) return;
     // An invalid line counts as truncated only if it is the last one and lacks a newline. Otherwise it is an error.
     const refuse = (column: number, expected: string): void => {
       if (complete || this.#torn) throw this.#error(column, expected);
@@ -151,7 +151,7 @@ export class JsonLinesParser implements Parser {
 
 /** Rebuilds an op as `FastLine` would have built it, so that optimized code sees only one kind of op. */
 function likeFastOp({ index, time, process, type, f, key, value, node, error, ...rest }: Op): Op {
-  const op = opOf(index, time, process, internalized(type), internalized(f), key, value, node, error);
+  const op = opOf(index, time, process, intern(type), intern(f), key, value, node, error);
   return Object.assign(op, rest);
 }
 

@@ -8,15 +8,15 @@ import type { Json } from '../op.ts';
 export class KeyNames {
   /** Whether some string key has a name other than itself. */
   hasRenamedText = false;
-  readonly #ofScalars = new Map<Json, string>();
+  readonly #scalarNames = new Map<Json, string>();
   /** The names of keys that are objects or arrays, by their JSON text. */
-  readonly #ofObjects = new Map<Json, string>();
+  readonly #objectNames = new Map<Json, string>();
   readonly #taken = new Set<string>();
 
   /** Equal keys must serialize identically, including the order of object properties. */
   of(key: Json): string {
     const isScalar = typeof key !== 'object';
-    const names = isScalar ? this.#ofScalars : this.#ofObjects;
+    const names = isScalar ? this.#scalarNames : this.#objectNames;
     const exact = isScalar ? key : JSON.stringify(key);
     const known = names.get(exact);
     if (known !== undefined) return known;
@@ -33,7 +33,7 @@ export class KeyNames {
   }
 
   #isTaken(name: string): boolean {
-    return this.#taken.has(name) || this.#ofScalars.get(name) === name;
+    return this.#taken.has(name) || this.#scalarNames.get(name) === name;
   }
 }
 

@@ -31,7 +31,7 @@ const NAMES: { readonly [field in Role]: readonly string[] } = {
   value: ['value'],
 };
 /** The start and the end of a whole operation. The names may have a suffix, as in `start_time` or `end_ns`. */
-const TIMES: readonly (readonly [start: string, end: string])[] = [
+const TIME_FIELD_PAIRS: readonly (readonly [start: string, end: string])[] = [
   '',
   'time',
   'ts',
@@ -52,22 +52,22 @@ const TIMES: readonly (readonly [start: string, end: string])[] = [
     ['invoked', 'completed'],
   ].map(([start, end]) => [`${start}${suffix}`, `${end}${suffix}`] as const),
 );
-const BOOKKEEPING: ReadonlySet<string> = new Set([
-  ...TIMES.flat().filter((name) => name !== 'completed' && name !== 'finished'),
+const METADATA_FIELDS: ReadonlySet<string> = new Set([
+  ...TIME_FIELD_PAIRS.flat().filter((name) => name !== 'completed' && name !== 'finished'),
   ...(['process', 'time', 'index', 'node', 'key'] as const).flatMap((role) => NAMES[role]),
 ]);
 /** These also match with a suffix, as in `lockId`. */
-const LIKE_A_KEY = new Set(
+const KEY_LIKE_NAMES = new Set(
   `k register reg object obj item name account resource entity record lock mutex semaphore counter set queue topic list
   table row document doc bucket path file variable var cell slot address addr`.split(/\s+/),
 );
-const LIKE_A_VALUE = new Set(
+const VALUE_LIKE_NAMES = new Set(
   'v val arg args argument input data written result output ret return returned response answer'.split(' '),
 );
 
 /** Whether a field is metadata: the process, time, index, node or key. */
 export function isBookkeeping(plain: string): boolean {
-  return BOOKKEEPING.has(plain);
+  return METADATA_FIELDS.has(plain);
 }
 
 export class Members {
@@ -111,14 +111,14 @@ export class Members {
     if (name !== 'key') return undefined;
     const key = this.get('key');
     return key === undefined
-      ? this.#unlessLike(LIKE_A_KEY, 'key', (found) => `use --key ${shellWord(found)}, or --key none`)
+      ? this.#unlessLike(KEY_LIKE_NAMES, 'key', (found) => `use --key ${shellWord(found)}, or --key none`)
       : key;
   }
 
   value(): Json | undefined {
     const value = this.get('value');
     return value === undefined
-      ? this.#unlessLike(LIKE_A_VALUE, 'value', () => 'rename it to "value"')
+      ? this.#unlessLike(VALUE_LIKE_NAMES, 'value', () => 'rename it to "value"')
       : value;
   }
 
@@ -136,7 +136,7 @@ export class Members {
 
 interface Layout {
   readonly names: ReadonlyMap<string, string>;
-  readonly times: (typeof TIMES)[number] | undefined;
+  readonly times: (typeof TIME_FIELD_PAIRS)[number] | undefined;
 }
 
 /** A cache: the records of a history share a few sets of names. */
@@ -149,7 +149,7 @@ function layoutOf(written: readonly string[]): Layout {
   if (layout !== undefined) return layout;
   // Reverse the entries, so that the first field wins if two names are equal after normalization.
   const names = new Map(written.map((name) => [plainOf(name), name] as const).reverse());
-  const started = TIMES.filter(([start]) => names.has(start));
+  const started = TIME_FIELD_PAIRS.filter(([start]) => names.has(start));
   layout = { names, times: started.find(([, end]) => names.has(end)) ?? started[0] };
   if (layouts.size >= MAX_LAYOUTS) layouts.clear();
   layouts.set(id, layout);

@@ -10,16 +10,16 @@ import { FieldError } from './field-error.ts';
 export type Moment = number | bigint;
 
 /** Also matches the format of Go and of log files: `2026-03-01 09:00:00.123456789 +0000 UTC`. */
-const DATE =
+const DATE_PATTERN =
   /^(\d{4})-(\d\d)-(\d\d)[T ](\d\d):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?\s*(?:Z|UTC|GMT|([+-])(\d\d):?(\d\d))?(?: [A-Z]{3,4})?(?: m=\S+)?$/i;
 
 export function momentOf(time: Json | undefined): Moment | undefined {
   if (time === undefined || time === null || time === '') return undefined;
   if (typeof time === 'number') return time;
-  const text = typeof time === 'string' ? time.trim() : (inner(time) ?? '');
-  if (/^-?\d+$/.test(text)) return exact(BigInt(text));
+  const text = typeof time === 'string' ? time.trim() : (taggedText(time) ?? '');
+  if (/^-?\d+$/.test(text)) return toTimestamp(BigInt(text));
   if (/^-?\d+\.\d+$/.test(text)) return Number(text);
-  const date = DATE.exec(text);
+  const date = DATE_PATTERN.exec(text);
   if (date) return nanoseconds(date);
   const found = `but found ${excerpt(time)}`;
   if (/^[\d.,]+E\+?\d+$/i.test(text))
@@ -32,7 +32,7 @@ export function momentOf(time: Json | undefined): Moment | undefined {
 }
 
 /** Returns the string inside a tagged value, such as a large integer or `#inst "…"`. */
-function inner(time: Json): string | undefined {
+function taggedText(time: Json): string | undefined {
   if (typeof time !== 'object' || time === null || Array.isArray(time)) return undefined;
   const {
     '#int': int,
@@ -46,7 +46,7 @@ function inner(time: Json): string | undefined {
   return typeof text === 'string' ? text : undefined;
 }
 
-function exact(value: bigint): Moment {
+function toTimestamp(value: bigint): Moment {
   const small = Number(value);
   return Number.isSafeInteger(small) ? small : value;
 }
@@ -67,18 +67,18 @@ function nanoseconds(date: RegExpExecArray): bigint {
 }
 
 /** Nanoseconds per unit, by the magnitude of a Unix timestamp between 2001 and 2100. */
-const CLOCKS: readonly (readonly [from: number, nanoseconds: number])[] = [
+const UNIX_TIME_UNITS: readonly (readonly [from: number, nanoseconds: number])[] = [
   [1e18, 1],
   [1e15, 1e3],
   [1e12, 1e6],
   [1e9, 1e9],
 ];
-const UNTIL = 4.1;
+const EPOCH_RANGE_FACTOR = 4.1;
 /** Spreadsheets save a date as a number of days since 1900. These are the years 2001 to 2100. */
 const SERIAL_DATES = { from: 36_892, until: 73_051 };
 /** Nanoseconds. */
-const DAY = 86_400e9;
-const MAX_SERIAL_GAP = DAY / 24;
+const DAY_NS = 86_400e9;
+const MAX_SERIAL_GAP = DAY_NS / 24;
 /** The largest plausible average gap between ops, in seconds. A larger gap implies a smaller unit. */
 const MAX_GAP = 10;
 
@@ -90,7 +90,7 @@ export class Clock {
   /** `gap` is the average interval between ops in the history's own unit, or 0 if unknown. */
   constructor(first: Moment, gap = 0) {
     const size = Math.abs(Number(first));
-    const clock = CLOCKS.find(([from]) => size >= from && size < from * UNTIL);
+    const clock = UNIX_TIME_UNITS.find(([from]) => size >= from && size < from * EPOCH_RANGE_FACTOR);
     // Relative nanoseconds can resemble Unix time: 17 minutes looks like Unix milliseconds, so the gap is checked too,
     // and one second looks like Unix seconds, so integers of that size are treated as nanoseconds.
     const isClock =
@@ -100,9 +100,9 @@ export class Clock {
     const isSerialDate =
       size >= SERIAL_DATES.from &&
       size < SERIAL_DATES.until &&
-      (gap > 0 ? gap * DAY < MAX_SERIAL_GAP : size % 1 > 0);
+      (gap > 0 ? gap * DAY_NS < MAX_SERIAL_GAP : size % 1 > 0);
     this.#start = isClock || isSerialDate ? first : 0;
-    this.#scale = isClock ? clock[1] : isSerialDate ? DAY : 1;
+    this.#scale = isClock ? clock[1] : isSerialDate ? DAY_NS : 1;
   }
 
   /** Whether the conversion is the identity. */
@@ -113,10 +113,10 @@ export class Clock {
   since(moment: Moment): number {
     const isExact = typeof moment === 'bigint' || typeof this.#start === 'bigint';
     if (!isExact) return (moment - (this.#start as number)) * this.#scale;
-    return Number(whole(moment) - whole(this.#start)) * this.#scale;
+    return Number(toBigInt(moment) - toBigInt(this.#start)) * this.#scale;
   }
 }
 
-function whole(moment: Moment): bigint {
+function toBigInt(moment: Moment): bigint {
   return typeof moment === 'bigint' ? moment : BigInt(Math.round(moment));
 }

@@ -3,7 +3,7 @@ import { excerpt, formatValue } from '../notation.ts';
 import type { Json, Op, OpType, ProcessId } from '../op.ts';
 import { FieldError } from './field-error.ts';
 import { KeyNames } from './key-names.ts';
-import { internalized } from './op-of.ts';
+import { intern } from './op-of.ts';
 import type { KeySource } from './parser.ts';
 
 /** Field values as JSON, with EDN-only types tagged (`exactJson`). Absent fields are undefined. */
@@ -19,7 +19,7 @@ export interface Fields {
 }
 
 /** An op that has no index or time yet. */
-export type Unplaced = Omit<Op, 'index' | 'time'>;
+export type UnindexedOp = Omit<Op, 'index' | 'time'>;
 
 /** Tags that Jepsen uses for `independent` tuples when it does not print them as `[key value]`. */
 const TUPLE_TAGS: ReadonlySet<unknown> = new Set(['jepsen.independent.Tuple', 'clojure.lang.MapEntry']);
@@ -32,7 +32,7 @@ export class OpMaker {
     this.#key = key;
   }
 
-  make(fields: Fields): Unplaced {
+  make(fields: Fields): UnindexedOp {
     const process = processOf(fields.process);
     const type = typeOf(fields.type);
     // A numeric code becomes a name that `--map` can refer to.
@@ -44,8 +44,8 @@ export class OpMaker {
     const hasValue = value !== undefined && !(value === null && isPlaceholder(type, f));
     const op = {
       process,
-      type: internalized(type),
-      f: internalized(f),
+      type: intern(type),
+      f: intern(f),
       key: key === undefined ? undefined : this.keyNames.of(key),
       value: hasValue ? value : undefined,
       node: textOf(fields.node),
@@ -123,5 +123,5 @@ function nameOf(value: Json | undefined): string | undefined {
 
 function textOf(value: Json | undefined): string | undefined {
   if (value === undefined || value === null || value === '') return undefined;
-  return internalized(nameOf(value) ?? formatValue(value));
+  return intern(nameOf(value) ?? formatValue(value));
 }

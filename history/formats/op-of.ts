@@ -24,16 +24,16 @@ export function opOf(
 }
 
 const NAMES = new Map<string, string>();
-const MOST_NAMES = 1000;
+const MAX_NAMES = 1000;
 
 /**
  * Returns V8's unique copy of a function's name or a type. Such a string is compared with a literal by address, but only
  * in code that has never seen another kind of string.
  */
-export function internalized<Name extends string>(name: Name): Name {
+export function intern<Name extends string>(name: Name): Name {
   let unique = NAMES.get(name);
   if (unique === undefined) {
-    if (NAMES.size === MOST_NAMES) NAMES.clear();
+    if (NAMES.size === MAX_NAMES) NAMES.clear();
     unique = Object.keys({ [name]: 0 })[0]!;
     NAMES.set(unique, unique);
   }

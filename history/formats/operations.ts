@@ -13,14 +13,14 @@ import { exchangeOf, isEtcdRequest, type Exchange } from './etcd/records.ts';
 import { FieldError } from './field-error.ts';
 import type { Members } from './members.ts';
 import { Clock, momentOf, type Moment } from './moment.ts';
-import type { OpMaker, Unplaced } from './op-maker.ts';
+import type { OpMaker, UnindexedOp } from './op-maker.ts';
 import { isOutcomeName } from './outcome-names.ts';
 import { Outcomes } from './outcomes.ts';
 import type { ParserOptions } from './parser.ts';
 import { shellWord } from '../shell-word.ts';
 
 /** Go's largest time, used for an operation that never returned. */
-const NEVER = 2n ** 63n - 1n;
+const NEVER_RETURNED = 2n ** 63n - 1n;
 
 interface Row {
   readonly call: Call;
@@ -33,7 +33,7 @@ interface Row {
 }
 
 interface Event {
-  readonly op: Unplaced;
+  readonly op: UnindexedOp;
   readonly time: Moment;
   readonly line: number;
   /** Identifies the operation that the event belongs to. */
@@ -67,7 +67,7 @@ export class Operations {
     this.#hasEnds ||= until !== undefined;
     if (this.#rows.length === 0) this.#duration = members.duration;
     const end = momentOf(until);
-    const ended = end === undefined || end === NEVER || (end <= 0 && started > 0) ? undefined : end;
+    const ended = end === undefined || end === NEVER_RETURNED || (end <= 0 && started > 0) ? undefined : end;
     if (ended !== undefined && ended < started)
       throw this.#error(line, `expected a return after the call at ${started}, but found ${ended}`);
     const [process, node] = [members.get('process') ?? 0, members.get('node')];
@@ -189,7 +189,7 @@ class ProcessNumbers {
   readonly #named = new Map<string, number>();
   readonly #busy = new Set<number>();
   readonly #spare: number[] = [];
-  readonly #ofOperation = new Map<number, number>();
+  readonly #processByOperation = new Map<number, number>();
   #highest: number;
 
   constructor(clients: readonly ProcessId[]) {
@@ -199,16 +199,16 @@ class ProcessNumbers {
     );
   }
 
-  of({ process, type }: Unplaced, operation: number): number {
-    const own = this.#own(process);
+  of({ process, type }: UnindexedOp, operation: number): number {
+    const own = this.#numberOf(process);
     if (type === 'invoke') {
       const number = this.#busy.has(own) ? (this.#spare.pop() ?? ++this.#highest) : own;
       this.#busy.add(number);
-      this.#ofOperation.set(operation, number);
+      this.#processByOperation.set(operation, number);
       return number;
     }
-    const number = this.#ofOperation.get(operation)!;
-    this.#ofOperation.delete(operation);
+    const number = this.#processByOperation.get(operation)!;
+    this.#processByOperation.delete(operation);
     // Do not reuse a process number after an unknown outcome, because that operation may still take effect.
     if (type === 'info') return number;
     if (number === own) this.#busy.delete(number);
@@ -216,7 +216,7 @@ class ProcessNumbers {
     return number;
   }
 
-  #own(process: ProcessId): number {
+  #numberOf(process: ProcessId): number {
     if (typeof process === 'number') return process;
     if (!this.#named.has(process)) this.#named.set(process, ++this.#highest);
     return this.#named.get(process)!;

@@ -7,13 +7,13 @@ import type { Op } from '../op.ts';
 import { HistoryFormatError } from '../malformed.ts';
 import { Clients } from './clients.ts';
 import { Clock, type Moment } from './moment.ts';
-import type { Unplaced } from './op-maker.ts';
+import type { UnindexedOp } from './op-maker.ts';
 import { opOf } from './op-of.ts';
 import type { ParserOptions } from './parser.ts';
-import { inOrder, type Tied } from './ties.ts';
+import { inOrder, type TiedRow } from './ties.ts';
 
 interface Row {
-  readonly op: Unplaced;
+  readonly op: UnindexedOp;
   readonly index: number | undefined;
   readonly time: Moment | undefined;
   readonly line: number;
@@ -54,13 +54,13 @@ export class Order {
     return true;
   }
 
-  push(op: Unplaced, index: number | undefined, time: Moment | undefined, line: number): void {
+  push(op: UnindexedOp, index: number | undefined, time: Moment | undefined, line: number): void {
     const isUnordered = index === undefined && time === undefined;
     if (isUnordered && !this.hasBegun && this.#rest.length === 0) this.#unorderedLine = line;
     const isNext = this.#unorderedLine === undefined ? index === this.#next : isUnordered;
     if (!isNext || this.#rest.length > 0 || !this.#clients.keeps(op))
       this.#rest.push({ op, index, time, line });
-    else this.#place(op, index, time, line);
+    else this.#emitOp(op, index, time, line);
   }
 
   /** Emits the buffered ops. Throws `HistoryFormatError` if they cannot be ordered. */
@@ -68,25 +68,25 @@ export class Order {
     const rows = this.#rest;
     if (rows.length === 0) return;
     for (const { op } of rows) this.#clients.reserve(op.process);
-    for (const { row, apart } of this.#ordered(rows)) {
+    for (const { row, apart } of this.#sortRows(rows)) {
       const { op, index, time, line } = row;
       const process = this.#clients.numberOf(op, apart);
-      this.#place(process === op.process ? op : { ...op, process }, index, time, line);
+      this.#emitOp(process === op.process ? op : { ...op, process }, index, time, line);
     }
     this.#clients.changes().forEach(this.#onChange);
   }
 
-  #ordered(rows: readonly Row[]): Iterable<Tied<Row>> {
-    const together = (row: Row): Tied<Row> => ({ row, apart: false });
+  #sortRows(rows: readonly Row[]): Iterable<TiedRow<Row>> {
+    const together = (row: Row): TiedRow<Row> => ({ row, apart: false });
     const indexed = rows.filter(({ index }) => index !== undefined);
     const first = this.#unorderedLine;
     if (first === undefined && indexed.length === rows.length)
-      return this.#byIndex(indexed as readonly Indexed[]).map(together);
+      return this.#byIndex(indexed as readonly IndexedRow[]).map(together);
     if (indexed.length > 0 || (first === undefined && this.hasBegun)) {
       const line = first ?? rows.find(({ index }) => index === undefined)!.line;
       throw this.#error(line, 'expected an index on every op of this history, or on none');
     }
-    const timed = rows.filter(({ time }) => time !== undefined) as readonly Timed[];
+    const timed = rows.filter(({ time }) => time !== undefined) as readonly TimedRow[];
     if (first === undefined && timed.length === rows.length) return this.#byTime(timed);
     const back = timed.findIndex(({ time }, at) => at > 0 && time < timed[at - 1]!.time);
     if (back < 0) return rows.map(together);
@@ -96,7 +96,7 @@ export class Order {
     );
   }
 
-  #byIndex(rows: readonly Indexed[]): readonly Row[] {
+  #byIndex(rows: readonly IndexedRow[]): readonly Row[] {
     const isSorted = rows.every(({ index }, at) => at === 0 || index > rows[at - 1]!.index);
     if (!isSorted) this.#onChange('lines were sorted by their index');
     const sorted = isSorted ? rows : [...rows].sort((a, b) => a.index - b.index);
@@ -110,7 +110,7 @@ export class Order {
     return sorted;
   }
 
-  *#byTime(rows: readonly Timed[]): Generator<Tied<Row>> {
+  *#byTime(rows: readonly TimedRow[]): Generator<TiedRow<Row>> {
     const isSorted = rows.every(({ time }, at) => at === 0 || time >= rows[at - 1]!.time);
     if (isSorted) {
       for (const row of rows) yield { row, apart: false };
@@ -125,7 +125,7 @@ export class Order {
     }
   }
 
-  #place(op: Unplaced, index = this.#next, time: Moment | undefined, line: number): void {
+  #emitOp(op: UnindexedOp, index = this.#next, time: Moment | undefined, line: number): void {
     if (time !== undefined) {
       this.#clock ??= new Clock(time, this.#gap());
       this.#time = Math.max(this.#time, this.#clock.since(time));
@@ -150,5 +150,5 @@ export class Order {
   }
 }
 
-type Indexed = Row & { readonly index: number };
-type Timed = Row & { readonly time: Moment };
+type IndexedRow = Row & { readonly index: number };
+type TimedRow = Row & { readonly time: Moment };

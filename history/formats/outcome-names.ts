@@ -32,7 +32,7 @@ const FLAGS: readonly (readonly [FlagRole, RegExp])[] = [
   ['info', /^(?:is)?(?:unknown|timeout|timedout|indeterminate|uncertain|ambiguous|pending|maybe|crashed)$/],
 ];
 /** If one of these is false the client got no response, so the operation may still have taken effect. */
-const ACKNOWLEDGED = /^(?:is)?(?:ack|acked|acknowledged|done|completed|finished)$/;
+const ACKNOWLEDGEMENT_FIELD = /^(?:is)?(?:ack|acked|acknowledged|done|completed|finished)$/;
 const ERROR_FIELD = /^(?:is|has)?(?:err|error|exception|failure)(?:msg|message|text|code|no|type)?$/;
 const STATUS_FIELD =
   /^(?:outcome|verdict|rc|(?:op|txn|tx)?state|(?:http|op|txn|tx)?status(?:code)?|(?:result|return|exit|http|resp|response)?code)$/;
@@ -44,7 +44,7 @@ const COUNT_FIELD =
 const HTTP_STATUS = /^(?:20[0-4]|30[1-8]|40[0-9]|41[0-2]|42[239]|499|50[0-7])$/;
 
 /** Matched against the letters of a value in lower case. */
-const WORDS: readonly (readonly [Status, RegExp])[] = [
+const STATUS_WORDS: readonly (readonly [Status, RegExp])[] = [
   ['ok', /^(?:ok|okay|success|successful|succeeded|done|completed?|commit(?:ted)?|ack(?:ed)?|noerror)$/],
   ['fail', /^(?:fail|failed|failure|abort|aborted|rejected|refused|rollback|rolledback)$/],
   ['info', /^(?:info|(?:err)?(?:unknown|timeout|timedout|maybe)|indeterminate|uncertain|ambiguous|pending)$/],
@@ -52,14 +52,15 @@ const WORDS: readonly (readonly [Status, RegExp])[] = [
   ['absent', /^(?:err)?(?:nokey|nosuchkey|(?:key)?notfound|keydoesnotexist|empty)$/],
   ['mismatch', /^(?:err)?(?:(?:cas)?mismatch|casfailed|comparefailed|preconditionfailed)$/],
 ];
-const INDEFINITE = /time.?d?.?out|deadline|unknown|indeterminate|unavailable|reset|closed|\beof\b|cancel/i;
+const INDEFINITE_ERROR =
+  /time.?d?.?out|deadline|unknown|indeterminate|unavailable|reset|closed|\beof\b|cancel/i;
 const ERROR_TEXT = /^(?:[Ee]rr[A-Z\s:_]|ERR)|\b(?:[Ee]rror|ERROR|[Ff]ailed)\b|Exception\b/;
 
 export function flagRole(name: string): FlagRole | undefined {
   return FLAGS.find(([, names]) => names.test(name))?.[0];
 }
 
-export const isAcknowledgement = (name: string): boolean => ACKNOWLEDGED.test(name);
+export const isAcknowledgement = (name: string): boolean => ACKNOWLEDGEMENT_FIELD.test(name);
 export const isErrorField = (name: string): boolean => ERROR_FIELD.test(name);
 export const isStatusField = (name: string): boolean => STATUS_FIELD.test(name);
 
@@ -75,16 +76,16 @@ export function isOutcomeName(name: string): boolean {
 export function statusWord(value: Json): Status | undefined {
   if (typeof value !== 'string' || value.length > 24 || /\d/.test(value)) return undefined;
   const letters = value.toLowerCase().replace(/[^a-z]/g, '');
-  return WORDS.find(([, words]) => words.test(letters))?.[0];
+  return STATUS_WORDS.find(([, words]) => words.test(letters))?.[0];
 }
 
 /** Returns whether an operation that failed with this error may still have taken effect. */
 export function isIndefinite(error: string): boolean {
-  return INDEFINITE.test(error);
+  return INDEFINITE_ERROR.test(error);
 }
 
 export function looksLikeError(value: Json): boolean {
-  return typeof value === 'string' && (ERROR_TEXT.test(value) || INDEFINITE.test(value));
+  return typeof value === 'string' && (ERROR_TEXT.test(value) || INDEFINITE_ERROR.test(value));
 }
 
 /** Accepts the spellings of tables too: `1`, `0`, `yes` and `no`. */

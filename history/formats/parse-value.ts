@@ -1,5 +1,5 @@
 /** Parses a single value that a user typed, in the notation that `formatValue` prints. */
-import { tagged } from '../json.ts';
+import { unwrapTag } from '../json.ts';
 import type { Json } from '../op.ts';
 import { EdnReader } from './edn-reader.ts';
 import { exactJson } from './edn-value.ts';
@@ -16,7 +16,8 @@ export function parseValue(text: string): Json | undefined {
   try {
     const reader = new EdnReader(text, 0, true);
     const value = exactJson(reader.form());
-    const hasBareWord = JSON.stringify(value).includes('{"#symbol":') || tagged(value, '#char') !== undefined;
+    const hasBareWord =
+      JSON.stringify(value).includes('{"#symbol":') || unwrapTag(value, '#char') !== undefined;
     return reader.next() === undefined && !hasBareWord ? value : undefined;
   } catch (error) {
     if (error instanceof FormError) return undefined;

@@ -5,7 +5,7 @@
 const QUOTE = 34;
 const BACKSLASH = 92;
 /** Bytes that need no escaping in a string. */
-const PLAIN = Uint8Array.from({ length: 256 }, (_, byte) =>
+const IS_PLAIN_BYTE = Uint8Array.from({ length: 256 }, (_, byte) =>
   byte >= 32 && byte < 127 && byte !== QUOTE && byte !== BACKSLASH ? 1 : 0,
 );
 /** Longer strings rarely repeat. */
@@ -55,7 +55,7 @@ export class Texts {
     else {
       high = view.getInt32(from + 4, true);
       quotes = quotesIn(high);
-      if (quotes === 0) return this.#long(buffer, from);
+      if (quotes === 0) return this.#readLong(buffer, from);
       high &= quotes ^ (quotes - 1);
       length = 4;
     }
@@ -66,12 +66,12 @@ export class Texts {
     const first = (Math.imul(low, 0x9e3779b1) + Math.imul(high, 0x85ebca77)) >>> this.#shift;
     const slot = bytes[2 * first] === low && bytes[2 * first + 1] === high ? first : first ^ 1;
     if (bytes[2 * slot] !== low || bytes[2 * slot + 1] !== high)
-      return this.#short(buffer, from, length, bytes[2 * slot] === 0 ? slot : first, low, high);
+      return this.#readShort(buffer, from, length, bytes[2 * slot] === 0 ? slot : first, low, high);
     this.isNew = false;
     return this.#texts[slot];
   }
 
-  #short(
+  #readShort(
     buffer: Buffer,
     from: number,
     length: number,
@@ -82,16 +82,16 @@ export class Texts {
     // Below 13 characters, concatenation makes a flat string, and is faster than a call to the decoder.
     let text = '';
     for (let at = from; at < from + length; at++) {
-      if (PLAIN[buffer[at]!] === 0) return undefined;
+      if (IS_PLAIN_BYTE[buffer[at]!] === 0) return undefined;
       text += String.fromCharCode(buffer[at]!);
     }
-    return this.#keep(text, slot, low, high);
+    return this.#addToCache(text, slot, low, high);
   }
 
-  #long(buffer: Buffer, from: number): string | undefined {
+  #readLong(buffer: Buffer, from: number): string | undefined {
     let at = from;
     let hash = 0;
-    for (; PLAIN[buffer[at]!] === 1; at++) hash = mix(hash, buffer[at]!);
+    for (; IS_PLAIN_BYTE[buffer[at]!] === 1; at++) hash = mix(hash, buffer[at]!);
     if (buffer[at] !== QUOTE) return undefined;
     this.end = at + 1;
     const slot = Math.imul(hash, 0x9e3779b1) >>> this.#shift;
@@ -100,12 +100,12 @@ export class Texts {
     let same = 0;
     if (known.length === length)
       while (same < length && known.charCodeAt(same) === buffer[from + same]) same++;
-    if (same < length) return this.#keep(buffer.toString('latin1', from, at), slot, 0, 0);
+    if (same < length) return this.#addToCache(buffer.toString('latin1', from, at), slot, 0, 0);
     this.isNew = false;
     return known;
   }
 
-  #keep(read: string, slot: number, low: number, high: number): string | undefined {
+  #addToCache(read: string, slot: number, low: number, high: number): string | undefined {
     this.isNew = true;
     const text = this.#accept === undefined ? read : this.#accept(read);
     if (text === undefined || text.length > MAX_CACHED_BYTES) return text;

@@ -4,7 +4,7 @@
  */
 import type { Op, ProcessId } from '../op.ts';
 
-export interface Tied<Row> {
+export interface TiedRow<Row> {
   readonly row: Row;
   /** Whether the invocation is placed before its client's previous completion, and so needs its own process. */
   readonly apart: boolean;
@@ -14,7 +14,7 @@ export interface Tied<Row> {
 export function inOrder<Row extends { readonly op: Pick<Op, 'process' | 'type'> }>(
   rows: readonly Row[],
   open: Set<ProcessId>,
-): readonly Tied<Row>[] {
+): readonly TiedRow<Row>[] {
   const lines = new Map<ProcessId, Row[]>();
   for (const row of rows) {
     const line = lines.get(row.op.process);
@@ -26,13 +26,13 @@ export function inOrder<Row extends { readonly op: Pick<Op, 'process' | 'type'> 
   /** The ops of clients that completed one operation and invoked another. */
   const both: (readonly Row[])[] = [];
   for (const [process, line] of lines) {
-    const ops = alternating(line, open.has(process));
+    const ops = alternateOps(line, open.has(process));
     if (ops.at(-1)!.op.type === 'invoke') open.add(process);
     else open.delete(process);
     if (ops.some(({ op }, at) => at > 0 && op.type === 'invoke')) both.push(ops);
     else for (const row of ops) (row.op.type === 'invoke' ? first : last).push(row);
   }
-  const together = (row: Row): Tied<Row> => ({ row, apart: false });
+  const together = (row: Row): TiedRow<Row> => ({ row, apart: false });
   if (both.length <= 1) return [...first, ...both.flat(), ...last].map(together);
   const begun = both.flatMap((ops) =>
     ops.flatMap((row, at) => (row.op.type === 'invoke' ? [{ row, apart: at > 0 }] : [])),
@@ -42,7 +42,7 @@ export function inOrder<Row extends { readonly op: Pick<Op, 'process' | 'type'> 
 }
 
 /** Interleaves a client's invocations and completions, since a client runs one operation at a time. */
-function alternating<Row extends { readonly op: Pick<Op, 'type'> }>(
+function alternateOps<Row extends { readonly op: Pick<Op, 'type'> }>(
   line: readonly Row[],
   isOpen: boolean,
 ): readonly Row[] {

@@ -4,12 +4,14 @@
  */
 
 /** From this length on, decoding as UTF-16 is faster than `String.fromCharCode`. */
-const LONG = 2048;
+const MIN_UTF16_DECODE_LENGTH = 2048;
 const isLittleEndian = new Uint8Array(new Uint16Array([1]).buffer)[0] === 1;
 const wide = new TextDecoder(isLittleEndian ? 'utf-16le' : 'utf-16be', { ignoreBOM: true });
 
 export function textOf(bytes: Uint8Array): string {
-  return bytes.length < LONG ? String.fromCharCode(...bytes) : wide.decode(new Uint16Array(bytes));
+  return bytes.length < MIN_UTF16_DECODE_LENGTH
+    ? String.fromCharCode(...bytes)
+    : wide.decode(new Uint16Array(bytes));
 }
 
 export function bytesOf(text: string): Uint8Array {
@@ -24,7 +26,7 @@ export function isBytes(text: string): boolean {
   return true;
 }
 
-export function joined(pieces: readonly Uint8Array[]): Uint8Array {
+export function concatenate(pieces: readonly Uint8Array[]): Uint8Array {
   const [only] = pieces;
   if (only !== undefined && pieces.length === 1) return only;
   const whole = new Uint8Array(pieces.reduce((length, piece) => length + piece.length, 0));

@@ -12,12 +12,12 @@
  * With `create: true` in the value, the last four create a missing file. Retries reuse the client ID and sequence
  * number, so in strong mode they take effect once.
  */
-import { extended } from '../../history/extended.ts';
+import { extendObject } from '../../history/extended.ts';
 import type { Client, ClientEnv, Completion, Invocation, Json, NodeId } from '../contract.ts';
 import { isCount, isObject } from '../../history/json.ts';
 import type { Bugs } from './bugs.ts';
-import { bytesOf, isBytes, joined, textOf } from './bytes.ts';
-import type { Place } from './locations.ts';
+import { bytesOf, isBytes, concatenate, textOf } from './bytes.ts';
+import type { ChunkLocation } from './locations.ts';
 import { Locator } from './locator.ts';
 import { Mutator, type File } from './mutator.ts';
 import { Operation } from './operation.ts';
@@ -26,9 +26,9 @@ import { MAX_PIECE, pieceIn, type Location, type Piece } from './requests.ts';
 import { MASTER } from './roles.ts';
 import type { Settings } from './settings.ts';
 
-const NOTHING: Uint8Array = new Uint8Array(0);
+const EMPTY_BYTES: Uint8Array = new Uint8Array(0);
 /** The number of chunks to read concurrently. */
-const READ_AT_ONCE = 16;
+const MAX_CONCURRENT_READS = 16;
 
 export class GfsClient implements Client {
   readonly #env: ClientEnv;
@@ -105,7 +105,7 @@ export class GfsClient implements Client {
     timeout: number,
     done: (completion: Completion, content: Uint8Array) => void,
   ): void {
-    let found = NOTHING;
+    let found = EMPTY_BYTES;
     const operation = this.#begin(timeout, (completion) => done(completion, found));
     this.#read(operation, { path, create: false }, offset, length, (content, node) => {
       found = content;
@@ -129,7 +129,7 @@ export class GfsClient implements Client {
   ): void {
     const seq = ++this.#seq;
     const attempt = (count: number): void => {
-      const body = extended(change, { client: this.#id, seq, attempt: count });
+      const body = extendObject(change, { client: this.#id, seq, attempt: count });
       operation.ask(MASTER, body, { matters: true }, (response) => {
         const refused = response !== undefined && 'refused' in response ? response.refused : undefined;
         if (response !== undefined && 'ok' in response) operation.finish({ type: 'ok', node: MASTER });
@@ -163,7 +163,7 @@ export class GfsClient implements Client {
       this.#readPiece(
         operation,
         path,
-        extended(place, { count, index, handle }),
+        extendObject(place, { count, index, handle }),
         0,
         0,
         again,
@@ -189,7 +189,7 @@ export class GfsClient implements Client {
     const first = from % chunkSize;
     let answered: NodeId = MASTER;
     const content: Uint8Array[] = [];
-    const finish = (): void => then(joined(content), answered);
+    const finish = (): void => then(concatenate(content), answered);
     const next = (at: number): void => {
       if (at >= to) return finish();
       const index = Math.floor(at / chunkSize);
@@ -206,13 +206,13 @@ export class GfsClient implements Client {
       };
       const which = { path, index, isForWriting: false, create };
       this.#locator.locate(operation, which, ({ count, handle, ...place }) => {
-        if (handle === null) return short(NOTHING, count);
+        if (handle === null) return short(EMPTY_BYTES, count);
         const isWrong = this.#bugs.has('split-read-wrong-offset') && at > from;
         const offset = isWrong ? first : within;
         this.#readPiece(
           operation,
           path,
-          extended(place, { count, handle }),
+          extendObject(place, { count, handle }),
           offset,
           wanted,
           again,
@@ -256,14 +256,14 @@ export class GfsClient implements Client {
       let ended = 0;
       const begin = (): void => {
         const index = begun++;
-        this.#content(operation, path, create, index, [], (content = NOTHING) => {
+        this.#content(operation, path, create, index, [], (content = EMPTY_BYTES) => {
           keep(index, content);
           if (++ended === count - 1) onward(count - 1);
           else if (begun < count - 1) begin();
         });
       };
       if (count < 2) onward(0);
-      else while (begun < Math.min(count - 1, READ_AT_ONCE)) begin();
+      else while (begun < Math.min(count - 1, MAX_CONCURRENT_READS)) begin();
     });
   }
 
@@ -284,13 +284,13 @@ export class GfsClient implements Client {
       operation.again(() => this.#content(operation, path, create, index, known, then));
     const which = { path, index, isForWriting: false, create };
     this.#locator.locate(operation, which, ({ count, handle, ...place }) => {
-      if (handle === null) return then(index < count ? NOTHING : undefined, MASTER);
+      if (handle === null) return then(index < count ? EMPTY_BYTES : undefined, MASTER);
       const offset = known.reduce((length, piece) => length + piece.length, 0);
       const wanted = Math.min(chunkSize - offset, MAX_PIECE);
-      const at = extended(place, { count, handle });
+      const at = extendObject(place, { count, handle });
       this.#readPiece(operation, path, at, offset, wanted, again, ({ data }, node) => {
         const content = [...known, data];
-        if (data.length < wanted || offset + data.length === chunkSize) then(joined(content), node);
+        if (data.length < wanted || offset + data.length === chunkSize) then(concatenate(content), node);
         else this.#content(operation, path, create, index, content, then);
       });
     });
@@ -299,7 +299,7 @@ export class GfsClient implements Client {
   #readPiece(
     operation: Operation,
     path: string,
-    place: Place,
+    place: ChunkLocation,
     offset: number,
     length: number,
     again: () => void,

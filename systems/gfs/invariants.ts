@@ -2,14 +2,14 @@
  * The invariants of gfs, checked against the facts that chunkservers report (see `facts.ts`).
  *
  * Nodes are sampled at different times, so the invariants compare only facts that stay true. The exception is `leads`,
- * whether a node holds a lease now. Two leases count as overlapping only if the older one is seen more than `LATE`
+ * whether a node holds a lease now. Two leases count as overlapping only if the older one is seen more than `MAX_STATUS_DELAY_NS`
  * after the newer one, which allows for delayed status responses.
  */
 import type { Broken, Invariant, NodeSample } from '../contract.ts';
 import { chunksIn } from './facts.ts';
 
 /** The longest expected delay of a status response, in ns. */
-const LATE = 1e9;
+const MAX_STATUS_DELAY_NS = 1e9;
 
 class OnePrimaryAVersion implements Invariant {
   readonly name = 'one-primary-a-version';
@@ -52,7 +52,7 @@ class OneLeaseAtATime implements Invariant {
       const latest = this.#latest.get(handle);
       if (latest === undefined || latest.version < version) {
         this.#latest.set(handle, { version, node, time });
-      } else if (latest.version > version && time - latest.time > LATE) {
+      } else if (latest.version > version && time - latest.time > MAX_STATUS_DELAY_NS) {
         const late = ((time - latest.time) / 1e9).toFixed(2);
         return {
           what: `${node} holds a lease of chunk ${handle} in version ${version}, ${late} s after ${latest.node} held one in version ${latest.version}`,
@@ -93,7 +93,7 @@ class ReplicasEqual implements Invariant {
       if (other.node !== node) this.#compared++;
       if (other.hash === hash && other.length === length) continue;
       return {
-        what: `${whose(other.node, node)} of chunk ${handle} differ in version ${version} up to mutation ${commit}`,
+        what: `${nameReplicas(other.node, node)} of chunk ${handle} differ in version ${version} up to mutation ${commit}`,
         nodes: other.node === node ? [node] : [other.node, node],
         evidence: { handle, version, begun, commit, contents: [{ ...other }, { node, hash, length }] },
       };
@@ -103,14 +103,14 @@ class ReplicasEqual implements Invariant {
 }
 
 /** Names the two replicas. Both samples can come from the same node. */
-function whose(first: string, second: string): string {
+function nameReplicas(first: string, second: string): string {
   return first === second
     ? `the replicas of ${first}, earlier and now,`
     : `the replicas of ${first} and ${second}`;
 }
 
 /** The progress observed in one version of a chunk. */
-interface Reached {
+interface ChunkProgress {
   /** The highest serial number that any replica reported as committed. */
   committed: number;
   by: string;
@@ -122,7 +122,7 @@ interface Reached {
 class CommittedSurvives implements Invariant {
   readonly name = 'committed-mutations-survive';
   readonly about = 'the primary of a later version has every mutation that was committed in an earlier one';
-  readonly #chunks = new Map<string, Map<number, Reached>>();
+  readonly #chunks = new Map<string, Map<number, ChunkProgress>>();
 
   observe({ node, status }: NodeSample): Broken | undefined {
     for (const chunk of chunksIn(status?.facts)) {
@@ -141,14 +141,14 @@ class CommittedSurvives implements Invariant {
     return undefined;
   }
 
-  #versionsOf(handle: string): Map<number, Reached> {
+  #versionsOf(handle: string): Map<number, ChunkProgress> {
     let versions = this.#chunks.get(handle);
-    if (!versions) this.#chunks.set(handle, (versions = new Map<number, Reached>()));
+    if (!versions) this.#chunks.set(handle, (versions = new Map<number, ChunkProgress>()));
     return versions;
   }
 }
 
-function contradiction(handle: string, versions: ReadonlyMap<number, Reached>): Broken | undefined {
+function contradiction(handle: string, versions: ReadonlyMap<number, ChunkProgress>): Broken | undefined {
   let before: { readonly version: number; readonly committed: number; readonly by: string } | undefined;
   for (const [version, { committed, by, least, primary }] of [...versions].sort(([a], [b]) => a - b)) {
     if (before && least < before.committed) {

@@ -7,12 +7,12 @@ import type { Location } from './requests.ts';
 const MAX_LOCATIONS = 10_000;
 
 /** The location of a chunk that exists. */
-export type Place = Location & { readonly handle: number };
+export type ChunkLocation = Location & { readonly handle: number };
 
 export class Locations {
   readonly #cacheFor: number;
   readonly #now: () => number;
-  readonly #known = new Map<string, { readonly place: Place; readonly until: number }>();
+  readonly #cache = new Map<string, { readonly place: ChunkLocation; readonly until: number }>();
 
   constructor(cacheFor: number, now: () => number) {
     this.#cacheFor = cacheFor;
@@ -20,33 +20,33 @@ export class Locations {
   }
 
   /** With `isForWriting`, returns only a location that was looked up for writing. */
-  get(path: string, index: number, isForWriting: boolean): Place | undefined {
+  get(path: string, index: number, isForWriting: boolean): ChunkLocation | undefined {
     const key = `${index} ${path}`;
-    const found = this.#known.get(key);
+    const found = this.#cache.get(key);
     if (found === undefined) return undefined;
     if (this.#now() >= found.until) {
-      this.#known.delete(key);
+      this.#cache.delete(key);
       return undefined;
     }
     // A chunk shared with a snapshot must be copied before a write, and only the master knows which are shared.
     return isForWriting && !this.#writable.has(key) ? undefined : found.place;
   }
 
-  put(path: string, place: Place, isForWriting: boolean): void {
+  put(path: string, place: ChunkLocation, isForWriting: boolean): void {
     const key = `${place.index} ${path}`;
     this.forget(path, place.index);
-    this.#known.set(key, { place, until: this.#now() + this.#cacheFor });
+    this.#cache.set(key, { place, until: this.#now() + this.#cacheFor });
     if (isForWriting) this.#writable.add(key);
-    if (this.#known.size > MAX_LOCATIONS) {
-      const oldest = this.#known.keys().next().value!;
-      this.#known.delete(oldest);
+    if (this.#cache.size > MAX_LOCATIONS) {
+      const oldest = this.#cache.keys().next().value!;
+      this.#cache.delete(oldest);
       this.#writable.delete(oldest);
     }
   }
 
   forget(path: string, index: number): void {
     const key = `${index} ${path}`;
-    this.#known.delete(key);
+    this.#cache.delete(key);
     this.#writable.delete(key);
   }
 

@@ -6,7 +6,7 @@ import { MASTER } from './roles.ts';
 import type { Settings } from './settings.ts';
 
 /** Identifies the chunk to look up and the purpose of the lookup. */
-export interface Wanted {
+export interface LookupRequest {
   readonly path: string;
   /** The chunk index, or -1 for the last chunk. */
   readonly index: number;
@@ -27,7 +27,7 @@ export class Locator {
    */
   locate(
     operation: Operation,
-    wanted: Wanted,
+    wanted: LookupRequest,
     then: (location: Location) => void,
     missing = (): void => operation.refuse('no-such-file', MASTER),
   ): void {

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { draws } from '../../testing/same-draws.ts';
 import type { Completion } from '../contract.ts';
-import { begin, ended, startedCluster } from './testing/drive.ts';
+import { begin, runUntilComplete, startedCluster } from './testing/drive.ts';
 
 const SIZE = 3_400_000;
 const OPTIONS = {
@@ -45,7 +45,10 @@ test.each(SEEDS)(
 
     for (const letter of ['a', 'b', 'c']) {
       expect(written(letter.repeat(SIZE))).toMatchObject({ type: 'ok' });
-      const read = ended(cluster, begin(cluster.client(), 'read', '/a', { offset: 7, length: SIZE }, 30_000));
+      const read = runUntilComplete(
+        cluster,
+        begin(cluster.client(), 'read', '/a', { offset: 7, length: SIZE }, 30_000),
+      );
       const found = typeof read.value === 'string' ? read.value : '';
       expect(found.length).toBe(SIZE);
       expect(found === letter.repeat(SIZE)).toBe(true);

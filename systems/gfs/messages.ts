@@ -4,9 +4,9 @@
  * On the wire, binary data is concatenated in the message's `bytes`: first the `data` of a push or install, then the
  * data of each mutation. The JSON part gives the length of each mutation's data.
  */
-import { extended } from '../../history/extended.ts';
+import { extendObject } from '../../history/extended.ts';
 import { bytesOf, type Json, type Message as AnyMessage, type NodeId } from '../contract.ts';
-import { joined } from './bytes.ts';
+import { concatenate } from './bytes.ts';
 import { isPieceOf } from './pieces.ts';
 import { isCount, isList, isObject, isText } from '../../history/json.ts';
 
@@ -28,7 +28,7 @@ export type Mutation = readonly [
 ];
 
 /** The wire form of a `Mutation`, with the data replaced by its size. */
-type Announced = readonly [
+type MutationHeader = readonly [
   serial: number,
   kind: Mutation[1],
   offset: number,
@@ -49,13 +49,17 @@ export type Grant = readonly [
 ];
 
 /** A replica that a chunkserver stores, with its version and state. */
-export type Holding = readonly [handle: Handle, version: Version, state: 'whole' | 'learning' | 'damaged'];
+export type ReplicaReport = readonly [
+  handle: Handle,
+  version: Version,
+  state: 'whole' | 'learning' | 'damaged',
+];
 
 /**
  * Moves a replica to a new version. `how` selects the content: keep it (`hold`), start empty (`create`), receive it
  * from the primary (`learn`), or copy another chunk (`copy`).
  */
-export type Raise = {
+export type RaiseVersionMessage = {
   readonly type: 'raise';
   readonly handle: Handle;
   readonly version: Version;
@@ -67,7 +71,7 @@ export type Raise = {
 };
 
 export type FromMaster =
-  | Raise
+  | RaiseVersionMessage
   /** Response to `heartbeat` or `raised`. The leases last for `duration` from `since`, that message's send time. */
   | {
       readonly type: 'lease';
@@ -83,7 +87,7 @@ export type ToMaster =
   | {
       readonly type: 'heartbeat';
       readonly sentAt: number;
-      readonly holds: readonly Holding[];
+      readonly holds: readonly ReplicaReport[];
       /** The leases that the sender believes it holds. */
       readonly leads: readonly Grant[];
     }
@@ -154,7 +158,7 @@ export type ToPrimary =
     };
 
 /** `push` forwards a piece of data along the replica chain. `pushed` is the last replica's acknowledgement. */
-export type Pushing =
+export type PushMessage =
   | {
       readonly type: 'push';
       readonly id: string;
@@ -167,7 +171,7 @@ export type Pushing =
     }
   | { readonly type: 'pushed'; readonly id: string; readonly offset: number };
 
-export type Message = FromMaster | ToMaster | FromPrimary | ToPrimary | Pushing;
+export type Message = FromMaster | ToMaster | FromPrimary | ToPrimary | PushMessage;
 
 type Check = (json: Json | undefined) => boolean;
 
@@ -197,38 +201,38 @@ const isAnnounced = tuple(
 );
 export const isSession: Check = tuple(isCount, isCount, isCount);
 const isGrant = tuple(isCount, isCount, listOf(isNode), listOf(isNode));
-const ofChunk = { handle: isCount, version: isCount };
+const chunkFields = { handle: isCount, version: isCount };
 
 const fields: { readonly [type in Message['type']]: { readonly [field: string]: Check } } = {
-  raise: { ...ofChunk, from: isCount, how: oneOf('hold', 'create', 'learn', 'copy'), source: isCount },
+  raise: { ...chunkFields, from: isCount, how: oneOf('hold', 'create', 'learn', 'copy'), source: isCount },
   lease: {
     since: isTime,
     duration: isTime,
     grants: listOf(isGrant),
     garbage: listOf(tuple(isCount, isCount)),
   },
-  revoke: ofChunk,
+  revoke: chunkFields,
   heartbeat: {
     sentAt: isTime,
     holds: listOf(tuple(isCount, isCount, oneOf('whole', 'learning', 'damaged'))),
     leads: listOf(isGrant),
   },
-  raised: { ...ofChunk, sentAt: isTime, ok: isFlag, whole: isFlag },
-  'given-up': ofChunk,
-  drop: { ...ofChunk, failed: listOf(isNode) },
-  begin: { ...ofChunk, commit: isCount, last: isCount, tail: listOf(isAnnounced) },
-  prepare: { ...ofChunk, commit: isCount, mutations: listOf(isAnnounced) },
+  raised: { ...chunkFields, sentAt: isTime, ok: isFlag, whole: isFlag },
+  'given-up': chunkFields,
+  drop: { ...chunkFields, failed: listOf(isNode) },
+  begin: { ...chunkFields, commit: isCount, last: isCount, tail: listOf(isAnnounced) },
+  prepare: { ...chunkFields, commit: isCount, mutations: listOf(isAnnounced) },
   install: {
-    ...ofChunk,
+    ...chunkFields,
     commit: isCount,
     size: isCount,
     offset: isCount,
     sessions: listOf(isSession),
     tail: listOf(isAnnounced),
   },
-  prepared: { ...ofChunk, serial: isCount },
-  lacks: { ...ofChunk, serial: isCount },
-  installed: { ...ofChunk, offset: isCount },
+  prepared: { ...chunkFields, serial: isCount },
+  lacks: { ...chunkFields, serial: isCount },
+  installed: { ...chunkFields, offset: isCount },
   push: { id: isId, offset: isCount, size: isCount, chain: listOf(isNode), origin: isNode },
   pushed: { id: isId, offset: isCount },
 };
@@ -236,10 +240,10 @@ const fields: { readonly [type in Message['type']]: { readonly [field: string]: 
 /** Parses a message. Returns undefined if it is malformed or its bytes do not match the declared sizes. */
 export function parseMessage(json: AnyMessage): Message | undefined {
   if (!isArrived(json)) return undefined;
-  const beside = bytesOf(json) ?? NOTHING;
+  const beside = bytesOf(json) ?? EMPTY_BYTES;
   let taken = 0;
   const take = (size: number): Uint8Array => beside.subarray(taken, (taken += size));
-  const mutationsOf = (announced: readonly Announced[]): Mutation[] =>
+  const mutationsOf = (announced: readonly MutationHeader[]): Mutation[] =>
     announced.map(([serial, kind, offset, client, seq, size]) => [
       serial,
       kind,
@@ -252,14 +256,14 @@ export function parseMessage(json: AnyMessage): Message | undefined {
     switch (json.type) {
       case 'push':
         if (!isPieceOf(json.size, json.offset, beside.length)) return undefined;
-        return extended(json, { data: take(beside.length) });
+        return extendObject(json, { data: take(beside.length) });
       case 'begin':
         return { ...json, tail: mutationsOf(json.tail) };
       case 'prepare':
         return { ...json, mutations: mutationsOf(json.mutations) };
       case 'install': {
         const own = beside.length - sizeOf(json.tail);
-        return extended(json, { data: take(Math.max(0, own)), tail: mutationsOf(json.tail) });
+        return extendObject(json, { data: take(Math.max(0, own)), tail: mutationsOf(json.tail) });
       }
       default:
         return json;
@@ -269,30 +273,30 @@ export function parseMessage(json: AnyMessage): Message | undefined {
 }
 
 /** Converts a message to its wire form. */
-export function travelling(message: Message): AnyMessage {
+export function toWireMessage(message: Message): AnyMessage {
   switch (message.type) {
     case 'push': {
       const { data, ...rest } = message;
-      return extended(rest, { bytes: data });
+      return extendObject(rest, { bytes: data });
     }
     case 'begin':
-      return beside({ ...message, tail: message.tail.map(announced) }, dataOf(message.tail));
+      return withData({ ...message, tail: message.tail.map(toMutationHeader) }, dataOf(message.tail));
     case 'prepare': {
       const { mutations } = message;
-      return beside({ ...message, mutations: mutations.map(announced) }, dataOf(mutations));
+      return withData({ ...message, mutations: mutations.map(toMutationHeader) }, dataOf(mutations));
     }
     case 'install': {
       const { data, tail, ...rest } = message;
-      return beside(extended(rest, { tail: tail.map(announced) }), [data, ...dataOf(tail)]);
+      return withData(extendObject(rest, { tail: tail.map(toMutationHeader) }), [data, ...dataOf(tail)]);
     }
     default:
       return message;
   }
 }
 
-const NOTHING = new Uint8Array(0);
+const EMPTY_BYTES = new Uint8Array(0);
 
-function announced([serial, kind, offset, client, seq, data]: Mutation): Announced {
+function toMutationHeader([serial, kind, offset, client, seq, data]: Mutation): MutationHeader {
   return [serial, kind, offset, client, seq, data === null ? null : data.length];
 }
 
@@ -300,26 +304,26 @@ function dataOf(mutations: readonly Mutation[]): readonly Uint8Array[] {
   return mutations.flatMap(([, , , , , data]) => (data === null ? [] : [data]));
 }
 
-function sizeOf(mutations: readonly Announced[]): number {
+function sizeOf(mutations: readonly MutationHeader[]): number {
   return mutations.reduce((total, [, , , , , size]) => total + (size ?? 0), 0);
 }
 
-function beside(json: { readonly [key: string]: Json }, data: readonly Uint8Array[]): AnyMessage {
-  return data.length === 0 ? json : extended(json, { bytes: joined(data) });
+function withData(json: { readonly [key: string]: Json }, data: readonly Uint8Array[]): AnyMessage {
+  return data.length === 0 ? json : extendObject(json, { bytes: concatenate(data) });
 }
 
 /** The JSON part of a message's wire form. */
-type Arrived<Kind = Message> = Kind extends { readonly type: 'push' }
+type WireJson<Kind = Message> = Kind extends { readonly type: 'push' }
   ? Omit<Kind, 'data'>
   : Kind extends { readonly type: 'begin' }
-    ? Omit<Kind, 'tail'> & { readonly tail: readonly Announced[] }
+    ? Omit<Kind, 'tail'> & { readonly tail: readonly MutationHeader[] }
     : Kind extends { readonly type: 'prepare' }
-      ? Omit<Kind, 'mutations'> & { readonly mutations: readonly Announced[] }
+      ? Omit<Kind, 'mutations'> & { readonly mutations: readonly MutationHeader[] }
       : Kind extends { readonly type: 'install' }
-        ? Omit<Kind, 'data' | 'tail'> & { readonly tail: readonly Announced[] }
+        ? Omit<Kind, 'data' | 'tail'> & { readonly tail: readonly MutationHeader[] }
         : Kind;
 
-function isArrived(json: AnyMessage): json is Arrived {
+function isArrived(json: AnyMessage): json is WireJson {
   if (!isObject(json) || typeof json.type !== 'string' || !Object.hasOwn(fields, json.type)) return false;
   const checks = Object.entries(fields[json.type as Message['type']]);
   return checks.every(([field, check]) => check(json[field]));

@@ -5,12 +5,12 @@
  * Long writes are pipelined: later mutations are pushed while one is being ordered, and those whose push has finished
  * are ordered together in the next request.
  */
-import { extended } from '../../history/extended.ts';
+import { extendObject } from '../../history/extended.ts';
 import type { NodeId } from '../contract.ts';
 import type { Locator } from './locator.ts';
 import type { Operation } from './operation.ts';
 import { Lane, Push, type Target } from './pushing.ts';
-import { DATA_IN_FRAME, framed } from './record-frames.ts';
+import { DATA_IN_FRAME, frameRecord } from './record-frames.ts';
 import { MAX_ORDERED, MAX_PIECE } from './requests.ts';
 import type { Settings } from './settings.ts';
 
@@ -24,7 +24,7 @@ export interface File {
 }
 
 /** The data of one mutation of one chunk. */
-interface Part {
+interface MutationData {
   /** The chunk's index in the file. */
   readonly index: number;
   readonly offset: number;
@@ -39,9 +39,9 @@ interface Order {
   readonly f: 'write' | 'append';
   /** The chunk index, or -1 for the last chunk until its index is known. */
   index: number;
-  parts: readonly [Part, ...Part[]];
+  parts: readonly [MutationData, ...MutationData[]];
   /** The following parts, which are pushed ahead. */
-  readonly behind: readonly Part[];
+  readonly behind: readonly MutationData[];
   /**
    * Set once the primary has refused a request because its pushed data was missing. From then on only the first part is
    * pushed, so that later parts cannot evict it.
@@ -77,7 +77,7 @@ export class Mutator {
       const parts = [first, ...(end < 0 ? ready : ready.slice(0, end))] as const;
       const after = which + parts.length;
       const behind = all.slice(after, after + PUSHED_AHEAD).filter((part) => part.index === index);
-      this.#ask(
+      this.#pushAndOrder(
         operation,
         lane,
         file,
@@ -96,17 +96,17 @@ export class Mutator {
     const { chunkSize } = this.#settings;
     if (data.length > chunkSize / 4 || data.length > MAX_PIECE / 2)
       return operation.refuse('record-too-large');
-    const part: Part = { index: -1, offset: 0, data: framed(data), seq: this.#nextSeq() };
+    const part: MutationData = { index: -1, offset: 0, data: frameRecord(data), seq: this.#nextSeq() };
     const order: Order = { f: 'append', index: -1, parts: [part], behind: [], isTight: false, attempt: 0 };
-    this.#ask(operation, new Lane(), file, order, (offset, node) => {
+    this.#pushAndOrder(operation, new Lane(), file, order, (offset, node) => {
       const value = order.index * chunkSize + offset + DATA_IN_FRAME;
       operation.finish({ type: 'ok', value, node });
     });
   }
 
-  #split(from: number, data: Uint8Array): readonly Part[] {
+  #split(from: number, data: Uint8Array): readonly MutationData[] {
     const { chunkSize } = this.#settings;
-    const parts: Part[] = [];
+    const parts: MutationData[] = [];
     for (let at = 0; at < data.length;) {
       const index = Math.floor((from + at) / chunkSize);
       const offset = (from + at) % chunkSize;
@@ -118,7 +118,7 @@ export class Mutator {
   }
 
   /** Pushes the data and asks the primary to order it, retrying until the request succeeds or the operation ends. */
-  #ask(
+  #pushAndOrder(
     operation: Operation,
     lane: Lane,
     file: File,
@@ -127,31 +127,31 @@ export class Mutator {
   ): void {
     const { f, parts, behind } = order;
     const { seq } = parts.at(-1) ?? parts[0];
-    const again = (): void => operation.again(() => this.#ask(operation, lane, file, order, then));
-    const wanted = extended(file, { index: order.index, isForWriting: true });
+    const again = (): void => operation.again(() => this.#pushAndOrder(operation, lane, file, order, then));
+    const wanted = extendObject(file, { index: order.index, isForWriting: true });
     this.#locator.locate(operation, wanted, ({ index, handle, version, primary, replicas }) => {
       if (handle === null || primary === null) return again();
       order.index = index;
       const target = { handle, version, primary, replicas };
       const { isTight } = order;
       const pushes = (isTight ? [parts[0]] : parts).map((part) =>
-        this.#pushed(operation, lane, part, target),
+        this.#pushFor(operation, lane, part, target),
       );
-      if (!isTight) for (const part of behind) part.push = this.#pushed(operation, lane, part, target);
+      if (!isTight) for (const part of behind) part.push = this.#pushFor(operation, lane, part, target);
       // Forget the pushes so that a retry sends the data again.
       for (const part of parts) delete part.push;
-      whenAllOver(pushes, () => {
+      afterAllPushes(pushes, () => {
         const attempt = ++order.attempt;
         const { offset } = parts[0];
         const sizes = parts.map(({ data }) => data.length);
         const body = { f, handle, version, offset, sizes, client: this.#id, seq, attempt };
         operation.ask(primary, body, { matters: true }, (response) => {
           if (response !== undefined && 'ok' in response) {
-            const [first, ...rest] = undone(order, Number(response.ok));
+            const [first, ...rest] = skippedParts(order, Number(response.ok));
             if (first === undefined) return then(Number(response.ok), primary);
             operation.doubt = true;
             order.parts = [first, ...rest];
-            return this.#ask(operation, lane, file, order, then);
+            return this.#pushAndOrder(operation, lane, file, order, then);
           }
           const refused = response !== undefined && 'refused' in response ? response.refused : undefined;
           if (refused === 'bad-request') return operation.refuse(refused, primary);
@@ -168,19 +168,19 @@ export class Mutator {
   }
 
   /** Returns the part's existing push if it has the same target, or starts a new push. */
-  #pushed(operation: Operation, lane: Lane, { seq, data, push }: Part, target: Target): Push {
+  #pushFor(operation: Operation, lane: Lane, { seq, data, push }: MutationData, target: Target): Push {
     if (push?.isTo(target) === true) return push;
     return new Push(operation, lane, target, `${this.#id}-${seq}`, data, this.#settings.attemptTimeout / 2);
   }
 }
 
 /** Returns the parts of a write after sequence number `last`, which the primary skipped because data was missing. */
-function undone({ f, parts }: Order, last: number): readonly Part[] {
+function skippedParts({ f, parts }: Order, last: number): readonly MutationData[] {
   const isPartly = f === 'write' && parts.some(({ seq }) => seq === last);
   return isPartly ? parts.filter(({ seq }) => seq > last) : [];
 }
 
-function whenAllOver([first, ...others]: readonly Push[], then: () => void): void {
+function afterAllPushes([first, ...others]: readonly Push[], then: () => void): void {
   if (first === undefined) then();
-  else first.whenOver(() => whenAllOver(others, then));
+  else first.whenOver(() => afterAllPushes(others, then));
 }

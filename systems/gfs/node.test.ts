@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { Chunkserver } from './chunkserver/chunkserver.ts';
 import { parseMessage } from './messages.ts';
-import { begin, done, ended, startedCluster } from './testing/drive.ts';
+import { begin, done, runUntilComplete, startedCluster } from './testing/drive.ts';
 
 test.each(['strong', 'relaxed'])('%s: a file can be created, written, appended to and read', (mode) => {
   const cluster = startedCluster({ options: { mode } });
@@ -149,7 +149,7 @@ test('mutations in flight per chunk are bounded, and concurrent long writes all 
       for (const { tailBytes } of node.holdings.chunks.values()) most = Math.max(most, tailBytes);
     }
   };
-  for (const write of writes) expect(ended(cluster, write)).toMatchObject({ type: 'ok' });
+  for (const write of writes) expect(runUntilComplete(cluster, write)).toMatchObject({ type: 'ok' });
   // The uncommitted data must fit in one frame, even on replicas that have not learned of the latest commits.
   expect(most).toBeGreaterThan(1_048_576);
   expect(most).toBeLessThanOrEqual(6 * 1_048_576);

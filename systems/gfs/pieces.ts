@@ -1,9 +1,9 @@
 /** Defines how pushed data is split into pieces. Shared by the sender and the receiver. */
 
 /** The piece size in bytes. Only the last piece may be shorter. */
-export const PIECE = 262_144;
+export const PIECE_BYTES = 262_144;
 
 /** Returns whether `offset` and `length` describe a valid piece of a push of `size` bytes. */
 export function isPieceOf(size: number, offset: number, length: number): boolean {
-  return offset % PIECE === 0 && offset <= size && length === Math.min(PIECE, size - offset);
+  return offset % PIECE_BYTES === 0 && offset <= size && length === Math.min(PIECE_BYTES, size - offset);
 }

@@ -4,10 +4,10 @@
  */
 import type { NodeId } from '../contract.ts';
 import type { Operation } from './operation.ts';
-import { PIECE } from './pieces.ts';
+import { PIECE_BYTES } from './pieces.ts';
 
 /** The limit on in-flight pieces per operation, so that an ordering request does not queue behind all later data. */
-const PIECES_AT_ONCE = 6;
+const MAX_PIECES_IN_FLIGHT = 6;
 
 /** The destination of a push. */
 export interface Target {
@@ -20,7 +20,7 @@ export interface Target {
 
 /** Limits the in-flight pieces of one operation. Further pieces wait in FIFO order. */
 export class Lane {
-  #free = PIECES_AT_ONCE;
+  #free = MAX_PIECES_IN_FLIGHT;
   readonly #waiting: (() => void)[] = [];
 
   /** Calls `start`, which sends a piece, as soon as a slot is free. */
@@ -58,9 +58,9 @@ export class Push {
     this.#target = target;
     const { primary, replicas } = target;
     const chain = replicas.filter((node) => node !== primary);
-    this.#missing = Math.max(1, Math.ceil(data.length / PIECE));
-    for (let offset = 0; offset === 0 || offset < data.length; offset += PIECE) {
-      const bytes = data.subarray(offset, offset + PIECE);
+    this.#missing = Math.max(1, Math.ceil(data.length / PIECE_BYTES));
+    for (let offset = 0; offset === 0 || offset < data.length; offset += PIECE_BYTES) {
+      const bytes = data.subarray(offset, offset + PIECE_BYTES);
       const body = { f: 'push', id, offset, size: data.length, chain, bytes };
       lane.enter(() =>
         operation.ask(primary, body, { matters: false, requestTimeout }, () => {

@@ -8,7 +8,7 @@ import { textOf } from './bytes.ts';
 /** The offset of the data within a frame. A record's reported offset is that of its data. */
 export const DATA_IN_FRAME = HEADER_BYTES;
 
-export function framed(data: Uint8Array): Uint8Array {
+export function frameRecord(data: Uint8Array): Uint8Array {
   return encodeRecord(data);
 }
 

@@ -1,5 +1,5 @@
 /** The wire format of client requests and responses, shared by clients and servers. */
-import { extended } from '../../history/extended.ts';
+import { extendObject } from '../../history/extended.ts';
 import { bytesOf, type Json, type Message, type NodeId } from '../contract.ts';
 import { areCounts, isCount, isList, isObject, isText } from '../../history/json.ts';
 import { isPieceOf } from './pieces.ts';
@@ -183,7 +183,7 @@ export function chunkRequestIn(body: Message): ChunkRequest | undefined {
   if (body.f !== 'push') return body;
   const data = bytesOf(body);
   if (data === undefined || !isPieceOf(body.size, body.offset, data.length)) return undefined;
-  return extended(body, { data });
+  return extendObject(body, { data });
 }
 
 type Push = ChunkRequest & { readonly f: 'push' };

@@ -5,10 +5,10 @@
 import { expect, test } from 'vitest';
 import { CLIENTS } from '../../nemesis/host.ts';
 import type { Completion, Json, NodeId, OptionValues } from '../contract.ts';
-import type { Arriving, Cluster } from '../testing/cluster.ts';
+import type { ArrivingMessage, Cluster } from '../testing/cluster.ts';
 import { bugs, type Bug } from './bugs.ts';
 import { parseMessage } from './messages.ts';
-import { begin, done, ended, replicasOf, startedCluster } from './testing/drive.ts';
+import { begin, done, runUntilComplete, replicasOf, startedCluster } from './testing/drive.ts';
 
 interface Story {
   readonly options?: OptionValues;
@@ -93,7 +93,7 @@ const stories: { readonly [bug in Bug]: Story } = {
       const [swapped = '', other = ''] = secondaries;
       const writes = ['one', 'two'].map((data) => begin(cluster.client(), 'write', '/a', write(data)));
       // Reorder two mutations on their way to one secondary.
-      const waiting: Arriving[] = [];
+      const waiting: ArrivingMessage[] = [];
       cluster.holding = true;
       while (writes.some(({ completion }) => completion === undefined)) {
         cluster.queue.step();
@@ -126,7 +126,7 @@ const stories: { readonly [bug in Bug]: Story } = {
       const appended = begin(writer, 'append', '/log', { data: 'two' }, 300);
       cluster.queue.run(290);
       const before = done(cluster, 'records', '/log', {}, reader);
-      ended(cluster, appended);
+      runUntilComplete(cluster, appended);
       cluster.queue.run(1000);
       const after = done(cluster, 'records', '/log', {});
       return unless(seen(before) === seen(after), `read ${seen(before)}, then ${seen(after)}`);
@@ -143,7 +143,7 @@ const stories: { readonly [bug in Bug]: Story } = {
       cluster.network.cut([{ from: primary, to: CLIENTS }], 'discard');
       cluster.queue.run(200);
       cluster.healAll();
-      expect(ended(cluster, second).type).toBe('ok');
+      expect(runUntilComplete(cluster, second).type).toBe('ok');
       const records = done(cluster, 'records', '/log', {}).value;
       const count = Array.isArray(records) ? records.length : 0;
       return unless(count === 2, `${count} records after two appends`);
@@ -164,7 +164,7 @@ const stories: { readonly [bug in Bug]: Story } = {
     tell: (cluster) => {
       const paths = ['/a', '/b', '/c', '/d', '/e', '/f'];
       const creations = paths.map((path) => begin(cluster.client(), 'create', path));
-      for (const creation of creations) expect(ended(cluster, creation).type).toBe('ok');
+      for (const creation of creations) expect(runUntilComplete(cluster, creation).type).toBe('ok');
       cluster.queue.run(20);
       cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
       cluster.at('n1').start();

@@ -6,7 +6,7 @@
 /** Sixteen tables of 256 entries: `TABLES[k * 256 + b]` is the CRC of byte `b` followed by `k` zero bytes. */
 const TABLES = makeTables();
 /** Minimum length in bytes for which creating an `Int32Array` view pays off. */
-const LONG = 256;
+const MIN_WORDWISE_LENGTH = 256;
 const isLittleEndian = new Uint8Array(new Uint16Array([1]).buffer)[0] === 1;
 
 function makeTables(): Int32Array {
@@ -27,7 +27,7 @@ function makeTables(): Int32Array {
 export function crc32(bytes: Uint8Array, from: number, to: number, before = 0): number {
   let sum = ~before;
   let at = from;
-  if (isLittleEndian && to - from >= LONG) {
+  if (isLittleEndian && to - from >= MIN_WORDWISE_LENGTH) {
     for (; (bytes.byteOffset + at) % 4 !== 0; at++) sum = TABLES[(sum ^ bytes[at]!) & 255]! ^ (sum >>> 8);
     const words = new Int32Array(bytes.buffer, bytes.byteOffset + at, ((to - at) >>> 4) * 4);
     sum = afterWords(words, sum);

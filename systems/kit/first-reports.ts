@@ -7,13 +7,13 @@
 /** More keys than are reported in a one-hour run at 1,000 log positions per second. */
 const MAX_REMEMBERED = 1_000_000;
 
-export interface Reported<T> {
+export interface NodeReport<T> {
   readonly node: string;
   readonly value: T;
 }
 
 export class FirstReports<Key, T> {
-  readonly #first = new Map<Key, Reported<T>>();
+  readonly #first = new Map<Key, NodeReport<T>>();
   #compared = 0;
 
   /** Number of times that one node's report was compared with another node's. */
@@ -22,7 +22,7 @@ export class FirstReports<Key, T> {
   }
 
   /** Returns the first report for `key` from any node. If there is none, records this one and returns undefined. */
-  say(key: Key, node: string, value: T): Reported<T> | undefined {
+  say(key: Key, node: string, value: T): NodeReport<T> | undefined {
     const first = this.#first.get(key);
     if (first !== undefined) {
       if (first.node !== node) this.#compared++;

@@ -3,10 +3,10 @@ import type { Json } from '../contract.ts';
 import { encodeTextRecord, HEADER_BYTES, type FoundRecord } from './records.ts';
 import { plainJsonRecord } from './plain-json.ts';
 
-const BLANK = 32;
-const OPEN = 91;
+const SPACE = 32;
+const OPEN_BRACKET = 91;
 const COMMA = 44;
-const CLOSE = 93;
+const CLOSE_BRACKET = 93;
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 export function encodeJson(json: Json): Uint8Array {
@@ -42,12 +42,12 @@ export function parseAll(file: Uint8Array, records: readonly FoundRecord[]): rea
   const end = records.at(-1)!.offset + HEADER_BYTES + records.at(-1)!.length;
   const list = new Uint8Array(end - from + 1);
   list.set(file.subarray(from, end));
-  list[list.length - 1] = CLOSE;
+  list[list.length - 1] = CLOSE_BRACKET;
   let behind = from;
   for (const { offset, length } of records) {
     const start = offset + HEADER_BYTES - from;
-    for (let at = behind - from; at < start; at++) list[at] = BLANK;
-    list[start - 1] = offset === from ? OPEN : COMMA;
+    for (let at = behind - from; at < start; at++) list[at] = SPACE;
+    list[start - 1] = offset === from ? OPEN_BRACKET : COMMA;
     behind = start + from + length;
   }
   const all = parseJson(decodeText(list));

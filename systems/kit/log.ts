@@ -130,7 +130,7 @@ export class Log<Entry extends LogEntry> {
     if (this.#flush !== undefined) return;
     if (this.#mustRewrite) this.#rewrite();
     else if (this.#dirty) {
-      this.#disk.append(FILE, SEAL);
+      this.#disk.append(FILE, SEAL_RECORD);
       this.#flush = { token: this.#disk.sync(FILE), upTo: this.lastIndex };
     } else return;
     this.#dirty = false;
@@ -227,13 +227,13 @@ export class Log<Entry extends LogEntry> {
       const run = this.#entries.slice(at, at + REWRITE_RUN);
       pieces.push(encodeJson({ from: index + 1 + at, entries: run }));
     }
-    pieces.push(SEAL);
+    pieces.push(SEAL_RECORD);
     this.#mustRewrite = false;
     this.#flush = { token: this.#disk.replace(FILE, concatenate(pieces)), upTo: this.lastIndex };
   }
 }
 
-const SEAL = encodeRecord(new Uint8Array(0));
+const SEAL_RECORD = encodeRecord(new Uint8Array(0));
 
 function concatenate(pieces: readonly Uint8Array[]): Uint8Array {
   const whole = allocateBytes(pieces.reduce((length, piece) => length + piece.length, 0));

@@ -3,11 +3,11 @@
  * buffer, without an intermediate string. Callers fall back to `JSON.stringify` for other values.
  */
 import type { Json } from '../contract.ts';
-import { HEADER_BYTES, sealed } from './records.ts';
+import { HEADER_BYTES, writeHeader } from './records.ts';
 
-const PIECE = 1 << 16;
+const SLAB_BYTES = 1 << 16;
 /** Maximum record size in bytes for the fast path. */
-const LONGEST = 2048;
+const MAX_RECORD_BYTES = 2048;
 const QUOTE = 34;
 const COMMA = 44;
 const COLON = 58;
@@ -17,32 +17,32 @@ const CLOSE_LIST = 93;
 const OPEN_OBJECT = 123;
 const CLOSE_OBJECT = 125;
 
-let memory = new ArrayBuffer(PIECE);
-let piece = new Uint8Array(memory);
-let used = 0;
+let memory = new ArrayBuffer(SLAB_BYTES);
+let slab = new Uint8Array(memory);
+let usedBytes = 0;
 
 /** Encodes a record. Returns undefined if it is too long or has a value that needs escaping or conversion. */
 export function plainJsonRecord(json: Json): Uint8Array | undefined {
   // Reserve twice the size limit, because closing brackets are written without a bounds check.
-  if (used + 2 * LONGEST > PIECE) {
-    memory = new ArrayBuffer(PIECE);
-    piece = new Uint8Array(memory);
-    used = 0;
+  if (usedBytes + 2 * MAX_RECORD_BYTES > SLAB_BYTES) {
+    memory = new ArrayBuffer(SLAB_BYTES);
+    slab = new Uint8Array(memory);
+    usedBytes = 0;
   }
-  const end = put(json, piece, used + HEADER_BYTES, used + LONGEST);
-  if (end === FAILED || end > used + LONGEST) return undefined;
-  const record = new Uint8Array(memory, used, end - used);
-  used = end;
-  return sealed(record);
+  const end = put(json, slab, usedBytes + HEADER_BYTES, usedBytes + MAX_RECORD_BYTES);
+  if (end === FAILED || end > usedBytes + MAX_RECORD_BYTES) return undefined;
+  const record = new Uint8Array(memory, usedBytes, end - usedBytes);
+  usedBytes = end;
+  return writeHeader(record);
 }
 
 /** Returned by the `put` functions on failure. Each writes at `at`, before `end`, and returns the next offset. */
 const FAILED = -1;
 /** Bytes needed for the longest number or keyword, plus a delimiter. */
-const ROOM = 32;
+const MAX_TOKEN_BYTES = 32;
 
 function put(json: Json | undefined, to: Uint8Array, at: number, end: number): number {
-  if (at + ROOM > end) return FAILED;
+  if (at + MAX_TOKEN_BYTES > end) return FAILED;
   switch (typeof json) {
     case 'string':
       return putText(json, to, at, end);
@@ -94,7 +94,7 @@ function putObject(
 
 function putText(text: string, to: Uint8Array, at: number, end: number): number {
   const { length } = text;
-  if (at + length + ROOM > end) return FAILED;
+  if (at + length + MAX_TOKEN_BYTES > end) return FAILED;
   to[at++] = QUOTE;
   for (let i = 0; i < length; i++) {
     const unit = text.charCodeAt(i);

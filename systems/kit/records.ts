@@ -48,19 +48,19 @@ export interface Scan {
 export function encodeRecord(payload: Uint8Array): Uint8Array {
   const record = new Uint8Array(HEADER_BYTES + payload.length);
   record.set(payload, HEADER_BYTES);
-  return sealed(record);
+  return writeHeader(record);
 }
 
 /** Encodes a string as a UTF-8 record. ASCII, the common case, is encoded in place without a copy. */
 export function encodeTextRecord(text: string): Uint8Array {
   const record = allocateBytes(HEADER_BYTES + text.length);
-  if (text.length <= SHORT && putAscii(record, text)) return sealed(record);
+  if (text.length <= MAX_LOOP_LENGTH && putAscii(record, text)) return writeHeader(record);
   const { read } = encoder.encodeInto(text, record.subarray(HEADER_BYTES));
-  return read === text.length ? sealed(record) : encodeRecord(encoder.encode(text));
+  return read === text.length ? writeHeader(record) : encodeRecord(encoder.encode(text));
 }
 
 /** Approximate length up to which a loop is faster than `TextEncoder`. Most log records are shorter. */
-const SHORT = 200;
+const MAX_LOOP_LENGTH = 200;
 
 function putAscii(record: Uint8Array, text: string): boolean {
   for (let at = 0; at < text.length; at++) {
@@ -72,7 +72,7 @@ function putAscii(record: Uint8Array, text: string): boolean {
 }
 
 /** Fills in the header of a record whose payload is already in place. */
-export function sealed(record: Uint8Array): Uint8Array {
+export function writeHeader(record: Uint8Array): Uint8Array {
   putUint32(record, 0, record.length - HEADER_BYTES);
   putUint32(record, 4, crc32(record, HEADER_BYTES, record.length));
   putUint32(record, 8, crc32(record, 0, 8));

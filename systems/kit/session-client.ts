@@ -90,14 +90,14 @@ export class SessionClient implements Client {
     this.#env.request(node, body, Math.min(left, this.#service.attemptTimeout), (answer) => {
       if (operation !== this.#operation) return;
       const response = answer.kind === 'reply' ? parseResponse(answer.body) : undefined;
-      if (response === undefined) this.#unanswered(operation, registers, answer);
+      if (response === undefined) this.#onNoResponse(operation, registers, answer);
       else if (registers) this.#onRegistered(operation, node, response);
       else this.#onResponse(operation, node, response);
     });
   }
 
   /** Handles a missing or malformed reply. */
-  #unanswered(operation: Operation, registers: boolean, answer: Answer): void {
+  #onNoResponse(operation: Operation, registers: boolean, answer: Answer): void {
     // Retrying a session registration is safe: at worst it leaves an unused session.
     if (answer.kind !== 'not-sent' && !registers) operation.doubt = true;
     operation.trouble = answer.kind === 'not-sent' ? 'unreachable' : 'timeout';

@@ -18,19 +18,19 @@ export interface Session<Outcome> {
 export type SessionRows<Outcome> = readonly (readonly [SessionId, number, Outcome])[];
 
 /** A session in a doubly linked LRU list, so that moving it to the end takes constant time. */
-interface Listed<Outcome> extends Session<Outcome> {
+interface LruSession<Outcome> extends Session<Outcome> {
   readonly id: SessionId;
   seq: number;
   outcome: Outcome;
-  before: Listed<Outcome> | undefined;
-  after: Listed<Outcome> | undefined;
+  before: LruSession<Outcome> | undefined;
+  after: LruSession<Outcome> | undefined;
 }
 
 export class Sessions<Outcome> {
-  readonly #byId = new Map<SessionId, Listed<Outcome>>();
+  readonly #byId = new Map<SessionId, LruSession<Outcome>>();
   /** Ends of the LRU list. Recency follows log order. */
-  #oldest: Listed<Outcome> | undefined;
-  #newest: Listed<Outcome> | undefined;
+  #oldest: LruSession<Outcome> | undefined;
+  #newest: LruSession<Outcome> | undefined;
   readonly #max: number;
   #sum = 0;
 
@@ -95,7 +95,7 @@ export class Sessions<Outcome> {
   }
 
   /** Links the session as the most recently used. */
-  #list(session: Listed<Outcome>): void {
+  #list(session: LruSession<Outcome>): void {
     session.before = this.#newest;
     session.after = undefined;
     if (this.#newest === undefined) this.#oldest = session;
@@ -103,7 +103,7 @@ export class Sessions<Outcome> {
     this.#newest = session;
   }
 
-  #unlist({ before, after }: Listed<Outcome>): void {
+  #unlist({ before, after }: LruSession<Outcome>): void {
     if (before === undefined) this.#oldest = after;
     else before.after = after;
     if (after === undefined) this.#newest = before;

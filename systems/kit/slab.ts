@@ -2,20 +2,20 @@
  * Allocates small byte arrays from shared slabs. An array with its own buffer costs an off-heap allocation and garbage
  * collector work, and a simulated run creates hundreds of arrays.
  */
-const SLAB = 1 << 16;
-const LARGEST = SLAB / 8;
+const SLAB_BYTES = 1 << 16;
+const MAX_SLAB_ALLOCATION = SLAB_BYTES / 8;
 
-let slab = new ArrayBuffer(SLAB);
-let used = 0;
+let slab = new ArrayBuffer(SLAB_BYTES);
+let usedBytes = 0;
 
 /** Returns zeroed bytes that are never reused. The `buffer` may be shared with other arrays: do not transfer it. */
 export function allocateBytes(length: number): Uint8Array {
-  if (length > LARGEST) return new Uint8Array(length);
-  if (used + length > SLAB) {
-    slab = new ArrayBuffer(SLAB);
-    used = 0;
+  if (length > MAX_SLAB_ALLOCATION) return new Uint8Array(length);
+  if (usedBytes + length > SLAB_BYTES) {
+    slab = new ArrayBuffer(SLAB_BYTES);
+    usedBytes = 0;
   }
-  const bytes = new Uint8Array(slab, used, length);
-  used += length;
+  const bytes = new Uint8Array(slab, usedBytes, length);
+  usedBytes += length;
   return bytes;
 }

@@ -13,7 +13,7 @@ import type { Settings } from './settings.ts';
 /** The limit on requests waiting for one job. The oldest request is dropped. */
 const MAX_WAITING = 1000;
 
-interface Waiting {
+interface WaitingRequest {
   readonly request: RequestId;
   readonly withText: boolean;
 }
@@ -25,7 +25,7 @@ export class ClientRequests {
   readonly #ledger: Ledger;
   readonly #store: OutputStore;
   /** Pending requests by job number. */
-  readonly #waiting = new Map<number, Waiting[]>();
+  readonly #waiting = new Map<number, WaitingRequest[]>();
 
   constructor(env: MarkingEnv, settings: Settings, registry: Registry, ledger: Ledger, store: OutputStore) {
     this.#env = env;

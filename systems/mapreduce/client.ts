@@ -11,7 +11,7 @@ import { decode, encode, sumOf } from './files.ts';
 import { sequentialRun } from './jobs/sequential.ts';
 import { parseSpec } from './jobs/spec.ts';
 import { parseResponse, type Response, type Result } from './requests.ts';
-import { ofJob } from './running-task.ts';
+import { runJobCode } from './running-task.ts';
 import type { Settings } from './settings.ts';
 
 /** The base retry delay in ms. The actual delay is random, between one and two times this value. */
@@ -65,19 +65,19 @@ export class MapReduceClient implements Client {
     this.#env.request(coordinator!, body, Math.min(left, this.#settings.attemptTimeout), (answer) => {
       if (operation !== this.#operation) return;
       const response = answer.kind === 'reply' ? parseResponse(answer.body) : undefined;
-      if (response === undefined) this.#unanswered(operation, answer);
-      else this.#answered(operation, coordinator!, response);
+      if (response === undefined) this.#onNoResponse(operation, answer);
+      else this.#onResponse(operation, coordinator!, response);
     });
   }
 
   /** Schedules a retry after a missing or malformed response. */
-  #unanswered(operation: Operation, { kind }: Answer): void {
+  #onNoResponse(operation: Operation, { kind }: Answer): void {
     if (kind !== 'not-sent') operation.doubt = true;
     operation.trouble = kind === 'not-sent' ? 'unreachable' : 'timeout';
     this.#pause(operation);
   }
 
-  #answered(operation: Operation, node: string, response: Response): void {
+  #onResponse(operation: Operation, node: string, response: Response): void {
     if ('ok' in response) this.#finish(operation, { type: 'ok', value: response.ok, node });
     else if (response.refused === 'starting') {
       operation.trouble = response.refused;
@@ -110,7 +110,7 @@ export class MapReduceClient implements Client {
 function sequential({ value }: Invocation, module: string): Completion {
   const spec = parseSpec(value, module);
   if (typeof spec === 'string') return { type: 'fail', error: spec };
-  const run = ofJob(() => sequentialRun(spec, () => undefined));
+  const run = runJobCode(() => sequentialRun(spec, () => undefined));
   const result: Result =
     'why' in run
       ? { failed: run.why }

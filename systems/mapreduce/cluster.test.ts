@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Json } from '../contract.ts';
 import type { Cluster } from '../testing/cluster.ts';
 import { addModule } from './jobs/module.ts';
-import { answered, invoke, JOB, outputs, startJobs, until } from './testing/jobs.ts';
+import { runUntilComplete, invoke, JOB, outputs, startJobs, until } from './testing/jobs.ts';
 
 function expectRight(cluster: Cluster, key = 'j', job: Json = JOB): void {
   const { found, sequential } = outputs(cluster, key, job);
@@ -15,7 +15,7 @@ const COUNT = { kind: 'word-count', reducers: 2, texts: ['a b a\n', 'b a\n'] };
 
 test('a job runs, and its output is returned and can be read', () => {
   const cluster = startJobs();
-  const { type, value, node } = answered(cluster, invoke(cluster, 'run', 'j', COUNT));
+  const { type, value, node } = runUntilComplete(cluster, invoke(cluster, 'run', 'j', COUNT));
   expect([type, node]).toEqual(['ok', 'n1']);
   const counters = { lines: 2, pairs: 5, keys: 2, out: 2 };
   expect(value).toMatchObject({ counters });
@@ -29,7 +29,7 @@ test('a job runs, and its output is returned and can be read', () => {
 
 test('the output of a job that was never run is null', () => {
   const cluster = startJobs();
-  expect(answered(cluster, invoke(cluster, 'output', 'nobody'))).toEqual({
+  expect(runUntilComplete(cluster, invoke(cluster, 'output', 'nobody'))).toEqual({
     type: 'ok',
     value: null,
     node: 'n1',
@@ -41,15 +41,15 @@ test('several concurrent jobs of every kind complete', () => {
   const kinds: Json[] = [{ kind: 'word-count' }, { kind: 'inverted-index' }, { kind: 'grep', pattern: 'ka' }];
   const jobs = kinds.map((kind) => ({ ...(JOB as object), ...(kind as object) }) as Json);
   const pending = jobs.map((job, at) => invoke(cluster, 'run', `j${at}`, job));
-  for (const one of pending) expect(answered(cluster, one).type).toBe('ok');
+  for (const one of pending) expect(runUntilComplete(cluster, one).type).toBe('ok');
   for (const [at, job] of jobs.entries()) expectRight(cluster, `j${at}`, job);
 });
 
 test('a job that is submitted repeatedly runs only once', () => {
   const cluster = startJobs();
   const asked = [invoke(cluster, 'run', 'j', JOB), invoke(cluster, 'run', 'j', JOB)];
-  const first = asked.map((one) => answered(cluster, one).value);
-  const again = answered(cluster, invoke(cluster, 'run', 'j', JOB)).value;
+  const first = asked.map((one) => runUntilComplete(cluster, one).value);
+  const again = runUntilComplete(cluster, invoke(cluster, 'run', 'j', JOB)).value;
   expect([first[1], again]).toEqual([first[0], first[0]]);
   expect(cluster.marks['job-accepted']).toBe(1);
   expect(cluster.marks['reduce-done']).toBe(3);
@@ -57,8 +57,8 @@ test('a job that is submitted repeatedly runs only once', () => {
 
 test('a different job with the same ID is rejected', () => {
   const cluster = startJobs();
-  answered(cluster, invoke(cluster, 'run', 'j', JOB));
-  expect(answered(cluster, invoke(cluster, 'run', 'j', COUNT))).toMatchObject({
+  runUntilComplete(cluster, invoke(cluster, 'run', 'j', JOB));
+  expect(runUntilComplete(cluster, invoke(cluster, 'run', 'j', COUNT))).toMatchObject({
     type: 'fail',
     error: 'job-differs',
   });
@@ -66,7 +66,7 @@ test('a different job with the same ID is rejected', () => {
 
 test('an invalid job is rejected', () => {
   const cluster = startJobs();
-  const { type, error } = answered(cluster, invoke(cluster, 'run', 'j', { kind: 'sort' }));
+  const { type, error } = runUntilComplete(cluster, invoke(cluster, 'run', 'j', { kind: 'sort' }));
   expect([type, error]).toEqual(['fail', 'bad-request']);
 });
 
@@ -76,7 +76,7 @@ describe('a worker', () => {
     const job = invoke(cluster, 'run', 'j', JOB);
     until(cluster, 'map-done', 5);
     cluster.crashNow('n2', () => ({ operations: 0, torn: 0 }));
-    expect(answered(cluster, job).type).toBe('ok');
+    expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['worker-dead']).toBe(1);
     expect(cluster.marks['map-lost']).toBeGreaterThan(0);
     expectRight(cluster);
@@ -90,7 +90,7 @@ describe('a worker', () => {
       cluster.crashNow(worker, () => ({ operations: 0, torn: 0 }));
       cluster.at(worker).start();
     }
-    expect(answered(cluster, job).type).toBe('ok');
+    expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['output-gone'] ?? 0).toBeGreaterThan(0);
     expectRight(cluster);
   });
@@ -103,7 +103,7 @@ describe('a worker', () => {
       cluster.crashNow(worker, () => ({ operations: 0, torn: 20 }));
       cluster.at(worker).start();
     }
-    expect(answered(cluster, job).type).toBe('ok');
+    expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['output-damaged']).toBeGreaterThan(0);
     expectRight(cluster);
   });
@@ -115,7 +115,7 @@ describe('a worker', () => {
     cluster.part(['n2'], ['n3', 'n4']);
     until(cluster, 'map-lost', 3);
     cluster.healAll();
-    expect(answered(cluster, job).type).toBe('ok');
+    expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['fetch-timed-out']).toBeGreaterThan(0);
     expect(cluster.marks['worker-dead'] ?? 0).toBe(0);
     expectRight(cluster);
@@ -127,7 +127,7 @@ describe('a worker', () => {
     until(cluster, 'map-done', 6);
     until(cluster, 'reduce-done', 1);
     cluster.at('n2').pause();
-    expect(answered(cluster, job).type).toBe('ok');
+    expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['backup']).toBeGreaterThan(0);
     cluster.at('n2').resume();
     cluster.queue.run(2000);
@@ -137,7 +137,7 @@ describe('a worker', () => {
 
   test('a worker deletes the files of a finished job', () => {
     const cluster = startJobs();
-    answered(cluster, invoke(cluster, 'run', 'j', JOB));
+    runUntilComplete(cluster, invoke(cluster, 'run', 'j', JOB));
     cluster.queue.run(200);
     for (const worker of ['n2', 'n3', 'n4']) expect(cluster.at(worker).disk.list()).toEqual([]);
   });
@@ -154,7 +154,7 @@ describe('the coordinator', () => {
     cluster.crashNow('n1', loseAll);
     cluster.queue.run(100);
     cluster.at('n1').start();
-    expect(answered(cluster, job).type).toBe('ok');
+    expect(runUntilComplete(cluster, job).type).toBe('ok');
     expect(cluster.marks['recovered-unfinished']).toBe(1);
     // Maps whose completion was durable are not run again.
     expect(cluster.marks['map-done']).toBeLessThanOrEqual(6 + 3);
@@ -167,7 +167,7 @@ describe('the coordinator', () => {
     until(cluster, 'map-done', 1);
     cluster.crashNow('n1', loseAll);
     cluster.at('n1').start();
-    answered(cluster, job);
+    runUntilComplete(cluster, job);
     expect(cluster.marks['attempt-adopted']).toBeGreaterThan(0);
     expectRight(cluster);
   });
@@ -175,7 +175,7 @@ describe('the coordinator', () => {
   test('the coordinator remembers finished jobs after any number of restarts and checkpoints', () => {
     const cluster = startJobs({ options: { checkpointEvery: 5 } });
     for (let at = 0; at < 5; at++) {
-      answered(cluster, invoke(cluster, 'run', `j${at}`, JOB));
+      runUntilComplete(cluster, invoke(cluster, 'run', `j${at}`, JOB));
       cluster.crashNow('n1', loseAll);
       cluster.at('n1').start();
     }
@@ -193,7 +193,7 @@ describe('the coordinator', () => {
 
   test('the coordinator drops a torn end of its log', () => {
     const cluster = startJobs();
-    answered(cluster, invoke(cluster, 'run', 'j', JOB));
+    runUntilComplete(cluster, invoke(cluster, 'run', 'j', JOB));
     cluster.at('n1').disk.append('log-0', new Uint8Array(30));
     cluster.crashNow('n1', () => ({ operations: 0, torn: 20 }));
     cluster.at('n1').start();
@@ -206,7 +206,7 @@ describe('the coordinator', () => {
 
   test.each(['log-0', 'out'])('a coordinator with damage in %s does not serve requests', (prefix) => {
     const cluster = startJobs();
-    answered(cluster, invoke(cluster, 'run', 'j', JOB));
+    runUntilComplete(cluster, invoke(cluster, 'run', 'j', JOB));
     cluster.crashNow('n1', loseAll);
     const { disk } = cluster.at('n1');
     const file = disk.list().find((name) => name.startsWith(prefix))!;
@@ -237,7 +237,7 @@ describe('a user module', () => {
       reduce: (_key: string, values: readonly Json[], emit: (text: string) => void) => emit(values.join(' ')),
     });
     const cluster = startJobs({ options: { module: 'lengths' } });
-    expect(answered(cluster, invoke(cluster, 'run', 'j', job)).type).toBe('ok');
+    expect(runUntilComplete(cluster, invoke(cluster, 'run', 'j', job)).type).toBe('ok');
     expectRight(cluster, 'j', job);
   });
 
@@ -264,11 +264,11 @@ describe('a user module', () => {
   ])('a user module that throws in %s fails its job and crashes no worker', (where, module) => {
     addModule(`throws in ${where}`, module);
     const cluster = startJobs({ options: { module: `throws in ${where}` } });
-    expect(answered(cluster, invoke(cluster, 'run', 'j', job))).toMatchObject({
+    expect(runUntilComplete(cluster, invoke(cluster, 'run', 'j', job))).toMatchObject({
       type: 'ok',
       value: { failed: 'Error: boom' },
     });
-    expect(answered(cluster, invoke(cluster, 'run', 'k', JOB)).type).toBe('ok');
+    expect(runUntilComplete(cluster, invoke(cluster, 'run', 'k', JOB)).type).toBe('ok');
     expectRight(cluster, 'k');
     expect(outputs(cluster, 'j', job).sequential).toEqual({ failed: 'Error: boom' });
     // The failure is still reported after a restart.

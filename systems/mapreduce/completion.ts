@@ -4,14 +4,14 @@
  */
 import type { Bugs } from './bugs.ts';
 import type { JobState } from './job-state.ts';
-import type { Mapped, TaskName } from './messages.ts';
+import type { MapDoneMessage, TaskName } from './messages.ts';
 
 /** Returns whether the task number is in range for the job. */
 export function isTaskOf({ spec }: JobState, { phase, task }: TaskName): boolean {
   return task < (phase === 'map' ? spec.splits : spec.reducers);
 }
 
-export function mapCounts(job: JobState, { task, buckets }: Mapped, bugs: Bugs): boolean {
+export function mapCounts(job: JobState, { task, buckets }: MapDoneMessage, bugs: Bugs): boolean {
   if (buckets.length !== job.spec.reducers || job.isOver) return false;
   return job.mapOf(task.task) === undefined || bugs.has('duplicate-completion-counted');
 }

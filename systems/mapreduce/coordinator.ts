@@ -14,10 +14,10 @@ import {
   parseMessage,
   type Assign,
   type Beat,
-  type Ended,
-  type Mapped,
+  type AttemptFailedMessage,
+  type MapDoneMessage,
   type Message,
-  type Reduced,
+  type ReduceDoneMessage,
   type TaskName,
   type ToWorker,
   type Write,
@@ -99,7 +99,7 @@ export class Coordinator implements Node {
   onMessage(from: NodeId, json: Json): void {
     if (!this.#isServing) return;
     const message = parseMessage(json);
-    if (message === undefined || !this.#take(from, message)) {
+    if (message === undefined || !this.#dispatch(from, message)) {
       this.#env.log('ignored an unknown message', { from });
       return;
     }
@@ -140,7 +140,7 @@ export class Coordinator implements Node {
   }
 
   /** Dispatches a message. Returns false if workers never send its type to the coordinator. */
-  #take(from: NodeId, message: Message): boolean {
+  #dispatch(from: NodeId, message: Message): boolean {
     switch (message.type) {
       case 'beat':
         this.#onBeat(from, message);
@@ -183,14 +183,14 @@ export class Coordinator implements Node {
   #adopt(worker: NodeId, { attempt, ...task }: NonNullable<Beat['running']>): void {
     const job = this.#registry.numbered(task.job);
     if (job === undefined || !isTaskOf(job, task) || job.isDone(task.phase, task.task)) {
-      this.#over(worker, attempt);
+      this.#sendAttemptOver(worker, attempt);
       return;
     }
     this.#env.reached('attempt-adopted');
     this.#scheduler.start(worker, attempt, task);
   }
 
-  #onMapped(worker: NodeId, message: Mapped): void {
+  #onMapped(worker: NodeId, message: MapDoneMessage): void {
     const { attempt, task, buckets, lines, pairs } = message;
     const job = this.#jobOf(task);
     if (job !== undefined && mapCounts(job, message, this.#bugs)) {
@@ -201,7 +201,7 @@ export class Coordinator implements Node {
       this.#endOthers(attempt, task);
     } else this.#env.reached('map-reported-again');
     this.#scheduler.end(attempt);
-    this.#ledger.whenDurable(() => this.#over(worker, attempt));
+    this.#ledger.whenDurable(() => this.#sendAttemptOver(worker, attempt));
   }
 
   #onWrite(worker: NodeId, { attempt, task, offset, text }: Write): void {
@@ -211,7 +211,7 @@ export class Coordinator implements Node {
     } else this.#tooLate(worker, attempt, task);
   }
 
-  #onReduced(worker: NodeId, message: Reduced): void {
+  #onReduced(worker: NodeId, message: ReduceDoneMessage): void {
     const { attempt, task } = message;
     const job = this.#jobOf(task);
     if (job === undefined || !commitCounts(job, attempt, task, this.#bugs)) {
@@ -231,7 +231,11 @@ export class Coordinator implements Node {
     }
   }
 
-  #publish(job: JobState, worker: NodeId, { attempt, task, length, crc, keys, out }: Reduced): void {
+  #publish(
+    job: JobState,
+    worker: NodeId,
+    { attempt, task, length, crc, keys, out }: ReduceDoneMessage,
+  ): void {
     const { job: number, task: partition } = task;
     const record = { type: 'published', job: number, partition, attempt, length, crc, keys, out } as const;
     this.#ledger.append(record);
@@ -239,11 +243,11 @@ export class Coordinator implements Node {
     this.#store.drop(attempt, task);
     this.#scheduler.end(attempt);
     this.#endOthers(attempt, task);
-    this.#ledger.whenDurable(() => this.#over(worker, attempt));
+    this.#ledger.whenDurable(() => this.#sendAttemptOver(worker, attempt));
     if (job.isOver) this.#finish(job, 'job-done');
   }
 
-  #onEnded(worker: NodeId, message: Ended): void {
+  #onEnded(worker: NodeId, message: AttemptFailedMessage): void {
     const { attempt } = message;
     this.#scheduler.end(attempt);
     if (message.type === 'gave-up') return;
@@ -254,7 +258,7 @@ export class Coordinator implements Node {
         this.#finish(job, 'job-failed');
       } else if (job.mapOf(message.map)?.attempt === message.mapAttempt) this.#lose(job, message.map);
     }
-    this.#ledger.whenDurable(() => this.#over(worker, attempt));
+    this.#ledger.whenDurable(() => this.#sendAttemptOver(worker, attempt));
   }
 
   /** Marks a completed map for re-execution because its output is unavailable (§3.3). */
@@ -269,7 +273,7 @@ export class Coordinator implements Node {
     this.#env.reached('late-commit');
     this.#store.drop(attempt, task);
     this.#scheduler.end(attempt);
-    this.#ledger.whenDurable(() => this.#over(worker, attempt));
+    this.#ledger.whenDurable(() => this.#sendAttemptOver(worker, attempt));
   }
 
   #finish(job: JobState, mark: 'job-done' | 'job-failed'): void {
@@ -279,7 +283,7 @@ export class Coordinator implements Node {
     for (const { number, worker, task } of this.#scheduler.running) {
       if (task.job !== job.number) continue;
       this.#scheduler.end(number);
-      this.#over(worker, number);
+      this.#sendAttemptOver(worker, number);
     }
     this.#clients.jobEnded(job);
   }
@@ -290,7 +294,7 @@ export class Coordinator implements Node {
       if (number === attempt || !isSame(task, done)) continue;
       this.#env.reached('backup-lost-race');
       this.#scheduler.end(number);
-      this.#over(worker, number);
+      this.#sendAttemptOver(worker, number);
     }
   }
 
@@ -314,7 +318,7 @@ export class Coordinator implements Node {
     return job !== undefined && isTaskOf(job, task) ? job : undefined;
   }
 
-  #over(worker: NodeId, attempt: number): void {
+  #sendAttemptOver(worker: NodeId, attempt: number): void {
     this.#send(worker, { type: 'over', attempt });
   }
 

@@ -16,16 +16,16 @@ export function jobOfBucket(file: string): number | undefined {
 }
 
 /** A length in bytes and a CRC-32, used to verify file content. */
-export type Sum = {
+export type FileChecksum = {
   readonly length: number;
   readonly crc: number;
 };
 
-export function sumOf(bytes: Uint8Array): Sum {
+export function sumOf(bytes: Uint8Array): FileChecksum {
   return { length: bytes.length, crc: crc32(bytes, 0, bytes.length) };
 }
 
-export function isSum(bytes: Uint8Array, { length, crc }: Sum): boolean {
+export function isSum(bytes: Uint8Array, { length, crc }: FileChecksum): boolean {
   return bytes.length === length && crc32(bytes, 0, bytes.length) === crc;
 }
 

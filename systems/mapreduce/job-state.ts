@@ -8,7 +8,7 @@
 import type { NodeId } from '../contract.ts';
 import type { Counters } from './jobs/job.ts';
 import type { JobSpec } from './jobs/spec.ts';
-import type { Source } from './messages.ts';
+import type { MapOutputSource } from './messages.ts';
 import type { LogRecord, MapRecord, PartRecord } from './records.ts';
 
 export class JobState {
@@ -73,7 +73,7 @@ export class JobState {
   }
 
   /** Returns the locations of a partition's intermediate files, one for each completed map. */
-  sources(partition: number): readonly Source[] {
+  sources(partition: number): readonly MapOutputSource[] {
     return this.#done.map(({ map, attempt, worker, buckets }) => {
       return { map, attempt, worker, ...buckets[partition]! };
     });

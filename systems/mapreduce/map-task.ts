@@ -6,7 +6,7 @@ import { bucketFile, encode, sumOf } from './files.ts';
 import { MapRun } from './jobs/map-run.ts';
 import type { JobSpec } from './jobs/spec.ts';
 import type { TaskName } from './messages.ts';
-import { ofJob, Repeated, type RunningTask, type TaskContext } from './running-task.ts';
+import { runJobCode, RepeatingMessage, type RunningTask, type TaskContext } from './running-task.ts';
 
 export class MapTask implements RunningTask {
   readonly attempt: number;
@@ -14,7 +14,7 @@ export class MapTask implements RunningTask {
   readonly #place: TaskContext;
   readonly #spec: JobSpec;
   readonly #read: (file: string) => string | undefined;
-  readonly #report: Repeated;
+  readonly #report: RepeatingMessage;
   #run: MapRun | undefined;
   #isReported = false;
 
@@ -28,7 +28,7 @@ export class MapTask implements RunningTask {
     this.name = name;
     this.#spec = spec;
     this.#read = read;
-    this.#report = new Repeated(place.env);
+    this.#report = new RepeatingMessage(place.env);
   }
 
   work(): boolean {
@@ -36,7 +36,7 @@ export class MapTask implements RunningTask {
     const { name } = this;
     const spec = this.#spec;
     const place = this.#place;
-    const step = ofJob(() => {
+    const step = runJobCode(() => {
       this.#run ??= new MapRun(spec.job, name.task, spec.textOf(name.task, this.#read));
       return this.#run.advance(place.settings.slice);
     });
@@ -59,7 +59,7 @@ export class MapTask implements RunningTask {
     const place = this.#place;
     const spec = this.#spec;
     const { reducers } = spec;
-    const texts = ofJob(() => run.buckets(reducers, (key) => place.partition(key, reducers)));
+    const texts = runJobCode(() => run.buckets(reducers, (key) => place.partition(key, reducers)));
     if ('why' in texts) {
       this.#fail(texts.why);
       return;
@@ -78,7 +78,7 @@ export class MapTask implements RunningTask {
     this.#tell({ type: 'failed', attempt: this.attempt, job: this.name.job, why });
   }
 
-  #tell(message: Parameters<Repeated['send']>[1]): void {
+  #tell(message: Parameters<RepeatingMessage['send']>[1]): void {
     this.#isReported = true;
     this.#report.send(this.#place.coordinator, message);
   }

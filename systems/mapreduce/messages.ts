@@ -4,10 +4,10 @@
  * An *attempt* is one execution of a task by one worker. Attempt numbers increase and are never reused, even across
  * coordinator restarts, so messages about an earlier attempt can be recognized.
  */
-import { extended } from '../../history/extended.ts';
+import { extendObject } from '../../history/extended.ts';
 import type { Message as AnyMessage, Json, NodeId } from '../contract.ts';
 import { areCounts, isCount, isList, isObject, isText } from '../../history/json.ts';
-import type { Sum } from './files.ts';
+import type { FileChecksum } from './files.ts';
 
 export type Phase = 'map' | 'reduce';
 
@@ -20,11 +20,11 @@ export type TaskName = {
 };
 
 /** The location and checksum of one map's output for a reduce task. */
-export type Source = {
+export type MapOutputSource = {
   readonly map: number;
   readonly attempt: number;
   readonly worker: NodeId;
-} & Sum;
+} & FileChecksum;
 
 /** Worker → coordinator: a heartbeat. `life` identifies the worker process and changes on restart. */
 export type Beat = {
@@ -42,15 +42,15 @@ export type Assign = {
   readonly task: TaskName;
   readonly spec: Json;
   /** The inputs of a reduce task. Empty for a map task. */
-  readonly sources: readonly Source[];
+  readonly sources: readonly MapOutputSource[];
 };
 
 /** Worker → coordinator: a map is done. `buckets` has the length and checksum of each partition's file. */
-export type Mapped = {
+export type MapDoneMessage = {
   readonly type: 'mapped';
   readonly attempt: number;
   readonly task: TaskName;
-  readonly buckets: readonly Sum[];
+  readonly buckets: readonly FileChecksum[];
   readonly lines: number;
   readonly pairs: number;
 };
@@ -65,16 +65,16 @@ export type Write = {
 };
 
 /** Worker → coordinator: all reduce output has been written and can be committed. */
-export type Reduced = {
+export type ReduceDoneMessage = {
   readonly type: 'reduced';
   readonly attempt: number;
   readonly task: TaskName;
   readonly keys: number;
   readonly out: number;
-} & Sum;
+} & FileChecksum;
 
 /** Worker → coordinator: the attempt ended without a result. */
-export type Ended =
+export type AttemptFailedMessage =
   /** The output of this map is unavailable. */
   | {
       readonly type: 'fetch-failed';
@@ -89,13 +89,13 @@ export type Ended =
   | { readonly type: 'gave-up'; readonly attempt: number };
 
 /** Coordinator → worker: `size` bytes of the attempt's output have been stored. */
-export type Wrote = { readonly type: 'wrote'; readonly attempt: number; readonly size: number };
+export type WriteAckMessage = { readonly type: 'wrote'; readonly attempt: number; readonly size: number };
 
 /** Coordinator → worker: the attempt is over, whether or not its result was used. */
-export type Over = { readonly type: 'over'; readonly attempt: number };
+export type AttemptOverMessage = { readonly type: 'over'; readonly attempt: number };
 
 /** Coordinator → worker: the intermediate files of these jobs are not needed any more. */
-export type Forget = { readonly type: 'forget'; readonly jobs: readonly number[] };
+export type ForgetJobsMessage = { readonly type: 'forget'; readonly jobs: readonly number[] };
 
 /** Worker → worker: requests a piece of an intermediate file for the reduce attempt `reader`. */
 export type Fetch = {
@@ -121,16 +121,16 @@ export type Piece = {
 };
 
 /** Response to `fetch`: the file does not exist. */
-export type Gone = {
+export type FileGoneMessage = {
   readonly type: 'gone';
   readonly reader: number;
   readonly map: number;
   readonly attempt: number;
 };
 
-export type ToCoordinator = Beat | Mapped | Write | Reduced | Ended;
-export type ToWorker = Assign | Wrote | Over | Forget;
-export type Message = ToCoordinator | ToWorker | Fetch | Piece | Gone;
+export type ToCoordinator = Beat | MapDoneMessage | Write | ReduceDoneMessage | AttemptFailedMessage;
+export type ToWorker = Assign | WriteAckMessage | AttemptOverMessage | ForgetJobsMessage;
+export type Message = ToCoordinator | ToWorker | Fetch | Piece | FileGoneMessage;
 
 const MAX_TEXT = 2 * 1024 * 1024;
 
@@ -189,7 +189,7 @@ function parseBeat({ life, running, keeps }: { readonly [key: string]: Json }): 
   if (running === null) return { type: 'beat', life, running, keeps };
   const name = parseTask(running);
   if (name === undefined || !isObject(running) || !isCount(running.attempt)) return undefined;
-  return { type: 'beat', life, running: extended(name, { attempt: running.attempt }), keeps };
+  return { type: 'beat', life, running: extendObject(name, { attempt: running.attempt }), keeps };
 }
 
 function parseAssign(
@@ -208,7 +208,7 @@ function parseResult(
   type: 'mapped' | 'write' | 'reduced',
   attempt: number,
   json: { readonly [key: string]: Json },
-): Mapped | Write | Reduced | undefined {
+): MapDoneMessage | Write | ReduceDoneMessage | undefined {
   const task = parseTask(json.task);
   if (task === undefined) return undefined;
   switch (type) {
@@ -242,13 +242,13 @@ function parseTask(json: Json | undefined): TaskName | undefined {
     : undefined;
 }
 
-export function parseSum(json: Json): Sum | undefined {
+export function parseSum(json: Json): FileChecksum | undefined {
   if (!isObject(json)) return undefined;
   const { length, crc } = json;
   return isCount(length) && isCount(crc) ? { length, crc } : undefined;
 }
 
-function parseSource(json: Json): Source | undefined {
+function parseSource(json: Json): MapOutputSource | undefined {
   const sum = parseSum(json);
   if (sum === undefined || !isObject(json)) return undefined;
   const { map, attempt, worker } = json;

@@ -9,7 +9,7 @@ import type { Disk, DiskToken } from '../contract.ts';
 import { CorruptFile } from '../kit/json-records.ts';
 import { encodeRecord, scanRecords } from '../kit/records.ts';
 import type { Bugs } from './bugs.ts';
-import { encode, isSum, type Sum } from './files.ts';
+import { encode, isSum, type FileChecksum } from './files.ts';
 import type { TaskName } from './messages.ts';
 
 const TEMPORARY = 'tmp-';
@@ -50,7 +50,7 @@ export class OutputStore {
   }
 
   /** Returns whether the attempt's file matches `sum`. Discards the file if only the checksum differs. */
-  isWhole(attempt: number, task: TaskName, sum: Sum): boolean {
+  isWhole(attempt: number, task: TaskName, sum: FileChecksum): boolean {
     if (this.sizeOf(attempt) !== sum.length) return false;
     if (this.#inPlace) return true;
     if (isSum(this.#disk.read(this.#fileOf(attempt, task)) ?? new Uint8Array(), sum)) return true;

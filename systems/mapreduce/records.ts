@@ -4,7 +4,7 @@
  */
 import type { Json, NodeId } from '../contract.ts';
 import { isCount, isList, isObject } from '../../history/json.ts';
-import type { Sum } from './files.ts';
+import type { FileChecksum } from './files.ts';
 import { parseSum } from './messages.ts';
 
 export type LogRecord =
@@ -25,7 +25,7 @@ export type MapRecord = {
   readonly map: number;
   readonly attempt: number;
   readonly worker: NodeId;
-  readonly buckets: readonly Sum[];
+  readonly buckets: readonly FileChecksum[];
   readonly lines: number;
   readonly pairs: number;
 };
@@ -38,7 +38,7 @@ export type PartRecord = {
   readonly attempt: number;
   readonly keys: number;
   readonly out: number;
-} & Sum;
+} & FileChecksum;
 
 /** Parses a log record. Returns undefined if it is malformed. */
 export function parseRecord(json: Json | undefined): LogRecord | undefined {

@@ -9,8 +9,8 @@ import type { NodeId } from '../contract.ts';
 import { bucketFile, decode, encode, isSum, joined, pieceAt, sumOf } from './files.ts';
 import { ReduceRun } from './jobs/reduce-run.ts';
 import type { JobSpec } from './jobs/spec.ts';
-import type { Message, Piece, Source, TaskName } from './messages.ts';
-import { ofJob, Repeated, type RunningTask, type TaskContext } from './running-task.ts';
+import type { Message, Piece, MapOutputSource, TaskName } from './messages.ts';
+import { runJobCode, RepeatingMessage, type RunningTask, type TaskContext } from './running-task.ts';
 
 type Stage =
   | { readonly at: 'fetching' }
@@ -23,7 +23,7 @@ export class ReduceTask implements RunningTask {
   readonly name: TaskName;
   readonly #place: TaskContext;
   readonly #spec: JobSpec;
-  readonly #sources: readonly Source[];
+  readonly #sources: readonly MapOutputSource[];
   /** The files fetched so far, in source order. The next source is the one being fetched. */
   readonly #files: string[] = [];
   #pieces: Uint8Array[] = [];
@@ -33,18 +33,18 @@ export class ReduceTask implements RunningTask {
   /** The output size in bytes that the store last reported. */
   #written = -1;
   #stage: Stage = { at: 'fetching' };
-  readonly #asked: Repeated;
+  readonly #fetchRequest: RepeatingMessage;
 
   constructor(
     place: TaskContext,
-    task: { attempt: number; name: TaskName; spec: JobSpec; sources: readonly Source[] },
+    task: { attempt: number; name: TaskName; spec: JobSpec; sources: readonly MapOutputSource[] },
   ) {
     this.#place = place;
     this.attempt = task.attempt;
     this.name = task.name;
     this.#spec = task.spec;
     this.#sources = task.sources;
-    this.#asked = new Repeated(place.env);
+    this.#fetchRequest = new RepeatingMessage(place.env);
   }
 
   work(): boolean {
@@ -53,7 +53,7 @@ export class ReduceTask implements RunningTask {
     if (stage.at === 'fetching')
       return this.#files.length === 0 && this.#pieces.length === 0 && this.#fetch();
     if (stage.at !== 'reducing') return false;
-    const step = ofJob(() => stage.run.advance(place.settings.slice));
+    const step = runJobCode(() => stage.run.advance(place.settings.slice));
     if ('why' in step) this.#fail(step.why);
     else if (step.value) return true;
     else {
@@ -69,7 +69,7 @@ export class ReduceTask implements RunningTask {
     if (this.#stage.at === 'fetching' && this.#unanswered++ * retry >= fetchTimeout) {
       this.#place.env.reached('fetch-timed-out');
       this.#giveUp();
-    } else this.#asked.again();
+    } else this.#fetchRequest.again();
   }
 
   onMessage(from: NodeId, message: Message): boolean {
@@ -100,7 +100,7 @@ export class ReduceTask implements RunningTask {
       this.#unanswered = 0;
       if (source.length === 0) this.#files.push('');
       else if (source.worker !== env.id) {
-        this.#ask(source);
+        this.#requestPiece(source);
         return false;
       } else {
         const own = env.disk.read(bucketFile(this.name.job, source.map, source.attempt, this.name.task));
@@ -109,11 +109,11 @@ export class ReduceTask implements RunningTask {
     }
   }
 
-  #ask({ worker, map, attempt }: Source): void {
+  #requestPiece({ worker, map, attempt }: MapOutputSource): void {
     const { job, task: partition } = this.name;
     const { attempt: reader } = this;
     const offset = this.#offset;
-    this.#asked.send(worker, { type: 'fetch', reader, job, map, attempt, partition, offset });
+    this.#fetchRequest.send(worker, { type: 'fetch', reader, job, map, attempt, partition, offset });
   }
 
   #onPiece({ offset, text, next, end }: Piece): boolean {
@@ -122,7 +122,7 @@ export class ReduceTask implements RunningTask {
     this.#pieces.push(encode(text));
     this.#offset = next;
     if (end) return this.#takeFile(joined(this.#pieces)) && this.#fetch();
-    this.#ask(this.#sources[this.#files.length]!);
+    this.#requestPiece(this.#sources[this.#files.length]!);
     return false;
   }
 
@@ -156,7 +156,7 @@ export class ReduceTask implements RunningTask {
   }
 
   #reduce(): boolean {
-    const run = ofJob(() => new ReduceRun(this.#spec.job, this.#files));
+    const run = runJobCode(() => new ReduceRun(this.#spec.job, this.#files));
     if ('why' in run) this.#fail(run.why);
     else this.#stage = { at: 'reducing', run: run.value };
     return 'value' in run;
@@ -173,10 +173,17 @@ export class ReduceTask implements RunningTask {
     const { bytes, run } = stage;
     if (size < bytes.length) {
       const { text } = pieceAt(bytes, size, place.settings.chunk);
-      this.#asked.send(place.coordinator, { type: 'write', attempt, task, offset: size, text });
+      this.#fetchRequest.send(place.coordinator, { type: 'write', attempt, task, offset: size, text });
     } else {
       const { keys, out } = run;
-      this.#asked.send(place.coordinator, { type: 'reduced', attempt, task, keys, out, ...sumOf(bytes) });
+      this.#fetchRequest.send(place.coordinator, {
+        type: 'reduced',
+        attempt,
+        task,
+        keys,
+        out,
+        ...sumOf(bytes),
+      });
     }
   }
 
@@ -186,7 +193,7 @@ export class ReduceTask implements RunningTask {
     const { attempt, name } = this;
     const place = this.#place;
     this.#stage = { at: 'ended' };
-    this.#asked.send(place.coordinator, {
+    this.#fetchRequest.send(place.coordinator, {
       type: 'fetch-failed',
       attempt,
       job: name.job,
@@ -199,6 +206,6 @@ export class ReduceTask implements RunningTask {
     this.#stage = { at: 'ended' };
     const { attempt, name } = this;
     const place = this.#place;
-    this.#asked.send(place.coordinator, { type: 'failed', attempt, job: name.job, why });
+    this.#fetchRequest.send(place.coordinator, { type: 'failed', attempt, job: name.job, why });
   }
 }

@@ -4,7 +4,7 @@ import { parseSpec } from './jobs/spec.ts';
 import type { LogRecord } from './records.ts';
 
 /** The size of the number range reserved for each epoch. */
-const EPOCH = 2 ** 32;
+const NUMBERS_PER_EPOCH = 2 ** 32;
 
 export class Registry {
   epoch = 0;
@@ -37,7 +37,7 @@ export class Registry {
 
   /** Returns a new job or attempt number. Numbers increase even across coordinator restarts. */
   nextNumber(): number {
-    return this.epoch * EPOCH + ++this.#given;
+    return this.epoch * NUMBERS_PER_EPOCH + ++this.#given;
   }
 
   /** Applies a record. Returns an error message if the record is invalid in the current state. */

@@ -9,7 +9,7 @@ export type Request =
   | { readonly f: 'output'; readonly key: string };
 
 /** One published partition of the output. */
-export type Part = {
+export type OutputPartition = {
   readonly partition: number;
   readonly length: number;
   readonly crc: number;
@@ -22,7 +22,7 @@ export type Part = {
  * if the job does not exist.
  */
 export type Result =
-  | { readonly parts: readonly Part[]; readonly counters: Counters }
+  | { readonly parts: readonly OutputPartition[]; readonly counters: Counters }
   | { readonly failed: string };
 
 export type Response =

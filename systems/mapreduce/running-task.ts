@@ -33,7 +33,7 @@ export interface TaskContext {
  * Resends a message until it is replaced. The first call to `again` after a send is skipped, because it may come too
  * soon.
  */
-export class Repeated {
+export class RepeatingMessage {
   readonly #env: MarkingEnv;
   #to: NodeId = '';
   #message: ToCoordinator | Fetch | undefined;
@@ -57,7 +57,7 @@ export class Repeated {
 }
 
 /** Runs job code and returns its value or error message, so that an exception fails the job and not the worker. */
-export function ofJob<T>(code: () => T): { readonly value: T } | { readonly why: string } {
+export function runJobCode<T>(code: () => T): { readonly value: T } | { readonly why: string } {
   try {
     return { value: code() };
   } catch (error) {

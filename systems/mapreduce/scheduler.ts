@@ -18,7 +18,7 @@ export interface Attempt {
   age: number;
 }
 
-export interface Next {
+export interface NextTask {
   readonly job: JobState;
   readonly task: TaskName;
   readonly backup: boolean;
@@ -101,7 +101,7 @@ export class Scheduler {
    * Chooses a task for an idle worker: jobs in order, and maps before reduces. If every remaining task is already
    * running, chooses a backup of a long-running task (§3.6).
    */
-  next(worker: NodeId, jobs: readonly JobState[]): Next | undefined {
+  next(worker: NodeId, jobs: readonly JobState[]): NextTask | undefined {
     const running = this.running;
     const attempts = (name: TaskName): readonly Attempt[] => running.filter(({ task }) => isSame(task, name));
     for (const job of jobs) {

@@ -2,7 +2,7 @@
  * A worker runs one task at a time, stores its map outputs and serves them to reducers. It continues a task until the
  * coordinator ends the attempt or assigns a newer one.
  */
-import { extended } from '../../history/extended.ts';
+import { extendObject } from '../../history/extended.ts';
 import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
 import { bucketFile, decode, jobOfBucket, pieceAt } from './files.ts';
@@ -10,7 +10,14 @@ import { partitionOf } from './jobs/partition.ts';
 import { parseSpec } from './jobs/spec.ts';
 import { MapTask } from './map-task.ts';
 import type { MarkingEnv } from './marks.ts';
-import { parseMessage, type Assign, type Fetch, type Message, type Piece, type Gone } from './messages.ts';
+import {
+  parseMessage,
+  type Assign,
+  type Fetch,
+  type Message,
+  type Piece,
+  type FileGoneMessage,
+} from './messages.ts';
 import { ReduceTask } from './reduce-task.ts';
 import type { RunningTask, TaskContext } from './running-task.ts';
 import type { Settings } from './settings.ts';
@@ -62,7 +69,7 @@ export class Worker implements Node {
 
   onMessage(from: NodeId, json: Json): void {
     const message = parseMessage(json);
-    if (message === undefined || !this.#take(from, message))
+    if (message === undefined || !this.#dispatch(from, message))
       this.#env.log('ignored an unknown message', { from });
   }
 
@@ -85,14 +92,14 @@ export class Worker implements Node {
       logEnd: lastAttempt,
       commit: lastAttempt,
       applied: lastAttempt,
-      facts: { running: task === undefined ? null : extended(task.name, { attempt: task.attempt }) },
+      facts: { running: task === undefined ? null : extendObject(task.name, { attempt: task.attempt }) },
     };
   }
 
   /** Dispatches a message. Returns false if its type or sender is unexpected. */
-  #take(from: NodeId, message: Message): boolean {
+  #dispatch(from: NodeId, message: Message): boolean {
     if (message.type === 'fetch') {
-      this.#env.send(from, this.#fetched(message));
+      this.#env.send(from, this.#onFetch(message));
       return true;
     }
     if (message.type === 'piece' || message.type === 'gone') {
@@ -102,7 +109,7 @@ export class Worker implements Node {
     if (from !== this.#place.coordinator) return false;
     switch (message.type) {
       case 'assign':
-        this.#assigned(message);
+        this.#onAssign(message);
         return true;
       case 'wrote':
         if (message.attempt === this.#task?.attempt) this.#task.onMessage(from, message);
@@ -119,7 +126,7 @@ export class Worker implements Node {
     }
   }
 
-  #assigned({ attempt, task: name, spec: json, sources }: Assign): void {
+  #onAssign({ attempt, task: name, spec: json, sources }: Assign): void {
     if (attempt === this.#task?.attempt) return;
     if (attempt <= this.#lastAttempt) {
       this.#env.send(this.#place.coordinator, { type: 'gave-up', attempt });
@@ -143,7 +150,7 @@ export class Worker implements Node {
     return bytes && decode(bytes);
   }
 
-  #fetched({ reader, job, map, attempt, partition, offset }: Fetch): Piece | Gone {
+  #onFetch({ reader, job, map, attempt, partition, offset }: Fetch): Piece | FileGoneMessage {
     const file = bucketFile(job, map, attempt, partition);
     const bytes = this.#served?.file === file ? this.#served.bytes : this.#env.disk.read(file);
     if (bytes === undefined) {
@@ -176,7 +183,7 @@ export class Worker implements Node {
     const life = this.#life;
     const keeps = this.#keeps;
     const place = this.#place;
-    const running = task === undefined ? null : extended(task.name, { attempt: task.attempt });
+    const running = task === undefined ? null : extendObject(task.name, { attempt: task.attempt });
     this.#env.send(place.coordinator, { type: 'beat', life, running, keeps: [...keeps] });
   }
 }

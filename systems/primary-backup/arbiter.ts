@@ -9,13 +9,13 @@ import { CorruptFile } from '../kit/json-records.ts';
 import type { Bugs } from './bugs.ts';
 import type { MarkingEnv } from './marks.ts';
 import { parseMessage, type ArbiterMessage } from './messages.ts';
-import { FIRST_RECORD, granted, isTurnRecord, type TurnRecord } from './test-and-set.ts';
+import { INITIAL_RECORD, tryGrant, isTurnRecord, type TurnRecord } from './test-and-set.ts';
 
 export class Arbiter implements Node {
   readonly #env: MarkingEnv;
   readonly #bugs: Bugs;
   readonly #durable: DurableValue<TurnRecord>;
-  #record: TurnRecord = FIRST_RECORD;
+  #record: TurnRecord = INITIAL_RECORD;
   #writing = false;
   /** Unprocessed requests. Only each node's newest is kept, because a node has one request outstanding at a time. */
   readonly #waiting = new Map<NodeId, ArbiterMessage>();
@@ -23,7 +23,7 @@ export class Arbiter implements Node {
   constructor(env: MarkingEnv, bugs: Bugs) {
     this.#env = env;
     this.#bugs = bugs;
-    this.#durable = new DurableValue<TurnRecord>(env.disk, 'record', isTurnRecord, FIRST_RECORD);
+    this.#durable = new DurableValue<TurnRecord>(env.disk, 'record', isTurnRecord, INITIAL_RECORD);
   }
 
   onStart(): void {
@@ -75,7 +75,7 @@ export class Arbiter implements Node {
   }
 
   #judge(from: NodeId, plea: ArbiterMessage): void {
-    const record = granted(this.#record, from, plea);
+    const record = tryGrant(this.#record, from, plea);
     if (record === undefined) {
       if (plea.type === 'go-live') this.#env.reached('test-and-set-lost');
       this.#answer(from, plea, false);

@@ -4,8 +4,8 @@
  */
 export type Digest = readonly [epoch: number, position: number, digest: number];
 
-const EVERY = 4;
-const KEPT = 16;
+const DIGEST_INTERVAL = 4;
+const MAX_DIGESTS = 16;
 
 export class Digests {
   readonly #taken: Digest[] = [];
@@ -15,8 +15,8 @@ export class Digests {
   }
 
   executed(epoch: number, position: number, digest: () => number): void {
-    if (position % EVERY !== 0) return;
+    if (position % DIGEST_INTERVAL !== 0) return;
     this.#taken.push([epoch, position, digest()]);
-    if (this.#taken.length > KEPT) this.#taken.shift();
+    if (this.#taken.length > MAX_DIGESTS) this.#taken.shift();
   }
 }

@@ -3,7 +3,7 @@ import { listAt } from '../../history/json.ts';
 import type { Json } from '../contract.ts';
 import type { Digest } from './digests.ts';
 
-export type Facts = {
+export type StatusFacts = {
   /** Epochs in which the replica served as primary. */
   readonly served: readonly number[];
   /** Hashes of the replica's state at some log positions. */
@@ -11,7 +11,7 @@ export type Facts = {
 };
 
 /** Parses recorded facts, possibly from another version. Missing or malformed fields are ignored. */
-export function factsIn(json: Json | undefined): Facts {
+export function factsIn(json: Json | undefined): StatusFacts {
   return {
     served: listAt(json, 'served').filter((epoch) => typeof epoch === 'number'),
     digests: listAt(json, 'digests').filter(isDigest),

@@ -12,13 +12,13 @@ import type { Settings } from './settings.ts';
 import type { Store } from './store.ts';
 
 /** Maximum number of unacknowledged entries, in multiples of `maxBatch`. */
-const WINDOW = 32;
+const WINDOW_BATCHES = 32;
 /** Approximate limit on the characters of keys and values in one message. */
 const MAX_BATCH_SIZE = 524_288;
 /** Multiplier for `lagBound` during a state transfer. */
 const TRANSFER_SLACK = 8;
 
-export class Feed implements Guard {
+export class BackupFeed implements Guard {
   readonly to: NodeId;
   /**
    * `syncing` at first; `asked` once the primary has asked the arbiter to let this follower take over on failure; then
@@ -100,7 +100,7 @@ export class Feed implements Guard {
     const { log } = this.#store;
     if (!this.streaming) return;
     const { maxBatch } = this.#settings;
-    const end = Math.min(log.lastIndex, this.#received + WINDOW * maxBatch);
+    const end = Math.min(log.lastIndex, this.#received + WINDOW_BATCHES * maxBatch);
     while (this.#next <= end) {
       const entries = log.slice(this.#next, Math.min(maxBatch, end - this.#next + 1), MAX_BATCH_SIZE);
       this.#send(entries);

@@ -15,7 +15,7 @@ import type { Store } from './store.ts';
 const MAX_EARLY = 256;
 
 /** A state transfer in progress. There is at most one. */
-interface Incoming {
+interface IncomingTransfer {
   readonly from: NodeId;
   readonly epoch: number;
   readonly transfer: number;
@@ -30,7 +30,7 @@ export class Follower {
   readonly #store: Store;
   readonly #bugs: Bugs;
   #primary: NodeId | undefined;
-  #incoming: Incoming | undefined;
+  #incoming: IncomingTransfer | undefined;
   /** Out-of-order batches by first position. All belong to the store's epoch. */
   #early = new Map<number, readonly Entry[]>();
 
@@ -44,7 +44,7 @@ export class Follower {
   onBatch(from: NodeId, { from: first, entries }: LogBatch): void {
     this.#primary = from;
     if (first > this.#store.log.lastIndex + 1) this.#hold(first, entries);
-    else this.#take(first, entries);
+    else this.#appendEntries(first, entries);
     this.#acknowledge();
   }
 
@@ -111,7 +111,7 @@ export class Follower {
     if (this.#incoming?.installing !== true) this.#incoming = undefined;
   }
 
-  #take(first: number, entries: readonly Entry[]): void {
+  #appendEntries(first: number, entries: readonly Entry[]): void {
     const { log } = this.#store;
     const fresh = entries.slice(log.lastIndex + 1 - first);
     if (fresh.length > 0) this.#store.replay(fresh);

@@ -17,9 +17,9 @@ export type Input =
   | readonly [f: 'delete' | 'draw', session: SessionId, seq: number, key: string];
 
 /** A random token, a time in µs, or null for a deterministic input. */
-export type Chance = string | number | null;
+export type NondeterministicValue = string | number | null;
 
-export type Entry = readonly [epoch: number, input: Input, chance: Chance];
+export type Entry = readonly [epoch: number, input: Input, chance: NondeterministicValue];
 
 /** Length limits for a key and for a value in one input. Appends can grow a value beyond the limit. */
 const MAX_KEY = 1024;

@@ -21,7 +21,7 @@ export type Verdict = {
 /** Broadcast by a serving primary. `wanted` means that the primary has no backup and accepts any node that offers. */
 export type Presence = { readonly type: 'presence'; readonly epoch: number; readonly wanted: boolean };
 
-export type Willing = { readonly type: 'willing'; readonly epoch: number };
+export type WillingMessage = { readonly type: 'willing'; readonly epoch: number };
 
 /**
  * The logging channel: entries starting at position `from`, or a heartbeat if there are none. `armed` means that the
@@ -67,7 +67,15 @@ export type StateAck = {
   readonly installed: boolean;
 };
 
-export type Message = ArbiterMessage | Verdict | Presence | Willing | LogBatch | Ack | StateChunk | StateAck;
+export type Message =
+  | ArbiterMessage
+  | Verdict
+  | Presence
+  | WillingMessage
+  | LogBatch
+  | Ack
+  | StateChunk
+  | StateAck;
 
 /** Size limits, above anything that a correct primary sends. */
 const MAX_ENTRIES = 65_536;
@@ -75,10 +83,10 @@ const MAX_CHUNK = 1_048_576;
 const MAX_STATE = 268_435_456;
 
 export function parseMessage(json: Carried): Message | undefined {
-  return isObject(json) && fits(json) ? json : undefined;
+  return isObject(json) && isValidMessage(json) ? json : undefined;
 }
 
-function fits(json: { readonly [key: string]: Json }): json is Message {
+function isValidMessage(json: { readonly [key: string]: Json }): json is Message {
   if (json.type === 'verdict') {
     return isCount(json.ask) && typeof json.granted === 'boolean' && isTurnRecord(json.record);
   }

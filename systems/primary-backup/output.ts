@@ -20,7 +20,7 @@ export interface Guard {
   readonly acknowledged: number;
 }
 
-interface Held {
+interface HeldOutput {
   readonly position: number;
   readonly request: RequestId;
   readonly outcome: Outcome;
@@ -33,7 +33,7 @@ export class Output {
   readonly #store: Store;
   readonly #bugs: Bugs;
   /** Held outputs in log order. Those before `#first` have been released. */
-  #held: Held[] = [];
+  #heldOutputs: HeldOutput[] = [];
   #first = 0;
   #lastReleased = 0;
 
@@ -56,26 +56,26 @@ export class Output {
   }
 
   get waiting(): number {
-    return this.#held.length - this.#first;
+    return this.#heldOutputs.length - this.#first;
   }
 
   add(position: number, request: RequestId, outcome: Outcome): void {
-    this.#held.push({ position, request, outcome });
+    this.#heldOutputs.push({ position, request, outcome });
   }
 
   /** Sends the outputs that the output rule allows. */
   release(): void {
     const { cleared } = this;
     this.#lastReleased = Math.max(this.#lastReleased, cleared);
-    while (this.#first < this.#held.length && this.#held[this.#first]!.position <= cleared) {
-      const { request, outcome } = this.#held[this.#first++]!;
+    while (this.#first < this.#heldOutputs.length && this.#heldOutputs[this.#first]!.position <= cleared) {
+      const { request, outcome } = this.#heldOutputs[this.#first++]!;
       this.#env.reply(request, outcome);
     }
-    if (this.waiting > 0 && this.#held[this.#first]!.position <= this.#store.log.durable) {
+    if (this.waiting > 0 && this.#heldOutputs[this.#first]!.position <= this.#store.log.durable) {
       this.#env.reached('output-held');
     }
-    if (this.#first === this.#held.length || this.#first > 1024) {
-      this.#held = this.#held.slice(this.#first);
+    if (this.#first === this.#heldOutputs.length || this.#first > 1024) {
+      this.#heldOutputs = this.#heldOutputs.slice(this.#first);
       this.#first = 0;
     }
   }
@@ -83,10 +83,10 @@ export class Output {
   /** Replies `unknown` to all held requests: another node may be primary by now, with or without their entries. */
   abandon(): void {
     if (this.waiting > 0) this.#env.reached('fate-unknown');
-    for (const { request } of this.#held.slice(this.#first)) {
+    for (const { request } of this.#heldOutputs.slice(this.#first)) {
       this.#env.reply(request, { unknown: 'lost-leadership' });
     }
-    this.#held = [];
+    this.#heldOutputs = [];
     this.#first = 0;
   }
 }

@@ -9,8 +9,8 @@
  */
 import type { NodeId, RequestId, TimerId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
-import { meet } from './chance.ts';
-import { Feed } from './feed.ts';
+import { drawNondeterministicValue } from './chance.ts';
+import { BackupFeed } from './feed.ts';
 import type { Input } from './input.ts';
 import type { MarkingEnv } from './marks.ts';
 import type { Ack, StateAck } from './messages.ts';
@@ -37,7 +37,7 @@ export class Primary {
   /** Called when the backup stops responding and may be about to take over. */
   readonly #lostBackup: () => void;
   #epoch = 0;
-  #feed: Feed | undefined;
+  #feed: BackupFeed | undefined;
   #transfers = 0;
   #timer: TimerId | undefined;
   /** Requests waiting to be logged because the backup is too far behind. */
@@ -90,7 +90,7 @@ export class Primary {
   onWilling(from: NodeId, epoch: number): void {
     if (epoch !== this.#epoch || this.#feed !== undefined) return;
     this.#parts.env.log('sending state', { to: from, at: this.#parts.store.log.lastIndex });
-    this.#feed = new Feed(from, epoch, ++this.#transfers, this.#parts.env, this.#parts);
+    this.#feed = new BackupFeed(from, epoch, ++this.#transfers, this.#parts.env, this.#parts);
   }
 
   onAck(from: NodeId, ack: Ack): void {
@@ -134,7 +134,7 @@ export class Primary {
 
   #number(request: RequestId, input: Input): void {
     const { env, store, bugs } = this.#parts;
-    const chance = bugs.has('nondeterminism-not-logged') ? null : meet(input, env);
+    const chance = bugs.has('nondeterminism-not-logged') ? null : drawNondeterministicValue(input, env);
     const outcome = store.number([this.#epoch, input, chance]);
     this.output.add(store.log.lastIndex, request, outcome);
   }
@@ -156,7 +156,7 @@ export class Primary {
     feed?.push();
   }
 
-  #isInSync(feed: Feed): boolean {
+  #isInSync(feed: BackupFeed): boolean {
     if (this.#parts.bugs.has('rearm-too-early')) return feed.streaming;
     return this.output.guard === feed && feed.acknowledged >= this.output.released;
   }

@@ -16,7 +16,7 @@
 import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId } from '../contract.ts';
 import { CorruptFile } from '../kit/json-records.ts';
 import type { Bugs } from './bugs.ts';
-import type { Facts } from './facts.ts';
+import type { StatusFacts } from './facts.ts';
 import { Follower } from './follower.ts';
 import type { MarkingEnv } from './marks.ts';
 import { arbiterOf, parseMessage, type Message, type Verdict } from './messages.ts';
@@ -24,7 +24,7 @@ import { Primary, type Parts } from './primary.ts';
 import { ArbiterRequest } from './arbiter-request.ts';
 import { parseRequest } from './requests.ts';
 import type { Settings } from './settings.ts';
-import { Silence } from './silence.ts';
+import { SilenceDetector } from './silence.ts';
 import { Store } from './store.ts';
 
 /** Number of recent epochs as primary that a replica reports. */
@@ -38,7 +38,7 @@ export class Replica implements Node {
   readonly #parts: Parts;
   readonly #env: MarkingEnv;
   readonly #arbiter: NodeId;
-  readonly #silence: Silence;
+  readonly #silence: SilenceDetector;
   readonly #primary: Primary;
   readonly #follower: Follower;
   #role: 'primary' | 'backup' | 'spare' | 'waiting' = 'spare';
@@ -56,7 +56,7 @@ export class Replica implements Node {
     this.store = new Store(env, settings, bugs);
     const question = new ArbiterRequest(env, this.#arbiter, settings.failureTimeout / 2);
     this.#parts = { env, settings, bugs, store: this.store, question, replicas };
-    this.#silence = new Silence(env, () => this.#askToGoLive(this.store.epoch));
+    this.#silence = new SilenceDetector(env, () => this.#askToGoLive(this.store.epoch));
     this.#primary = new Primary(this.#parts, () => this.#suspend());
     this.#follower = new Follower(env, this.store, bugs);
   }
@@ -134,7 +134,7 @@ export class Replica implements Node {
       logEnd: store.log.lastIndex,
       commit: role === 'primary' ? this.#primary.output.cleared : store.log.durable,
       applied: store.applied,
-      facts: { served: this.#served, digests: store.digests.recent } satisfies Facts,
+      facts: { served: this.#served, digests: store.digests.recent } satisfies StatusFacts,
     };
   }
 

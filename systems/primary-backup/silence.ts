@@ -5,9 +5,9 @@
  */
 import type { Env, TimerId } from '../contract.ts';
 
-const SLICES = 4;
+const TIMEOUT_SLICES = 4;
 
-export class Silence {
+export class SilenceDetector {
   readonly #env: Env;
   readonly #broken: () => void;
   #timer: TimerId | undefined;
@@ -22,8 +22,8 @@ export class Silence {
   /** Starts or restarts the detector with a timeout of `timeout` ms. */
   listen(timeout: number): void {
     this.stop();
-    this.#slice = timeout / SLICES;
-    this.#slicesLeft = SLICES;
+    this.#slice = timeout / TIMEOUT_SLICES;
+    this.#slicesLeft = TIMEOUT_SLICES;
     this.#timer = this.#env.setTimer(this.#slice);
   }
 
@@ -33,7 +33,7 @@ export class Silence {
   }
 
   heard(): void {
-    this.#slicesLeft = SLICES + 1;
+    this.#slicesLeft = TIMEOUT_SLICES + 1;
   }
 
   /** Handles a timer. Returns whether it was the detector's timer. */

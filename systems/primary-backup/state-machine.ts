@@ -7,7 +7,7 @@ import { isCount, isList, isObject } from '../../history/json.ts';
 import type { Outcome } from '../kit/session-protocol.ts';
 import { Sessions, type SessionRows } from '../kit/sessions.ts';
 import { Fingerprint, textHash } from '../kit/fingerprint.ts';
-import type { Chance, Input } from './input.ts';
+import type { NondeterministicValue, Input } from './input.ts';
 import type { Mark } from './marks.ts';
 
 /** Maximum length that a value can reach through appends. */
@@ -35,7 +35,7 @@ export class StateMachine {
   }
 
   /** Executes the input at `position` of the log. */
-  execute(position: number, input: Input, chance: Chance): Outcome {
+  execute(position: number, input: Input, chance: NondeterministicValue): Outcome {
     switch (input[0]) {
       case 'register':
         if (this.#sessions.open(position, NOTHING_DONE)) this.#reached('session-evicted');
@@ -45,7 +45,7 @@ export class StateMachine {
       case 'tick':
         return { ok: (this.#clock = Math.max(this.#clock, Number(chance))) };
       default:
-        return this.#once(input, chance);
+        return this.#applyOnce(input, chance);
     }
   }
 
@@ -71,7 +71,7 @@ export class StateMachine {
     this.#sessions.restore(this.#sessions.rows().map(([id]) => [id, 0, NOTHING_DONE]));
   }
 
-  #once(command: SessionCommand, chance: Chance): Outcome {
+  #applyOnce(command: SessionCommand, chance: NondeterministicValue): Outcome {
     const [, id, seq] = command;
     const session = this.#sessions.get(id);
     if (session === undefined) return { refused: 'session-expired' };
@@ -79,12 +79,12 @@ export class StateMachine {
       this.#reached('dedup-hit');
       return seq === session.seq ? session.outcome : { refused: 'stale-request' };
     }
-    const outcome = this.#take(command, chance);
+    const outcome = this.#execute(command, chance);
     this.#sessions.applied(id, seq, outcome);
     return outcome;
   }
 
-  #take(command: SessionCommand, chance: Chance): Outcome {
+  #execute(command: SessionCommand, chance: NondeterministicValue): Outcome {
     const key = command[3];
     switch (command[0]) {
       case 'put':

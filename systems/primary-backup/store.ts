@@ -14,7 +14,7 @@ import { Log } from '../kit/log.ts';
 import type { Outcome } from '../kit/session-protocol.ts';
 import { encodeSnapshot, Snapshots } from '../kit/snapshots.ts';
 import type { Bugs } from './bugs.ts';
-import { meet } from './chance.ts';
+import { drawNondeterministicValue } from './chance.ts';
 import { Digests } from './digests.ts';
 import { entries as entryKind, type Entry } from './input.ts';
 import type { MarkingEnv } from './marks.ts';
@@ -160,9 +160,13 @@ export class Store {
   #execute(position: number): Outcome {
     const [epoch, input, logged] = this.log.at(position)!;
     this.#executed = position;
-    if (this.#ahead.delete(position)) return NEVER_TOLD;
+    if (this.#ahead.delete(position)) return DISCARDED_OUTCOME;
     const isOwn = this.#bugs.has('nondeterminism-not-logged');
-    const outcome = this.machine.execute(position, input, isOwn ? meet(input, this.#env) : logged);
+    const outcome = this.machine.execute(
+      position,
+      input,
+      isOwn ? drawNondeterministicValue(input, this.#env) : logged,
+    );
     this.digests.executed(epoch, position, () => this.machine.digest);
     if (position - this.#snapshotAt >= this.#settings.snapshotEvery) this.#takeSnapshot(position);
     return outcome;
@@ -184,7 +188,7 @@ export class Store {
 }
 
 /** Placeholder outcome that no client sees, because a backup's outputs are discarded. */
-const NEVER_TOLD: Outcome = { refused: 'stale-request' };
+const DISCARDED_OUTCOME: Outcome = { refused: 'stale-request' };
 
 function isLineage(json: Json | undefined): json is Lineage {
   return isObject(json) && isCount(json.epoch) && typeof json.led === 'boolean';

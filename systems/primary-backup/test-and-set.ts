@@ -19,7 +19,7 @@ export type TurnRecord = {
   readonly backup: NodeId | null;
 };
 
-export const FIRST_RECORD: TurnRecord = { epoch: 0, primary: null, backup: null };
+export const INITIAL_RECORD: TurnRecord = { epoch: 0, primary: null, backup: null };
 
 export type ArbiterCommand =
   /** Test-and-set: end `epoch` and make the sender the primary of the next, without a backup. */
@@ -28,7 +28,7 @@ export type ArbiterCommand =
   | { readonly type: 'arm'; readonly epoch: number; readonly backup: NodeId };
 
 /** Returns the updated record if the request is granted, or undefined if it is refused. */
-export function granted(record: TurnRecord, from: NodeId, plea: ArbiterCommand): TurnRecord | undefined {
+export function tryGrant(record: TurnRecord, from: NodeId, plea: ArbiterCommand): TurnRecord | undefined {
   if (plea.epoch !== record.epoch) return undefined;
   switch (plea.type) {
     case 'go-live': {

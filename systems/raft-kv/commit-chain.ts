@@ -16,7 +16,7 @@ import type { Entry } from './replicated.ts';
 /** The intervals, in log entries, at which hashes are kept. Each must divide the next. */
 const STRIDES = [16, 256] as const;
 /** Number of positions kept per stride. */
-const KEPT = 8;
+const POSITIONS_PER_STRIDE = 8;
 
 /** Summary of a committed log prefix: its last index, the term of that entry, and the chain hash. */
 export type Claim = readonly [index: number, term: number, hash: number];
@@ -47,7 +47,7 @@ export class CommitChain {
       if (index % stride !== 0) return;
       const passed = this.#passed[at]!;
       passed.push(this.#claim);
-      if (passed.length > KEPT) passed.shift();
+      if (passed.length > POSITIONS_PER_STRIDE) passed.shift();
     });
   }
 

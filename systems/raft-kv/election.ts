@@ -16,7 +16,7 @@ import type { Member } from './member.ts';
 import type { AskVote, Vote } from './messages.ts';
 
 /** Slices per election timeout. The sticky period can be up to one slice longer than the timeout. */
-const SLICES = 4;
+const TIMEOUT_SLICES = 4;
 
 export interface ElectionEvents {
   /** This node has won the election of the current term. */
@@ -128,14 +128,14 @@ export class Election {
 
   #stick(): void {
     // Add one slice, because the slice in progress is partly over.
-    this.#slicesLeft = this.#stickToLeader ? SLICES + 1 : SLICES;
+    this.#slicesLeft = this.#stickToLeader ? TIMEOUT_SLICES + 1 : TIMEOUT_SLICES;
     if (this.#stickToLeader) return;
     this.#stickToLeader = true;
     this.#arm(this.#slice);
   }
 
   get #slice(): number {
-    return this.#member.settings.electionTimeout / SLICES;
+    return this.#member.settings.electionTimeout / TIMEOUT_SLICES;
   }
 
   #stand(): void {
@@ -148,7 +148,7 @@ export class Election {
     this.#member.role = 'candidate';
     this.#member.leader = null;
     this.wait();
-    if (this.#member.settings.preVote) this.#ask('pre', this.#member.term + 1);
+    if (this.#member.settings.preVote) this.#requestVotes('pre', this.#member.term + 1);
     else this.#standForTerm();
   }
 
@@ -161,11 +161,11 @@ export class Election {
     this.#votes.clear();
     env.log('starting an election', { term });
     hard.whenSaved(() => {
-      if (this.#campaign === 'real' && hard.term === term) this.#ask('real', term);
+      if (this.#campaign === 'real' && hard.term === term) this.#requestVotes('real', term);
     });
   }
 
-  #ask(campaign: 'pre' | 'real', term: number): void {
+  #requestVotes(campaign: 'pre' | 'real', term: number): void {
     const { env, log } = this.#member;
     this.#campaign = campaign;
     this.#refused = false;

@@ -19,7 +19,7 @@ export type Command =
 export const MAX_KEY = 1024;
 const MAX_VALUE = 262_144;
 /** Index of the first value in a command. */
-const VALUES = 4;
+const FIRST_VALUE_INDEX = 4;
 
 /** Returns the characters in an entry's key and values, which count towards the message size limit. */
 function entrySize(entry: Entry): number {
@@ -48,15 +48,15 @@ export function isCommand(json: Json | undefined): json is Command {
   const f = json[0];
   if (f === 'register') return json.length === 1;
   if (!isCount(json[1]) || !isCount(json[2]) || !isText(json[3], MAX_KEY)) return false;
-  for (let at = VALUES; at < json.length; at++) if (!isText(json[at], MAX_VALUE)) return false;
+  for (let at = FIRST_VALUE_INDEX; at < json.length; at++) if (!isText(json[at], MAX_VALUE)) return false;
   switch (f) {
     case 'put':
     case 'append':
-      return json.length === VALUES + 1;
+      return json.length === FIRST_VALUE_INDEX + 1;
     case 'cas':
-      return json.length === VALUES + 2;
+      return json.length === FIRST_VALUE_INDEX + 2;
     case 'delete':
-      return json.length === VALUES;
+      return json.length === FIRST_VALUE_INDEX;
     default:
       return false;
   }

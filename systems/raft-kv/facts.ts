@@ -3,7 +3,7 @@ import { listAt, memberOf } from '../../history/json.ts';
 import type { Json } from '../contract.ts';
 import type { Claim } from './commit-chain.ts';
 
-export type Facts = {
+export type StatusFacts = {
   /** Terms in which the node was leader. */
   readonly led: readonly number[];
   /** A sample of the node's committed positions. */
@@ -13,15 +13,15 @@ export type Facts = {
 };
 
 /** Cache of the last parsed status, which each invariant reads in turn. */
-let last = { json: undefined as Json | undefined, facts: read(undefined) };
+let lastParsed = { json: undefined as Json | undefined, facts: read(undefined) };
 
 /** Parses recorded facts, possibly from another version. Missing or malformed fields are ignored. */
-export function factsIn(json: Json | undefined): Facts {
-  if (json !== last.json) last = { json, facts: read(json) };
-  return last.facts;
+export function factsIn(json: Json | undefined): StatusFacts {
+  if (json !== lastParsed.json) lastParsed = { json, facts: read(json) };
+  return lastParsed.facts;
 }
 
-function read(json: Json | undefined): Facts {
+function read(json: Json | undefined): StatusFacts {
   const snapshot = memberOf(json, 'snapshot');
   return {
     led: listAt(json, 'led').filter((term) => typeof term === 'number'),

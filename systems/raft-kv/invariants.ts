@@ -51,7 +51,7 @@ class LogsMatch implements Invariant {
       const first = this.#hashes.say(`${index} ${term}`, node, hash);
       if (first === undefined || first.value === hash) continue;
       return {
-        what: `${whose(first.node, node)} have entry ${index} of term ${term}, and differ before it`,
+        what: `${nameNodes(first.node, node)} have entry ${index} of term ${term}, and differ before it`,
         nodes: nodesOf(first.node, node),
         evidence: { index, term, hashes: [first.value, hash] },
       };
@@ -76,7 +76,7 @@ class CommittedStays implements Invariant {
       if (first === undefined || (first.value[1] === term && first.value[2] === hash)) continue;
       const what =
         first.value[1] === term
-          ? `${whose(first.node, node)} have committed different entries up to ${index}`
+          ? `${nameNodes(first.node, node)} have committed different entries up to ${index}`
           : `${first.node} has committed an entry of term ${first.value[1]} at ${index}, and ${node === first.node ? 'later' : node} one of term ${term}`;
       return { what, nodes: nodesOf(first.node, node), evidence: { index, claims: [first.value, claim] } };
     }
@@ -95,7 +95,7 @@ function nodesOf(first: string, second: string): readonly string[] {
 }
 
 /** Names the conflicting nodes. A node can also contradict its own report from before a restart. */
-function whose(first: string, second: string): string {
+function nameNodes(first: string, second: string): string {
   return first === second ? `the logs of ${first}, earlier and now,` : `${first} and ${second}`;
 }
 

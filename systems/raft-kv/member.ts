@@ -15,10 +15,10 @@ import type { Outcome } from '../kit/session-protocol.ts';
 import type { Settings } from './settings.ts';
 import { encodeSnapshot, Snapshots, type Snapshot } from '../kit/snapshots.ts';
 import { areNodes, Membership, MEMBERS } from './membership.ts';
-import type { Command, Entry, Machine, Replicated, State } from './replicated.ts';
+import type { Command, Entry, Machine, ReplicatedService, State } from './replicated.ts';
 
 /** Snapshot contents: the state, the chain hash of the entries applied, and the members if they can change. */
-type Kept = State & { readonly chain: number; readonly members?: readonly NodeId[] };
+type SnapshotContent = State & { readonly chain: number; readonly members?: readonly NodeId[] };
 
 export type Role = 'follower' | 'candidate' | 'leader';
 
@@ -28,7 +28,7 @@ export class Member<M extends Machine = Machine> {
   readonly bugs: Bugs;
   readonly hard: HardState;
   readonly log: Log<Entry>;
-  readonly snapshots: Snapshots<Kept>;
+  readonly snapshots: Snapshots<SnapshotContent>;
   readonly machine: M;
   /** Hash of the committed entries, for comparing nodes. The protocol does not depend on it. */
   readonly chain = new CommitChain();
@@ -46,7 +46,7 @@ export class Member<M extends Machine = Machine> {
     env: MarkingEnv,
     settings: Settings,
     bugs: Bugs,
-    { machine, entries, isState }: Replicated<M>,
+    { machine, entries, isState }: ReplicatedService<M>,
     onApplied: (index: number, outcome: Outcome) => void,
   ) {
     this.env = env;
@@ -57,7 +57,7 @@ export class Member<M extends Machine = Machine> {
     this.log = new Log(env.disk, entries, !bugs.has('log-not-fsynced'));
     this.snapshots = new Snapshots(
       env.disk,
-      (json): json is Kept =>
+      (json): json is SnapshotContent =>
         isObject(json) &&
         isCount(json.chain) &&
         (json.members === undefined || areNodes(json.members)) &&
@@ -148,7 +148,7 @@ export class Member<M extends Machine = Machine> {
   }
 
   /** Installs a leader's snapshot once it is durable. Returns whether it advanced the commit index. */
-  install({ position: { index, term } }: Snapshot, state: Kept): boolean {
+  install({ position: { index, term } }: Snapshot, state: SnapshotContent): boolean {
     this.#snapshotIndex = Math.max(this.#snapshotIndex, index);
     this.snapshots.clearInbox();
     if (index <= this.#commitIndex) return false;
@@ -173,7 +173,7 @@ export class Member<M extends Machine = Machine> {
     const { membership } = this;
     const members = membership.at(index);
     const isLost = membership.isFixed || this.bugs.has('snapshot-loses-members');
-    const state: Kept = {
+    const state: SnapshotContent = {
       ...this.machine.dump(),
       chain: this.chain.snapshotAt(position),
       ...(!isLost && { members }),
@@ -187,7 +187,7 @@ export class Member<M extends Machine = Machine> {
     return command[0] === MEMBERS ? { ok: null } : this.machine.apply(index, command, replay);
   }
 
-  #resumeFrom({ index, term }: Position, state: Kept): void {
+  #resumeFrom({ index, term }: Position, state: SnapshotContent): void {
     this.machine.restore(state);
     this.chain.resume({ index, term }, state.chain);
     this.#commitIndex = index;

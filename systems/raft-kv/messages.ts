@@ -91,10 +91,10 @@ type IsEntry = (json: Json) => json is Entry;
 
 export function parseMessage(json: Carried, isEntry: IsEntry): Message | undefined {
   if (!isObject(json) || !isCount(json.term)) return undefined;
-  return fits(json, isEntry) ? json : undefined;
+  return isValidMessage(json, isEntry) ? json : undefined;
 }
 
-function fits(json: { readonly [key: string]: Json }, isEntry: IsEntry): json is Message {
+function isValidMessage(json: { readonly [key: string]: Json }, isEntry: IsEntry): json is Message {
   switch (json.type) {
     case 'ask-vote':
       return typeof json.pre === 'boolean' && isCount(json.lastIndex) && isCount(json.lastTerm);

@@ -5,7 +5,7 @@
 import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
 import { Election } from './election.ts';
-import type { Facts } from './facts.ts';
+import type { StatusFacts } from './facts.ts';
 import { Follower } from './follower.ts';
 import { CorruptFile } from '../kit/json-records.ts';
 import type { MarkingEnv } from './marks.ts';
@@ -15,7 +15,7 @@ import { parseMessage, type Message } from './messages.ts';
 import { Proposals } from './proposals.ts';
 import { Reads } from './reads.ts';
 import { Replication } from './replication.ts';
-import type { Machine, Replicated } from './replicated.ts';
+import type { Machine, ReplicatedService } from './replicated.ts';
 import type { Settings } from './settings.ts';
 
 /** Number of recent terms as leader that a node reports. */
@@ -25,7 +25,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   /** The node's state. Public so that tests can check the protocol's invariants. */
   readonly member: Member<M>;
   protected readonly env: MarkingEnv;
-  readonly #entries: Replicated<M>['entries'];
+  readonly #entries: ReplicatedService<M>['entries'];
   readonly #election: Election;
   readonly #follower: Follower;
   readonly #replication: Replication;
@@ -39,7 +39,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   /** The most recent terms in which this node was leader, since it started. */
   readonly #led: number[] = [];
 
-  constructor(env: MarkingEnv, settings: Settings, bugs: Bugs, replicated: Replicated<M>) {
+  constructor(env: MarkingEnv, settings: Settings, bugs: Bugs, replicated: ReplicatedService<M>) {
     this.env = env;
     this.#entries = replicated.entries;
     this.member = new Member(env, settings, bugs, replicated, (index, outcome) =>
@@ -146,7 +146,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     return { role, term, leader, logEnd: log.lastIndex, commit, applied, facts: this.#facts() };
   }
 
-  #facts(): Facts {
+  #facts(): StatusFacts {
     const { chain } = this.member;
     return { led: [...this.#led], committed: chain.claims, snapshot: chain.snapshot ?? null };
   }

@@ -22,7 +22,7 @@ export interface Machine {
   restore(state: State): void;
 }
 
-export interface Replicated<M extends Machine> {
+export interface ReplicatedService<M extends Machine> {
   readonly machine: M;
   readonly entries: EntryKind<Entry>;
   readonly isState: (json: Json | undefined) => boolean;

@@ -50,7 +50,7 @@ export class Replication {
   #round = 0;
   #figure8 = false;
   /** This node's own contribution to a majority: 1, or 0 once its removal is in the log. */
-  #own = 1;
+  #ownVote = 1;
 
   constructor(member: Member) {
     this.#member = member;
@@ -83,7 +83,7 @@ export class Replication {
   /** Recomputes which nodes count towards a majority. */
   membersChanged(): void {
     const { membership, bugs, env } = this.#member;
-    this.#own = membership.has(env.id) ? 1 : 0;
+    this.#ownVote = membership.has(env.id) ? 1 : 0;
     for (const progress of this.#all)
       progress.counts = membership.has(progress.peer) || bugs.has('outsiders-count');
   }
@@ -112,7 +112,7 @@ export class Replication {
 
   /** Returns whether a majority has acknowledged `round` or a later round. */
   confirmed(round: number): boolean {
-    let count = this.#own;
+    let count = this.#ownVote;
     for (const progress of this.#all) if (progress.counts && progress.round >= round) count++;
     return count >= this.#member.quorum;
   }
@@ -125,7 +125,7 @@ export class Replication {
 
   /** Returns whether a majority has replied since the previous call (thesis §6.2). */
   quorumActive(): boolean {
-    let count = this.#own;
+    let count = this.#ownVote;
     for (const progress of this.#all) {
       if (progress.counts && progress.active) count++;
       progress.active = false;
@@ -209,7 +209,7 @@ export class Replication {
   }
 
   #holders(index: number): number {
-    let count = this.#member.log.durable >= index ? this.#own : 0;
+    let count = this.#member.log.durable >= index ? this.#ownVote : 0;
     for (const { match, counts } of this.#all) if (counts && match >= index) count++;
     return count;
   }

@@ -27,10 +27,16 @@ export function parseRequest(body: Json): Request | string {
     : { f: 'propose', command };
 }
 
-type Part = Json | undefined;
+type OptionalJson = Json | undefined;
 
-function commandOf(f: Part, session: Part, seq: Part, key: Part, value: Part): Command | undefined {
-  const parts: Part[] = f === 'register' ? [f] : [f, session, seq, key];
+function commandOf(
+  f: OptionalJson,
+  session: OptionalJson,
+  seq: OptionalJson,
+  key: OptionalJson,
+  value: OptionalJson,
+): Command | undefined {
+  const parts: OptionalJson[] = f === 'register' ? [f] : [f, session, seq, key];
   if (f === 'cas' && isList(value)) parts.push(...value);
   else if (f !== 'register' && f !== 'delete') parts.push(value);
   // The cast is safe: `isCommand` rejects missing (undefined) parts.

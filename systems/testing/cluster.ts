@@ -5,8 +5,8 @@
  */
 import { drawsOf } from '../../harness/hosts/sim/draws.ts';
 import { SimHost, type SimOptions } from '../../harness/hosts/sim/index.ts';
-import type { LinkState, Parcel } from '../../harness/hosts/sim/network.ts';
-import { QUIET, type SimSettings } from '../../harness/hosts/sim/settings.ts';
+import type { LinkState, MessageInFlight } from '../../harness/hosts/sim/network.ts';
+import { HEALTHY_SETTINGS, type SimSettings } from '../../harness/hosts/sim/settings.ts';
 import { CLIENTS } from '../../nemesis/host.ts';
 import type { Client, Message, NodeId, OptionValues, System, SystemConfig } from '../contract.ts';
 
@@ -20,17 +20,17 @@ export interface ClusterOptions extends Pick<SimOptions, 'onLog' | 'onMark' | 'h
 }
 
 /** A message between two nodes that has reached the receiving end of its link. */
-export interface Arriving {
+export interface ArrivingMessage {
   readonly link: LinkState;
-  readonly parcel: Parcel;
+  readonly parcel: MessageInFlight;
 }
 
 export class Cluster extends SimHost {
   /** If true, messages between nodes wait in `held` until the test delivers them. */
   holding = false;
-  readonly held: Arriving[] = [];
+  readonly held: ArrivingMessage[] = [];
   /** Called for each message between nodes when the message arrives or a cut link drops it. */
-  onArriving: ((arriving: Arriving) => void) | undefined;
+  onArriving: ((arriving: ArrivingMessage) => void) | undefined;
   readonly #system: System;
   readonly #config: SystemConfig;
   readonly #seed: () => number;
@@ -45,7 +45,7 @@ export class Cluster extends SimHost {
       system,
       config,
       nodes: Array.from({ length: nodes }, (_, at) => `n${at + 1}`),
-      settings: { ...QUIET, latency: { min: 1, max: 1 }, fsync: { min: 1, max: 1 }, ...settings },
+      settings: { ...HEALTHY_SETTINGS, latency: { min: 1, max: 1 }, fsync: { min: 1, max: 1 }, ...settings },
       seeds: { network: seeds(), disks: seeds(), nodes: seeds() },
       onEvent: ({ node, state, reason }) => {
         // An exception in a node is always a bug, so fail the test.
@@ -64,7 +64,7 @@ export class Cluster extends SimHost {
     };
   }
 
-  letIn(arriving: Arriving): void {
+  letIn(arriving: ArrivingMessage): void {
     this.onArriving?.(arriving);
     this.network.admit(arriving.link, arriving.parcel);
   }

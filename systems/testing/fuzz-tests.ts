@@ -6,16 +6,16 @@ import { expect } from 'vitest';
 import { draws } from '../../testing/same-draws.ts';
 import type { FuzzResult } from './fuzz.ts';
 
-const only = process.env['SEED'];
+const selectedSeed = process.env['SEED'];
 
 export function seeds(usually: number): readonly number[] {
-  if (only !== undefined) return [Number(only)];
+  if (selectedSeed !== undefined) return [Number(selectedSeed)];
   return Array.from({ length: Number(process.env['SEEDS'] ?? draws(usually)) }, (_, seed) => seed);
 }
 
 /** Asserts that a fuzz run found no problem. */
 export function expectNothing(seed: number, { violations, broken, live, halted, log }: FuzzResult): void {
-  const shown = only === undefined ? log.slice(-30) : log;
+  const shown = selectedSeed === undefined ? log.slice(-30) : log;
   const account = `SEED=${seed} shows all of it:\n${shown.join('\n')}`;
   expect({ violations, broken, live, halted }, account).toEqual({
     violations: [],

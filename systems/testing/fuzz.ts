@@ -7,7 +7,7 @@ import { drawsOf } from '../../harness/hosts/sim/draws.ts';
 import { CLIENTS, type Link } from '../../nemesis/host.ts';
 import type { Client, Completion, Invocation, NodeId } from '../contract.ts';
 import type { Cluster, ClusterOptions } from './cluster.ts';
-import { isLinearizable, type Observed } from './linearizable.ts';
+import { isLinearizable, type ObservedOperation } from './linearizable.ts';
 
 export interface FuzzResult {
   /** Descriptions of the violated invariants. */
@@ -18,13 +18,13 @@ export interface FuzzResult {
   readonly live: boolean;
   readonly halted: readonly string[];
   readonly marks: { readonly [mark: string]: number };
-  readonly history: readonly Observed[];
+  readonly history: readonly ObservedOperation[];
   readonly log: readonly string[];
   readonly completed: number;
 }
 
 /** Checks invariants by inspecting all nodes of a cluster. */
-export interface Watched {
+export interface InvariantMonitor {
   readonly violations: readonly string[];
   /** Called after every event. */
   check(): void;
@@ -52,7 +52,7 @@ export interface Rules {
 }
 
 /** The duration of the phase with faults, in ms. */
-const DURATION = 3000;
+const FAULT_PHASE_MS = 3000;
 const KEYS = ['x', 'y'];
 
 /** Random choices from one seeded stream. */
@@ -82,8 +82,8 @@ export abstract class Fuzz {
   protected readonly rules: Rules;
   /** True once the phase with faults is over. Only the final operations run after that. */
   protected stopped = false;
-  readonly #watched: Watched;
-  readonly #history: (Observed & { completion: Completion | undefined; completed: number })[] = [];
+  readonly #watched: InvariantMonitor;
+  readonly #history: (ObservedOperation & { completion: Completion | undefined; completed: number })[] = [];
   readonly #log: string[] = [];
   /** A counter that orders all invocations and completions. */
   #moment = 0;
@@ -92,7 +92,7 @@ export abstract class Fuzz {
   constructor(
     rules: Rules,
     make: (draws: Draws, hooks: Pick<ClusterOptions, 'onLog' | 'onMark'>) => Cluster,
-    watch: (cluster: Cluster) => Watched,
+    watch: (cluster: Cluster) => InvariantMonitor,
   ) {
     this.rules = rules;
     this.draws = new Draws(rules.seed);
@@ -108,8 +108,8 @@ export abstract class Fuzz {
     cluster.start();
     this.onStarted();
     for (let worker = 0; worker < rules.clients; worker++) this.#work(cluster.client());
-    this.later(rules.firstTrouble, () => this.#makeTrouble());
-    this.advance(DURATION);
+    this.later(rules.firstTrouble, () => this.#injectFault());
+    this.advance(FAULT_PHASE_MS);
     this.stopped = true;
     this.healEverything();
     this.advance(rules.recovery);
@@ -180,7 +180,7 @@ export abstract class Fuzz {
       case 'append':
         return { f, key, value: fresh };
       case 'cas':
-        return { f, key, value: [this.#guess(key), fresh] };
+        return { f, key, value: [this.#guessValue(key), fresh] };
       // `draw` uses a separate key, because clients cannot know in advance which value it writes.
       case 'draw':
         return { f, key: 'drawn' };
@@ -190,7 +190,7 @@ export abstract class Fuzz {
   }
 
   /** Returns an expected value for a cas: the value of one of the key's last two puts. */
-  #guess(key: string): string {
+  #guessValue(key: string): string {
     const written = this.#history.filter(
       ({ invocation }) => invocation.f === 'put' && invocation.key === key,
     );
@@ -198,17 +198,17 @@ export abstract class Fuzz {
     return guesses.length > 0 ? this.draws.one(guesses) : 'none';
   }
 
-  #makeTrouble(): void {
+  #injectFault(): void {
     const { cluster, draws, rules } = this;
-    if (cluster.queue.now >= DURATION) return;
+    if (cluster.queue.now >= FAULT_PHASE_MS) return;
     const name = draws.weighted(rules.troubles);
     this.note(`trouble: ${name}`);
     const active = this.inRole(this.activeRole);
-    if (!this.trouble(name, active)) this.#commonTrouble(name, active);
-    this.later((0.1 + draws.next() * 0.9) * rules.pace, () => this.#makeTrouble());
+    if (!this.trouble(name, active)) this.#injectCommonFault(name, active);
+    this.later((0.1 + draws.next() * 0.9) * rules.pace, () => this.#injectFault());
   }
 
-  #commonTrouble(name: string, active: NodeId): void {
+  #injectCommonFault(name: string, active: NodeId): void {
     const { cluster, draws } = this;
     switch (name) {
       case 'split':

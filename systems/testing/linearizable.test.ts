@@ -1,7 +1,7 @@
 /** Small example histories. Each test's name gives the verdict. */
 import { expect, test } from 'vitest';
 import type { Json } from '../contract.ts';
-import { isLinearizable, type Observed } from './linearizable.ts';
+import { isLinearizable, type ObservedOperation } from './linearizable.ts';
 
 function op(
   f: string,
@@ -10,13 +10,13 @@ function op(
   completed: number,
   end: string,
   seen: Json = null,
-): Observed {
+): ObservedOperation {
   const completion =
     end === 'mismatch' ? { type: 'fail' as const, error: end } : { type: end as 'ok' | 'info', value: seen };
   return { invocation: { f, key: 'x', value }, invoked, completed, completion };
 }
 
-test.each<[string, boolean, Observed[]]>([
+test.each<[string, boolean, ObservedOperation[]]>([
   ['an empty history', true, []],
   ['a read of what was written', true, [op('put', '1', 0, 1, 'ok'), op('get', null, 2, 3, 'ok', '1')]],
   ['a stale read', false, [op('put', '1', 0, 1, 'ok'), op('get', null, 2, 3, 'ok', null)]],

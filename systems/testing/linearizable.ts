@@ -5,7 +5,7 @@
 import type { Completion, Invocation } from '../contract.ts';
 
 /** One operation as a client saw it. `invoked` and `completed` are positions in the order of all events. */
-export interface Observed {
+export interface ObservedOperation {
   readonly invocation: Invocation;
   readonly invoked: number;
   /** Undefined if the operation never completed, which is equivalent to `info`. */
@@ -14,7 +14,7 @@ export interface Observed {
 }
 
 interface Step {
-  readonly observed: Observed;
+  readonly observed: ObservedOperation;
   readonly from: number;
   /** The completion time, or Infinity if the operation may take effect at any time after its invocation, or never. */
   readonly to: number;
@@ -27,7 +27,7 @@ const MAX_STATES = 300_000;
  * Returns whether the operations on one initially missing key are linearizable. Also returns true if the search gives
  * up after `MAX_STATES` states, which is rare.
  */
-export function isLinearizable(operations: readonly Observed[]): boolean {
+export function isLinearizable(operations: readonly ObservedOperation[]): boolean {
   const all = operations.flatMap(stepOf);
   // Sort completed operations first, so that operations of unknown outcome are tried only if needed.
   const steps = withoutUnseen(all).sort((a, b) => a.to - b.to);
@@ -44,7 +44,7 @@ export function isLinearizable(operations: readonly Observed[]): boolean {
     for (let at = 0; at < steps.length; at++) {
       const { observed, from, to } = steps[at]!;
       if (taken[at] || from > horizon) continue;
-      const next = after(observed, value);
+      const next = valueAfter(observed, value);
       if (next === undefined) continue;
       taken[at] = 1;
       if (search(next, mustTake - (to === Infinity ? 0 : 1))) return true;
@@ -75,7 +75,7 @@ function withoutUnseen(steps: readonly Step[]): Step[] {
   });
 }
 
-function stepOf(observed: Observed): Step[] {
+function stepOf(observed: ObservedOperation): Step[] {
   const { invocation, invoked, completion, completed } = observed;
   if (completion === undefined || completion.type === 'info') {
     return invocation.f === 'get' ? [] : [{ observed, from: invoked, to: Infinity }];
@@ -85,7 +85,10 @@ function stepOf(observed: Observed): Step[] {
 }
 
 /** Returns the key's value after the operation, or undefined if the operation's result is impossible for `value`. */
-function after({ invocation, completion }: Observed, value: string | null): string | null | undefined {
+function valueAfter(
+  { invocation, completion }: ObservedOperation,
+  value: string | null,
+): string | null | undefined {
   const known = completion?.type === 'ok' || completion?.type === 'fail' ? completion : undefined;
   switch (invocation.f) {
     case 'get':

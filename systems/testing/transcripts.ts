@@ -18,14 +18,14 @@ export function testTranscripts(folder: URL, player: () => Player): void {
   test.each(readdirSync(folder))('%s', (name) => {
     const file = new URL(name, folder);
     const text = readFileSync(file, 'utf8');
-    const now = played(text, player());
+    const now = playTranscript(text, player());
     if (process.env['UPDATE_TRANSCRIPTS'] === '1') writeFileSync(file, now);
     else expect(now).toBe(text);
   });
 }
 
 /** Replays a transcript and returns its text with the actual outputs. */
-function played(text: string, player: Player): string {
+function playTranscript(text: string, player: Player): string {
   return text
     .trimEnd()
     .split(/\n\n+/)

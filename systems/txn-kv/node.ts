@@ -17,7 +17,7 @@ import { isState, TxnMachine } from './state-machine.ts';
 import { areSteps, readsOnly, type Step } from './steps.ts';
 import { Transaction, type TransactionRequest } from './transaction.ts';
 
-interface Running {
+interface RunningTransaction {
   readonly id: RequestId;
   readonly request: TransactionRequest;
   readonly transaction: Transaction;
@@ -33,7 +33,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
   readonly #settings: Settings & TxnSettings;
   readonly #bugs: Bugs;
   /** Transactions waiting for their next step, by timer. */
-  readonly #running = new Map<TimerId, Running>();
+  readonly #running = new Map<TimerId, RunningTransaction>();
 
   constructor(env: MarkingEnv, settings: Settings & TxnSettings, bugs: Bugs) {
     const machine = new TxnMachine(settings.maxSessions, bugs, env);
@@ -70,7 +70,12 @@ export class TxnNode extends RaftNode<TxnMachine> {
   }
 
   /** Begins a transaction after confirming that this node is leader and has applied all earlier commits. */
-  #begin(id: RequestId, request: TransactionRequest, triesLeft: number, before: Running['before']): void {
+  #begin(
+    id: RequestId,
+    request: TransactionRequest,
+    triesLeft: number,
+    before: RunningTransaction['before'],
+  ): void {
     const start = (refusal?: Response): void => {
       if (refusal !== undefined) {
         this.env.reply(id, refusal);
@@ -85,7 +90,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
     else this.reads.add(start);
   }
 
-  #goOn(running: Running): void {
+  #goOn(running: RunningTransaction): void {
     const { id, transaction, term, before } = running;
     if (this.member.term !== term || this.member.role !== 'leader') {
       const isMoved = this.#bugs.has('snapshot-renewed-at-failover') && readsOnly(running.request.steps);
@@ -103,7 +108,8 @@ export class TxnNode extends RaftNode<TxnMachine> {
     }
     const { statementTime } = this.#settings;
     while (!transaction.isDone) {
-      if (transaction.step((key) => this.#uncommitted(key), before)) this.#marks.reached('own-write-read');
+      if (transaction.step((key) => this.#uncommittedWrite(key), before))
+        this.#marks.reached('own-write-read');
       if (statementTime > 0 && !transaction.isDone) {
         this.#running.set(this.env.setTimer(statementTime), running);
         return;
@@ -113,7 +119,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
     else this.#commit(running);
   }
 
-  #commit({ id, request, transaction, triesLeft }: Running): void {
+  #commit({ id, request, transaction, triesLeft }: RunningTransaction): void {
     const isLast = triesLeft === 1;
     const isAnswered = this.#bugs.has('answer-before-commit');
     if (isAnswered) this.env.reply(id, { ok: transaction.answer });
@@ -131,7 +137,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
     });
   }
 
-  #uncommitted(key: string): Json | undefined {
+  #uncommittedWrite(key: string): Json | undefined {
     if (!this.#bugs.has('dirty-reads')) return undefined;
     for (const { transaction } of this.#running.values()) {
       const value = transaction.writtenTo(key);

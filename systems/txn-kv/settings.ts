@@ -2,8 +2,8 @@
 import type { OptionSpec, OptionValues } from '../contract.ts';
 import { options as raftOptions } from '../raft-kv/settings.ts';
 
-const ISOLATIONS = ['serializable', 'snapshot-isolation', 'read-committed'] as const;
-export type Isolation = (typeof ISOLATIONS)[number];
+const ISOLATION_LEVELS = ['serializable', 'snapshot-isolation', 'read-committed'] as const;
+export type Isolation = (typeof ISOLATION_LEVELS)[number];
 
 /** Omits the `members` option, because this system has fixed membership. */
 const { members: _, ...ofRaft } = raftOptions;
@@ -13,7 +13,7 @@ export const options = {
     about: 'Isolation level.',
     kind: 'choice',
     default: 'serializable',
-    values: ISOLATIONS,
+    values: ISOLATION_LEVELS,
   },
   statementTime: {
     about: 'Delay between two steps of a transaction, which simulates an interactive client.',
@@ -40,7 +40,7 @@ export interface TxnSettings {
 
 export function txnSettingsFrom({ isolation, statementTime, tries }: OptionValues): TxnSettings {
   return {
-    isolation: ISOLATIONS.find((one) => one === isolation) ?? options.isolation.default,
+    isolation: ISOLATION_LEVELS.find((one) => one === isolation) ?? options.isolation.default,
     statementTime: typeof statementTime === 'number' ? statementTime : options.statementTime.default,
     tries: typeof tries === 'number' ? tries : options.tries.default,
   };

@@ -10,7 +10,7 @@ import type { Machine } from '../raft-kv/replicated.ts';
 import type { Bugs } from './bugs.ts';
 import type { Command } from './commands.ts';
 import type { MarkingEnv } from './marks.ts';
-import { written, type Step } from './steps.ts';
+import { valueAfterWrite, type Step } from './steps.ts';
 import { Store, type Row } from './store.ts';
 
 /** Snapshot format. */
@@ -79,7 +79,7 @@ export class TxnMachine implements Machine {
     for (const step of steps) {
       const [f, key] = step;
       if (key === until) return;
-      if (f !== 'r') this.store.write(key, index, written(step, this.store.newest(key).value));
+      if (f !== 'r') this.store.write(key, index, valueAfterWrite(step, this.store.newest(key).value));
     }
   }
 

@@ -22,7 +22,7 @@ export function readsOnly(steps: readonly Step[]): boolean {
 }
 
 /** Returns a key's value after a write step. Appending to a non-list value produces a list of both. */
-export function written([f, , value]: Step, held: Json): Json {
+export function valueAfterWrite([f, , value]: Step, held: Json): Json {
   if (f === 'w') return value;
   if (held === null) return [value];
   return isList(held) ? [...held, value] : [held, value];

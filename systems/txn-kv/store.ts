@@ -14,8 +14,8 @@ export interface Version {
 export type Row = readonly [key: string, position: number, value: Json];
 
 /** Number of log positions for which old versions stay readable. */
-const KEPT = 1000;
-const NOTHING: Version = { position: 0, value: null };
+const RETAINED_POSITIONS = 1000;
+const ABSENT_VERSION: Version = { position: 0, value: null };
 
 export class Store {
   /** Versions by key, oldest first. */
@@ -25,15 +25,15 @@ export class Store {
 
   /** The oldest log position at which the state can be read. */
   get oldest(): number {
-    return Math.max(this.#restored, this.#newest - KEPT);
+    return Math.max(this.#restored, this.#newest - RETAINED_POSITIONS);
   }
 
   newest(key: string): Version {
-    return this.#versions.get(key)?.at(-1) ?? NOTHING;
+    return this.#versions.get(key)?.at(-1) ?? ABSENT_VERSION;
   }
 
   asOf(key: string, position: number): Version {
-    return this.#versions.get(key)?.findLast((version) => version.position <= position) ?? NOTHING;
+    return this.#versions.get(key)?.findLast((version) => version.position <= position) ?? ABSENT_VERSION;
   }
 
   write(key: string, position: number, value: Json): void {

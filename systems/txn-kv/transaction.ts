@@ -13,7 +13,7 @@ import type { SessionId } from '../kit/sessions.ts';
 import type { Bugs } from './bugs.ts';
 import type { Command, Guard } from './commands.ts';
 import type { Isolation } from './settings.ts';
-import { written, type Step } from './steps.ts';
+import { valueAfterWrite, type Step } from './steps.ts';
 import type { Store, Version } from './store.ts';
 
 export interface TransactionRequest {
@@ -24,7 +24,7 @@ export interface TransactionRequest {
 }
 
 /** Returns another transaction's uncommitted write to a key. Used only by the seeded bug `dirty-reads`. */
-export type Uncommitted = (key: string) => Json | undefined;
+export type UncommittedReader = (key: string) => Json | undefined;
 
 export class Transaction {
   readonly #request: TransactionRequest;
@@ -34,7 +34,7 @@ export class Transaction {
   readonly #answered: Step[] = [];
   readonly #guards = new Map<string, number>();
   /** This transaction's own writes, by key. */
-  readonly #own = new Map<string, Json>();
+  readonly #ownWrites = new Map<string, Json>();
   #snapshot: number;
 
   constructor(
@@ -65,7 +65,7 @@ export class Transaction {
 
   /** Returns this transaction's uncommitted value for `key`, if any. */
   writtenTo(key: string): Json | undefined {
-    return this.#own.get(key);
+    return this.#ownWrites.get(key);
   }
 
   /** Switches to a different snapshot. Used only by a seeded bug. */
@@ -77,11 +77,11 @@ export class Transaction {
    * Executes the next step and returns whether it read one of this transaction's own writes. `before` holds the results
    * of an earlier attempt, and is set only by a seeded bug.
    */
-  step(uncommitted: Uncommitted, before: readonly Step[] | undefined): boolean {
+  step(uncommitted: UncommittedReader, before: readonly Step[] | undefined): boolean {
     const step = this.#request.steps[this.#answered.length]!;
     const [f, key] = step;
-    const own = this.#own.get(key);
-    const seen = this.#seen(key);
+    const own = this.#ownWrites.get(key);
+    const seen = this.#visibleVersion(key);
     if (f === 'r') {
       const value = before?.[this.#answered.length]?.[2] ?? own ?? uncommitted(key) ?? seen.value;
       this.#answered.push([f, key, value]);
@@ -89,7 +89,7 @@ export class Transaction {
       return own !== undefined;
     }
     this.#guard(key, seen);
-    this.#own.set(key, written(step, own ?? seen.value));
+    this.#ownWrites.set(key, valueAfterWrite(step, own ?? seen.value));
     this.#answered.push(step);
     return false;
   }
@@ -103,7 +103,7 @@ export class Transaction {
     return ['txn', session, seq, isLast ? 1 : 0, guards, this.#answered];
   }
 
-  #seen(key: string): Version {
+  #visibleVersion(key: string): Version {
     const moves = this.#isolation === 'read-committed' || this.#bugs.has('snapshot-moves');
     return moves ? this.#store.newest(key) : this.#store.asOf(key, this.#snapshot);
   }

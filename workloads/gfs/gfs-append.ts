@@ -5,19 +5,19 @@
  * The model is a log that contains each record exactly once, in file order, as strong mode guarantees. The
  * `record-append` checker verifies the offsets.
  */
-import { extended } from '../../history/extended.ts';
+import { extendObject } from '../../history/extended.ts';
 import { isList } from '../../history/json.ts';
 import { recordLog } from './record-log-model.ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';
-import { filled, tokenOf } from './gfs-bytes.ts';
+import { repeatToLength, tokenOf } from './gfs-bytes.ts';
 import { KeyedGenerator, type Vocabulary } from '../keyed.ts';
 import type { Workload } from '../types.ts';
 
 /** The minimum record length in bytes. Lengths vary so that records reach chunk boundaries in many ways. */
-const SHORTEST = 12;
-const LENGTHS = 37;
-/** Coprime with `LENGTHS`, so that consecutive records differ in length and every length occurs. */
-const STRIDE = 11;
+const MIN_RECORD_BYTES = 12;
+const DISTINCT_LENGTHS = 37;
+/** Coprime with `DISTINCT_LENGTHS`, so that consecutive records differ in length and every length occurs. */
+const LENGTH_STRIDE = 11;
 
 const vocabulary: Vocabulary = {
   kinds: { append: 'write', records: 'read' },
@@ -42,7 +42,7 @@ function toClient({ f, key = '', value }: Invocation): Invocation {
   const path = `/${key}`;
   if (f === 'append') {
     const token = String(value);
-    return { f, key: path, value: { data: filled(key, token, lengthOf(token)), create: true } };
+    return { f, key: path, value: { data: repeatToLength(key, token, lengthOf(token)), create: true } };
   }
   if (f !== 'records') throw new RangeError(`this workload has no function ${f}`);
   return { f, key: path, value: { create: true } };
@@ -51,9 +51,9 @@ function toClient({ f, key = '', value }: Invocation): Invocation {
 function fromClient({ f, key = '' }: Invocation, completion: Completion): Completion {
   const { value, ...rest } = completion;
   if (completion.type !== 'ok') return rest;
-  if (f === 'append') return extended(rest, { value: value ?? null });
-  if (!isList(value)) return extended(rest, { value: [[-1, { torn: value ?? null }]] });
-  return extended(rest, { value: value.map((record) => recordOf(key, record)) });
+  if (f === 'append') return extendObject(rest, { value: value ?? null });
+  if (!isList(value)) return extendObject(rest, { value: [[-1, { torn: value ?? null }]] });
+  return extendObject(rest, { value: value.map((record) => recordOf(key, record)) });
 }
 
 function recordOf(key: string, record: Json): Json {
@@ -63,5 +63,5 @@ function recordOf(key: string, record: Json): Json {
 }
 
 function lengthOf(token: string): number {
-  return SHORTEST + ((Number(token) * STRIDE) % LENGTHS);
+  return MIN_RECORD_BYTES + ((Number(token) * LENGTH_STRIDE) % DISTINCT_LENGTHS);
 }

@@ -8,19 +8,19 @@
 import type { Json } from '../../systems/contract.ts';
 
 /** Returns the key and token repeated to fill `length` bytes, one byte per character. */
-export function filled(key: string, token: string, length: number): string {
+export function repeatToLength(key: string, token: string, length: number): string {
   const unit = `${key}=${token};`;
   return unit.repeat(Math.ceil(length / unit.length)).slice(0, length);
 }
 
 /**
- * Decodes the token from the output of `filled`, or returns `{ torn }`. The `length` callback returns the expected
+ * Decodes the token from the output of `repeatToLength`, or returns `{ torn }`. The `length` callback returns the expected
  * length for a token, because records vary in length.
  */
 export function tokenOf(key: string, bytes: Json, length: (token: string) => number): Json {
   if (typeof bytes !== 'string') return { torn: bytes };
   const token = /^[^=]*=(\d+);/.exec(bytes)?.[1];
-  return token !== undefined && filled(key, token, length(token)) === bytes ? token : { torn: bytes };
+  return token !== undefined && repeatToLength(key, token, length(token)) === bytes ? token : { torn: bytes };
 }
 
 export function isEmpty(bytes: string): boolean {

@@ -6,19 +6,19 @@
  * Most reads are wide: they extend a random distance on both sides of the region, possibly across chunk boundaries, and
  * the region is extracted from the result. This detects clients that reassemble a split read incorrectly.
  */
-import { extended } from '../../history/extended.ts';
+import { extendObject } from '../../history/extended.ts';
 import { register } from 'porcupine-ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';
-import { filled, isEmpty, tokenOf } from './gfs-bytes.ts';
+import { repeatToLength, isEmpty, tokenOf } from './gfs-bytes.ts';
 import { KeyedGenerator, type Vocabulary } from '../keyed.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 
 /** The region size in bytes. */
-const REGION = 64;
+const REGION_BYTES = 64;
 /** The number of regions per file. */
-const REGIONS = 8;
+const REGIONS_PER_FILE = 8;
 /** On average, one in this many reads covers only its region. */
-const NARROW = 3;
+const NARROW_READ_ODDS = 3;
 
 const vocabulary: Vocabulary = {
   kinds: { read: 'read', write: 'write' },
@@ -54,9 +54,11 @@ class RegionGenerator implements Generator {
   next(): Invocation {
     const invocation = this.#regions.next();
     // Draw the random numbers for writes too, so that choosing a read or a write does not change later operations.
-    const [chance, before, after] = [NARROW, 3 * REGION, 3 * REGION].map((bound) => this.#random.int(bound));
+    const [chance, before, after] = [NARROW_READ_ODDS, 3 * REGION_BYTES, 3 * REGION_BYTES].map((bound) =>
+      this.#random.int(bound),
+    );
     if (invocation.f !== 'read' || chance === 0) return invocation;
-    return extended(invocation, { value: { before: before!, after: after! } });
+    return extendObject(invocation, { value: { before: before!, after: after! } });
   }
 
   completed(invocation: Invocation, completion: Completion): void {
@@ -71,36 +73,43 @@ class RegionGenerator implements Generator {
 function toClient({ f, key = '', value }: Invocation): Invocation {
   const { path, offset } = placeOf(key);
   if (f === 'write') {
-    return { f, key: path, value: { offset, data: filled(key, String(value), REGION), create: true } };
+    return {
+      f,
+      key: path,
+      value: { offset, data: repeatToLength(key, String(value), REGION_BYTES), create: true },
+    };
   }
   if (f !== 'read') throw new RangeError(`this workload has no function ${f}`);
-  const { from, before, after } = span(offset, value);
-  return { f, key: path, value: { offset: from, length: before + REGION + after, create: true } };
+  const { from, before, after } = readRange(offset, value);
+  return { f, key: path, value: { offset: from, length: before + REGION_BYTES + after, create: true } };
 }
 
 function fromClient({ f, key = '', value }: Invocation, completion: Completion): Completion {
-  if (f !== 'read' || completion.type !== 'ok') return without(completion);
-  const { before } = span(placeOf(key).offset, value);
+  if (f !== 'read' || completion.type !== 'ok') return withoutValue(completion);
+  const { before } = readRange(placeOf(key).offset, value);
   const bytes = completion.value;
-  if (typeof bytes !== 'string') return extended(completion, { value: { torn: bytes ?? null } });
-  const region = bytes.slice(before, before + REGION);
+  if (typeof bytes !== 'string') return extendObject(completion, { value: { torn: bytes ?? null } });
+  const region = bytes.slice(before, before + REGION_BYTES);
   // A hole or a read past the end of the file means the region is unwritten. Files end on a region boundary.
-  const isUnwritten = isEmpty(region) && (region.length === REGION || region.length === 0);
-  return extended(completion, { value: isUnwritten ? null : tokenOf(key, region, () => REGION) });
+  const isUnwritten = isEmpty(region) && (region.length === REGION_BYTES || region.length === 0);
+  return extendObject(completion, { value: isUnwritten ? null : tokenOf(key, region, () => REGION_BYTES) });
 }
 
 /** Removes the completion's value, which matters only for reads. */
-function without({ value: _, ...completion }: Completion): Completion {
+function withoutValue({ value: _, ...completion }: Completion): Completion {
   return completion;
 }
 
 function placeOf(key: string): { readonly path: string; readonly offset: number } {
   const number = Number(key.slice(1)) - 1;
-  return { path: `/f${Math.floor(number / REGIONS)}`, offset: REGION * (number % REGIONS) };
+  return {
+    path: `/f${Math.floor(number / REGIONS_PER_FILE)}`,
+    offset: REGION_BYTES * (number % REGIONS_PER_FILE),
+  };
 }
 
 /** Returns the start and margins of a read, clamped to the start of the file. */
-function span(offset: number, value: Json | undefined): Margins & { readonly from: number } {
+function readRange(offset: number, value: Json | undefined): Margins & { readonly from: number } {
   const margin = (name: keyof Margins): number => {
     const given =
       typeof value === 'object' && value !== null && name in value ? Number(Object(value)[name]) : 0;

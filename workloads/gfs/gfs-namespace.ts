@@ -3,7 +3,7 @@
  * object, so operations have no key. Rejections are recorded as results, because they are observations: a rejected
  * `create` shows that the file exists.
  */
-import { extended } from '../../history/extended.ts';
+import { extendObject } from '../../history/extended.ts';
 import { isList } from '../../history/json.ts';
 import { DONE, EXISTS, namespace, NO_SUCH_FILE } from './namespace-model.ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';
@@ -63,10 +63,12 @@ function toClient({ f, value }: Invocation): Invocation {
 function fromClient({ f }: Invocation, completion: Completion): Completion {
   const { value: answer, error, ...rest } = completion;
   if (completion.type === 'fail' && (error === EXISTS || error === NO_SUCH_FILE)) {
-    return extended(rest, { type: 'ok' as const, value: error });
+    return extendObject(rest, { type: 'ok' as const, value: error });
   }
   if (completion.type !== 'ok') return { ...rest, ...(error !== undefined && { error }) };
-  return extended(rest, { value: f === 'stat' ? isFound(answer) : f === 'list' ? (answer ?? null) : DONE });
+  return extendObject(rest, {
+    value: f === 'stat' ? isFound(answer) : f === 'list' ? (answer ?? null) : DONE,
+  });
 }
 
 function isFound(answer: Json | undefined): boolean {

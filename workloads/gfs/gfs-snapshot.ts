@@ -3,16 +3,16 @@
  * content at some instant during the snapshot operation, regardless of later writes. A file and its snapshots form one
  * object.
  */
-import { extended } from '../../history/extended.ts';
+import { extendObject } from '../../history/extended.ts';
 import { DONE, EXISTS, NO_SUCH_FILE } from './namespace-model.ts';
 import { snapshots } from './snapshot-model.ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';
-import { filled, isEmpty, tokenOf } from './gfs-bytes.ts';
+import { repeatToLength, isEmpty, tokenOf } from './gfs-bytes.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 import { Weights } from '../weights.ts';
 
 /** The write size in bytes, less than the minimum chunk size. */
-const SIZE = 64;
+const WRITE_BYTES = 64;
 const FUNCTIONS = { write: 4, read: 3, snapshot: 1, 'read-snapshot': 2 };
 
 export const gfsSnapshot: Workload = {
@@ -50,7 +50,7 @@ class SnapshotGenerator implements Generator {
   next(): Invocation {
     const f = this.#weights.draw(this.#random);
     const file = this.#files[this.#random.int(this.#files.length)]!;
-    const back = this.#random.int(RECENT);
+    const back = this.#random.int(RECENT_SNAPSHOTS);
     const { key } = file;
     if (f === 'write') return { f, key, value: String(++file.written) };
     if (f === 'snapshot') return { f, key, value: ++file.taken };
@@ -65,15 +65,19 @@ class SnapshotGenerator implements Generator {
 }
 
 /** Reads choose among this many of the most recent snapshots. */
-const RECENT = 8;
+const RECENT_SNAPSHOTS = 8;
 
 function toClient({ f, key = '', value }: Invocation): Invocation {
   const path = `/${key}`;
   const snapshot = `${path}.${String(value)}`;
-  const all = { offset: 0, length: SIZE };
+  const all = { offset: 0, length: WRITE_BYTES };
   switch (f) {
     case 'write':
-      return { f, key: path, value: { offset: 0, data: filled(key, String(value), SIZE), create: true } };
+      return {
+        f,
+        key: path,
+        value: { offset: 0, data: repeatToLength(key, String(value), WRITE_BYTES), create: true },
+      };
     case 'read':
       return { f, key: path, value: all };
     case 'snapshot':
@@ -88,15 +92,15 @@ function toClient({ f, key = '', value }: Invocation): Invocation {
 function fromClient({ f, key = '' }: Invocation, completion: Completion): Completion {
   const { value: answer, error, ...rest } = completion;
   if (completion.type === 'fail' && f !== 'write' && (error === EXISTS || error === NO_SUCH_FILE)) {
-    return extended(rest, { type: 'ok' as const, value: f === 'read' ? null : error });
+    return extendObject(rest, { type: 'ok' as const, value: f === 'read' ? null : error });
   }
   if (completion.type !== 'ok') return { ...rest, ...(error !== undefined && { error }) };
   if (f === 'write') return rest;
-  return extended(rest, { value: f === 'snapshot' ? DONE : contentOf(key, answer ?? null) });
+  return extendObject(rest, { value: f === 'snapshot' ? DONE : contentOf(key, answer ?? null) });
 }
 
 function contentOf(key: string, answer: Json): Json {
   return answer === '' || (typeof answer === 'string' && isEmpty(answer))
     ? null
-    : tokenOf(key, answer, () => SIZE);
+    : tokenOf(key, answer, () => WRITE_BYTES);
 }

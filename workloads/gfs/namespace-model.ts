@@ -36,12 +36,14 @@ export function namespace(): Model<NamespaceState, NamespaceInput, Answer> {
         case 'create':
           return change(said, has(state, value) ? [EXISTS] : [], state, () => withPath(state, value));
         case 'delete':
-          return change(said, has(state, value) ? [] : [NO_SUCH_FILE], state, () => without(state, value));
+          return change(said, has(state, value) ? [] : [NO_SUCH_FILE], state, () =>
+            withoutPath(state, value),
+          );
         case 'rename':
         case 'snapshot': {
           const [from, to] = pair(value);
           const refusals = [...(has(state, from) ? [] : [NO_SUCH_FILE]), ...(has(state, to) ? [EXISTS] : [])];
-          const source = f === 'rename' ? without(state, from) : state;
+          const source = f === 'rename' ? withoutPath(state, from) : state;
           return change(said, refusals, state, () => withPath(source, to));
         }
         case 'stat':
@@ -55,7 +57,7 @@ export function namespace(): Model<NamespaceState, NamespaceInput, Answer> {
     hash: (state) => state,
     pure: ({ f }) => f === 'stat' || f === 'list',
     describeOperation: ({ f, value }, output) =>
-      [f, ...(value === undefined ? [] : [value].flat().map(String)), '→', said(output)].join(' '),
+      [f, ...(value === undefined ? [] : [value].flat().map(String)), '→', describeOutput(output)].join(' '),
     describeState: (state) => (state === '' ? 'no files' : state.replaceAll('\n', ' ')),
   };
 }
@@ -86,7 +88,7 @@ function withPath(state: NamespaceState, path: Value): NamespaceState {
   return [...paths(state), String(path)].sort().join('\n');
 }
 
-function without(state: NamespaceState, path: Value): NamespaceState {
+function withoutPath(state: NamespaceState, path: Value): NamespaceState {
   return paths(state)
     .filter((other) => other !== path)
     .join('\n');
@@ -96,7 +98,7 @@ function pair(value: Value): readonly [Value, Value] {
   return isList(value) ? [value[0] ?? null, value[1] ?? null] : [null, null];
 }
 
-function said(output: Answer | undefined): string {
+function describeOutput(output: Answer | undefined): string {
   const value = output?.value;
   if (value === undefined) return '?';
   return isList(value) ? `[${value.join(' ')}]` : String(value);

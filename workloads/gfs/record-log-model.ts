@@ -52,7 +52,7 @@ function recordOf(entry: Value): Value {
 }
 
 /** The number of trailing records shown in the description of a read. Earlier records do not change. */
-const SHOWN = 4;
+const SHOWN_RECORDS = 4;
 
 function describeStep(
   f: string,
@@ -68,7 +68,7 @@ function describeStep(
   }
   if (output === undefined) return `${asked.join(' ')} → ?`;
   const records = isList(output.value) ? output.value.map(recordOf) : [];
-  const last = records.slice(-SHOWN).map((record) => JSON.stringify(record));
-  const text = [...(records.length > SHOWN ? ['…'] : []), ...last].join(', ');
+  const last = records.slice(-SHOWN_RECORDS).map((record) => JSON.stringify(record));
+  const text = [...(records.length > SHOWN_RECORDS ? ['…'] : []), ...last].join(', ');
   return `${asked.join(' ')} → [${text}] (${records.length})`;
 }

@@ -3,7 +3,7 @@ import type { Workload } from '../types.ts';
 import { wording } from './wording.ts';
 
 /** The number of distinct payloads. */
-const TEXTS = 128;
+const DISTINCT_PAYLOADS = 128;
 
 export const echo: Workload = {
   name: 'echo',
@@ -14,7 +14,7 @@ export const echo: Workload = {
   ...wording({ echo: 'echo' }),
   generator: (_, random) => ({
     takesTurns: true,
-    next: () => ({ f: 'echo', value: `Please echo ${random.int(TEXTS)}` }),
+    next: () => ({ f: 'echo', value: `Please echo ${random.int(DISTINCT_PAYLOADS)}` }),
     final: () => [{ f: 'echo', value: 'Please echo the end' }],
   }),
 };

@@ -3,11 +3,11 @@ import type { Invocation, Json } from '../../systems/contract.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 import { wording } from './wording.ts';
 
-const MOST_STEPS = 4;
+const MAX_STEPS = 4;
 /** The default number of writes before a key is replaced, which keeps reads short. */
-const FULL = 16;
+const DEFAULT_WRITES_PER_KEY = 16;
 
-const SHARED = {
+const SHARED_FIELDS = {
   functions: { txn: 1 },
   defaultKeys: 5,
   checks: ['transactions', 'answers'],
@@ -15,14 +15,14 @@ const SHARED = {
 } as const;
 
 export const txnListAppend: Workload = {
-  ...SHARED,
+  ...SHARED_FIELDS,
   name: 'txn-list-append',
   about: 'Maelstrom: transactions that append to and read lists, checked at the level in `isolation`',
   generator: (options, random) => new TransactionGenerator('append', options, random),
 };
 
 export const txnRwRegister: Workload = {
-  ...SHARED,
+  ...SHARED_FIELDS,
   name: 'txn-rw-register',
   about: 'Maelstrom: transactions that write and read registers, checked at the level in `isolation`',
   generator: (options, random) => new TransactionGenerator('w', options, random),
@@ -35,12 +35,12 @@ class TransactionGenerator implements Generator {
   /** The active keys and their write counts. */
   readonly #hot: { key: number; written: number }[];
   #keys: number;
-  readonly #most: number;
+  readonly #maxSteps: number;
   readonly #full: number;
 
   constructor(write: 'append' | 'w', options: WorkloadOptions, random: Random) {
-    const { keys, txnLength = MOST_STEPS, writesPerKey = FULL } = options;
-    this.#most = txnLength;
+    const { keys, txnLength = MAX_STEPS, writesPerKey = DEFAULT_WRITES_PER_KEY } = options;
+    this.#maxSteps = txnLength;
     this.#full = writesPerKey;
     this.#write = write;
     this.#random = random;
@@ -49,7 +49,7 @@ class TransactionGenerator implements Generator {
   }
 
   next(): Invocation {
-    const steps = Array.from({ length: 1 + this.#random.int(this.#most) }, () => this.#step());
+    const steps = Array.from({ length: 1 + this.#random.int(this.#maxSteps) }, () => this.#step());
     return { f: 'txn', value: steps };
   }
 

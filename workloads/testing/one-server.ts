@@ -24,7 +24,7 @@ const BUGS = {
 };
 
 /** The delay in ms before a bug's deferred effect. */
-const LATE = 5;
+const BUG_DELAY_MS = 5;
 
 class Server implements Node {
   readonly #env: Env;
@@ -52,7 +52,7 @@ class Server implements Node {
   }
 
   onRequest(request: RequestId, body: Message): void {
-    this.#env.reply(request, this.#answer(body as unknown as Asked) as unknown as Json);
+    this.#env.reply(request, this.#answer(body as unknown as TypedInvocation) as unknown as Json);
   }
 
   status(): NodeStatus {
@@ -60,7 +60,7 @@ class Server implements Node {
     return { role, term: 1, leader: 'n1', logEnd: 0, commit: 0, applied: 0 };
   }
 
-  #answer({ object, f, key = '', value }: Asked): Completion {
+  #answer({ object, f, key = '', value }: TypedInvocation): Completion {
     const ok = (answer?: Json): Completion => ({
       type: 'ok',
       ...(answer !== undefined && { value: answer }),
@@ -101,7 +101,7 @@ class Server implements Node {
       case 'bank transfer': {
         const { from, to, amount } = value as { from: string; to: string; amount: number };
         this.#change(from, -amount);
-        if (this.#bugs.includes('half-transfers')) this.#after(() => this.#change(to, amount));
+        if (this.#bugs.includes('half-transfers')) this.#runLater(() => this.#change(to, amount));
         else this.#change(to, amount);
         return ok();
       }
@@ -132,19 +132,19 @@ class Server implements Node {
   }
 
   #mayForget(undo: () => void): void {
-    if (++this.#writes % 10 === 0 && this.#bugs.includes('forgets')) this.#after(undo);
+    if (++this.#writes % 10 === 0 && this.#bugs.includes('forgets')) this.#runLater(undo);
   }
 
-  #after(run: () => void): void {
-    this.#later.set(this.#env.setTimer(LATE), run);
+  #runLater(run: () => void): void {
+    this.#later.set(this.#env.setTimer(BUG_DELAY_MS), run);
   }
 }
 
-interface Asked extends Invocation {
+interface TypedInvocation extends Invocation {
   readonly object: string;
 }
 
-class Asking implements Client {
+class OneServerClient implements Client {
   readonly #env: ClientEnv;
   readonly #object: string;
   readonly #anyNode: boolean;
@@ -201,5 +201,5 @@ export const system: System = {
   },
   createNode: (env, { bugs }) => new Server(env, bugs),
   createClient: (env, { bugs, options }) =>
-    new Asking(env, String(options['object']), bugs.includes('answers-for-itself')),
+    new OneServerClient(env, String(options['object']), bugs.includes('answers-for-itself')),
 };

@@ -2,26 +2,30 @@
 import { formatProblems, loadCatalogue, type Catalogue, type Plan } from '../../harness/plan/index.ts';
 import { resolvePlan } from '../../harness/plan/resolve.ts';
 
-export interface World {
+export interface TestCatalogue {
   readonly catalogue: Catalogue;
   /** The path of the system's module. */
   readonly path: string;
 }
 
-export interface Wanted {
+export interface PlanOptions {
   readonly seed: number;
   readonly bug?: string;
   /** Additional YAML lines for the plan. */
   readonly more?: string;
 }
 
-export async function catalogueOf(path: string): Promise<World> {
+export async function catalogueOf(path: string): Promise<TestCatalogue> {
   const text = `system: { name: ${path} }`;
   return { path, catalogue: await loadCatalogue([{ file: 'p.yaml', text }]) };
 }
 
 /** Returns a plan that tests the given object type with the workload of the same name. */
-export function planOf({ path, catalogue }: World, object: string, { seed, bug, more = '' }: Wanted): Plan {
+export function planOf(
+  { path, catalogue }: TestCatalogue,
+  object: string,
+  { seed, bug, more = '' }: PlanOptions,
+): Plan {
   const bugs = bug === undefined ? '' : bug;
   const text = `
 system: { name: ${path}, options: { object: ${object} }, bugs: [${bugs}] }

@@ -4,17 +4,23 @@
  */
 import type { Broken } from '../../../systems/contract.ts';
 import { FirstReports } from '../../../systems/kit/first-reports.ts';
-import { cited, contradiction, type Cited, type Observation, type Rule } from './observation.ts';
+import {
+  citeObservation,
+  contradiction,
+  type CitedObservation,
+  type Observation,
+  type Rule,
+} from './observation.ts';
 
 interface Entry {
   readonly index: number;
   readonly term: number;
-  readonly claim: Cited;
+  readonly claim: CitedObservation;
 }
 
 export class CommittedEntries implements Rule {
   readonly about = 'no two nodes commit different entries at the same index';
-  readonly #hashes = new FirstReports<number, Cited>();
+  readonly #hashes = new FirstReports<number, CitedObservation>();
   /** The first and the last entry of each term that are known to be committed, in the order of the terms. */
   readonly #terms: { first: Entry; last: Entry }[] = [];
   #isIdentified = false;
@@ -22,7 +28,7 @@ export class CommittedEntries implements Rule {
   observe(observation: Observation): Broken | undefined {
     const { commit, commitTerm, commitHash } = observation.status;
     if (commit === undefined || commit <= 0) return undefined;
-    const claim = cited(observation, { commit, commitTerm, commitHash });
+    const claim = citeObservation(observation, { commit, commitTerm, commitHash });
     // Libraries report term 0 for an entry that they have compacted.
     const hasTerm = commitTerm !== undefined && commitTerm > 0;
     this.#isIdentified ||= hasTerm || commitHash !== undefined;
@@ -36,7 +42,7 @@ export class CommittedEntries implements Rule {
     return this.#isIdentified ? undefined : 'no status had a `commit` with a `commitTerm` or `commitHash`';
   }
 
-  #checkHash(index: number, claim: Cited): Broken | undefined {
+  #checkHash(index: number, claim: CitedObservation): Broken | undefined {
     const first = this.#hashes.say(index, claim.node, claim)?.value;
     if (first === undefined || first.fields['commitHash'] === claim.fields['commitHash']) return undefined;
     const who = first.node === claim.node ? `${claim.node} has` : `${first.node} and ${claim.node} have`;

@@ -3,7 +3,14 @@ import type { Broken } from '../../../systems/contract.ts';
 import { FirstReports } from '../../../systems/kit/first-reports.ts';
 import { CommittedEntries } from './committed-entries.ts';
 import { Leaderships } from './leaderships.ts';
-import { cited, contradiction, sourceOf, type Cited, type Observation, type Rule } from './observation.ts';
+import {
+  citeObservation,
+  contradiction,
+  sourceOf,
+  type CitedObservation,
+  type Observation,
+  type Rule,
+} from './observation.ts';
 
 /** A node in a pre-vote may report the term that it asks for, and then return to its own. */
 const PRE_VOTE = /pre.?(vote|candidate)/i;
@@ -11,7 +18,7 @@ const PRE_VOTE = /pre.?(vote|candidate)/i;
 class OneLeaderATerm implements Rule {
   readonly about = 'each term has at most one leader';
   readonly #leaderships: Leaderships;
-  readonly #leaders = new FirstReports<number, Cited>();
+  readonly #leaders = new FirstReports<number, CitedObservation>();
   #hasLeader = false;
 
   constructor(leaderRole: string) {
@@ -22,7 +29,7 @@ class OneLeaderATerm implements Rule {
     const term = this.#leaderships.termLed(observation);
     if (term === undefined) return undefined;
     this.#hasLeader = true;
-    const claim = cited(observation, { role: observation.status.role, term });
+    const claim = citeObservation(observation, { role: observation.status.role, term });
     const first = this.#leaders.say(term, claim.node, claim);
     if (first === undefined || first.node === claim.node) return undefined;
     return contradiction(`${first.node} and ${claim.node} both led term ${term}`, first.value, claim);
@@ -55,8 +62,8 @@ class NeverDecreasesUntilRestart implements Rule {
     const last = this.#last.get(sourceOf(observation));
     this.#last.set(sourceOf(observation), observation);
     if (last?.incarnation !== incarnation || last.status[field]! <= value) return undefined;
-    const shown = (one: Observation): Cited =>
-      cited(one, { role: one.status.role, term: one.status.term, [field]: one.status[field] });
+    const shown = (one: Observation): CitedObservation =>
+      citeObservation(one, { role: one.status.role, term: one.status.term, [field]: one.status[field] });
     const what = `the ${this.#noun} of ${node} fell from ${last.status[field]} to ${value} without a restart`;
     return contradiction(what, shown(last), shown(observation));
   }
@@ -72,7 +79,7 @@ class TermNeverDecreases extends NeverDecreasesUntilRestart {
     'a node’s term does not decrease while the node runs, and after a restart it leads no term older than one that it led';
   readonly #leaderships: Leaderships;
   readonly #nodes = new Set<string>();
-  readonly #led = new Map<string, { readonly term: number; readonly claim: Cited }>();
+  readonly #led = new Map<string, { readonly term: number; readonly claim: CitedObservation }>();
 
   constructor(leaderRole: string) {
     super('term', 'term');
@@ -87,7 +94,7 @@ class TermNeverDecreases extends NeverDecreasesUntilRestart {
   #olderLeadership(observation: Observation): Broken | undefined {
     const term = this.#leaderships.termLed(observation);
     if (term === undefined) return undefined;
-    const claim = cited(observation, { role: observation.status.role, term });
+    const claim = citeObservation(observation, { role: observation.status.role, term });
     const last = this.#led.get(sourceOf(observation));
     this.#led.set(sourceOf(observation), { term, claim });
     // A single node needs no votes, so it may lead before it has synced the term.

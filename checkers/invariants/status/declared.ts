@@ -4,11 +4,11 @@ import type { Json } from '../../../history/op.ts';
 import type { Broken } from '../../../systems/contract.ts';
 import { FirstReports } from '../../../systems/kit/first-reports.ts';
 import {
-  cited,
+  citeObservation,
   contradiction,
   numberOf,
   sourceOf,
-  type Cited,
+  type CitedObservation,
   type Observation,
   type Rule,
 } from './observation.ts';
@@ -67,7 +67,7 @@ abstract class FieldRule implements Rule {
     return this.compare(
       value,
       key && ` for ${key}`,
-      cited(observation, Object.fromEntries(shown)),
+      citeObservation(observation, Object.fromEntries(shown)),
       observation,
     );
   }
@@ -91,7 +91,7 @@ abstract class FieldRule implements Rule {
   protected abstract compare(
     value: Json,
     within: string,
-    claim: Cited,
+    claim: CitedObservation,
     observation: Observation,
   ): Broken | undefined;
 }
@@ -106,7 +106,7 @@ function numbersIn(value: Json, path = ''): readonly (readonly [string, number])
 
 export class NeverDecreases extends FieldRule {
   readonly #isDurable: boolean;
-  readonly #last = new Map<string, { readonly number: number; readonly claim: Cited }>();
+  readonly #last = new Map<string, { readonly number: number; readonly claim: CitedObservation }>();
 
   /** A durable field is also compared across restarts. */
   constructor(field: string, scope: Scope, isDurable: boolean) {
@@ -126,7 +126,12 @@ export class NeverDecreases extends FieldRule {
     return `a number in \`${this.field}\``;
   }
 
-  protected compare(value: Json, within: string, claim: Cited, observation: Observation): Broken | undefined {
+  protected compare(
+    value: Json,
+    within: string,
+    claim: CitedObservation,
+    observation: Observation,
+  ): Broken | undefined {
     for (const [path, number] of numbersIn(value)) {
       const key = `${sourceOf(observation)}${within} ${path}`;
       const last = this.#last.get(key);
@@ -141,13 +146,13 @@ export class NeverDecreases extends FieldRule {
 }
 
 export class Unique extends FieldRule {
-  readonly #owners = new FirstReports<string, Cited>();
+  readonly #owners = new FirstReports<string, CitedObservation>();
 
   constructor(field: string, scope: Scope) {
     super(field, scope, `no two nodes report the same \`${field}\``);
   }
 
-  protected compare(value: Json, within: string, claim: Cited): Broken | undefined {
+  protected compare(value: Json, within: string, claim: CitedObservation): Broken | undefined {
     const reported = `${this.field} ${textOf(value)}${within}`;
     const first = this.#owners.say(reported, claim.node, claim);
     if (first === undefined || first.node === claim.node) return undefined;
@@ -156,7 +161,7 @@ export class Unique extends FieldRule {
 }
 
 export class Equal extends FieldRule {
-  readonly #values = new FirstReports<string, { readonly text: string; readonly claim: Cited }>();
+  readonly #values = new FirstReports<string, { readonly text: string; readonly claim: CitedObservation }>();
 
   constructor(field: string, scope: Scope) {
     super(field, scope, `all nodes report the same \`${field}\``);
@@ -166,7 +171,7 @@ export class Equal extends FieldRule {
     return this.#values.compared;
   }
 
-  protected compare(value: Json, within: string, claim: Cited): Broken | undefined {
+  protected compare(value: Json, within: string, claim: CitedObservation): Broken | undefined {
     const text = textOf(value);
     const first = this.#values.say(within, claim.node, { text, claim });
     if (first === undefined || first.value.text === text) return undefined;

@@ -2,7 +2,7 @@
 import { isObject } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import type { Broken } from '../../../systems/contract.ts';
-import { cited, contradiction, sourceOf, type Observation, type Rule } from './observation.ts';
+import { citeObservation, contradiction, sourceOf, type Observation, type Rule } from './observation.ts';
 
 type Fields = { readonly [name: string]: Json };
 
@@ -34,7 +34,7 @@ export class FunctionRule implements Rule {
       );
     }
     const steps = previous === undefined ? [observation] : [previous, observation];
-    return contradiction(`on ${node}, ${what}`, ...steps.map((one) => cited(one, fieldsOf(one))));
+    return contradiction(`on ${node}, ${what}`, ...steps.map((one) => citeObservation(one, fieldsOf(one))));
   }
 }
 

@@ -19,7 +19,7 @@ export interface Rule extends Pick<Invariant, 'about' | 'compared'> {
 }
 
 /** An observation as the evidence of a violation cites it. */
-export type Cited = {
+export type CitedObservation = {
   readonly node: string;
   readonly time: number;
   readonly index: number;
@@ -39,10 +39,10 @@ export function sourceOf({ node, isPrinted }: Observation): string {
   return `${node} ${isPrinted === true}`;
 }
 
-export function cited(
+export function citeObservation(
   { node, time, index, incarnation, isPrinted = false }: Observation,
   fields: { readonly [name: string]: Json | undefined },
-): Cited {
+): CitedObservation {
   const present = Object.entries(fields).filter(([, value]) => value !== undefined);
   return {
     node,
@@ -50,11 +50,11 @@ export function cited(
     index,
     incarnation,
     isPrinted,
-    fields: Object.fromEntries(present) as Cited['fields'],
+    fields: Object.fromEntries(present) as CitedObservation['fields'],
   };
 }
 
-export function contradiction(what: string, ...observations: readonly Cited[]): Broken {
+export function contradiction(what: string, ...observations: readonly CitedObservation[]): Broken {
   return { what, nodes: [...new Set(observations.map(({ node }) => node))], evidence: { observations } };
 }
 

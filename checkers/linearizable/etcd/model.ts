@@ -12,7 +12,7 @@ import {
 } from '../../../history/etcd.ts';
 import { describeExchange } from './describe.ts';
 import {
-  committed,
+  nextSnapshot,
   EMPTY,
   rangeIn,
   sameSnapshots,
@@ -87,7 +87,7 @@ function step(state: State, request: EtcdRequest, response: EtcdResponse | undef
       const { lease } = request.value;
       const kept = snapshot.entries.filter((entry) => entry.lease !== lease);
       return answering({
-        snapshot: kept.length < snapshot.entries.length ? committed(snapshot, kept) : snapshot,
+        snapshot: kept.length < snapshot.entries.length ? nextSnapshot(snapshot, kept) : snapshot,
         compacted,
         leases: leases.filter((other) => other !== lease),
       });
@@ -124,7 +124,7 @@ function transaction(state: State, request: EtcdTransaction) {
       entries = withEntry(entries, { key, value, revision: snapshot.revision + 1, version, lease });
     return NO_RESULT;
   });
-  const next = entries === snapshot.entries ? state : { ...state, snapshot: committed(snapshot, entries) };
+  const next = entries === snapshot.entries ? state : { ...state, snapshot: nextSnapshot(snapshot, entries) };
   return { next, failed, results };
 }
 

@@ -15,7 +15,7 @@ export interface Snapshot {
 export const EMPTY: Snapshot = { revision: 1, entries: [], previous: undefined, hash: 0 };
 
 /** Returns the snapshot of the next revision. */
-export function committed(previous: Snapshot, entries: readonly StoredEntry[]): Snapshot {
+export function nextSnapshot(previous: Snapshot, entries: readonly StoredEntry[]): Snapshot {
   const revision = previous.revision + 1;
   let hash = previous.hash + 1;
   for (const entry of entries) {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { kv, register, type Model } from 'porcupine-ts';
 import { expect, test } from 'vitest';
-import { simulate, type Traffic } from '../../../bench/check/simulate.ts';
+import { simulate, type TrafficSettings } from '../../../bench/check/simulate.ts';
 import { withStaleRead } from '../../../bench/check/stale-read.ts';
 import type { Op } from '../../../history/op.ts';
 import { draws } from '../../../testing/same-draws.ts';
@@ -31,7 +31,7 @@ async function inSegments(history: readonly Op[], size: number, model = KV, ms =
   return { ...(details as unknown as LinearizableDetails), verdict, summary, passes };
 }
 
-const SOAK: Traffic = {
+const SOAK: TrafficSettings = {
   seed: 1,
   operations: 4000,
   clients: 10,
@@ -99,9 +99,9 @@ test(
       seed: fc.nat(),
       clients: fc.integer({ min: 1, max: 5 }),
       keys: fc.integer({ min: 1, max: 3 }),
-      values: fc.constantFrom<Traffic['values']>('unique', 3, 12),
+      values: fc.constantFrom<TrafficSettings['values']>('unique', 3, 12),
       unknown: fc.constantFrom(0, 0.02, 0.1),
-      weights: fc.constantFrom<Traffic['weights']>(
+      weights: fc.constantFrom<TrafficSettings['weights']>(
         SOAK.weights,
         { read: 2, write: 1, cas: 1 },
         { read: 1, cas: 2 },

@@ -31,7 +31,7 @@ export interface CheckedWindows {
   readonly operations: RecordedOperations;
 }
 
-interface Filling {
+interface OpenWindow {
   readonly window: Window;
   /** Index of the last op that belongs in the window. */
   readonly until: number;
@@ -49,7 +49,7 @@ export async function checkWindows(
   const share = Math.max(MIN_WINDOW, Math.floor(size / keys.length));
   const whole = new Set(keys.filter(({ operations }) => operations <= 2 * share).map(({ label }) => label));
   const windows = new Map<string, Window>();
-  const filling = new Map<string, Filling>();
+  const filling = new Map<string, OpenWindow>();
   for (const { label, failure } of keys) {
     const until = whole.has(label) ? Infinity : failure?.blocked?.return;
     if (until === undefined) continue;

@@ -6,7 +6,7 @@ import type { CheckOptions, ChosenAlgorithm, Model, UnknownReason } from 'porcup
 import type { Op } from '../../../history/op.ts';
 import { Pairing } from '../../pairing.ts';
 import { OperationReader, type NullReads, type Output } from '../operations.ts';
-import { Tail, type KeyModel, type Pending } from './tail.ts';
+import { Tail, type KeyModel, type TailOperation } from './tail.ts';
 
 export interface SegmentOptions extends Pick<CheckOptions, 'memory' | 'algorithm' | 'signal'> {
   /** Operations per segment. */
@@ -26,7 +26,7 @@ export interface KeyProgress {
   elapsed: number;
   algorithm: ChosenAlgorithm;
   /** Set if the linearization could not be extended; `blocked` is the operation that did not fit, if known. */
-  failure: { readonly blocked: Pending | undefined } | undefined;
+  failure: { readonly blocked: TailOperation | undefined } | undefined;
   /** Set if a search ran out of time or memory. */
   reason: UnknownReason | undefined;
 }
@@ -36,11 +36,11 @@ interface Key extends KeyProgress {
   hasChanged: boolean;
 }
 
-const UNCHECKED: ChosenAlgorithm = { name: 'zones', why: 'it is tried first' };
+const DEFAULT_ALGORITHM: ChosenAlgorithm = { name: 'zones', why: 'it is tried first' };
 const MAX_MARGIN = 32;
 const MIN_UNKNOWNS = 16;
 /** The maximum number of segments for which a pending invocation keeps its key's earlier operations in memory. */
-const PATIENCE = 3;
+const MAX_PENDING_SEGMENTS = 3;
 
 export class Segments {
   readonly #model: KeyModel;
@@ -80,7 +80,7 @@ export class Segments {
   }
 
   #add(invocation: Op, output: Output | undefined, end: number): void {
-    const operation = this.#pending(invocation, output, end);
+    const operation = this.#toPendingOperation(invocation, output, end);
     if (operation === undefined) return;
     const key = this.#keyOf(invocation);
     key.operations++;
@@ -94,7 +94,7 @@ export class Segments {
   }
 
   /** Returns undefined for a read of unknown outcome, which carries no information. */
-  #pending(invocation: Op, output: Output | undefined, end: number): Pending | undefined {
+  #toPendingOperation(invocation: Op, output: Output | undefined, end: number): TailOperation | undefined {
     const input = this.#reader.inputOf(invocation);
     if (output === undefined && this.#reader.isPure(input)) return undefined;
     return { id: 0, process: invocation.process, input, output, call: invocation.index, return: end };
@@ -109,7 +109,7 @@ export class Segments {
       completions: 0,
       explained: 0,
       elapsed: 0,
-      algorithm: UNCHECKED,
+      algorithm: DEFAULT_ALGORITHM,
       failure: undefined,
       reason: undefined,
       tail: new Tail(this.#model.init()),
@@ -138,10 +138,10 @@ export class Segments {
     const { size, timeLeft, nullReads: _, ...options } = this.#options;
     const share = Math.floor(size / this.#keys.size);
     // The factor 2 converts operations to op indices: each operation has an invocation and a completion.
-    const expected = open.filter(({ index }) => now - index < 2 * PATIENCE * size);
+    const expected = open.filter(({ index }) => now - index < 2 * MAX_PENDING_SEGMENTS * size);
     const { result, blocked, consumed } = key.tail.advance(
       this.#model,
-      open.flatMap((invocation) => this.#pending(invocation, undefined, Infinity) ?? []),
+      open.flatMap((invocation) => this.#toPendingOperation(invocation, undefined, Infinity) ?? []),
       {
         horizon: expected.reduce((oldest, { index }) => Math.min(oldest, index), Infinity),
         margin: Math.min(MAX_MARGIN, share >> 3),
@@ -152,7 +152,7 @@ export class Segments {
     );
     for (const { call } of consumed) this.#consumed.add(call);
     key.elapsed += result.elapsed;
-    if (result.algorithm.name !== key.algorithm.name || key.algorithm === UNCHECKED)
+    if (result.algorithm.name !== key.algorithm.name || key.algorithm === DEFAULT_ALGORITHM)
       key.algorithm = result.algorithm;
     if (result.verdict === 'valid') key.explained = key.completions;
     else if (result.verdict === 'invalid') key.failure = { blocked };

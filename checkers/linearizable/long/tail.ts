@@ -17,7 +17,7 @@ import type { Input, Output } from '../operations.ts';
 export type KeyModel = Model<unknown, Input, Output>;
 
 /** `call` identifies the operation in the history. `id` is its position in the current check. */
-export interface Pending extends Operation<Input, Output> {
+export interface TailOperation extends Operation<Input, Output> {
   id: number;
 }
 
@@ -35,13 +35,13 @@ const MAX_WITHOUT_ANCHOR = 1024;
 
 export class Tail {
   #state: unknown;
-  #operations: Pending[] = [];
+  #operations: TailOperation[] = [];
 
   constructor(state: unknown) {
     this.#state = state;
   }
 
-  add(operation: Pending): void {
+  add(operation: TailOperation): void {
     this.#operations.push(operation);
   }
 
@@ -51,10 +51,10 @@ export class Tail {
    */
   advance(
     model: KeyModel,
-    open: readonly Pending[],
+    open: readonly TailOperation[],
     retention: Retention,
     options: CheckOptions,
-  ): { result: CheckedPartition; blocked: Pending | undefined; consumed: readonly Pending[] } {
+  ): { result: CheckedPartition; blocked: TailOperation | undefined; consumed: readonly TailOperation[] } {
     const operations = open.length === 0 ? this.#operations : this.#operations.concat(open);
     for (let i = 0; i < operations.length; i++) operations[i]!.id = i;
     const state = this.#state;
@@ -86,7 +86,11 @@ export class Tail {
  * the prefix ends before an anchor: a completed operation that determines the state, and that precedes every
  * operation still to complete. The order of operations before an anchor cannot be observed later.
  */
-function prefixLength(model: KeyModel, order: readonly Pending[], { horizon, margin }: Retention): number {
+function prefixLength(
+  model: KeyModel,
+  order: readonly TailOperation[],
+  { horizon, margin }: Retention,
+): number {
   const anchor = order.findLast(({ input, output, return: end }) => {
     const kind = end < horizon ? model.effect?.(input, output)?.kind : undefined;
     return kind === 'read' || kind === 'write' || kind === 'cas';
@@ -99,7 +103,11 @@ function prefixLength(model: KeyModel, order: readonly Pending[], { horizon, mar
 }
 
 /** Dropping an operation of unknown outcome assumes that it never takes effect, which is always allowed. */
-function withoutOldestUnknowns(operations: Pending[], ordered: readonly Pending[], most: number): Pending[] {
+function withoutOldestUnknowns(
+  operations: TailOperation[],
+  ordered: readonly TailOperation[],
+  most: number,
+): TailOperation[] {
   let excess = -most;
   for (const operation of operations) if (operation.return === Infinity) excess++;
   if (excess <= 0) return operations;
@@ -108,7 +116,7 @@ function withoutOldestUnknowns(operations: Pending[], ordered: readonly Pending[
 }
 
 /** Replaces the positions in a reason with indices of the history. */
-function withIndices(result: CheckedPartition, operations: readonly Pending[]): CheckedPartition {
+function withIndices(result: CheckedPartition, operations: readonly TailOperation[]): CheckedPartition {
   const { reason } = result;
   if (reason === undefined) return result;
   const costly = reason.costly.map((one) => ({ ...one, id: operations[one.id]!.call }));

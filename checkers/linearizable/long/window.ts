@@ -8,7 +8,7 @@
  */
 import type { Op } from '../../../history/op.ts';
 import type { OperationReader, Output } from '../operations.ts';
-import type { KeyModel, Pending } from './tail.ts';
+import type { KeyModel, TailOperation } from './tail.ts';
 
 export interface Entry {
   readonly invocation: Op;
@@ -25,14 +25,14 @@ export class Window {
   readonly #observed: { readonly state: unknown } | undefined;
   readonly #unknown: Entry[] = [];
   /** Operations of known outcome, in order of completion. */
-  #known: Entry[] = [];
+  #knownOperations: Entry[] = [];
   /** Index of the last completion that was discarded. */
   #discarded = -1;
   /** The last discarded write of the observed state, which shows where a stale value came from. */
   #origin: Entry | undefined;
 
   /** Keeps between `size` and twice `size` operations of known outcome. */
-  constructor(model: KeyModel, reader: OperationReader, size: number, blocked: Pending | undefined) {
+  constructor(model: KeyModel, reader: OperationReader, size: number, blocked: TailOperation | undefined) {
     this.#model = model;
     this.#reader = reader;
     this.#size = size;
@@ -46,19 +46,22 @@ export class Window {
       if (!this.#reader.isPure(this.#reader.inputOf(entry.invocation))) this.#unknown.push(entry);
       return;
     }
-    if (this.#known.length >= 2 * this.#size) this.#discard(this.#known.length - this.#size);
-    this.#known.push(entry);
+    if (this.#knownOperations.length >= 2 * this.#size)
+      this.#discard(this.#knownOperations.length - this.#size);
+    this.#knownOperations.push(entry);
   }
 
   /** Returns no entries if operations were discarded and none of the remaining ones is a write to start from. */
   entries(): readonly Entry[] {
-    if (this.#discarded < 0) return [...this.#known, ...this.#unknown];
-    const start = this.#known.find(
+    if (this.#discarded < 0) return [...this.#knownOperations, ...this.#unknown];
+    const start = this.#knownOperations.find(
       (entry) => entry.invocation.index > this.#discarded && this.#effectOf(entry)?.kind === 'write',
     );
     if (start === undefined) return [];
-    this.#discard(this.#known.findIndex(({ completion }) => completion!.index > start.invocation.index));
-    const known = this.#known.flatMap((entry): Entry[] => {
+    this.#discard(
+      this.#knownOperations.findIndex(({ completion }) => completion!.index > start.invocation.index),
+    );
+    const known = this.#knownOperations.flatMap((entry): Entry[] => {
       const kind = this.#effectOf(entry)?.kind;
       if (entry.invocation.index > start.completion!.index || kind === 'write') return [entry];
       return kind === 'read' || kind === 'reject' ? [] : [{ ...entry, output: undefined }];
@@ -68,12 +71,12 @@ export class Window {
 
   #discard(count: number): void {
     const equal = this.#model.equal ?? Object.is;
-    for (const entry of this.#known.slice(0, count)) {
+    for (const entry of this.#knownOperations.slice(0, count)) {
       this.#discarded = entry.completion!.index;
       const effect = this.#observed && this.#effectOf(entry);
       if (effect?.kind === 'write' && equal(effect.state, this.#observed!.state)) this.#origin = entry;
     }
-    this.#known = this.#known.slice(count);
+    this.#knownOperations = this.#knownOperations.slice(count);
   }
 
   #effectOf({ invocation, output }: Entry): ReturnType<NonNullable<KeyModel['effect']>> {

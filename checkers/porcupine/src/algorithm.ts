@@ -9,7 +9,11 @@ import type { History, Undecided } from './zones/history.ts';
 
 export type Answer =
   /** `witness`: ids in linearization order. `course`: the same order by position, which is faster to verify. */
-  | { readonly kind: 'valid'; readonly witness: readonly number[]; readonly course?: Course | undefined }
+  | {
+      readonly kind: 'valid';
+      readonly witness: readonly number[];
+      readonly course?: RowLinearization | undefined;
+    }
   /** `suspects`: ids of a few operations that are probably enough to show the violation. */
   | { readonly kind: 'invalid'; readonly suspects?: readonly number[] }
   /** The algorithm does not apply or could not decide, so another algorithm must be tried. */
@@ -19,12 +23,12 @@ export type Answer =
  * A linearization whose ids are computed on demand. This is a class because an own getter would give each object its
  * own hidden class, and there may be a million objects.
  */
-export class Linearized {
+export class LazyLinearization {
   readonly kind = 'valid';
-  readonly course: Course | undefined;
+  readonly course: RowLinearization | undefined;
   readonly #ids: () => readonly number[];
 
-  constructor(ids: () => readonly number[], course: Course | undefined) {
+  constructor(ids: () => readonly number[], course: RowLinearization | undefined) {
     this.#ids = ids;
     this.course = course;
   }
@@ -35,7 +39,7 @@ export class Linearized {
 }
 
 /** A linearization given as row numbers in the operation table (`rows.ts`) instead of as operation ids. */
-export interface Course {
+export interface RowLinearization {
   readonly order: Int32Array;
   readonly columns: Columns;
   /** The number that identifies the initial state in the table. */

@@ -6,7 +6,7 @@ import type { CheckOptions, UnknownReason } from './result.ts';
 
 const DEFAULT_MEMORY = 2 ** 30;
 /** Reading the clock costs more than a search step. */
-const TICKS_PER_LOOK = 512;
+const TICKS_PER_CLOCK_READ = 512;
 
 export class OutOfBudget extends Error {
   readonly kind: UnknownReason['kind'];
@@ -23,7 +23,7 @@ export class Budget {
   readonly #deadline: number;
   readonly #onLook: (now: number) => void;
   #ticks = 0;
-  #left: number;
+  #ticksLeft: number;
   #lifted = false;
 
   /** `ticks` limits the units of work. `onLook` is called with the current time on each budget check. */
@@ -35,7 +35,7 @@ export class Budget {
   ) {
     this.#options = options;
     this.#deadline = deadline;
-    this.#left = ticks;
+    this.#ticksLeft = ticks;
     this.#onLook = onLook;
   }
 
@@ -61,17 +61,17 @@ export class Budget {
 
   /** Counts one unit of work: a branch, a model step or an operation read. */
   tick(): void {
-    if (++this.#ticks < TICKS_PER_LOOK) return;
+    if (++this.#ticks < TICKS_PER_CLOCK_READ) return;
     this.#ticks = 0;
-    this.#left -= TICKS_PER_LOOK;
+    this.#ticksLeft -= TICKS_PER_CLOCK_READ;
     this.look();
   }
 
   /** Counts several units at once, for work that is too cheap to count individually. */
   spend(units: number): void {
     this.#ticks += units;
-    if (this.#ticks < TICKS_PER_LOOK) return;
-    this.#left -= this.#ticks;
+    if (this.#ticks < TICKS_PER_CLOCK_READ) return;
+    this.#ticksLeft -= this.#ticks;
     this.#ticks = 0;
     this.look();
   }
@@ -86,7 +86,7 @@ export class Budget {
     if (this.#options.signal?.aborted) throw new OutOfBudget('aborted', 'the check was aborted');
     const now = performance.now();
     this.#onLook(now);
-    if (this.#left < 0 || now > this.#deadline) {
+    if (this.#ticksLeft < 0 || now > this.#deadline) {
       throw new OutOfBudget('timeout', `no verdict within ${this.#options.timeout} ms`);
     }
   }

@@ -18,7 +18,7 @@ import { whyNotLeast } from './testing/least.ts';
 import { Random } from './testing/random.ts';
 import { simulate, type KvOperation } from './testing/simulate.ts';
 import { verifyWitness } from './verify.ts';
-import { weaker } from './prefix.ts';
+import { withUnknownOutcome } from './prefix.ts';
 import { draws } from './testing/draws.ts';
 
 const RUNS = draws(20_000, 400);
@@ -149,7 +149,9 @@ function violationHolds<S, I, O>(
   const until = (explained: (end: number) => boolean): Operation<I, O>[] =>
     history
       .filter(({ call }) => call <= blocked.return)
-      .flatMap((operation) => (explained(operation.return) ? [operation] : weaker(model, operation)));
+      .flatMap((operation) =>
+        explained(operation.return) ? [operation] : withUnknownOutcome(model, operation),
+      );
   expect(
     isLinearizable(
       model,

@@ -20,14 +20,14 @@ import type {
   ChosenAlgorithm,
   UnknownReason,
 } from './result.ts';
-import { roomFor, ROW_BYTES, rowsOf, WRITTEN, type Rows } from './rows.ts';
+import { roomFor, ROW_BYTES, rowsOf, MAX_EAGER_PARTITIONS, type Rows } from './rows.ts';
 import { Scratch, withScratch } from './scratch.ts';
-import { inMemoryOrder, split, splitBefore, type Part, type Split } from './split.ts';
+import { inMemoryOrder, split, splitBefore, type LazyPartition, type Split } from './split.ts';
 import { STATE_BYTES } from './states.ts';
 import { inTurns } from './turns.ts';
 import { verifyCourse } from './verify-course.ts';
 import { faults, verifyWitness } from './verify.ts';
-import { BYTES, lying, numberedIn } from './zones/history.ts';
+import { BYTES_PER_OPERATION, wrongHintReason, historyFromRows } from './zones/history.ts';
 
 /**
  * Checks whether the history is linearizable: whether a correct object could have returned these outputs, with each
@@ -71,8 +71,8 @@ export function checkRecording<S, I, O>(
   const start = performance.now();
   const { partitions, rows, replay } = recording.read();
   const usesReplay = (options.algorithm ?? 'auto') === 'auto' && !options.witness;
-  return withScratch(BYTES * mostIn(partitions), (scratch) =>
-    checkIn(
+  return withScratch(BYTES_PER_OPERATION * largestPartitionSize(partitions), (scratch) =>
+    checkWithScratch(
       scratch,
       recording.model,
       partitions,
@@ -91,18 +91,19 @@ function check<S, I, O>(
   start: number,
 ): CheckedHistory {
   const { partitions, operations } = history;
-  const bytes = (ROW_BYTES + STATE_BYTES) * operations.length + BYTES * mostIn(partitions);
+  const bytes =
+    (ROW_BYTES + STATE_BYTES) * operations.length + BYTES_PER_OPERATION * largestPartitionSize(partitions);
   return withScratch(bytes, (scratch) => {
     const read: ReadRows<S, I, O> = (isAsked, budget) => {
-      const rows = look(model, history, isAsked, budget, scratch);
+      const rows = firstPass(model, history, isAsked, budget, scratch);
       scratch.keep();
       return rows;
     };
-    return checkIn(scratch, model, partitions, read, options, start);
+    return checkWithScratch(scratch, model, partitions, read, options, start);
   });
 }
 
-function mostIn(partitions: readonly Part<unknown, unknown>[]): number {
+function largestPartitionSize(partitions: readonly LazyPartition<unknown, unknown>[]): number {
   return partitions.reduce((most, { length }) => Math.max(most, length), 0);
 }
 
@@ -115,18 +116,18 @@ type ReadRows<S, I, O> = (
   budget: Budget,
 ) => readonly (Rows<S, I, O> | undefined)[] | undefined;
 
-const REPLAYED: ChosenAlgorithm = { name: 'replay', why: 'few operations overlap' };
+const REPLAY_ALGORITHM: ChosenAlgorithm = { name: 'replay', why: 'few operations overlap' };
 
-function checkIn<S, I, O>(
+function checkWithScratch<S, I, O>(
   scratch: Scratch,
   model: Model<S, I, O>,
-  partitions: readonly Part<I, O>[],
+  partitions: readonly LazyPartition<I, O>[],
   read: ReadRows<S, I, O>,
   options: CheckOptions,
   start: number,
   replay?: Replay<S, I, O>,
 ): CheckedHistory {
-  const progress = new Pulse(options, partitions.length);
+  const progress = new ProgressReporter(options, partitions.length);
   const budget = new Budget(options, undefined, undefined, progress.at);
   const { annotations = [] } = options;
   validateAnnotations(annotations);
@@ -142,7 +143,8 @@ function checkIn<S, I, O>(
   const open: number[] = [];
   partitions.forEach(({ label, length }, i) => {
     if (!replay?.holds(i)) open.push(i);
-    else results[i] = { label, operations: length, algorithm: REPLAYED, elapsed: 0, verdict: 'valid' };
+    else
+      results[i] = { label, operations: length, algorithm: REPLAY_ALGORITHM, elapsed: 0, verdict: 'valid' };
   });
   progress.decided = partitions.length - open.length;
   const bySize = open.sort((a, b) => partitions[a]!.length - partitions[b]!.length);
@@ -160,7 +162,7 @@ function checkIn<S, I, O>(
   // Omit partitions that were skipped after an early stop.
   const checked = results.filter((result) => result !== undefined);
   return {
-    verdict: worst(checked.map(({ verdict }) => verdict)),
+    verdict: worstVerdict(checked.map(({ verdict }) => verdict)),
     partitions: checked,
     elapsed: performance.now() - start,
     annotations,
@@ -177,7 +179,7 @@ function isLate({ verdict, reason, counterexample }: CheckedPartition, options: 
  * Makes the first pass over all operations: validates them if still necessary and, if `isAsked`, writes them to numeric
  * tables (`rows.ts`). Returns undefined if no tables were requested or time ran out.
  */
-function look<S, I, O>(
+function firstPass<S, I, O>(
   model: Model<S, I, O>,
   history: Split<I, O>,
   isAsked: boolean,
@@ -186,7 +188,7 @@ function look<S, I, O>(
 ): readonly Rows<S, I, O>[] | undefined {
   const { validators, partitions } = history;
   let rows = isAsked
-    ? partitions.slice(0, WRITTEN).map(({ length }) => roomFor(length, model, scratch))
+    ? partitions.slice(0, MAX_EAGER_PARTITIONS).map(({ length }) => roomFor(length, model, scratch))
     : undefined;
   if (!rows && !validators) return undefined;
   inMemoryOrder(history, (operation, partition) => {
@@ -207,7 +209,7 @@ function look<S, I, O>(
 const PULSE_MS = 100;
 
 /** Calls `onProgress` at a limited rate. */
-class Pulse {
+class ProgressReporter {
   label = '';
   decided = 0;
   readonly #tell: CheckOptions['onProgress'];
@@ -232,14 +234,14 @@ class Pulse {
 
 function checkPartition<S, I, O>(
   model: Model<S, I, O>,
-  part: Part<I, O>,
+  part: LazyPartition<I, O>,
   rows: Rows<S, I, O> | undefined,
   options: CheckOptions,
   budget: Budget,
   scratch: Scratch,
 ): CheckedPartition {
   const start = performance.now();
-  const read = rows && ((): Read<S, I, O> => numberedIn(rows, model, part, scratch));
+  const read = rows && ((): Read<S, I, O> => historyFromRows(rows, model, part, scratch));
   const decision = new FirstToDecide(choose(options.algorithm), model, part, budget, read);
   // Avoid `{ ...about, ...more }`: each object would get its own hidden class, and there may be a million objects.
   const result = (
@@ -252,12 +254,12 @@ function checkPartition<S, I, O>(
   };
   try {
     budget.look();
-    if (rows?.unfit === FLAWED) return result(internal(model, part, lying(rows.culprit!)));
+    if (rows?.unfit === FLAWED) return result(internal(model, part, wrongHintReason(rows.culprit!)));
     const answer = decision.run();
     switch (answer.kind) {
       case 'valid': {
-        const wrong = wrongIn(model, part, answer, options);
-        if (wrong !== undefined) return result(internal(model, part, none(wrong)));
+        const wrong = whyNotLinearization(model, part, answer, options);
+        if (wrong !== undefined) return result(internal(model, part, invalidWitnessMessage(wrong)));
         return result(options.witness ? { verdict: 'valid', witness: answer.witness } : VALID);
       }
       case 'invalid': {
@@ -287,9 +289,9 @@ const VALID = { verdict: 'valid' } as const;
  * Returns why the answer is not a linearization, or undefined if it is one. A witness that is returned to the caller is
  * always verified against the model's `step`.
  */
-function wrongIn<S, I, O>(
+function whyNotLinearization<S, I, O>(
   model: Model<S, I, O>,
-  part: Part<I, O>,
+  part: LazyPartition<I, O>,
   answer: Extract<Answer, { kind: 'valid' }>,
   options: CheckOptions,
 ): string | undefined {
@@ -304,13 +306,13 @@ const NO_PROGRESS: Progress = { explained: 0, longest: [] };
 /** Builds an `unknown` result with no progress, because partial results cannot be trusted after an internal error. */
 function internal<S, I, O>(
   model: Model<S, I, O>,
-  part: Part<I, O>,
+  part: LazyPartition<I, O>,
   message: string,
 ): Pick<CheckedPartition, 'verdict' | 'reason'> {
   return { verdict: 'unknown', reason: reasonOf('internal', message, model, part, NO_PROGRESS) };
 }
 
-function none(wrong: string): string {
+function invalidWitnessMessage(wrong: string): string {
   return `the linearization that was found is invalid: ${wrong}`;
 }
 
@@ -346,14 +348,14 @@ function reasonOf<S, I, O>(
   kind: UnknownReason['kind'],
   message: string,
   model: Model<S, I, O>,
-  { operations }: Part<I, O>,
+  { operations }: LazyPartition<I, O>,
   { explained, tries }: Progress,
 ): UnknownReason {
   const completions = operations.reduce((count, operation) => count + (isUnknown(operation) ? 0 : 1), 0);
   return { kind, message, explained, completions, costly: costliest(model, operations, tries) };
 }
 
-function worst(verdicts: readonly Verdict[]): Verdict {
+function worstVerdict(verdicts: readonly Verdict[]): Verdict {
   if (verdicts.includes('invalid')) return 'invalid';
   return verdicts.includes('unknown') ? 'unknown' : 'valid';
 }

@@ -37,7 +37,7 @@ export function choose(asked: AlgorithmName | 'auto' = 'auto'): readonly Choice[
   if (asked === 'auto') return ALGORITHMS.filter(({ auto }) => auto);
   const why = 'requested explicitly';
   const found = ALGORITHMS.filter(({ name }) => name === asked).map((row) => ({ ...row, why }));
-  return found.length > 0 ? found : [{ name: asked, make: missing(asked), why }];
+  return found.length > 0 ? found : [{ name: asked, make: missingAlgorithm(asked), why }];
 }
 
 /** Returns the algorithms for a sub-history: the same algorithm, then `jit` in case the first does not apply. */
@@ -45,7 +45,7 @@ export function again({ name, make, why }: Choice): readonly Choice[] {
   return name === 'jit' ? [{ name, make, why }] : [{ name, make, why }, ...choose('jit')];
 }
 
-function missing(name: string): MakeAlgorithm {
+function missingAlgorithm(name: string): MakeAlgorithm {
   return () => ({
     run: () => ({ kind: 'undecided', why: `there is no algorithm '${name}'` }),
     progress: () => ({ explained: 0, longest: [] }),

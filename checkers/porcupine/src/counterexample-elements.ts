@@ -8,7 +8,7 @@
  */
 import type { Collection, ElementKey, Operation } from './model.ts';
 
-export interface Helpful<I, O> {
+export interface HelperOperations<I, O> {
   readonly operations: readonly Operation<I, O>[];
   /** Ids of operations outside the candidate counterexample that can safely be assumed to have taken effect. */
   readonly given: ReadonlySet<number>;
@@ -19,7 +19,7 @@ export function helpfulTo<I, O>(
   { kind, event }: Collection<I, O>,
   operations: readonly Operation<I, O>[],
   kept: ReadonlySet<number>,
-): Helpful<I, O> | undefined {
+): HelperOperations<I, O> | undefined {
   const named = new Map<ElementKey, number>();
   let wholes = 0;
   let isPlain = true;

@@ -18,15 +18,15 @@ import type { FirstViolation } from './prefix.ts';
 
 /** Work budget of one trial search: an amount per operation plus a fixed amount. */
 const TICKS_PER_OPERATION = 20;
-const TICKS = 50_000;
+const BASE_TICKS = 50_000;
 /** Limit on the operations examined by all trial searches together. A large history therefore gets few trials. */
-const LOOKS = 2_000_000;
+const MAX_EXAMINED_OPERATIONS = 2_000_000;
 /** Maximum number of context operations. More would not help a reader. */
-const MOST_OTHERS = 8;
+const MAX_CONTEXT_OPERATIONS = 8;
 /** The number of recent state changes with which a failed cas is first tried. */
 const RECENT_CHANGES = 8;
 
-export interface Least<I, O> {
+export interface MinimalCounterexample<I, O> {
   readonly needed: readonly Operation<I, O>[];
   readonly others: readonly Operation<I, O>[];
   /** True if every trial search finished within its budget. */
@@ -38,7 +38,7 @@ export function leastOf<S, I, O>(
   model: Model<S, I, O>,
   violation: FirstViolation<I, O>,
   budget: Budget,
-): Least<I, O> | undefined {
+): MinimalCounterexample<I, O> | undefined {
   const search = new LeastSearch(model, violation, budget);
   return search.run();
 }
@@ -48,8 +48,8 @@ class LeastSearch<S, I, O> {
   readonly #violation: FirstViolation<I, O>;
   readonly #budget: Budget;
   /** Operations of known outcome, latest first, because most violations involve the latest operations. */
-  readonly #known: readonly Operation<I, O>[];
-  #left = LOOKS;
+  readonly #knownOperations: readonly Operation<I, O>[];
+  #remainingWork = MAX_EXAMINED_OPERATIONS;
   #complete = true;
 
   constructor(model: Model<S, I, O>, violation: FirstViolation<I, O>, budget: Budget) {
@@ -57,13 +57,13 @@ class LeastSearch<S, I, O> {
     this.#violation = violation;
     this.#budget = budget;
     const { operations, blocked } = violation;
-    this.#known = operations
+    this.#knownOperations = operations
       .filter((operation) => !isUnknown(operation) && operation.id !== blocked.id)
       .sort((a, b) => b.return - a.return);
-    if (model.collection) this.#known = byElement(model.collection, this.#known);
+    if (model.collection) this.#knownOperations = byElement(model.collection, this.#knownOperations);
   }
 
-  run(): Least<I, O> | undefined {
+  run(): MinimalCounterexample<I, O> | undefined {
     const some = this.#start();
     if (some === undefined) return undefined;
     let needed = some;
@@ -87,14 +87,14 @@ class LeastSearch<S, I, O> {
    */
   #start(): readonly Operation<I, O>[] | undefined {
     const suspects = new Set(this.#violation.suspects);
-    const suspected = this.#known.filter(({ id }) => suspects.has(id));
+    const suspected = this.#knownOperations.filter(({ id }) => suspects.has(id));
     if (suspected.length > 0 && this.#contradict(suspected)) return suspected;
-    for (let count = 0; count < this.#known.length; count = count === 0 ? 1 : 2 * count) {
-      const latest = this.#known.slice(0, count);
+    for (let count = 0; count < this.#knownOperations.length; count = count === 0 ? 1 : 2 * count) {
+      const latest = this.#knownOperations.slice(0, count);
       if (this.#contradict(latest)) return latest;
       if (!this.#complete) return undefined;
     }
-    return this.#known;
+    return this.#knownOperations;
   }
 
   /**
@@ -102,20 +102,20 @@ class LeastSearch<S, I, O> {
    * operations took effect. Returns false if the budget runs out.
    */
   #contradict(some: readonly Operation<I, O>[]): boolean {
-    return this.#explained([...some, this.#violation.blocked]) === undefined;
+    return this.#findExplainingOperations([...some, this.#violation.blocked]) === undefined;
   }
 
   /**
    * Returns other operations of the history that make `some` linearizable, undefined if none can, or null if the budget
    * runs out.
    */
-  #explained(some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | null | undefined {
+  #findExplainingOperations(some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | null | undefined {
     const kept = new Set(some.map(({ id }) => id));
     const { operations } = this.#violation;
-    const budget = this.#budget.part(TICKS + TICKS_PER_OPERATION * operations.length);
+    const budget = this.#budget.part(BASE_TICKS + TICKS_PER_OPERATION * operations.length);
     try {
-      this.#left -= operations.length;
-      if (this.#left < 0) throw new OutOfBudget('timeout', 'too many checks');
+      this.#remainingWork -= operations.length;
+      if (this.#remainingWork < 0) throw new OutOfBudget('timeout', 'too many checks');
       const { collection } = this.#model;
       const helpful = collection && helpfulTo(collection, operations, kept);
       if (helpful) return explainedWith(this.#model, helpful.operations, kept, budget, helpful.given);
@@ -161,15 +161,15 @@ class LeastSearch<S, I, O> {
    * illegal one among the displayed operations.
    */
   #othersOf(needed: readonly Operation<I, O>[]): readonly Operation<I, O>[] {
-    if (needed.length < 2 || needed.length > MOST_OTHERS) return [];
+    if (needed.length < 2 || needed.length > MAX_CONTEXT_OPERATIONS) return [];
     const { blocked } = this.#violation;
     const others = new Set<Operation<I, O>>();
     const explain = (some: readonly Operation<I, O>[]): void => {
-      for (const other of this.#explained(some) ?? []) others.add(other);
+      for (const other of this.#findExplainingOperations(some) ?? []) others.add(other);
     };
     for (const one of needed) if (one !== blocked) explain(needed.filter((operation) => operation !== one));
     explain([...needed.filter((operation) => operation !== blocked), ...others]);
-    return others.size > MOST_OTHERS ? [] : [...others];
+    return others.size > MAX_CONTEXT_OPERATIONS ? [] : [...others];
   }
 }
 

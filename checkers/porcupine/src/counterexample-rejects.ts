@@ -5,7 +5,7 @@
  * before the cas is called, then nothing that precedes that operation can explain the cas.
  */
 import type { Model, Operation } from './model.ts';
-import { weaker } from './prefix.ts';
+import { withUnknownOutcome } from './prefix.ts';
 import { StateTable } from './states.ts';
 
 export interface Rejects<I, O> {
@@ -33,7 +33,7 @@ export function rejectsAmong<S, I, O>(
       (one) =>
         one.return >= (fixed?.call ?? -Infinity) &&
         one.call <= reject.return &&
-        weaker(model, one).length > 0,
+        withUnknownOutcome(model, one).length > 0,
     );
     return fixed === undefined ? between : possibleAfter(model, fixed, between);
   });

@@ -14,9 +14,9 @@ import { ILLEGAL, type Model, type Operation } from './model.ts';
 import { StateTable } from './states.ts';
 
 /** Linked list of the operations outside the candidate counterexample that took effect, latest first. */
-interface Used<I, O> {
+interface UsedOperation<I, O> {
   readonly operation: Operation<I, O>;
-  readonly before: Used<I, O> | undefined;
+  readonly before: UsedOperation<I, O> | undefined;
 }
 
 interface Configuration<I, O> {
@@ -24,7 +24,7 @@ interface Configuration<I, O> {
   /** Positions, in ascending order, of operations that took effect but have not returned. */
   readonly ahead: readonly number[];
   readonly others: number;
-  readonly used: Used<I, O> | undefined;
+  readonly used: UsedOperation<I, O> | undefined;
 }
 
 /**
@@ -72,7 +72,7 @@ function eventsOf(operations: readonly Operation[]): readonly Event[] {
 class Search<S, I, O> {
   readonly #model: Model<S, I, O>;
   readonly #operations: readonly Operation<I, O>[];
-  readonly #kept: ReadonlySet<number>;
+  readonly #keptIds: ReadonlySet<number>;
   readonly #given: ReadonlySet<number>;
   readonly #budget: Budget;
   readonly #states: StateTable<S>;
@@ -89,7 +89,7 @@ class Search<S, I, O> {
   ) {
     this.#model = model;
     this.#operations = operations;
-    this.#kept = kept;
+    this.#keptIds = kept;
     this.#given = given;
     this.#budget = budget;
     this.#states = new StateTable(model);
@@ -110,10 +110,10 @@ class Search<S, I, O> {
     const isNeeded = this.#isNeeded(position);
     for (const configuration of this.#configurations.values()) {
       this.#budget.tick();
-      if (configuration.ahead.includes(position)) add(next, without(configuration, position));
+      if (configuration.ahead.includes(position)) add(next, withoutPending(configuration, position));
       else {
         if (!isNeeded) add(next, configuration);
-        this.#take(configuration, position, next);
+        this.#applyAfterPending(configuration, position, next);
       }
     }
     this.#open.delete(position);
@@ -156,7 +156,7 @@ class Search<S, I, O> {
   /**
    * Applies operation `last` after any sequence of pending operations, and adds the resulting configurations to `next`.
    */
-  #take(from: Configuration<I, O>, last: number, next: Map<string, Configuration<I, O>>): void {
+  #applyAfterPending(from: Configuration<I, O>, last: number, next: Map<string, Configuration<I, O>>): void {
     const seen = new Map<string, Configuration<I, O>>([[keyOf(from), from]]);
     // The configurations whose last step was an optional operation, outside the candidate counterexample. Overwriting
     // that operation's result immediately is equivalent to omitting the operation, so the search skips that case.
@@ -167,9 +167,9 @@ class Search<S, I, O> {
         if (configuration.ahead.includes(position)) continue;
         if (afterOptional.has(configuration) && this.#isBlindWrite(position)) continue;
         this.#budget.tick();
-        const after = this.#after(configuration, position);
+        const after = this.#applyOperation(configuration, position);
         if (after === undefined) continue;
-        if (position === last) add(next, without(after, last));
+        if (position === last) add(next, withoutPending(after, last));
         else if (!seen.has(keyOf(after))) {
           seen.set(keyOf(after), after);
           if (!this.#isNeeded(position)) afterOptional.add(after);
@@ -180,7 +180,7 @@ class Search<S, I, O> {
 
   #isNeeded(position: number): boolean {
     const { id } = this.#operations[position]!;
-    return this.#kept.has(id) || this.#given.has(id);
+    return this.#keptIds.has(id) || this.#given.has(id);
   }
 
   #isBlindWrite(position: number): boolean {
@@ -188,12 +188,12 @@ class Search<S, I, O> {
     return this.#model.effect?.(input, output)?.kind === 'write';
   }
 
-  #after(configuration: Configuration<I, O>, position: number): Configuration<I, O> | undefined {
+  #applyOperation(configuration: Configuration<I, O>, position: number): Configuration<I, O> | undefined {
     const operation = this.#operations[position]!;
     const state = this.#states.get(configuration.state);
     const result = this.#model.step(state, operation.input, operation.output);
     if (result === ILLEGAL) return undefined;
-    const isOther = !this.#kept.has(operation.id);
+    const isOther = !this.#keptIds.has(operation.id);
     const { ahead, others, used } = configuration;
     return {
       state: this.#states.intern(result),
@@ -208,7 +208,7 @@ function keyOf({ state, ahead }: Configuration<unknown, unknown>): string {
   return `${state} ${ahead.join()}`;
 }
 
-function without<I, O>(configuration: Configuration<I, O>, position: number): Configuration<I, O> {
+function withoutPending<I, O>(configuration: Configuration<I, O>, position: number): Configuration<I, O> {
   return { ...configuration, ahead: configuration.ahead.filter((other) => other !== position) };
 }
 

@@ -17,12 +17,12 @@
  * gone.
  */
 import { OutOfBudget, type Budget } from './budget.ts';
-import { leastOf, type Least } from './counterexample-least.ts';
+import { leastOf, type MinimalCounterexample } from './counterexample-least.ts';
 import { describeOperation } from './describe.ts';
-import { compile, isUnknown, operationsOf, type Compiled } from './jit/compile.ts';
+import { compile, isUnknown, operationsOf, type CompiledProblem } from './jit/compile.ts';
 import type { Model, Operation } from './model.ts';
 import { neighbourhood } from './observed.ts';
-import { weaker, type FirstViolation } from './prefix.ts';
+import { withUnknownOutcome, type FirstViolation } from './prefix.ts';
 import type { Counterexample, FinalConfiguration, KeptOperation } from './result.ts';
 import { Search } from './jit/search.ts';
 import { linearize } from './jit/witness.ts';
@@ -32,13 +32,13 @@ import { linearize } from './jit/witness.ts';
  * as not having found a violation.
  */
 const TICKS_PER_OPERATION = 50;
-const TICKS = 200_000;
+const BASE_TICKS = 200_000;
 /** Work budget of the confirming search, which has no hints and may have to try every order of the operations. */
 const TICKS_TO_CONFIRM = 500_000;
 
 /** A search and its compiled input. */
 interface Attempt<S, I, O> {
-  readonly compiled: Compiled<S, I, O>;
+  readonly compiled: CompiledProblem<S, I, O>;
   readonly search: Search;
 }
 
@@ -63,7 +63,7 @@ export function explain<S, I, O>(
       if (!(error instanceof NoCounterexample)) throw error;
     }
   }
-  const weakening = new Weakening(model, violation, budget);
+  const weakening = new CounterexampleShrinker(model, violation, budget);
   const minimal = weakening.run();
   const { operations } = weakening;
   const known = operations.filter((operation) => !isUnknown(operation));
@@ -74,7 +74,7 @@ function leastWithin<S, I, O>(
   model: Model<S, I, O>,
   violation: FirstViolation<I, O>,
   budget: Budget,
-): Least<I, O> | undefined {
+): MinimalCounterexample<I, O> | undefined {
   try {
     return leastOf(model, violation, budget);
   } catch (error) {
@@ -83,7 +83,7 @@ function leastWithin<S, I, O>(
   }
 }
 
-class Weakening<S, I, O> {
+class CounterexampleShrinker<S, I, O> {
   readonly #model: Model<S, I, O>;
   readonly #budget: Budget;
   readonly #blocked: Operation<I, O>;
@@ -112,7 +112,8 @@ class Weakening<S, I, O> {
    * its budget.
    */
   run(): boolean {
-    const isObserver = (operation: Operation<I, O>): boolean => weaker(this.#model, operation).length === 0;
+    const isObserver = (operation: Operation<I, O>): boolean =>
+      withUnknownOutcome(this.#model, operation).length === 0;
     try {
       if (!this.#keepSuspects()) {
         this.#operations = operationsOf(compile(this.#model, this.#operations, this.#budget));
@@ -177,7 +178,7 @@ class Weakening<S, I, O> {
     let out = new Set(some.map(({ id }) => id));
     const candidate = (): Operation<I, O>[] =>
       this.#operations.flatMap((operation) =>
-        out.has(operation.id) ? weaker(this.#model, operation) : [operation],
+        out.has(operation.id) ? withUnknownOutcome(this.#model, operation) : [operation],
       );
     let compiled = this.#invalid(candidate());
     if (!compiled) return false;
@@ -194,8 +195,8 @@ class Weakening<S, I, O> {
   }
 
   /** Returns the compiled operations if they are invalid, or undefined if they are valid or the budget runs out. */
-  #invalid(operations: readonly Operation<I, O>[]): Compiled<S, I, O> | undefined {
-    const budget = this.#budget.part(TICKS + TICKS_PER_OPERATION * operations.length);
+  #invalid(operations: readonly Operation<I, O>[]): CompiledProblem<S, I, O> | undefined {
+    const budget = this.#budget.part(BASE_TICKS + TICKS_PER_OPERATION * operations.length);
     try {
       const compiled = compile(this.#model, operations, budget);
       return new Search(compiled, budget).run() ? undefined : compiled;
@@ -236,7 +237,7 @@ function searchAgain<S, I, O>(
   whole: Budget,
   hints: boolean,
 ): Attempt<S, I, O> | undefined {
-  const budget = whole.part(hints ? TICKS : TICKS_TO_CONFIRM);
+  const budget = whole.part(hints ? BASE_TICKS : TICKS_TO_CONFIRM);
   try {
     const compiled = compile(model, operations, budget, hints);
     const search = new Search(compiled, budget, true);

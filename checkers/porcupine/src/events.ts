@@ -52,13 +52,13 @@ export class Validator {
   look(operation: Operation): void {
     const { id } = operation;
     if (!(id > this.#last)) this.#ids ??= this.#idsBefore();
-    if (this.#ids) this.#keep(id);
+    if (this.#ids) this.#recordId(id);
     this.#count++;
     this.#last = id;
-    if (!hasTimes(operation)) throw malformed(operation);
+    if (!hasTimes(operation)) throw malformedError(operation);
   }
 
-  #keep(id: number): void {
+  #recordId(id: number): void {
     if (this.#count >= this.#ids!.length) {
       const before = this.#ids!;
       this.#ids = new Float64Array(2 * this.#count + 1);
@@ -85,7 +85,7 @@ function hasTimes({ call, return: end, output }: Operation): boolean {
   return Number.isFinite(call) && end >= call && (end !== Infinity || output === undefined);
 }
 
-function malformed({ id, call, return: end }: Operation): MalformedHistory {
+function malformedError({ id, call, return: end }: Operation): MalformedHistory {
   if (!Number.isFinite(call)) return new MalformedHistory(id, `operation ${id} is called at ${call}`);
   if (!(end >= call))
     return new MalformedHistory(id, `operation ${id} is called at ${call} and returns at ${end}`);

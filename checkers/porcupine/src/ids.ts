@@ -7,7 +7,7 @@ import type { Operation } from './model.ts';
 /** Returned by `find` if no operation has the id. */
 export const UNKNOWN_ID = -1;
 /** Maximum number of table entries per operation. */
-const SPARSEST = 16;
+const MAX_ENTRIES_PER_OPERATION = 16;
 
 export interface Ids {
   /** The position of the operation, or `UNKNOWN_ID`. */
@@ -17,11 +17,11 @@ export interface Ids {
 /** Builds the index. If an id is repeated, `find` returns the last operation with that id. */
 export function idsOf(operations: readonly Operation[]): Ids {
   const { lowest, range } = rangeOf(operations);
-  if (!(range > 0)) return new Mapped(operations);
-  if (range <= SPARSEST * operations.length) return new Table(operations, lowest, range);
+  if (!(range > 0)) return new MappedIds(operations);
+  if (range <= MAX_ENTRIES_PER_OPERATION * operations.length) return new Table(operations, lowest, range);
   return range * operations.length <= Number.MAX_SAFE_INTEGER
-    ? new Sorted(operations, lowest)
-    : new Mapped(operations);
+    ? new SortedIds(operations, lowest)
+    : new MappedIds(operations);
 }
 
 /** Returns the lowest id and the size of the id range. The range is NaN if any id is not an integer. */
@@ -52,7 +52,8 @@ export function repeatedId(ids: Float64Array): number | undefined {
   const span = new Span();
   for (let i = 0; i < ids.length; i++) span.add(ids[i]!);
   const { lowest, range } = span;
-  if (range > 0 && range <= SPARSEST * ids.length && areDistinct(ids, lowest, range)) return undefined;
+  if (range > 0 && range <= MAX_ENTRIES_PER_OPERATION * ids.length && areDistinct(ids, lowest, range))
+    return undefined;
   // Adding 0 turns -0 into 0, matching Map key equality. NaN stays NaN.
   const sorted = ids.map((id) => id + 0).sort();
   const repeated = new Set(sorted.filter((id, i) => i > 0 && Object.is(id, sorted[i - 1])));
@@ -85,7 +86,7 @@ class Table implements Ids {
   }
 }
 
-class Sorted implements Ids {
+class SortedIds implements Ids {
   readonly #lowest: number;
   /** Sorted entries, each encoded as `(id - lowest) * count + position`. */
   readonly #row: Float64Array;
@@ -113,7 +114,7 @@ class Sorted implements Ids {
   }
 }
 
-class Mapped implements Ids {
+class MappedIds implements Ids {
   readonly #positions = new Map<number, number>();
 
   constructor(operations: readonly Operation[]) {

@@ -5,16 +5,16 @@
  */
 import { NO_ENTRY, Pairs } from './pairs.ts';
 
-const DEEPEST = 32;
+const MAX_DEPTH = 32;
 
-/** Reserved numbers. An array or object is encoded as a path that starts at `LIST` or `RECORD`. */
+/** Reserved numbers. An array or object is encoded as a path that starts at `LIST_TAG` or `RECORD_TAG`. */
 const MINUS_ZERO = 0;
-const LIST = 1;
-const RECORD = 2;
-const FIRST_FREE = 3;
+const LIST_TAG = 1;
+const RECORD_TAG = 2;
+const FIRST_FREE_ID = 3;
 
 export class Keys {
-  #free = FIRST_FREE;
+  #free = FIRST_FREE_ID;
   /** Numbers of primitive values and of objects compared by identity. */
   readonly #atoms = new Map<unknown, number>();
   /** Maps (path number, number of the next item) to the number of the extended path. */
@@ -22,15 +22,15 @@ export class Keys {
 
   of(value: unknown, depth = 0): number {
     if (typeof value !== 'object' || value === null) return this.#atom(value);
-    if (depth === DEEPEST) return this.#atom(value);
+    if (depth === MAX_DEPTH) return this.#atom(value);
     if (Array.isArray(value)) {
-      let path = LIST;
+      let path = LIST_TAG;
       // An indexed loop is faster than `for of`. A hole in the array reads as undefined in both.
       for (let i = 0; i < value.length; i++) path = this.#extend(path, this.of(value[i], depth + 1));
       return path;
     }
     if (!isPlain(value)) return this.#atom(value);
-    let path = RECORD;
+    let path = RECORD_TAG;
     // `for in` is faster than `Object.keys`. Inherited properties do no harm, because every plain object has the same
     // ones.
     for (const name in value) {

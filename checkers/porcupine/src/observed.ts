@@ -8,10 +8,10 @@
  */
 import type { Budget } from './budget.ts';
 import type { Effect, Model, Operation } from './model.ts';
-import { weaker } from './prefix.ts';
+import { withUnknownOutcome } from './prefix.ts';
 import { StateTable } from './states.ts';
 
-interface Weak<S, I, O> {
+interface OperationWithEffect<S, I, O> {
   readonly operation: Operation<I, O>;
   readonly effect: Effect<S>;
 }
@@ -27,16 +27,16 @@ export function neighbourhood<S, I, O>(
   budget: Budget,
 ): readonly Operation<I, O>[] | undefined {
   const left = new Set<Operation<I, O>>();
-  const observed = new Observed(model);
+  const observed = new ObservedStates(model);
   const byState = new StateTable<S>(model);
-  const makers: Weak<S, I, O>[][] = [];
-  const updates: Weak<S, I, O>[] = [];
+  const makers: OperationWithEffect<S, I, O>[][] = [];
+  const updates: OperationWithEffect<S, I, O>[] = [];
   /** True if any operation, selected or not, derives the next state from the current one, as an append does. */
   let grows = false;
   for (const operation of operations) {
     budget.tick();
     const isKept = kept.has(operation.id);
-    const [weak] = isKept ? [operation] : weaker(model, operation);
+    const [weak] = isKept ? [operation] : withUnknownOutcome(model, operation);
     if (!weak) continue;
     const effect = model.effect?.(weak.input, weak.output);
     if (!effect || effect.kind === 'reject') return undefined;
@@ -69,7 +69,7 @@ export function neighbourhood<S, I, O>(
 }
 
 /** Worklist that yields each observed state once. */
-class Observed<S> {
+class ObservedStates<S> {
   readonly #table: StateTable<S>;
   #taken = 0;
 

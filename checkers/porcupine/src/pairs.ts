@@ -4,14 +4,14 @@
  */
 const EMPTY = -1;
 /** Array entries per slot: the two keys and the value. */
-const SLOT = 3;
+const SLOT_SIZE = 3;
 
 /** What `get` returns for a pair that has no entry. */
 export const NO_ENTRY = -2;
 
 /** Maps pairs of integers to integers. The first number of a pair must not be negative. */
 export class Pairs {
-  #slots = new Int32Array(SLOT << 6).fill(EMPTY);
+  #slots = new Int32Array(SLOT_SIZE << 6).fill(EMPTY);
   #mask = (1 << 6) - 1;
   #count = 0;
 
@@ -22,7 +22,7 @@ export class Pairs {
   get(a: number, b: number): number {
     const slots = this.#slots;
     for (let slot = hash(a, b) & this.#mask; ; slot = (slot + 1) & this.#mask) {
-      const at = slot * SLOT;
+      const at = slot * SLOT_SIZE;
       if (slots[at] === a && slots[at + 1] === b) return slots[at + 2]!;
       if (slots[at] === EMPTY) return NO_ENTRY;
     }
@@ -36,17 +36,17 @@ export class Pairs {
 
   #put(a: number, b: number, to: number): void {
     let slot = hash(a, b) & this.#mask;
-    while (this.#slots[slot * SLOT] !== EMPTY) slot = (slot + 1) & this.#mask;
-    this.#slots[slot * SLOT] = a;
-    this.#slots[slot * SLOT + 1] = b;
-    this.#slots[slot * SLOT + 2] = to;
+    while (this.#slots[slot * SLOT_SIZE] !== EMPTY) slot = (slot + 1) & this.#mask;
+    this.#slots[slot * SLOT_SIZE] = a;
+    this.#slots[slot * SLOT_SIZE + 1] = b;
+    this.#slots[slot * SLOT_SIZE + 2] = to;
   }
 
   #grow(): void {
     const old = this.#slots;
     this.#slots = new Int32Array(old.length * 4).fill(EMPTY);
     this.#mask = (this.#mask + 1) * 4 - 1;
-    for (let at = 0; at < old.length; at += SLOT)
+    for (let at = 0; at < old.length; at += SLOT_SIZE)
       if (old[at] !== EMPTY) this.#put(old[at]!, old[at + 1]!, old[at + 2]!);
   }
 }

@@ -27,7 +27,10 @@ export interface FirstViolation<I, O> {
 const SMALL_STEPS = 8;
 
 /** Returns the operation with an unknown outcome, or an empty array if the operation is read-only. */
-export function weaker<S, I, O>(model: Model<S, I, O>, operation: Operation<I, O>): Operation<I, O>[] {
+export function withUnknownOutcome<S, I, O>(
+  model: Model<S, I, O>,
+  operation: Operation<I, O>,
+): Operation<I, O>[] {
   const { input, output } = operation;
   const kind = model.effect?.(input, output)?.kind;
   const pure =
@@ -121,7 +124,7 @@ function prefix<S, I, O>(
   for (const operation of operations) {
     if (operation.call > end) continue;
     if (operation.return <= end || isUnknown(operation)) before.push(operation);
-    else before.push(...weaker(model, operation));
+    else before.push(...withUnknownOutcome(model, operation));
   }
   return before;
 }

@@ -1,20 +1,20 @@
 /**
  * Records a history incrementally, so that it can be checked as soon as it is complete, and again later. Operations are
  * read, validated and partitioned as they arrive. Most states are numbered then too, unless there are thousands of
- * partitions (see `WRITTEN`). Each operation is stored as a numeric *row* of 32 bytes (`rows.ts`). The operation object
+ * partitions (see `MAX_EAGER_PARTITIONS`). Each operation is stored as a numeric *row* of 32 bytes (`rows.ts`). The operation object
  * is retained only if the caller does not store it.
  */
 import { Validator } from './events.ts';
 import type { Model, Operation, Operations, Partition } from './model.ts';
 import { Replay } from './replay.ts';
-import { chunkOf, ROW_BYTES, Rows, WRITTEN, type Chunk } from './rows.ts';
-import { partsOf, type Part } from './split.ts';
-import { hashing } from './states.ts';
+import { chunkOf, ROW_BYTES, Rows, MAX_EAGER_PARTITIONS, type Chunk } from './rows.ts';
+import { partsOf, type LazyPartition } from './split.ts';
+import { stateHasher } from './states.ts';
 
 /** Initial and maximum number of rows per allocation. Most histories are short. */
-const FIRST_SLAB = 64;
+const FIRST_SLAB_ROWS = 64;
 const LARGEST_SLAB = 1 << 16;
-const FLOATS = ROW_BYTES / Float64Array.BYTES_PER_ELEMENT;
+const FLOATS_PER_ROW = ROW_BYTES / Float64Array.BYTES_PER_ELEMENT;
 
 export interface RecordingOptions<I = unknown, O = unknown> {
   /**
@@ -22,7 +22,7 @@ export interface RecordingOptions<I = unknown, O = unknown> {
    * most are never accessed again. By default the recording stores the operations itself.
    */
   readonly operations?: Operations<I, O>;
-  /** Number of partitions whose rows are written as operations arrive. Defaults to `WRITTEN`. */
+  /** Number of partitions whose rows are written as operations arrive. Defaults to `MAX_EAGER_PARTITIONS`. */
   readonly written?: number;
   /**
    * Tries to linearize operations as they arrive (`replay.ts`), and writes rows only for partitions where that
@@ -31,10 +31,10 @@ export interface RecordingOptions<I = unknown, O = unknown> {
   readonly replay?: boolean;
 }
 
-interface Reading<S, I, O> {
+interface RecordedPartitions<S, I, O> {
   /** Number of operations added at the time of reading. */
   readonly length: number;
-  readonly partitions: readonly Part<I, O>[];
+  readonly partitions: readonly LazyPartition<I, O>[];
   /** By partition: its rows, if they were written in advance. */
   readonly rows: readonly (Rows<S, I, O> | undefined)[];
   readonly replay: Replay<S, I, O> | undefined;
@@ -43,7 +43,7 @@ interface Reading<S, I, O> {
 export class Recording<S = unknown, I = unknown, O = unknown> {
   readonly model: Model<S, I, O>;
   readonly #operations: Operations<I, O>;
-  readonly #own: Operation<I, O>[] | undefined;
+  readonly #ownOperations: Operation<I, O>[] | undefined;
   /** The number of further partitions whose rows may be written as operations arrive. */
   #written: number;
   readonly #replay: Replay<S, I, O> | undefined;
@@ -57,22 +57,25 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
    * operation, and `#previous` maps each position to the preceding one.
    */
   readonly #latest: number[] = [];
-  #previous: Int32Array = new Int32Array(FIRST_SLAB);
-  #partitionOf: Int32Array = new Int32Array(FIRST_SLAB);
+  #previous: Int32Array = new Int32Array(FIRST_SLAB_ROWS);
+  #partitionOf: Int32Array = new Int32Array(FIRST_SLAB_ROWS);
   #length = 0;
-  #read: Reading<S, I, O> | undefined;
+  #read: RecordedPartitions<S, I, O> | undefined;
   #slab: Float64Array = new Float64Array();
-  #slabRows = FIRST_SLAB / 2;
+  #slabRows = FIRST_SLAB_ROWS / 2;
   #slabUsed = 0;
   #lastLabel: string | undefined;
   #last = 0;
 
-  constructor(model: Model<S, I, O>, { operations, written = WRITTEN, replay }: RecordingOptions<I, O> = {}) {
+  constructor(
+    model: Model<S, I, O>,
+    { operations, written = MAX_EAGER_PARTITIONS, replay }: RecordingOptions<I, O> = {},
+  ) {
     this.model = model;
-    this.#hash = hashing(model);
-    this.#own = operations ? undefined : [];
+    this.#hash = stateHasher(model);
+    this.#ownOperations = operations ? undefined : [];
     this.#written = written;
-    this.#operations = operations ?? this.#own!;
+    this.#operations = operations ?? this.#ownOperations!;
     this.#replay = replay && model.collection === undefined ? new Replay(model, this.#operations) : undefined;
     this.#validator = new Validator(this.#operations);
   }
@@ -104,10 +107,10 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
   /** Like `add`, for a caller that stores the numbers of partitions instead of their labels. */
   addTo(partition: number, operation: Operation<I, O>): void {
     this.#validator.look(operation);
-    this.#own?.push(operation);
+    this.#ownOperations?.push(operation);
     if (this.#length === this.#partitionOf.length) {
-      this.#partitionOf = doubled(this.#partitionOf);
-      this.#previous = doubled(this.#previous);
+      this.#partitionOf = withDoubleCapacity(this.#partitionOf);
+      this.#previous = withDoubleCapacity(this.#previous);
     }
     const position = this.#length++;
     this.#partitionOf[position] = partition;
@@ -125,7 +128,7 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
   }
 
   /** Returns the data that `checkRecording` needs. Throws `MalformedHistory` if an id occurs twice. */
-  read(): Readonly<Reading<S, I, O>> {
+  read(): Readonly<RecordedPartitions<S, I, O>> {
     if (this.#read?.length === this.#length) return this.#read;
     this.#validator.finish();
     const partitionOf = this.#partitionOf.subarray(0, this.#length);
@@ -165,10 +168,10 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
 
   /** Allocates a chunk from a shared slab. With thousands of keys, separate buffers would cost more than the rows. */
   readonly #makeChunk = (rows: number): Chunk => {
-    const floats = FLOATS * rows;
+    const floats = FLOATS_PER_ROW * rows;
     if (this.#slabUsed + floats > this.#slab.length) {
       this.#slabRows = Math.max(Math.min(2 * this.#slabRows, LARGEST_SLAB), rows);
-      this.#slab = new Float64Array(FLOATS * this.#slabRows);
+      this.#slab = new Float64Array(FLOATS_PER_ROW * this.#slabRows);
       this.#slabUsed = 0;
     }
     const begin = this.#slabUsed;
@@ -177,7 +180,7 @@ export class Recording<S = unknown, I = unknown, O = unknown> {
   };
 }
 
-function doubled(before: Int32Array): Int32Array {
+function withDoubleCapacity(before: Int32Array): Int32Array {
   const after = new Int32Array(2 * before.length);
   after.set(before);
   return after;

@@ -2,7 +2,7 @@
 import { ILLEGAL, type Model, type Operation } from './model.ts';
 
 /** The remaining budget of model steps for reordering searches. */
-export interface Credit {
+export interface StepBudget {
   left: number;
 }
 
@@ -14,7 +14,7 @@ export function reorder<S, I, O>(
   model: Model<S, I, O>,
   initial: S,
   operations: readonly Operation<I, O>[],
-  credit: Credit,
+  credit: StepBudget,
 ): readonly number[] | undefined {
   const order: number[] = [];
   const extend = (state: S, placed: number): boolean => {

@@ -7,24 +7,24 @@
  * Every operation enters a linearization through `#append`, which checks it against the model and against real time.
  */
 import { ILLEGAL, type Illegal, type Model, type Operation, type Operations } from './model.ts';
-import { reorder, type Credit } from './reorder.ts';
+import { reorder, type StepBudget } from './reorder.ts';
 
 /**
- * `WINDOW` is the maximum number of operations that are reordered, and must be a power of two. `MOST_WAITING` is the
+ * `REORDER_WINDOW` is the maximum number of operations that are reordered, and must be a power of two. `MAX_WAITING` is the
  * maximum number of operations that wait for a place in the linearization.
  */
-const WINDOW = 8;
-const MOST_WAITING = 6;
+const REORDER_WINDOW = 8;
+const MAX_WAITING = 6;
 /** Reordering may call the model this often per operation, plus an initial allowance. */
 const CREDIT_PER_OPERATION = 4;
-const FIRST_CREDIT = 2000;
+const INITIAL_CREDIT = 2000;
 
 /** The end of one partition's linearization. */
 class Tail<S> {
   state: S;
   /** Ring buffers of the last `depth` operations: their positions, and the states before them. `next` is the free slot. */
-  readonly positions = new Array<number>(WINDOW);
-  readonly before = new Array<S>(WINDOW);
+  readonly positions = new Array<number>(REORDER_WINDOW);
+  readonly before = new Array<S>(REORDER_WINDOW);
   next = 0;
   depth = 0;
   /** The latest call time among the operations added so far. */
@@ -42,7 +42,7 @@ export class Replay<S, I, O> {
   readonly #operations: Operations<I, O>;
   /** The tail of each partition's linearization. Undefined once the replay of the partition has failed. */
   readonly #tails: (Tail<S> | undefined)[] = [];
-  readonly #credit: Credit = { left: FIRST_CREDIT };
+  readonly #credit: StepBudget = { left: INITIAL_CREDIT };
 
   constructor(model: Model<S, I, O>, operations: Operations<I, O>) {
     this.#model = model;
@@ -76,18 +76,18 @@ export class Replay<S, I, O> {
     if (tail.waiting === undefined && this.#append(tail, operation, position, -Infinity)) return true;
     const waiting = [...(tail.waiting ?? []), position];
     tail.waiting = waiting;
-    return waiting.length <= MOST_WAITING && this.#place(tail, waiting);
+    return waiting.length <= MAX_WAITING && this.#insertWaiting(tail, waiting);
   }
 
   /**
    * Tries to insert the waiting operations by reordering a growing suffix of the linearization. Returns false to give
    * up.
    */
-  #place(tail: Tail<S>, waiting: readonly number[]): boolean {
+  #insertWaiting(tail: Tail<S>, waiting: readonly number[]): boolean {
     const positions = [...waiting];
     const operations = positions.map((position) => this.#operations.at(position)!);
     for (let back = 0; back <= tail.depth && this.#credit.left > 0; back++) {
-      const slot = (tail.next - back) & (WINDOW - 1);
+      const slot = (tail.next - back) & (REORDER_WINDOW - 1);
       if (back > 0) {
         positions.unshift(tail.positions[slot]!);
         operations.unshift(this.#operations.at(positions[0]!)!);
@@ -135,8 +135,8 @@ export class Replay<S, I, O> {
     tail.positions[next] = position;
     tail.before[next] = tail.state;
     tail.state = after;
-    tail.next = (next + 1) & (WINDOW - 1);
-    if (tail.depth < WINDOW) tail.depth++;
+    tail.next = (next + 1) & (REORDER_WINDOW - 1);
+    if (tail.depth < REORDER_WINDOW) tail.depth++;
     return true;
   }
 }

@@ -28,22 +28,22 @@ import {
   WRITE,
 } from './kinds.ts';
 import { ILLEGAL, type Effect, type Model, type Operation } from './model.ts';
-import { hashing, StateTable } from './states.ts';
+import { stateHasher, StateTable } from './states.ts';
 import type { Scratch } from './scratch.ts';
 
 export const ROW_BYTES = 32;
-const FLOATS = 4;
-const INTS = 8;
-const FROM = 4;
-const TO = 5;
-const KIND = 6;
+const FLOATS_PER_ROW = 4;
+const INTS_PER_ROW = 8;
+const FROM_COLUMN = 4;
+const TO_COLUMN = 5;
+const KIND_COLUMN = 6;
 
 /**
  * Maximum number of partitions whose rows are written in advance. Further partitions get their rows when they are
  * checked, one at a time in the same buffer, because each partition's rows take kilobytes and a separate memory region
  * even for a few operations.
  */
-export const WRITTEN = 4096;
+export const MAX_EAGER_PARTITIONS = 4096;
 
 /** A contiguous block of rows. */
 export interface Chunk {
@@ -59,7 +59,7 @@ export function chunkOf(floats: Float64Array): Chunk {
 }
 
 /** Initial and maximum number of rows per chunk, if the total is not known in advance. */
-const FIRST_CHUNK = 8;
+const FIRST_CHUNK_ROWS = 8;
 const LARGEST_CHUNK = 1024;
 
 /** The rows as one numeric array per field. */
@@ -76,7 +76,11 @@ export interface Columns {
 
 /** Creates an empty `Rows` with capacity for `count` rows. */
 export function roomFor<S, I, O>(count: number, model: Model<S, I, O>, scratch: Scratch): Rows<S, I, O> {
-  return new Rows(model, { count, makeChunk: (rows) => chunkOf(scratch.float64(FLOATS * rows)), scratch });
+  return new Rows(model, {
+    count,
+    makeChunk: (rows) => chunkOf(scratch.float64(FLOATS_PER_ROW * rows)),
+    scratch,
+  });
 }
 
 /** Creates the rows of `operations`, in the given order. */
@@ -97,7 +101,7 @@ export interface RowsOptions<S = unknown> {
   readonly makeChunk: MakeChunk;
   /** Memory for the state table, if the table need not outlive the rows. */
   readonly scratch?: Scratch;
-  /** A result of `hashing`, passed in so that thousands of partitions can share one function. */
+  /** A result of `stateHasher`, passed in so that thousands of partitions can share one function. */
   readonly hash?: (state: S) => number;
 }
 
@@ -133,7 +137,10 @@ export class Rows<S, I, O> {
   /** A previously seen state, used to spot-check declared effects. */
   #some: S;
 
-  constructor(model: Model<S, I, O>, { count, makeChunk, scratch, hash = hashing(model) }: RowsOptions<S>) {
+  constructor(
+    model: Model<S, I, O>,
+    { count, makeChunk, scratch, hash = stateHasher(model) }: RowsOptions<S>,
+  ) {
     this.#model = model;
     this.#equal = model.equal?.bind(model) ?? Object.is;
     this.#hash = hash;
@@ -149,7 +156,7 @@ export class Rows<S, I, O> {
     }
     this.initial = initial;
     this.#some = this.states.get(initial);
-    this.#size = count ?? FIRST_CHUNK / 2;
+    this.#size = count ?? FIRST_CHUNK_ROWS / 2;
     if (count !== undefined) this.#open(count);
   }
 
@@ -168,15 +175,16 @@ export class Rows<S, I, O> {
    */
   write(operation: Operation<I, O>): boolean {
     if (this.unfit !== NONE) return false;
-    if (FLOATS * this.#written === this.#floats.length) this.#open(Math.min(2 * this.#size, LARGEST_CHUNK));
+    if (FLOATS_PER_ROW * this.#written === this.#floats.length)
+      this.#open(Math.min(2 * this.#size, LARGEST_CHUNK));
     const { call, return: end } = operation;
-    const float = FLOATS * this.#written;
+    const float = FLOATS_PER_ROW * this.#written;
     this.#floats[float] = call;
     this.#floats[float + 1] = end;
     if (end < this.#lastCall) this.inOrder = false;
     if (call > this.#lastCall) this.#lastCall = call;
-    const kind = this.#kindOf(operation, INTS * this.#written);
-    this.#ints[INTS * this.#written + KIND] = kind;
+    const kind = this.#kindOf(operation, INTS_PER_ROW * this.#written);
+    this.#ints[INTS_PER_ROW * this.#written + KIND_COLUMN] = kind;
     this.#written++;
     this.#length++;
     if (kind < OTHER) return true;
@@ -197,8 +205,8 @@ export class Rows<S, I, O> {
     };
     let at = 0;
     for (const chunk of this.#chunks) {
-      copy(chunk, columns, at, Math.min(count, at + chunk.floats.length / FLOATS));
-      at += chunk.floats.length / FLOATS;
+      copy(chunk, columns, at, Math.min(count, at + chunk.floats.length / FLOATS_PER_ROW));
+      at += chunk.floats.length / FLOATS_PER_ROW;
     }
     return columns;
   }
@@ -219,7 +227,7 @@ export class Rows<S, I, O> {
       const effect = this.#model.effect?.(input, output);
       if (effect === undefined) return OPAQUE;
       if (effect.kind === 'update') return this.#append(effect);
-      return this.#holds(effect, input, output) ? this.#row(effect, int) : FLAWED;
+      return this.#agreesWithStep(effect, input, output) ? this.#row(effect, int) : FLAWED;
     } catch {
       // Ignore the model's error here. Another algorithm may not need this call, and reports the error if it does.
       return FAILED;
@@ -232,7 +240,7 @@ export class Rows<S, I, O> {
     return UPDATE;
   }
 
-  #row(effect: Plain<S>, int: number): number {
+  #row(effect: NonUpdateEffect<S>, int: number): number {
     switch (effect.kind) {
       case 'noop':
         return NOOP;
@@ -254,12 +262,12 @@ export class Rows<S, I, O> {
   }
 
   #leadsFrom(state: S, int: number): void {
-    this.#ints[int + FROM] = this.#hash(state);
+    this.#ints[int + FROM_COLUMN] = this.#hash(state);
     this.#states.push(state);
   }
 
   #leadsTo(state: S, int: number): void {
-    this.#ints[int + TO] = this.#hash(state);
+    this.#ints[int + TO_COLUMN] = this.#hash(state);
     this.#states.push(state);
   }
 
@@ -269,58 +277,60 @@ export class Rows<S, I, O> {
     const states = this.#states;
     let next = 0;
     for (let row = this.#numbered; row < this.#written; row++) {
-      const int = INTS * row;
-      const kind = ints[int + KIND]!;
+      const int = INTS_PER_ROW * row;
+      const kind = ints[int + KIND_COLUMN]!;
       const hasFrom = kind === READ || kind === REJECT || kind === CAS || kind === ATTEMPT;
       const hasTo = kind === WRITE || kind === CAS || kind === ATTEMPT;
-      ints[int + FROM] = hasFrom ? this.states.intern(states[next++]!, ints[int + FROM]!) : NONE;
-      ints[int + TO] = hasTo ? this.states.intern(states[next++]!, ints[int + TO]!) : NONE;
+      ints[int + FROM_COLUMN] = hasFrom
+        ? this.states.intern(states[next++]!, ints[int + FROM_COLUMN]!)
+        : NONE;
+      ints[int + TO_COLUMN] = hasTo ? this.states.intern(states[next++]!, ints[int + TO_COLUMN]!) : NONE;
     }
     this.#numbered = this.#written;
     this.#states = [];
   }
 
   /** Returns whether `step` agrees with the effect. Appends are checked later, when their linearization is verified. */
-  #holds(effect: Plain<S>, input: I, output: O | undefined): boolean {
+  #agreesWithStep(effect: NonUpdateEffect<S>, input: I, output: O | undefined): boolean {
     const some = this.#some;
     switch (effect.kind) {
       case 'noop':
-        return this.#leads(some, input, output, some);
+        return this.#stepsTo(some, input, output, some);
       case 'read':
         this.#some = effect.state;
-        return this.#leads(effect.state, input, output, effect.state);
+        return this.#stepsTo(effect.state, input, output, effect.state);
       case 'reject':
         if (this.#model.step(effect.state, input, output) !== ILLEGAL) return false;
-        return this.#equal(some, effect.state) || this.#leads(some, input, output, some);
+        return this.#equal(some, effect.state) || this.#stepsTo(some, input, output, some);
       case 'write':
         this.#some = effect.state;
-        return this.#leads(some, input, output, effect.state);
+        return this.#stepsTo(some, input, output, effect.state);
       case 'cas':
         this.#some = effect.to;
-        return this.#leads(effect.from, input, output, effect.to);
+        return this.#stepsTo(effect.from, input, output, effect.to);
       case 'attempt':
         this.#some = effect.to;
-        if (!this.#leads(effect.from, input, output, effect.to)) return false;
-        return this.#equal(some, effect.from) || this.#leads(some, input, output, some);
+        if (!this.#stepsTo(effect.from, input, output, effect.to)) return false;
+        return this.#equal(some, effect.from) || this.#stepsTo(some, input, output, some);
     }
   }
 
-  #leads(from: S, input: I, output: O | undefined, to: S): boolean {
+  #stepsTo(from: S, input: I, output: O | undefined, to: S): boolean {
     const next = this.#model.step(from, input, output);
     return next === to || (next !== ILLEGAL && this.#equal(next, to));
   }
 }
 
-type Plain<S> = Exclude<Effect<S>, { kind: 'update' }>;
+type NonUpdateEffect<S> = Exclude<Effect<S>, { kind: 'update' }>;
 
 function copy({ floats, ints }: Chunk, columns: Columns, begin: number, end: number): void {
   const { kindOf, from, to, call, return: returned } = columns;
-  for (let i = begin, float = 0, int = 0; i < end; i++, float += FLOATS, int += INTS) {
+  for (let i = begin, float = 0, int = 0; i < end; i++, float += FLOATS_PER_ROW, int += INTS_PER_ROW) {
     call[i] = floats[float]!;
     returned[i] = floats[float + 1]!;
-    const kind = ints[int + KIND]!;
-    from[i] = ints[int + FROM]!;
-    to[i] = ints[int + TO]!;
+    const kind = ints[int + KIND_COLUMN]!;
+    from[i] = ints[int + FROM_COLUMN]!;
+    to[i] = ints[int + TO_COLUMN]!;
     // A compare-and-set that stores the state that it expects is read-only.
     const looks = (kind === CAS || kind === ATTEMPT) && from[i] === to[i];
     kindOf[i] = looks ? (kind === CAS ? READ : NOOP) : kind;

@@ -8,7 +8,7 @@ export class Scratch {
   #buffer: ArrayBuffer;
   #used = 0;
   /** Bytes below this offset stay allocated until the check ends. */
-  #kept = 0;
+  #retainedBytes = 0;
   #lease = 0;
 
   /** `bytes` is the initial capacity. The arena grows if necessary. */
@@ -22,18 +22,18 @@ export class Scratch {
 
   /** Protects all allocations so far from being freed by `begin`. */
   keep(): void {
-    this.#kept = this.#used;
+    this.#retainedBytes = this.#used;
   }
 
   /** Frees all allocations not protected by `keep`. The freed arrays must not be used afterwards. */
   begin(): void {
-    this.#used = this.#kept;
+    this.#used = this.#retainedBytes;
     this.#lease++;
   }
 
   /** Frees all allocations. */
   clear(): void {
-    this.#kept = 0;
+    this.#retainedBytes = 0;
     this.begin();
   }
 
@@ -69,27 +69,27 @@ export class Scratch {
 
   /** Allocates an uninitialized array. The caller must write every element. */
   rawInt32(length: number): Int32Array {
-    const at = this.#take(Int32Array.BYTES_PER_ELEMENT * length);
+    const at = this.#allocate(Int32Array.BYTES_PER_ELEMENT * length);
     return new Int32Array(this.#buffer, at, length);
   }
 
   rawFloat64(length: number): Float64Array {
-    const at = this.#take(Float64Array.BYTES_PER_ELEMENT * length);
+    const at = this.#allocate(Float64Array.BYTES_PER_ELEMENT * length);
     return new Float64Array(this.#buffer, at, length);
   }
 
   rawUint8(length: number): Uint8Array {
-    const at = this.#take(length);
+    const at = this.#allocate(length);
     return new Uint8Array(this.#buffer, at, length);
   }
 
   /** Allocates `bytes` and returns the offset. May replace `#buffer`. */
-  #take(bytes: number): number {
+  #allocate(bytes: number): number {
     if (this.#used + bytes > this.#buffer.byteLength) {
       // Nothing is copied: arrays that were already allocated keep referring to the old buffer.
       this.#buffer = new ArrayBuffer(Math.max(2 * this.#buffer.byteLength, bytes));
       this.#used = 0;
-      this.#kept = 0;
+      this.#retainedBytes = 0;
     }
     const at = this.#used;
     // Align to 8 bytes, since the next array may hold doubles.
@@ -99,18 +99,18 @@ export class Scratch {
 }
 
 /** The arena of the previous check, unless it has been garbage collected. */
-let spare: WeakRef<Scratch> | undefined;
+let previousScratch: WeakRef<Scratch> | undefined;
 
 /** Runs `work` with an arena. `bytes` is the estimated capacity needed. */
 export function withScratch<T>(bytes: number, work: (scratch: Scratch) => T): T {
-  const found = spare?.deref();
+  const found = previousScratch?.deref();
   const scratch = found && found.bytes >= bytes ? found : new Scratch(bytes);
   // A nested check gets its own arena.
-  spare = undefined;
+  previousScratch = undefined;
   try {
     return work(scratch);
   } finally {
     scratch.clear();
-    spare = new WeakRef(scratch);
+    previousScratch = new WeakRef(scratch);
   }
 }

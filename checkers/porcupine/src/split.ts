@@ -8,7 +8,7 @@ import type { Model, Operation, Operations, Partition } from './model.ts';
 import { byKey, keyOf } from './models/observe.ts';
 
 export interface Split<I, O> {
-  readonly partitions: readonly Part<I, O>[];
+  readonly partitions: readonly LazyPartition<I, O>[];
   /** The operations of all partitions in memory order, which preserves the order within each partition. */
   readonly operations: Operations<I, O>;
   /** Partition index of each operation, by position in `operations`. */
@@ -18,18 +18,18 @@ export interface Split<I, O> {
 }
 
 /** Collects the operations of the partition with the given index. */
-type Bring<I, O> = (partition: number) => readonly Operation<I, O>[];
+type CollectOperations<I, O> = (partition: number) => readonly Operation<I, O>[];
 
 /** A partition that collects its operations on first access. `zones` usually never accesses them. */
-export class Part<I, O> implements Partition<I, O> {
+export class LazyPartition<I, O> implements Partition<I, O> {
   readonly label: string;
   /** Number of operations. */
   readonly length: number;
   readonly #position: number;
-  readonly #bring: Bring<I, O>;
+  readonly #bring: CollectOperations<I, O>;
   #operations: readonly Operation<I, O>[] | undefined;
 
-  constructor(label: string, length: number, position: number, bring: Bring<I, O>) {
+  constructor(label: string, length: number, position: number, bring: CollectOperations<I, O>) {
     this.label = label;
     this.length = length;
     this.#position = position;
@@ -74,13 +74,13 @@ export function split<S, I, O>(model: Model<S, I, O>, operations: Operations<I, 
     return { ...whole, validators: new Validators([operations]) };
   }
   validate(operations);
-  return interleaved(model.partition(arrayOf(operations)));
+  return interleavedSplit(model.partition(arrayOf(operations)));
 }
 
 /** Wraps a history that is already partitioned. */
 export function splitBefore<I, O>(partitions: readonly Partition<I, O>[]): Split<I, O> {
   const validators = new Validators(partitions.map(({ operations }) => operations));
-  return { ...interleaved(partitions), validators };
+  return { ...interleavedSplit(partitions), validators };
 }
 
 /** Combines `byKey` and `validate` in one pass. */
@@ -112,16 +112,16 @@ export function partsOf<I, O>(
     // For an array, collect all partitions in one pass in memory order. If operations are created on access, collect
     // only the requested partition.
     if (Array.isArray(operations))
-      return (brought ??= broughtAll(operations, partitionOf, counts))[partition]!;
+      return (brought ??= collectAllPartitions(operations, partitionOf, counts))[partition]!;
     positions ??= positionsOf(partitionOf, first);
     const own = positions.subarray(first[partition]!, first[partition]! + counts[partition]!);
     return Array.from(own, (position) => operations.at(position)!);
   };
-  const partitions = labels.map((label, i) => new Part(label, counts[i]!, i, bring));
+  const partitions = labels.map((label, i) => new LazyPartition(label, counts[i]!, i, bring));
   return { partitions, operations, partitionOf };
 }
 
-function broughtAll<I, O>(
+function collectAllPartitions<I, O>(
   operations: readonly Operation<I, O>[],
   partitionOf: Int32Array,
   counts: readonly number[],
@@ -136,18 +136,18 @@ function broughtAll<I, O>(
 }
 
 /** Operations per batch, over all partitions: small enough for the cache, large enough for a thousand partitions. */
-const STRETCH = 32_768;
+const BATCH_SIZE = 32_768;
 
 /** Builds a `Split` if the memory order is unknown, assuming that all partitions grew at a steady rate. */
-function interleaved<I, O>(given: readonly Partition<I, O>[]): Split<I, O> {
+function interleavedSplit<I, O>(given: readonly Partition<I, O>[]): Split<I, O> {
   const counts = given.map(({ operations }) => operations.length);
   const bring = (partition: number): readonly Operation<I, O>[] => given[partition]!.operations;
-  const partitions = given.map(({ label }, i) => new Part(label, counts[i]!, i, bring));
+  const partitions = given.map(({ label }, i) => new LazyPartition(label, counts[i]!, i, bring));
   const all = counts.reduce((sum, count) => sum + count, 0);
   const partitionOf = new Int32Array(all);
   if (given.length === 1) return { partitions, operations: given[0]!.operations, partitionOf };
   const inOrder: Operation<I, O>[] = [];
-  const stretches = Math.ceil(all / STRETCH);
+  const stretches = Math.ceil(all / BATCH_SIZE);
   for (let stretch = 0; stretch < stretches; stretch++) {
     given.forEach(({ operations }, partition) => {
       const begin = Math.floor((operations.length * stretch) / stretches);

@@ -12,9 +12,9 @@ export const ABSENT = -1;
 /** Maximum table size in bytes per expected state. */
 export const STATE_BYTES = 32;
 
-const FIRST_SLOTS = 8;
+const INITIAL_SLOTS = 8;
 /** Array entries per slot: the hash, and the state number plus 1 (0 marks an empty slot). */
-const SLOT = 2;
+const SLOT_SIZE = 2;
 
 /** Uses open addressing in one array, because a Map of a million states takes twice as long. */
 export class StateTable<S> {
@@ -26,22 +26,22 @@ export class StateTable<S> {
   #mask: number;
 
   /**
-   * `expected` is the estimated number of states, and the table grows if necessary. `hash` is a result of `hashing`. If
+   * `expected` is the estimated number of states, and the table grows if necessary. `hash` is a result of `stateHasher`. If
    * `scratch` is given, only `get` may be used after the scratch memory is freed.
    */
   constructor(
     model: Pick<Model<S>, 'equal' | 'hash'>,
     expected = 0,
-    hash = hashing(model),
+    hash = stateHasher(model),
     scratch?: Pick<Scratch, 'int32'>,
   ) {
-    let slots = FIRST_SLOTS;
+    let slots = INITIAL_SLOTS;
     while (slots < 2 * expected) slots *= 2;
     // Assign through a local variable: V8 would otherwise keep the scratch memory alive through the closure until the
     // next full garbage collection.
     const makeSlots = (length: number): Int32Array => scratch?.int32(length) ?? new Int32Array(length);
     this.#makeSlots = makeSlots;
-    this.#slots = this.#makeSlots(SLOT * slots);
+    this.#slots = this.#makeSlots(SLOT_SIZE * slots);
     this.#mask = slots - 1;
     this.#equal = model.equal?.bind(model) ?? Object.is;
     this.#hash = hash;
@@ -75,7 +75,7 @@ export class StateTable<S> {
   #slotOf(state: S, hash: number): number {
     const slots = this.#slots;
     for (let at = spread(hash) & this.#mask; ; at = (at + 1) & this.#mask) {
-      const slot = SLOT * at;
+      const slot = SLOT_SIZE * at;
       const id = slots[slot + 1]! - 1;
       if (id === ABSENT) return slot;
       if (slots[slot] === hash && this.#equal(this.#states[id]!, state)) return slot;
@@ -86,12 +86,12 @@ export class StateTable<S> {
     const old = this.#slots;
     this.#mask = 2 * this.#mask + 1;
     this.#slots = this.#makeSlots(2 * old.length);
-    for (let slot = 0; slot < old.length; slot += SLOT) {
+    for (let slot = 0; slot < old.length; slot += SLOT_SIZE) {
       if (old[slot + 1] === 0) continue;
       let at = spread(old[slot]!) & this.#mask;
-      while (this.#slots[SLOT * at + 1] !== 0) at = (at + 1) & this.#mask;
-      this.#slots[SLOT * at] = old[slot]!;
-      this.#slots[SLOT * at + 1] = old[slot + 1]!;
+      while (this.#slots[SLOT_SIZE * at + 1] !== 0) at = (at + 1) & this.#mask;
+      this.#slots[SLOT_SIZE * at] = old[slot]!;
+      this.#slots[SLOT_SIZE * at + 1] = old[slot + 1]!;
     }
   }
 }
@@ -100,7 +100,7 @@ export class StateTable<S> {
  * Returns a function that maps equal states of the model to the same integer. Functions from separate calls may return
  * different integers for the same state.
  */
-export function hashing<S>(model: Pick<Model<S>, 'equal' | 'hash'>): (state: S) => number {
+export function stateHasher<S>(model: Pick<Model<S>, 'equal' | 'hash'>): (state: S) => number {
   const given = model.hash?.bind(model);
   if (given) {
     return (state) => {

@@ -11,7 +11,7 @@ import type { Budget } from './budget.ts';
  * Minimum share in ms, granted until half the time is used. One minute divided among 60,000 partitions would give each
  * less time than a garbage collection pause.
  */
-const LEAST = 1;
+const MIN_SHARE_MS = 1;
 
 /** `late`: the partition needs more time. `enough`: the remaining partitions can be skipped. */
 export type Turn = 'decided' | 'late' | 'enough';
@@ -28,7 +28,7 @@ export function inTurns<Part>(
     const { left } = budget;
     const others = parts.length - i - 1;
     const fair = others === 0 ? left : left / (2 * (others + 1));
-    const turn = decide(part, budget.within(left > half ? Math.max(fair, LEAST) : fair));
+    const turn = decide(part, budget.within(left > half ? Math.max(fair, MIN_SHARE_MS) : fair));
     if (turn === 'enough') return;
     if (turn === 'late') late.push(part);
   }

@@ -29,31 +29,31 @@ export function verifyCourse(columns: Columns, initial: number, order: Int32Arra
     // `lastCall` is the latest call time among the earlier operations of the linearization.
     if (end[operation]! < lastCall) return { operation, kind: 'tooLate' };
     if (call[operation]! > lastCall) lastCall = call[operation]!;
-    state = after(columns, operation, state);
-    if (state === ILLEGAL) return { operation, kind: 'illegal' };
+    state = stateAfter(columns, operation, state);
+    if (state === ILLEGAL_STATE) return { operation, kind: 'illegal' };
   }
   for (let operation = 0; operation < end.length; operation++)
     if (isPlaced[operation] === 0 && end[operation] !== Infinity) return { operation, kind: 'missing' };
   return undefined;
 }
 
-const ILLEGAL = -1;
+const ILLEGAL_STATE = -1;
 
-function after({ kindOf, from, to }: Columns, operation: number, state: number): number {
+function stateAfter({ kindOf, from, to }: Columns, operation: number, state: number): number {
   switch (kindOf[operation]) {
     case NOOP:
       return state;
     case READ:
-      return state === from[operation] ? state : ILLEGAL;
+      return state === from[operation] ? state : ILLEGAL_STATE;
     case REJECT:
-      return state === from[operation] ? ILLEGAL : state;
+      return state === from[operation] ? ILLEGAL_STATE : state;
     case WRITE:
       return to[operation]!;
     case CAS:
-      return state === from[operation] ? to[operation]! : ILLEGAL;
+      return state === from[operation] ? to[operation]! : ILLEGAL_STATE;
     case ATTEMPT:
       return state === from[operation] ? to[operation]! : state;
     default:
-      return ILLEGAL;
+      return ILLEGAL_STATE;
   }
 }

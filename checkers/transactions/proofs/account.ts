@@ -1,7 +1,7 @@
 /**
  * The text of an anomaly's explanation, without the table of transactions and the active faults, which are added later.
  */
-export interface Account {
+export interface AnomalyText {
   /** The value of `name` in JSON, which stays stable across releases. */
   readonly name: string;
   /** A more specific name for people, if there is one. */

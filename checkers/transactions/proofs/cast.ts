@@ -39,9 +39,9 @@ export interface Read {
 }
 
 /** A long list is shown by its last elements, plus those that a sentence mentions. */
-const TAIL = 8;
+const SHOWN_LIST_TAIL = 8;
 
-export class Cast {
+export class ProofLabels {
   readonly evidence: Evidence;
   readonly recording: Recording;
   readonly #labelled: number[] = [];
@@ -85,7 +85,7 @@ export class Cast {
       if (onKey !== undefined && key !== onKey) continue;
       accesses.push(
         value < 0
-          ? { isRead: true, key, elements: this.#returned(key, -1 - value) }
+          ? { isRead: true, key, elements: this.#readResult(key, -1 - value) }
           : { isRead: false, key, element: value },
       );
     }
@@ -136,7 +136,7 @@ export class Cast {
     });
   }
 
-  #returned(key: number, read: number): readonly number[] {
+  #readResult(key: number, read: number): readonly number[] {
     const { reads, odd, keys, isOfRegisters } = this.recording;
     const length = reads.at(read);
     if (isOfRegisters) return length === 0 ? [] : [length - 1];
@@ -149,7 +149,7 @@ export class Cast {
     let text = '';
     let omitted = 0;
     for (const [at, element] of elements.entries()) {
-      if (at < elements.length - TAIL && !this.#mentioned.has(element)) {
+      if (at < elements.length - SHOWN_LIST_TAIL && !this.#mentioned.has(element)) {
         omitted++;
         continue;
       }

@@ -1,16 +1,16 @@
 /** Names a dependency cycle by the kinds of its steps, following Adya and Elle. */
-import { SESSION, TIME, WRITE_READ, WRITE_WRITE } from '../graph.ts';
-import type { Account } from './account.ts';
+import { SESSION_EDGE, TIME_EDGE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import type { AnomalyText } from './account.ts';
 import { isMiss, type Step } from './cycle-steps.ts';
 
-export function cycleName(steps: readonly Pick<Step, 'kind' | 'key'>[]): Pick<Account, 'name' | 'adya'> {
+export function cycleName(steps: readonly Pick<Step, 'kind' | 'key'>[]): Pick<AnomalyText, 'name' | 'adya'> {
   const has = (kind: number): boolean => steps.some((step) => (step.kind & kind) !== 0);
-  const [suffix, variant] = has(TIME)
+  const [suffix, variant] = has(TIME_EDGE)
     ? [', in real time', '-realtime']
-    : has(SESSION)
+    : has(SESSION_EDGE)
       ? [', within sessions', '-process']
       : ['', ''];
-  const named = (name: string, adya: string): Pick<Account, 'name' | 'adya'> => ({
+  const named = (name: string, adya: string): Pick<AnomalyText, 'name' | 'adya'> => ({
     name: `${name}${suffix}`,
     adya: `${adya}${variant}`,
   });

@@ -1,7 +1,7 @@
 /** Turns the edges of a cycle in the dependency graph into as few steps between transactions as possible. */
 import type { Dependencies } from '../dependencies.ts';
 import type { Line } from '../edges.ts';
-import { GATE, READ_WRITE, SESSION, sourceOf, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import { GATE_EDGE, READ_WRITE, SESSION_EDGE, sourceOf, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import type { Recording } from '../recording.ts';
 
 export interface Step {
@@ -16,7 +16,7 @@ export interface Step {
 
 /** Returns whether the step is an anti-dependency: `from` read a key without an append of `to`. */
 export function isMiss({ kind }: Pick<Step, 'kind'>): boolean {
-  return (kind & (READ_WRITE | GATE)) !== 0;
+  return (kind & (READ_WRITE | GATE_EDGE)) !== 0;
 }
 
 /** A path through auxiliary nodes (gates and points in time) becomes a single step. */
@@ -44,7 +44,7 @@ export function stepsOf(recording: Recording, { graph }: Dependencies, edges: re
 }
 
 /** Merges consecutive steps on one key or in one session. */
-export function merged(
+export function mergeSteps(
   recording: Recording,
   { lines }: Dependencies,
   steps: readonly Step[],
@@ -63,7 +63,7 @@ export function merged(
 }
 
 function asOne({ writers }: Recording, lines: readonly Line[], one: Step, next: Step): Step | undefined {
-  if (one.kind === SESSION && next.kind === SESSION) return { ...one, to: next.to };
+  if (one.kind === SESSION_EDGE && next.kind === SESSION_EDGE) return { ...one, to: next.to };
   if (one.key < 0 || one.key !== next.key) return undefined;
   const { elements, unread } = lines[one.key]!;
   if (next.kind === WRITE_READ && one.kind === WRITE_WRITE) {

@@ -1,19 +1,19 @@
 /** Describes a cycle of dependencies between transactions on lists, one sentence per step. */
 import { stopBetween } from '../../run/fault-sentences.ts';
 import type { Dependencies } from '../dependencies.ts';
-import { READ_WRITE, SESSION, TIME, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import { READ_WRITE, SESSION_EDGE, TIME_EDGE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import type { Proof } from '../judge.ts';
-import { CIRCLE } from '../words.ts';
-import { LOST_APPEND, type Account } from './account.ts';
-import type { Cast } from './cast.ts';
+import { CYCLE_SENTENCE } from '../words.ts';
+import { LOST_APPEND, type AnomalyText } from './account.ts';
+import type { ProofLabels } from './cast.ts';
 import { cycleName } from './cycle-names.ts';
-import { isMiss, merged, stepsOf, type Step } from './cycle-steps.ts';
+import { isMiss, mergeSteps, stepsOf, type Step } from './cycle-steps.ts';
 import { lossIn, lossSentences, type Loss } from './lost.ts';
 
 type CycleProof = Extract<Proof, { kind: 'cycle' | 'lack' }>;
 
 /** Returns the steps of the cycle, and labels its transactions. */
-export function cycleSteps(cast: Cast, proof: CycleProof): readonly Step[] {
+export function cycleSteps(cast: ProofLabels, proof: CycleProof): readonly Step[] {
   const { recording } = cast;
   const { dependencies } = proof;
   const path = stepsOf(recording, dependencies, proof.kind === 'cycle' ? proof.edges : proof.lack.path);
@@ -21,7 +21,7 @@ export function cycleSteps(cast: Cast, proof: CycleProof): readonly Step[] {
     const { reader, key, element } = proof.lack;
     path.push({ from: reader, to: path[0]!.from, kind: READ_WRITE, element, key });
   }
-  const steps = merged(recording, dependencies, path).map((step) =>
+  const steps = mergeSteps(recording, dependencies, path).map((step) =>
     isMiss(step) ? withMissedElement(cast, dependencies, step) : step,
   );
   // Label the cycle first, so that the reads which show the order of appends come last in the table.
@@ -29,7 +29,7 @@ export function cycleSteps(cast: Cast, proof: CycleProof): readonly Step[] {
   return steps;
 }
 
-export function cycleAccount(cast: Cast, proof: CycleProof): Account {
+export function cycleAccount(cast: ProofLabels, proof: CycleProof): AnomalyText {
   const steps = cycleSteps(cast, proof);
   const described = steps.map((step) => describe(cast, proof.dependencies, step));
   const lost = lossBehind(cast, steps);
@@ -38,7 +38,7 @@ export function cycleAccount(cast: Cast, proof: CycleProof): Account {
     ...(lost && { title: LOST_APPEND }),
     sentences: [
       ...described.map(({ sentence }) => sentence),
-      CIRCLE,
+      CYCLE_SENTENCE,
       ...(lost ? lossSentences(cast, lost.loss, lost.element) : []),
     ],
     circle: steps.map(({ from }, at) => ({ transaction: cast.row(from), before: described[at]!.caption })),
@@ -46,7 +46,7 @@ export function cycleAccount(cast: Cast, proof: CycleProof): Account {
 }
 
 /** Fills in the element that a read missed. The dependency graph does not store it if no read returned that append. */
-function withMissedElement(cast: Cast, { lines, outside }: Dependencies, step: Step): Step {
+function withMissedElement(cast: ProofLabels, { lines, outside }: Dependencies, step: Step): Step {
   const { from, to } = step;
   const key =
     step.key >= 0
@@ -58,13 +58,13 @@ function withMissedElement(cast: Cast, { lines, outside }: Dependencies, step: S
   return { ...step, key, element: element ?? candidates[0]! };
 }
 
-export interface Described {
+export interface StepDescription {
   readonly sentence: string;
   /** The label of the step's arrow in the drawing. */
   readonly caption: string;
 }
 
-export function describe(cast: Cast, dependencies: Dependencies, step: Step): Described {
+export function describe(cast: ProofLabels, dependencies: Dependencies, step: Step): StepDescription {
   const { from, to, kind, element, key } = step;
   const { begins, ends } = cast.recording;
   const [one, other] = [cast.label(from), cast.label(to)];
@@ -79,12 +79,12 @@ export function describe(cast: Cast, dependencies: Dependencies, step: Step): De
         sentence: `${other} read ${cast.value(element)} from ${cast.key(key)}, which ${one} appended, so ${other} came after ${one}.`,
         caption: `its ${cast.value(element)} in ${cast.key(key)} was read by`,
       };
-    case SESSION:
+    case SESSION_EDGE:
       return {
         sentence: `${other} came after ${one} in the same session.`,
         caption: 'earlier in the same session',
       };
-    case TIME:
+    case TIME_EDGE:
       return {
         sentence: `${one} ended (op ${ends.at(from)}) before ${other} began (op ${begins.at(to)}).`,
         caption: 'ended before the start of',
@@ -98,7 +98,7 @@ export function describe(cast: Cast, dependencies: Dependencies, step: Step): De
 }
 
 /** Cites the read that shows the order of two appends. */
-function appendOrder(cast: Cast, { places }: Dependencies, { from, to, key }: Step): string {
+function appendOrder(cast: ProofLabels, { places }: Dependencies, { from, to, key }: Step): string {
   const position = (element: number): number => (places[element]! < 0 ? Infinity : places[element]!);
   const earlier = cast.writes(from, key).reduce((a, b) => (position(b) < position(a) ? b : a));
   const later = cast.writes(to, key).find((element) => position(element) > position(earlier))!;
@@ -115,7 +115,7 @@ function appendOrder(cast: Cast, { places }: Dependencies, { from, to, key }: St
  * Distinguishes a lost append from a stale read. Returns the loss if the key's last read also lacks the append, and that
  * read is a final read or follows a crash of the acknowledging node.
  */
-function lossBehind(cast: Cast, steps: readonly Step[]): { loss: Loss; element: number } | undefined {
+function lossBehind(cast: ProofLabels, steps: readonly Step[]): { loss: Loss; element: number } | undefined {
   const [miss, ...others] = steps.filter(isMiss);
   if (miss === undefined || others.length > 0) return undefined;
   const { begins, ends } = cast.recording;

@@ -2,7 +2,7 @@
 import { counted } from '../../listed.ts';
 import { joined, seconds } from '../../wording.ts';
 import { OK } from '../recording.ts';
-import type { Cast, Read } from './cast.ts';
+import type { ProofLabels, Read } from './cast.ts';
 
 export interface Loss {
   readonly key: number;
@@ -13,9 +13,9 @@ export interface Loss {
 }
 
 /** The writers of at most this many lost elements are listed. */
-const LISTED = 4;
+const MAX_LISTED_WRITERS = 4;
 
-export function lossIn(cast: Cast, key: number): Loss | undefined {
+export function lossIn(cast: ProofLabels, key: number): Loss | undefined {
   const { recording } = cast;
   let last: Read | undefined;
   // Transactions are numbered in the order in which they began.
@@ -33,13 +33,18 @@ export function lossIn(cast: Cast, key: number): Loss | undefined {
 }
 
 /** `first` is listed before the other lost elements. `earlier` is a read that returned it. */
-export function lossSentences(cast: Cast, loss: Loss, first: number, earlier?: Read): readonly string[] {
+export function lossSentences(
+  cast: ProofLabels,
+  loss: Loss,
+  first: number,
+  earlier?: Read,
+): readonly string[] {
   const { key, last, elements } = loss;
-  const listed = [first, ...elements.filter((element) => element !== first)].slice(0, LISTED);
+  const listed = [first, ...elements.filter((element) => element !== first)].slice(0, MAX_LISTED_WRITERS);
   const values = (some: readonly number[], total = some.length): string =>
     joined(
       some.map((element) => cast.value(element)),
-      LISTED,
+      MAX_LISTED_WRITERS,
       total,
     );
   const from = (reader: number): string => {

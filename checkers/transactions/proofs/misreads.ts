@@ -1,24 +1,26 @@
 /** Describes anomalies that need no cycle: a single read, or a pair of reads, is already impossible. */
-import { isList, tagged } from '../../../history/json.ts';
+import { isList, unwrapTag } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import { times } from '../../wording.ts';
-import type { Misread } from '../misread.ts';
+import type { ReadAnomaly } from '../misread.ts';
 import { FAILED } from '../recording.ts';
 import { shown } from '../words.ts';
-import { LOST_APPEND, type Account } from './account.ts';
-import type { Cast, Read } from './cast.ts';
+import { LOST_APPEND, type AnomalyText } from './account.ts';
+import type { ProofLabels, Read } from './cast.ts';
 import { lossIn, lossSentences } from './lost.ts';
 import { ownAccount } from './own.ts';
 
-type Words = Omit<Account, 'name'>;
+type UnnamedAnomalyText = Omit<AnomalyText, 'name'>;
 
 const TIMEOUT_HINT = 'If a transaction that timed out was recorded as fail, record it as info.';
 
-export function misreadAccount(cast: Cast, misread: Misread): Account {
+export function misreadAccount(cast: ProofLabels, misread: ReadAnomaly): AnomalyText {
   return { name: misread.name, ...DESCRIBERS[misread.name](cast, misread) };
 }
 
-const DESCRIBERS: { readonly [name in Misread['name']]: (cast: Cast, misread: Misread) => Words } = {
+const DESCRIBERS: {
+  readonly [name in ReadAnomaly['name']]: (cast: ProofLabels, misread: ReadAnomaly) => UnnamedAnomalyText;
+} = {
   'garbage read'(cast, { reader, key, element }) {
     const found =
       reader >= 0 ? reader : cast.findRead(key, ({ elements }) => elements.includes(element))!.reader;
@@ -114,12 +116,15 @@ const DESCRIBERS: { readonly [name in Misread['name']]: (cast: Cast, misread: Mi
   },
 };
 
-function wrote({ recording }: Cast): string {
+function wrote({ recording }: ProofLabels): string {
   return recording.isOfRegisters ? 'wrote' : 'appended';
 }
 
 /** One transaction's appends to a key were read in another order, or the later one without the earlier one. */
-function reorderedAppends(cast: Cast, { reader: writer, key, element }: Misread): Words {
+function reorderedAppends(
+  cast: ProofLabels,
+  { reader: writer, key, element }: ReadAnomaly,
+): UnnamedAnomalyText {
   const writes = cast.writes(writer, key);
   const earlier = writes[writes.indexOf(element) - 1]!;
   const appended = `${cast.label(writer)} appended ${cast.value(earlier)} and then ${cast.value(element)} to ${cast.key(key)}.`;
@@ -133,7 +138,7 @@ function reorderedAppends(cast: Cast, { reader: writer, key, element }: Misread)
 }
 
 /** Two reads of a list, neither of which is a prefix of the other. */
-function divergentReads(cast: Cast, { reader, key }: Misread): Words {
+function divergentReads(cast: ProofLabels, { reader, key }: ReadAnomaly): UnnamedAnomalyText {
   const { writers, outcomes } = cast.recording;
   // Elements of failed transactions are a separate anomaly, and do not count towards the order.
   const ordered = ({ elements }: Read): readonly number[] =>
@@ -168,11 +173,12 @@ function divergentReads(cast: Cast, { reader, key }: Misread): Words {
 }
 
 /** Points out a written value that differs from the one read only in type, such as `1` and `"1"`. */
-function typeHint(cast: Cast, key: number, element: number): readonly string[] {
+function typeHint(cast: ProofLabels, key: number, element: number): readonly string[] {
   const { values, elementKeys, writers } = cast.recording;
   const read = values[element]!;
   const twin = values.findIndex(
-    (value, other) => elementKeys.at(other) === key && writers.at(other) >= 0 && bare(value) === bare(read),
+    (value, other) =>
+      elementKeys.at(other) === key && writers.at(other) >= 0 && untaggedText(value) === untaggedText(read),
   );
   if (twin < 0) return [];
   return [
@@ -180,13 +186,13 @@ function typeHint(cast: Cast, key: number, element: number): readonly string[] {
   ];
 }
 
-function bare(value: Json): string {
-  const word = tagged(value, '#keyword') ?? value;
+function untaggedText(value: Json): string {
+  const word = unwrapTag(value, '#keyword') ?? value;
   return typeof word === 'object' ? JSON.stringify(word) : String(word).trim();
 }
 
 function typeOf(value: Json): string {
-  if (tagged(value, '#keyword') !== undefined) return 'a keyword';
+  if (unwrapTag(value, '#keyword') !== undefined) return 'a keyword';
   if (typeof value === 'object') return isList(value) ? 'a list' : 'an object';
   return `a ${typeof value}`;
 }

@@ -1,20 +1,28 @@
 /** Describes a read that contradicts an earlier step of its own transaction (Elle's `internal`). */
-import type { Misread } from '../misread.ts';
-import type { Account } from './account.ts';
-import type { Cast } from './cast.ts';
+import type { ReadAnomaly } from '../misread.ts';
+import type { AnomalyText } from './account.ts';
+import type { ProofLabels } from './cast.ts';
 
-type Words = Omit<Account, 'name'>;
+type UnnamedAnomalyText = Omit<AnomalyText, 'name'>;
 
-const NOT_SEEN = 'own write not seen';
+const OWN_WRITE_NOT_SEEN = 'own write not seen';
 const NON_REPEATABLE = 'non-repeatable read';
 
-export function ownAccount(cast: Cast, { reader, key, isOwnWrite = false }: Misread): Words {
+export function ownAccount(
+  cast: ProofLabels,
+  { reader, key, isOwnWrite = false }: ReadAnomaly,
+): UnnamedAnomalyText {
   const words = (cast.recording.isOfRegisters ? inRegister : inList)(cast, reader, key, isOwnWrite);
   if (words === undefined) throw new Error(`the reads of ${cast.key(key)} agree with their own transaction`);
   return words;
 }
 
-function inRegister(cast: Cast, reader: number, key: number, isOwnWrite: boolean): Words | undefined {
+function inRegister(
+  cast: ProofLabels,
+  reader: number,
+  key: number,
+  isOwnWrite: boolean,
+): UnnamedAnomalyText | undefined {
   const [who, at] = [cast.label(reader), cast.key(key)];
   const text = (element: number | undefined): string =>
     element === undefined ? 'null' : cast.value(element);
@@ -27,14 +35,19 @@ function inRegister(cast: Cast, reader: number, key: number, isOwnWrite: boolean
       ? `${who} read ${text(known.element)} from ${at} and then ${text(element)}, without writing to ${at} in between.`
       : `${who} wrote ${text(known.element)} to ${at} and then read ${text(element)} from it.`;
     return {
-      title: known.isRead ? NON_REPEATABLE : NOT_SEEN,
+      title: known.isRead ? NON_REPEATABLE : OWN_WRITE_NOT_SEEN,
       sentences: [sentence, ...(element === undefined ? [] : writerSentence(cast, reader, element))],
     };
   }
   return undefined;
 }
 
-function inList(cast: Cast, reader: number, key: number, isOwnWrite: boolean): Words | undefined {
+function inList(
+  cast: ProofLabels,
+  reader: number,
+  key: number,
+  isOwnWrite: boolean,
+): UnnamedAnomalyText | undefined {
   const [who, at] = [cast.label(reader), cast.key(key)];
   const own: number[] = [];
   /** The previous read, plus the transaction's appends since then. */
@@ -49,7 +62,7 @@ function inList(cast: Cast, reader: number, key: number, isOwnWrite: boolean): W
     const missing = own.find((element) => !list.includes(element));
     if (missing !== undefined) {
       const sentence = `${who} appended ${cast.value(missing)} to ${at} and then read ${at} without it.`;
-      return { title: NOT_SEEN, sentences: [sentence] };
+      return { title: OWN_WRITE_NOT_SEEN, sentences: [sentence] };
     }
     const changed = isOwnWrite ? undefined : expected && changeBetween(cast, reader, key, expected, list);
     if (changed !== undefined) return { title: NON_REPEATABLE, sentences: changed };
@@ -64,7 +77,7 @@ function inList(cast: Cast, reader: number, key: number, isOwnWrite: boolean): W
 }
 
 function changeBetween(
-  cast: Cast,
+  cast: ProofLabels,
   reader: number,
   key: number,
   expected: readonly number[],
@@ -84,7 +97,7 @@ function changeBetween(
   ];
 }
 
-function writerSentence(cast: Cast, reader: number, element: number): readonly string[] {
+function writerSentence(cast: ProofLabels, reader: number, element: number): readonly string[] {
   const { writers, elementKeys, isOfRegisters, repeats, keys } = cast.recording;
   const writer = writers.at(element);
   const isAmbiguous = repeats.has(element) || keys[elementKeys.at(element)]!.initial === element;

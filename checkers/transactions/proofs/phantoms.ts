@@ -1,31 +1,32 @@
 /** Describes anomalies of transactions with predicates in terms of inserts and selects. */
-import { SESSION, TIME, WRITE_READ } from '../graph.ts';
+import { SESSION_EDGE, TIME_EDGE, WRITE_READ } from '../graph.ts';
 import type { Proof } from '../judge.ts';
-import type { Misread } from '../misread.ts';
+import type { ReadAnomaly } from '../misread.ts';
 import { rowNamed } from '../predicates.ts';
-import { CIRCLE } from '../words.ts';
-import type { Account } from './account.ts';
-import type { Cast } from './cast.ts';
+import { CYCLE_SENTENCE } from '../words.ts';
+import type { AnomalyText } from './account.ts';
+import type { ProofLabels } from './cast.ts';
 import { cycleName } from './cycle-names.ts';
 import { cycleSteps, describe } from './cycles.ts';
 import { times } from '../../wording.ts';
 
-export function predicateAccount(cast: Cast, proof: Proof): Account {
+export function predicateAccount(cast: ProofLabels, proof: Proof): AnomalyText {
   if (proof.kind === 'misread') return { name: proof.misread.name, ...misreadWords(cast, proof.misread) };
   if (proof.kind !== 'cycle' && proof.kind !== 'lack')
     throw new Error(`predicates have no proof of kind ${proof.kind}`);
   const steps = cycleSteps(cast, proof);
   const described = steps.map((step) => {
-    if (step.kind === SESSION || step.kind === TIME) return describe(cast, proof.dependencies, step);
+    if (step.kind === SESSION_EDGE || step.kind === TIME_EDGE)
+      return describe(cast, proof.dependencies, step);
     const [one, other] = [cast.label(step.from), cast.label(step.to)];
     const [group, row] = rowNamed(cast.key(step.key));
     return step.kind === WRITE_READ
       ? {
-          sentence: `${selected(cast, step.to, step.key, 'with')}, which ${one} inserted, so ${other} came after ${one}.`,
+          sentence: `${describeSelect(cast, step.to, step.key, 'with')}, which ${one} inserted, so ${other} came after ${one}.`,
           caption: `its row ${row} of ${group} was selected by`,
         }
       : {
-          sentence: `${selected(cast, step.from, step.key, 'without')}, which ${other} inserted (phantom), so ${one} came before ${other}.`,
+          sentence: `${describeSelect(cast, step.from, step.key, 'without')}, which ${other} inserted (phantom), so ${one} came before ${other}.`,
           caption: `selected ${group} without row ${row} of`,
         };
   });
@@ -33,26 +34,29 @@ export function predicateAccount(cast: Cast, proof: Proof): Account {
   return {
     name,
     adya: adya!.replace('G2-item', 'G2'),
-    sentences: [...described.map(({ sentence }) => sentence), CIRCLE],
+    sentences: [...described.map(({ sentence }) => sentence), CYCLE_SENTENCE],
     circle: steps.map(({ from }, at) => ({ transaction: cast.row(from), before: described[at]!.caption })),
   };
 }
 
 /** Describes whether a select returned a row, such as `T1 selected k3 without row 2`. */
-function selected(cast: Cast, reader: number, key: number, how: 'with' | 'without'): string {
+function describeSelect(cast: ProofLabels, reader: number, key: number, how: 'with' | 'without'): string {
   const [group, row] = rowNamed(cast.key(key));
   return `${cast.label(reader)} selected ${group} ${how} row ${row}`;
 }
 
-function misreadWords(cast: Cast, { name, key, element, other, ...misread }: Misread): Omit<Account, 'name'> {
+function misreadWords(
+  cast: ProofLabels,
+  { name, key, element, other, ...misread }: ReadAnomaly,
+): Omit<AnomalyText, 'name'> {
   const { writers, elementKeys } = cast.recording;
   const enough = name === 'duplicate element' ? 2 : 1;
   const reader =
     misread.reader >= 0
       ? misread.reader
       : cast.findRead(key, ({ elements }) => elements.length >= enough)!.reader;
-  const withRow = selected(cast, reader, key, 'with');
-  const withoutRow = selected(cast, reader, key, 'without');
+  const withRow = describeSelect(cast, reader, key, 'with');
+  const withoutRow = describeSelect(cast, reader, key, 'without');
   switch (name) {
     case 'aborted read':
       return {
@@ -69,7 +73,7 @@ function misreadWords(cast: Cast, { name, key, element, other, ...misread }: Mis
       return {
         adya: isLater ? 'OTV' : 'G-single',
         sentences: [
-          `${selected(cast, reader, elementKeys.at(seen), 'with')}, which ${cast.label(other)} inserted.`,
+          `${describeSelect(cast, reader, elementKeys.at(seen), 'with')}, which ${cast.label(other)} inserted.`,
           `${isLater ? 'Later, ' : ''}${withoutRow}, which ${cast.label(other)} inserted${seen === element ? '' : ' too'}.`,
         ],
       };
@@ -102,8 +106,8 @@ function misreadWords(cast: Cast, { name, key, element, other, ...misread }: Mis
   }
 }
 
-function duplicate(cast: Cast, key: number): string {
+function duplicate(cast: ProofLabels, key: number): string {
   const { reader, elements } =
     cast.findRead(key, (read) => read.elements.length > 1) ?? cast.findRead(key, () => true)!;
-  return `${selected(cast, reader, key, 'with')} ${times(elements.length)}.`;
+  return `${describeSelect(cast, reader, key, 'with')} ${times(elements.length)}.`;
 }

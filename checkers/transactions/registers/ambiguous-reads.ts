@@ -12,7 +12,7 @@ import { RegisterHistory } from './history.ts';
 import { countBelow } from './visibility.ts';
 
 /** With more combinations of sources than this, only the most likely combination is tried. */
-const MOST_COMBINATIONS = 1024;
+const MAX_COMBINATIONS = 1024;
 
 /** Returns undefined if the level cannot be decided. Throws `OutOfBudget`. */
 export function decideBySources(
@@ -26,7 +26,7 @@ export function decideBySources(
   const { recording, writers } = history;
   const { ambiguous } = history.versions;
   const isExhaustive =
-    ambiguous.reduce((count, { candidates }) => count * candidates.length, 1) <= MOST_COMBINATIONS;
+    ambiguous.reduce((count, { candidates }) => count * candidates.length, 1) <= MAX_COMBINATIONS;
   const lists = likelySources(history).map((likely, at) => {
     const { candidates, reader } = ambiguous[at]!;
     const others = isExhaustive ? candidates.filter((one) => one !== likely && writers[one] !== reader) : [];

@@ -6,7 +6,7 @@
  * version has a node that follows all its readers, so that one edge orders all of them before a later write.
  */
 import { addSessions, addTime } from '../edges.ts';
-import { GATE, Graph, READ_WRITE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import { GATE_EDGE, Graph, READ_WRITE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import { Integers } from '../integers.ts';
 import type { RegisterHistory } from './history.ts';
 import type { Pair, Versions } from './versions.ts';
@@ -15,17 +15,17 @@ export type Isolation = 'committed' | 'atomic' | 'causal' | 'parallel' | 'snapsh
 export type Order = 'none' | 'session' | 'time';
 
 /** The kind of the edge from a transaction's begin to its commit. */
-export const OWN = 64;
+export const BEGIN_COMMIT_EDGE = 64;
 
 /** The rules by which one version precedes another. A reader of the later version saw the earlier writer. */
-export const SEEN = 0;
+export const RULE_SEEN = 0;
 /** The earlier writer began before the later writer committed, and writers of one key do not overlap. */
-export const OVERLAP = 1;
+export const RULE_OVERLAP = 1;
 /** The earlier version directly replaced a version that precedes the later one. */
-export const NEXT = 2;
+export const RULE_NEXT = 2;
 /** One case of a case split. */
-export const ASSUMED = 3;
-export type Rule = typeof SEEN | typeof OVERLAP | typeof NEXT | typeof ASSUMED;
+export const RULE_ASSUMED = 3;
+export type Rule = typeof RULE_SEEN | typeof RULE_OVERLAP | typeof RULE_NEXT | typeof RULE_ASSUMED;
 
 export class Constraints {
   readonly history: RegisterHistory;
@@ -120,7 +120,7 @@ export class Constraints {
   /** Returns a copy in which the chain `one` precedes the chain `other`. */
   assuming([one, other]: Pair): Constraints {
     const copy = new Constraints(this.history, this.isolation, this.order, this);
-    copy.orderChains(one, other, ASSUMED);
+    copy.orderChains(one, other, RULE_ASSUMED);
     return copy;
   }
 
@@ -142,12 +142,12 @@ export class Constraints {
   orderChains(one: number, other: number, rule: Rule): void {
     const { previous, tail } = this.history.chains;
     this.#ordered.add(one * this.versions.all.length + other);
-    const last = rule === ASSUMED ? other : tail[other]!;
-    // If a transaction is a single graph node, the path that justified the `OVERLAP` rule already orders the two
+    const last = rule === RULE_ASSUMED ? other : tail[other]!;
+    // If a transaction is a single graph node, the path that justified the `RULE_OVERLAP` rule already orders the two
     // writers.
-    if (rule !== OVERLAP || this.scale === 2) this.orderVersions(one, last, rule);
+    if (rule !== RULE_OVERLAP || this.scale === 2) this.orderVersions(one, last, rule);
     for (let version = previous[last]!; version >= 0; version = previous[version]!)
-      this.orderVersions(one, version, SEEN);
+      this.orderVersions(one, version, RULE_SEEN);
     this.orderRestOfChain(one, other);
   }
 
@@ -158,16 +158,16 @@ export class Constraints {
   orderRestOfChain(one: number, other: number): void {
     const { next, tail } = this.history.chains;
     for (let version = next[one]!; version >= 0; version = next[version]!)
-      this.orderVersions(version, other, NEXT);
+      this.orderVersions(version, other, RULE_NEXT);
     if (this.hasAntiDependencies && this.history.readerCounts[tail[one]!]! > 0)
-      this.#deduce(this.behind(tail[one]!), this.commitOf(other), GATE, other, NEXT);
+      this.#deduce(this.behind(tail[one]!), this.commitOf(other), GATE_EDGE, other, RULE_NEXT);
   }
 
   /** Adds the two edges by which a reader of the initial version precedes a version of the same key. */
   orderInitialRead(reader: number, version: number): void {
     const { key } = this.versions.all[version]!;
-    this.#deduce(this.begin(reader), this.behind(key), READ_WRITE, key, NEXT);
-    this.#deduce(this.behind(key), this.commitOf(version), GATE, version, NEXT);
+    this.#deduce(this.begin(reader), this.behind(key), READ_WRITE, key, RULE_NEXT);
+    this.#deduce(this.behind(key), this.commitOf(version), GATE_EDGE, version, RULE_NEXT);
   }
 
   #deduce(from: number, to: number, kind: number, version: number, rule: Rule): void {
@@ -179,7 +179,7 @@ export class Constraints {
     const { all, live } = this.versions;
     const { graph } = this;
     for (let one = 0; this.scale === 2 && one < this.transactions; one++) {
-      if (live[one] === 1) graph.add(this.begin(one), this.commit(one), OWN);
+      if (live[one] === 1) graph.add(this.begin(one), this.commit(one), BEGIN_COMMIT_EDGE);
     }
     const next = this.hasAntiDependencies ? this.history.chains.next : undefined;
     for (let version = 0; version < all.length; version++) {
@@ -191,7 +191,7 @@ export class Constraints {
       }
       for (const reader of readers) graph.add(this.begin(reader), this.behind(version), READ_WRITE, version);
       if (next !== undefined && next[version]! >= 0 && readers.length > 0)
-        graph.add(this.behind(version), this.commitOf(next[version]!), GATE, next[version]);
+        graph.add(this.behind(version), this.commitOf(next[version]!), GATE_EDGE, next[version]);
     }
   }
 }

@@ -9,7 +9,7 @@ import type { RegisterHistory } from './history.ts';
 import { likelyOrder, type Ordering } from './order.ts';
 import { suspectPairs } from './parallel.ts';
 import { verifyCycle, verifyPaths } from './proof-check.ts';
-import { NEIGHBOURS, orderInitialChains, prune } from './pruning.ts';
+import { COMPARED_SUCCESSORS, orderInitialChains, prune } from './pruning.ts';
 import { pathTo } from './reasons.ts';
 import { verifyRefutation } from './solver/refutation.ts';
 import { solve } from './solver/solver.ts';
@@ -21,9 +21,9 @@ import { isExecution } from './witness.ts';
 export type Decision = 'holds' | Proof;
 
 /** The solver's first attempt, before any pruning, gets this much work per node and edge. */
-const FIRST_ATTEMPT = 40;
+const FIRST_ATTEMPT_WORK = 40;
 /** A refutation that depends on more pairs than this is not explained case by case. */
-const MOST_CASES = 6;
+const MAX_CASES = 6;
 
 /**
  * Below snapshot isolation, ambiguous reads are ignored. The history must have no misread that breaks the level. Throws
@@ -56,7 +56,7 @@ function decideStrong(constraints: Constraints, budget: Budget): Decision {
   // If the history has real timestamps, the first order is usually almost right. Let the solver try to repair it, which
   // is cheaper than deducing write orders first.
   if (constraints.history.isTimed) {
-    const part = budget.part(FIRST_ATTEMPT * constraints.size, constraints.bytes);
+    const part = budget.part(FIRST_ATTEMPT_WORK * constraints.size, constraints.bytes);
     const attempt = withinBudget(() => solve(constraints.graph, first, new Choices(constraints, part), part));
     if ('ordering' in attempt) return verifyWitness(constraints, attempt.ordering);
   }
@@ -95,10 +95,10 @@ function verifyWitness(constraints: Constraints, { nodes }: Ordering): 'holds' {
 function pruneFully(constraints: Constraints, first: Ordering | undefined, budget: Budget): Ordering | Proof {
   // If the history has real timestamps, first examine only the pairs of writes that the current order violates. They
   // are few, and show most anomalies.
-  let neighbours = constraints.history.isTimed ? 0 : NEIGHBOURS;
+  let neighbours = constraints.history.isTimed ? 0 : COMPARED_SUCCESSORS;
   for (let ordering = first; ordering !== undefined; ordering = likelyOrder(constraints, budget)) {
     if (prune(constraints, ordering, budget, neighbours) === 0 && neighbours > 0) return ordering;
-    neighbours = NEIGHBOURS;
+    neighbours = COMPARED_SUCCESSORS;
   }
   return cycleIn(constraints, budget);
 }
@@ -175,7 +175,7 @@ function explainRefutation(
     const pair = pairs.find((chains) => isOpen(assumed, chains));
     return pair === undefined ? 'holds' : split(assumed, pair, part, byCases);
   };
-  if (pairs.length === choices.length && pairs.length <= MOST_CASES) {
+  if (pairs.length === choices.length && pairs.length <= MAX_CASES) {
     const proof = withinBudget(() => byCases(constraints, budget));
     if (proof === 'holds') throw new Error('the cases of a refutation failed verification');
     if (!(proof instanceof OutOfBudget)) return proof;

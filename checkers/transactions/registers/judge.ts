@@ -4,7 +4,7 @@
  * the requested level comes first, and the other levels get what is left.
  */
 import { type Budget, OutOfBudget, type Resource, WORK_PER_MS, withinBudget } from '../../budget.ts';
-import { type JudgedTransactions, othersLike, type Proof, RULED_OUT } from '../judge.ts';
+import { type JudgedTransactions, countSimilarMisreads, type Proof, RULED_OUT } from '../judge.ts';
 import { implies, LEVELS, type Level } from '../levels.ts';
 import type { Recording } from '../recording.ts';
 import { decideBySources } from './ambiguous-reads.ts';
@@ -12,7 +12,7 @@ import type { Isolation, Order } from './constraints.ts';
 import { decide } from './decide.ts';
 import { RegisterHistory } from './history.ts';
 
-export interface Effort {
+export interface JudgeLimits {
   readonly requested: Level;
   readonly budget: Budget;
   /** How much of the budget the other levels may use: about as much as reading the history took, or all that is left. */
@@ -23,7 +23,7 @@ export interface Effort {
 
 type Decidable = Exclude<Level, 'read-uncommitted'>;
 
-const FORMS: { readonly [level in Decidable]: readonly [Isolation, Order] } = {
+const LEVEL_DEFINITIONS: { readonly [level in Decidable]: readonly [Isolation, Order] } = {
   'read-committed': ['committed', 'none'],
   'read-atomic': ['atomic', 'none'],
   causal: ['causal', 'none'],
@@ -38,7 +38,7 @@ const FORMS: { readonly [level in Decidable]: readonly [Isolation, Order] } = {
 };
 
 /** Stronger levels are often easier to decide, because sessions and real time leave fewer orders to try. */
-const EASIER: { readonly [level in Decidable]?: readonly Decidable[] } = {
+const EASIER_STRONGER_LEVEL: { readonly [level in Decidable]?: readonly Decidable[] } = {
   causal: ['session-causal'],
   'parallel-snapshot-isolation': [
     'strong-snapshot-isolation',
@@ -52,7 +52,7 @@ const EASIER: { readonly [level in Decidable]?: readonly Decidable[] } = {
 };
 
 /** The order in which to check the levels that were not requested. Cheap levels that decide many others come first. */
-const OTHERS: readonly Decidable[] = [
+const OTHER_LEVELS_ORDER: readonly Decidable[] = [
   'strict-serializable',
   'strong-snapshot-isolation',
   'session-causal',
@@ -67,22 +67,22 @@ const OTHERS: readonly Decidable[] = [
 ];
 
 /**
- * The work budget of the first attempt at a level is `ATTEMPT`, plus `ATTEMPT_PER_STEP` for each read or write in the
- * history. Each later round multiplies the budget by `GROWTH`.
+ * The work budget of the first attempt at a level is `ATTEMPT_WORK`, plus `ATTEMPT_PER_STEP` for each read or write in the
+ * history. Each later round multiplies the budget by `WORK_GROWTH`.
  */
-const ATTEMPT = 100 * WORK_PER_MS;
+const ATTEMPT_WORK = 100 * WORK_PER_MS;
 const ATTEMPT_PER_STEP = 600;
-const GROWTH = 4;
+const WORK_GROWTH = 4;
 /**
  * The combined work budget of the levels that were not requested, unless `otherLevels` is `unlimited`. The budget is
  * larger if the requested level does not hold, because the anomaly is then named after the weakest violated level.
  */
-const BRIEF = 300 * WORK_PER_MS;
+const OTHER_LEVELS_WORK = 300 * WORK_PER_MS;
 const BRIEF_PER_STEP = { holding: 60, otherwise: 1500 };
 /** The minimum work per step for an attempt. With less work, an attempt would only build its graph and then give up. */
-const LEAST_PER_STEP = 100;
+const MIN_WORK_PER_STEP = 100;
 
-export function judgeRegisters(recording: Recording, effort: Effort): JudgedTransactions {
+export function judgeRegisters(recording: Recording, effort: JudgeLimits): JudgedTransactions {
   return new RegisterJudge(recording).run(effort);
 }
 
@@ -97,32 +97,32 @@ class RegisterJudge {
 
   constructor(recording: Recording) {
     this.#history = new RegisterHistory(recording);
-    this.#attempt = ATTEMPT + ATTEMPT_PER_STEP * recording.stepKeys.length;
+    this.#attempt = ATTEMPT_WORK + ATTEMPT_PER_STEP * recording.stepKeys.length;
     const { misreads } = this.#history.versions;
     for (const misread of misreads) {
       const level = RULED_OUT[misread.name];
       if (!this.#proofs.has(level))
-        this.#proofs.set(level, { kind: 'misread', misread, more: othersLike(misread, misreads) });
+        this.#proofs.set(level, { kind: 'misread', misread, more: countSimilarMisreads(misread, misreads) });
     }
     if (!this.#proofs.has('read-uncommitted')) this.#holding.add('read-uncommitted');
   }
 
-  run({ requested, budget, otherLevels, onDecided }: Effort): JudgedTransactions {
+  run({ requested, budget, otherLevels, onDecided }: JudgeLimits): JudgedTransactions {
     if (requested !== 'read-uncommitted') this.#decideRequested(requested, budget);
-    const isAnyOpen = (): boolean => OTHERS.some((level) => this.#isOpen(level));
-    if (this.#isKnown(requested) && isAnyOpen()) onDecided?.(this.#judged(requested));
-    const perStep = BRIEF_PER_STEP[this.#holds(requested) ? 'holding' : 'otherwise'];
+    const isAnyOpen = (): boolean => OTHER_LEVELS_ORDER.some((level) => this.#isOpen(level));
+    if (this.#isKnown(requested) && isAnyOpen()) onDecided?.(this.#buildResult(requested));
+    const perStep = BRIEF_PER_STEP[this.#levelHolds(requested) ? 'holding' : 'otherwise'];
     const steps = this.#history.recording.stepKeys.length;
-    const brief = budget.part(BRIEF + perStep * steps);
-    for (const level of OTHERS)
-      if (brief.left / 2 >= LEAST_PER_STEP * steps) this.#try(level, brief.part(brief.left / 2));
-    if (otherLevels === 'unlimited') this.#inRounds(OTHERS, budget, isAnyOpen);
-    return this.#judged(requested);
+    const brief = budget.part(OTHER_LEVELS_WORK + perStep * steps);
+    for (const level of OTHER_LEVELS_ORDER)
+      if (brief.left / 2 >= MIN_WORK_PER_STEP * steps) this.#try(level, brief.part(brief.left / 2));
+    if (otherLevels === 'unlimited') this.#inRounds(OTHER_LEVELS_ORDER, budget, isAnyOpen);
+    return this.#buildResult(requested);
   }
 
   #decideRequested(requested: Decidable, budget: Budget): void {
-    const easier = (EASIER[requested] ?? []).filter(
-      (level) => this.#history.isTimed || FORMS[level][1] !== 'time',
+    const easier = (EASIER_STRONGER_LEVEL[requested] ?? []).filter(
+      (level) => this.#history.isTimed || LEVEL_DEFINITIONS[level][1] !== 'time',
     );
     // If a weaker level is violated, the requested level is violated too, and no search is needed.
     const weaker = (['session-causal', 'causal'] as const).filter(
@@ -134,11 +134,14 @@ class RegisterJudge {
 
   /** Tries each level in turn with a growing share of the budget, so that a hard level does not starve the others. */
   #inRounds(levels: readonly Decidable[], budget: Budget, isNeeded: () => boolean, favoured?: Level): void {
-    for (let work = this.#attempt; isNeeded() && !this.#isOutOfTime; work *= GROWTH) {
+    for (let work = this.#attempt; isNeeded() && !this.#isOutOfTime; work *= WORK_GROWTH) {
       const isLast = work >= budget.left;
       for (const level of levels) {
         if (isNeeded())
-          this.#try(level, budget.part(level === favoured ? GROWTH * work : Math.min(work, budget.left / 4)));
+          this.#try(
+            level,
+            budget.part(level === favoured ? WORK_GROWTH * work : Math.min(work, budget.left / 4)),
+          );
       }
       if (isLast) return;
     }
@@ -146,7 +149,7 @@ class RegisterJudge {
 
   #try(level: Decidable, budget: Budget): void {
     if (this.#isOutOfTime || !this.#isOpen(level)) return;
-    const [isolation, order] = FORMS[level];
+    const [isolation, order] = LEVEL_DEFINITIONS[level];
     const isBySources = this.#history.versions.ambiguous.length > 0 && !implies(level, 'snapshot-isolation');
     const decision = withinBudget(() =>
       (isBySources ? decideBySources : decide)(this.#history, isolation, order, budget),
@@ -158,7 +161,7 @@ class RegisterJudge {
     else this.#isOutOfTime = decision.resource === 'time';
   }
 
-  #holds(level: Level): boolean {
+  #levelHolds(level: Level): boolean {
     return [...this.#holding].some((other) => implies(other, level));
   }
 
@@ -168,14 +171,14 @@ class RegisterJudge {
   }
 
   #isKnown(level: Level): boolean {
-    return this.#holds(level) || this.#brokenAt(level) !== undefined;
+    return this.#levelHolds(level) || this.#brokenAt(level) !== undefined;
   }
 
   #isOpen(level: Level): boolean {
     return !this.#isKnown(level) && !this.#abandoned.has(level);
   }
 
-  #judged(requested: Level): JudgedTransactions {
+  #buildResult(requested: Level): JudgedTransactions {
     const undecided = new Set(LEVELS.filter((level) => !this.#isKnown(level)));
     const broken = new Map<Level, Proof>();
     for (const level of LEVELS) {

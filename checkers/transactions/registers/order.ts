@@ -12,7 +12,7 @@ export interface Ordering {
 /** The work of sorting, per node and edge. */
 const SORT_WORK = 12;
 /** After this many waits a writer is no longer woken, which keeps scheduling near-linear on hot keys. */
-const MOST_WAITS = 32;
+const MAX_WAITS = 32;
 
 /**
  * Returns an order that is likely to be a valid execution, or undefined if the graph has a cycle. Also updates
@@ -156,7 +156,7 @@ class Scheduler {
     }
     this.#budget.spend(2 * SORT_WORK);
     if (this.#waits[node]!++ === 0) this.#blocked.push(node);
-    if (this.#waits[node]! < MOST_WAITS) (this.#waiting[key] ??= []).push(node);
+    if (this.#waits[node]! < MAX_WAITS) (this.#waiting[key] ??= []).push(node);
     return false;
   }
 

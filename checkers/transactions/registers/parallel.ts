@@ -3,7 +3,7 @@ import type { Budget } from '../../budget.ts';
 import type { Dependencies } from '../dependencies.ts';
 import { addLines, addMisses, edgesOf, type OutsideRead } from '../edges.ts';
 import { Graph, WRITE_READ, WRITE_WRITE } from '../graph.ts';
-import { lackOf } from '../lacks.ts';
+import { findMissedAppend } from '../lacks.ts';
 import type { Constraints } from './constraints.ts';
 import type { Ordering } from './order.ts';
 import type { Pair } from './versions.ts';
@@ -24,7 +24,7 @@ export function suspectPairs(
   const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
   const writes = ofKey.map((list) => list.toSorted((a, b) => positionOf(a) - positionOf(b)));
   const lists = asLists(constraints, writes);
-  const lack = lackOf(history.recording, lists, WRITE_READ | WRITE_WRITE);
+  const lack = findMissedAppend(history.recording, lists, WRITE_READ | WRITE_WRITE);
   if (lack === undefined) return undefined;
   const versionOf = (element: number, offset = 0): number =>
     writes[history.recording.elementKeys.at(element)]![lists.places[element]! + offset]!;

@@ -6,9 +6,17 @@
  * An edge is identified by its *place*, which is its index in the graph's adjacency arrays (`../graph.ts`).
  */
 import type { Budget } from '../../budget.ts';
-import { GATE, READ_WRITE, SESSION, sourceOf, TIME, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import {
+  GATE_EDGE,
+  READ_WRITE,
+  SESSION_EDGE,
+  sourceOf,
+  TIME_EDGE,
+  WRITE_READ,
+  WRITE_WRITE,
+} from '../graph.ts';
 import { OK } from '../recording.ts';
-import { type Constraints, OWN } from './constraints.ts';
+import { type Constraints, BEGIN_COMMIT_EDGE } from './constraints.ts';
 import { pathTo, reasonOf } from './reasons.ts';
 
 /** Throws unless the edges form a cycle and each edge is justified. */
@@ -67,7 +75,7 @@ class Verifier {
       ensure(at === 0 || graph.to(path[at - 1]!) === from);
       if (constraints.transactionOf(from) >= 0) left = constraints.transactionOf(from);
       const entered = constraints.transactionOf(to);
-      if (graph.kind(place) === TIME && entered >= 0)
+      if (graph.kind(place) === TIME_EDGE && entered >= 0)
         ensure(outcomes.at(left) === OK && ends.at(left) < begins.at(entered));
     }
   }
@@ -82,11 +90,11 @@ class Verifier {
     const isCommitToBegin =
       (one < 0 || from === constraints.commit(one)) && (other < 0 || to === constraints.begin(other));
     switch (graph.kind(place)) {
-      case OWN:
+      case BEGIN_COMMIT_EDGE:
         return one === other && from < to;
-      case TIME:
+      case TIME_EDGE:
         return order === 'time' && isCommitToBegin;
-      case SESSION: {
+      case SESSION_EDGE: {
         const isEarlier = one < other && outcomes.at(one) === OK && processes.at(one) === processes.at(other);
         return order === 'session' && isCommitToBegin && isEarlier;
       }
@@ -96,7 +104,7 @@ class Verifier {
         return (
           from === constraints.begin(one) && to === constraints.behind(version) && this.#read(one, version)
         );
-      case GATE:
+      case GATE_EDGE:
         return (
           to === constraints.commit(other) && this.#isOverwrite(place, from - constraints.behind(0), version)
         );

@@ -6,15 +6,15 @@
  */
 import type { Budget } from '../../budget.ts';
 import { Integers } from '../integers.ts';
-import { type Constraints, OVERLAP, SEEN } from './constraints.ts';
+import { type Constraints, RULE_OVERLAP, RULE_SEEN } from './constraints.ts';
 import type { Ordering } from './order.ts';
 import { Reachability } from './reachability.ts';
 
-/** Each chain is compared with this many successors, and with up to `MOST_VIOLATED` that conflict with it. */
-export const NEIGHBOURS = 4;
-const MOST_VIOLATED = 30;
+/** Each chain is compared with this many successors, and with up to `MAX_VIOLATED` that conflict with it. */
+export const COMPARED_SUCCESSORS = 4;
+const MAX_VIOLATED = 30;
 /** Pairs that are further apart than this many positions are left alone unless they conflict. */
-const HORIZON = 50_000;
+const MAX_PAIR_DISTANCE = 50_000;
 
 /** Orders the chain that starts at each initial version before all other chains of its key. */
 export function orderInitialChains(constraints: Constraints, budget: Budget): void {
@@ -59,14 +59,14 @@ export function prune(
   constraints: Constraints,
   ordering: Ordering,
   budget: Budget,
-  neighbours = NEIGHBOURS,
+  neighbours = COMPARED_SUCCESSORS,
 ): number {
   const { positions } = ordering;
   const { chains, readerCounts } = constraints.history;
   const paths = new Reachability(constraints, ordering, -1, budget);
   /**
-   * Queues the two reachability queries that can show that chain `one` precedes chain `other`: one for the `OVERLAP`
-   * rule and one for the `SEEN` rule (`constraints.ts`).
+   * Queues the two reachability queries that can show that chain `one` precedes chain `other`: one for the `RULE_OVERLAP`
+   * rule and one for the `RULE_SEEN` rule (`constraints.ts`).
    */
   const ask = (one: number, other: number): number => {
     const tail = chains.tail[other]!;
@@ -77,21 +77,21 @@ export function prune(
     );
     return query;
   };
-  // Four numbers per pair: the two chains, their distance in the order (negative if reversed), and the query or `KNOWN`.
+  // Four numbers per pair: the two chains, their distance in the order (negative if reversed), and the query or `ALREADY_ORDERED`.
   const pairs = new Integers();
   const add = (one: number, other: number, distance: number): void => {
     pairs.push(one);
     pairs.push(other);
     pairs.push(distance);
-    pairs.push(constraints.precedes(one, other) ? KNOWN : ask(one, other));
+    pairs.push(constraints.precedes(one, other) ? ALREADY_ORDERED : ask(one, other));
   };
   for (let key = 0; key < chains.ofKey.length; key++) {
     const heads = sortedChains(constraints, positions, key);
     budget.spend(60 * heads.length);
     for (let at = heads.length - 2; at >= 0; at--) {
       const one = heads[at]!;
-      const horizon = positions[constraints.commitOf(one)]! + HORIZON;
-      for (let distance = 1; distance <= MOST_VIOLATED && at + distance < heads.length; distance++) {
+      const horizon = positions[constraints.commitOf(one)]! + MAX_PAIR_DISTANCE;
+      for (let distance = 1; distance <= MAX_VIOLATED && at + distance < heads.length; distance++) {
         const other = heads[at + distance]!;
         const isViolated = conflicts(constraints, positions, one, other);
         if (!isViolated && (distance > neighbours || positions[constraints.commitOf(other)]! > horizon))
@@ -104,7 +104,7 @@ export function prune(
   return orderPairs(constraints, pairs, paths.answer(), budget);
 }
 
-const KNOWN = -1;
+const ALREADY_ORDERED = -1;
 
 /**
  * Adds edges for the pairs of chains whose order the queries proved, and returns their number. Skips pairs that follow
@@ -121,14 +121,14 @@ function orderPairs(constraints: Constraints, pairs: Integers, answers: Uint8Arr
       pairs.at(at + 2),
       pairs.at(at + 3),
     ];
-    if (query !== KNOWN && answers[query] === 0 && answers[query + 1] === 0) continue;
+    if (query !== ALREADY_ORDERED && answers[query] === 0 && answers[query + 1] === 0) continue;
     const isImplied = distance > 0 && ((successors[one]! >> distance) & 1) === 1;
     if (distance > 0) successors[one]! |= (successors[other]! | 1) << distance;
-    if (query === KNOWN || isImplied) continue;
+    if (query === ALREADY_ORDERED || isImplied) continue;
     const edges = constraints.graph.edges;
-    // If both rules apply and a transaction is a single graph node, prefer `OVERLAP`, which gives the shorter proof.
+    // If both rules apply and a transaction is a single graph node, prefer `RULE_OVERLAP`, which gives the shorter proof.
     const isSeen = answers[query + 1] === 1 && (constraints.scale === 2 || answers[query] === 0);
-    constraints.orderChains(one, other, isSeen ? SEEN : OVERLAP);
+    constraints.orderChains(one, other, isSeen ? RULE_SEEN : RULE_OVERLAP);
     budget.spend(20 + 4 * (constraints.graph.edges - edges));
     budget.hold(constraints.bytes);
     ordered++;

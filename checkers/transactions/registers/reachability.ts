@@ -4,7 +4,7 @@ import { Integers } from '../integers.ts';
 import type { Constraints } from './constraints.ts';
 import type { Ordering } from './order.ts';
 
-const BITS = 32;
+const BITS_PER_WORD = 32;
 
 /** All nodes are given by their positions in the ordering, so every edge leads forward. */
 export class Reachability {
@@ -51,7 +51,7 @@ export class Reachability {
 
   /** Returns 1 for each query that has a path. Uses one pass per 32 sources or one pass per session, whichever is shorter. */
   answer(): Uint8Array {
-    const bySource = this.#grouped((from) => from, this.#labels.length);
+    const bySource = this.#groupQueries((from) => from, this.#labels.length);
     const batches = this.#batchesOf(bySource);
     const answers = new Uint8Array(this.#from.length);
     if (this.#constraints.order !== 'none') {
@@ -93,7 +93,7 @@ export class Reachability {
     const { nodes } = this.#ordering;
     const sessionOf = new Int32Array(constraints.transactions);
     for (const [number, session] of sessions.entries()) for (const one of session) sessionOf[one] = number;
-    const { first, next } = this.#grouped(
+    const { first, next } = this.#groupQueries(
       (from) => sessionOf[constraints.transactionOf(nodes[from]!)]!,
       sessions.length,
     );
@@ -126,7 +126,7 @@ export class Reachability {
     const batches: Batch[] = [];
     for (let source = 0; source < first.length; source++) {
       if (first[source]! < 0) continue;
-      if ((batches.at(-1)?.sources.length ?? BITS) === BITS)
+      if ((batches.at(-1)?.sources.length ?? BITS_PER_WORD) === BITS_PER_WORD)
         batches.push({ sources: [], start: source, end: source });
       const batch = batches.at(-1)!;
       batch.sources.push(source);
@@ -137,7 +137,7 @@ export class Reachability {
   }
 
   /** Omits queries that lead backward, since those have no path. */
-  #grouped(groupOf: (from: number) => number, groups: number): Groups {
+  #groupQueries(groupOf: (from: number) => number, groups: number): Groups {
     const first = new Int32Array(groups).fill(-1);
     const next = new Int32Array(this.#from.length);
     for (let query = 0; query < next.length; query++) {

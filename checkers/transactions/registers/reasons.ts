@@ -1,6 +1,6 @@
 /** Reconstructs why one write preceded another, from the edges that the graph had before the deduction. */
 import type { Budget } from '../../budget.ts';
-import { ASSUMED, type Constraints, NEXT, OVERLAP } from './constraints.ts';
+import { RULE_ASSUMED, type Constraints, RULE_NEXT, RULE_OVERLAP } from './constraints.ts';
 import { visibleKinds } from './visibility.ts';
 
 export type Reason =
@@ -28,10 +28,10 @@ export function reasonOf(
     return found;
   };
   const rule = constraints.ruleOf(limit);
-  if (rule === ASSUMED) return { kind: 'assumed' };
-  if (rule === OVERLAP)
+  if (rule === RULE_ASSUMED) return { kind: 'assumed' };
+  if (rule === RULE_OVERLAP)
     return { kind: 'overlap', path: path(constraints.beginOf(earlier), [constraints.commitOf(later)]) };
-  if (rule === NEXT) {
+  if (rule === RULE_NEXT) {
     const version = history.chains.previous[earlier]!;
     if (history.writers[version]! < 0) return { kind: 'next', version, path: [] };
     return { kind: 'next', version, path: path(constraints.commitOf(version), [constraints.beginOf(later)]) };

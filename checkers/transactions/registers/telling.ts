@@ -2,46 +2,54 @@
  * Describes a proof on registers. Reads do not show the order of writes, so each deduced step is stated after its
  * premises.
  */
-import { CIRCLE, shown } from '../words.ts';
+import { CYCLE_SENTENCE, shown } from '../words.ts';
 import { joined } from '../../wording.ts';
-import { GATE, READ_WRITE, SESSION, sourceOf, TIME, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import {
+  GATE_EDGE,
+  READ_WRITE,
+  SESSION_EDGE,
+  sourceOf,
+  TIME_EDGE,
+  WRITE_READ,
+  WRITE_WRITE,
+} from '../graph.ts';
 import type { Proof } from '../judge.ts';
-import type { Account } from '../proofs/account.ts';
+import type { AnomalyText } from '../proofs/account.ts';
 import { cycleName } from '../proofs/cycle-names.ts';
 import type { Recording } from '../recording.ts';
-import { type Constraints, type Isolation, OWN } from './constraints.ts';
+import { type Constraints, type Isolation, BEGIN_COMMIT_EDGE } from './constraints.ts';
 import { pathTo, reasonOf } from './reasons.ts';
 
-type Naming = (transaction: number) => string;
+type TransactionNamer = (transaction: number) => string;
 
 /** The maximum number of deductions to print. A reader cannot follow more. */
-const MOST = 14;
+const MAX_DEDUCTIONS = 14;
 
-export function toldOfRegisters(
+export function explainRegisterProof(
   recording: Recording,
   proof: Extract<Proof, { kind: 'forced' | 'cases' | 'exhausted' }>,
-  naming: Naming,
-): Account {
+  naming: TransactionNamer,
+): AnomalyText {
   if (proof.kind === 'exhausted') return exhaustedAccount(recording, proof, naming);
   const sentences = sentencesOf(recording, proof, naming);
-  const left = sentences.length - MOST;
+  const left = sentences.length - MAX_DEDUCTIONS;
   return {
     ...nameOf(proof),
-    sentences: left > 1 ? [...sentences.slice(0, MOST), `… and ${left} more steps.`] : sentences,
+    sentences: left > 1 ? [...sentences.slice(0, MAX_DEDUCTIONS), `… and ${left} more steps.`] : sentences,
   };
 }
 
 function exhaustedAccount(
   recording: Recording,
   { keys, transactions, isAboutRepeats }: Extract<Proof, { kind: 'exhausted' }>,
-  naming: Naming,
-): Account {
+  naming: TransactionNamer,
+): AnomalyText {
   const where = joined(
-    keys.slice(0, MOST).map((key) => recording.keys[key]!.name),
-    MOST,
+    keys.slice(0, MAX_DEDUCTIONS).map((key) => recording.keys[key]!.name),
+    MAX_DEDUCTIONS,
     keys.length,
   );
-  const who = joined(transactions.slice(0, MOST).map(naming), MOST, transactions.length);
+  const who = joined(transactions.slice(0, MAX_DEDUCTIONS).map(naming), MAX_DEDUCTIONS, transactions.length);
   const tried = isAboutRepeats
     ? 'way to match reads with the writes of repeated values in'
     : 'order of the writes to';
@@ -52,7 +60,7 @@ function exhaustedAccount(
 }
 
 /** The anomaly name for a cycle at each level, given that all weaker levels hold. */
-const NAMES: { readonly [isolation in Isolation]: Pick<Account, 'name' | 'adya'> } = {
+const NAMES: { readonly [isolation in Isolation]: Pick<AnomalyText, 'name' | 'adya'> } = {
   committed: { name: 'circular information flow', adya: 'G1c' },
   atomic: { name: 'fractured read' },
   causal: { name: 'causality violation' },
@@ -61,7 +69,7 @@ const NAMES: { readonly [isolation in Isolation]: Pick<Account, 'name' | 'adya'>
   serial: { name: 'write skew', adya: 'G2-item' },
 };
 
-function nameOf(proof: Proof, mayBreakWeaker = proof.mayBreakWeaker): Pick<Account, 'name' | 'adya'> {
+function nameOf(proof: Proof, mayBreakWeaker = proof.mayBreakWeaker): Pick<AnomalyText, 'name' | 'adya'> {
   if (proof.kind === 'cases') return nameOf(proof.proofs[0]!, mayBreakWeaker);
   if (proof.kind !== 'forced') return { name: '' };
   const { constraints, edges } = proof;
@@ -72,16 +80,20 @@ function nameOf(proof: Proof, mayBreakWeaker = proof.mayBreakWeaker): Pick<Accou
     return cycleName(kinds.map((kind) => ({ kind, key: -1 })));
   // Name the anomaly after the isolation level only if all weaker levels hold. Otherwise name it after the cycle's edge
   // kinds.
-  const steps = kinds.filter((kind) => kind !== GATE && kind !== OWN).map((kind) => ({ kind, key: -1 }));
+  const steps = kinds
+    .filter((kind) => kind !== GATE_EDGE && kind !== BEGIN_COMMIT_EDGE)
+    .map((kind) => ({ kind, key: -1 }));
   if (mayBreakWeaker && !kinds.includes(READ_WRITE)) return { name: 'dependency cycle' };
-  if (mayBreakWeaker && !kinds.includes(TIME)) return cycleName(steps.map((step, key) => ({ ...step, key })));
+  if (mayBreakWeaker && !kinds.includes(TIME_EDGE))
+    return cycleName(steps.map((step, key) => ({ ...step, key })));
   const { order, isolation } = constraints;
   if (order === 'none') return NAMES[isolation];
   return { name: order === 'time' ? 'stale read, in real time' : 'stale read, within sessions' };
 }
 
-function sentencesOf(recording: Recording, proof: Proof, naming: Naming): readonly string[] {
-  if (proof.kind === 'forced') return new Circle(recording, proof.constraints, naming).tell(proof.edges);
+function sentencesOf(recording: Recording, proof: Proof, naming: TransactionNamer): readonly string[] {
+  if (proof.kind === 'forced')
+    return new CycleExplainer(recording, proof.constraints, naming).tell(proof.edges);
   if (proof.kind !== 'cases') return [];
   const { versions, one, other, proofs } = proof;
   const [first, second] = [versions.all[one]!, versions.all[other]!];
@@ -95,15 +107,15 @@ function sentencesOf(recording: Recording, proof: Proof, naming: Naming): readon
   ];
 }
 
-class Circle {
+class CycleExplainer {
   readonly #recording: Recording;
   readonly #constraints: Constraints;
-  readonly #name: Naming;
-  readonly #told = new Set<string>();
+  readonly #name: TransactionNamer;
+  readonly #printedDeductions = new Set<string>();
   /** Steps already explained. A proof can use one deduction many times. */
   readonly #explained = new Set<string>();
 
-  constructor(recording: Recording, constraints: Constraints, naming: Naming) {
+  constructor(recording: Recording, constraints: Constraints, naming: TransactionNamer) {
     this.#recording = recording;
     this.#constraints = constraints;
     this.#name = naming;
@@ -117,7 +129,7 @@ class Circle {
       edges.findIndex((place) => this.#constraints.transactionOf(sourceOf(rows, place)) >= 0),
     );
     this.#path([...edges.slice(start), ...edges.slice(0, start)]);
-    return [...this.#told, CIRCLE];
+    return [...this.#printedDeductions, CYCLE_SENTENCE];
   }
 
   /** Describes the steps between transactions, each after its premises. */
@@ -151,8 +163,8 @@ class Circle {
     const [one, other] = [this.#name(from), this.#name(to)];
     if (kind === WRITE_READ)
       this.#say(`${other} read ${this.#what(version)}, which ${one} wrote, so ${other} came after ${one}.`);
-    else if (kind === SESSION) this.#say(`${other} came after ${one} in the same session.`);
-    else if (kind === TIME)
+    else if (kind === SESSION_EDGE) this.#say(`${other} came after ${one} in the same session.`);
+    else if (kind === TIME_EDGE)
       this.#say(`${one} ended (op ${ends.at(from)}) before ${other} began (op ${begins.at(to)}).`);
     else if (kind === WRITE_WRITE) this.#writes(from, version, place);
     else this.#miss(from, to, read < 0 ? versions.all[version]!.key : read, version, place);
@@ -200,7 +212,7 @@ class Circle {
   }
 
   #say(sentence: string): void {
-    this.#told.add(sentence);
+    this.#printedDeductions.add(sentence);
   }
 
   #what(version: number): string {

@@ -2,7 +2,7 @@
  * Indexes a register history by version: who wrote each value, and who read it. Reads that no order of transactions can
  * explain are collected as misreads.
  */
-import type { Misread } from '../misread.ts';
+import type { ReadAnomaly } from '../misread.ts';
 import { FAILED, OK, type Recording, UNKNOWN } from '../recording.ts';
 
 /** The initial value of a register, or the last value that one transaction wrote to it. */
@@ -39,7 +39,7 @@ export interface Versions {
   /** By transaction: the versions that it read from other transactions, and the versions that it wrote. */
   readonly read: readonly (readonly number[])[];
   readonly written: readonly (readonly number[])[];
-  readonly misreads: readonly Misread[];
+  readonly misreads: readonly ReadAnomaly[];
   /** These reads are missing from `read`, `readers` and `updaters`. */
   readonly ambiguous: readonly AmbiguousRead[];
 }
@@ -63,12 +63,12 @@ class Indexer {
   readonly #sources: Iterator<number, undefined> | undefined;
   readonly #live: Uint8Array;
   readonly #all: MutableVersion[];
-  readonly #ofKey: number[][];
+  readonly #versionsByKey: number[][];
   /** By element; -1 if its transaction overwrote it or is not live. */
   readonly #versionOf: Int32Array;
   /** For each value that was written more than once: the versions that have the value. */
   readonly #candidates = new Map<number, readonly number[]>();
-  readonly #misreads: Misread[] = [];
+  readonly #misreads: ReadAnomaly[] = [];
   readonly #ambiguous: AmbiguousRead[] = [];
 
   constructor(recording: Recording, sources: readonly number[] | undefined) {
@@ -82,7 +82,7 @@ class Indexer {
       readers: NONE,
       updaters: NONE,
     }));
-    this.#ofKey = recording.keys.map(() => []);
+    this.#versionsByKey = recording.keys.map(() => []);
     this.#versionOf = new Int32Array(recording.values.length).fill(-1);
   }
 
@@ -94,7 +94,15 @@ class Indexer {
       if (updaters.length < 2) continue;
       misreads.push({ name: 'lost update', reader: updaters[1]!, key, element, other: updaters[0]! });
     }
-    return { all, ofKey: this.#ofKey, live: this.#live, read, written, misreads, ambiguous: this.#ambiguous };
+    return {
+      all,
+      ofKey: this.#versionsByKey,
+      live: this.#live,
+      read,
+      written,
+      misreads,
+      ambiguous: this.#ambiguous,
+    };
   }
 
   #indexWrites(): (readonly number[])[] {
@@ -115,7 +123,7 @@ class Indexer {
           previous.element = element;
         } else {
           own[count++] = latest[key] = all.length;
-          this.#ofKey[key]!.push(all.length);
+          this.#versionsByKey[key]!.push(all.length);
           all.push({ key, element, writer, readers: NONE, updaters: NONE });
         }
         this.#versionOf[element] = latest[key]!;
@@ -150,8 +158,8 @@ class Indexer {
         if (source < 0) continue;
         own[count++] = source;
         const version = this.#all[source]!;
-        if (writtenBy[key] !== reader) version.readers = appended(version.readers, reader);
-        else if (version.updaters.at(-1) !== reader) version.updaters = appended(version.updaters, reader);
+        if (writtenBy[key] !== reader) version.readers = withItem(version.readers, reader);
+        else if (version.updaters.at(-1) !== reader) version.updaters = withItem(version.updaters, reader);
       }
       read.push(count === 0 ? NONE : own.slice(0, count));
     }
@@ -204,13 +212,19 @@ class Indexer {
     return -1;
   }
 
-  #misread(name: Misread['name'], reader: number, key: number, element: number, returned = element): void {
+  #misread(
+    name: ReadAnomaly['name'],
+    reader: number,
+    key: number,
+    element: number,
+    returned = element,
+  ): void {
     const other = returned < 0 ? -1 : this.#recording.writers.at(returned);
     this.#misreads.push({ name, reader, key, element, other });
   }
 }
 
-function appended(list: number[], item: number): number[] {
+function withItem(list: number[], item: number): number[] {
   if (list === NONE) return [item];
   list.push(item);
   return list;

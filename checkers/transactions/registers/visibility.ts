@@ -4,9 +4,9 @@
  * PLDI 2025).
  */
 import type { Budget } from '../../budget.ts';
-import { READ_WRITE, SESSION, WRITE_READ, WRITE_WRITE } from '../graph.ts';
+import { READ_WRITE, SESSION_EDGE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
 import { Integers } from '../integers.ts';
-import { type Constraints, SEEN } from './constraints.ts';
+import { type Constraints, RULE_SEEN } from './constraints.ts';
 import type { Ordering } from './order.ts';
 import { Reachability, sessionsOf } from './reachability.ts';
 
@@ -16,29 +16,33 @@ export interface MissedWrite {
 }
 
 /** `complete`: every consequence is in the graph. `partial`: call again with a new order. `unchanged`: the order is valid. */
-export type Deduced = 'complete' | 'partial' | 'unchanged' | MissedWrite;
+export type DeductionStatus = 'complete' | 'partial' | 'unchanged' | MissedWrite;
 
 /** With more sessions than this, checking only the pairs that the order violates is faster than vector clocks. */
-const MOST_CLOCKS = 64;
+const MAX_CLOCK_SESSIONS = 64;
 
 /** The kinds of edges along which a transaction sees another. */
 export function visibleKinds({ isolation }: Constraints): number {
-  if (isolation === 'atomic' || isolation === 'causal') return WRITE_READ | SESSION;
+  if (isolation === 'atomic' || isolation === 'causal') return WRITE_READ | SESSION_EDGE;
   return isolation === 'parallel' ? WRITE_READ | WRITE_WRITE : -1;
 }
 
-export function deduceFromVisibility(constraints: Constraints, ordering: Ordering, budget: Budget): Deduced {
+export function deduceFromVisibility(
+  constraints: Constraints,
+  ordering: Ordering,
+  budget: Budget,
+): DeductionStatus {
   if (constraints.isolation === 'atomic') return fromSources(constraints, budget);
   const paths = new Reachability(constraints, ordering, visibleKinds(constraints) | READ_WRITE, budget);
   const observations = observationsOf(constraints, ordering, budget);
   const sessions = constraints.order === 'session' ? sessionsOf(constraints) : undefined;
-  return sessions !== undefined && sessions.length <= MOST_CLOCKS
+  return sessions !== undefined && sessions.length <= MAX_CLOCK_SESSIONS
     ? fromClocks(constraints, ordering, paths, observations, sessions, budget)
     : fromViolations(constraints, ordering, paths, observations, budget);
 }
 
 /** Read atomic: a transaction sees the transactions that it read from. */
-function fromSources(constraints: Constraints, budget: Budget): Deduced {
+function fromSources(constraints: Constraints, budget: Budget): DeductionStatus {
   const { all, ofKey, read, written } = constraints.versions;
   const readBy = new Int32Array(ofKey.length).fill(-1);
   const readVersion = new Int32Array(ofKey.length);
@@ -70,7 +74,7 @@ function fromSources(constraints: Constraints, budget: Budget): Deduced {
         const { key } = all[version]!;
         if (readBy[key] !== reader || readVersion[key] === version) continue;
         if (readVersion[key] === key) return { version };
-        constraints.orderVersions(version, readVersion[key]!, SEEN);
+        constraints.orderVersions(version, readVersion[key]!, RULE_SEEN);
       }
     }
   }
@@ -118,7 +122,7 @@ function fromClocks(
   { rows, versions, writtenAt, readAt }: Observations,
   sessions: readonly (readonly number[])[],
   budget: Budget,
-): Deduced {
+): DeductionStatus {
   const { all, written } = constraints.versions;
   for (const session of sessions) {
     const byKey = new Map<number, { readonly versions: number[]; readonly positions: number[] }>();
@@ -141,7 +145,7 @@ function fromClocks(
         const version = writes.versions[last]!;
         if (writtenAt.at(at) < 0) return { version };
         if (clock[writtenAt.at(at)]! <= writes.positions[last]!)
-          constraints.orderVersions(version, versions.at(at), SEEN);
+          constraints.orderVersions(version, versions.at(at), RULE_SEEN);
       }
     }
     budget.hold(constraints.bytes);
@@ -156,7 +160,7 @@ function fromViolations(
   paths: Reachability,
   { rows, versions, writtenAt, readAt }: Observations,
   budget: Budget,
-): Deduced {
+): DeductionStatus {
   const { all, ofKey } = constraints.versions;
   const positionOf = (version: number): number => positions[constraints.commitOf(version)]!;
   // For each reachability query: the version that was read, and the write that its reader may have seen.
@@ -178,7 +182,7 @@ function fromViolations(
   for (let query = 0; query < answers.length; query++) {
     if (answers[query] === 0) continue;
     if (all[observed.at(query)]!.writer < 0) return { version: seen.at(query) };
-    constraints.orderVersions(seen.at(query), observed.at(query), SEEN);
+    constraints.orderVersions(seen.at(query), observed.at(query), RULE_SEEN);
   }
   return answers.includes(1) ? 'partial' : 'unchanged';
 }

@@ -13,7 +13,7 @@ interface Comparison {
 }
 
 /** The maximum number of register write orders to try. */
-const MOST_ORDERS = 12;
+const MAX_ORDERS = 12;
 
 /** Returns an empty array if the checker produced no details. */
 export function compared(
@@ -27,7 +27,7 @@ export function compared(
   const details = checker.finish().details as unknown as TransactionsDetails | null;
   if (details === null) return [];
   const isKnown = initial === null && ops.every(({ type }) => type === 'ok' || type === 'invoke');
-  const some = on === 'registers' && isKnown ? holdsInSomeOrder(ops, MOST_ORDERS) : undefined;
+  const some = on === 'registers' && isKnown ? holdsInSomeOrder(ops, MAX_ORDERS) : undefined;
   const wanted = new Map<Level, boolean>([...(some ?? []), ...holdsByDefinition(ops, initial)]);
   return [...wanted].map(([level, holds]) => ({
     level,

@@ -3,27 +3,27 @@
  */
 import { implies, type Level } from '../levels.ts';
 import { Transactions, type TransactionsDetails } from '../transactions.ts';
-import { simulate, type Traffic } from './store.ts';
+import { simulate, type TrafficSettings } from './store.ts';
 
 /** By store: a level that the store does not satisfy, if any. */
-const LACKING: { readonly [isolation in Traffic['isolation']]: Level | undefined } = {
+const VIOLATED_LEVEL: { readonly [isolation in TrafficSettings['isolation']]: Level | undefined } = {
   'strict-serializable': undefined,
   'strong-snapshot-isolation': 'serializable',
   serializable: 'strict-serializable',
   'read-committed': 'read-atomic',
 };
 /** Large enough for each store to show its anomalies. */
-const SIZE = { transactions: 1000, hot: 5 };
+const HISTORY_SIZE = { transactions: 1000, hot: 5 };
 
 /** Describes the first wrong verdict, or returns undefined if all are correct. */
-export function misjudged(seed: number): string | undefined {
+export function findWrongVerdict(seed: number): string | undefined {
   for (const on of ['lists', 'registers'] as const) {
-    for (const [isolation, lacking] of Object.entries(LACKING) as [
-      Traffic['isolation'],
+    for (const [isolation, lacking] of Object.entries(VIOLATED_LEVEL) as [
+      TrafficSettings['isolation'],
       Level | undefined,
     ][]) {
       const checker = new Transactions(isolation);
-      for (const op of simulate({ ...SIZE, on, isolation, seed })) checker.push(op);
+      for (const op of simulate({ ...HISTORY_SIZE, on, isolation, seed })) checker.push(op);
       const { summary, details } = checker.finish();
       // The checker documents this shape for its details.
       const { broken, undecided } = details as unknown as TransactionsDetails;

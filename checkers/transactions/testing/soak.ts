@@ -5,12 +5,12 @@
  */
 import { compared, differenceIn } from './compare.ts';
 import { randomTransactions } from './random-transactions.ts';
-import { misjudged } from './known.ts';
+import { findWrongVerdict } from './known.ts';
 
 const histories = Number(process.env['HISTORIES'] ?? 100_000);
 const seed = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
 console.log(`transactions: seed ${seed}, ${histories} histories`);
-let undecided = 0;
+let undecidedCount = 0;
 for (let at = 0; at < histories; at++) {
   const on = at % 4 === 3 ? 'registers' : 'lists';
   // Brute force is slow for six transactions, so few histories are that long.
@@ -18,13 +18,13 @@ for (let at = 0; at < histories; at++) {
   const found = compared(ops, on);
   const wrong = differenceIn(ops, found);
   if (wrong !== undefined) fail(`seed ${seed + at}, ${on}: ${wrong}`);
-  undecided += found.filter((one) => one.found === 'undecided').length;
+  undecidedCount += found.filter((one) => one.found === 'undecided').length;
 }
 for (let at = 0; at < histories / 10_000; at++) {
-  const wrong = misjudged(seed + at);
+  const wrong = findWrongVerdict(seed + at);
   if (wrong !== undefined) fail(wrong);
 }
-console.log(`no difference; ${undecided} levels undecided`);
+console.log(`no difference; ${undecidedCount} levels undecided`);
 
 function fail(text: string): never {
   console.error(text);

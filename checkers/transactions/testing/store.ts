@@ -2,7 +2,7 @@
 import type { Json, Op } from '../../../history/op.ts';
 import type { Level } from '../levels.ts';
 
-export interface Traffic {
+export interface TrafficSettings {
   readonly transactions: number;
   readonly on: 'lists' | 'registers';
   readonly isolation: keyof typeof STORES;
@@ -15,14 +15,14 @@ interface Store {
   /** Returns the state that a read sees. `began` and `now` count commits. */
   readonly reads: (
     at: { readonly began: number; readonly now: number; readonly isUpdate: boolean },
-    draw: Draw,
+    draw: RandomInteger,
   ) => number;
   /** Whether all reads of a transaction see the same state. */
   readonly isOneState: boolean;
   /** Whether one of two concurrent writers of a key is aborted. */
   readonly refuses: boolean;
 }
-type Draw = (bound: number) => number;
+type RandomInteger = (bound: number) => number;
 
 /** The stores, keyed by the strongest level that each satisfies. */
 const STORES = {
@@ -43,10 +43,10 @@ const STORES = {
 } as const satisfies { readonly [level in Level]?: Store };
 
 const CLIENTS = 20;
-const WRITES_A_KEY = 32;
-const MOST_STEPS = 4;
+const WRITES_PER_KEY = 32;
+const MAX_STEPS = 4;
 /** The percentage of transactions that are aborted at random. */
-const REFUSED = 10;
+const ABORT_PERCENT = 10;
 
 interface Key {
   readonly name: string;
@@ -56,7 +56,7 @@ interface Key {
   asked: number;
 }
 
-interface Open {
+interface OpenTransaction {
   readonly steps: readonly Json[];
   readonly keys: readonly Key[];
   readonly began: number;
@@ -68,11 +68,11 @@ export function simulate({
   isolation,
   hot: hotKeys = 200,
   seed = 1,
-}: Traffic): readonly Op[] {
-  const draw = drawing(seed);
+}: TrafficSettings): readonly Op[] {
+  const draw = seededRandom(seed);
   const store: Store = STORES[isolation];
   const ops: Op[] = [];
-  const open: (Open | undefined)[] = Array.from({ length: CLIENTS }, () => undefined);
+  const open: (OpenTransaction | undefined)[] = Array.from({ length: CLIENTS }, () => undefined);
   let named = 0;
   const fresh = (): Key => ({ name: `k${++named}`, values: [], commits: [], asked: 0 });
   const all: Key[] = [];
@@ -81,15 +81,15 @@ export function simulate({
   const record = (process: number, type: Op['type'], value: Json): void => {
     ops.push({ index: ops.length, time: ops.length, process, type, f: 'txn', value });
   };
-  const begin = (): Open => {
+  const begin = (): OpenTransaction => {
     const keys: Key[] = [];
-    const steps = Array.from({ length: 1 + draw(MOST_STEPS) }, (): Json => {
+    const steps = Array.from({ length: 1 + draw(MAX_STEPS) }, (): Json => {
       const at = draw(hotKeys);
       const key = hot[at]!;
       keys.push(key);
       if (draw(2) === 0) return ['r', key.name, null];
       const value = ++key.asked;
-      if (value === WRITES_A_KEY) {
+      if (value === WRITES_PER_KEY) {
         all.push(key);
         hot[at] = fresh();
       }
@@ -97,7 +97,7 @@ export function simulate({
     });
     return { steps, keys, began: clock };
   };
-  const commit = ({ steps, keys, began }: Open): Json | undefined => {
+  const commit = ({ steps, keys, began }: OpenTransaction): Json | undefined => {
     const writes = keys.filter((_, at) => (steps[at] as readonly Json[])[0] !== 'r');
     if (store.refuses && writes.some((key) => (key.commits.at(-1) ?? 0) > began)) return undefined;
     const look = (): number => store.reads({ began, now, isUpdate: writes.length > 0 }, draw);
@@ -127,7 +127,7 @@ export function simulate({
       continue;
     }
     open[client] = undefined;
-    const answer = draw(100) < REFUSED ? undefined : commit(mine);
+    const answer = draw(100) < ABORT_PERCENT ? undefined : commit(mine);
     record(client, answer === undefined ? 'fail' : 'ok', answer ?? mine.steps);
   }
   for (const { name, values } of [...all, ...hot]) {
@@ -138,7 +138,7 @@ export function simulate({
 }
 
 /** A seeded generator of integers below a bound (Marsaglia's xorshift). */
-function drawing(seed: number): Draw {
+function seededRandom(seed: number): RandomInteger {
   let state = Math.imul(seed, 0x2545f491) | 1;
   return (bound) => {
     state ^= state << 13;

@@ -1,6 +1,6 @@
 /** The entry point of the worker thread of `supervised.ts`. */
-import { precompiled } from '../../precompiled.ts';
+import { loadPrecompiled } from '../../precompiled.ts';
 import type * as CheckScript from './script.ts';
 
-const { serve } = precompiled<typeof CheckScript>('check')?.exports ?? (await import('./serve.ts'));
+const { serve } = loadPrecompiled<typeof CheckScript>('check')?.exports ?? (await import('./serve.ts'));
 serve();

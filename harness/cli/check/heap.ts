@@ -8,15 +8,15 @@ import { historyIn } from '../../../history/find.ts';
 /** Worst-case heap bytes per byte of history, reached when there are few operations per key. */
 const PER_BYTE = 5;
 /** The typical compression ratio of a history. */
-const PACKED = 8;
+const COMPRESSION_RATIO = 8;
 /** The fraction of the machine's memory to use at most. */
-const SHARE = 0.75;
+const MAX_MEMORY_SHARE = 0.75;
 
 /**
  * Returns the heap size in MB for a history of `bytes`, or undefined if the current limit suffices or cannot be raised.
  */
 export function heapFor(bytes: number, limit: number, memory: number): number | undefined {
-  const most = SHARE * memory;
+  const most = MAX_MEMORY_SHARE * memory;
   return PER_BYTE * bytes > limit && most > 1.1 * limit ? Math.round(most / 2 ** 20) : undefined;
 }
 
@@ -39,5 +39,5 @@ function sizeOf(path: string): number {
     if (history === path) return clientReports(path).reduce((sum, part) => sum + sizeOf(part), 0);
     return history === undefined ? 0 : sizeOf(history);
   }
-  return (found?.size ?? 0) * (/\.(?:gz|zst)$/.test(path) ? PACKED : 1);
+  return (found?.size ?? 0) * (/\.(?:gz|zst)$/.test(path) ? COMPRESSION_RATIO : 1);
 }

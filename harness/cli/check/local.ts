@@ -2,7 +2,7 @@
 import { HistoryFormatError } from '../../../history/reader.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import type { Progress } from '../../judge/check-progress.ts';
-import { prepare, type Prepared, type CheckRequest } from '../../judge/prepare.ts';
+import { prepare, type PreparedHistory, type CheckRequest } from '../../judge/prepare.ts';
 import { judgePrepared, type HistorySupervisor } from '../../judge/judged.ts';
 import type { Report } from './report.ts';
 
@@ -17,7 +17,7 @@ export interface HistoryChecks {
 export class LocalChecks implements HistoryChecks {
   readonly #wishes: CheckRequest;
   readonly #progress: Progress;
-  readonly #validated = new Map<string, Prepared>();
+  readonly #validated = new Map<string, PreparedHistory>();
 
   constructor(checkRequest: CheckRequest, progress: Progress) {
     this.#wishes = checkRequest;
@@ -32,7 +32,7 @@ export class LocalChecks implements HistoryChecks {
   async check(
     path: string,
     supervisor?: HistorySupervisor,
-    onPrepared?: (prepared: Prepared) => void,
+    onPrepared?: (prepared: PreparedHistory) => void,
   ): Promise<Report> {
     const first = this.#validated.get(path) ?? (await prepare(path, this.#wishes, false, this.#progress));
     onPrepared?.(first);
@@ -45,7 +45,7 @@ export class LocalChecks implements HistoryChecks {
   }
 }
 
-export function interpretationOf({ about, meaning, model, initial }: Prepared): Report['prepared'] {
+export function interpretationOf({ about, meaning, model, initial }: PreparedHistory): Report['prepared'] {
   return { about, meaning, model, initial };
 }
 

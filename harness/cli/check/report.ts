@@ -4,7 +4,7 @@ import type { KeyDetails, LinearizableDetails } from '../../../checkers/lineariz
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Explanation } from '../../explain/index.ts';
 import { storedFindings } from '../../judge/findings.ts';
-import type { Prepared } from '../../judge/prepare.ts';
+import type { PreparedHistory } from '../../judge/prepare.ts';
 import type { JudgeResult } from '../../judge/judge.ts';
 import { interpretationAsJson, sourcesOf } from '../../judge/interpretation-text.ts';
 import type { OtherChoice } from '../../judge/other-choice.ts';
@@ -14,7 +14,7 @@ import { printableLine } from '../../words/printable.ts';
 export interface Report {
   readonly history: string;
   /** How the history was interpreted. Undefined if a limit was reached before that. */
-  readonly prepared: Pick<Prepared, 'about' | 'meaning' | 'model' | 'initial'> | undefined;
+  readonly prepared: Pick<PreparedHistory, 'about' | 'meaning' | 'model' | 'initial'> | undefined;
   /** The check results. Their `format` is null if a limit was reached before the end of the file. */
   readonly judged: Omit<JudgeResult, 'format'> & { readonly format: JudgeResult['format'] | null };
   readonly explanation: Explanation | undefined;

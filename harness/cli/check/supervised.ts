@@ -20,10 +20,10 @@ const MB = 2 ** 20;
 /** The grace period after the deadline in which the worker can still report, in ms and as a share of the timeout. */
 const GRACE_MS = 600;
 const GRACE_SHARE = 0.05;
-const MOST_START_MS = 1000;
+const MAX_START_MS = 1000;
 const POLL_MS = 5;
 /** The memory that the check may always use on top of what Node.js itself needs, however small `--memory` is. */
-const LEAST_ROOM = 24 * MB;
+const MIN_CHECK_MEMORY = 24 * MB;
 
 export interface SupervisedOptions extends WorkerSetup {
   /** The worker's heap limit in MB. Defaults to that of the main thread. */
@@ -66,13 +66,13 @@ export class SupervisedChecks implements HistoryChecks {
     const history = historyAt(path);
     const worker = (this.#worker ??= await this.#start());
     // The startup time of the process counts towards the first history's timeout, so that the command ends in time.
-    if (this.#isFirst) spent += Math.min(performance.now(), MOST_START_MS, checkRequest.timeout / 4);
+    if (this.#isFirst) spent += Math.min(performance.now(), MAX_START_MS, checkRequest.timeout / 4);
     this.#isFirst = false;
     const deadline = checkRequest.isTimeoutDefault
       ? undefined
       : performance.now() + checkRequest.timeout - spent;
     const abort = new AbortController();
-    const known: Known = { partial: undefined, bytes: 0, lastRead: 0 };
+    const known: CheckProgress = { partial: undefined, bytes: 0, lastRead: 0 };
     const work = async (): Promise<Report | undefined> => {
       const isStream = isReadOnce(history) && !statSync(history).isDirectory();
       const copy = isStream ? { path: history, fd: await keptCopy(history, abort.signal) } : undefined;
@@ -106,7 +106,7 @@ export class SupervisedChecks implements HistoryChecks {
     });
     await new Promise((resolve, reject) => worker.once('message', resolve).once('error', reject));
     if (memory !== undefined) {
-      this.#memory ??= Math.max(memory, process.memoryUsage.rss() + LEAST_ROOM);
+      this.#memory ??= Math.max(memory, process.memoryUsage.rss() + MIN_CHECK_MEMORY);
       // Restrain heap growth: by default the heap may grow to four times its live size between collections.
       setFlagsFromString('--heap-growing-percent=25');
     }
@@ -114,7 +114,7 @@ export class SupervisedChecks implements HistoryChecks {
   }
 
   /** Resolves with the worker's result, and keeps `known` up to date until then. */
-  #answer(worker: Worker, history: string, known: Known): Promise<Report | undefined> {
+  #answer(worker: Worker, history: string, known: CheckProgress): Promise<Report | undefined> {
     const { progress, onPartial } = this.#options;
     return new Promise((resolve, reject) => {
       worker.on('error', reject).on('message', (message: WorkerMessage) => {
@@ -129,7 +129,7 @@ export class SupervisedChecks implements HistoryChecks {
   }
 
   /** Resolves when a limit is reached. */
-  #limit(deadline: number, known: Known, signal: AbortSignal): Promise<CutShort['limit']> {
+  #limit(deadline: number, known: CheckProgress, signal: AbortSignal): Promise<CutShort['limit']> {
     const end = deadline + Math.max(GRACE_MS, GRACE_SHARE * this.#options.checkRequest.timeout);
     const memory = this.#memory;
     return new Promise((resolve) => {
@@ -146,7 +146,7 @@ export class SupervisedChecks implements HistoryChecks {
   }
 }
 
-interface Known {
+interface CheckProgress {
   partial: CutShort['partial'];
   bytes: number;
   /** When the worker last reported that it was reading. */

@@ -15,10 +15,10 @@ const MAX_FILES = 500;
 const MAX_RUNS = 50;
 
 /** Only names made of these characters are suggested, because a shell might interpret others. */
-const SAFE = /^[\p{L}\p{N}._@%+,=:-]+$/u;
+const SAFE_NAME = /^[\p{L}\p{N}._@%+,=:-]+$/u;
 
 /** The last output line tells the script whether to fall back to the shell's own file name completion. */
-const FILES = [':0'];
+const COMPLETE_FILES = [':0'];
 const NO_FILES = [':4'];
 
 /** One output line: a completion and its description, or only the final directive. */
@@ -36,7 +36,7 @@ export async function answer(
   words: readonly string[],
 ): Promise<readonly Line[]> {
   const [name = '', ...after] = withoutRedirections(words);
-  if (after.length === 0) return lines((await commands(undefined)).map(toSuggestion), name);
+  if (after.length === 0) return matchingLines((await commands(undefined)).map(toSuggestion), name);
   const [command] = await commands(name);
   if (command === undefined) return [NO_FILES];
   const options = command.createHelp().visibleOptions(command);
@@ -50,11 +50,11 @@ export async function answer(
   const [, flag, value] = /^(--[a-z-]+)=(.*)$/s.exec(typed) ?? [];
   const option = optionOf(flag ?? after.at(-2));
   if (takesValue(option)) {
-    if (/<(dir|file)>/.test(option.flags)) return [FILES];
-    return lines(await forOption(option)(), value ?? typed);
+    if (/<(dir|file)>/.test(option.flags)) return [COMPLETE_FILES];
+    return matchingLines(await forOption(option)(), value ?? typed);
   }
   if (typed.startsWith('-')) {
-    return lines(
+    return matchingLines(
       options.flatMap(({ long, description }) => (long ? [{ value: long, about: description }] : [])),
       typed,
     );
@@ -64,7 +64,7 @@ export async function answer(
     .filter((word, i) => !word.startsWith('-') && !takesValue(optionOf(after[i - 1])));
   const argument = command.registeredArguments[given.length] ?? command.registeredArguments.at(-1);
   if (argument === undefined || (given.length > 0 && !argument.variadic)) return [NO_FILES];
-  return lines(await forArgument(command.name(), argument, typed)(), typed);
+  return matchingLines(await forArgument(command.name(), argument, typed)(), typed);
 }
 
 /** Removes shell redirections such as `> notes.md`, which are not arguments. */
@@ -73,7 +73,7 @@ function withoutRedirections(words: readonly string[]): readonly string[] {
   return words.filter((word, i) => !/^\d*[<>]/.test(word) && !isOperator(words[i - 1]));
 }
 
-function lines(all: readonly Suggestion[], typed: string): readonly Line[] {
+function matchingLines(all: readonly Suggestion[], typed: string): readonly Line[] {
   const fitting = all.filter(({ value }) => value.startsWith(typed));
   return [...fitting.map(({ value, about }) => [value, about.split('\n')[0]!]), NO_FILES];
 }
@@ -82,16 +82,16 @@ function toSuggestion(command: Command): Suggestion {
   return { value: command.name(), about: command.description() };
 }
 
-const words =
+const suggestWords =
   (values: readonly string[]): Suggest =>
   () =>
     values.map((value) => ({ value, about: '' }));
 
 function forArgument(command: string, { argChoices, variadic }: Argument, typed: string): Suggest {
-  if (argChoices) return words(argChoices);
+  if (argChoices) return suggestWords(argChoices);
   switch (command) {
     case 'complete':
-      return words(['bash', 'zsh', 'fish', 'powershell']);
+      return suggestWords(['bash', 'zsh', 'fish', 'powershell']);
     case 'run':
     case 'validate':
     case 'explore':
@@ -106,12 +106,12 @@ function forArgument(command: string, { argChoices, variadic }: Argument, typed:
     case 'check':
       return () => (variadic ? [...runFolders(), ...historyFiles(typed)] : runFolders());
     default:
-      return words([]);
+      return suggestWords([]);
   }
 }
 
 function forOption({ long, argChoices = [] }: Option): Suggest {
-  if (argChoices.length > 0) return words(argChoices);
+  if (argChoices.length > 0) return suggestWords(argChoices);
   switch (long) {
     case '--model':
     case '--workload':
@@ -119,17 +119,17 @@ function forOption({ long, argChoices = [] }: Option): Suggest {
     case '--level':
       return () => optionChoices(long);
     case '--host':
-      return words(HOSTS);
+      return suggestWords(HOSTS);
     case '--set':
       return settings;
     case '--reporter':
-      return words(['junit=results/junit.xml', 'github']);
+      return suggestWords(['junit=results/junit.xml', 'github']);
     case '--key':
-      return words(['none', 'value']);
+      return suggestWords(['none', 'value']);
     case '--system':
-      return words(['./system']);
+      return suggestWords(['./system']);
     default:
-      return words([]);
+      return suggestWords([]);
   }
 }
 
@@ -220,7 +220,7 @@ function runFolders(): readonly Suggestion[] {
 function entriesOf(folder: string) {
   try {
     return readdirSync(folder, { withFileTypes: true })
-      .filter(({ name }) => SAFE.test(name))
+      .filter(({ name }) => SAFE_NAME.test(name))
       .sort((a, b) => (a.name < b.name ? -1 : 1));
   } catch {
     return []; // an unreadable directory has no completions

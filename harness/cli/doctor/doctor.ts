@@ -11,7 +11,7 @@ import { version } from '../../runner/environment.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { stdout } from '../output.ts';
 
-const MARKS: { readonly [state in Finding['state']]: string } = {
+const STATE_SYMBOLS: { readonly [state in Finding['state']]: string } = {
   ok: chalk.green('✓'),
   poor: chalk.yellow('!'),
   missing: chalk.red('✗'),
@@ -61,7 +61,7 @@ function linesOf({ title, findings }: Section): readonly string[] {
     '',
     chalk.bold(title),
     ...findings.flatMap(({ name, state, found, hint }) => [
-      `  ${MARKS[state]} ${name.padEnd(width)}  ${found}`,
+      `  ${STATE_SYMBOLS[state]} ${name.padEnd(width)}  ${found}`,
       ...(hint === undefined ? [] : [chalk.dim(`    ${' '.repeat(width)}  → ${hint}`)]),
     ]),
   ];

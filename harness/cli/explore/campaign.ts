@@ -11,14 +11,14 @@ import { trialOf, type Trial } from '../../trial/index.ts';
 import { overridesOf } from '../options/overrides.ts';
 import { pastKnownFindings } from '../shared/known-findings.ts';
 import { whyUnwritable } from '../shared/reporters.ts';
-import { haveSeeds } from '../options/shard-option.ts';
+import { checkSharedSeed } from '../options/shard-option.ts';
 import { complain } from '../output.ts';
-import { loadOnBestHost, preferringLockstep, type Hosted } from '../shared/load-on-host.ts';
+import { loadOnBestHost, preferringLockstep, type HostedPlan } from '../shared/load-on-host.ts';
 import { fileOfPlan } from '../shared/plans.ts';
 import { DEFAULTS, type ExploreCliOptions } from './options.ts';
 import { whyNoTrend } from './trend.ts';
 
-export interface Campaign extends Hosted {
+export interface Campaign extends HostedPlan {
   readonly space: Space;
   readonly trial: Trial;
   /** Maximum number of seeds across all shards. */
@@ -51,9 +51,9 @@ export async function loadCampaign(
     const space = swarmOfFile(file, plan, catalogue, overrides, options.variant);
     return 'problem' in space ? space.problem : undefined;
   });
-  if (hosted === undefined || !haveSeeds([hosted], options.shard)) return undefined;
+  if (hosted === undefined || !checkSharedSeed([hosted], options.shard)) return undefined;
   const resumed = options.resume
-    ? await unfinished(hosted, options)
+    ? await findUnfinishedCampaign(hosted, options)
     : { plan: hosted.plan, journal: undefined };
   if ('problem' in resumed) return void complain(`--resume: ${resumed.problem}`);
   const { plan } = resumed;
@@ -96,10 +96,10 @@ function longestTime({ time }: Space): number {
   return 'max' in time ? time.max : Math.max(...time);
 }
 
-type Resumed = { readonly plan: Plan; readonly journal: Journal } | { readonly problem: string };
+type ResumeResult = { readonly plan: Plan; readonly journal: Journal } | { readonly problem: string };
 
 /** Finds this plan's unfinished campaign for `--resume`. */
-async function unfinished(hosted: Hosted, options: ExploreCliOptions): Promise<Resumed> {
+async function findUnfinishedCampaign(hosted: HostedPlan, options: ExploreCliOptions): Promise<ResumeResult> {
   const parent = join(options.out, hosted.plan.name);
   const journal = Journal.unfinished(parent);
   if (journal === undefined) return { problem: `${parent} has no unfinished campaign` };

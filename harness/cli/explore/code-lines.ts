@@ -17,15 +17,15 @@ export function codeLines(code: CodeReport, isVerbose: boolean): readonly string
   const rows = partial.slice(0, most).map((each) => {
     const named = each.neverEntered.slice(0, MAX_FUNCTIONS).map((name) => elided(name, MAX_NAME));
     const more = each.functions - each.enteredFunctions - named.length;
-    return `${shortPackage(each.name)}: no seed entered ${listed(named, more)}`;
+    return `${shortPackage(each.name)}: no seed entered ${listNames(named, more)}`;
   });
   const untouched = packages.filter((each) => each.isOwn && each.enteredFunctions === 0);
   const names = untouched.slice(0, most).map(({ name }) => shortPackage(name));
   const programs = binaries.slice(0, 2).map(({ path }) => basename(path));
   return [
-    `code: ${count(enteredFunctions)} of ${plural(functions, 'function')} and ${Math.floor((100 * reachedBlocks) / blocks)}% of the blocks ran in ${listed(programs, binaries.length - programs.length)}`,
+    `code: ${count(enteredFunctions)} of ${plural(functions, 'function')} and ${Math.floor((100 * reachedBlocks) / blocks)}% of the blocks ran in ${listNames(programs, binaries.length - programs.length)}`,
     ...rows.map((row) => `  ${row}`),
-    ...(names.length > 0 ? [`  nothing ran in ${listed(names, untouched.length - names.length)}`] : []),
+    ...(names.length > 0 ? [`  nothing ran in ${listNames(names, untouched.length - names.length)}`] : []),
     ...(rows.length > 0 && !binaries[0]!.hasLines
       ? ['  without debug information, a function that ran only inlined counts as not entered']
       : []),
@@ -36,5 +36,5 @@ export function codeLines(code: CodeReport, isVerbose: boolean): readonly string
 /** The last two parts of a path are enough to recognize it. */
 const shortPackage = (name: string): string => elided(name.split('/').slice(-2).join('/'), MAX_NAME);
 
-const listed = (names: readonly string[], more: number): string =>
+const listNames = (names: readonly string[], more: number): string =>
   `${names.join(', ')}${more > 0 ? ` and ${count(more)} more` : ''}`;

@@ -6,7 +6,7 @@ import { campaignResult, coverageWarnings } from '../../explore/campaign-result.
 import { quotedSignature, signatureOf } from '../../findings/finding.ts';
 import { hostNamed, isSimulator } from '../../hosts/registry.ts';
 import { codeLines } from './code-lines.ts';
-import { neverMetLines, reachLines } from './never-met.ts';
+import { unreachedLines, reachLines } from './never-met.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { count, elided, elidedSummary, milliseconds, plural } from '../../words/text.ts';
@@ -36,7 +36,7 @@ export function explorationLines(
     ...unknownLines(report),
     ...knownLines(report),
     ...(verbose && hasMarks ? ['', ...markLines(report)] : []),
-    ...(verbose ? neverMetLines(report) : []),
+    ...(verbose ? unreachedLines(report) : []),
     ...(!verbose && hasMarks && failures.length === 0 ? [coverageLine(report)] : []),
     ...(report.code && (verbose || failures.length === 0) ? codeLines(report.code, verbose) : []),
     ...(report.reach === undefined ? [] : ['', ...reachLines(report.reach)]),

@@ -29,7 +29,7 @@ import type { ExploreCliOptions } from './options.ts';
 import { besideJson, complain, stderr, stdout } from '../output.ts';
 import { recordExploration } from '../shared/shard-records.ts';
 import { report as writeReports } from '../shared/reporters.ts';
-import { survey, type Surveyed } from './survey.ts';
+import { survey, type SurveyResult } from './survey.ts';
 import { recordTrend } from './trend.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
@@ -170,7 +170,7 @@ export async function exploreFile(
       code: saveCode(explored.code, () => folder.make()),
     });
     const report = placed(results, (path) => relative(process.cwd(), path));
-    for (const { seed, confirmed } of recorded) if (!confirmed) write(chalk.red(unconfirmed(seed)));
+    for (const { seed, confirmed } of recorded) if (!confirmed) write(chalk.red(notReproducedText(seed)));
     folder.saveReport(report);
     const reportFolder = relative(process.cwd(), folder.path!);
     for (const line of explorationLines(report, reportFolder, options)) write(line);
@@ -222,7 +222,7 @@ export async function exploreFile(
 interface Callbacks extends Required<
   Pick<ExploreOptions, 'signal' | 'save' | 'onFallback' | 'onFailedStart'>
 > {
-  readonly surveyed: Surveyed | undefined;
+  readonly surveyed: SurveyResult | undefined;
   readonly tell: (known: Explored | undefined) => void;
 }
 
@@ -320,6 +320,6 @@ function header(
   ];
 }
 
-function unconfirmed(seed: number): string {
+function notReproducedText(seed: number): string {
   return `seed ${seed} did not fail again when it was recorded; this is a bug in Faultline, please report it`;
 }

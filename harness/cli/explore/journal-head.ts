@@ -6,14 +6,14 @@ import { type Plan } from '../../plan/index.ts';
 import { digestOf, digestOfPlan, programVersion } from '../../queue/identity.ts';
 
 /** The options that decide what a seed runs. */
-export interface Deciding {
+export interface SeedSelectionOptions {
   readonly steer: boolean;
   readonly shard?: Shard | undefined;
   readonly variant?: { readonly [dimension: string]: string } | undefined;
 }
 
 /** Builds the journal header, which identifies the campaign. */
-export function headOf(plan: Plan, { steer, shard, variant }: Deciding): Omit<JournalHead, 'id'> {
+export function headOf(plan: Plan, { steer, shard, variant }: SeedSelectionOptions): Omit<JournalHead, 'id'> {
   const { seed, system, host } = plan;
   return {
     faultline: programVersion(),
@@ -33,7 +33,11 @@ export function headOf(plan: Plan, { steer, shard, variant }: Deciding): Omit<Jo
 }
 
 /** Describes how the journal's campaign differs from the current one, or returns undefined if they match. */
-export function campaignMismatch(journal: Journal, plan: Plan, options: Deciding): string | undefined {
+export function campaignMismatch(
+  journal: Journal,
+  plan: Plan,
+  options: SeedSelectionOptions,
+): string | undefined {
   const now = headOf(plan, options);
   const was = journal.head;
   const differs = (what: string, field: keyof typeof now): readonly string[] =>

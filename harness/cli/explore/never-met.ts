@@ -6,7 +6,7 @@ import { printableLine } from '../../words/printable.ts';
 /** `report.json` has the full list. */
 const MAX_LISTED = 8;
 
-export function neverMetLines({ met, reach, marks }: ExplorationReport): readonly string[] {
+export function unreachedLines({ met, reach, marks }: ExplorationReport): readonly string[] {
   const never = met.filter(({ seeds }) => seeds === 0);
   const width = Math.max(0, ...never.slice(0, MAX_LISTED).map(({ name }) => printableLine(name).length));
   const more = never.length - MAX_LISTED;

@@ -20,7 +20,7 @@ import { leftOut } from '../../queue/packed-folder.ts';
 import { openServer, QueueUnusable } from '../../queue/redis.ts';
 import type { PackedRun } from '../../queue/wire.ts';
 import type { ShrinkReport } from '../../shrink/report.ts';
-import { FOUND } from '../../shrink/shrink.ts';
+import { FINDING_LIMITS } from '../../shrink/shrink.ts';
 import { RunFolder } from '../../store/run-folder.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { addShrunkRun } from '../../store/shrunk-runs.ts';
@@ -30,9 +30,9 @@ import { replayCommandFor as replay } from '../shared/commands.ts';
 import type { Campaign } from './campaign.ts';
 import type { Executor, ShrinkRun } from './executor.ts';
 import { shrinkLines } from '../shrink/shrink-report.ts';
-import { headOf, type Deciding } from './journal-head.ts';
+import { headOf, type SeedSelectionOptions } from './journal-head.ts';
 
-export interface QueueExecutorOptions extends Deciding {
+export interface QueueExecutorOptions extends SeedSelectionOptions {
   readonly out: string;
   readonly queue: string;
   readonly folder: ExplorationFolder;
@@ -123,7 +123,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
     return outcome;
   };
   const shrink: ShrinkRun = async (path, { signature, signal, write, verbose }) => {
-    write(`shrinking on a worker, for at most ${FOUND.budget[trial.cost] / 1000} s …`);
+    write(`shrinking on a worker, for at most ${FINDING_LIMITS.budget[trial.cost] / 1000} s …`);
     const loaded = loadPlan(new RunFolder(path).plan, {}, campaign.catalogue);
     if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));
     const { plan: failing } = loaded;

@@ -60,7 +60,7 @@ export interface Summary {
 const SHOWN_SEEDS = 8;
 const SHOWN_SKIPS = 10;
 
-const RECURRENCES: { readonly [kind in Recurrence]: string } = {
+const RECURRENCE_TEXTS: { readonly [kind in Recurrence]: string } = {
   'same schedule': 'still fails, with the same message and the same schedule',
   'same message': 'still fails with the same message',
   'other message': 'still fails, but with a different message',
@@ -144,7 +144,7 @@ function recurrenceLines({ earlierFailures, seeds }: Summary): readonly string[]
   if (seeds === 1) {
     return earlierFailures.map(
       ({ test, seed, now }) =>
-        `The code has changed since seed ${seed} failed ${test}. The seed ${RECURRENCES[now]}.`,
+        `The code has changed since seed ${seed} failed ${test}. The seed ${RECURRENCE_TEXTS[now]}.`,
     );
   }
   const still = earlierFailures.filter(({ now }) => now !== 'passes').length;

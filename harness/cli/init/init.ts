@@ -11,12 +11,12 @@ import { stdout } from '../output.ts';
 import { createProject } from './create-project.ts';
 
 /** Files stored under another name, because npm would apply a `.gitignore` instead of packing it. */
-const RENAMED: { readonly [name: string]: string } = { gitignore: '.gitignore' };
+const RENAMED_FILES: { readonly [name: string]: string } = { gitignore: '.gitignore' };
 
 export async function init(path: string, kind: InitKind): Promise<ExitCode> {
   const { template: from, lines } = KINDS[kind];
   const template = templateFolder(from);
-  const files = new Map(filesIn(template).map((file) => [RENAMED[file] ?? file, join(template, file)]));
+  const files = new Map(filesIn(template).map((file) => [RENAMED_FILES[file] ?? file, join(template, file)]));
   if (!(await createProject(path, files))) return EXIT.usage;
   stdout.lines(lines(shellWord(relative(process.cwd(), resolve(path)))));
   return EXIT.met;
@@ -45,7 +45,7 @@ const PROGRAM: Kind = {
   ],
 };
 
-const SYSTEM: Kind = {
+const SYSTEM_PROJECT: Kind = {
   template: 'primary-kv',
   lines: (folder) => [
     `created ${folder}: a replicated key-value store in ${folder}/system, with test plans`,
@@ -72,7 +72,11 @@ const GO_LAB: Kind = {
 };
 
 /** The starter projects: a JavaScript system, a Python server, and Go lab code. */
-const KINDS: { readonly [kind in InitKind]: Kind } = { system: SYSTEM, program: PROGRAM, 'go-lab': GO_LAB };
+const KINDS: { readonly [kind in InitKind]: Kind } = {
+  system: SYSTEM_PROJECT,
+  program: PROGRAM,
+  'go-lab': GO_LAB,
+};
 
 /** Returns the relative paths of all files under `folder`. */
 function filesIn(folder: string): readonly string[] {

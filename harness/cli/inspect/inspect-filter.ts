@@ -25,12 +25,15 @@ export function filterText(options: FilterOptions): string {
     const value = options[field];
     if (value === undefined) return [];
     const written = /\s/.test(value) && !value.includes('"') ? `"${value}"` : value;
-    return [checked(`${field}=${written}`, `--${field}`)];
+    return [validateFilter(`${field}=${written}`, `--${field}`)];
   });
-  return [...(options.filter === undefined ? [] : [checked(options.filter, '--filter')]), ...parts].join(' ');
+  return [
+    ...(options.filter === undefined ? [] : [validateFilter(options.filter, '--filter')]),
+    ...parts,
+  ].join(' ');
 }
 
-function checked(text: string, option: string): string {
+function validateFilter(text: string, option: string): string {
   const parsed = parseFilter(text);
   if ('filter' in parsed) return text;
   const { at, length, problem } = parsed.problem;

@@ -32,7 +32,7 @@ import { answerText, statementLine } from '../../words/statements.ts';
 /** The width for side-by-side output, since a pipe has no width. */
 const WIDTH = 120;
 /** The number of operations written per batch. */
-const ROWS = 500;
+const BATCH_ROWS = 500;
 
 export function printRuns(root: string, json: boolean): void {
   const runs = listRuns(root);
@@ -93,7 +93,7 @@ export async function printOps(run: Run, filter: string, json: boolean): Promise
     if (stdout.isLeft) return 'stop';
     matches++;
     rows.push({ row, at });
-    if (rows.length === ROWS) flush();
+    if (rows.length === BATCH_ROWS) flush();
     return undefined;
   });
   flush();
@@ -112,7 +112,8 @@ export async function printMessages(run: Run, written: string, json: boolean): P
   const statements = statementsBeside(file);
   if (statements !== undefined) return printStatements(run, statements, Number(index), json);
   const messages = messagesBeside(file);
-  if (messages === undefined) throw new NoRunOrHistoryError(`${run.name} has no messages: ${whyNone(run)}`);
+  if (messages === undefined)
+    throw new NoRunOrHistoryError(`${run.name} has no messages: ${whyNoMessages(run)}`);
   const ops = new AskedOps([Number(index)]);
   await readOps(file, (op) => ops.push(op));
   const [asked] = ops.found;
@@ -142,7 +143,7 @@ async function printStatements(run: Run, file: string, index: number, json: bool
 
 const KEPT_OF = 'a run keeps only its most recent messages, and a Maelstrom run only its earliest';
 
-function whyNone({ folder, verdict }: Run): string {
+function whyNoMessages({ folder, verdict }: Run): string {
   if (folder === undefined) return 'messages are stored only in run folders';
   return verdict !== undefined && runsPrograms(verdict.host)
     ? 'its nodes are external programs, whose protocol Faultline forwards but does not parse'

@@ -59,7 +59,7 @@ async function print(
   if (diff !== undefined) return printComparison(openRun(runAt(path, out)), openRun(diff), json);
   if (messages !== undefined) return printMessages(openRun(runAt(path, out)), messages, json);
   if (!wantsOps && (path === undefined || isFolderOfRuns(asked))) return printRuns(asked, json);
-  const run = openRun(runAt(path, out), saidBy(options));
+  const run = openRun(runAt(path, out), checkArguments(options));
   return wantsOps ? printOps(run, filter, json) : printRun(run, json);
 }
 
@@ -73,7 +73,7 @@ function firstPane(
   const asked = filter === '' ? (path ?? out) : runAt(path, out);
   // With no argument, show the run list even if it is empty. An explicit path must exist.
   if (!isFolderOfRuns(asked) && (path !== undefined || filter !== ''))
-    return new RunPane(openRun(asked, saidBy(options)), host, filter);
+    return new RunPane(openRun(asked, checkArguments(options)), host, filter);
   return new RunsPane(asked, findRuns(asked), host, {
     open: (run) => host.open(new RunPane(openRun(run), host)),
     compare: (one, other) => host.open(new ComparePane(openRun(one), openRun(other), host)),
@@ -81,7 +81,7 @@ function firstPane(
 }
 
 /** Returns the arguments for `check`. In `inspect`, `--key` is a filter, so `check --key` is spelled `--keys`. */
-function saidBy({ keys, ...options }: Omit<InspectCliOptions, 'out'>): readonly string[] {
+function checkArguments({ keys, ...options }: Omit<InspectCliOptions, 'out'>): readonly string[] {
   const { key: _, ...userOptions } = options;
   return asArguments({ ...userOptions, ...(keys !== undefined && { key: keys }) });
 }

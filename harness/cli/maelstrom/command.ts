@@ -1,7 +1,7 @@
 /** `faultline maelstrom [test] -w WORKLOAD --bin NODE`: accepts the command line of Maelstrom. */
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { parseDuration } from '../../fields/units.ts';
-import { SPREADS } from '../../hosts/stdio/settings.ts';
+import { LATENCY_DISTRIBUTIONS } from '../../hosts/stdio/settings.ts';
 import { TOPOLOGIES } from '../../hosts/stdio/topologies.ts';
 import { CHALLENGES } from './challenges.ts';
 import { ignoredOption } from './maelstrom-options.ts';
@@ -40,14 +40,16 @@ export function maelstromCommand(): Command {
         'use the options and performance goals of this Gossip Glomers challenge',
       ).choices(Object.keys(CHALLENGES)),
     )
-    .option('--node-count <n>', 'number of nodes, named n0, n1, …', whole(1))
+    .option('--node-count <n>', 'number of nodes, named n0, n1, …', integerAtLeast(1))
     .option('--nodes <names>', 'comma-separated node names, such as a,b,c; defaults to n1 to n5')
     .option('--time-limit <seconds>', 'duration of the workload', seconds, 60)
     .option('--rate <n>', 'total requests per second across all clients', amount, 5)
     .option('--concurrency <n>', 'number of clients; 4n means four per node', clients, '1n')
     .option('--latency <ms>', 'mean latency of messages between nodes', milliseconds, 0)
     .addOption(
-      new Option('--latency-dist <name>', 'latency distribution').choices(SPREADS).default('constant'),
+      new Option('--latency-dist <name>', 'latency distribution')
+        .choices(LATENCY_DISTRIBUTIONS)
+        .default('constant'),
     )
     .option('--nemesis <faults>', `faults to inject: ${NEMESES.join(', ')}`, nemeses)
     .option(
@@ -60,9 +62,13 @@ export function maelstromCommand(): Command {
         TOPOLOGIES,
       ),
     )
-    .option('--key-count <n>', 'number of keys', whole(1))
-    .option('--max-txn-length <n>', 'maximum number of steps in a transaction', whole(1))
-    .option('--max-writes-per-key <n>', 'number of writes after which a new key replaces a key', whole(1))
+    .option('--key-count <n>', 'number of keys', integerAtLeast(1))
+    .option('--max-txn-length <n>', 'maximum number of steps in a transaction', integerAtLeast(1))
+    .option(
+      '--max-writes-per-key <n>',
+      'number of writes after which a new key replaces a key',
+      integerAtLeast(1),
+    )
     .option('--consistency-models <names>', 'required isolation level; defaults to strict-serializable')
     .option(
       '--availability <share>',
@@ -76,7 +82,7 @@ export function maelstromCommand(): Command {
       15,
     )
     .option('--lockstep', 'run in virtual time, one thread at a time, so that a seed repeats exactly')
-    .option('--test-count <n>', 'number of runs, with consecutive seeds', whole(1), 1)
+    .option('--test-count <n>', 'number of runs, with consecutive seeds', integerAtLeast(1), 1)
     .option('--log-stderr', 'print the stderr of the nodes')
     .option('--log-net-send', 'print each message when it is sent')
     .option('--log-net-recv', 'print each message when it is received')
@@ -132,7 +138,7 @@ function challengeIn({ challenge }: GivenOptions, command: Command): Partial<Mae
   return Object.fromEntries(options.filter(([name]) => command.getOptionValueSource(name) !== 'cli'));
 }
 
-function whole(least: number): (text: string) => number {
+function integerAtLeast(least: number): (text: string) => number {
   return (text) => {
     if (/^\d+$/.test(text) && Number(text) >= least) return Number(text);
     throw new InvalidArgumentError(`expected an integer of at least ${least}`);

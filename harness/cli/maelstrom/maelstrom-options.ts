@@ -3,19 +3,19 @@ import type { MaelstromCliOptions } from './maelstrom.ts';
 
 type Name = keyof MaelstromCliOptions;
 
-const TRANSACTIONS = ['txn-list-append', 'txn-rw-register'];
+const TRANSACTION_WORKLOADS = ['txn-list-append', 'txn-rw-register'];
 
 /** Options that only some workloads use. */
 const USED_BY: readonly (readonly [Name, readonly string[]])[] = [
   ['topology', ['broadcast']],
-  ['keyCount', ['lin-kv', 'kafka', ...TRANSACTIONS]],
-  ['maxWritesPerKey', ['kafka', ...TRANSACTIONS]],
-  ['maxTxnLength', TRANSACTIONS],
-  ['consistencyModels', TRANSACTIONS],
+  ['keyCount', ['lin-kv', 'kafka', ...TRANSACTION_WORKLOADS]],
+  ['maxWritesPerKey', ['kafka', ...TRANSACTION_WORKLOADS]],
+  ['maxTxnLength', TRANSACTION_WORKLOADS],
+  ['consistencyModels', TRANSACTION_WORKLOADS],
 ];
 
 /** Options that affect a run but are not part of its plan. */
-const OF_RUNS: readonly Name[] = [
+const RUN_OPTIONS: readonly Name[] = [
   'testCount',
   'out',
   'reporter',
@@ -41,7 +41,7 @@ export function ignoredOption(
   if (nemesisInterval >= timeLimit)
     return `the first fault would begin after --nemesis-interval ${nemesisInterval}, but --time-limit is ${timeLimit}`;
   if (latencyDist !== 'constant' && latency === 0) return '--latency-dist has no effect without --latency';
-  const ofRun = options.plan === true ? OF_RUNS.find(isGiven) : undefined;
+  const ofRun = options.plan === true ? RUN_OPTIONS.find(isGiven) : undefined;
   return ofRun && `${flag(ofRun)} has no effect with --plan, which runs nothing`;
 }
 

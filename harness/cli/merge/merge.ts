@@ -2,7 +2,7 @@
 import chalk from 'chalk';
 import { cpSync, existsSync, lstatSync, realpathSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { mergeShards, type Merged } from '../../campaigns/merge.ts';
+import { mergeShards, type MergedCampaign } from '../../campaigns/merge.ts';
 import { findShards, type FoundRecord } from '../../campaigns/shard-record.ts';
 import { ExplorationFolder } from '../../explore/exploration-folder.ts';
 import { saveMergedCode } from '../../coverage/code-files.ts';
@@ -37,7 +37,7 @@ export interface MergeCliOptions extends VerboseOptions {
 }
 
 /** The merged result of a campaign. */
-interface Whole {
+interface CampaignResult {
   readonly runs: readonly ReportedRun[];
   readonly exploration: ExplorationReport | undefined;
   readonly cases: readonly TestCase[];
@@ -84,8 +84,10 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
     if (shards.length === 0) out.line(chalk.yellow(`${folder} has no shard: its job did not finish`));
   const wholes = merging.campaigns.map((campaign) => {
     const whole =
-      campaign.campaign.command === 'run' ? mergedRuns(campaign, options) : explored(campaign, options);
-    out.lines([headline(campaign), ...whole.lines, ...lackLines(campaign), '']);
+      campaign.campaign.command === 'run'
+        ? mergedRuns(campaign, options)
+        : mergedExploration(campaign, options);
+    out.lines([headline(campaign), ...whole.lines, ...missingShardLines(campaign), '']);
     return { ...campaign, ...whole };
   });
   if (options.json)
@@ -111,12 +113,17 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
   return worstExit(wholes.map(({ exit }) => exit));
 }
 
-function headline({ campaign: { command, of, plans }, missing }: Merged): string {
+function headline({ campaign: { command, of, plans }, missing }: MergedCampaign): string {
   const names = plans.length === 1 ? plans[0]!.name : plural(plans.length, 'plan');
   return chalk.bold(`${command} of ${names}: ${of - missing.length} of ${plural(of, 'shard')}`);
 }
 
-function lackLines({ campaign: { of }, missing, records, differs }: Merged): readonly string[] {
+function missingShardLines({
+  campaign: { of },
+  missing,
+  records,
+  differs,
+}: MergedCampaign): readonly string[] {
   const interrupted = records.filter(({ record }) => record.interrupted).map(({ record }) => record.shard);
   const named = (shards: readonly number[]): string => shards.map((shard) => `${shard}/${of}`).join(', ');
   return [
@@ -132,11 +139,11 @@ function lackLines({ campaign: { of }, missing, records, differs }: Merged): rea
   ];
 }
 
-type Told = Whole & { readonly lines: readonly string[] };
+type ResultWithLines = CampaignResult & { readonly lines: readonly string[] };
 
-function mergedRuns(merged: Merged, { out, verbose }: MergeCliOptions): Told {
+function mergedRuns(merged: MergedCampaign, { out, verbose }: MergeCliOptions): ResultWithLines {
   const runs = merged.records
-    .flatMap((found) => (found.record.runs ?? []).map((run) => brought(run, found, out)))
+    .flatMap((found) => (found.record.runs ?? []).map((run) => copyShardRun(run, found, out)))
     .sort((a, b) => a.round - b.round);
   const outcomes = runs.map((run) => ({ ...run, exit: EXIT_OF[standingOf(run)] }));
   const lines = [
@@ -148,7 +155,7 @@ function mergedRuns(merged: Merged, { out, verbose }: MergeCliOptions): Told {
     cases: runs.map(runCase),
     exploration: undefined,
     lines,
-    exit: unlessLacking(worstExit(outcomes.map(({ exit }) => exit)), merged),
+    exit: exitWithMissingShards(worstExit(outcomes.map(({ exit }) => exit)), merged),
   };
 }
 
@@ -163,7 +170,7 @@ const EXIT_OF: { readonly [standing in Standing]: ExitCode } = {
 };
 
 /** Copies a shard's run folder to `out` and updates the run's path and reproduction commands. */
-function brought(
+function copyShardRun(
   run: NonNullable<FoundRecord['record']['runs']>[number],
   from: FoundRecord,
   out: string,
@@ -193,7 +200,10 @@ function broughtTo(out: string, path: string, found: FoundRecord): string {
   return relative(process.cwd(), target);
 }
 
-function explored(merged: Merged, { out, trend, verbose }: MergeCliOptions): Told {
+function mergedExploration(
+  merged: MergedCampaign,
+  { out, trend, verbose }: MergeCliOptions,
+): ResultWithLines {
   const reports = merged.records.flatMap((found) => {
     const { exploration } = found.record;
     return exploration === undefined ? [] : [placed(exploration, (path) => broughtTo(out, path, found))];
@@ -210,7 +220,7 @@ function explored(merged: Merged, { out, trend, verbose }: MergeCliOptions): Tol
     ...explorationLines(exploration, relative(process.cwd(), folder.path!), { verbose }),
     ...recordTrend(trend, exploration, { started: new Date(started), isWhole: isWhole(merged) }),
   ];
-  const exit = unlessLacking(exploreExit({ ...exploration, interrupted: false }), merged);
+  const exit = exitWithMissingShards(exploreExit({ ...exploration, interrupted: false }), merged);
   return {
     runs: [],
     cases: campaignCases(exploration, relative(process.cwd(), folder.path!)),
@@ -221,18 +231,18 @@ function explored(merged: Merged, { out, trend, verbose }: MergeCliOptions): Tol
 }
 
 /** Downgrades the result to unknown if a shard is missing or interrupted. Violations and internal errors are kept. */
-function unlessLacking(exit: ExitCode, merged: Merged): ExitCode {
+function exitWithMissingShards(exit: ExitCode, merged: MergedCampaign): ExitCode {
   if (isWhole(merged) || exit === EXIT.harness) return exit;
   const expectsViolation = merged.records.some(({ record }) => record.exploration?.expect === 'invalid');
   // Do not report an expected violation as missed: the missing shard might have found it.
   return exit === EXIT.violated && !expectsViolation ? exit : EXIT.unknown;
 }
 
-function isWhole({ missing, records }: Merged): boolean {
+function isWhole({ missing, records }: MergedCampaign): boolean {
   return missing.length === 0 && records.every(({ record }) => !record.interrupted);
 }
 
-function missingRun(shard: number, { campaign }: Merged): ReportedRun {
+function missingRun(shard: number, { campaign }: MergedCampaign): ReportedRun {
   const name = `shard ${shard}/${campaign.of}`;
   return {
     file: name,

@@ -21,7 +21,7 @@ function toShard(text: string): Shard {
 /**
  * Shards are disjoint only if they start from the same seed. Prints an error and returns false if a plan has no seed.
  */
-export function haveSeeds(plans: readonly LoadedPlan[], shard: Shard | undefined): boolean {
+export function checkSharedSeed(plans: readonly LoadedPlan[], shard: Shard | undefined): boolean {
   const drawn = plans.find(({ isSeedDrawn }) => isSeedDrawn);
   if (shard === undefined || drawn === undefined) return true;
   complain(

@@ -37,7 +37,7 @@ interface Repetition {
   readonly folder: string;
 }
 
-const MAIN = fileURLToPath(builtModule(import.meta.url, '../main'));
+const CLI_PATH = fileURLToPath(builtModule(import.meta.url, '../main'));
 
 export async function repeat(asked: string | undefined, options: RepeatOptions): Promise<ExitCode> {
   const times = Number(options.times);
@@ -69,7 +69,7 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
     for (let n = 0; n < times; n++) {
       const out = join(scratch, String(n));
       const args = ['run', planFile, ...(isSimulator(plan.host) ? ['--trace'] : []), '--out', out];
-      const ran = await execa(process.execPath, [MAIN, ...args], {
+      const ran = await execa(process.execPath, [CLI_PATH, ...args], {
         reject: false,
         all: true,
         cancelSignal: interrupt.signal,

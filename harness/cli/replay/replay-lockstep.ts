@@ -3,7 +3,7 @@ import { realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import { executionOf } from '../../hosts/execution.ts';
 import { bodyText } from '../../messages/diagram.ts';
-import { partingOf, type Parting } from '../../messages/parting.ts';
+import { firstDifferentMessage, type MessageDivergence } from '../../messages/parting.ts';
 import { messagesBeside, type RecordedMessage } from '../../messages/recorded.ts';
 import { loadPlan, loadCatalogue, type Plan } from '../../plan/index.ts';
 import { runPlan } from '../../runner/run.ts';
@@ -33,14 +33,16 @@ export async function replayInLockstep(
     onEvent: rememberingFolder(plainPrinter(write, options)),
     reproduce: (folder) => [`faultline replay ${shellWord(relative(process.cwd(), folder) || '.')}`],
   });
-  const parting = isComparable ? await partingOf(run.messages, new RunFolder(folder).messages) : undefined;
+  const parting = isComparable
+    ? await firstDifferentMessage(run.messages, new RunFolder(folder).messages)
+    : undefined;
   if (json) stdout.json({ folder, parting: parting ?? null, verdict });
   if (signal.aborted) return EXIT.interrupted;
   if (parting === undefined) {
     write('this run was recorded in lockstep, so it can be replayed message by message');
     return exitOf(verdict);
   }
-  for (const line of partingLines(parting)) write(line);
+  for (const line of firstDifferenceLines(parting)) write(line);
   return parting.recorded === undefined && parting.now === undefined ? EXIT.met : exitOf(verdict);
 }
 
@@ -50,7 +52,7 @@ async function wasInLockstep({ plan }: RunFolder): Promise<boolean> {
   return 'plan' in loaded && executionOf(loaded.plan).ordersMessages;
 }
 
-function partingLines({ same, recorded, now }: Parting): readonly string[] {
+function firstDifferenceLines({ same, recorded, now }: MessageDivergence): readonly string[] {
   if (recorded === undefined && now === undefined)
     return [`the same ${plural(same, 'message')} in the same order`];
   return [

@@ -4,7 +4,7 @@ import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { complain } from '../output.ts';
 
-const OPENERS: { readonly [platform: string]: readonly string[] } = {
+const OPEN_COMMANDS: { readonly [platform: string]: readonly string[] } = {
   darwin: ['open'],
   win32: ['explorer.exe'],
 };
@@ -28,5 +28,5 @@ export function openInBrowser(file: string): Promise<void> {
 
 function browser(): readonly string[] {
   const named = process.env['BROWSER']?.split(':')[0]?.trim().split(/\s+/) ?? [];
-  return named[0] ? named : (OPENERS[process.platform] ?? ['xdg-open']);
+  return named[0] ? named : (OPEN_COMMANDS[process.platform] ?? ['xdg-open']);
 }

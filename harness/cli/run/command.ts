@@ -3,7 +3,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { parseDuration } from '../../fields/units.ts';
 import { addOverrideOptions } from '../options/overrides.ts';
 import { addShardOption } from '../options/shard-option.ts';
-import { PLANS } from '../options/plan-argument.ts';
+import { PLANS_HELP } from '../options/plan-argument.ts';
 import { reporterOption } from '../options/reporter-option.ts';
 import type { RunCliOptions } from './run.ts';
 import { RUN_DETAILS, verboseOption } from '../options/verbose-option.ts';
@@ -15,10 +15,10 @@ const MAX_JOBS = 64;
 export function runCommand(): Command {
   const command = new Command('run')
     .description('start a system, run a workload, inject faults and check the history')
-    .argument('[plan...]', PLANS)
+    .argument('[plan...]', PLANS_HELP)
     .option('--out <dir>', 'directory for run folders', 'results')
     .option('--trace', 'on the sim host, log every event and random number to trace.txt in the run folder')
-    .option('--repeat <n>', 'run each plan this many times, with consecutive seeds', times, 1)
+    .option('--repeat <n>', 'run each plan this many times, with consecutive seeds', parseRepeatCount, 1)
     .option(
       '--jobs <n>',
       "number of parallel runs, each in its own process; runs in real time need spare cores or they disturb each other's timing",
@@ -72,7 +72,7 @@ The dashboard is off with --plain, --json or --jobs, on the sim host, in CI and 
     });
 }
 
-function times(text: string): number {
+function parseRepeatCount(text: string): number {
   const count = Number(text);
   if (/^\d+$/.test(text) && count >= 1 && count <= MAX_REPEAT) return count;
   throw new InvalidArgumentError(`expected an integer from 1 to ${MAX_REPEAT}`);

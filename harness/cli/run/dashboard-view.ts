@@ -33,7 +33,7 @@ export function dashboardView(
     onEvent(event) {
       if (open === undefined) return print(event);
       dashboard.onEvent(event);
-      if (STAYS.includes(event.kind)) kept.push(event);
+      if (PRINTED_EVENTS.includes(event.kind)) kept.push(event);
     },
     live: dashboard.live,
     say: (line) => (open === undefined ? write(line) : dashboard.note(line)),
@@ -47,4 +47,11 @@ export function dashboardView(
 }
 
 /** The events that are printed after the dashboard closes. */
-const STAYS: readonly RunEvent['kind'][] = ['started', 'notice', 'host', 'violation', 'watch-lost', 'judged'];
+const PRINTED_EVENTS: readonly RunEvent['kind'][] = [
+  'started',
+  'notice',
+  'host',
+  'violation',
+  'watch-lost',
+  'judged',
+];

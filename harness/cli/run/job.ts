@@ -16,9 +16,9 @@ import type { OverrideOptions } from '../options/overrides.ts';
 import type { ScheduledRun } from './turns.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
-const MAIN = fileURLToPath(builtModule(import.meta.url, '../main'));
+const CLI_PATH = fileURLToPath(builtModule(import.meta.url, '../main'));
 /** The number of stderr lines to show if a job exits without a verdict. */
-const LAST_LINES = 10;
+const SHOWN_STDERR_LINES = 10;
 
 export interface JobOptions extends OverrideOptions, VerboseOptions {
   readonly out: string;
@@ -63,7 +63,7 @@ export async function runJob(
     ...(trace ? ['--trace'] : []),
     ...(verbose ? ['--verbose'] : []),
   ];
-  const child = execa(process.execPath, [MAIN, ...args], {
+  const child = execa(process.execPath, [CLI_PATH, ...args], {
     ipc: true,
     detached: true,
     reject: false,
@@ -76,7 +76,7 @@ export async function runJob(
   const last: string[] = [];
   createInterface({ input: child.stderr }).on('line', (line) => {
     last.push(line);
-    if (last.length > LAST_LINES) last.shift();
+    if (last.length > SHOWN_STDERR_LINES) last.shift();
     onLine(line);
   });
   const { exitCode, stdout, signal: killed } = await child;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { planFrom, SMALL } from '../../explore/fixtures/plans.ts';
-import { inLanes } from './lanes.ts';
+import { runInParallel } from './lanes.ts';
 import { turnsOf } from './turns.ts';
 
 const turns = turnsOf([{ file: 'p.yaml', plan: planFrom(SMALL) }], 4);
@@ -9,7 +9,7 @@ const nameOf = ({ round }: { round: number }): string => `run ${round}`;
 test('parallel runs respect the job limit, and their outcomes are returned in input order', async () => {
   const ends: (() => void)[] = [];
   let running = 0;
-  const done = inLanes(turns, {
+  const done = runInParallel(turns, {
     jobs: 2,
     refusal: () => undefined,
     run: async (turn) => {
@@ -30,7 +30,7 @@ test('parallel runs respect the job limit, and their outcomes are returned in in
 
 test('whether a queued run starts is decided only when a job becomes free', async () => {
   let over = 0;
-  const outcomes = await inLanes(turns, {
+  const outcomes = await runInParallel(turns, {
     jobs: 1,
     refusal: () => (over >= 2 ? 'no time' : undefined),
     run: async (turn) => {

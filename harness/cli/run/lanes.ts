@@ -1,7 +1,7 @@
 /** Executes runs with limited concurrency. Runs start in order, and outcomes are returned in the same order. */
 import type { ScheduledRun } from './turns.ts';
 
-export interface LanesOptions<Outcome> {
+export interface ParallelRunOptions<Outcome> {
   readonly jobs: number;
   /** Called just before a run starts. Returns a reason to skip it, or undefined to proceed. */
   readonly refusal: (turn: ScheduledRun) => string | undefined;
@@ -10,9 +10,9 @@ export interface LanesOptions<Outcome> {
 }
 
 /** Rejects if `run` rejects. */
-export async function inLanes<Outcome>(
+export async function runInParallel<Outcome>(
   turns: readonly ScheduledRun[],
-  { jobs, refusal, run, notRun }: LanesOptions<Outcome>,
+  { jobs, refusal, run, notRun }: ParallelRunOptions<Outcome>,
 ): Promise<readonly Outcome[]> {
   const outcomes: Outcome[] = [];
   let next = 0;

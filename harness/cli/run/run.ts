@@ -11,7 +11,7 @@ import type { LogSource } from '../../runner/events.ts';
 import { runPlan } from '../../runner/run.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
-import { inLanes } from './lanes.ts';
+import { runInParallel } from './lanes.ts';
 import { overridesOf, overrideWords, type OverrideOptions } from '../options/overrides.ts';
 import { printableLine } from '../../words/printable.ts';
 import { filesOfPlans, loadPlans, type LoadedPlan } from '../shared/plans.ts';
@@ -20,7 +20,7 @@ import { failureOf, rememberingFolder } from '../failure.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { plural } from '../../words/text.ts';
 import { recordRuns } from '../shared/shard-records.ts';
-import { haveSeeds } from '../options/shard-option.ts';
+import { checkSharedSeed } from '../options/shard-option.ts';
 import type { Reporter } from '../options/reporter-option.ts';
 import { report, whyUnwritable } from '../shared/reporters.ts';
 import { runCase } from '../../report/outcome.ts';
@@ -90,7 +90,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
   }
   const { known } = read;
   const { shard } = options;
-  if (!haveSeeds(plans, shard)) return EXIT.usage;
+  if (!checkSharedSeed(plans, shard)) return EXIT.usage;
   const out = besideJson(options.json);
   const write = out.line;
   for (const { file, plan } of options.job === true ? [] : plans)
@@ -109,7 +109,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
   const isAlone = Math.min(jobs, turns.length) === 1;
   const { signal } = interrupt;
   const isQuiet = options.quiet ?? (turns.length > 1 && isAlone && !options.verbose && isCi(process.env));
-  const outcomes = await inLanes(turns, {
+  const outcomes = await runInParallel(turns, {
     jobs,
     refusal: (turn) => {
       if (signal.aborted) return 'not run: interrupted';
@@ -120,7 +120,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
       if (!isAlone || isQuiet) {
         const outcome = isAlone
           ? await runOne(turn, options, known, signal, (view = quietView(write)))
-          : await runBeside(turn, options, signal, isQuiet ? () => undefined : write);
+          : await runInChildProcess(turn, options, signal, isQuiet ? () => undefined : write);
         if (isQuiet) for (const line of outcomeLines(outcome, options)) write(line);
         return outcome;
       }
@@ -197,7 +197,7 @@ async function runOne(
           `faultline run ${shellWord(file)}${overrideWords(options)} --seed ${plan.seed}`,
       ],
     });
-    if (view.close()) await inspected(folder, view.say);
+    if (view.close()) await inspectFinishedRun(folder, view.say);
     const exit = exitOf(verdict);
     return {
       ...of,
@@ -223,7 +223,7 @@ async function runOne(
 }
 
 /** Runs a plan in a child process, prefixing its output lines with the plan name. */
-async function runBeside(
+async function runInChildProcess(
   turn: ScheduledRun,
   options: RunCliOptions,
   signal: AbortSignal,
@@ -240,7 +240,7 @@ async function runBeside(
 }
 
 /** Opens the inspector on a finished run. An inspector error is printed but does not affect the result. */
-async function inspected(folder: string, say: (line: string) => void): Promise<void> {
+async function inspectFinishedRun(folder: string, say: (line: string) => void): Promise<void> {
   const path = relative(process.cwd(), folder) || '.';
   say(`inspect it:    faultline inspect ${shellWord(path)}`);
   try {

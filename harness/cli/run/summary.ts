@@ -12,7 +12,7 @@ export interface PlanOutcome extends ReportedRun {
   readonly exit: ExitCode;
 }
 
-const MARKS: { readonly [standing in Standing]: string } = {
+const OUTCOME_SYMBOLS: { readonly [standing in Standing]: string } = {
   met: chalk.green('✓'),
   allowed: chalk.yellow('?'),
   violated: chalk.red('✗'),
@@ -25,7 +25,7 @@ const MARKS: { readonly [standing in Standing]: string } = {
 /** Formats a run for `--quiet`: one line, followed by the verdict if the run did not pass. */
 export function outcomeLines(run: PlanOutcome, { verbose }: VerboseOptions = {}): readonly string[] {
   const { plan, seed, verdict, folder, seconds } = run;
-  const row = `${MARKS[standingOf(run)]} ${printableLine(plan)}, seed ${seed}: ${printableLine(headlineOf(run))} · ${seconds.toFixed(0)} s`;
+  const row = `${OUTCOME_SYMBOLS[standingOf(run)]} ${printableLine(plan)}, seed ${seed}: ${printableLine(headlineOf(run))} · ${seconds.toFixed(0)} s`;
   const isTold = verdict === undefined || folder === undefined || verdict.met;
   return isTold ? [row] : [row, '', ...verdictLines(verdict, folder, { verbose }), ''];
 }
@@ -44,7 +44,7 @@ export function summaryLines(outcomes: readonly PlanOutcome[], isTold = false): 
     .filter((run) => !isTold || isRed(standingOf(run)))
     .map((run) => {
       const said = run.verdict === undefined && run.wasRun ? 'internal error' : headlineOf(run);
-      return `${MARKS[standingOf(run)]} ${nameOf(run).padEnd(width)}  ${printableLine(said)}`;
+      return `${OUTCOME_SYMBOLS[standingOf(run)]} ${nameOf(run).padEnd(width)}  ${printableLine(said)}`;
     });
   const met = done.filter((run) => standingOf(run) === 'met').length;
   const allowed = done.filter((run) => standingOf(run) === 'allowed').length;

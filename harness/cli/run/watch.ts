@@ -10,7 +10,7 @@ import type { RunCliOptions } from './run.ts';
 import { watchedFiles } from './watched-files.ts';
 
 /** Debounce interval in ms, since editors write a file in several steps. */
-const TOGETHER = 100;
+const DEBOUNCE_MS = 100;
 
 export async function run(asked: readonly string[], options: RunCliOptions): Promise<ExitCode> {
   const files = filesOfPlans(asked);
@@ -82,7 +82,7 @@ async function nextChange(files: readonly string[], signal: AbortSignal): Promis
     for (const folder of new Set(files.map((file) => dirname(file)))) {
       const watcher = watch(folder, () => {
         clearTimeout(timer);
-        timer = setTimeout(look, TOGETHER);
+        timer = setTimeout(look, DEBOUNCE_MS);
       });
       watcher.on('error', look); // the directory was removed, which counts as a change
       watchers.push(watcher);

@@ -6,7 +6,7 @@ import { basesOf, draftOf, type Overrides } from '../../plan/index.ts';
 /** Directories of dependencies and generated files. */
 const NO_SOURCES = ['node_modules', 'results', '__pycache__'];
 /** The maximum directory depth to search. */
-const DEPTH = 6;
+const MAX_DEPTH = 6;
 
 /**
  * Returns absolute paths without duplicates. For each file that a plan names, includes all files with the same
@@ -50,7 +50,11 @@ function moduleAt(path: string): readonly string[] {
   return file === undefined ? [] : filesBelow(dirname(file), (name) => extname(name) === extname(file));
 }
 
-function filesBelow(folder: string, isMeant: (name: string) => boolean, depth = DEPTH): readonly string[] {
+function filesBelow(
+  folder: string,
+  isMeant: (name: string) => boolean,
+  depth = MAX_DEPTH,
+): readonly string[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     if (entry.name.startsWith('.') || NO_SOURCES.includes(entry.name)) return [];
     const path = join(folder, entry.name);

@@ -6,7 +6,7 @@ import { loadCatalogue, loadPlan, type Catalogue, type Overrides, type Plan } fr
 import { trialOf } from '../../trial/index.ts';
 import { loadPlans, type LoadedPlan } from './plans.ts';
 
-export interface Hosted extends LoadedPlan {
+export interface HostedPlan extends LoadedPlan {
   readonly catalogue: Catalogue;
   /** The plan's real-time host, if a deterministic host was chosen in its place. */
   readonly fallback?: Plan['host'];
@@ -22,7 +22,7 @@ export async function loadOnBestHost(
   file: string,
   overrides: Overrides,
   whyUnfit: (plan: Plan, catalogue: Catalogue) => string | undefined = () => undefined,
-): Promise<Hosted | undefined> {
+): Promise<HostedPlan | undefined> {
   if (overrides.host !== undefined) return load(file, overrides);
   const simulated = { ...overrides, host: 'sim' };
   const result = loadPlan(file, simulated, await loadCatalogue([file], simulated));
@@ -48,9 +48,9 @@ export async function loadOnBestHost(
  * other plans unchanged.
  */
 export async function withLockstepMessages(
-  hosted: Hosted,
+  hosted: HostedPlan,
   overrides: Overrides,
-): Promise<Hosted | undefined> {
+): Promise<HostedPlan | undefined> {
   const { file, plan } = hosted;
   if (trialOf(plan).isDeterministic || hosts[plan.host].runs !== 'maelstrom') return hosted;
   if (process.platform !== 'linux') return hosted;
@@ -72,7 +72,7 @@ export async function preferringLockstep(file: string, overrides: Overrides): Pr
   return { ...overrides, set: [...(overrides.set ?? []), 'network.lockstep=true'] };
 }
 
-async function load(file: string, overrides: Overrides): Promise<Hosted | undefined> {
+async function load(file: string, overrides: Overrides): Promise<HostedPlan | undefined> {
   const loaded = await loadPlans([file], overrides);
   return loaded && { ...loaded.plans[0]!, catalogue: loaded.catalogue };
 }

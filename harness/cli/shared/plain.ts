@@ -6,14 +6,14 @@ import type { Op } from '../../../history/op.ts';
 import { executionOf } from '../../hosts/execution.ts';
 import { shownSystem } from '../../hosts/system.ts';
 import { version } from '../../runner/environment.ts';
-import type { RunEvent, Second } from '../../runner/events.ts';
+import type { RunEvent, SecondStats } from '../../runner/events.ts';
 import { describeFault, describeNemesis } from '../../faults/describe.ts';
 import { printableLine } from '../../words/printable.ts';
 import { count, elided, milliseconds, moment, plural } from '../../words/text.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
-type Started = Extract<RunEvent, { kind: 'started' }>;
+type StartedEvent = Extract<RunEvent, { kind: 'started' }>;
 
 const PROGRESS_EVENTS: readonly RunEvent['kind'][] = ['up', 'second', 'final-reads', 'judging'];
 
@@ -53,29 +53,30 @@ export function plainPrinter(
         write(printableLine(event.text));
         return;
       case 'up':
-        write(at(event.ms, `all nodes up`));
+        write(withTimestamp(event.ms, `all nodes up`));
         return;
       case 'first-op':
-        write(at(event.ms, 'first operation answered'));
+        write(withTimestamp(event.ms, 'first operation answered'));
         return;
       case 'second':
-        write(at(event.ms, secondText(event.second)));
+        write(withTimestamp(event.ms, secondText(event.second)));
         return;
       case 'fault': {
         const text = describeFault(event.op);
-        if (text !== undefined) write(at(event.op.time / 1e6, faultColour(event.op)(printableLine(text))));
+        if (text !== undefined)
+          write(withTimestamp(event.op.time / 1e6, faultColour(event.op)(printableLine(text))));
         return;
       }
       case 'host':
         write(
-          at(
+          withTimestamp(
             event.ms,
             chalk.red(printableLine(`✗ ${event.event.node} ${event.event.state}: ${event.event.reason}`)),
           ),
         );
         return;
       case 'misfit':
-        write(at(event.ms, chalk.yellow(printableLine(`! ${event.node}: ${event.what}`))));
+        write(withTimestamp(event.ms, chalk.yellow(printableLine(`! ${event.node}: ${event.what}`))));
         return;
       case 'log':
         write(`${' '.repeat(12)}${chalk.dim(printableLine(event.source))} ${printableLine(event.line)}`);
@@ -88,12 +89,12 @@ export function plainPrinter(
             ? `${checker === 'invariants' ? 'broken invariant, ' : ''}${elided(description)} (op ${index})`
             : `violation${named}: no valid order allows ${elided(description)} (op ${index})`;
         const text = `✗ ${what}${event.stops ? '; ending the run' : ''}`;
-        write(at(event.ms, chalk.red(printableLine(text))));
+        write(withTimestamp(event.ms, chalk.red(printableLine(text))));
         return;
       }
       case 'watch-lost':
         write(
-          at(
+          withTimestamp(
             event.ms,
             chalk.yellow(
               printableLine(
@@ -104,7 +105,7 @@ export function plainPrinter(
         );
         return;
       case 'final-reads':
-        write(at(event.ms, 'everything healed; final reads'));
+        write(withTimestamp(event.ms, 'everything healed; final reads'));
         return;
       case 'judging':
         write(chalk.dim('checking the history …'));
@@ -121,7 +122,7 @@ function hasStarted({ type, f, value }: Op): boolean {
   return type === 'ok' && f.endsWith('.start') && !(isObject(value) && 'skipped' in value);
 }
 
-function shortHeader({ plan, nodes }: Started): readonly string[] {
+function shortHeader({ plan, nodes }: StartedEvent): readonly string[] {
   const { system } = plan;
   const bugs =
     system.bugs.length > 0
@@ -133,7 +134,7 @@ function shortHeader({ plan, nodes }: Started): readonly string[] {
   ];
 }
 
-function header(event: Started): readonly string[] {
+function header(event: StartedEvent): readonly string[] {
   const { plan, folder } = event;
   const { workload } = plan;
   const rate = workload.rate === Infinity ? 'as fast as possible' : `${count(workload.rate)} ops/s`;
@@ -153,7 +154,7 @@ function header(event: Started): readonly string[] {
   ];
 }
 
-function secondText({ ok, fail, info, p50, p99 }: Second): string {
+function secondText({ ok, fail, info, p50, p99 }: SecondStats): string {
   const latency =
     p50 === undefined
       ? ''
@@ -165,7 +166,7 @@ function secondText({ ok, fail, info, p50, p99 }: Second): string {
   return `${cell(ok, 'ok', chalk.green)}${cell(fail, 'fail', chalk.yellow)}${cell(info, 'info', chalk.magenta)}${latency}`;
 }
 
-function at(ms: number, text: string): string {
+function withTimestamp(ms: number, text: string): string {
   return `${moment(ms).padStart(10)}  ${text}`;
 }
 

@@ -18,16 +18,19 @@ export interface LoadedPlan {
   readonly isSeedDrawn?: boolean;
 }
 
-export interface Loaded {
+export interface LoadedPlans {
   readonly plans: readonly LoadedPlan[];
   readonly catalogue: Catalogue;
 }
 
 /** The default plan file names, without extension. */
-const USUAL = ['faultline', 'plan'];
+const DEFAULT_PLAN_NAMES = ['faultline', 'plan'];
 
 /** Returns the plan files, or prints an error and returns undefined if there are none. */
-export function filesOfPlans(asked: readonly string[], usual = USUAL): readonly string[] | undefined {
+export function filesOfPlans(
+  asked: readonly string[],
+  usual = DEFAULT_PLAN_NAMES,
+): readonly string[] | undefined {
   const files = findPlans(asked, usual);
   if (files.length > 0) return files;
   const names = usual.map((name) => `${name}.yaml`).join(', ');
@@ -38,7 +41,7 @@ export function filesOfPlans(asked: readonly string[], usual = USUAL): readonly 
 }
 
 /** Like `filesOfPlans`, for commands that take exactly one plan. */
-export function fileOfPlan(asked: string | undefined, usual = USUAL): string | undefined {
+export function fileOfPlan(asked: string | undefined, usual = DEFAULT_PLAN_NAMES): string | undefined {
   const files = filesOfPlans(asked === undefined ? [] : [asked], usual);
   if (files === undefined || files.length === 1) return files?.[0];
   const some = files.slice(0, 3).join(', ');
@@ -49,7 +52,10 @@ export function fileOfPlan(asked: string | undefined, usual = USUAL): string | u
 }
 
 /** Loads all plans. If any is invalid, prints the errors and returns undefined. */
-export async function loadPlans(files: readonly string[], overrides: Overrides): Promise<Loaded | undefined> {
+export async function loadPlans(
+  files: readonly string[],
+  overrides: Overrides,
+): Promise<LoadedPlans | undefined> {
   const catalogue = await loadCatalogue(files, overrides);
   const loaded = files.map((file) => ({ file, result: loadPlan(file, overrides, catalogue) }));
   const problems = loaded.flatMap(({ result }) => ('problems' in result ? result.problems : []));

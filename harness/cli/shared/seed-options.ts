@@ -36,7 +36,9 @@ interface SettingOption<Value> {
 }
 
 /** One option for each setting. A repeated seed needs the same settings, so the printed command includes them. */
-const SETTINGS: { readonly [Name in keyof RunSettings]-?: SettingOption<NonNullable<RunSettings[Name]>> } = {
+const SETTING_OPTIONS: {
+  readonly [Name in keyof RunSettings]-?: SettingOption<NonNullable<RunSettings[Name]>>;
+} = {
   timeout: {
     option: (help) => new Option('--timeout <duration>', help.timeout).argParser(toDuration),
     format: formatDuration,
@@ -50,7 +52,7 @@ const SETTINGS: { readonly [Name in keyof RunSettings]-?: SettingOption<NonNulla
   holdsIn: { option: holdsInOption, format: (patterns) => patterns.join(',') },
   holdsFrom: { option: holdsFromOption, format: String },
 };
-const SETTING_NAMES = Object.keys(SETTINGS) as (keyof RunSettings)[];
+const SETTING_NAMES = Object.keys(SETTING_OPTIONS) as (keyof RunSettings)[];
 const DEFAULT_OUT = 'results';
 
 export function addSeedOptions(command: Command, defaults: SeedDefaults, help: Help): Command {
@@ -60,7 +62,7 @@ export function addSeedOptions(command: Command, defaults: SeedDefaults, help: H
     .option('--fail-fast', 'stop at the first failure')
     .option('--jobs <count>', help.jobs, toCount, defaults.jobs);
   for (const name of SETTING_NAMES) {
-    const [option, text] = [SETTINGS[name].option(help), settingText(name, defaults)];
+    const [option, text] = [SETTING_OPTIONS[name].option(help), settingText(name, defaults)];
     command.addOption(text === undefined ? option : option.default(defaults[name], text));
   }
   return command
@@ -100,5 +102,5 @@ export function repeatCommand(
 
 function settingText(name: keyof RunSettings, settings: RunSettings): string | undefined {
   const value: unknown = settings[name];
-  return value === undefined ? undefined : (SETTINGS[name] as SettingOption<unknown>).format(value);
+  return value === undefined ? undefined : (SETTING_OPTIONS[name] as SettingOption<unknown>).format(value);
 }

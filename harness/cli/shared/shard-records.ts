@@ -10,7 +10,7 @@ import type { ReportedRun } from '../../report/outcome.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import type { LoadedPlan } from './plans.ts';
 
-type Over = Pick<ShardRecord, 'interrupted'> & { readonly started: Date };
+type ShardCompletion = Pick<ShardRecord, 'interrupted'> & { readonly started: Date };
 
 interface ExplorationOptions {
   readonly out: string;
@@ -27,7 +27,7 @@ export function recordRuns(
   plans: readonly LoadedPlan[],
   runs: readonly ReportedRun[],
   options: { readonly out: string; readonly repeat: number; readonly known: Known },
-  { started, interrupted }: Over,
+  { started, interrupted }: ShardCompletion,
 ): string {
   const { out } = options;
   const file = saveShard(out, {
@@ -52,7 +52,7 @@ export function recordRuns(
       folder: folder === undefined ? undefined : relative(resolve(out), resolve(folder)),
     })),
   });
-  return said(shard, out, file);
+  return shardSavedText(shard, out, file);
 }
 
 export function recordExploration(
@@ -60,7 +60,7 @@ export function recordExploration(
   plan: LoadedPlan & { readonly known: Known },
   report: ExplorationReport,
   options: ExplorationOptions,
-  { started, interrupted }: Over,
+  { started, interrupted }: ShardCompletion,
 ): string {
   const { out, steer, keepGoing = false, for: time, variant } = options;
   const file = saveShard(out, {
@@ -86,7 +86,7 @@ export function recordExploration(
     interrupted,
     exploration: placed(report, (path) => relative(resolve(out), resolve(path))),
   });
-  return said(shard, out, file);
+  return shardSavedText(shard, out, file);
 }
 
 /** Compares the signatures instead of the file's path, which may differ between machines. */
@@ -98,6 +98,6 @@ function textOf({ file, plan }: { readonly file: string; readonly plan: Plan }) 
   return campaignPlan(plan, resolve(dirname(file)));
 }
 
-function said(shard: Shard, out: string, file: string): string {
+function shardSavedText(shard: Shard, out: string, file: string): string {
   return `shard ${shardName(shard)}: ${file}; collect ${shellWord(out)} from every shard, then run: faultline merge FOLDER...`;
 }

@@ -6,7 +6,7 @@ import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { failureOf } from '../failure.ts';
 import { stderr } from '../output.ts';
 
-interface Decided extends Partial<Pick<RunVerdict, 'findings' | 'expect'>> {
+interface VerdictWithFindings extends Partial<Pick<RunVerdict, 'findings' | 'expect'>> {
   readonly verdict: 'valid' | 'invalid' | 'unknown';
   readonly checks: readonly Pick<CheckResult, 'checker' | 'details'>[];
   /** Whether the verdict matches the expected one. Without a plan, `valid` is expected. */
@@ -14,7 +14,7 @@ interface Decided extends Partial<Pick<RunVerdict, 'findings' | 'expect'>> {
 }
 
 /** If the verdict is unknown because a checker threw, prints the error and returns its exit code. */
-export function exitOf(decided: Decided): ExitCode {
+export function exitOf(decided: VerdictWithFindings): ExitCode {
   const { verdict, checks, met = verdict === 'valid' } = decided;
   const failure = verdict === 'unknown' ? failureIn(checks) : undefined;
   if (failure !== undefined) {

@@ -8,14 +8,14 @@ import { findPlans, parseDuration, type Catalogue, type Overrides, type Plan } f
 import { systemEntryOf } from '../../explore/space.ts';
 import { recordShrunk, type RecordedShrink } from '../../shrink/record.ts';
 import type { Progress } from '../../shrink/search.ts';
-import { FOUND, shrinkRun } from '../../shrink/shrink.ts';
+import { FINDING_LIMITS, shrinkRun } from '../../shrink/shrink.ts';
 import { trialOf } from '../../trial/index.ts';
 import { findRunFolder, RunFolder } from '../../store/run-folder.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import type { ShrinkRun as ShrinkFound } from '../explore/executor.ts';
 import { interruption } from '../interruption.ts';
 import { mayConnect } from '../shared/consent.ts';
-import { loadOnBestHost, withLockstepMessages, type Hosted } from '../shared/load-on-host.ts';
+import { loadOnBestHost, withLockstepMessages, type HostedPlan } from '../shared/load-on-host.ts';
 import { overridesOf } from '../options/overrides.ts';
 import { loadPlans } from '../shared/plans.ts';
 import { complain, stderr, stdout } from '../output.ts';
@@ -47,7 +47,7 @@ export interface ShrinkCliOptions extends VerboseOptions {
 }
 
 /** Default of `--budget` in ms. */
-const BUDGET = { usual: 60_000, program: 300_000 };
+const DEFAULT_BUDGET_MS = { usual: 60_000, program: 300_000 };
 
 /** The interval in ms between progress lines when there is no terminal. */
 const QUIET_MS = 5000;
@@ -59,7 +59,8 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
     complain(`--budget: ${budget.problem}${hint}`);
     return EXIT.usage;
   }
-  if (isCommandFolder(path)) return shrinkCommandSeed(path, budget?.value ?? BUDGET.program, options);
+  if (isCommandFolder(path))
+    return shrinkCommandSeed(path, budget?.value ?? DEFAULT_BUDGET_MS.program, options);
   const file = findRunFolder(path)?.plan ?? findPlans([path], [])[0]!;
   if (!existsSync(file)) {
     complain(`${path} is neither a run folder nor a plan`);
@@ -72,7 +73,12 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
     return EXIT.usage;
   }
   const signature = asked ?? recorded[0];
-  const scripted = await shrinkSql(findRunFolder(path), signature, options, budget?.value ?? BUDGET.program);
+  const scripted = await shrinkSql(
+    findRunFolder(path),
+    signature,
+    options,
+    budget?.value ?? DEFAULT_BUDGET_MS.program,
+  );
   if (scripted !== undefined) return scripted;
   const tooLong = tooLongToShrink(operationsOf(path));
   if (tooLong !== undefined) {
@@ -95,7 +101,9 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
       out: options.out,
       budget:
         budget?.value ??
-        (runsPrograms(plan.host) || executionOf(plan).isTraced ? BUDGET.program : BUDGET.usual),
+        (runsPrograms(plan.host) || executionOf(plan).isTraced
+          ? DEFAULT_BUDGET_MS.program
+          : DEFAULT_BUDGET_MS.usual),
       confirmations: options.confirm,
       signal: interrupt.signal,
       onProgress: progress.show,
@@ -150,14 +158,14 @@ export const shrinkFound: ShrinkFound = async (folder, { signature, out, signal,
   if (loaded === undefined) throw new Error(`the plan of a recorded run is invalid: ${file}`);
   const { catalogue } = loaded;
   const { plan } = loaded.plans[0]!;
-  const budget = FOUND.budget[trialOf(plan).cost];
+  const budget = FINDING_LIMITS.budget[trialOf(plan).cost];
   write(`shrinking, for at most ${budget / 1000} s …`);
   const script = mayBeScript(signature)
     ? await shrinkToScript(new RunFolder(folder), { yes: true }, { budget, signal, write })
     : undefined;
   for (const line of script?.lines ?? []) write(line);
   if (script !== undefined) return true;
-  const { confirmations } = FOUND;
+  const { confirmations } = FINDING_LIMITS;
   const result = await shrinkFirstFailing([plan], {
     signature,
     catalogue,
@@ -178,7 +186,7 @@ export const shrinkFound: ShrinkFound = async (folder, { signature, out, signal,
  * Returns the plans to try in order: the deterministic one, then the real-time one if the failure may need real time.
  */
 async function plansToTry(
-  hosted: Hosted,
+  hosted: HostedPlan,
   overrides: Overrides,
   isRun: boolean,
 ): Promise<readonly Plan[] | undefined> {
@@ -193,7 +201,7 @@ function mayBeScript(signature: string | undefined): boolean {
   return signature?.startsWith('transactions: ') ?? true;
 }
 
-interface Shrinking {
+interface ShrinkSettings {
   /** The finding to preserve. Defaults to the one that the plan expects, or else to its first. */
   readonly signature: string | undefined;
   readonly catalogue: Catalogue;
@@ -207,7 +215,7 @@ interface Shrinking {
 
 async function shrinkFirstFailing(
   plans: readonly Plan[],
-  { signature, out, confirmations, write, ...options }: Shrinking,
+  { signature, out, confirmations, write, ...options }: ShrinkSettings,
 ): Promise<(RecordedShrink & { readonly plan: Plan }) | undefined> {
   const { catalogue, signal } = options;
   for (const [index, plan] of plans.entries()) {

@@ -4,10 +4,11 @@ import { binOption, setOption } from '../options/overrides.ts';
 import { verboseOption } from '../options/verbose-option.ts';
 import type { SqlCliOptions } from './database.ts';
 
-const DATABASE = 'postgres, mysql, galera, or a plan or run folder whose plan has the field "client.sql"';
+const DATABASE_HELP =
+  'postgres, mysql, galera, or a plan or run folder whose plan has the field "client.sql"';
 
 function withDatabase(command: Command): Command {
-  return command.argument('<database>', DATABASE).addOption(binOption()).addOption(setOption());
+  return command.argument('<database>', DATABASE_HELP).addOption(binOption()).addOption(setOption());
 }
 
 export function isolationCommand(): Command {

@@ -21,7 +21,7 @@ export interface SqlCliOptions extends OverrideOptions, VerboseOptions {
 
 /** Returns undefined after printing the plan's errors. */
 export async function planOfDatabase(name: string, options: OverrideOptions): Promise<Plan | undefined> {
-  const plan = await (Object.hasOwn(systems, name) ? builtIn(name, options) : ofFile(name, options));
+  const plan = await (Object.hasOwn(systems, name) ? builtIn(name, options) : planFromFile(name, options));
   const { machines } = plan?.system.described ?? plan?.system.extension ?? {};
   if (machines !== undefined && findRunFolder(name) !== undefined)
     throw new SetupError(
@@ -48,7 +48,7 @@ async function builtIn(name: string, options: OverrideOptions): Promise<Plan | u
   return undefined;
 }
 
-async function ofFile(path: string, options: OverrideOptions): Promise<Plan | undefined> {
+async function planFromFile(path: string, options: OverrideOptions): Promise<Plan | undefined> {
   const file = findRunFolder(path)?.plan ?? findPlans([path], [])[0]!;
   const loaded = await loadPlans([file], overridesOf(options));
   if (loaded === undefined) return undefined;

@@ -21,7 +21,7 @@ export interface Reproducer {
   readonly lines: readonly string[];
 }
 
-interface Shrinking {
+interface ShrinkSettings {
   readonly budget: number;
   readonly signal: AbortSignal;
   readonly write: (line: string) => void;
@@ -34,7 +34,7 @@ interface Shrinking {
 export async function shrinkToScript(
   folder: RunFolder,
   options: Pick<OverrideOptions, 'bin'> & { readonly yes?: boolean },
-  { budget, signal, write }: Shrinking,
+  { budget, signal, write }: ShrinkSettings,
 ): Promise<Reproducer | undefined> {
   const read = readVerdict(folder.verdict);
   const evidence = 'verdict' in read ? await evidenceOf(folder.history, read.verdict, budget) : undefined;

@@ -13,26 +13,26 @@ export interface Answer {
   readonly stderr: string;
 }
 
-const MAIN = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const CLI_PATH = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
 /**
  * The previous command. Commands run one at a time, because they share the working directory, arguments and streams.
  */
-let last: Promise<unknown> = Promise.resolve();
+let previousCommand: Promise<unknown> = Promise.resolve();
 
 /** Runs `faultline ARGS` in `cwd`. */
 export function faultlineIn(cwd: string, ...args: readonly string[]): Promise<Answer> {
-  const answer = last.then(() => answerOf(cwd, args));
-  last = answer.catch(() => undefined);
+  const answer = previousCommand.then(() => answerOf(cwd, args));
+  previousCommand = answer.catch(() => undefined);
   return answer;
 }
 
 async function answerOf(cwd: string, args: readonly string[]): Promise<Answer> {
   const before = { cwd: process.cwd(), argv: process.argv, exitCode: process.exitCode };
-  const stdout = held(process.stdout);
-  const stderr = held(process.stderr);
+  const stdout = captureWrites(process.stdout);
+  const stderr = captureWrites(process.stderr);
   process.chdir(cwd);
-  process.argv = [process.execPath, MAIN, ...args];
+  process.argv = [process.execPath, CLI_PATH, ...args];
   process.exitCode = undefined;
   let thrown = '';
   try {
@@ -54,7 +54,10 @@ async function answerOf(cwd: string, args: readonly string[]): Promise<Answer> {
 }
 
 /** Captures writes to `stream` until `release` is called. */
-function held(stream: NodeJS.WriteStream): { readonly text: () => string; readonly release: () => void } {
+function captureWrites(stream: NodeJS.WriteStream): {
+  readonly text: () => string;
+  readonly release: () => void;
+} {
   const { write } = stream;
   const pieces: string[] = [];
   stream.write = (piece: string | Uint8Array) => {

@@ -6,13 +6,13 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { onTestFinished } from 'vitest';
 
-const CLI = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
+const CLI_PATH = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
 
 /**
  * A server that replaces its data file on each add. In mode `careless`, it removes the old file before renaming the new
  * one, so a crash can lose all data.
  */
-const SERVER = `
+const SERVER_SOURCE = `
 import fs from 'node:fs';
 import { createServer } from 'node:http';
 const [ip, mode] = process.argv.slice(2);
@@ -59,10 +59,10 @@ export function smallStore({ isCareless = false, plan, system, files }: StoreOpt
     time: '3s',
     ...plan,
   };
-  const all = { 'server.mjs': SERVER, 'plan.yaml': JSON.stringify(whole), ...files };
+  const all = { 'server.mjs': SERVER_SOURCE, 'plan.yaml': JSON.stringify(whole), ...files };
   for (const [name, text] of Object.entries(all)) writeFileSync(join(folder, name), text);
   return (...args: string[]) =>
-    execa(process.execPath, [CLI, ...args], {
+    execa(process.execPath, [CLI_PATH, ...args], {
       cwd: folder,
       reject: false,
       all: true,

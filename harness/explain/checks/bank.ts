@@ -3,21 +3,21 @@ import { counted } from '../../../checkers/listed.ts';
 import type { BankDetails } from '../../../checkers/objects/bank.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { memberOf } from '../../../history/json.ts';
-import { mayCount, type Act } from '../act.ts';
-import { whose } from '../say.ts';
+import { mayCount, type ObservedOperation } from '../act.ts';
+import { describeOperation } from '../say.ts';
 import { shown } from '../value.ts';
-import { answered } from './loss.ts';
+import { describeResponse } from './loss.ts';
 import { capital, worstObject, type Topic } from './topic.ts';
 
-const totalOf = ({ result }: Act): number =>
+const totalOf = ({ result }: ObservedOperation): number =>
   Object.values(result as Record<string, number>).reduce((sum, balance) => sum + balance, 0);
 
 export function bankTopic(check: CheckResult): Topic {
   const { key, details } = worstObject<BankDetails>(check);
   const wrong = details.errors.first[0]!;
   /** The last read that completed before the read with the wrong total, and the last read in the history. */
-  let previous: Act | undefined;
-  let last: Act | undefined;
+  let previous: ObservedOperation | undefined;
+  let last: ObservedOperation | undefined;
   return {
     keep(act) {
       if ((act.key ?? '') !== key) return undefined;
@@ -31,7 +31,7 @@ export function bankTopic(check: CheckResult): Topic {
     explain(acts) {
       const read = acts.find(({ op }) => op === wrong.invoked)!;
       const sentences = [
-        `${capital(answered(read))}, returned a total of ${wrong.total}: ${shown(read.result)}.`,
+        `${capital(describeResponse(read))}, returned a total of ${wrong.total}: ${shown(read.result)}.`,
       ];
       if (previous === undefined) {
         sentences.push(
@@ -41,11 +41,13 @@ export function bankTopic(check: CheckResult): Topic {
       }
       const total = totalOf(previous);
       const difference = Math.abs(wrong.total - total);
-      sentences.push(`Transfers never change the total, which was ${total} in ${answered(previous)}.`);
+      sentences.push(
+        `Transfers never change the total, which was ${total} in ${describeResponse(previous)}.`,
+      );
       const half = acts.findLast(({ value }) => memberOf(value, 'amount') === difference);
       if (half !== undefined)
         sentences.push(
-          `The difference is the amount of ${whose(half)}, which had not been acknowledged when the read began.`,
+          `The difference is the amount of ${describeOperation(half)}, which had not been acknowledged when the read began.`,
         );
       if (last !== read) {
         const count = counted(details.errors.count, 'read');

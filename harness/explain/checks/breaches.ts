@@ -1,7 +1,7 @@
 /** Explains a violation found by the `watch` or `lease` check. */
 import type { BreachDetails } from '../../../checkers/breaches.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import type { Act } from '../act.ts';
+import type { ObservedOperation } from '../act.ts';
 import { completedAt, invokedAt } from '../say.ts';
 import { capital, type Topic } from './topic.ts';
 
@@ -29,7 +29,7 @@ const RULES: { readonly [kind: string]: string } = {
     'A holder cannot know that its lease has ended, so a resource is safe only if it refuses old tokens.',
 };
 
-const OUTCOMES = {
+const OUTCOME_PHRASES = {
   ok: 'was answered',
   refused: 'failed',
   mismatch: 'failed',
@@ -48,8 +48,8 @@ export function breachTopic({ details }: CheckResult): Topic {
   };
 }
 
-function identify(act: Act): string {
+function identify(act: ObservedOperation): string {
   const { op, process, f, key, outcome, node } = act;
-  const ended = `${OUTCOMES[outcome]}${node === undefined ? '' : ` on ${node}`}${completedAt(act)}`;
+  const ended = `${OUTCOME_PHRASES[outcome]}${node === undefined ? '' : ` on ${node}`}${completedAt(act)}`;
   return `Op ${op} is process ${process}'s ${f}${key === undefined ? '' : ` of ${key}`}${invokedAt(act)}; it ${ended}.`;
 }

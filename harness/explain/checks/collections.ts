@@ -5,21 +5,21 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { times } from '../../../checkers/wording.ts';
 import { isList, memberOf } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
-import { isBefore, mayCount, type Act } from '../act.ts';
-import { invokedAt, refused, typeHint, whose } from '../say.ts';
+import { isBefore, mayCount, type ObservedOperation } from '../act.ts';
+import { invokedAt, describeFailedWithEffect, typeHint, describeOperation } from '../say.ts';
 import { isSame, shown } from '../value.ts';
-import { answered, lossSentences } from './loss.ts';
-import { capital, worstObject, type Account, type Topic } from './topic.ts';
+import { describeResponse, lossSentences } from './loss.ts';
+import { capital, worstObject, type CheckExplanation, type Topic } from './topic.ts';
 
 const SUSPECT_KINDS = ['unexpected', 'phantom', 'early', 'refused', 'duplicated'];
 
-function elementsOf({ f, outcome, result }: Act): readonly Json[] {
+function elementsOf({ f, outcome, result }: ObservedOperation): readonly Json[] {
   if (outcome !== 'ok' || f === 'add' || f === 'enqueue' || result === null) return [];
   return f !== 'dequeue' && isList(result) ? result : [result];
 }
 
 /** Returns the first element that the summary reports as wrongly present. */
-function suspectIn(details: Json, summary: string): Json | undefined {
+function firstSuspectElement(details: Json, summary: string): Json | undefined {
   const kind = SUSPECT_KINDS.find((name) => summary.includes(`${name} element`));
   const first = kind === undefined ? undefined : memberOf(memberOf(details, kind), 'first');
   const [entry] = isList(first) ? first : [];
@@ -30,12 +30,12 @@ function suspectIn(details: Json, summary: string): Json | undefined {
 /** Explains a violation of a set. Keeps only the contents of the last read, to limit memory use. */
 export function setTopic(check: CheckResult): Topic {
   const { key, details } = worstObject(check);
-  const suspect = suspectIn(details, check.summary);
+  const suspect = firstSuspectElement(details, check.summary);
   const firstLost = memberOf(memberOf(details, 'lost'), 'first');
   const vanished = isList(firstLost) ? memberOf(firstLost[0], 'element') : undefined;
-  let witness: Act | undefined;
-  let last: Act | undefined;
-  const holders: Act[] = [];
+  let witness: ObservedOperation | undefined;
+  let last: ObservedOperation | undefined;
+  const holders: ObservedOperation[] = [];
   return {
     keep(act) {
       if ((act.key ?? '') !== key) return undefined;
@@ -60,21 +60,21 @@ export function setTopic(check: CheckResult): Topic {
           present.add(identity(add.value)),
       );
       if (lost.length > 0) {
-        const closing = `The last read${key && ` of key ${shown(key)}`} lacks ${lost.length === 1 ? shown(lost[0]!.value) : 'all of them'}: ${answered(read)}.`;
+        const closing = `The last read${key && ` of key ${shown(key)}`} lacks ${lost.length === 1 ? shown(lost[0]!.value) : 'all of them'}: ${describeResponse(read)}.`;
         return lossAccount(lost, closing, read);
       }
       // The element's add was never acknowledged, so cite an earlier read as proof that the element was present.
       if (vanished !== undefined && witness && isBefore(witness, read) && !present.has(identity(vanished))) {
         const sentences = [
-          `${shown(vanished)} was returned to ${answered(witness)}.`,
-          `The last read${key && ` of key ${shown(key)}`} lacks ${shown(vanished)}: ${answered(read)}.`,
+          `${shown(vanished)} was returned to ${describeResponse(witness)}.`,
+          `The last read${key && ` of key ${shown(key)}`} lacks ${shown(vanished)}: ${describeResponse(read)}.`,
         ];
         return { pattern: 'lost element', sentences, cited: [witness, read], isLoss: true };
       }
       if (suspect === undefined || holders.length === 0) return undefined;
       const most = holders.at(-1)!;
       const copies = elementsOf(most).length;
-      const sentence = `${capital(answered(most))}, contains ${shown(suspect)} ${times(copies)}, but a set cannot contain duplicates.`;
+      const sentence = `${capital(describeResponse(most))}, contains ${shown(suspect)} ${times(copies)}, but a set cannot contain duplicates.`;
       return (
         wrongOrigin(suspect, holders[0]!, adds, 'added') ??
         (copies > 1 ? { pattern: 'duplicate element', sentences: [sentence], cited: [most] } : undefined)
@@ -92,7 +92,7 @@ export function queueTopic(check: CheckResult): Topic {
       const drain = acts.find(({ op }) => op === details.drained);
       if (drain !== undefined && check.summary.includes('lost element'))
         return lostInQueue(acts, drain, details.excused);
-      const suspect = suspectIn(details, check.summary);
+      const suspect = firstSuspectElement(details, check.summary);
       if (suspect === undefined) return undefined;
       const takes = acts
         .flatMap((act) => elementsOf(act).flatMap((one) => (isSame(one, suspect) ? [act] : [])))
@@ -100,7 +100,7 @@ export function queueTopic(check: CheckResult): Topic {
       const puts = enqueues.filter((act) => isSame(act.value, suspect) && mayCount(act));
       const sentences = [
         `${shown(suspect)} was dequeued ${times(takes.length)}, but enqueued at most ${times(puts.length)}.`,
-        ...takes.slice(0, 3).map((take) => `It was returned to ${answered(take)}.`),
+        ...takes.slice(0, 3).map((take) => `It was returned to ${describeResponse(take)}.`),
       ];
       return (
         wrongOrigin(suspect, takes[0]!, enqueues, 'enqueued') ?? {
@@ -113,7 +113,11 @@ export function queueTopic(check: CheckResult): Topic {
   };
 }
 
-function lostInQueue(acts: readonly Act[], drain: Act, excused: number | null): Account {
+function lostInQueue(
+  acts: readonly ObservedOperation[],
+  drain: ObservedOperation,
+  excused: number | null,
+): CheckExplanation {
   const out = new Map<number | string, number>();
   for (const element of acts.flatMap(elementsOf))
     out.set(identity(element), (out.get(identity(element)) ?? 0) + 1);
@@ -124,10 +128,14 @@ function lostInQueue(acts: readonly Act[], drain: Act, excused: number | null): 
     return left <= 0;
   });
   const unseen = excused ? ` Dequeues of unknown outcome can account for at most ${excused} of them.` : '';
-  return lossAccount(lost, `The queue was empty after ${answered(drain)}.${unseen}`, drain);
+  return lossAccount(lost, `The queue was empty after ${describeResponse(drain)}.${unseen}`, drain);
 }
 
-function lossAccount(writes: readonly Act[], closing: string, read: Act): Account {
+function lossAccount(
+  writes: readonly ObservedOperation[],
+  closing: string,
+  read: ObservedOperation,
+): CheckExplanation {
   const lost = writes.map((write) => ({ text: shown(write.value), write }));
   return {
     pattern: 'lost element',
@@ -138,19 +146,28 @@ function lossAccount(writes: readonly Act[], closing: string, read: Act): Accoun
 }
 
 /** Returns undefined if some write may have put `element` there before `read` ended. */
-function wrongOrigin(element: Json, read: Act, writes: readonly Act[], verb: string): Account | undefined {
+function wrongOrigin(
+  element: Json,
+  read: ObservedOperation,
+  writes: readonly ObservedOperation[],
+  verb: string,
+): CheckExplanation | undefined {
   const attempts = writes.filter(({ value }) => isSame(value, element));
   const inTime = attempts.filter(({ op }) => op < read.end);
   if (inTime.some(mayCount)) return undefined;
-  const seen = `${shown(element)} was returned to ${answered(read)}.`;
+  const seen = `${shown(element)} was returned to ${describeResponse(read)}.`;
   const [failed, late] = [inTime[0], attempts.find(mayCount)];
   if (failed !== undefined) {
     const lead =
       inTime.length === 1 ? 'The only attempt until then' : 'Every attempt until then failed. The first';
-    return { pattern: 'dirty read', sentences: [seen, ...refused(failed, lead)], cited: [failed, read] };
+    return {
+      pattern: 'dirty read',
+      sentences: [seen, ...describeFailedWithEffect(failed, lead)],
+      cited: [failed, read],
+    };
   }
   if (late !== undefined) {
-    const sentence = `${shown(element)} was ${verb} only after this operation had completed, by ${whose(late)}${invokedAt(late)}.`;
+    const sentence = `${shown(element)} was ${verb} only after this operation had completed, by ${describeOperation(late)}${invokedAt(late)}.`;
     return { pattern: 'early element', sentences: [seen, sentence], cited: [read] };
   }
   const hint = typeHint(

@@ -3,10 +3,10 @@ import { counted } from '../../../checkers/listed.ts';
 import type { CounterDetails } from '../../../checkers/objects/counter-bounds.ts';
 import type { FinalSumDetails } from '../../../checkers/objects/final-sum.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { mayCount, type Act } from '../act.ts';
-import { whose } from '../say.ts';
-import { answered } from './loss.ts';
-import { capital, worstObject, type Account, type Topic } from './topic.ts';
+import { mayCount, type ObservedOperation } from '../act.ts';
+import { describeOperation } from '../say.ts';
+import { describeResponse } from './loss.ts';
+import { capital, worstObject, type CheckExplanation, type Topic } from './topic.ts';
 
 const MAX_READS = 3;
 
@@ -16,14 +16,14 @@ class Additions {
   readonly #until: number;
   readonly #sure = { count: 0, sum: 0 };
   readonly #possible = { count: 0, up: 0, down: 0 };
-  latest: Act | undefined;
+  latest: ObservedOperation | undefined;
 
   constructor(from: number, until: number) {
     this.#from = from;
     this.#until = until;
   }
 
-  add(act: Act): void {
+  add(act: ObservedOperation): void {
     if (act.f !== 'add' || !mayCount(act) || act.op > this.#until) return;
     const amount = Number(act.value);
     if (act.end < this.#from) {
@@ -42,7 +42,7 @@ class Additions {
     return [
       this.latest === undefined
         ? `No addition was acknowledged ${when}.`
-        : `The ${counted(count, 'addition')} acknowledged ${when} totaled ${sum}; the last was ${whose(this.latest)}.`,
+        : `The ${counted(count, 'addition')} acknowledged ${when} totaled ${sum}; the last was ${describeOperation(this.latest)}.`,
       others === 0
         ? 'No other addition can have taken effect.'
         : `The ${counted(others, 'other addition')} that may have taken effect could add at most ${up} and subtract at most ${down}.`,
@@ -52,14 +52,14 @@ class Additions {
 
 function accountOf(
   pattern: string,
-  reads: readonly Act[],
+  reads: readonly ObservedOperation[],
   additions: Additions,
   rest: readonly string[],
-): Account {
+): CheckExplanation {
   return {
     pattern,
     sentences: [
-      ...reads.map((read) => `${capital(answered(read))}, returned ${Number(read.result)}.`),
+      ...reads.map((read) => `${capital(describeResponse(read))}, returned ${Number(read.result)}.`),
       ...rest,
     ],
     cited: [...(additions.latest ? [additions.latest] : []), ...reads],

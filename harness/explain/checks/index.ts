@@ -3,9 +3,9 @@ import { faultSentences } from '../../../checkers/run/fault-sentences.ts';
 import { FaultLog } from '../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isClientOp, type Op, type ProcessId } from '../../../history/op.ts';
-import { actOf, type Act } from '../act.ts';
+import { actOf, type ObservedOperation } from '../act.ts';
 import { periodOf, WHOLE_RUN, type Period } from '../power-losses.ts';
-import type { Finding } from '../say.ts';
+import type { ViolationText } from '../say.ts';
 import { bankTopic } from './bank.ts';
 import { breachTopic } from './breaches.ts';
 import { citedTopic } from './cited.ts';
@@ -15,7 +15,7 @@ import { invariantsTopic } from './invariants.ts';
 import { lostAppends } from './loss.ts';
 import { drawsTopic, sequentialTopic } from './orders.ts';
 import { echoTopic, ticksTopic, uniqueIdsTopic } from './responses.ts';
-import type { Account, Topic } from './topic.ts';
+import type { CheckExplanation, Topic } from './topic.ts';
 
 const TOPICS: { readonly [checker: string]: (check: CheckResult) => Topic } = {
   set: setTopic,
@@ -38,7 +38,7 @@ const TOPICS: { readonly [checker: string]: (check: CheckResult) => Topic } = {
 /** Takes all ops of the history in order. */
 export class CheckExplainer {
   /** Ordered from most to least specific. The last topic always produces an explanation. */
-  readonly #topics: readonly { readonly topic: Topic; readonly acts: Act[] }[];
+  readonly #topics: readonly { readonly topic: Topic; readonly acts: ObservedOperation[] }[];
   readonly #open = new Map<ProcessId, Op>();
   readonly #faults = new FaultLog();
   /** The time span of the operations that the explanation cites. Set by `finish`. */
@@ -57,9 +57,9 @@ export class CheckExplainer {
     if (invocation !== undefined) this.#offer(invocation, op);
   }
 
-  finish(): Finding {
+  finish(): ViolationText {
     for (const invocation of this.#open.values()) this.#offer(invocation, undefined);
-    const account = this.#topics.reduce<Account | undefined>(
+    const account = this.#topics.reduce<CheckExplanation | undefined>(
       (found, { topic, acts }) => found ?? topic.explain(acts.sort((a, b) => a.op - b.op)),
       undefined,
     )!;
@@ -75,7 +75,7 @@ export class CheckExplainer {
     }
   }
 
-  #faultSentences({ cited, isLoss = false, span }: Account): readonly string[] {
+  #faultSentences({ cited, isLoss = false, span }: CheckExplanation): readonly string[] {
     if (span !== undefined) return faultSentences(this.#faults.faults, { ...span, isLoss });
     if (cited.length === 0) return [];
     return faultSentences(this.#faults.faults, {

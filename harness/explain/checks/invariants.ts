@@ -1,6 +1,6 @@
 /** Explains a broken invariant of a program by the observations that contradict each other. */
 import type { InvariantsDetails } from '../../../checkers/invariants/invariants.ts';
-import type { Cited } from '../../../checkers/invariants/status/observation.ts';
+import type { CitedObservation } from '../../../checkers/invariants/status/observation.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { listAt } from '../../../history/json.ts';
 import { elided } from '../../words/text.ts';
@@ -15,7 +15,7 @@ export function invariantsTopic({ details }: CheckResult): Topic {
       const [first] = ((details as InvariantsDetails | null)?.invariants ?? [])
         .flatMap(({ name, about, broken }) => (broken === null ? [] : [{ name, about, ...broken }]))
         .sort((a, b) => a.index - b.index);
-      const observations = listAt(first?.evidence, 'observations') as readonly Cited[];
+      const observations = listAt(first?.evidence, 'observations') as readonly CitedObservation[];
       if (first === undefined || observations[0]?.fields === undefined) return undefined;
       const [one, other = one] = [observations[0], observations[1]];
       const isRestarted = one.node === other.node && one.incarnation !== other.incarnation;
@@ -34,7 +34,7 @@ export function invariantsTopic({ details }: CheckResult): Topic {
   };
 }
 
-function observationSentence({ node, time, index, isPrinted, fields }: Cited): string {
+function observationSentence({ node, time, index, isPrinted, fields }: CitedObservation): string {
   const shown = Object.entries(fields).map(
     ([name, value]) => `${name} ${typeof value === 'string' ? value : JSON.stringify(value)}`,
   );

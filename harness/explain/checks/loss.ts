@@ -3,31 +3,36 @@ import { counted } from '../../../checkers/listed.ts';
 import { joined, seconds } from '../../../checkers/wording.ts';
 import type { DurabilityDetails } from '../../../checkers/transactions/durability.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import type { Act } from '../act.ts';
-import { completedAt, whose } from '../say.ts';
+import type { ObservedOperation } from '../act.ts';
+import { completedAt, describeOperation } from '../say.ts';
 import { shown } from '../value.ts';
 import { capital, type Topic } from './topic.ts';
 
 const MAX_NODES = 3;
 
-export interface Lost {
+export interface LostWrite {
   readonly text: string;
   /** The operation that was acknowledged. */
-  readonly write: Act;
+  readonly write: ObservedOperation;
 }
 
 /** `total` exceeds the length of `lost` if only the first losses are known. */
-export function lossSentences(noun: string, lost: readonly Lost[], total = lost.length): readonly string[] {
-  const byNode = new Map<string | undefined, Act[]>();
+export function lossSentences(
+  noun: string,
+  lost: readonly LostWrite[],
+  total = lost.length,
+): readonly string[] {
+  const byNode = new Map<string | undefined, ObservedOperation[]>();
   for (const { write } of lost.toSorted((a, b) => a.write.end - b.write.end))
     if (!byNode.get(write.node)?.push(write)) byNode.set(write.node, [write]);
   const among = total > lost.length ? `the first ${lost.length}` : 'them';
   const acknowledgements = [...byNode].slice(0, MAX_NODES).map(([node, writes]) => {
     const [first, last, by] = [writes[0]!, writes.at(-1)!, node === undefined ? '' : ` by ${node}`];
-    if (writes.length === 1) return `${capital(whose(first))} was acknowledged${by}${completedAt(first)}.`;
+    if (writes.length === 1)
+      return `${capital(describeOperation(first))} was acknowledged${by}${completedAt(first)}.`;
     const period = last.completed ? ` from ${seconds(first.completed!)} to ${seconds(last.completed)}` : '';
     const subject = writes.length === total ? 'They' : `${writes.length} of ${among}`;
-    return `${subject} were acknowledged${by}${period}, starting with ${whose(first)}.`;
+    return `${subject} were acknowledged${by}${period}, starting with ${describeOperation(first)}.`;
   });
   const values = joined(
     lost.slice(0, 3).map(({ text }) => text),
@@ -41,9 +46,9 @@ export function lossSentences(noun: string, lost: readonly Lost[], total = lost.
 }
 
 /** Describes an operation and its response, such as `process 2's read (op 9), answered by n2 at 1.200 s`. */
-export function answered(read: Act): string {
+export function describeResponse(read: ObservedOperation): string {
   const how = `${read.node === undefined ? '' : ` by ${read.node}`}${completedAt(read)}`;
-  return `${whose(read)}${how && `, answered${how}`}`;
+  return `${describeOperation(read)}${how && `, answered${how}`}`;
 }
 
 export function lostAppends({ details }: CheckResult): Topic {
@@ -52,7 +57,7 @@ export function lostAppends({ details }: CheckResult): Topic {
   return {
     keep: (act) => (wanted.has(act.op) ? act : undefined),
     explain(acts) {
-      const find = (index: number): Act => acts.find(({ op }) => op === index)!;
+      const find = (index: number): ObservedOperation => acts.find(({ op }) => op === index)!;
       const lost = first.map(({ key, element, op }) => ({
         text: `${shown(element)} in ${key}`,
         write: find(op),
@@ -64,7 +69,7 @@ export function lostAppends({ details }: CheckResult): Topic {
         pattern: 'lost append',
         sentences: [
           ...lossSentences('append', lost, count),
-          `${shown(element)} is missing from ${which}${reads === 1 ? ',' : ''} ${answered(find(read))}.`,
+          `${shown(element)} is missing from ${which}${reads === 1 ? ',' : ''} ${describeResponse(find(read))}.`,
         ],
         cited: acts,
         isLoss: true,

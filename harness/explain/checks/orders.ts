@@ -4,8 +4,8 @@ import type { SequentialDetails } from '../../../checkers/sequential/sequential.
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isList } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
-import { isBefore, mayCount, type Act } from '../act.ts';
-import { whose } from '../say.ts';
+import { isBefore, mayCount, type ObservedOperation } from '../act.ts';
+import { describeOperation } from '../say.ts';
 import { isSame, shown } from '../value.ts';
 import { outcomeSentence, type Topic } from './topic.ts';
 
@@ -13,8 +13,9 @@ const MAX_CITED = 6;
 const READS = ['read', 'get'];
 const WRITES = ['write', 'put', 'cas'];
 
-const writtenBy = ({ f, value }: Act): Json => (f === 'cas' && isList(value) ? value[1]! : value);
-const onKey = ({ key }: Act): string => (key === undefined ? '' : ` to key ${shown(key)}`);
+const writtenBy = ({ f, value }: ObservedOperation): Json =>
+  f === 'cas' && isList(value) ? value[1]! : value;
+const onKey = ({ key }: ObservedOperation): string => (key === undefined ? '' : ` to key ${shown(key)}`);
 
 export function sequentialTopic({ details }: CheckResult): Topic {
   const { conflict, model } = details as SequentialDetails;
@@ -40,7 +41,7 @@ export function sequentialTopic({ details }: CheckResult): Topic {
           ...(earlier === undefined ? [] : [`It comes after op ${earlier.op} of the same process.`]),
           ...(ownWrite === undefined || ownWrite.op < (earlier?.op ?? -1)
             ? []
-            : [`It comes after ${whose(ownWrite)}${onKey(ownWrite)}.`]),
+            : [`It comes after ${describeOperation(ownWrite)}${onKey(ownWrite)}.`]),
         ];
       });
       const these = results.length === 1 ? 'this result' : 'all of these results';
@@ -51,14 +52,14 @@ export function sequentialTopic({ details }: CheckResult): Topic {
 }
 
 /** Names the write whose value a read returned, if there is exactly one. */
-function originOf(read: Act, writes: readonly Act[]): readonly string[] {
+function originOf(read: ObservedOperation, writes: readonly ObservedOperation[]): readonly string[] {
   if (!READS.includes(read.f) || read.result === null) return [];
   const [write, ...more] = writes.filter(
     (one) => one.key === read.key && isSame(writtenBy(one), read.result),
   );
   const value = `${shown(read.result)}${onKey(read)}`;
   if (write === undefined) return [`No operation wrote ${value}.`];
-  return more.length === 0 ? [`Only ${whose(write)} wrote ${value}.`] : [];
+  return more.length === 0 ? [`Only ${describeOperation(write)} wrote ${value}.`] : [];
 }
 
 export function drawsTopic({ details }: CheckResult): Topic {

@@ -3,18 +3,18 @@ import type { EchoDetails } from '../../../checkers/objects/echo.ts';
 import type { TicksDetails } from '../../../checkers/objects/ticks.ts';
 import type { UniqueIdsDetails } from '../../../checkers/objects/unique-ids.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { isBefore, type Act } from '../act.ts';
+import { isBefore, type ObservedOperation } from '../act.ts';
 import { isAlike, kindOf, shown } from '../value.ts';
-import { answered } from './loss.ts';
+import { describeResponse } from './loss.ts';
 import { capital, outcomeSentence, worstObject, type Topic } from './topic.ts';
 
 /**
  * Returns a `Topic` that passes the successful operations with the completion indices `ends` to `explain`, in order.
  */
-function about(
+function topicForOperations(
   pattern: string,
   ends: readonly number[],
-  explain: (acts: readonly Act[]) => readonly string[],
+  explain: (acts: readonly ObservedOperation[]) => readonly string[],
 ): Topic {
   return {
     keep: (act) => (ends.includes(act.end) ? act : undefined),
@@ -27,7 +27,7 @@ function about(
 
 export function ticksTopic(check: CheckResult): Topic {
   const { before, told, after, then } = worstObject<TicksDetails>(check).details.backwards.first[0]!;
-  return about('time went back', [before, after], (acts) => [
+  return topicForOperations('time went back', [before, after], (acts) => [
     ...acts.map(outcomeSentence),
     `Op ${acts[1]!.op} was invoked after op ${acts[0]!.op} had completed, but returned a time that is earlier by ${told - then}.`,
   ]);
@@ -35,8 +35,8 @@ export function ticksTopic(check: CheckResult): Topic {
 
 export function uniqueIdsTopic(check: CheckResult): Topic {
   const { id, times, to } = worstObject<UniqueIdsDetails>(check).details.duplicated.first[0]!;
-  return about('duplicate id', [to[0]!.index, to[1]!.index], (acts) => {
-    const [first, second] = acts as [Act, Act];
+  return topicForOperations('duplicate id', [to[0]!.index, to[1]!.index], (acts) => {
+    const [first, second] = acts as [ObservedOperation, ObservedOperation];
     return [
       ...acts.map(outcomeSentence),
       isBefore(first, second)
@@ -49,8 +49,8 @@ export function uniqueIdsTopic(check: CheckResult): Topic {
 
 export function echoTopic(check: CheckResult): Topic {
   const { index, said, answered: got } = worstObject<EchoDetails>(check).details.wrong.first[0]!;
-  return about('wrong echo', [index], ([act]) => [
-    `${capital(answered(act!))}, returned ${shown(got)} instead of its argument.`,
+  return topicForOperations('wrong echo', [index], ([act]) => [
+    `${capital(describeResponse(act!))}, returned ${shown(got)} instead of its argument.`,
     ...(isAlike(said, got) ? [`The argument was ${kindOf(said)}, and the result is ${kindOf(got)}.`] : []),
   ]);
 }

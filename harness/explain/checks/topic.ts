@@ -2,13 +2,13 @@
 import type { ObjectsDetails } from '../../../checkers/objects/objects.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Json } from '../../../history/op.ts';
-import type { Act } from '../act.ts';
-import { completedAt, whose, type Finding } from '../say.ts';
+import type { ObservedOperation } from '../act.ts';
+import { completedAt, describeOperation, type ViolationText } from '../say.ts';
 import { isSame, shown } from '../value.ts';
 
-export interface Account extends Finding {
+export interface CheckExplanation extends ViolationText {
   /** The operations that the sentences cite. Faults between the first and the last of them are reported. */
-  readonly cited: readonly Act[];
+  readonly cited: readonly ObservedOperation[];
   readonly isLoss?: boolean;
   /** Replaces the op indexes and nodes of `cited`, for an account that cites no client operations. */
   readonly span?: { readonly from: number; readonly completed: number; readonly nodes: readonly string[] };
@@ -16,9 +16,9 @@ export interface Account extends Finding {
 
 export interface Topic {
   /** Called as each operation ends. Returns the operation to retain, if any. `completion` is an op index. */
-  keep(act: Act, completion: number | undefined): Act | undefined;
+  keep(act: ObservedOperation, completion: number | undefined): ObservedOperation | undefined;
   /** Builds the explanation from `acts`, the retained operations in invocation order. */
-  explain(acts: readonly Act[]): Account | undefined;
+  explain(acts: readonly ObservedOperation[]): CheckExplanation | undefined;
 }
 
 /** Returns the first invalid object of a checker that judges each key separately. */
@@ -30,7 +30,7 @@ export function worstObject<Details extends Json>({
 }
 
 /** Describes an operation's result, such as `Process 2's read (op 9) returned 7 on n2 at 1.200 s.` */
-export function outcomeSentence(act: Act): string {
+export function outcomeSentence(act: ObservedOperation): string {
   const { outcome, result, value, node, error } = act;
   const hasResult = value === null || (result !== null && !isSame(result, value));
   const ended =
@@ -39,7 +39,7 @@ export function outcomeSentence(act: Act): string {
         ? `returned ${shown(result)}`
         : 'was acknowledged'
       : `${outcome === 'unknown' ? 'ended with an unknown outcome' : 'failed'}${error === undefined ? '' : ` (${error})`}`;
-  return `${capital(whose(act))} ${ended}${node === undefined ? '' : ` on ${node}`}${completedAt(act)}.`;
+  return `${capital(describeOperation(act))} ${ended}${node === undefined ? '' : ` on ${node}`}${completedAt(act)}.`;
 }
 
 export function capital(text: string): string {

@@ -11,7 +11,7 @@ import { workloads } from '../../../workloads/index.ts';
 import type { Completion, Invocation } from '../../../systems/contract.ts';
 import { CheckExplainer } from '../checks/index.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
-import { recordsOf, unproven, type Claim, type Record } from './records.ts';
+import { recordsOf, unverifiedSentences, type Claim, type Record } from './records.ts';
 
 type Int = (bound: number) => number;
 /** Performs an operation. Returns undefined if the operation fails. */
@@ -340,7 +340,11 @@ test.for([
       for (const op of ops) explainer.push(op);
       const finding = explainer.finish();
       patterns.add(finding.pattern);
-      const wrong = unproven(finding.sentences, CLAIMS, { ops, records: recordsOf(ops), revealed: Infinity });
+      const wrong = unverifiedSentences(finding.sentences, CLAIMS, {
+        ops,
+        records: recordsOf(ops),
+        revealed: Infinity,
+      });
       if (wrong.length > 0)
         expect(wrong, [`seed ${seed}`, ...ops.map((op) => JSON.stringify(op))].join('\n')).toEqual([]);
     }

@@ -7,7 +7,7 @@ import { randomOf } from '../../../nemesis/random.ts';
 import { draws } from '../../../testing/same-draws.ts';
 import { CheckExplainer } from '../checks/index.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
-import { recordsOf, unproven, type Claim, type Record } from './records.ts';
+import { recordsOf, unverifiedSentences, type Claim, type Record } from './records.ts';
 
 type Int = (bound: number) => number;
 /** Returns an operation, and a function that performs it on the server and returns the result. */
@@ -276,7 +276,7 @@ test.for(Object.keys(SERVERS) as (keyof typeof SERVERS)[])(
       const wrong = sentences.flatMap((sentence) => {
         cited.push(...records.filter(({ op }) => op === Number(RESULT.exec(sentence)?.[1])));
         const revealed = Math.max(...cited.map(({ end }) => end));
-        return unproven([sentence], CLAIMS, {
+        return unverifiedSentences([sentence], CLAIMS, {
           ops,
           records,
           revealed,

@@ -62,12 +62,12 @@ function wasActive(
   return name === 'do' || (stop && secondsOf(stop)) === until;
 }
 
-const WHO = String.raw`^(n\d)(?:, which gave this answer,)?`;
+const NODE_PREFIX = String.raw`^(n\d)(?:, which gave this answer,)?`;
 
 export const FAULT_CLAIMS: readonly Claim<FaultContext>[] = [
   [
     new RegExp(
-      String.raw`${WHO} had (been killed|lost power|been shut down) by (\S+) s(?: and was started again at (\S+) s)?\.$`,
+      String.raw`${NODE_PREFIX} had (been killed|lost power|been shut down) by (\S+) s(?: and was started again at (\S+) s)?\.$`,
     ),
     ([node, how, from, until], context) => {
       const start = context.ops.find((op) => secondsOf(op) === from)!;
@@ -81,12 +81,12 @@ export const FAULT_CLAIMS: readonly Claim<FaultContext>[] = [
     },
   ],
   [
-    new RegExp(String.raw`${WHO} was (paused|cut off) from (\S+) s (?:on|to (\S+) s)\.$`),
+    new RegExp(String.raw`${NODE_PREFIX} was (paused|cut off) from (\S+) s (?:on|to (\S+) s)\.$`),
     ([node, state, from, until], context) =>
       wasActive(state === 'paused' ? 'pause' : 'partition', node!, from!, until, context),
   ],
   [
-    new RegExp(String.raw`${WHO} had run the action compact by (\S+) s\.$`),
+    new RegExp(String.raw`${NODE_PREFIX} had run the action compact by (\S+) s\.$`),
     ([node, from], context) => wasActive('do', node!, from!, undefined, context),
   ],
   [/^(n\d), which gave this answer,/, ([node], { ops, revealed }) => ops[revealed]!.node === node],

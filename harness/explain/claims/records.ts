@@ -52,7 +52,7 @@ export function recordsOf(ops: readonly Op[]): readonly Record[] {
 export type Claim<Context> = readonly [RegExp, (found: readonly string[], context: Context) => boolean];
 
 /** Returns the sentences that are false, and those that no claim covers, so that a new sentence needs a new claim. */
-export function unproven<Context>(
+export function unverifiedSentences<Context>(
   sentences: readonly string[],
   claims: readonly Claim<Context>[],
   context: Context,

@@ -6,7 +6,7 @@ import { randomOf } from '../../../nemesis/random.ts';
 import { draws } from '../../../testing/same-draws.ts';
 import { CheckExplainer } from '../checks/index.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
-import { recordsOf, unproven, type Claim, type Record } from './records.ts';
+import { recordsOf, unverifiedSentences, type Claim, type Record } from './records.ts';
 
 const OPERATIONS = 10;
 
@@ -155,7 +155,7 @@ test.for(['set', 'set-full'] as const)(
       const shows = pattern === 'lost element' ? records.at(-1) : read;
       const revealed = Math.max(shows?.end ?? 0, ...failed.map(({ end }) => end));
       const wrong = [
-        ...unproven(sentences, CLAIMS, { ops, records, lost, read, revealed }),
+        ...unverifiedSentences(sentences, CLAIMS, { ops, records, lost, read, revealed }),
         ...sentences.filter((sentence) => !citesCorrectly(sentence, records)),
       ];
       if (wrong.length === 0) continue;

@@ -8,7 +8,7 @@ import type { Op } from '../../../history/op.ts';
 import { randomOf } from '../../../nemesis/random.ts';
 import { draws } from '../../../testing/same-draws.ts';
 import { FAULT_CLAIMS, withFaults, type FaultContext } from './faults.ts';
-import { recordsOf, unproven, type Claim, type Record } from './records.ts';
+import { recordsOf, unverifiedSentences, type Claim, type Record } from './records.ts';
 
 type Step = readonly [f: string, key: string, value: number | readonly number[] | null];
 
@@ -283,7 +283,7 @@ test.for(['lists', 'registers'] as const)(
         const rows = transactions.map(({ begin }) => records.find(({ op }) => op === begin)!);
         const of = (label: string | undefined): Record => rows[Number(label!.slice(1)) - 1]!;
         const revealed = Math.max(...transactions.map(({ begin, end }) => end ?? begin));
-        const wrong = unproven(sentences, CLAIMS, { ops, records, of, revealed });
+        const wrong = unverifiedSentences(sentences, CLAIMS, { ops, records, of, revealed });
         if (wrong.length > 0) expect(wrong, `${JSON.stringify(anomaly, null, 1)}\n${dump()}`).toEqual([]);
         expect(transactions.map(({ node, process }) => [node ?? undefined, process])).toEqual(
           rows.map(({ node, process }) => [node, process]),

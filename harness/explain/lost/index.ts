@@ -8,18 +8,18 @@ import { FaultLog, startOf, type Fault } from '../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { identity } from '../../../checkers/identity.ts';
 import type { Op, ProcessId } from '../../../history/op.ts';
-import type { Finding } from '../say.ts';
+import type { ViolationText } from '../say.ts';
 import { seconds } from '../say.ts';
 import { shown } from '../value.ts';
-import { Carried } from '../../messages/carried.ts';
+import { PayloadMatcher } from '../../messages/carried.ts';
 import { isService, messagesBeside, readMessages, type RecordedMessage } from '../../messages/recorded.ts';
 
 /** The number of lost elements to explain. */
-const MOST = 3;
+const MAX_EXPLAINED = 3;
 
-const STOPPED = { crash: 'was killed', 'power-loss': 'lost power', shutdown: 'was shut down' };
+const STOP_PHRASES = { crash: 'was killed', 'power-loss': 'lost power', shutdown: 'was shut down' };
 
-type Tries = readonly RecordedMessage[];
+type SendAttempts = readonly RecordedMessage[];
 
 export class LostExplainer {
   readonly #details: EverywhereDetails;
@@ -54,11 +54,11 @@ export class LostExplainer {
   }
 
   /** `history` is the path of the history; the messages are in the same folder. */
-  async finish(history: string): Promise<Finding> {
+  async finish(history: string): Promise<ViolationText> {
     const { lost } = this.#details;
-    const explained = lost.first.slice(0, MOST);
+    const explained = lost.first.slice(0, MAX_EXPLAINED);
     const file = messagesBeside(history);
-    const carrying = file === undefined ? undefined : await this.#carrying(explained, file);
+    const carrying = file === undefined ? undefined : await this.#messagesContaining(explained, file);
     const more = lost.count - explained.length;
     return {
       pattern: 'lost element',
@@ -70,8 +70,11 @@ export class LostExplainer {
   }
 
   /** Returns the messages that contain each element, in the order in which they were sent. */
-  async #carrying(lost: readonly LostElement[], file: string): Promise<ReadonlyMap<number | string, Tries>> {
-    const carried = new Carried(this.#elements);
+  async #messagesContaining(
+    lost: readonly LostElement[],
+    file: string,
+  ): Promise<ReadonlyMap<number | string, SendAttempts>> {
+    const carried = new PayloadMatcher(this.#elements);
     for await (const { message } of readMessages(file)) carried.learn(message.body);
     const found = new Map<number | string, RecordedMessage[]>(
       lost.map(({ element }) => [identity(element), []]),
@@ -84,7 +87,7 @@ export class LostExplainer {
     return found;
   }
 
-  #sentences({ element, missing, acknowledged }: LostElement, messages: Tries | undefined): string[] {
+  #sentences({ element, missing, acknowledged }: LostElement, messages: SendAttempts | undefined): string[] {
     const where =
       acknowledged === null
         ? 'seen in a read'
@@ -97,7 +100,9 @@ export class LostExplainer {
       const cause = this.#cause(node, messages, acknowledged?.node ?? undefined, acknowledged?.time);
       byCause.set(cause, [...(byCause.get(cause) ?? []), node]);
     }
-    const causes = [...byCause].sort(([one], [other]) => Number(one === UNSENT) - Number(other === UNSENT));
+    const causes = [...byCause].sort(
+      ([one], [other]) => Number(one === NEVER_SENT_TEXT) - Number(other === NEVER_SENT_TEXT),
+    );
     return causes.map(([cause, nodes], index) =>
       index === 0 ? `${begun} ${nodes.join(', ')}: ${cause}.` : `Nor ${nodes.join(', ')}: ${cause}.`,
     );
@@ -105,7 +110,7 @@ export class LostExplainer {
 
   #cause(
     node: string,
-    messages: Tries,
+    messages: SendAttempts,
     acknowledgedBy: string | undefined,
     since: number | undefined,
   ): string {
@@ -123,7 +128,7 @@ export class LostExplainer {
       return `${arrival}, after the last read of ${node} ${read}`;
     }
     const last = tries.at(-1);
-    if (last === undefined) return UNSENT;
+    if (last === undefined) return NEVER_SENT_TEXT;
     const senders = [...new Set(tries.map(({ message }) => message.src))];
     const often = tries.length > senders.length ? ` ${tries.length} times` : '';
     const when =
@@ -148,7 +153,7 @@ export class LostExplainer {
       );
     });
     if (stop === undefined) return `but the last read of ${node} does not contain it`;
-    return `and ${node} lost it when it ${STOPPED[stopKindOf(stop)!]} at ${seconds(startOf(stop))}`;
+    return `and ${node} lost it when it ${STOP_PHRASES[stopKindOf(stop)!]} at ${seconds(startOf(stop))}`;
   }
 
   #on(name: string, time: number): readonly Fault[] {
@@ -158,4 +163,4 @@ export class LostExplainer {
   }
 }
 
-const UNSENT = 'it was never sent there';
+const NEVER_SENT_TEXT = 'it was never sent there';

@@ -6,11 +6,11 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { isObject } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import { isService, messagesBeside, readMessages } from '../../messages/recorded.ts';
-import { seconds, type Finding } from '../say.ts';
+import { seconds, type ViolationText } from '../say.ts';
 import { shown } from '../value.ts';
 
 /** Maximum number of lost updates to describe. */
-const MOST = 3;
+const MAX_DESCRIBED = 3;
 
 interface Access {
   readonly node: string;
@@ -29,15 +29,15 @@ export class LostUpdates {
   }
 
   /** `history` is the history file, next to the message log. Returns undefined if no service lost an update. */
-  async finish(history: string): Promise<Finding | undefined> {
+  async finish(history: string): Promise<ViolationText | undefined> {
     const file = messagesBeside(history);
-    const lost = file === undefined ? [] : lostIn(await accessesIn(file));
+    const lost = file === undefined ? [] : findLostUpdates(await accessesIn(file));
     if (lost.length === 0) return undefined;
-    const more = lost.length - MOST;
+    const more = lost.length - MAX_DESCRIBED;
     return {
       pattern: 'lost update',
       sentences: [
-        ...lost.slice(0, MOST),
+        ...lost.slice(0, MAX_DESCRIBED),
         ...(more > 0 ? [`${more} more ${more === 1 ? 'was' : 'were'} lost in the same way.`] : []),
       ],
     };
@@ -45,7 +45,7 @@ export class LostUpdates {
 }
 
 /** State of a key in a service: each node's last read, and the last write. */
-interface Place {
+interface KeyAccesses {
   readonly reads: Map<string, Access>;
   last: Access | undefined;
 }
@@ -70,13 +70,13 @@ async function accessesIn(file: string): Promise<readonly Access[]> {
   return accesses;
 }
 
-function lostIn(accesses: readonly Access[]): readonly string[] {
+function findLostUpdates(accesses: readonly Access[]): readonly string[] {
   const lost: string[] = [];
-  const places = new Map<string, Place>();
+  const places = new Map<string, KeyAccesses>();
   for (const access of accesses) {
     const { node, service, key, isWrite, at, value } = access;
     const name = `${service} ${JSON.stringify(key)}`;
-    const place: Place = places.get(name) ?? { reads: new Map(), last: undefined };
+    const place: KeyAccesses = places.get(name) ?? { reads: new Map(), last: undefined };
     places.set(name, place);
     if (!isWrite) {
       place.reads.set(node, access);

@@ -6,9 +6,9 @@ import { worlds, type Answer, type Step } from './worlds.ts';
 
 const PROCESSES = 3;
 const OPERATIONS = 9;
-const DONE: readonly Answer[] = [{}, {}, {}, { ok: false }];
+const COMPLETION_ANSWERS: readonly Answer[] = [{}, {}, {}, { ok: false }];
 
-interface Doing {
+interface PendingStep {
   readonly input: Step;
   answer: Answer | undefined;
 }
@@ -17,17 +17,17 @@ interface Doing {
 export function randomOps(name: string, seed: number): readonly Op[] {
   const { int } = randomOf(seed);
   const world = worlds[name]!;
-  const answers = ({ f }: Step): readonly Answer[] => world.answers[f] ?? DONE;
+  const answers = ({ f }: Step): readonly Answer[] => world.answers[f] ?? COMPLETION_ANSWERS;
   const model = models[name]!.make();
   const ops: Op[] = [];
-  const doing = new Map<number, Doing>();
+  const doing = new Map<number, PendingStep>();
   const gone = new Set<number>();
   let state = model.init();
   const record = (process: number, op: Omit<Op, 'index' | 'time' | 'process'>): void => {
     ops.push({ index: ops.length, time: ops.length * 1e7, process, ...op });
   };
   /** Applies an operation with a result that a correct object could return now. */
-  const apply = (process: number, one: Doing): void => {
+  const apply = (process: number, one: PendingStep): void => {
     const asked = { ...one.input, process };
     const legal = answers(one.input).filter((answer) => model.step(state, asked, answer) !== ILLEGAL);
     one.answer = legal[int(Math.max(1, legal.length))] ?? { ok: false };

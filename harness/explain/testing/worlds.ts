@@ -11,7 +11,7 @@ export interface Answer {
   readonly ok?: boolean;
 }
 
-interface World {
+interface ModelDomain {
   readonly steps: readonly Step[];
   /** Possible results of each function. Functions that are not listed return no value. */
   readonly answers: { readonly [f: string]: readonly Answer[] };
@@ -19,9 +19,9 @@ interface World {
 
 const values = (...all: readonly Json[]): readonly Answer[] => all.map((value) => ({ value }));
 const steps = (f: string, ...all: readonly Json[]): readonly Step[] => all.map((value) => ({ f, value }));
-const MATCH: readonly Answer[] = [{ ok: true }, { ok: false }];
+const CAS_ANSWERS: readonly Answer[] = [{ ok: true }, { ok: false }];
 
-const register: World = {
+const register: ModelDomain = {
   steps: [
     { f: 'read' },
     { f: 'read' },
@@ -29,15 +29,15 @@ const register: World = {
     ...steps('write', 1, 2, 3),
     ...steps('cas', [1, 2], [2, 3]),
   ],
-  answers: { read: values(null, 1, 2, 3), cas: MATCH },
+  answers: { read: values(null, 1, 2, 3), cas: CAS_ANSWERS },
 };
-const queue = (put: string, take: string): World => ({
+const queue = (put: string, take: string): ModelDomain => ({
   steps: [...steps(put, 1, 2, 3), { f: take }, { f: take }, { f: take }],
   answers: { [take]: [...values(1, 2, 3), { ok: false }] },
 });
-const lock: World = { steps: [{ f: 'acquire' }, { f: 'release' }], answers: {} };
+const lock: ModelDomain = { steps: [{ f: 'acquire' }, { f: 'release' }], answers: {} };
 
-export const worlds: { readonly [model: string]: World } = {
+export const worlds: { readonly [model: string]: ModelDomain } = {
   register,
   'cas-register': register,
   kv: {

@@ -12,7 +12,7 @@ import { tracedRuns, type TracedRun } from '../../seeds/traced-runs.ts';
 import { listArguments, listedTests, testArguments, type GoEngine, type EngineOptions } from '../engine.ts';
 import type { GoPackage } from '../go-package.ts';
 import { OutputBuffer } from '../output-buffer.ts';
-import { testResult, type Ending } from '../test-result.ts';
+import { testResult, type ProcessOutcome } from '../test-result.ts';
 import { GoTestError } from '../toolchain.ts';
 import { stageTests } from './stage.ts';
 
@@ -21,7 +21,7 @@ import { stageTests } from './stage.ts';
  * programs are symbolic links. Data files are copies, because tests may change them or look for regular files. The tree
  * is named `src`, because the test framework of the MIT 6.5840 labs locates its programs through a folder of that name.
  */
-const SCRIPT = [
+const RUN_SCRIPT = [
   'tree=/tmp/faultline-go-test/src',
   'mkdir /tmp/faultline-go-test',
   'cp -rs "$1" $tree',
@@ -40,7 +40,7 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
   const command = [
     'sh',
     '-c',
-    SCRIPT,
+    RUN_SCRIPT,
     'go-test',
     root,
     relative(goPackage.root, goPackage.folder),
@@ -74,7 +74,7 @@ export async function execEngine(goPackage: GoPackage, options: EngineOptions): 
         signal,
       );
       const common = { test, seed, virtualMs, files: new Map() };
-      if (end.kind === 'unsupported' && !SPINNING.test(end.reason)) {
+      if (end.kind === 'unsupported' && !SPIN_MESSAGE.test(end.reason)) {
         const findings = assertions.map((finding) => ({ ...finding, test }));
         return { ...common, status: 'unknown', reason: end.reason, output: run.output, findings, skips: [] };
       }
@@ -108,9 +108,9 @@ function tracerSeed({ test, seed }: TestCase): number {
   return createHash('sha256').update(`${test} ${seed}`).digest().readUInt32LE();
 }
 
-function statusOf(end: TracerEnd): Ending['status'] {
+function statusOf(end: TracerEnd): ProcessOutcome['status'] {
   if (end.kind === 'unsupported') return 'hung';
   return end.kind === 'exited' && end.code === 0 ? 'exited' : 'failed';
 }
 
-const SPINNING = / spins: /;
+const SPIN_MESSAGE = / spins: /;

@@ -13,7 +13,7 @@ export interface Stage {
   readonly build: string;
 }
 
-const SKIPPED = /^(\..*|results|node_modules)$/;
+const SKIPPED_FILES = /^(\..*|results|node_modules)$/;
 /** Files above this size are not copied, because they are usually old binaries or logs. */
 const MAX_COPIED_BYTES = 4 * 2 ** 20;
 
@@ -24,7 +24,7 @@ export async function stageTests(goPackage: GoPackage, scratch: string): Promise
   const isCopied = (path: string): boolean => {
     const stats = statSync(path, { throwIfNoEntry: false });
     if (path === source) return true;
-    if (stats === undefined || SKIPPED.test(basename(path)) || path === scratch) return false;
+    if (stats === undefined || SKIPPED_FILES.test(basename(path)) || path === scratch) return false;
     return stats.isDirectory() || (stats.isFile() && stats.size <= MAX_COPIED_BYTES);
   };
   cpSync(source, root, { recursive: true, dereference: true, filter: isCopied });
@@ -79,11 +79,11 @@ function programsOf({ root, folder }: GoPackage): readonly Program[] {
     const commands = matching('main', /^mr(sequential|coordinator|worker)\.go$/);
     return [...commands.map(command), ...matching('mrapps', /(?<!_test)\.go$/).map(plugin)];
   }
-  return matching('main', DAEMONS[lab] ?? /1d\.go$/).map(command);
+  return matching('main', LAB_SERVERS[lab] ?? /1d\.go$/).map(command);
 }
 
 /** Only the servers of the lab under test are built, because later labs may not compile yet. */
-const DAEMONS: { readonly [lab: string]: RegExp | undefined } = {
+const LAB_SERVERS: { readonly [lab: string]: RegExp | undefined } = {
   kvsrv1: /^kvsrv1d\.go$/,
   lock: /^kvsrv1d\.go$/,
   raft1: /^raft1d\.go$/,

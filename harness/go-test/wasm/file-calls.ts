@@ -5,7 +5,7 @@ import type { GuestMemory } from './guest-memory.ts';
 
 const ERRNO = { ok: 0, badf: 8, exist: 20, inval: 28, isdir: 31, noent: 44, notdir: 54, notempty: 55 };
 const FILETYPE = { character: 2, directory: 3, regular: 4 };
-const OPEN = { create: 1, directory: 2, exclusive: 4, truncate: 8 };
+const OPEN_FLAGS = { create: 1, directory: 2, exclusive: 4, truncate: 8 };
 const APPEND_FLAG = 1;
 const WRITE_RIGHT = 1n << 6n;
 /** Descriptors 0 to 2 are the standard streams. */
@@ -122,12 +122,12 @@ export function fileCalls(memory: GuestMemory, files: FileSystem, print: (bytes:
       const [fd, , address, length, flags, rights, , fdFlags, result] = args;
       const path = pathAt(fd, address, length);
       const existing = files.get(path);
-      if (existing === undefined && !(flags & OPEN.create)) return ERRNO.noent;
-      if (existing !== undefined && flags & OPEN.exclusive) return ERRNO.exist;
+      if (existing === undefined && !(flags & OPEN_FLAGS.create)) return ERRNO.noent;
+      if (existing !== undefined && flags & OPEN_FLAGS.exclusive) return ERRNO.exist;
       const entry = existing ?? new MemoryFile();
       if (entry !== 'directory') {
-        if (flags & OPEN.directory) return ERRNO.notdir;
-        if (flags & OPEN.truncate) entry.resize(0);
+        if (flags & OPEN_FLAGS.directory) return ERRNO.notdir;
+        if (flags & OPEN_FLAGS.truncate) entry.resize(0);
         if (existing === undefined && create(path, entry) !== ERRNO.ok) return ERRNO.noent;
         if (rights & WRITE_RIGHT) files.set(path, entry);
       }

@@ -6,10 +6,10 @@ import { errorText } from '../../../nemesis/holds.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, Credentials } from '../../../systems/program.ts';
 import { SetupError } from '../prepare.ts';
-import { ENDPOINT, VARIABLE, type AttachSettings } from '../settings/attach.ts';
+import { ENDPOINT_PATTERN, VARIABLE_REFERENCE, type AttachSettings } from '../settings/attach.ts';
 
 /** Returns a function that adds the credentials and certificates to the address of a node that Faultline has started. */
-export function securing(settings: AttachSettings): (address: Address, node: NodeId) => Address {
+export function withCredentials(settings: AttachSettings): (address: Address, node: NodeId) => Address {
   const login = settings.login && credentialsOf(settings.login);
   const tls = settings.tls && certificatesOf(settings.tls, settings.folder);
   return (address, servername) => ({
@@ -24,7 +24,7 @@ export function accessOf(settings: AttachSettings): (node: NodeId, port: number)
   const login = settings.login && credentialsOf(settings.login);
   const tls = settings.tls && certificatesOf(settings.tls, settings.folder);
   return (node, usualPort) => {
-    const endpoint = ENDPOINT.exec(settings.at?.[node] ?? '');
+    const endpoint = ENDPOINT_PATTERN.exec(settings.at?.[node] ?? '');
     if (endpoint === null) throw new Error(`no node is named ${JSON.stringify(node)}`);
     const [, name, ipv6 = '', port = usualPort] = endpoint;
     const host = name ?? ipv6;
@@ -41,7 +41,7 @@ export function accessOf(settings: AttachSettings): (node: NodeId, port: number)
 
 function credentialsOf(login: NonNullable<AttachSettings['login']>): Credentials {
   const values = Object.entries(login).map(([field, text = '']) => {
-    const variable = VARIABLE.exec(text)?.[1];
+    const variable = VARIABLE_REFERENCE.exec(text)?.[1];
     const value = variable === undefined ? text : process.env[variable];
     if (!value)
       throw new SetupError(

@@ -7,7 +7,7 @@ import { FaultLog } from '../../../checkers/run/faults.ts';
 import type { Op } from '../../../history/op.ts';
 import { stateOf } from '../os/process-table.ts';
 import { withArgument } from '../os/testing/proc.ts';
-import { SECRET, Site, untilListening, WAIT } from './testing/site.ts';
+import { SECRET, Site, untilListening, POLL_OPTIONS } from './testing/site.ts';
 import { freePort } from '../../../testing/ports.ts';
 
 const STORE = join(import.meta.dirname, 'fixtures', 'store.mjs');
@@ -150,8 +150,8 @@ test('a fault is undone after SIGKILL of the harness', async () => {
     { nemesis: [once('pause', { for: '5m', every: '10m' })], time: '10m' },
   );
   const state = (): string | undefined => stateOf(Number(site.read('pid')));
-  await vi.waitUntil(() => state() === 'T', WAIT).finally(() => running.kill('SIGKILL'));
-  await expect.poll(state, WAIT).toMatch(/[SR]/);
+  await vi.waitUntil(() => state() === 'T', POLL_OPTIONS).finally(() => running.kill('SIGKILL'));
+  await expect.poll(state, POLL_OPTIONS).toMatch(/[SR]/);
 });
 
 /** A client program behind a wrapper. It answers `init` and one operation, and then blocks. */

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { sendOnce } from '../../../systems/programs/kit/http.ts';
 import { findExecutable } from '../executables.ts';
-import { SECRET, Site, WAIT } from './testing/site.ts';
+import { SECRET, Site, POLL_OPTIONS } from './testing/site.ts';
 import { freePort } from '../../../testing/ports.ts';
 
 const isInstalled = (name: string): boolean => findExecutable(name, process.env['PATH'] ?? '') !== undefined;
@@ -58,7 +58,10 @@ describe('built-in clients', { tags: ['deep'] }, () => {
     const address = { host: '127.0.0.1', port, tls: { ca: site.read('cert.pem') } };
     for (const [call, body] of Object.entries(steps)) {
       const request = { method: 'POST', path: `/v3/auth/${call}`, body: JSON.stringify(body) };
-      await vi.waitUntil(async () => (await sendOnce(address, request, WAIT.timeout)).status === 200, WAIT);
+      await vi.waitUntil(
+        async () => (await sendOnce(address, request, POLL_OPTIONS.timeout)).status === 200,
+        POLL_OPTIONS,
+      );
     }
     await check(site, 'etcd', port, 'root', 'list-append', /authentication failed/);
   });

@@ -71,12 +71,12 @@ export class CommandFaults {
       return active.seenBy !== undefined;
     };
     try {
-      await limited(start, guard.started);
+      await withCommandTimeout(start, guard.started);
       if (!(await becomes(true, check, BEGIN_TIMEOUT)))
         throw new Error(`\`${start.join(' ')}\` succeeded, but the sign of ${name} did not appear: ${sign}`);
     } catch (error) {
       this.#active.delete(name);
-      await limited(injection.stop, guard.stop()).catch((another: unknown) => {
+      await withCommandTimeout(injection.stop, guard.stop()).catch((another: unknown) => {
         throw new Error(`${errorText(error)}; ${errorText(another)}`);
       });
       throw error;
@@ -88,7 +88,7 @@ export class CommandFaults {
     const active = this.#active.get(name);
     if (active === undefined) return;
     const { injection, guard } = active;
-    await limited(injection.stop, guard.stop());
+    await withCommandTimeout(injection.stop, guard.stop());
     if (!(await becomes(false, injection.isSeen, END_TIMEOUT)))
       throw new Error(
         `${name} was not over ${END_TIMEOUT / 1000} s after \`${injection.stop.join(' ')}\`: ${injection.sign}`,
@@ -99,12 +99,14 @@ export class CommandFaults {
   /** Runs the `stop` command of every fault that is still active. Never rejects. */
   async close(): Promise<void> {
     await Promise.allSettled(
-      [...this.#active.values()].map(({ injection, guard }) => limited(injection.stop, guard.stop())),
+      [...this.#active.values()].map(({ injection, guard }) =>
+        withCommandTimeout(injection.stop, guard.stop()),
+      ),
     );
   }
 }
 
-async function limited(command: readonly string[], work: Promise<void>): Promise<void> {
+async function withCommandTimeout(command: readonly string[], work: Promise<void>): Promise<void> {
   if (
     (await within(
       COMMAND_TIMEOUT,

@@ -13,7 +13,7 @@ export const attached: HostDefinition = {
   start: {
     driver: 'sandbox',
     async launch(argv) {
-      const { beside, sandboxEnvironment } = await import('../sandbox/enter.ts');
+      const { withoutNamespaces: beside, sandboxEnvironment } = await import('../sandbox/enter.ts');
       // Secrets, proxies and the settings of tools such as `kubectl` all come from the user's environment.
       return { argv: beside(argv), env: sandboxEnvironment() };
     },

@@ -8,7 +8,7 @@ import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/co
 import type { ProgramEnv, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
 import type { Topology } from '../../fields/topology.ts';
-import { placed } from '../executables.ts';
+import { withAbsoluteFiles } from '../executables.ts';
 import type { HostStatus, Host } from '../host.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
 import { uniform } from '../os/random.ts';
@@ -22,9 +22,9 @@ import { redactorOf } from './secrets.ts';
 import type { AttachOptions } from '../definition.ts';
 import type { COMMAND_FAULTS } from '../settings/attach.ts';
 
-/** Timeouts in ms. A node that does not answer within `SILENCE` counts as silent. */
+/** Timeouts in ms. A node that does not answer within `SILENCE_TIMEOUT_MS` counts as silent. */
 const READY_TIMEOUT = 5000;
-const SILENCE = 1500;
+const SILENCE_TIMEOUT_MS = 1500;
 const COMMAND_TIMEOUT = 5000;
 const INTERVAL = 250;
 
@@ -89,33 +89,33 @@ class AttachedHost implements Host {
   }
 
   cut(links: readonly Link[]): Promise<void> {
-    return this.#all(
+    return this.#waitForAll(
       links.map(({ from, to }) => this.#begin('partition', cutName({ from, to }), { from, to })),
     );
   }
 
   heal(links: readonly Link[]): Promise<void> {
-    return this.#all(links.map((link) => this.#faults.end(cutName(link))));
+    return this.#waitForAll(links.map((link) => this.#faults.end(cutName(link))));
   }
 
   pause(node: NodeId): Promise<void> {
-    return this.#all([this.#begin('pause', `the pause of ${node}`, { node })]);
+    return this.#waitForAll([this.#begin('pause', `the pause of ${node}`, { node })]);
   }
 
   resume(node: NodeId): Promise<void> {
-    return this.#all([this.#faults.end(`the pause of ${node}`)]);
+    return this.#waitForAll([this.#faults.end(`the pause of ${node}`)]);
   }
 
   async crash(node: NodeId): Promise<void> {
     // Resume the node first: a crash is verified by the node not answering, and a paused node does not answer either.
     await this.resume(node);
     this.#mayRestart(node);
-    await this.#all([this.#begin('crash', `the crash of ${node}`, { node })]);
+    await this.#waitForAll([this.#begin('crash', `the crash of ${node}`, { node })]);
   }
 
   restart(node: NodeId): Promise<void> {
     this.#mayRestart(node);
-    return this.#all([this.#faults.end(`the crash of ${node}`)]);
+    return this.#waitForAll([this.#faults.end(`the crash of ${node}`)]);
   }
 
   onsetOf(fault: string, parts: readonly (NodeId | Link)[]): Onset | undefined {
@@ -229,7 +229,7 @@ class AttachedHost implements Host {
         ? { node: ends.node, host: hostOf(ends.node), folder }
         : { ...ends, fromHost: hostOf(ends.from), toHost: hostOf(ends.to), folder };
     const filled = (words: readonly string[]): readonly string[] =>
-      placed(words, folder).map((word) =>
+      withAbsoluteFiles(words, folder).map((word) =>
         word.replaceAll(/\{\{(\w+)\}\}|\{(\w+)\}/g, (all, literal?: string, key = '') =>
           literal === undefined ? (values[key] ?? all) : `{${literal}}`,
         ),
@@ -247,12 +247,12 @@ class AttachedHost implements Host {
               () => true,
               () => false,
             )
-        : async () => (await this.#problemOf(values['node']!, SILENCE)) !== undefined,
+        : async () => (await this.#problemOf(values['node']!, SILENCE_TIMEOUT_MS)) !== undefined,
     });
   }
 
   /** Waits for all changes, and rejects with the first error. */
-  async #all(changes: readonly Promise<void>[]): Promise<void> {
+  async #waitForAll(changes: readonly Promise<void>[]): Promise<void> {
     const failed = (await Promise.allSettled(changes)).find((change) => change.status === 'rejected');
     if (failed !== undefined) throw new Error(this.#redact(errorText(failed.reason)));
   }

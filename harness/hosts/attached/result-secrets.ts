@@ -3,7 +3,7 @@ import { isList, isObject } from '../../../history/json.ts';
 import type { Completion, Invocation, Json } from '../../../systems/contract.ts';
 
 /** The names of the members of results, such as the events of a stream. */
-const MEMBERS = ['position', 'key', 'value', 'progress', 'ended', 'oldest'];
+const RESULT_MEMBERS = ['position', 'key', 'value', 'progress', 'ended', 'oldest'];
 
 /**
  * A short password may occur in a value that the workload wrote. Hiding it there would make a correct read look wrong,
@@ -11,8 +11,8 @@ const MEMBERS = ['position', 'key', 'value', 'progress', 'ended', 'oldest'];
  */
 export class ResultRedactor {
   readonly #redact: (text: string) => string;
-  readonly #written = new Set(MEMBERS);
-  #longest = Math.max(...MEMBERS.map(({ length }) => length));
+  readonly #written = new Set(RESULT_MEMBERS);
+  #longest = Math.max(...RESULT_MEMBERS.map(({ length }) => length));
 
   constructor(redact: (text: string) => string) {
     this.#redact = redact;

@@ -1,11 +1,11 @@
 /** Hides the password and the token of a running system in text. */
-import { VARIABLE, type AttachSettings } from '../settings/attach.ts';
+import { VARIABLE_REFERENCE, type AttachSettings } from '../settings/attach.ts';
 
 type Login = Pick<AttachSettings, 'login'> & { readonly kinds?: object | undefined };
 
-const HIDDEN = '***';
+const REDACTED_TEXT = '***';
 /** Where a long error message was shortened. */
-const CUT = /( ?… ?)/;
+const ELLIPSIS = /( ?… ?)/;
 /** A shorter piece of a secret is more likely to be other text. */
 const MIN_PIECE = 3;
 
@@ -14,12 +14,14 @@ export function redactorOf(settings: Login): (text: string) => string {
   const forms = formsOf(settings);
   if (forms.length === 0) return (text) => text;
   return (text) => {
-    const parts = forms.reduce((hidden, form) => hidden.replaceAll(form, HIDDEN), text).split(CUT);
+    const parts = forms
+      .reduce((hidden, form) => hidden.replaceAll(form, REDACTED_TEXT), text)
+      .split(ELLIPSIS);
     const withoutPieces = parts.map((part, index) => {
       const head = index === 0 ? 0 : longest(forms, (form) => overlap(form, part));
       const tail = index === parts.length - 1 ? 0 : longest(forms, (form) => overlap(part, form));
-      const rest = tail < MIN_PIECE ? part : part.slice(0, -tail) + HIDDEN;
-      return head < MIN_PIECE ? rest : HIDDEN + rest.slice(head);
+      const rest = tail < MIN_PIECE ? part : part.slice(0, -tail) + REDACTED_TEXT;
+      return head < MIN_PIECE ? rest : REDACTED_TEXT + rest.slice(head);
     });
     return withoutPieces.join('');
   };
@@ -44,7 +46,8 @@ export function secretsInLogs(settings: Login): readonly string[] {
 
 /** Returns the secrets in every form in which they are sent or printed, longest first. */
 function formsOf({ login = {}, kinds }: Login): readonly string[] {
-  const valueOf = (text = ''): string => text.replace(VARIABLE, (_, name: string) => process.env[name] ?? '');
+  const valueOf = (text = ''): string =>
+    text.replace(VARIABLE_REFERENCE, (_, name: string) => process.env[name] ?? '');
   const base64 = (text: string): string => Buffer.from(text).toString('base64');
   const password = valueOf(login.password);
   const forms = [password, valueOf(login.token)].flatMap((secret) => [

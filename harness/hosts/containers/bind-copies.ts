@@ -17,7 +17,7 @@ import { basename, join } from 'node:path';
 /** A file with such a name is removed even if the run has changed it. */
 const SECRET_NAME =
   /(^|\.)env($|\.)|\.(pem|key|p12|pfx|jks)$|^id_(rsa|ecdsa|ed25519)|secret|credential|password|token|^\.(npmrc|netrc|pgpass)$/i;
-const BLOCK = 2 ** 16;
+const BLOCK_SIZE = 2 ** 16;
 
 export interface BindCopy {
   readonly source: string;
@@ -41,7 +41,7 @@ export function removeOriginals({ source, copy }: BindCopy): void {
 }
 
 function haveSameBytes(...paths: readonly [string, string]): boolean {
-  const [first, second] = paths.map((path) => ({ fd: openSync(path, 'r'), block: Buffer.alloc(BLOCK) }));
+  const [first, second] = paths.map((path) => ({ fd: openSync(path, 'r'), block: Buffer.alloc(BLOCK_SIZE) }));
   try {
     for (;;) {
       const [a, b] = [first!, second!].map(({ fd, block }) => block.subarray(0, readSync(fd, block)));

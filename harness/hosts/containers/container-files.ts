@@ -11,7 +11,7 @@ import { isBelow, resolveBelow } from './paths.ts';
 import { mount } from './system-mounts.ts';
 
 /** Folders whose files a program does not expect to survive a power loss. */
-const TEMPORARY = ['/tmp', '/run', '/var/run', '/var/tmp', '/var/log', '/var/cache', '/etc'];
+const TEMPORARY_FOLDERS = ['/tmp', '/run', '/var/run', '/var/tmp', '/var/log', '/var/cache', '/etc'];
 
 export interface ContainerFilesOptions {
   readonly container: Container;
@@ -109,7 +109,7 @@ export class ContainerFiles {
     const folders = entries
       .filter((entry) => entry.isFile() && statSync(join(entry.parentPath, entry.name)).size > 0)
       .map(({ parentPath }) => `/${relative(this.#layer, parentPath)}`)
-      .filter((folder) => !TEMPORARY.some((temporary) => isBelow(folder, temporary)));
+      .filter((folder) => !TEMPORARY_FOLDERS.some((temporary) => isBelow(folder, temporary)));
     const unique = [...new Set(folders)].sort();
     return unique.filter(
       (one) => !unique.some((outer) => outer !== one && outer !== '/' && isBelow(one, outer)),

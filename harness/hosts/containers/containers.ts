@@ -86,7 +86,7 @@ export class Containers {
         system,
         addressOf,
         sourceOf: (mount) => storage.sourceOf(user, mount),
-        exposed: this.#exposed(user),
+        exposed: this.#bindsFor(user),
         onMounted: support.onMounted,
       });
       this.#containers.set(user.name, container);
@@ -129,7 +129,7 @@ export class Containers {
     throw new SetupError(describeFailure(`the job ${name} ${how}`, readFileSync(log, 'utf8').split('\n')));
   }
 
-  #exposed({ container, data }: ContainerNode): readonly Bind[] {
+  #bindsFor({ container, data }: ContainerNode): readonly Bind[] {
     const { support, planFolder } = this.#options;
     const writable = [...support.needed, ...(data === undefined ? [] : [data])];
     const readOnly = planFolder !== undefined && isFree(planFolder, container) ? [planFolder] : [];

@@ -14,11 +14,11 @@ export interface Engine {
   readonly kernel: string;
 }
 
-let found: Engine | undefined;
+let cachedEngine: Engine | undefined;
 
 /** Returns the first engine that responds, or the reason why there is none. */
 export async function findEngine(): Promise<Engine | { readonly why: string }> {
-  if (found !== undefined) return found;
+  if (cachedEngine !== undefined) return cachedEngine;
   const problems: string[] = [];
   for (const client of CLIENTS.filter((name) => findExecutable(name, process.env['PATH'] ?? ''))) {
     const { stdout, stderr } = await execa(client, ['info', '--format', '{{json .}}'], {
@@ -28,7 +28,7 @@ export async function findEngine(): Promise<Engine | { readonly why: string }> {
     });
     const info: unknown = stdout.startsWith('{') ? JSON.parse(stdout) : undefined;
     const kernel = memberOf(info, 'KernelVersion') || memberOf(memberOf(info, 'host'), 'kernel');
-    if (typeof kernel === 'string') return (found = { client, kernel });
+    if (typeof kernel === 'string') return (cachedEngine = { client, kernel });
     const errors = [memberOf(info, 'ServerErrors') ?? []].flat().map(String);
     problems.push(`${client} does not respond: ${errors[0] ?? (stderr.split('\n')[0] || 'no answer')}`);
   }

@@ -21,7 +21,7 @@ const SYSCALLS: { readonly [arch: string]: readonly number[] } = {
 const CAPABILITIES = [0, 1, 3, 4, 5, 6, 7, 8, 10, 13, 18, 29, 31];
 
 /** Variables are passed as `FAULTLINE_ENV_0=name=value`, because shells drop names such as `discovery.type`. */
-const WRAPPER = String.raw`
+const WRAPPER_SCRIPT = String.raw`
   my ($unshare, $sethostname, $prctl, $root, $cwd, $hostname, $uid, $gid, $groups) = splice(@ARGV, 0, 9);
   my %outer = %ENV;
   %ENV = ();
@@ -53,7 +53,7 @@ export interface Entry {
 }
 
 /** The program receives only the variables in `env`. */
-export function entering(
+export function enterContainerCommand(
   { root, workingDir, hostname, account: { uid, gid, groups } }: Entry,
   { argv, env = {} }: Command,
 ): Required<Pick<Command, 'argv' | 'env'>> {
@@ -62,7 +62,7 @@ export function entering(
   const settings = [...syscalls, root, workingDir, hostname, uid, gid, groups.join(' ')].map(String);
   const variables = Object.entries(env).map(([name, value], n) => [`FAULTLINE_ENV_${n}`, `${name}=${value}`]);
   return {
-    argv: ['perl', '-e', WRAPPER, '--', ...settings, ...argv],
+    argv: ['perl', '-e', WRAPPER_SCRIPT, '--', ...settings, ...argv],
     env: { PERL_BADLANG: '0', ...Object.fromEntries(variables) },
   };
 }

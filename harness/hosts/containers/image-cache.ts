@@ -11,7 +11,7 @@ import { SetupError } from '../prepare.ts';
 import { runEngine, type Engine } from './engine.ts';
 
 /** An image is removed if it has not been used for a day and this many others have been used since. */
-const KEPT = 10;
+const MAX_CACHED_IMAGES = 10;
 
 /**
  * Arguments: the folder, the key, a suffix for the draft, and the operation. Only the owner can enter the folder,
@@ -27,7 +27,7 @@ extract) mkdir -p -m 755 "$draft/root"
 discard) rm -rf "$draft" ;;
 commit) mv -T "$draft" "$1" 2>/dev/null || rm -rf "$draft"
   touch -c "$1"
-  for old in $(ls -t | tail -n +${KEPT + 1}) .[0-9a-f]*; do
+  for old in $(ls -t | tail -n +${MAX_CACHED_IMAGES + 1}) .[0-9a-f]*; do
     if [ -n "$(find "$old" -maxdepth 0 -mmin +1440 2>/dev/null)" ]; then
       mv -T "$old" "$draft" && rm -rf "$draft"
     fi
@@ -38,7 +38,7 @@ esac`;
  * Arguments: the engine's client, the image, and the command that runs `OPERATIONS`. The script runs in its own session,
  * so it removes the container that it creates even if the harness is killed.
  */
-const UNPACK = `image=$1; shift
+const UNPACK_SCRIPT = `image=$1; shift
 trap '' PIPE
 id=$("$0" create --network none --entrypoint /none "$image") || exit
 failed=$({ { "$0" export "$id" || echo export >&3; } | "$@" extract >&2 || echo extract >&3; } 3>&1)
@@ -58,7 +58,7 @@ export function localImageCache(): ImageCache {
 }
 
 /** Returns the folder that holds the files of the image `id`. `key` identifies those files. */
-export async function unpacked(
+export async function unpackImage(
   { client }: Engine,
   { folder, within }: ImageCache,
   { id, key, name }: { readonly id: string; readonly key: string; readonly name: string },
@@ -67,7 +67,7 @@ export async function unpacked(
   const operation = [...within, 'sh', '-c', OPERATIONS, folder, key, randomBytes(6).toString('hex')];
   if ((await runEngine(`opening the image cache ${folder}`, [...operation, 'find'])) !== 'found') {
     onUnpack();
-    const { failed, stderr } = await execa('sh', ['-c', UNPACK, client, id, ...operation], {
+    const { failed, stderr } = await execa('sh', ['-c', UNPACK_SCRIPT, client, id, ...operation], {
       reject: false,
       stdin: 'ignore',
       detached: true,

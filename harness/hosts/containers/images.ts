@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { SetupError } from '../prepare.ts';
 import { runEngine, type Engine } from './engine.ts';
-import { unpacked, type ImageCache } from './image-cache.ts';
+import { unpackImage, type ImageCache } from './image-cache.ts';
 
 /** The fields of an image's configuration, as the engine reports them. Durations are in ns. */
 interface ImageConfig {
@@ -16,7 +16,7 @@ interface ImageConfig {
   readonly Healthcheck?: { readonly Test?: readonly string[]; readonly Timeout?: number } | null;
 }
 
-interface Inspected {
+interface InspectOutput {
   readonly Id: string;
   readonly Config?: ImageConfig | null;
   readonly RootFS: { readonly Layers?: readonly string[] };
@@ -69,13 +69,13 @@ export class ImageSource {
       await this.run(`pulling ${name}`, pull ?? [engine.client, 'pull', '--', name]);
       return inspect();
     });
-    const [{ Id: id, Config, RootFS, Healthcheck }] = JSON.parse(text) as [Inspected];
+    const [{ Id: id, Config, RootFS, Healthcheck }] = JSON.parse(text) as [InspectOutput];
     // Identify the files by their layers, because a build can give the same layers a new image ID.
     const key = createHash('sha256')
       .update(String(RootFS.Layers ?? id))
       .digest('hex')
       .slice(0, 32);
-    const root = await unpacked(engine, cache, { id, key, name }, () => onStep(`unpacking ${name}`));
+    const root = await unpackImage(engine, cache, { id, key, name }, () => onStep(`unpacking ${name}`));
     const shortId = `sha256:${id.replace(/^sha256:/, '').slice(0, 12)}`;
     const image = { name, id: shortId, root, config: { Healthcheck: Healthcheck ?? null, ...Config } };
     this.#images.set(name, image);

@@ -6,7 +6,7 @@ import type { Command } from '../../../systems/program.ts';
 import { runCommand } from '../sandbox/run-command.ts';
 import { accountOf, NOBODY, type Account } from './account.ts';
 import { ContainerFiles, type ContainerFilesOptions } from './container-files.ts';
-import { entering } from './enter.ts';
+import { enterContainerCommand } from './enter.ts';
 
 /** Docker lets every user bind every port. */
 const SYSCTLS = { 'net.ipv4.ip_unprivileged_port_start': '0' };
@@ -71,10 +71,10 @@ export class NodeContainer {
   }
 
   /** Returns the command that runs `command` in the container. It must be run in the container's network. */
-  wrap({ argv, env }: Command): ReturnType<typeof entering> {
+  wrap({ argv, env }: Command): ReturnType<typeof enterContainerCommand> {
     const { workingDir, env: own } = this.#options.container;
     const [hostname, account] = [this.#hostname, this.#account];
-    return entering(
+    return enterContainerCommand(
       { root: this.files.root, workingDir, hostname, account },
       { argv, env: { HOME: account.home, HOSTNAME: hostname, ...own, ...env } },
     );

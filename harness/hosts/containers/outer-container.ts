@@ -6,7 +6,7 @@ import { runEngine, type Engine } from './engine.ts';
 import type { ImageCache } from './image-cache.ts';
 import { sandboxEnvironment } from '../sandbox/enter.ts';
 import { mountOptions, type ContainerPaths } from './outer-mounts.ts';
-import { supportOf, TRIAL, type SandboxSupport } from '../sandbox/support.ts';
+import { supportOf, TRIAL_SCRIPT, type SandboxSupport } from '../sandbox/support.ts';
 
 /** Replaces the image on which the sandbox's own image is based. */
 const BASE_VARIABLE = 'FAULTLINE_SANDBOX_BASE';
@@ -122,7 +122,7 @@ export async function tryContainer(container: OuterContainer): Promise<SandboxSu
     script,
     nodeIn(container),
     read,
-    TRIAL,
+    TRIAL_SCRIPT,
   ]);
   try {
     await ensureImage(container);

@@ -12,7 +12,17 @@ export interface ContainerPaths {
 }
 
 /** Top-level folders that the container has itself. Of these, only the paths that a run needs are mounted. */
-const OWN = ['/proc', '/sys', '/dev', '/run', '/tmp', '/var', '/boot', '/lost+found', '/faultline'];
+const CONTAINER_OWN_FOLDERS = [
+  '/proc',
+  '/sys',
+  '/dev',
+  '/run',
+  '/tmp',
+  '/var',
+  '/boot',
+  '/lost+found',
+  '/faultline',
+];
 /** Folders that a mount must not hide in the image. */
 const IMAGE_FOLDERS = /^\/((usr|usr\/local)(\/|$))?(bin|sbin|lib|lib64|etc)?$/;
 
@@ -26,7 +36,9 @@ export function mountOptions(
   const wanted = [...readOnly.filter((path) => path !== process.execPath), ...programs, installation()]
     .filter((path) => isAbsolute(path) && existsSync(path))
     .flatMap((path) => [path, realpathSync(path)])
-    .filter((path) => !IMAGE_FOLDERS.test(path) && (path === '/tmp' || !OWN.includes(path)));
+    .filter(
+      (path) => !IMAGE_FOLDERS.test(path) && (path === '/tmp' || !CONTAINER_OWN_FOLDERS.includes(path)),
+    );
   const all = [...new Set([...machine, ...wanted])];
   const outermost = all.filter((path) => !all.some((other) => other !== path && isBelow(path, other)));
   const results = writable === undefined ? [] : [...new Set([writable, realpathSync(writable)])];
@@ -43,7 +55,10 @@ export function mountOptions(
 function topFolders(): readonly string[] {
   return readdirSync('/')
     .map((name) => `/${name}`)
-    .filter((path) => !OWN.includes(path) && statSync(path, { throwIfNoEntry: false })?.isDirectory());
+    .filter(
+      (path) =>
+        !CONTAINER_OWN_FOLDERS.includes(path) && statSync(path, { throwIfNoEntry: false })?.isDirectory(),
+    );
 }
 
 /** Returns the folder that holds Faultline and its dependencies. */

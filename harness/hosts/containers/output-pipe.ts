@@ -5,7 +5,7 @@
 import { appendFileSync, closeSync, constants, openSync, readSync } from 'node:fs';
 import { Socket } from 'node:net';
 
-const CHUNK = 65_536;
+const CHUNK_BYTES = 65_536;
 
 export class OutputPipe {
   /** The descriptor for the child's stdout and stderr. The caller closes it after spawning. */
@@ -25,7 +25,7 @@ export class OutputPipe {
 
   /** Copies the remaining output. Call after the writers have ended. */
   close(): void {
-    const buffer = Buffer.allocUnsafe(CHUNK);
+    const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
     try {
       for (let n; (n = readSync(this.#reader, buffer)) > 0;) this.#append(buffer.subarray(0, n));
     } catch {

@@ -19,13 +19,13 @@ export type SandboxPlace =
   | { readonly kind: 'none'; readonly why: string };
 
 /** Places that have worked, so that the runs of an exploration do not repeat the trial. */
-const known = new Map<string, SandboxPlace>();
+const workingPlaces = new Map<string, SandboxPlace>();
 
 export async function sandboxPlace({ hasImages }: Needs): Promise<SandboxPlace> {
   const choice = process.env[VARIABLE] ?? '';
   const key = JSON.stringify([choice, hasImages]);
-  const place = known.get(key) ?? (await choose(choice, hasImages));
-  if (place.kind !== 'none') known.set(key, place);
+  const place = workingPlaces.get(key) ?? (await choose(choice, hasImages));
+  if (place.kind !== 'none') workingPlaces.set(key, place);
   return place;
 }
 

@@ -29,11 +29,11 @@ export interface StorageOptions {
   readonly onCopy?: (copy: BindCopy) => void;
 }
 
-type Stored = Mount & (VolumeMount | BindMount);
+type StorageMount = Mount & (VolumeMount | BindMount);
 
-interface Use {
+interface StorageUse {
   readonly user: StorageUser;
-  readonly mount: Stored;
+  readonly mount: StorageMount;
 }
 
 export interface Storage {
@@ -52,12 +52,12 @@ export async function createStorage(
       mount.type === 'volume' || mount.type === 'bind' ? [{ user, mount }] : [],
     ),
   );
-  const groups = new Map<string, Use[]>();
+  const groups = new Map<string, StorageUse[]>();
   for (const use of uses) {
     const key = keyOf(use, uses);
     groups.set(key, [...(groups.get(key) ?? []), use]);
   }
-  const sources = new Map<Use, string>();
+  const sources = new Map<StorageUse, string>();
   const shared: string[] = [];
   for (const [key, group] of groups) {
     const { user, mount } = group[0]!;
@@ -87,7 +87,7 @@ export async function createStorage(
  * Returns a key that is equal for mounts that share their files. For a bind mount it is the path to copy: the outermost
  * enclosing path that a job can write, or else the innermost that a node can write.
  */
-function keyOf({ user, mount }: Use, all: readonly Use[]): string {
+function keyOf({ user, mount }: StorageUse, all: readonly StorageUse[]): string {
   if (mount.type === 'volume') return mount.name ?? `${user.name}:${mount.target}`;
   const writers = all
     .flatMap(({ user: { data }, mount: other }) =>
@@ -107,14 +107,14 @@ function freePath(folder: string, name: string): string {
   return path;
 }
 
-function hasImageFiles({ user, mount }: Use): boolean {
+function hasImageFiles({ user, mount }: StorageUse): boolean {
   const folder = resolveBelow(user.container.root, mount.target);
   const isWanted = mount.type === 'volume' && !mount.startsEmpty;
   return isWanted && statSync(folder, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
 /** A new volume receives the image's files at its target, with their owner and mode. */
-async function fillVolume(path: string, use: Use): Promise<void> {
+async function fillVolume(path: string, use: StorageUse): Promise<void> {
   if (!hasImageFiles(use)) return mkdirSync(path, { mode: 0o755 });
   await runCommand(['cp', '-a', '-T', resolveBelow(use.user.container.root, use.mount.target), path]);
 }

@@ -5,7 +5,7 @@ import { runCommand } from '../sandbox/run-command.ts';
 import { SDK_FOLDER } from './enter.ts';
 
 const DEVICES = ['null', 'zero', 'full', 'random', 'urandom', 'tty'];
-const LINKS = {
+const DEVICE_LINKS = {
   fd: '/proc/self/fd',
   stdin: '/proc/self/fd/0',
   stdout: '/proc/self/fd/1',
@@ -24,7 +24,7 @@ export async function createSystemMounts(folder: string): Promise<void> {
   const [dev, proc] = [join(folder, 'dev'), join(folder, 'proc')];
   for (const path of [proc, join(dev, 'pts'), join(dev, 'shm'), join(folder, SDK_FOLDER)])
     mkdirSync(path, { recursive: true });
-  for (const [name, target] of Object.entries(LINKS)) symlinkSync(target, join(dev, name));
+  for (const [name, target] of Object.entries(DEVICE_LINKS)) symlinkSync(target, join(dev, name));
   for (const name of DEVICES) {
     writeFileSync(join(dev, name), '');
     await mount('--bind', `/dev/${name}`, join(dev, name));

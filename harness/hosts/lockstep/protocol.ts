@@ -16,7 +16,7 @@ import type { FileOperation, Moment } from '../../../nemesis/moments/moment.ts';
 import type { MountPoint } from '../containers/container-files.ts';
 import type { CoverageOptions } from '../settings/coverage.ts';
 import type { HoldOptions, HoldSummary } from './holds/hold.ts';
-import type { Flipped } from '../program/disk/flip.ts';
+import type { FlippedBit } from '../program/disk/flip.ts';
 import type { SetupResult } from '../sandbox/setup-command.ts';
 import type { ToolOptions } from '../settings/tools.ts';
 
@@ -167,7 +167,7 @@ export interface TracerControl {
   restartMachine(node: string): void;
   powerOn(node: string): void;
   failWaitingSyncs(node: string): void;
-  flip(node: string, where: number): Flipped | null;
+  flip(node: string, where: number): FlippedBit | null;
   /** With `isUrgent`, the driver is told at once, before the node's other threads have run. */
   watch(node: string, id: number, moment: Moment, isUrgent: boolean): void;
   /** Like `watch`, for a moment that stops one thread. `takeMoments` reports it without an operation. */

@@ -6,7 +6,7 @@ import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { builtModule } from '../../built.ts';
 import { deferringCertificates } from '../sandbox/certificates.ts';
-import { intoSandbox, LIFELINE, SANDBOX_STDIO } from '../sandbox/enter.ts';
+import { intoSandbox, LIFELINE_FD, SANDBOX_STDIO } from '../sandbox/enter.ts';
 import { claimProcessor, type Claim } from './processor.ts';
 import {
   REQUEST_FD,
@@ -113,6 +113,6 @@ export class TracerProcess {
 
   kill(): void {
     this.isReusable = false;
-    this.child.stdio[LIFELINE]?.destroy();
+    this.child.stdio[LIFELINE_FD]?.destroy();
   }
 }

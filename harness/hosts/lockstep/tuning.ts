@@ -1,10 +1,10 @@
 /** TCP settings under which no real-time timer or estimate decides when bytes arrive. */
-import type { Tuning } from '../netns/setup-script.ts';
+import type { TcpTuning } from '../netns/setup-script.ts';
 
 /** Fixed, because the kernel would size buffers by the measured round-trip time. */
 const BUFFER = '4096 4194304 4194304';
 
-export const TUNING: Tuning = {
+export const TUNING: TcpTuning = {
   settings: {
     'ipv4/tcp_rmem': BUFFER,
     'ipv4/tcp_wmem': BUFFER,

@@ -3,7 +3,7 @@ import { sandboxPlace } from '../containers/place.ts';
 import { trySandbox, type SandboxSupport } from '../sandbox/support.ts';
 import type { Diagnosis } from '../availability.ts';
 
-const MORE: { readonly [more in SandboxSupport['can'][number]]: string } = {
+const CAPABILITY_LABELS: { readonly [more in SandboxSupport['can'][number]]: string } = {
   links: 'slow and lossy links',
   disks: 'disk faults',
 };
@@ -21,12 +21,14 @@ export async function diagnose(): Promise<Diagnosis> {
     const found = `not available: ${why}; programs such as etcd use host proxies instead, which supports fewer faults`;
     return { state: 'poor', found, hint };
   }
-  const without = (Object.keys(MORE) as (keyof typeof MORE)[]).filter((more) => !can.includes(more));
+  const without = (Object.keys(CAPABILITY_LABELS) as (keyof typeof CAPABILITY_LABELS)[]).filter(
+    (more) => !can.includes(more),
+  );
   const found = `can run programs such as etcd, each node in its own network namespace`;
   if (without.length === 0) return { state: 'ok', found };
   return {
     state: 'poor',
-    found: `${found}; without ${without.map((more) => MORE[more]).join(' and ')}`,
+    found: `${found}; without ${without.map((more) => CAPABILITY_LABELS[more]).join(' and ')}`,
     hint: 'these need /dev/net/tun with perl, and /dev/fuse',
   };
 }

@@ -2,19 +2,20 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { runSetup } from '../sandbox/setup-command.ts';
-import { addressOf, CLIENTS_ADDRESS, type Addressed } from '../sandbox/addresses.ts';
+import { addressOf, CLIENTS_ADDRESS, type AddressedNodes } from '../sandbox/addresses.ts';
 
 /**
  * Folders that the sandbox may cover with an empty tmpfs. `/run` is preferred, because that also hides the sockets of
  * the machine's services from the program under test.
  */
-const PLACES = ['/run', '/media', '/srv', '/mnt'];
+const TMPFS_CANDIDATES = ['/run', '/media', '/srv', '/mnt'];
 export const SHARED_MEMORY = '/dev/shm';
 
 /** Creates the sandbox's private folder. `needed` lists paths that must stay visible. */
 export async function ownFolder(needed: readonly string[]): Promise<string> {
-  const place = PLACES.find((folder) => mayHide(folder, needed));
-  if (place === undefined) throw new Error(`none of ${PLACES.join(', ')} is usable as a mount point`);
+  const place = TMPFS_CANDIDATES.find((folder) => mayHide(folder, needed));
+  if (place === undefined)
+    throw new Error(`none of ${TMPFS_CANDIDATES.join(', ')} is usable as a mount point`);
   await runSetup(['mount', '-t', 'tmpfs', '-o', 'mode=755', 'faultline', place]);
   const folder = join(place, 'faultline');
   mkdirSync(folder);
@@ -32,7 +33,7 @@ export function mayHide(folder: string, needed: readonly string[]): boolean {
 }
 
 /** Makes the node names and `clients` resolve for every program in the sandbox. */
-export async function nameNodes(run: Addressed, folder: string): Promise<void> {
+export async function nameNodes(run: AddressedNodes, folder: string): Promise<void> {
   const names = run.nodes.map((node) =>
     [addressOf(node, run), ...new Set([node, ...(run.identities[node]?.aliases ?? [])])].join(' '),
   );

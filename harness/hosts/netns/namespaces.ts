@@ -8,13 +8,13 @@ import { addressOf } from '../sandbox/addresses.ts';
 import { Network } from './network.ts';
 import { NodeNamespaces, type NodeNamespacesOptions } from './node-namespaces.ts';
 import { Shaper } from './shaper.ts';
-import type { Tuning } from './setup-script.ts';
+import type { TcpTuning } from './setup-script.ts';
 
 /**
  * Caps TCP's retransmission timeout, on kernels that support this. Otherwise exponential backoff can delay recovery by
  * as long as the cut lasted.
  */
-const TUNING: Tuning = { settings: { 'ipv4/tcp_rto_max_ms': '1000' }, routeOptions: '' };
+const TCP_TUNING: TcpTuning = { settings: { 'ipv4/tcp_rto_max_ms': '1000' }, routeOptions: '' };
 
 export interface NamespacesOptions extends NodeNamespacesOptions {
   /** Whether the run uses slow or lossy links. */
@@ -27,7 +27,7 @@ export class Namespaces extends NodeNamespaces implements Backend {
   #shaper: Promise<Shaper> | undefined;
 
   constructor(options: NamespacesOptions) {
-    super(options, TUNING);
+    super(options, TCP_TUNING);
     this.#isShaped = options.isShaped;
     this.#network = new Network(options);
   }

@@ -1,15 +1,15 @@
 /** Cuts and counts the links between nodes with one nftables table, through which all packets are routed (`wiring.ts`). */
 import type { CutMode, Link, LinkCounters } from '../../../nemesis/host.ts';
-import { addressOf, type Addressed } from '../sandbox/addresses.ts';
+import { addressOf, type AddressedNodes } from '../sandbox/addresses.ts';
 import { runCommand } from '../sandbox/run-command.ts';
 import { MARK, SHAPER_DEVICE } from './shaper.ts';
 
 const TABLE = 'ip faultline';
 /** Name of the nftables set that holds the cut links of each mode. */
-const SETS = { stall: 'stalled', reset: 'refused' } as const;
-type SetOf = (typeof SETS)[keyof typeof SETS];
+const NFT_SET_NAMES = { stall: 'stalled', reset: 'refused' } as const;
+type SetOf = (typeof NFT_SET_NAMES)[keyof typeof NFT_SET_NAMES];
 
-const PAIRS = 'type ipv4_addr . ipv4_addr';
+const ADDRESS_PAIR_TYPE = 'type ipv4_addr . ipv4_addr';
 /**
  * Packets are counted before and after the cut. A marked packet goes through the shaper (`shaper.ts`) first.
  *
@@ -17,13 +17,13 @@ const PAIRS = 'type ipv4_addr . ipv4_addr';
  * packet travels on the reverse link, and would otherwise be rejected too. A new connection is also refused if only its
  * replies would cross the cut.
  */
-const PASS_RESETS = `tcp flags & rst == rst ip saddr . ip daddr @${SETS.reset} accept
-    tcp flags & rst == rst ip daddr . ip saddr @${SETS.reset} accept`;
+const PASS_RESETS = `tcp flags & rst == rst ip saddr . ip daddr @${NFT_SET_NAMES.reset} accept
+    tcp flags & rst == rst ip daddr . ip saddr @${NFT_SET_NAMES.reset} accept`;
 const RULES = `table ${TABLE} {
-  set offered { ${PAIRS}; size 65535; flags dynamic; counter; }
-  set delivered { ${PAIRS}; size 65535; flags dynamic; counter; }
-  set ${SETS.stall} { ${PAIRS}; }
-  set ${SETS.reset} { ${PAIRS}; }
+  set offered { ${ADDRESS_PAIR_TYPE}; size 65535; flags dynamic; counter; }
+  set delivered { ${ADDRESS_PAIR_TYPE}; size 65535; flags dynamic; counter; }
+  set ${NFT_SET_NAMES.stall} { ${ADDRESS_PAIR_TYPE}; }
+  set ${NFT_SET_NAMES.reset} { ${ADDRESS_PAIR_TYPE}; }
   chain link {
     ip daddr 127.0.0.0/8 return
     ${PASS_RESETS}
@@ -33,10 +33,10 @@ const RULES = `table ${TABLE} {
   }
   chain passage {
     ${PASS_RESETS}
-    ip saddr . ip daddr @${SETS.stall} drop
-    tcp flags & (syn | ack) == syn ip daddr . ip saddr @${SETS.reset} reject with tcp reset
-    ip saddr . ip daddr @${SETS.reset} meta l4proto tcp reject with tcp reset
-    ip saddr . ip daddr @${SETS.reset} drop
+    ip saddr . ip daddr @${NFT_SET_NAMES.stall} drop
+    tcp flags & (syn | ack) == syn ip daddr . ip saddr @${NFT_SET_NAMES.reset} reject with tcp reset
+    ip saddr . ip daddr @${NFT_SET_NAMES.reset} meta l4proto tcp reject with tcp reset
+    ip saddr . ip daddr @${NFT_SET_NAMES.reset} drop
     update @delivered { ip saddr . ip daddr }
   }
   chain forward { type filter hook forward priority 0; iifname "${SHAPER_DEVICE}" goto passage; jump link; }
@@ -44,7 +44,7 @@ const RULES = `table ${TABLE} {
   chain output { type filter hook output priority 0; jump link; }
 }`;
 
-interface Listed {
+interface NftListOutput {
   readonly nftables: readonly {
     readonly set?: {
       readonly name: string;
@@ -59,10 +59,10 @@ interface Listed {
 }
 
 export class Network {
-  readonly #nodes: Addressed;
+  readonly #nodes: AddressedNodes;
   readonly #cuts = new Map<string, SetOf>();
 
-  constructor(nodes: Addressed) {
+  constructor(nodes: AddressedNodes) {
     this.#nodes = nodes;
   }
 
@@ -72,7 +72,7 @@ export class Network {
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {
     if (mode === 'discard') throw new Error('mode `discard` does not apply to the TCP streams of a program');
-    const set = SETS[mode];
+    const set = NFT_SET_NAMES[mode];
     const again = links.filter((link) => this.#cuts.has(this.#pair(link)));
     // Use one transaction, so that no packet passes while a link changes mode.
     await this.#change([...this.#removals(again), ...elements('add', set, links.map(this.#pair))]);
@@ -88,7 +88,7 @@ export class Network {
   async counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
     const text = await runCommand(['nft', '-j', 'list', 'table', ...TABLE.split(' ')]);
     const bytes = new Map<string, number>();
-    for (const { set } of (JSON.parse(text) as Listed).nftables) {
+    for (const { set } of (JSON.parse(text) as NftListOutput).nftables) {
       for (const { elem } of set?.elem ?? []) {
         if (elem?.counter) bytes.set(`${set?.name} ${elem.val.concat.join(' . ')}`, elem.counter.bytes);
       }
@@ -99,7 +99,7 @@ export class Network {
 
   #removals(links: readonly Link[]): readonly string[] {
     const pairs = links.map(this.#pair);
-    return Object.values(SETS).flatMap((set) =>
+    return Object.values(NFT_SET_NAMES).flatMap((set) =>
       elements(
         'delete',
         set,

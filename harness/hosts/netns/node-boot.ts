@@ -12,7 +12,8 @@ import { SHARED_MEMORY } from './mounts.ts';
 
 const BOOT_ID = '/proc/sys/kernel/random/boot_id';
 /** Bind-mounts each pair of arguments up to `--`, and runs the rest. */
-const BIND = 'while [ "$1" != -- ]; do mount -n -c --bind "$1" "$2" || exit; shift 2; done; shift; exec "$@"';
+const BIND_SCRIPT =
+  'while [ "$1" != -- ]; do mount -n -c --bind "$1" "$2" || exit; shift 2; done; shift; exec "$@"';
 
 /** `folder` is a new folder in memory. `hidesSharedMemory` is false if the run needs files in the machine's `/dev/shm`. */
 export async function bootNode(node: NodeId, folder: string, hidesSharedMemory: boolean): Promise<NodeBoot> {
@@ -34,7 +35,18 @@ export async function bootNode(node: NodeId, folder: string, hidesSharedMemory: 
       // A container gets an empty `/dev/shm` of its own with every start.
       const shared = root === undefined && hidesSharedMemory ? [memory, SHARED_MEMORY] : [];
       const binds = [bootId, (root ?? '') + BOOT_ID, ...shared];
-      return ['nsenter', `--ipc=${ipc}`, 'unshare', '--mount', 'sh', '-c', BIND, 'faultline', ...binds, '--'];
+      return [
+        'nsenter',
+        `--ipc=${ipc}`,
+        'unshare',
+        '--mount',
+        'sh',
+        '-c',
+        BIND_SCRIPT,
+        'faultline',
+        ...binds,
+        '--',
+      ];
     },
     async restart() {
       for (const name of readdirSync(memory)) rmSync(join(memory, name), { recursive: true, force: true });

@@ -16,15 +16,15 @@ import {
   checkAddresses,
   MAX_NODES,
   WATCH_ADDRESS,
-  type Addressed,
+  type AddressedNodes,
   type NodeIdentities,
 } from '../sandbox/addresses.ts';
-import type { Tuning } from './setup-script.ts';
+import type { TcpTuning } from './setup-script.ts';
 import { namespaceFile, wire } from './wiring.ts';
 import { bind, mayHide, nameNodes, ownFolder, ownSharedMemory, SHARED_MEMORY } from './mounts.ts';
 import { bootNode } from './node-boot.ts';
 
-export interface NodeNamespacesOptions extends Addressed {
+export interface NodeNamespacesOptions extends AddressedNodes {
   /** Paths that a program or client may use, which the sandbox must not hide. */
   readonly needed: readonly string[];
 }
@@ -33,10 +33,10 @@ export class NodeNamespaces {
   readonly nodes: readonly NodeId[];
   readonly identities: NodeIdentities;
   readonly #needed: readonly string[];
-  readonly #tuning: Tuning;
+  readonly #tuning: TcpTuning;
   #folder = '';
 
-  constructor({ nodes, identities, needed }: NodeNamespacesOptions, tuning: Tuning) {
+  constructor({ nodes, identities, needed }: NodeNamespacesOptions, tuning: TcpTuning) {
     this.nodes = nodes;
     this.identities = identities;
     this.#needed = needed;

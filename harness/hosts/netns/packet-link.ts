@@ -3,7 +3,7 @@ import type { Endpoint, Shape } from '../../../nemesis/host.ts';
 import { DirectedLink } from '../proxy/directed-link.ts';
 import { setTimer } from '../os/timer.ts';
 
-interface Waiting {
+interface DelayedPacket {
   readonly packet: Uint8Array;
   due: number;
 }
@@ -11,7 +11,7 @@ interface Waiting {
 export class PacketLink {
   readonly #link: DirectedLink;
   readonly #deliver: (packet: Uint8Array) => void;
-  readonly #queue: Waiting[] = [];
+  readonly #queue: DelayedPacket[] = [];
   #cancel: (() => void) | undefined;
 
   constructor(from: Endpoint, to: Endpoint, deliver: (packet: Uint8Array) => void) {

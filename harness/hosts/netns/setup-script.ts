@@ -1,7 +1,7 @@
 /** The setup that every network namespace of a sandbox gets. */
 
 /** How a host configures TCP in every namespace. */
-export interface Tuning {
+export interface TcpTuning {
   /** Values by their path below `/proc/sys/net`. A setting that the kernel lacks is skipped. */
   readonly settings: Readonly<Record<string, string>>;
   /** Added to each `ip route` command. */
@@ -9,7 +9,10 @@ export interface Tuning {
 }
 
 /** Returns a shell script that applies `tuning` to the current namespace, starts its loopback device and runs `ip`. */
-export function setupScript({ settings, routeOptions }: Tuning, ipCommands: readonly string[] = []): string {
+export function setupScript(
+  { settings, routeOptions }: TcpTuning,
+  ipCommands: readonly string[] = [],
+): string {
   const writes = Object.entries(settings).map(
     ([name, value]) => `echo '${value}' 2>/dev/null >/proc/sys/net/${name}`,
   );

@@ -32,7 +32,7 @@ const OPEN_DEVICE = `
  * Reverse path filtering is off, because returning packets can have any node's source address. The queue is long,
  * because an overflow would drop packets that the plan did not ask to drop.
  */
-const ROUTES = `
+const ROUTING_SCRIPT = `
   ip link set ${SHAPER_DEVICE} up txqueuelen 10000
   echo 0 > /proc/sys/net/ipv4/conf/all/rp_filter
   echo 0 > /proc/sys/net/ipv4/conf/${SHAPER_DEVICE}/rp_filter
@@ -77,7 +77,7 @@ export class Shaper {
       throw new Error(`${why}; host proxies supports \`delay\` without them`, { cause: error });
     }
     const shaper = new Shaper(helper, addresses, within);
-    await shaper.#run(['sh', '-ec', ROUTES]);
+    await shaper.#run(['sh', '-ec', ROUTING_SCRIPT]);
     return shaper;
   }
 

@@ -13,9 +13,9 @@ import {
   CLIENTS_ADDRESS,
   GATEWAY,
   WATCH_ADDRESS,
-  type Addressed,
+  type AddressedNodes,
 } from '../sandbox/addresses.ts';
-import { setupScript, type Tuning } from './setup-script.ts';
+import { setupScript, type TcpTuning } from './setup-script.ts';
 
 /** If both ends of a veth pair have the same interface index, the kernel reports the link as up only after up to 1 s. */
 const FIRST_DEVICE_INDEX = 1000;
@@ -26,7 +26,7 @@ export function namespaceFile(folder: string, node: NodeId): string {
 }
 
 /** `folder` receives the namespace files. */
-export async function wire(run: Addressed, folder: string, tuning: Tuning): Promise<void> {
+export async function wire(run: AddressedNodes, folder: string, tuning: TcpTuning): Promise<void> {
   const { routeOptions } = tuning;
   const cables = run.nodes.map((node, index) => ({
     file: namespaceFile(folder, node),

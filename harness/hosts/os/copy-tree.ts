@@ -15,14 +15,14 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 
-const CHUNK = 1 << 20;
+const CHUNK_BYTES = 1 << 20;
 
 /**
  * Copies files, folders and symbolic links with their modes and times, and skips sockets and pipes. Entries are created
  * in sorted order, because a memory file system lists them by age. Preallocated space stays sparse.
  */
 export function copyTree(from: string, to: string): void {
-  const [chunk, zeros] = [Buffer.alloc(CHUNK), Buffer.alloc(CHUNK)];
+  const [chunk, zeros] = [Buffer.alloc(CHUNK_BYTES), Buffer.alloc(CHUNK_BYTES)];
   copyEntry(from, to);
 
   function copyEntry(source: string, target: string): void {
@@ -40,7 +40,7 @@ export function copyTree(from: string, to: string): void {
   function copyFile(source: string, target: string, size: number): void {
     const [input, output] = [openSync(source, 'r'), openSync(target, 'w')];
     try {
-      for (let at = 0, length; (length = readSync(input, chunk, 0, CHUNK, at)) > 0; at += length) {
+      for (let at = 0, length; (length = readSync(input, chunk, 0, CHUNK_BYTES, at)) > 0; at += length) {
         if (chunk.compare(zeros, 0, length, 0, length) === 0) continue;
         for (let done = 0; done < length;) done += writeSync(output, chunk, done, length - done, at + done);
       }

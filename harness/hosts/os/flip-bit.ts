@@ -1,7 +1,7 @@
 /** Simulates bit rot by flipping one bit in the files of a node that is down. */
 import { closeSync, existsSync, openSync, readSync, readdirSync, statSync, writeSync } from 'node:fs';
 
-export interface Flipped {
+export interface FlippedBit {
   readonly file: string;
   /** Byte offset in the file. */
   readonly offset: number;
@@ -11,7 +11,7 @@ export interface Flipped {
  * Flips the bit at fraction `where`, in [0, 1), of all files concatenated in name order. Returns undefined if there is
  * no data.
  */
-export function flipBit(directory: string, where: number): Flipped | undefined {
+export function flipBit(directory: string, where: number): FlippedBit | undefined {
   const names = existsSync(directory) ? readdirSync(directory) : [];
   const files = names
     .filter((name) => !name.startsWith('.')) // skip temporary files of unfinished replaces

@@ -4,10 +4,10 @@ import { closeSync, ftruncateSync, openSync, readSync, statSync, writeSync } fro
 export const MAX_OUTPUT = 64 * 1024 * 1024;
 /** Bytes kept from the start of the output when truncating, because the start usually shows the configuration. */
 export const KEPT_OUTPUT = 16 * 1024 * 1024;
-const NOTICE =
+const TRUNCATION_NOTICE =
   '\n[faultline: this file exceeded 64 MiB; the output between its first 16 MiB and here was removed]\n';
 
-const TAIL = 64 * 1024;
+const TAIL_BYTES = 64 * 1024;
 
 /** Truncates `file` if it is too large. For output that no `OutputLog` follows. */
 export function limitOutput(file: string): void {
@@ -18,7 +18,7 @@ export function limitOutput(file: string): void {
 export function readOutputTail(file: string): readonly string[] {
   const size = sizeOf(file);
   if (size === 0) return [];
-  const tail = Buffer.alloc(Math.min(size, TAIL));
+  const tail = Buffer.alloc(Math.min(size, TAIL_BYTES));
   const fd = openSync(file, 'r');
   try {
     return tail.toString('utf8', 0, readSync(fd, tail, 0, tail.length, size - tail.length)).split('\n');
@@ -36,7 +36,7 @@ export function cutOutput(file: string): void {
   const fd = openSync(file, 'r+');
   try {
     // The notice overwrites the end of the kept part, because appending it would race with the process.
-    writeSync(fd, NOTICE, KEPT_OUTPUT - NOTICE.length);
+    writeSync(fd, TRUNCATION_NOTICE, KEPT_OUTPUT - TRUNCATION_NOTICE.length);
     ftruncateSync(fd, KEPT_OUTPUT);
   } finally {
     closeSync(fd);

@@ -12,9 +12,9 @@ import { EndOfTurn } from './end-of-turn.ts';
 import { NodeLog } from './node-log.ts';
 import { cutOutput, KEPT_OUTPUT, MAX_OUTPUT } from './output-limit.ts';
 
-const CHUNK = 32 * 1024;
+const CHUNK_BYTES = 32 * 1024;
 /** The pause between two chunks while behind, in ms. */
-const PAUSE = 20;
+const PAUSE_MS = 20;
 /** With more unread bytes than this, all but the last chunk are skipped. */
 const MAX_BACKLOG = 8 * 1024 * 1024;
 /** `read` blocks the event loop, so it reads at most this many bytes, from the end of the file. */
@@ -43,7 +43,7 @@ export class OutputLog {
   readonly #fd: number;
   readonly #log: NodeLog;
   readonly #onLine: OnLine;
-  readonly #buffer = Buffer.allocUnsafe(CHUNK);
+  readonly #buffer = Buffer.allocUnsafe(CHUNK_BYTES);
   readonly #decoder = new TextDecoder();
   readonly #recent: string[] = [];
   #watcher: FSWatcher | undefined;
@@ -96,19 +96,19 @@ export class OutputLog {
   #follow(): void {
     if (this.#closed) return;
     this.#watcher ??= watch(this.#file, () => this.#follow());
-    const isBehind = this.#readChunk() === CHUNK;
+    const isBehind = this.#readChunk() === CHUNK_BYTES;
     this.#limitFile();
     if (!isBehind) return;
     this.#watcher.close();
     this.#watcher = undefined;
     const { size } = fstatSync(this.#fd);
-    if (size - this.#offset > MAX_BACKLOG) this.#skipTo(size - CHUNK);
-    this.#timer = setTimeout(() => this.#follow(), PAUSE);
+    if (size - this.#offset > MAX_BACKLOG) this.#skipTo(size - CHUNK_BYTES);
+    this.#timer = setTimeout(() => this.#follow(), PAUSE_MS);
   }
 
   #limitFile(): void {
     if (this.#offset <= MAX_OUTPUT) return;
-    this.#readLast(CHUNK);
+    this.#readLast(CHUNK_BYTES);
     this.#offset = KEPT_OUTPUT;
     cutOutput(this.#file);
   }
@@ -130,7 +130,7 @@ export class OutputLog {
 
   /** Returns the number of bytes read. */
   #readChunk(): number {
-    const bytes = readSync(this.#fd, this.#buffer, 0, CHUNK, this.#offset);
+    const bytes = readSync(this.#fd, this.#buffer, 0, CHUNK_BYTES, this.#offset);
     this.#offset += bytes;
     this.#split(this.#decoder.decode(this.#buffer.subarray(0, bytes), { stream: true }));
     return bytes;

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, readlinkSync, statSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Timeout for a signal to take effect, in ms, generous for loaded machines. */
-const LIMIT = 10_000;
+const SIGNAL_TIMEOUT_MS = 10_000;
 
 const STOPPED = 'TtZX';
 const ENDED = 'ZX';
@@ -48,12 +48,14 @@ export class Processes {
 
   /** Repeats the signal until it has taken effect on every process, because processes may fork meanwhile. */
   async #signal(signal: NodeJS.Signals, isReached: (pid: number) => boolean): Promise<void> {
-    const deadline = performance.now() + LIMIT;
+    const deadline = performance.now() + SIGNAL_TIMEOUT_MS;
     for (;;) {
       const left = this.list().filter((pid) => !isReached(pid));
       if (left.length === 0) return;
       if (performance.now() > deadline) {
-        throw new Error(`after ${LIMIT} ms ${signal} had no effect on process ${left.join(', ')}`);
+        throw new Error(
+          `after ${SIGNAL_TIMEOUT_MS} ms ${signal} had no effect on process ${left.join(', ')}`,
+        );
       }
       for (const pid of left) send(pid, signal);
       await sleep(1);

@@ -14,7 +14,7 @@ import { readFolder, readRegistration } from './registration.ts';
 import { RUN_MARK } from './run-mark.ts';
 
 /** Time to wait for killed processes, in ms. A process blocked on disk I/O cannot exit immediately. */
-const LIMIT = 10_000;
+const EXIT_TIMEOUT_MS = 10_000;
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);
 
@@ -57,7 +57,7 @@ function isStill(group: number, started: string): boolean {
 
 /** Kills the process tree repeatedly, to catch processes forked in the meantime. */
 async function endAll(tree: ProcessTree): Promise<void> {
-  const deadline = performance.now() + LIMIT;
+  const deadline = performance.now() + EXIT_TIMEOUT_MS;
   while (performance.now() < deadline) {
     const left = tree.list().filter((pid) => pid !== process.pid && !'ZX'.includes(stateOf(pid) ?? 'X'));
     if (left.length === 0) return;

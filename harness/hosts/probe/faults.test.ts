@@ -6,7 +6,7 @@ import { HOSTS, hosts, isSimulator, type HostName } from '../registry.ts';
 import { diskRows } from './testing/disk-rows.ts';
 import { networkRows } from './testing/network-rows.ts';
 import { nodeRows } from './testing/node-rows.ts';
-import { availableHosts, PROBED } from './testing/probe-run.ts';
+import { availableHosts, PROBED_HOSTS } from './testing/probe-run.ts';
 import { checkDuring, type Row } from './testing/row.ts';
 import { runRows, type TableRun } from './testing/run-rows.ts';
 
@@ -52,7 +52,7 @@ describe('every fault', { tags: ['deep'] }, () => {
   // PROBE_HOSTS=netns,stdio selects hosts.
   const selected = process.env['PROBE_HOSTS']?.split(',') ?? HOSTS;
   table(
-    PROBED.filter((host) => selected.includes(host) && !isSimulator(host)).map((host) => [
+    PROBED_HOSTS.filter((host) => selected.includes(host) && !isSimulator(host)).map((host) => [
       host,
       rowsOf(host),
     ]),
@@ -62,7 +62,7 @@ describe('every fault', { tags: ['deep'] }, () => {
 /** An upgrade needs two releases of a program, and a hold needs a compiled one; their own tests provide them. */
 const TESTED_ELSEWHERE: readonly string[] = ['upgrade', 'hold'];
 
-test.each(PROBED)('the table has a row for every fault of host %s', (host) => {
+test.each(PROBED_HOSTS)('the table has a row for every fault of host %s', (host) => {
   const expected = hosts[host].faults.filter((fault) => !TESTED_ELSEWHERE.includes(fault));
   expect(new Set(rowsOf(host).map(({ entry }) => entry.fault))).toEqual(new Set(expected));
 });

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Op } from '../../../history/op.ts';
 import { childrenOf, isAlive, withArgument } from '../os/testing/proc.ts';
 import { hosts, type HostName } from '../registry.ts';
-import { availableHosts, PROBED, ProbeRun } from './testing/probe-run.ts';
+import { availableHosts, PROBED_HOSTS, ProbeRun } from './testing/probe-run.ts';
 
 const available = await availableHosts();
 
@@ -41,7 +41,7 @@ async function exercise(probe: ProbeRun): Promise<void> {
   });
 }
 
-describe.each(PROBED)('host %s', (host: HostName) => {
+describe.each(PROBED_HOSTS)('host %s', (host: HostName) => {
   const tags = host === 'sim' || host === 'netns' ? [] : ['deep'];
   describe.runIf(available.includes(host))('in a run', { tags }, () => {
     let probe: ProbeRun;

@@ -1,11 +1,11 @@
 /**
  * Reconnect backoff, in ms. After a connection that lasted, the first retry is immediate; each quick failure doubles
  * the delay. Behind the link proxy a connect always appears to succeed, so only a connection that stays open for
- * `LASTED` ms counts as a success.
+ * `STABLE_CONNECTION_MS` ms counts as a success.
  */
-const FIRST = 5;
-const LONGEST = 100;
-const LASTED = 200;
+const INITIAL_DELAY_MS = 5;
+const MAX_DELAY_MS = 100;
+const STABLE_CONNECTION_MS = 200;
 
 export class Backoff {
   #pause = 0;
@@ -34,9 +34,9 @@ export class Backoff {
   /** Records that the connection closed or the attempt failed. */
   lost(): void {
     const now = performance.now();
-    const lasted = this.#connectedAt !== undefined && now - this.#connectedAt >= LASTED;
+    const lasted = this.#connectedAt !== undefined && now - this.#connectedAt >= STABLE_CONNECTION_MS;
     this.#connectedAt = undefined;
-    this.#pause = lasted ? 0 : Math.min(LONGEST, Math.max(FIRST, this.#pause * 2));
+    this.#pause = lasted ? 0 : Math.min(MAX_DELAY_MS, Math.max(INITIAL_DELAY_MS, this.#pause * 2));
     this.#notBefore = now + this.#pause;
   }
 

@@ -18,7 +18,7 @@ import * as wire from '../proxy/wire.ts';
 /** Maximum bytes queued for a node that is not reading. Further requests end as `not-sent`. */
 const MAX_QUEUE = 2 * MAX_FRAME;
 
-interface Pending {
+interface PendingRequest {
   readonly payload: Payload;
   readonly done: (answer: Answer) => void;
   readonly cancelTimeout: () => void;
@@ -31,9 +31,9 @@ export class ClientLink {
   readonly #backoff = new Backoff();
   readonly #writer = new FrameWriter();
   /** Requests not yet written. */
-  readonly #waiting = new Map<number, Pending>();
+  readonly #waiting = new Map<number, PendingRequest>();
   /** Requests written at least in part. */
-  readonly #sent = new Map<number, Pending>();
+  readonly #sent = new Map<number, PendingRequest>();
   readonly #flush = () => this.#write();
   #socket: Socket | undefined;
   #welcome = false;
@@ -63,7 +63,7 @@ export class ClientLink {
     this.#closed = true;
     this.#backoff.cancel();
     this.#socket?.destroy();
-    if (this.#socket === undefined) setImmediate(() => this.#lost());
+    if (this.#socket === undefined) setImmediate(() => this.#onConnectionLost());
   }
 
   #write(): void {
@@ -89,7 +89,7 @@ export class ClientLink {
     socket.on('data', (chunk) => {
       try {
         reader.push(chunk, (frame) => {
-          this.#take(frame);
+          this.#onFrame(frame);
           return !socket.destroyed;
         });
       } catch (error) {
@@ -102,11 +102,11 @@ export class ClientLink {
       this.#socket = undefined;
       this.#welcome = false;
       this.#backoff.lost();
-      this.#lost();
+      this.#onConnectionLost();
     });
   }
 
-  #take(frame: wire.Frame): void {
+  #onFrame(frame: wire.Frame): void {
     if (frame.kind === 'welcome') {
       this.#welcome = true;
       this.#backoff.connected();
@@ -128,7 +128,7 @@ export class ClientLink {
     end(pending, waiting === undefined ? { kind: 'no-answer', why: 'timeout' } : { kind: 'not-sent' });
   }
 
-  #lost(): void {
+  #onConnectionLost(): void {
     const sent = [...this.#sent.values()];
     const waiting = [...this.#waiting.values()];
     this.#sent.clear();
@@ -138,7 +138,7 @@ export class ClientLink {
   }
 }
 
-function end(pending: Pending, answer: Answer): void {
+function end(pending: PendingRequest, answer: Answer): void {
   pending.cancelTimeout();
   pending.done(answer);
 }

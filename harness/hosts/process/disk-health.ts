@@ -14,7 +14,7 @@ export interface Batch {
 }
 
 /** An injected failure rather than a real disk error. Nothing was written, so the batch can be retried. */
-export class Refused extends Error {
+export class InjectedDiskError extends Error {
   override readonly name = 'Refused';
 }
 
@@ -42,13 +42,13 @@ export class DiskHealth {
     for (const wake of this.#waiting) wake();
   }
 
-  /** Resolves when a batch may be done; throws `Refused` when it fails. */
+  /** Resolves when a batch may be done; throws `InjectedDiskError` when it fails. */
   async pass(batch: Batch): Promise<void> {
     const trouble = this.#trouble;
     const refusal = refusalOf(trouble, batch);
     const slowed = refusal === undefined && trouble?.kind === 'slow' ? batch.syncs : 0;
     this.#count(batch.syncs, slowed, refusal === undefined ? 0 : batch.syncs);
-    if (refusal !== undefined) throw new Refused(refusal);
+    if (refusal !== undefined) throw new InjectedDiskError(refusal);
     if (trouble?.kind === 'slow' && slowed > 0) await this.#wait(trouble.delay);
   }
 

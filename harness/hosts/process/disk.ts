@@ -31,7 +31,7 @@ export class FileDisk implements Disk {
     for (const name of readdirSync(directory)) {
       const path = `${directory}/${name}`;
       if (name.startsWith('.')) rmSync(path, { recursive: true });
-      else if (NAME.test(name)) this.#files.set(name, this.#stored(name, statSync(path).size));
+      else if (NAME.test(name)) this.#files.set(name, this.#createStoredFile(name, statSync(path).size));
     }
   }
 
@@ -40,43 +40,43 @@ export class FileDisk implements Disk {
   }
 
   append(file: string, bytes: Uint8Array): void {
-    this.#at(file).append(bytes);
+    this.#fileNamed(file).append(bytes);
   }
 
   sync(file: string): DiskToken {
-    this.#at(file).sync(++this.#lastToken);
+    this.#fileNamed(file).sync(++this.#lastToken);
     return this.#lastToken;
   }
 
   replace(file: string, bytes: Uint8Array): DiskToken {
-    this.#at(file).replace(bytes, ++this.#lastToken);
+    this.#fileNamed(file).replace(bytes, ++this.#lastToken);
     return this.#lastToken;
   }
 
   truncate(file: string, size: number): void {
     if (!Number.isSafeInteger(size) || size < 0) throw new Error(`cannot truncate a file to ${size} bytes`);
-    this.#at(file).truncate(size);
+    this.#fileNamed(file).truncate(size);
   }
 
   remove(file: string): void {
-    if (this.#files.has(file)) this.#at(file).remove();
+    if (this.#files.has(file)) this.#fileNamed(file).remove();
   }
 
   list(): readonly string[] {
     return [...this.#files].flatMap(([name, file]) => (file.exists ? [name] : [])).sort();
   }
 
-  #at(name: string): StoredFile {
+  #fileNamed(name: string): StoredFile {
     let file = this.#files.get(name);
     if (file === undefined) {
       if (!NAME.test(name)) throw new Error(`invalid file name: ${JSON.stringify(name)}`);
-      this.#files.set(name, (file = this.#stored(name, undefined)));
+      this.#files.set(name, (file = this.#createStoredFile(name, undefined)));
     }
     this.#turn.add(this.#work);
     return file;
   }
 
-  #stored(name: string, size: number | undefined): StoredFile {
+  #createStoredFile(name: string, size: number | undefined): StoredFile {
     return new StoredFile(this.#directory, name, size, this.#health, this.#complete);
   }
 

@@ -22,14 +22,14 @@ import { MarkWaiters } from '../mark-waiters.ts';
 import { absoluteSystem, nodesNamed } from '../system.ts';
 import { Clients } from './clients.ts';
 import { LinkProxy } from '../proxy/link-proxy.ts';
-import type { Flipped } from '../os/flip-bit.ts';
+import type { FlippedBit } from '../os/flip-bit.ts';
 import { loopback } from '../os/loopback.ts';
 import { ManagedNode } from './managed-node.ts';
 import { newSecret } from '../proxy/secret.ts';
 import { Supervisor } from '../os/supervisor.ts';
 
 /** Timeout for a node's clock or disk report, in ms. */
-const ANSWER = 2000;
+const REPORT_TIMEOUT_MS = 2000;
 /** Process number for requests that are not part of the history. */
 const NO_PROCESS = 99_999;
 /** Node names are also used as directory names. */
@@ -177,7 +177,7 @@ class ProcessHost implements Host {
   }
 
   async clockError(node: NodeId): Promise<number | undefined> {
-    return (await this.#node(node).report(ANSWER))?.clockError;
+    return (await this.#node(node).report(REPORT_TIMEOUT_MS))?.clockError;
   }
 
   async trouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
@@ -185,10 +185,10 @@ class ProcessHost implements Host {
   }
 
   async diskCounters(node: NodeId): Promise<DiskCounters> {
-    return await this.#node(node).diskCounters(ANSWER);
+    return await this.#node(node).diskCounters(REPORT_TIMEOUT_MS);
   }
 
-  async flip(node: NodeId, where: number): Promise<Flipped | undefined> {
+  async flip(node: NodeId, where: number): Promise<FlippedBit | undefined> {
     return await this.#node(node).flip(where);
   }
 

@@ -7,7 +7,7 @@ import type { MarkWait } from '../mark-waiters.ts';
 import { NodeLifecycle, type NodeEnd } from '../node-lifecycle.ts';
 import type { NodeConditions, NodeConfig, NodeReport } from './control.ts';
 import { machineTime } from './machine-clock.ts';
-import { flipBit, type Flipped } from '../os/flip-bit.ts';
+import { flipBit, type FlippedBit } from '../os/flip-bit.ts';
 import { NodeProcess } from './node-process.ts';
 import type { Supervisor } from '../os/supervisor.ts';
 
@@ -110,7 +110,7 @@ export class ManagedNode {
     return sum(this.#diskBefore, this.#disk);
   }
 
-  flip(where: number): Promise<Flipped | undefined> {
+  flip(where: number): Promise<FlippedBit | undefined> {
     return this.#life.change(async () => {
       if (this.#life.process !== undefined)
         throw new Error(`${this.id} is ${this.state}, so its disk is in use`);

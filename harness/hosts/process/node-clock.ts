@@ -3,7 +3,7 @@ import type { NodeConditions } from './control.ts';
 import { machineTime } from './machine-clock.ts';
 
 /** Number of samples per measurement. The fastest is used, because an interruption makes a sample less precise. */
-const READINGS = 10;
+const CLOCK_SAMPLES = 10;
 
 export class NodeClock {
   skew: NodeConditions['skew'] = null;
@@ -18,7 +18,7 @@ export class NodeClock {
   /** Returns how far the node's clock is ahead of the machine's, in ms, accurate to half a sample's duration. */
   error(): number {
     let [error, least] = [0, Infinity];
-    for (let reading = 0; reading < READINGS; reading++) {
+    for (let reading = 0; reading < CLOCK_SAMPLES; reading++) {
       const before = machineTime();
       const shown = this.now();
       const after = machineTime();

@@ -28,7 +28,7 @@ export interface NodeProcessOptions {
 
 /** Startup timeout in ms, generous for loaded machines. */
 const START_TIMEOUT = 30_000;
-const LAST_WORDS = 200;
+const FINAL_OUTPUT_WAIT_MS = 200;
 /** How often the size of the node's output is checked, in ms. */
 const LIMIT_INTERVAL = 500;
 
@@ -72,7 +72,7 @@ export class NodeProcess implements Incarnation {
       supervisor.unregister(pid);
       // The message with the exit reason may still be in the IPC channel.
       const killed = this.#killed;
-      if (!killed && child.connected) await Promise.race([heard, sleep(LAST_WORDS)]);
+      if (!killed && child.connected) await Promise.race([heard, sleep(FINAL_OUTPUT_WAIT_MS)]);
       const ended = signal === null ? `it exited with code ${code}` : `it was killed by ${signal}`;
       const end = killed
         ? undefined

@@ -30,7 +30,7 @@ export interface ServerOptions {
   readonly onForeignConnection: () => void;
 }
 
-interface Waiting {
+interface PendingRequest {
   readonly connection: Connection;
   /** The request id assigned by the client. */
   readonly id: number;
@@ -40,7 +40,7 @@ export class NodeServer {
   readonly #options: ServerOptions;
   readonly #server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
   readonly #connections = new Set<Connection>();
-  readonly #waiting = new Map<RequestId, Waiting>();
+  readonly #waiting = new Map<RequestId, PendingRequest>();
   #lastRequest: RequestId = 0;
   #closed = false;
 
@@ -93,7 +93,7 @@ export class NodeServer {
     socket.on('data', (chunk) => {
       try {
         reader.push(chunk, (frame) => {
-          this.#take(connection, frame);
+          this.#onFrame(connection, frame);
           return !this.#closed && !socket.destroyed;
         });
       } catch (error) {
@@ -113,7 +113,7 @@ export class NodeServer {
     });
   }
 
-  #take(connection: Connection, frame: wire.Frame): void {
+  #onFrame(connection: Connection, frame: wire.Frame): void {
     const { from } = connection;
     if (from === undefined) {
       if (frame.kind !== 'hello') throw new wire.WireError(`a ${frame.kind} before the hello`);

@@ -13,7 +13,7 @@
 import * as fs from 'node:fs';
 import { promisify } from 'node:util';
 import type { DiskCompletion, DiskToken } from '../../../systems/contract.ts';
-import { Refused, type DiskHealth } from './disk-health.ts';
+import { InjectedDiskError, type DiskHealth } from './disk-health.ts';
 import { compacted, writeAt } from './write-at.ts';
 
 const open = promisify(fs.open);
@@ -196,7 +196,7 @@ export class StoredFile {
     } catch (cause) {
       error = cause instanceof Error ? cause.message : String(cause);
       this.#batch = [];
-      if (cause instanceof Refused) ended = [...batch, ...this.#putBack(batch)];
+      if (cause instanceof InjectedDiskError) ended = [...batch, ...this.#putBack(batch)];
     }
     for (const step of ended) {
       if (step.kind !== 'sync' && step.kind !== 'replace') continue;
@@ -238,17 +238,17 @@ export class StoredFile {
     if (this.#broken !== undefined) throw new Error(this.#broken);
     try {
       let size = this.#size;
-      for (const step of merged(batch)) {
+      for (const step of mergeAppends(batch)) {
         if (step.kind === 'append') {
-          await writeAt(await this.#opened(), step.pieces, size ?? 0);
+          await writeAt(await this.#ensureOpen(), step.pieces, size ?? 0);
           size = step.pieces.reduce((sum, { length }) => sum + length, size ?? 0);
         } else if (step.kind === 'truncate' && size !== undefined && step.size < size) {
-          await truncate(await this.#opened(), step.size);
+          await truncate(await this.#ensureOpen(), step.size);
           size = step.size;
         }
       }
       if (size !== undefined && batch.some((step) => step.kind === 'sync')) {
-        await fdatasync(await this.#opened());
+        await fdatasync(await this.#ensureOpen());
         if (!this.#named) await syncDirectory(this.#directory);
         this.#named = true;
       }
@@ -277,7 +277,7 @@ export class StoredFile {
       await unlink(this.#temporary).catch(() => undefined);
       throw cause;
     }
-    await this.#closed();
+    await this.#closeHandle();
     await syncDirectory(this.#directory);
     this.#named = true;
     this.#broken = undefined;
@@ -285,19 +285,19 @@ export class StoredFile {
   }
 
   async #remove(): Promise<void> {
-    await this.#closed();
+    await this.#closeHandle();
     if (this.#size !== undefined) await unlink(this.#path);
     this.#named = false;
     this.#broken = undefined;
     this.#done(undefined);
   }
 
-  async #opened(): Promise<number> {
+  async #ensureOpen(): Promise<number> {
     this.#handle ??= await open(this.#path, fs.constants.O_RDWR | fs.constants.O_CREAT, 0o644);
     return this.#handle;
   }
 
-  async #closed(): Promise<void> {
+  async #closeHandle(): Promise<void> {
     const handle = this.#handle;
     this.#handle = undefined;
     if (handle !== undefined) await close(handle);
@@ -326,7 +326,7 @@ type Extension =
   | (Step & { readonly kind: 'truncate' });
 
 /** Yields a batch's appends and truncations, merging adjacent appends. */
-function* merged(batch: readonly Step[]): Generator<Extension> {
+function* mergeAppends(batch: readonly Step[]): Generator<Extension> {
   let parts: Uint8Array[] = [];
   for (const step of batch) {
     if (step.kind === 'append') parts.push(step.bytes);

@@ -10,7 +10,7 @@ const writeAll = promisify<number, readonly Uint8Array[], number, number>((fd, p
 );
 
 /** Pieces shorter than this are concatenated before writing. */
-const SHORT = 16 * 1024;
+const SHORT_PIECE_BYTES = 16 * 1024;
 
 /** Concatenates adjacent short pieces, which are slower to write separately than to copy. */
 export function compacted(parts: readonly Uint8Array[]): readonly Uint8Array[] {
@@ -21,7 +21,7 @@ export function compacted(parts: readonly Uint8Array[]): readonly Uint8Array[] {
     short = [];
   };
   for (const part of parts) {
-    if (part.length < SHORT) short.push(part);
+    if (part.length < SHORT_PIECE_BYTES) short.push(part);
     else {
       endShort();
       pieces.push(part);

@@ -2,7 +2,7 @@
 import type { DataLoss, DiskCounters, DiskFault, Losses, Skew } from '../../../nemesis/host.ts';
 import type { NodeBoot, NodeClock, NodeDisk } from './backend.ts';
 import { ProgramClock } from './clock.ts';
-import type { Flipped } from './disk/flip.ts';
+import type { FlippedBit } from './disk/flip.ts';
 
 export interface ClockAndDiskOptions {
   /** The node's disk. Defined only in runs with disk faults. */
@@ -73,7 +73,7 @@ export class ClockAndDisk {
     return this.#needDisk().counters();
   }
 
-  async flip(where: number): Promise<Flipped | undefined> {
+  async flip(where: number): Promise<FlippedBit | undefined> {
     const place = await this.#needDisk().flip(where);
     this.#isDamaged ||= place !== undefined;
     return place;

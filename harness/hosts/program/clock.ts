@@ -3,11 +3,11 @@
  * The monotonic clock and relative timers are unaffected; waits until an absolute time are off by the offset.
  */
 import type { Skew } from '../../../nemesis/host.ts';
-import { ProcessClock, type Shown } from './vdso.ts';
+import { ProcessClock, type ClockSkew } from './vdso.ts';
 
 /** Polling interval for new processes, in ms. */
-const LOOK = 20;
-const TRUE: Shown = { offset: 0n, since: 0n, gain: 0n };
+const POLL_INTERVAL_MS = 20;
+const TRUE: ClockSkew = { offset: 0n, since: 0n, gain: 0n };
 
 type Exclusively = (work: () => Promise<void>) => Promise<void>;
 
@@ -16,7 +16,7 @@ export class ProgramClock {
   readonly #processes: () => readonly number[];
   readonly #exclusively: Exclusively;
   readonly #clocks = new Map<number, ProcessClock>();
-  #shown = TRUE;
+  #currentSkew = TRUE;
   #timer: NodeJS.Timeout | undefined;
   #covering: Promise<void> | undefined;
   /** Error from setting the clock of a process found by polling. */
@@ -30,8 +30,8 @@ export class ProgramClock {
 
   /** Sets the skew; null restores the true time. Resolves when every process of the node uses it. */
   async set(skew: Skew | null): Promise<void> {
-    this.#shown = skew === null ? TRUE : shownBy(skew, Date.now());
-    for (const clock of this.#clocks.values()) clock.set(this.#shown);
+    this.#currentSkew = skew === null ? TRUE : shownBy(skew, Date.now());
+    for (const clock of this.#clocks.values()) clock.set(this.#currentSkew);
     await this.#cover();
     this.#follow();
   }
@@ -43,7 +43,7 @@ export class ProgramClock {
     // An unpatched process reads the true time. While a skew is active, it has just started or ended and is skipped.
     const untouched = this.#timer === undefined ? TRUE : undefined;
     const now = Date.now();
-    const wanted = errorOf(this.#shown, now);
+    const wanted = errorOf(this.#currentSkew, now);
     const errors = this.#processes().flatMap((pid) => {
       const clock = this.#clocks.get(pid);
       const shown = clock === undefined ? untouched : clock.read();
@@ -81,7 +81,7 @@ export class ProgramClock {
       let isNew = false;
       for (const [pid, clock] of found) {
         if (clock === undefined) continue;
-        clock.set(this.#shown);
+        clock.set(this.#currentSkew);
         this.#clocks.set(pid, clock);
         isNew = true;
       }
@@ -92,16 +92,16 @@ export class ProgramClock {
   #follow(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    if (this.#shown === TRUE) return;
+    if (this.#currentSkew === TRUE) return;
     this.#timer = setTimeout(() => {
       const isOver = (): boolean => this.#timer === undefined;
       const fail = (error: unknown): void => void (isOver() || (this.#failure = error));
       this.#cover().then(() => isOver() || this.#follow(), fail);
-    }, LOOK).unref();
+    }, POLL_INTERVAL_MS).unref();
   }
 }
 
-function shownBy({ offset, rate }: Skew, now: number): Shown {
+function shownBy({ offset, rate }: Skew, now: number): ClockSkew {
   return {
     offset: BigInt(Math.round(offset * 1e6)),
     since: BigInt(now) * 1_000_000n,
@@ -109,6 +109,6 @@ function shownBy({ offset, rate }: Skew, now: number): Shown {
   };
 }
 
-function errorOf({ offset, since, gain }: Shown, now: number): number {
+function errorOf({ offset, since, gain }: ClockSkew, now: number): number {
   return Number(offset) / 1e6 + ((now - Number(since) / 1e6) * Number(gain)) / 2 ** 32;
 }

@@ -10,7 +10,7 @@ export type ClusterCopy =
   | { readonly kind: 'restore'; readonly nodes: string };
 
 /** How far the clocks of a saved cluster are behind a virtual clock, in ms. Longer than any startup. */
-const BACKDATING = 3_600_000;
+const BACKDATING_MS = 3_600_000;
 
 /** Returns which hooks of the program a start calls. Between them, saving and restoring call each hook once. */
 export function startupSteps(
@@ -24,5 +24,5 @@ export function startupSteps(
 /** A virtual clock starts at the same time in every run, so without this, restored data would come from the future. */
 export async function backdate(nodes: readonly ProgramNode[], backend: Backend): Promise<void> {
   for (const { id, clockAndDisk } of nodes)
-    if (backend.place(id).clock !== undefined) await clockAndDisk.skew({ offset: -BACKDATING, rate: 1 });
+    if (backend.place(id).clock !== undefined) await clockAndDisk.skew({ offset: -BACKDATING_MS, rate: 1 });
 }

@@ -5,7 +5,7 @@ import type { NodeId } from '../../../systems/contract.ts';
 import type { Topology } from '../../fields/topology.ts';
 import type { HostEvent } from '../host.ts';
 import { copyTree } from '../os/copy-tree.ts';
-import { prepared } from '../prepare.ts';
+import { rethrowAsSetupError } from '../prepare.ts';
 import type { Backend, NodeDisk } from './backend.ts';
 import type { ProgramHostOptions } from './host-options.ts';
 import { ProgramNode } from './program-node.ts';
@@ -49,8 +49,8 @@ export async function createNodes(
     const data = await backend.shown(join(logs, 'data'), id);
     if (copy?.kind === 'restore') copyTree(join(copy.nodes, id, 'data'), data);
     await user?.own([data]);
-    const disk = disks.areMounted ? await prepared(backend.disk(data, disks, id)) : undefined;
-    const boot = disk && backend.boot && (await prepared(backend.boot(id)));
+    const disk = disks.areMounted ? await rethrowAsSetupError(backend.disk(data, disks, id)) : undefined;
+    const boot = disk && backend.boot && (await rethrowAsSetupError(backend.boot(id)));
     const node = new ProgramNode({
       program: own,
       about: { id, nodes, kind, kinds, ...backend.addresses(id), data, options },
@@ -85,14 +85,14 @@ async function setUpBackend(
   if (backend.releaseOf === undefined) {
     const { first, upgrades } = await releasesOf(system.program, options);
     onPrograms?.([first, ...upgrades.values()].flatMap(({ programs }) => programs));
-    await prepared(backend.up());
+    await rethrowAsSetupError(backend.up());
     return { releases: nodes.map(() => first), upgrades };
   }
-  await prepared(backend.up());
+  await rethrowAsSetupError(backend.up());
   const found = nodes.map((node) =>
     backend.releaseOf!(node, system.program.needs, { bin, program: executable }),
   );
-  const releases = await prepared(Promise.all(found));
+  const releases = await rethrowAsSetupError(Promise.all(found));
   const programs = releases.flatMap((release) => release.programs);
   onPrograms?.([...new Map(programs.map((one) => [JSON.stringify(one), one])).values()]);
   return { releases, upgrades: new Map() };

@@ -23,10 +23,10 @@ import type { Address, ProgramEnv, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
 import { topologyOf, type Topology } from '../../fields/topology.ts';
 import type { Host, HostStatus } from '../host.ts';
-import { prepared, SetupError } from '../prepare.ts';
+import { rethrowAsSetupError, SetupError } from '../prepare.ts';
 import { uniform } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
-import type { Flipped } from './disk/flip.ts';
+import type { FlippedBit } from './disk/flip.ts';
 import type { Backend, NodeDisk } from './backend.ts';
 import { backdate, startupSteps } from './cluster-copy.ts';
 import { createNodes } from './create-nodes.ts';
@@ -120,7 +120,7 @@ class ProgramHost implements Host {
         this.#options.onEvent(this.#restarting.has(event.node) ? { ...event, isRestarting: true } : event),
     });
     const nodes = [...this.#nodes.values()];
-    await prepared(this.#containers.create(this.#backend, nodes));
+    await rethrowAsSetupError(this.#containers.create(this.#backend, nodes));
     await untilAborted(this.#startNodes(nodes), this.#signal);
     await Promise.all(nodes.map(({ clockAndDisk }) => clockAndDisk.settle()));
     for (const { function: name, node } of this.#options.moments ?? []) {
@@ -139,7 +139,7 @@ class ProgramHost implements Host {
     const env = this.#env(0, 'harness');
     if (copy?.kind === 'save') await backdate(nodes, this.#backend);
     const watching = async (step: Promise<void> | undefined): Promise<void> =>
-      step && this.#readiness.during(prepared(step), nodes);
+      step && this.#readiness.during(rethrowAsSetupError(step), nodes);
     await during('forming', this, async () => {
       await startInOrder(program, nodes, this.#readiness, this.#containers.runJob);
       if (steps.settle) await watching(program.settle?.(env, this.#runOn, options));
@@ -176,17 +176,17 @@ class ProgramHost implements Host {
   }
 
   async pause(id: NodeId): Promise<void> {
-    const { node, process } = this.#part(id);
+    const { node, process } = this.#splitId(id);
     await (process === undefined ? node.pause() : node.pauseProcess(process));
   }
 
   async resume(id: NodeId): Promise<void> {
-    const { node, process } = this.#part(id);
+    const { node, process } = this.#splitId(id);
     await (process === undefined ? node.resume() : node.releaseProcess(process));
   }
 
   async crash(id: NodeId): Promise<DataLoss> {
-    const { node, process } = this.#part(id);
+    const { node, process } = this.#splitId(id);
     if (process === undefined)
       return this.#options.disks.isCrashPowerLoss ? this.powerLoss(id, 'unsynced', 0) : node.kill();
     await node.endProcess(process, 'kill');
@@ -201,7 +201,7 @@ class ProgramHost implements Host {
   }
 
   shutdown(id: NodeId): Promise<Ending> {
-    const { node, process } = this.#part(id);
+    const { node, process } = this.#splitId(id);
     return process === undefined ? node.shutdown() : node.endProcess(process, 'shutdown');
   }
 
@@ -222,7 +222,7 @@ class ProgramHost implements Host {
   }
 
   async restart(id: NodeId): Promise<void> {
-    const { node, process } = this.#part(id);
+    const { node, process } = this.#splitId(id);
     await (process === undefined ? node.start() : node.releaseProcess(process));
     if (process !== undefined && node.state === 'halted') return;
     this.#restarting.add(node.id);
@@ -249,18 +249,18 @@ class ProgramHost implements Host {
     return this.#node(node).clockAndDisk.diskCounters();
   }
 
-  flip(node: NodeId, where: number): Promise<Flipped | undefined> {
+  flip(node: NodeId, where: number): Promise<FlippedBit | undefined> {
     return this.#node(node).clockAndDisk.flip(where);
   }
 
   state(id: NodeId): NodeState {
-    const { node, process } = this.#part(id);
+    const { node, process } = this.#splitId(id);
     return process === undefined ? node.state : node.stateOf(process);
   }
 
   /** Returns the status of a node. If `id` names one running process of a node, returns the status of that node. */
   async status(id: NodeId, timeout = 500): Promise<HostStatus | undefined> {
-    const { node } = this.#part(id);
+    const { node } = this.#splitId(id);
     if (node.state !== 'up' || (id !== node.id && this.state(id) !== 'up')) return undefined;
     const { incarnation } = node;
     if (node.program.status === undefined && node.program.statusIn !== undefined)
@@ -354,7 +354,7 @@ class ProgramHost implements Host {
   }
 
   /** Splits the ID of a node or of one of its processes. */
-  #part(id: string): { readonly node: ProgramNode; readonly process: string | undefined } {
+  #splitId(id: string): { readonly node: ProgramNode; readonly process: string | undefined } {
     const [node = '', process] = id.split('.');
     return { node: this.#node(node), process };
   }

@@ -6,16 +6,16 @@ import type { NodeId } from '../../../systems/contract.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
 
 export class Marks extends MarkWaiters {
-  readonly #shown: readonly (readonly [mark: string, pattern: RegExp])[];
+  readonly #markPatterns: readonly (readonly [mark: string, pattern: RegExp])[];
 
   /** `shows` maps each mark to a regular expression for output lines. */
   constructor(shows: { readonly [mark: string]: string }) {
     super();
-    this.#shown = Object.entries(shows).map(([mark, pattern]) => [mark, new RegExp(pattern)]);
+    this.#markPatterns = Object.entries(shows).map(([mark, pattern]) => [mark, new RegExp(pattern)]);
   }
 
   look(line: string, node: NodeId): void {
     if (this.isEmpty) return;
-    for (const [mark, pattern] of this.#shown) if (pattern.test(line)) this.reached(mark, node);
+    for (const [mark, pattern] of this.#markPatterns) if (pattern.test(line)) this.reached(mark, node);
   }
 }

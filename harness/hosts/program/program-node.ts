@@ -80,7 +80,7 @@ export class ProgramNode {
     this.#options = options;
     this.#sdkOutput = new SdkOutput(options.logs);
     this.#life = new NodeLifecycle(this.id, {
-      onEnd: (end) => this.#ended(end),
+      onEnd: (end) => this.#onEnded(end),
       endState: () => this.#endedBy(),
     });
     this.clockAndDisk = new ClockAndDisk({
@@ -380,7 +380,7 @@ export class ProgramNode {
       : reason;
   }
 
-  #ended({ state, reason }: NodeEnd): void {
+  #onEnded({ state, reason }: NodeEnd): void {
     const isRestarting = this.#life.starts > 1 && performance.now() - this.#startedAt < STARTUP_PERIOD;
     this.#options.onEnd({ node: this.id, state, reason, isRestarting });
   }

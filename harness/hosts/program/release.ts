@@ -11,7 +11,8 @@ import { findExecutable, locate, locateIn } from '../executables.ts';
 
 /** Timeout of a version command, in ms. */
 export const VERSION_TIMEOUT = 10_000;
-const VERSION = /(?<![\w.])v?(\d+(?:\.\d+)+(?:-?(?:alpha|beta|rc)[.\d]*)?|\d+(?:beta\d+|rc\d+|devel))/;
+const VERSION_PATTERN =
+  /(?<![\w.])v?(\d+(?:\.\d+)+(?:-?(?:alpha|beta|rc)[.\d]*)?|\d+(?:beta\d+|rc\d+|devel))/;
 
 export interface Release {
   /** The path of each executable in the system's `needs`. */
@@ -173,7 +174,7 @@ async function reportedVersion(path: string, args: readonly string[]): Promise<s
 
 /** Returns the first version number in the output of a version command. */
 export function versionIn(output: string): string | undefined {
-  return VERSION.exec(output)?.[1];
+  return VERSION_PATTERN.exec(output)?.[1];
 }
 
 async function digestOf(path: string): Promise<string> {

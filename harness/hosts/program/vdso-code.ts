@@ -79,12 +79,12 @@ const INSTRUCTIONS = [
   'c3', // 1: ret
 ];
 
-const DATA = 7 * 8;
+const DATA_SIZE = 7 * 8;
 
-export const CODE = Buffer.concat([Buffer.alloc(DATA), Buffer.from(INSTRUCTIONS.join(''), 'hex')]);
+export const CODE = Buffer.concat([Buffer.alloc(DATA_SIZE), Buffer.from(INSTRUCTIONS.join(''), 'hex')]);
 
 /** Offset in `CODE` of the replacement for each function. */
-export const ENTRIES: { readonly [name: string]: number } = {
+export const ENTRY_OFFSETS: { readonly [name: string]: number } = {
   __vdso_clock_gettime: 103,
   __vdso_gettimeofday: 155,
   __vdso_time: 222,

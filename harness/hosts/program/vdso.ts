@@ -5,21 +5,21 @@
  */
 import { closeSync, openSync, readFileSync, readSync, readdirSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CODE, ENTRIES } from './vdso-code.ts';
+import { CODE, ENTRY_OFFSETS } from './vdso-code.ts';
 import { ownVdso, vdsoOf, vdsoSymbols } from './vdso-image.ts';
 
 /** A clock skew: `offset` in ns, `since` in ns since 1970, and `gain` (rate - 1) in units of 2^-32. */
-export interface Shown {
+export interface ClockSkew {
   readonly offset: bigint;
   readonly since: bigint;
   readonly gain: bigint;
 }
 
-const JUMP = 5;
-const SHOWN = 24;
+const JUMP_SIZE = 5;
+const SKEW_SIZE = 24;
 const STOP_TIMEOUT = 5000;
 /** States of threads that are not running user code: stopped, waiting in the kernel, or dead. */
-const STILL = new Set(['T', 't', 'D', 'Z', 'X']);
+const NOT_RUNNING_STATES = new Set(['T', 't', 'D', 'Z', 'X']);
 
 export class ProcessClock {
   readonly #pid: number;
@@ -51,21 +51,21 @@ export class ProcessClock {
 
   /** Returns whether the patch is present. False after the process has ended or called `exec`. */
   isInstalled(): boolean {
-    return image().functions.every(({ at, jump }) => this.#read(at, JUMP)?.equals(jump));
+    return image().functions.every(({ at, jump }) => this.#read(at, JUMP_SIZE)?.equals(jump));
   }
 
   /** Switches the skew atomically: every thread sees either the old or the new one. */
-  set({ offset, since, gain }: Shown): void {
+  set({ offset, since, gain }: ClockSkew): void {
     const { code } = image();
-    const next = this.#read(code, 8)?.readBigInt64LE() === 8n ? 8 + SHOWN : 8;
-    this.#write(code + next, words(offset, since, gain));
-    this.#write(code, words(BigInt(next)));
+    const next = this.#read(code, 8)?.readBigInt64LE() === 8n ? 8 + SKEW_SIZE : 8;
+    this.#write(code + next, encodeWords(offset, since, gain));
+    this.#write(code, encodeWords(BigInt(next)));
   }
 
   /** Reads the active skew from the process's memory. Returns undefined if the process is gone. */
-  read(): Shown | undefined {
+  read(): ClockSkew | undefined {
     const { code } = image();
-    const data = this.#read(code, 8 + 2 * SHOWN);
+    const data = this.#read(code, 8 + 2 * SKEW_SIZE);
     if (data === undefined) return undefined;
     const at = Number(data.readBigInt64LE());
     const [offset = 0n, since = 0n, gain = 0n] = [0, 8, 16].map((word) => data.readBigInt64LE(at + word));
@@ -80,12 +80,12 @@ export class ProcessClock {
     const { bytes, code, functions } = image();
     if (
       size !== bytes.length ||
-      !functions.every(({ at }) => this.#read(at, JUMP)?.equals(bytes.subarray(at, at + JUMP)))
+      !functions.every(({ at }) => this.#read(at, JUMP_SIZE)?.equals(bytes.subarray(at, at + JUMP_SIZE)))
     ) {
       throw new Error(`cannot set the clock of process ${this.#pid}: it is not a 64-bit program`);
     }
     this.#write(code, CODE);
-    this.#write(code, words(8n));
+    this.#write(code, encodeWords(8n));
     await this.#whileStill(() => functions.forEach(({ at, jump }) => this.#write(at, jump)));
   }
 
@@ -99,7 +99,7 @@ export class ProcessClock {
     for (;;) {
       if (!wasStopped) process.kill(this.#pid, 'SIGSTOP');
       try {
-        while (!this.#threads().every(({ state }) => STILL.has(state))) {
+        while (!this.#threads().every(({ state }) => NOT_RUNNING_STATES.has(state))) {
           if (performance.now() > deadline)
             throw new Error(`process ${this.#pid} did not stop to have its clock set`);
           await sleep(1);
@@ -113,7 +113,7 @@ export class ProcessClock {
   }
 
   #isReplaced(place: number): boolean {
-    return image().functions.some(({ at }) => place > this.#base + at && place < this.#base + at + JUMP);
+    return image().functions.some(({ at }) => place > this.#base + at && place < this.#base + at + JUMP_SIZE);
   }
 
   #threads(): readonly { readonly state: string; readonly place: number }[] {
@@ -153,31 +153,31 @@ interface Image {
   readonly functions: readonly { readonly at: number; readonly jump: Buffer }[];
 }
 
-let known: Image | undefined;
+let cachedImage: Image | undefined;
 
 /** Returns the vDSO that every 64-bit process gets, read from this process. */
 function image(): Image {
-  return (known ??= readImage());
+  return (cachedImage ??= readImage());
 }
 
 function readImage(): Image {
   const bytes = ownVdso();
   const code = (bytes.length - CODE.length) & ~63;
-  if (code < endOfUse(bytes))
+  if (code < endOfSegments(bytes))
     throw new Error('cannot set the clock: the vDSO of this kernel has no free space for the patch');
   const symbols = vdsoSymbols();
-  const functions = Object.entries(ENTRIES).flatMap(([name, entry]) => {
+  const functions = Object.entries(ENTRY_OFFSETS).flatMap(([name, entry]) => {
     const at = symbols.get(name);
     if (at === undefined) return [];
     const jump = Buffer.from([0xe9, 0, 0, 0, 0]);
-    jump.writeInt32LE(code + entry - (at + JUMP), 1);
+    jump.writeInt32LE(code + entry - (at + JUMP_SIZE), 1);
     return [{ at, jump }];
   });
   return { bytes, code, functions };
 }
 
 /** Returns the end offset of the last loadable segment of an ELF file. */
-function endOfUse(elf: Buffer): number {
+function endOfSegments(elf: Buffer): number {
   const [headers, size, count] = [
     Number(elf.readBigUInt64LE(0x20)),
     elf.readUInt16LE(0x36),
@@ -199,7 +199,7 @@ function hasEnded(pid: number): boolean {
   }
 }
 
-function words(...values: readonly bigint[]): Buffer {
+function encodeWords(...values: readonly bigint[]): Buffer {
   const out = Buffer.alloc(values.length * 8);
   values.forEach((value, index) => out.writeBigInt64LE(value, index * 8));
   return out;

@@ -20,7 +20,7 @@ import { Supervisor } from '../os/supervisor.ts';
 import { MAX_PROXIED_NODES } from './limits.ts';
 
 /** Maximum data folder path length. A Unix socket path, including the file name, is limited to 107 characters. */
-const LONGEST_PATH = 80;
+const MAX_PATH_LENGTH = 80;
 const NODE_MARK = 'FAULTLINE_NODE';
 
 export interface ProxiesOptions {
@@ -62,7 +62,7 @@ export class Proxies implements Backend {
           ports,
           hosts: Object.fromEntries(hosts),
           marks: Object.fromEntries(marks),
-          watch: WATCH,
+          watch: STATUS_SOURCE_ADDRESS,
         },
       },
       onForeignConnection,
@@ -71,7 +71,7 @@ export class Proxies implements Backend {
   }
 
   async shown(folder: string, node: NodeId): Promise<string> {
-    if (folder.length <= LONGEST_PATH) return folder;
+    if (folder.length <= MAX_PATH_LENGTH) return folder;
     if (this.#folder === undefined) {
       this.#folder = mkdtempSync(join(tmpdir(), 'faultline-'));
       this.#supervisor?.remove(this.#folder);
@@ -111,23 +111,23 @@ export class Proxies implements Backend {
 
   reach(node: NodeId, port: number, by: 'clients' | 'harness'): Address {
     const host = this.#proxyAddress(node);
-    return by === 'clients' ? { host, port } : { host, port, localAddress: WATCH };
+    return by === 'clients' ? { host, port } : { host, port, localAddress: STATUS_SOURCE_ADDRESS };
   }
 
   async cut(links: readonly Link[], mode: CutMode): Promise<void> {
-    await this.#up.ask({ kind: 'cut', links, mode });
+    await this.#startedProxy.ask({ kind: 'cut', links, mode });
   }
 
   async heal(links: readonly Link[]): Promise<void> {
-    await this.#up.ask({ kind: 'heal', links });
+    await this.#startedProxy.ask({ kind: 'heal', links });
   }
 
   async shape(links: readonly Link[], shape: Shape | null): Promise<void> {
-    await this.#up.ask({ kind: 'shape', links, shape });
+    await this.#startedProxy.ask({ kind: 'shape', links, shape });
   }
 
   counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
-    return this.#up.ask({ kind: 'counters', links });
+    return this.#startedProxy.ask({ kind: 'counters', links });
   }
 
   /** Stops the supervisor last, which cleans up leftover daemons, client programs and the temporary folder. */
@@ -150,11 +150,11 @@ export class Proxies implements Backend {
     return loopback(MAX_PROXIED_NODES + this.#options.nodes.indexOf(node));
   }
 
-  get #up(): LinkProxy {
+  get #startedProxy(): LinkProxy {
     if (this.#proxy === undefined) throw new Error('the proxies have not started');
     return this.#proxy;
   }
 }
 
 /** Source address of the harness's status requests. */
-const WATCH = loopback(2 * MAX_PROXIED_NODES);
+const STATUS_SOURCE_ADDRESS = loopback(2 * MAX_PROXIED_NODES);

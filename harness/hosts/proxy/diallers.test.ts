@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { CLIENTS } from '../../../nemesis/host.ts';
-import { Diallers, STRANGER } from './diallers.ts';
+import { Diallers, FOREIGN_PEER } from './diallers.ts';
 import { newSecret } from './secret.ts';
 
 let server: Server;
@@ -60,6 +60,6 @@ test.runIf(isLinux)(
     expect(await dialled(DIAL)).toBe(CLIENTS);
     // This process connects only after its parent has exited, so it no longer descends from a node or the harness.
     const orphan = `(while kill -0 $$ 2>/dev/null; do sleep 0.01; done; ${DIAL}) &`;
-    expect(await dialled(orphan)).toBe(STRANGER);
+    expect(await dialled(orphan)).toBe(FOREIGN_PEER);
   },
 );

@@ -10,9 +10,9 @@ import { ProcessTree } from '../os/process-tree.ts';
 import { SocketTable } from './socket-table.ts';
 
 /** Identifies a foreign connection. Not a valid node name. */
-export const STRANGER = '?';
+export const FOREIGN_PEER = '?';
 
-interface Party {
+interface NodeProcesses {
   readonly tree: ProcessTree;
   readonly mains: Set<number>;
   /** PIDs found by the last lookup. */
@@ -20,7 +20,7 @@ interface Party {
 }
 
 export class Diallers {
-  readonly #parties = new Map<Endpoint, Party>();
+  readonly #parties = new Map<Endpoint, NodeProcesses>();
   readonly #sockets = new SocketTable();
 
   /** `marks` maps each node to the environment entry that identifies its processes. */
@@ -35,31 +35,31 @@ export class Diallers {
     this.#parties.get(node)?.mains.add(pid);
   }
 
-  /** Returns the connecting endpoint, `STRANGER` if it is not part of this run, or undefined if it has closed. */
-  whoDialled(socket: Socket): Endpoint | typeof STRANGER | undefined {
+  /** Returns the connecting endpoint, `FOREIGN_PEER` if it is not part of this run, or undefined if it has closed. */
+  whoDialled(socket: Socket): Endpoint | typeof FOREIGN_PEER | undefined {
     const recent = this.#sockets.recentPeer(socket);
     const known = recent === undefined ? undefined : this.#knownHolder(recent);
     if (known !== undefined) return known;
     const name = this.#sockets.peer(socket);
     if (name === undefined) return undefined;
-    const found = this.#knownHolder(name) ?? this.#among(name, this.#look());
-    return found ?? (this.#sockets.peer(socket) === name ? STRANGER : undefined);
+    const found = this.#knownHolder(name) ?? this.#among(name, this.#refreshProcesses());
+    return found ?? (this.#sockets.peer(socket) === name ? FOREIGN_PEER : undefined);
   }
 
   /** Searches the harness and the processes that were found before. */
   #knownHolder(name: string): Endpoint | undefined {
-    return holds(process.pid, name) ? CLIENTS : this.#among(name);
+    return hasOpenFile(process.pid, name) ? CLIENTS : this.#among(name);
   }
 
   /** Returns the node that owns the socket `name`, or `CLIENTS` if one of the PIDs in `others` owns it. */
   #among(name: string, others: readonly number[] = []): Endpoint | undefined {
     for (const [node, { processes }] of this.#parties)
-      if (processes.some((pid) => holds(pid, name))) return node;
-    return others.some((pid) => holds(pid, name)) ? CLIENTS : undefined;
+      if (processes.some((pid) => hasOpenFile(pid, name))) return node;
+    return others.some((pid) => hasOpenFile(pid, name)) ? CLIENTS : undefined;
   }
 
   /** Refreshes every node's process list, and returns the PIDs of the harness and its descendants. */
-  #look(): readonly number[] {
+  #refreshProcesses(): readonly number[] {
     for (const party of this.#parties.values()) party.processes = party.tree.list([...party.mains]);
     return this.#clients.list([process.pid]);
   }
@@ -68,7 +68,7 @@ export class Diallers {
   readonly #clients = new ProcessTree();
 }
 
-function holds(pid: number, name: string): boolean {
+function hasOpenFile(pid: number, name: string): boolean {
   const folder = `/proc/${pid}/fd`;
   try {
     return readdirSync(folder).some((fd) => {

@@ -34,7 +34,7 @@ export class DirectedLink {
   readonly #random: () => number;
   /** Delivery time of the last message. Later messages are never due earlier. */
   #lastDue = 0;
-  readonly #kept: KeptMessages | undefined;
+  readonly #keptMessages: KeptMessages | undefined;
   readonly #number: number;
 
   /** `kept` records the messages that the link carries. */
@@ -42,13 +42,13 @@ export class DirectedLink {
     this.from = from;
     this.to = to;
     this.#random = random;
-    this.#kept = kept;
+    this.#keptMessages = kept;
     this.#number = kept?.add(this) ?? 0;
   }
 
   /** Records whether complete frames that entered the link at the time `sent` were delivered, cut or lost. */
   tell(fate: Fate, sent: number, at: number, frames: readonly Buffer[]): void {
-    this.#kept?.keep(this.#number, fate, sent, at, frames);
+    this.#keptMessages?.keep(this.#number, fate, sent, at, frames);
   }
 
   /** Returns the delivery time of a message sent now. */

@@ -3,7 +3,7 @@
  * no link, and its bytes are not counted, queued or forwarded.
  */
 import type { Socket } from 'node:net';
-import { HEADER } from './frames.ts';
+import { HEADER_SIZE } from './frames.ts';
 import { isSame } from './secret.ts';
 import { FrameReader, WireError, type Frame } from './wire.ts';
 
@@ -56,13 +56,13 @@ export class EntranceGuard {
 
   /** Returns whether the first frame is a hello with the secret, or undefined if that frame is incomplete. */
   #knows(bytes: Buffer): boolean | undefined {
-    if (bytes.length < HEADER) return undefined;
+    if (bytes.length < HEADER_SIZE) return undefined;
     const length = bytes.readUInt32BE(0);
     if (length > MAX_HELLO) return false;
-    if (bytes.length < HEADER + length) return undefined;
+    if (bytes.length < HEADER_SIZE + length) return undefined;
     let first: Frame | undefined;
     try {
-      new FrameReader().push(bytes.subarray(0, HEADER + length), (frame) => {
+      new FrameReader().push(bytes.subarray(0, HEADER_SIZE + length), (frame) => {
         first = frame;
         return false;
       });

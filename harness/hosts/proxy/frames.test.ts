@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { FrameAssembler, FrameWriter, HEADER, MAX_FRAME, frameEnd, type Payload } from './frames.ts';
+import { FrameAssembler, FrameWriter, HEADER_SIZE, MAX_FRAME, frameEnd, type Payload } from './frames.ts';
 import { FrameReader, WireError, hello, message, reply, request, welcome } from './wire.ts';
 import type { Json } from '../../../systems/contract.ts';
 import type { Frame } from './wire.ts';
@@ -25,7 +25,7 @@ test('frames round-trip, however they are chunked', { tags: ['deep'] }, () => {
       for (const piece of pieces(frames(...texts), cuts)) {
         const run = assembler.push(piece);
         for (let start = 0; start < run.length; start = frameEnd(run, start)) {
-          seen.push(run.toString('utf8', start + HEADER, frameEnd(run, start)));
+          seen.push(run.toString('utf8', start + HEADER_SIZE, frameEnd(run, start)));
         }
       }
       expect(seen).toEqual(texts.map((text) => Buffer.from(text).toString()));
@@ -55,7 +55,7 @@ test('a frame of exactly the maximum length is written, and a longer one is not'
   expect(writer.push('€'.repeat(MAX_FRAME / 2))).toBe(false);
   expect(writer.size).toBe(0);
   expect(writer.push('x'.repeat(MAX_FRAME))).toBe(true);
-  expect(writer.size).toBe(HEADER + MAX_FRAME);
+  expect(writer.size).toBe(HEADER_SIZE + MAX_FRAME);
 });
 
 test('an oversized length ends the framing, after the earlier frames are returned, and the bytes are kept', () => {

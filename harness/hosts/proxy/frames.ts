@@ -4,24 +4,24 @@
  */
 import type { Writable } from 'node:stream';
 
-export const HEADER = 4;
+export const HEADER_SIZE = 4;
 
 /** Maximum frame length in bytes. A larger length is treated as garbage. */
 export const MAX_FRAME = 8 * 1024 * 1024;
 
-const SLAB = 64 * 1024;
+const SLAB_BYTES = 64 * 1024;
 /** Binary payloads of at least this size are written without copying; shorter ones are copied after the text. */
-const BY_REFERENCE = 16 * 1024;
+const ZERO_COPY_BYTES = 16 * 1024;
 /** A received binary payload is copied, unless its underlying buffer is at most this many times its size. */
-const WASTE = 2;
-const NOTHING = Buffer.alloc(0);
+const MAX_RETAINED_FACTOR = 2;
+const EMPTY_BUFFER = Buffer.alloc(0);
 
 /** Frame content: text, or text plus binary data. The latter starts with a byte that no text frame starts with. */
 export type Payload = string | { readonly text: string; readonly bytes: Uint8Array };
 
 /** First byte of a frame with binary data. The text length (four bytes), the text and the data follow. */
-const WITH_BYTES = 0;
-const PREAMBLE = 5;
+const BINARY_FRAME_MARKER = 0;
+const PREAMBLE_SIZE = 5;
 
 export function fitsFrame(payload: Payload): boolean {
   // Reserve three bytes per UTF-16 code unit, the most that UTF-8 needs.
@@ -31,31 +31,31 @@ export function fitsFrame(payload: Payload): boolean {
 /** Lower bound on the content size in bytes. `atMost` gives an upper bound and `exactly` the exact size. */
 export function atLeast(payload: Payload): number {
   if (typeof payload === 'string') return payload.length;
-  return PREAMBLE + payload.text.length + payload.bytes.length;
+  return PREAMBLE_SIZE + payload.text.length + payload.bytes.length;
 }
 
 function atMost(payload: Payload): number {
   if (typeof payload === 'string') return payload.length * 3;
-  return PREAMBLE + payload.text.length * 3 + payload.bytes.length;
+  return PREAMBLE_SIZE + payload.text.length * 3 + payload.bytes.length;
 }
 
 function exactly(payload: Payload): number {
   if (typeof payload === 'string') return Buffer.byteLength(payload);
-  return PREAMBLE + Buffer.byteLength(payload.text) + payload.bytes.length;
+  return PREAMBLE_SIZE + Buffer.byteLength(payload.text) + payload.bytes.length;
 }
 
 /** Splits frame content into text and binary data. Returns undefined if the lengths are inconsistent. */
 export function partsOf(content: Buffer): { readonly text: string; readonly bytes?: Uint8Array } | undefined {
-  if (content[0] !== WITH_BYTES) return { text: content.toString('utf8') };
-  if (content.length < PREAMBLE) return undefined;
-  const end = PREAMBLE + content.readUInt32BE(1);
+  if (content[0] !== BINARY_FRAME_MARKER) return { text: content.toString('utf8') };
+  if (content.length < PREAMBLE_SIZE) return undefined;
+  const end = PREAMBLE_SIZE + content.readUInt32BE(1);
   if (end > content.length) return undefined;
-  return { text: content.toString('utf8', PREAMBLE, end), bytes: keepable(content.subarray(end)) };
+  return { text: content.toString('utf8', PREAMBLE_SIZE, end), bytes: copyIfSmall(content.subarray(end)) };
 }
 
 /** Copies a small slice, so that retaining a few bytes does not retain the whole received chunk. */
-function keepable(bytes: Buffer): Uint8Array {
-  const isMost = bytes.length * WASTE >= bytes.buffer.byteLength;
+function copyIfSmall(bytes: Buffer): Uint8Array {
+  const isMost = bytes.length * MAX_RETAINED_FACTOR >= bytes.buffer.byteLength;
   return isMost ? new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length) : new Uint8Array(bytes);
 }
 
@@ -64,7 +64,7 @@ export class FrameWriter {
   /** Finished pieces, which precede the pending bytes in the slab. */
   #pieces: Uint8Array[] = [];
   #pieceBytes = 0;
-  #slab = NOTHING;
+  #slab = EMPTY_BUFFER;
   #start = 0;
   #end = 0;
 
@@ -80,19 +80,19 @@ export class FrameWriter {
   push(payload: Payload): boolean {
     if (!fitsFrame(payload)) return false;
     if (typeof payload === 'string') {
-      this.#reserve(HEADER + payload.length * 3);
-      this.#frame(this.#slab.write(payload, this.#end + HEADER));
+      this.#reserve(HEADER_SIZE + payload.length * 3);
+      this.#frame(this.#slab.write(payload, this.#end + HEADER_SIZE));
       return true;
     }
     const { text, bytes } = payload;
-    const isShort = bytes.length < BY_REFERENCE;
-    this.#reserve(HEADER + PREAMBLE + text.length * 3 + (isShort ? bytes.length : 0));
-    const at = this.#end + HEADER;
-    const length = this.#slab.write(text, at + PREAMBLE);
-    this.#slab[at] = WITH_BYTES;
+    const isShort = bytes.length < ZERO_COPY_BYTES;
+    this.#reserve(HEADER_SIZE + PREAMBLE_SIZE + text.length * 3 + (isShort ? bytes.length : 0));
+    const at = this.#end + HEADER_SIZE;
+    const length = this.#slab.write(text, at + PREAMBLE_SIZE);
+    this.#slab[at] = BINARY_FRAME_MARKER;
     this.#slab.writeUInt32BE(length, at + 1);
-    if (isShort) this.#slab.set(bytes, at + PREAMBLE + length);
-    this.#frame(PREAMBLE + length + (isShort ? bytes.length : 0), isShort ? undefined : bytes);
+    if (isShort) this.#slab.set(bytes, at + PREAMBLE_SIZE + length);
+    this.#frame(PREAMBLE_SIZE + length + (isShort ? bytes.length : 0), isShort ? undefined : bytes);
     return true;
   }
 
@@ -108,7 +108,7 @@ export class FrameWriter {
   /** Completes a frame whose first `length` content bytes are already in the slab, followed by `rest`. */
   #frame(length: number, rest?: Uint8Array): void {
     this.#slab.writeUInt32BE(length + (rest?.length ?? 0), this.#end);
-    this.#end += HEADER + length;
+    this.#end += HEADER_SIZE + length;
     if (rest === undefined) return;
     this.#endPiece();
     this.#pieces.push(rest);
@@ -125,7 +125,7 @@ export class FrameWriter {
   #reserve(bytes: number): void {
     if (this.#slab.length - this.#end >= bytes) return;
     const pending = this.#slab.subarray(this.#start, this.#end);
-    this.#slab = Buffer.allocUnsafeSlow(Math.max(SLAB, (pending.length + bytes) * 2));
+    this.#slab = Buffer.allocUnsafeSlow(Math.max(SLAB_BYTES, (pending.length + bytes) * 2));
     pending.copy(this.#slab);
     this.#start = 0;
     this.#end = pending.length;
@@ -135,8 +135,8 @@ export class FrameWriter {
 /** Reassembles complete frames from a byte stream, however the stream is chunked. */
 export class FrameAssembler {
   #parts: Buffer[] = [];
-  #held = 0;
-  #needed = HEADER;
+  #heldBytes = 0;
+  #needed = HEADER_SIZE;
   #malformed: boolean;
 
   /** Set `isRaw` if the stream is known to be unframed. */
@@ -151,7 +151,7 @@ export class FrameAssembler {
 
   /** Number of buffered bytes of an incomplete frame. */
   get held(): number {
-    return this.#held;
+    return this.#heldBytes;
   }
 
   /** Returns the frames that `chunk` completes, headers included; empty if there are none. */
@@ -161,27 +161,27 @@ export class FrameAssembler {
 
   /** Like `push`, but returns the pieces without concatenating them. */
   pieces(chunk: Buffer): readonly Buffer[] {
-    if (this.#held + chunk.length < this.#needed || this.#malformed) {
+    if (this.#heldBytes + chunk.length < this.#needed || this.#malformed) {
       this.#hold(chunk);
       return [];
     }
-    const isInHeader = this.#held > 0 && this.#held < HEADER;
+    const isInHeader = this.#heldBytes > 0 && this.#heldBytes < HEADER_SIZE;
     const bytes = isInHeader ? Buffer.concat([...this.#parts, chunk]) : chunk;
     const before = isInHeader ? [] : this.#parts;
-    let end = isInHeader || this.#held === 0 ? 0 : this.#needed - this.#held;
+    let end = isInHeader || this.#heldBytes === 0 ? 0 : this.#needed - this.#heldBytes;
     this.#parts = [];
-    this.#held = 0;
-    let needed = HEADER;
-    while (bytes.length - end >= HEADER) {
+    this.#heldBytes = 0;
+    let needed = HEADER_SIZE;
+    while (bytes.length - end >= HEADER_SIZE) {
       const length = bytes.readUInt32BE(end);
       if (length > MAX_FRAME) {
         this.#malformed = true;
         break;
       }
-      needed = HEADER + length;
+      needed = HEADER_SIZE + length;
       if (bytes.length - end < needed) break;
       end += needed;
-      needed = HEADER;
+      needed = HEADER_SIZE;
     }
     this.#needed = needed;
     this.#hold(bytes.subarray(end));
@@ -192,21 +192,21 @@ export class FrameAssembler {
   rest(): Buffer {
     const rest = Buffer.concat(this.#parts);
     this.#parts = [];
-    this.#held = 0;
+    this.#heldBytes = 0;
     return rest;
   }
 
   #hold(bytes: Buffer): void {
     if (bytes.length === 0) return;
     this.#parts.push(bytes);
-    this.#held += bytes.length;
+    this.#heldBytes += bytes.length;
   }
 }
 
 /** Concatenates pieces, without copying if there is only one. */
 export function runOf(pieces: readonly Buffer[]): Buffer {
   const [only] = pieces;
-  return pieces.length > 1 ? Buffer.concat(pieces) : (only ?? NOTHING);
+  return pieces.length > 1 ? Buffer.concat(pieces) : (only ?? EMPTY_BUFFER);
 }
 
 /** Writes the pieces in one batch. Returns false if the caller should wait for 'drain'. */
@@ -220,23 +220,23 @@ export function writeAll(socket: Writable, pieces: readonly Uint8Array[]): boole
 
 /** Returns the end offset of the frame that begins at `start`. */
 export function frameEnd(run: Buffer, start: number): number {
-  return start + HEADER + run.readUInt32BE(start);
+  return start + HEADER_SIZE + run.readUInt32BE(start);
 }
 
 /** Returns the end offset of a frame's text, which precedes any binary data. */
 function textEnd(run: Buffer, start: number, end: number): number {
-  const content = start + HEADER;
-  if (end - content < PREAMBLE || run[content] !== WITH_BYTES) return end;
-  return Math.min(end, content + PREAMBLE + run.readUInt32BE(content + 1));
+  const content = start + HEADER_SIZE;
+  if (end - content < PREAMBLE_SIZE || run[content] !== BINARY_FRAME_MARKER) return end;
+  return Math.min(end, content + PREAMBLE_SIZE + run.readUInt32BE(content + 1));
 }
 
 /** Strips the binary data from complete frames given in pieces. Read the result with `frameWithoutBytes`. */
 export function withoutBytes(pieces: readonly Buffer[]): readonly Buffer[] {
-  const [first = NOTHING] = pieces;
+  const [first = EMPTY_BUFFER] = pieces;
   if (pieces.length <= 1) return textsIn(first, 0);
   // Only the first frame spans several pieces. Avoid copying a large payload just to get its short text.
   const end = frameEnd(first, 0);
-  const text = first.length < HEADER + PREAMBLE ? end : textEnd(first, 0, end);
+  const text = first.length < HEADER_SIZE + PREAMBLE_SIZE ? end : textEnd(first, 0, end);
   if (text === end || text > first.length) return textsIn(Buffer.concat(pieces), 0);
   const last = pieces.at(-1)!;
   const before = pieces.reduce((sum, { length }) => sum + length, -last.length);
@@ -266,7 +266,7 @@ export function frameWithoutBytes(
 ): { readonly text: string; readonly bytes: number | undefined; readonly next: number } {
   const end = frameEnd(run, start);
   const text = textEnd(run, start, end);
-  const isText = run[start + HEADER] !== WITH_BYTES;
-  const from = start + HEADER + (isText ? 0 : PREAMBLE);
+  const isText = run[start + HEADER_SIZE] !== BINARY_FRAME_MARKER;
+  const from = start + HEADER_SIZE + (isText ? 0 : PREAMBLE_SIZE);
   return { text: run.toString('utf8', from, text), bytes: isText ? undefined : end - text, next: text };
 }

@@ -5,15 +5,15 @@
 import { CLIENTS, type Link } from '../../../nemesis/host.ts';
 import type { Fate, ObservedMessage } from '../host.ts';
 import { frameWithoutBytes, withoutBytes } from './frames.ts';
-import { saidIn } from './wire.ts';
+import { frameBody } from './wire.ts';
 
 /** Size of each of the two buffers, in bytes. When the newer one fills up, the older one is reused. */
-const HALF = 8 * 1024 * 1024;
+const BUFFER_BYTES = 8 * 1024 * 1024;
 /**
  * The size of a record's header, which holds the frame length, the link number, the delivery outcome, the send time,
  * and the time of delivery or loss.
  */
-const HEAD = 4 + 2 + 2 + 8 + 8;
+const HEADER_SIZE = 4 + 2 + 2 + 8 + 8;
 const FATES: readonly Fate[] = ['ok', 'cut', 'lost', 'down'];
 
 /** Recorded messages as transferred from the proxy thread to the host thread. */
@@ -26,22 +26,22 @@ export interface KeptBytes {
 }
 
 /** Returns this thread's `performance.now()` origin on a clock shared by all threads, in ms. */
-function beginning(): number {
+function timeOrigin(): number {
   // The thread may be preempted between the two clock reads, so the largest sample is the most accurate.
   return Math.max(
     ...Array.from({ length: 10 }, () => Number(process.hrtime.bigint()) / 1e6 - performance.now()),
   );
 }
 
-interface Half {
+interface MessageBuffer {
   bytes: Buffer<ArrayBuffer>;
   end: number;
 }
 
 export class KeptMessages {
   readonly #links: Link[] = [];
-  #older: Half = { bytes: Buffer.alloc(0), end: 0 };
-  #newer: Half = { bytes: Buffer.alloc(0), end: 0 };
+  #older: MessageBuffer = { bytes: Buffer.alloc(0), end: 0 };
+  #newer: MessageBuffer = { bytes: Buffer.alloc(0), end: 0 };
 
   /** Registers a link and returns its number. */
   add({ from, to }: Link): number {
@@ -56,15 +56,15 @@ export class KeptMessages {
     const pieces = withoutBytes(frames);
     let length = 0;
     for (const piece of pieces) length += piece.length;
-    if (length === 0 || HEAD + length > HALF) return;
-    if (this.#newer.end + HEAD + length > this.#newer.bytes.length) this.#turn();
+    if (length === 0 || HEADER_SIZE + length > BUFFER_BYTES) return;
+    if (this.#newer.end + HEADER_SIZE + length > this.#newer.bytes.length) this.#turn();
     const { bytes, end: start } = this.#newer;
     bytes.writeUInt32LE(length, start);
     bytes.writeUInt16LE(link, start + 4);
     bytes.writeUInt16LE(FATES.indexOf(fate), start + 6);
     bytes.writeDoubleLE(sent, start + 8);
     bytes.writeDoubleLE(at, start + 16);
-    let end = start + HEAD;
+    let end = start + HEADER_SIZE;
     for (const piece of pieces) {
       bytes.set(piece, end);
       end += piece.length;
@@ -77,30 +77,30 @@ export class KeptMessages {
     const halves = [this.#older, this.#newer].map(({ bytes, end }) => bytes.subarray(0, end));
     this.#older = { bytes: Buffer.alloc(0), end: 0 };
     this.#newer = { bytes: Buffer.alloc(0), end: 0 };
-    return { halves, links: this.#links, beginning: beginning() };
+    return { halves, links: this.#links, beginning: timeOrigin() };
   }
 
   #turn(): void {
     [this.#older, this.#newer] = [this.#newer, this.#older];
     this.#newer.end = 0;
-    if (this.#newer.bytes.length === 0) this.#newer.bytes = Buffer.allocUnsafeSlow(HALF);
+    if (this.#newer.bytes.length === 0) this.#newer.bytes = Buffer.allocUnsafeSlow(BUFFER_BYTES);
   }
 }
 
 /** Yields the recorded messages in order of delivery or loss. */
 export function* messagesIn({ halves, links, beginning: theirs }: KeptBytes): Generator<ObservedMessage> {
-  const shift = theirs - beginning();
+  const shift = theirs - timeOrigin();
   for (const { buffer, byteOffset, length } of halves) {
     const half = Buffer.from(buffer, byteOffset, length);
     for (let at = 0; at < half.length;) {
       const { from, to } = links[half.readUInt16LE(at + 4)]!;
       const fate = FATES[half.readUInt16LE(at + 6)]!;
       const times = { sent: half.readDoubleLE(at + 8) + shift, at: half.readDoubleLE(at + 16) + shift };
-      const end = at + HEAD + half.readUInt32LE(at);
-      for (at += HEAD; at < end;) {
+      const end = at + HEADER_SIZE + half.readUInt32LE(at);
+      for (at += HEADER_SIZE; at < end;) {
         const { text, bytes, next } = frameWithoutBytes(half, at);
         at = next;
-        const said = saidIn(text);
+        const said = frameBody(text);
         if (said === undefined) continue;
         const client = `c${said.process}`;
         const [src, dest] = [from === CLIENTS ? client : from, to === CLIENTS ? client : to];

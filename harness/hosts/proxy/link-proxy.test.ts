@@ -8,7 +8,7 @@ import type { CutMode, Link, Shape } from '../../../nemesis/host.ts';
 import type { Address } from '../../../systems/program.ts';
 import { DirectedLink } from './directed-link.ts';
 import { LinkProxy } from './link-proxy.ts';
-import { FrameAssembler, FrameWriter, HEADER, frameEnd } from './frames.ts';
+import { FrameAssembler, FrameWriter, HEADER_SIZE, frameEnd } from './frames.ts';
 import { closedPort } from '../../../testing/ports.ts';
 
 const ab: Link = { from: 'a', to: 'b' };
@@ -28,7 +28,7 @@ class End {
       this.bytes += chunk.length;
       const run = this.#assembler.push(chunk);
       for (let start = 0; start < run.length; start = frameEnd(run, start)) {
-        this.frames.push(run.toString('utf8', start + HEADER, frameEnd(run, start)));
+        this.frames.push(run.toString('utf8', start + HEADER_SIZE, frameEnd(run, start)));
       }
     });
     socket.on('end', () => (this.ended = 'fin'));

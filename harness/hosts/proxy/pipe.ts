@@ -25,7 +25,7 @@ const DELAYED_BYTES = 4 * 1024 * 1024;
 
 type Item = { readonly bytes: Buffer; readonly handshake: boolean } | 'end' | 'reset';
 
-interface Queued {
+interface QueuedItem {
   readonly item: Item;
   readonly sent: number;
   due: number;
@@ -40,7 +40,7 @@ export class Pipe {
   readonly #assembler: FrameAssembler;
   #source: Socket | undefined;
   #sink: Socket | undefined;
-  #queue: Queued[] = [];
+  #queue: QueuedItem[] = [];
   #head = 0;
   #queuedBytes = 0;
   #timer: NodeJS.Timeout | undefined;
@@ -67,7 +67,7 @@ export class Pipe {
 
   readFrom(source: Socket): void {
     this.#source = source;
-    source.on('data', (chunk) => this.#take(chunk));
+    source.on('data', (chunk) => this.#onData(chunk));
     source.on('end', () => {
       this.#sawEnd = true;
       this.#enqueue('end');
@@ -121,7 +121,7 @@ export class Pipe {
     this.#release();
   }
 
-  #take(chunk: Buffer): void {
+  #onData(chunk: Buffer): void {
     if (this.#done) return;
     this.#link.offered += chunk.length;
     this.#carried = true;
@@ -137,12 +137,12 @@ export class Pipe {
     if (mode !== 'discard' && shape === null && this.#writable() && this.#head === this.#queue.length) {
       this.#sawHandshake = true;
       this.#write(pieces, performance.now());
-    } else this.#keep(runOf(pieces));
+    } else this.#queueOrDiscard(runOf(pieces));
     this.#regulate();
   }
 
   /** Queues or discards data that cannot be forwarded immediately. */
-  #keep(run: Buffer): void {
+  #queueOrDiscard(run: Buffer): void {
     const now = performance.now();
     if (this.#link.mode === 'discard') {
       if (this.#assembler.malformed) this.#resetConnection();
@@ -221,7 +221,7 @@ export class Pipe {
     this.#regulate();
   }
 
-  #deliver({ item, sent }: Queued): void {
+  #deliver({ item, sent }: QueuedItem): void {
     if (item === 'end') this.#sink?.end();
     else if (item === 'reset') {
       if (this.#sink !== undefined) reset(this.#sink);

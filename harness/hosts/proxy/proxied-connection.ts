@@ -17,7 +17,7 @@ export class ProxiedConnection {
   readonly #forth: Pipe;
   readonly #back: Pipe;
   #far: Socket | undefined;
-  #over = false;
+  #isClosed = false;
   readonly #isRaw: boolean;
 
   /** `target` returns undefined while the target is down. `isRaw` means that the traffic is not framed. */
@@ -39,7 +39,7 @@ export class ProxiedConnection {
 
   /** Connects to the target. Returns false while the link is stalled. Do not call again after it returns true. */
   dial(): boolean {
-    if (this.#over) return true;
+    if (this.#isClosed) return true;
     if (this.#link.mode === 'stall') return false;
     const address = this.#target();
     if (this.#link.mode === 'reset') this.reset();
@@ -49,7 +49,7 @@ export class ProxiedConnection {
   }
 
   reset(): void {
-    this.#over = true;
+    this.#isClosed = true;
     this.#forth.finish();
     this.#back.finish();
     reset(this.#near);

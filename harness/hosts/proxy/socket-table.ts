@@ -13,14 +13,14 @@ const TABLES = [
   { file: '/proc/net/tcp6', prefix: '0000000000000000FFFF0000' },
 ] as const;
 
-interface Reading {
+interface TableSnapshot {
   readonly time: number;
   /** Inodes by local and remote address. */
   readonly inodes: ReadonlyMap<string, string>;
 }
 
 export class SocketTable {
-  readonly #readings = new Map<string, Reading>();
+  readonly #readings = new Map<string, TableSnapshot>();
 
   /** Returns the other end as `/proc/PID/fd` names it, or undefined if its process has closed it. */
   peer(socket: Socket): string | undefined {
@@ -40,9 +40,9 @@ export class SocketTable {
   }
 }
 
-function find(socket: Socket, read: (file: string) => Reading | undefined): string | undefined {
+function find(socket: Socket, read: (file: string) => TableSnapshot | undefined): string | undefined {
   const { remoteAddress = '', remotePort = 0, localAddress = '', localPort = 0 } = socket;
-  const [near, far] = [inKernel(remoteAddress, remotePort), inKernel(localAddress, localPort)];
+  const [near, far] = [toKernelAddress(remoteAddress, remotePort), toKernelAddress(localAddress, localPort)];
   for (const { file, prefix } of TABLES) {
     const inode = read(file)?.inodes.get(`${prefix}${near} ${prefix}${far}`);
     if (inode !== undefined) return inode === '0' ? undefined : `socket:[${inode}]`;
@@ -61,7 +61,7 @@ function readInodes(file: string): ReadonlyMap<string, string> {
 }
 
 /** `127.0.0.1`, 80 → `0100007F:0050`, on little-endian machines. */
-function inKernel(address: string, port: number): string {
+function toKernelAddress(address: string, port: number): string {
   const hex = (number: number, digits: number): string =>
     number.toString(16).toUpperCase().padStart(digits, '0');
   const bytes = address.split('.').map((byte) => hex(Number(byte), 2));

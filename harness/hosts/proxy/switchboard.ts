@@ -11,7 +11,7 @@ import { subSeed } from '../../../nemesis/random.ts';
 import type { Address } from '../../../systems/program.ts';
 import { DirectedLink } from './directed-link.ts';
 import { EntranceGuard } from './entrance-guard.ts';
-import { Diallers, STRANGER } from './diallers.ts';
+import { Diallers, FOREIGN_PEER } from './diallers.ts';
 import type { ProxyAddresses, Entrance, ProxyCommand, ProxyOptions } from './proxy-protocol.ts';
 import { KeptMessages, type KeptBytes } from './kept-messages.ts';
 import { ProxiedConnection } from './proxied-connection.ts';
@@ -20,7 +20,7 @@ import { uniform } from '../os/random.ts';
 /** Connections on one link at a time; further ones are closed. */
 const MAX_CONNECTIONS = 256;
 /** Maximum connections to a node's proxy address, which all links to that node share. */
-const MAX_AT_DOOR = 2048;
+const MAX_ENTRANCE_CONNECTIONS = 2048;
 /** Maximum stalled connects per link, whose initiators may be gone. Beyond this, the oldest is reset. */
 const MAX_HELD = 256;
 
@@ -33,7 +33,7 @@ export class Switchboard {
   readonly #links = new Map<Endpoint, Map<Endpoint, DirectedLink>>();
   readonly #addresses = new Map<NodeId, Address>();
   /** Stalled connects of each link. */
-  readonly #held = new Map<DirectedLink, Set<ProxiedConnection>>();
+  readonly #stalledConnections = new Map<DirectedLink, Set<ProxiedConnection>>();
   readonly #messages = new KeptMessages();
 
   constructor(
@@ -131,7 +131,7 @@ export class Switchboard {
       else guard.admit(near, () => enter(near));
     });
     server.maxConnections = MAX_CONNECTIONS;
-    return { from: link.from, to: link.to, address: await listening(server) };
+    return { from: link.from, to: link.to, address: await listenAt(server) };
   }
 
   /** Opens the proxy listener that all peers and clients use for one port of a node. */
@@ -141,9 +141,9 @@ export class Switchboard {
     const free = (from: Endpoint, to: Endpoint): DirectedLink => new DirectedLink(from, to, () => 0);
     const server = createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
       const from = this.#diallers?.whoDialled(near);
-      if (from === undefined || from === STRANGER) {
+      if (from === undefined || from === FOREIGN_PEER) {
         near.on('error', () => undefined).destroy();
-        if (from === STRANGER) this.#onForeignConnection(node);
+        if (from === FOREIGN_PEER) this.#onForeignConnection(node);
         return;
       }
       // A node's connections to itself and the harness's own probes use no link, so they bypass all cuts.
@@ -152,8 +152,8 @@ export class Switchboard {
       const reverse = isFree ? free(node, from) : this.#link({ from: node, to: from });
       this.#enter(new ProxiedConnection(near, { link, reverse }, () => ({ host: behind, port }), true), link);
     });
-    server.maxConnections = MAX_AT_DOOR;
-    await listening(server, { host: proxy, port });
+    server.maxConnections = MAX_ENTRANCE_CONNECTIONS;
+    await listenAt(server, { host: proxy, port });
   }
 
   #enter(passage: ProxiedConnection, link: DirectedLink): void {
@@ -161,8 +161,8 @@ export class Switchboard {
   }
 
   #hold(link: DirectedLink, passage: ProxiedConnection): void {
-    const held = this.#held.get(link) ?? new Set();
-    this.#held.set(link, held);
+    const held = this.#stalledConnections.get(link) ?? new Set();
+    this.#stalledConnections.set(link, held);
     held.add(passage);
     const [oldest] = held;
     if (oldest === undefined || held.size <= MAX_HELD) return;
@@ -171,12 +171,12 @@ export class Switchboard {
   }
 
   #dialHeld(link: DirectedLink): void {
-    const held = this.#held.get(link);
+    const held = this.#stalledConnections.get(link);
     for (const passage of held ?? []) if (passage.dial()) held?.delete(passage);
   }
 }
 
-function listening(server: Server, at: Address = { host: '127.0.0.1', port: 0 }): Promise<Address> {
+function listenAt(server: Server, at: Address = { host: '127.0.0.1', port: 0 }): Promise<Address> {
   return new Promise((resolve, reject) => {
     server.once('error', reject);
     server.listen(at, () => {

@@ -13,7 +13,7 @@
  * never sent, and ends as `not-sent` instead of being indeterminate.
  */
 import { bytesOf, type Message } from '../../../systems/contract.ts';
-import { FrameAssembler, HEADER, MAX_FRAME, frameEnd, partsOf, type Payload } from './frames.ts';
+import { FrameAssembler, HEADER_SIZE, MAX_FRAME, frameEnd, partsOf, type Payload } from './frames.ts';
 
 export type Frame =
   | { readonly kind: 'hello'; readonly from: string; readonly secret: string }
@@ -30,23 +30,23 @@ export const request = (id: number, body: Message): Payload => payload(`["reques
 export const reply = (id: number, body: Message): Payload => payload(`["reply",${id},`, body);
 
 /** Number of client processes that request ids can distinguish. */
-const TOLD_APART = 100_000;
+const MAX_CLIENT_PROCESSES = 100_000;
 
 /** Combines a request's sequence number `count` with the client's process number. */
 export function requestId(count: number, process: number): number {
-  return count * TOLD_APART + (process % TOLD_APART);
+  return count * MAX_CLIENT_PROCESSES + (process % MAX_CLIENT_PROCESSES);
 }
 
-const SAID = /^\["(?:message"|(?:request|reply)",(\d+)),/;
+const FRAME_PREFIX = /^\["(?:message"|(?:request|reply)",(\d+)),/;
 
 /** Returns a frame's body as JSON text and its client process number, if any. Returns undefined for handshakes. */
-export function saidIn(
+export function frameBody(
   text: string,
 ): { readonly process: number | undefined; readonly body: string } | undefined {
-  const found = SAID.exec(text);
+  const found = FRAME_PREFIX.exec(text);
   if (found === null) return undefined;
   const [head, id] = found;
-  const process = id === undefined ? undefined : Number(id) % TOLD_APART;
+  const process = id === undefined ? undefined : Number(id) % MAX_CLIENT_PROCESSES;
   return { process, body: text.slice(head.length, -1) };
 }
 
@@ -74,7 +74,7 @@ export class FrameReader {
     const run = this.#assembler.push(chunk);
     for (let start = 0; start < run.length;) {
       const end = frameEnd(run, start);
-      const parts = partsOf(run.subarray(start + HEADER, end));
+      const parts = partsOf(run.subarray(start + HEADER_SIZE, end));
       if (parts === undefined) throw new WireError('a frame with a truncated text');
       if (!onFrame(parse(parts.text, parts.bytes))) return;
       start = end;
@@ -101,12 +101,12 @@ function parse(text: string, bytes: Uint8Array | undefined): Frame {
       if (frame.length === 1) return { kind };
       break;
     case 'message':
-      if (frame.length === 2) return { kind, message: joined(first, bytes) };
+      if (frame.length === 2) return { kind, message: attachBytes(first, bytes) };
       break;
     case 'request':
     case 'reply':
       if (frame.length === 3 && Number.isSafeInteger(first)) {
-        return { kind, id: first as number, body: joined(second, bytes) };
+        return { kind, id: first as number, body: attachBytes(second, bytes) };
       }
       break;
     default:
@@ -116,7 +116,7 @@ function parse(text: string, bytes: Uint8Array | undefined): Frame {
 }
 
 /** Reattaches the binary data to a parsed message. */
-function joined(json: unknown, bytes: Uint8Array | undefined): Message {
+function attachBytes(json: unknown, bytes: Uint8Array | undefined): Message {
   if (bytes === undefined) return json as Message;
   if (typeof json !== 'object' || json === null || Array.isArray(json)) {
     throw new WireError('binary data with a message that is not an object');

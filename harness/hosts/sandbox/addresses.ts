@@ -22,12 +22,12 @@ export interface NodeIdentity {
 export type NodeIdentities = { readonly [node: NodeId]: NodeIdentity };
 
 /** All nodes of a run, in order. */
-export interface Addressed {
+export interface AddressedNodes {
   readonly nodes: readonly NodeId[];
   readonly identities: NodeIdentities;
 }
 
-export function addressOf(end: Endpoint, { nodes, identities }: Addressed): string {
+export function addressOf(end: Endpoint, { nodes, identities }: AddressedNodes): string {
   if (end === CLIENTS) return CLIENTS_ADDRESS;
   const index = nodes.indexOf(end);
   if (index < 0) throw new Error(`no node is named ${JSON.stringify(end)}`);
@@ -35,7 +35,7 @@ export function addressOf(end: Endpoint, { nodes, identities }: Addressed): stri
 }
 
 /** Throws if a fixed address is already in use. */
-export function checkAddresses(run: Addressed): void {
+export function checkAddresses(run: AddressedNodes): void {
   const own = [CLIENTS_ADDRESS, WATCH_ADDRESS, BLACKHOLE_ADDRESS, GATEWAY];
   const all = [...own, ...run.nodes.map((node) => addressOf(node, run))];
   const twice = all.find((address, index) => all.indexOf(address) < index);

@@ -8,19 +8,19 @@ import type { StdioOptions } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 
 /** File descriptor of that pipe in the sandbox's init process. */
-export const LIFELINE = 3;
+export const LIFELINE_FD = 3;
 
 /**
  * The init process. A separate shell, so that it still reacts when the command hangs. The background jobs that it
  * starts have no terminal and need none.
  */
-const INIT = `"$@" ${LIFELINE}<&- & main=$!
-(read -r _ <&${LIFELINE}; kill -9 $main) >/dev/null 2>&1 & watch=$!
+const INIT_SCRIPT = `"$@" ${LIFELINE_FD}<&- & main=$!
+(read -r _ <&${LIFELINE_FD}; kill -9 $main) >/dev/null 2>&1 & watch=$!
 wait $main; code=$?
 kill -9 $watch
 exit $code`;
 
-const NAMESPACES = ['--net', '--mount', '--ipc', '--pid', '--fork', '--kill-child', '--mount-proc'];
+const NAMESPACE_FLAGS = ['--net', '--mount', '--ipc', '--pid', '--fork', '--kill-child', '--mount-proc'];
 
 /** `stdio` of the process that is started with `intoSandbox`; more descriptors may follow. */
 export const SANDBOX_STDIO = ['ignore', 'pipe', 'pipe', 'pipe'] as const satisfies StdioOptions;
@@ -28,26 +28,26 @@ export const SANDBOX_STDIO = ['ignore', 'pipe', 'pipe', 'pipe'] as const satisfi
 /** Returns the command that runs `argv` in a sandbox. Non-root users also get a user namespace. */
 export function intoSandbox(argv: readonly string[]): readonly string[] {
   const asUser = process.getuid?.() === 0 ? [] : ['--user', '--map-current-user', '--keep-caps'];
-  return ['unshare', ...asUser, ...NAMESPACES, ...beside(argv)];
+  return ['unshare', ...asUser, ...NAMESPACE_FLAGS, ...withoutNamespaces(argv)];
 }
 
 /** Returns whether this process is in a sandbox. Check before changing mounts or routes, to protect the machine's. */
 export function isInSandbox(): boolean {
-  return readFileSync('/proc/1/cmdline', 'utf8').startsWith(`sh\0-c\0${INIT}\0`);
+  return readFileSync('/proc/1/cmdline', 'utf8').startsWith(`sh\0-c\0${INIT_SCRIPT}\0`);
 }
 
 /** Like `intoSandbox`, but without namespaces: only `argv` itself is killed when the parent ends. */
-export function beside(argv: readonly string[]): readonly string[] {
-  return ['sh', '-c', INIT, 'faultline', ...argv];
+export function withoutNamespaces(argv: readonly string[]): readonly string[] {
+  return ['sh', '-c', INIT_SCRIPT, 'faultline', ...argv];
 }
 
 /** Folders that contain `ip`, `nft` and many servers, but are often missing from a non-root user's PATH. */
-const ADMIN = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
+const ADMIN_FOLDERS = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
 
 /** Returns the harness's environment for programs, with the sbin folders on PATH and without NODE_OPTIONS. */
 export function sandboxEnvironment(): Record<string, string> {
   const { NODE_OPTIONS: _, PATH = '/usr/bin:/bin', ...rest } = process.env;
   const folders = PATH.split(':');
-  const path = [...folders, ...ADMIN.filter((folder) => !folders.includes(folder))].join(':');
+  const path = [...folders, ...ADMIN_FOLDERS.filter((folder) => !folders.includes(folder))].join(':');
   return { ...(rest as Record<string, string>), PATH: path };
 }

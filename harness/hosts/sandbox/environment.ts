@@ -1,10 +1,10 @@
 /** Environment variables of the user's shell that would point nodes or clients somewhere other than the run's nodes. */
 
 /** Proxy settings, with which nodes would connect to each other through a proxy that the sandbox cannot reach. */
-const PROXY = /^((https?|all|ftp|grpc|socks|no)_proxy|NODE_USE_ENV_PROXY|NOTIFY_SOCKET)$/i;
+const PROXY_VARIABLE = /^((https?|all|ftp|grpc|socks|no)_proxy|NODE_USE_ENV_PROXY|NOTIFY_SOCKET)$/i;
 
 /** Addresses, folders and credentials that the shipped systems and their drivers read. */
-const VENDOR = [
+const VENDOR_VARIABLES = [
   /^ETCD_(\w+_URLS|\w+_DIR|\w*CERT\w*|\w*KEY_FILE|CONFIG_FILE|DISCOVERY\w*|INITIAL_\w+|NAME|PROXY\w*)$/,
   /^PG[A-Z_]+$/,
   /^(MYSQL|MARIADB)_(HOME|HOST|PWD|TCP_PORT|UNIX_PORT)$/,
@@ -12,14 +12,14 @@ const VENDOR = [
 ];
 
 /**
- * Returns `env` without the `PROXY` variables, and for a built-in system also without the `VENDOR` variables. A user's
+ * Returns `env` without the `PROXY_VARIABLE` variables, and for a built-in system also without the `VENDOR_VARIABLES` variables. A user's
  * own program may rely on the latter.
  */
 export function withoutRedirections(
   env: Readonly<Record<string, string>>,
   { isShipped }: { readonly isShipped: boolean },
 ): Record<string, string> {
-  const patterns = isShipped ? [PROXY, ...VENDOR] : [PROXY];
+  const patterns = isShipped ? [PROXY_VARIABLE, ...VENDOR_VARIABLES] : [PROXY_VARIABLE];
   return Object.fromEntries(
     Object.entries(env).filter(([name]) => !patterns.some((each) => each.test(name))),
   );

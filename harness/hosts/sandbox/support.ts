@@ -5,7 +5,7 @@ import type { Availability } from '../availability.ts';
 import { intoSandbox, SANDBOX_STDIO, sandboxEnvironment } from './enter.ts';
 
 /** Prints one word for each feature that works. Has no effect outside the sandbox. */
-export const TRIAL = `
+export const TRIAL_SCRIPT = `
 command -v ip >/dev/null || { echo no-ip; exit; }
 command -v nft >/dev/null || { echo no-nft; exit; }
 ip link set lo up && ip link add one type veth peer name two && echo network
@@ -13,7 +13,7 @@ nft add table ip faultline_trial && echo rules
 command -v perl >/dev/null && [ -c /dev/net/tun ] && (exec 9<>/dev/net/tun) 2>/dev/null && echo links
 [ -c /dev/fuse ] && (exec 9<>/dev/fuse) 2>/dev/null && echo disks
 `;
-const LIMIT = 20_000;
+const TRIAL_TIMEOUT_MS = 20_000;
 
 export interface SandboxSupport {
   readonly works: boolean;
@@ -38,20 +38,20 @@ export async function sandboxAvailability(): Promise<Availability> {
   return works ? { available: true } : { available: false, why: `${why} (${hint})` };
 }
 
-let pending: Promise<SandboxSupport> | undefined;
+let cachedSupport: Promise<SandboxSupport> | undefined;
 
 /** Tests whether sandboxes work. Concurrent calls share one attempt. */
 export function trySandbox(): Promise<SandboxSupport> {
-  return (pending ??= attempt().finally(() => (pending = undefined)));
+  return (cachedSupport ??= attempt().finally(() => (cachedSupport = undefined)));
 }
 
 async function attempt(): Promise<SandboxSupport> {
   if (process.platform !== 'linux') return supportOf('', 'this machine does not run Linux');
-  const { output, complaint } = await runInSandbox(['sh', '-c', TRIAL]);
+  const { output, complaint } = await runInSandbox(['sh', '-c', TRIAL_SCRIPT]);
   return supportOf(output, complaint);
 }
 
-/** `output` and `complaint` are the stdout and stderr of `TRIAL`. */
+/** `output` and `complaint` are the stdout and stderr of `TRIAL_SCRIPT`. */
 export function supportOf(output: string, complaint: string): SandboxSupport {
   const said = output.split('\n');
   const works = said.includes('network') && said.includes('rules');
@@ -73,7 +73,7 @@ function runInSandbox(
     const sandbox = spawn(program, args, {
       stdio: [...SANDBOX_STDIO],
       env: sandboxEnvironment(),
-      timeout: LIMIT,
+      timeout: TRIAL_TIMEOUT_MS,
     });
     let [output, complaint] = ['', ''];
     sandbox.stdout?.setEncoding('utf8').on('data', (text: string) => (output += text));

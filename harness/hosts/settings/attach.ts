@@ -4,9 +4,9 @@ import type { NodeId } from '../../../systems/contract.ts';
 export const COMMAND_FAULTS = ['crash', 'pause', 'partition'] as const;
 
 /** `HOST`, `HOST:PORT`, `[IPV6]` or `[IPV6]:PORT`. */
-export const ENDPOINT = /^(?:([\w.-]+)|\[([\da-fA-F:.]+)\])(?::(\d{1,5}))?$/;
+export const ENDPOINT_PATTERN = /^(?:([\w.-]+)|\[([\da-fA-F:.]+)\])(?::(\d{1,5}))?$/;
 /** A reference to an environment variable. */
-export const VARIABLE = /^\$\{([A-Za-z_]\w*)\}$/;
+export const VARIABLE_REFERENCE = /^\$\{([A-Za-z_]\w*)\}$/;
 
 export interface FaultCommands {
   readonly start: readonly string[];

@@ -1,7 +1,7 @@
 /** Growable byte buffer for a file. The amortised cost of an append depends only on the appended size. */
 import { allocateBytes } from '../../../systems/kit/slab.ts';
 
-const FIRST = 1024;
+const INITIAL_CAPACITY = 1024;
 
 export class Bytes {
   #buffer: Uint8Array;
@@ -21,7 +21,7 @@ export class Bytes {
   append(bytes: Uint8Array): void {
     const length = this.#length + bytes.length;
     if (length > this.#buffer.length || !this.#isOwn) {
-      const larger = allocateBytes(Math.max(FIRST, 2 * this.#buffer.length, length));
+      const larger = allocateBytes(Math.max(INITIAL_CAPACITY, 2 * this.#buffer.length, length));
       larger.set(this.#buffer.subarray(0, this.#length));
       this.#buffer = larger;
       this.#isOwn = true;

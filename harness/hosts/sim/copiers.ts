@@ -4,13 +4,13 @@
  */
 
 /** Maximum number of kinds that get their own copy. */
-const MOST = 100;
+const MAX_KINDS = 100;
 
 /**
  * Returns a lookup of the copy of `code` for a value's kind: its `type`, its `f`, or else its first property name.
  * `code` is recompiled from its source, so it may refer only to its parameters and to globals.
  */
-export function eachKind<Code extends (value: object, ...rest: never[]) => unknown>(
+export function copyPerKind<Code extends (value: object, ...rest: never[]) => unknown>(
   code: Code,
 ): (value: object) => Code {
   const codes = new Map<string, Code>();
@@ -25,8 +25,8 @@ export function eachKind<Code extends (value: object, ...rest: never[]) => unkno
     if (kind === other) return otherCode;
     let known = codes.get(kind);
     if (known === undefined) {
-      if (codes.size === MOST) return code;
-      known = again(code, codes.size);
+      if (codes.size === MAX_KINDS) return code;
+      known = recompile(code, codes.size);
       codes.set(kind, known);
     }
     other = last;
@@ -38,7 +38,7 @@ export function eachKind<Code extends (value: object, ...rest: never[]) => unkno
 }
 
 /** Recompiles `code`. The number makes the source unique, which defeats V8's compilation cache. */
-function again<Code>(code: Code, number: number): Code {
+function recompile<Code>(code: Code, number: number): Code {
   try {
     return new Function(`return ${String(code)} // ${number}`)() as Code;
   } catch {

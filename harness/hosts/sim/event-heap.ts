@@ -2,7 +2,7 @@
 import type { SimEvent } from './event.ts';
 
 /** Number of cancelled events that may always stay in the heap, because removing them would cost more. */
-const FEW = 32;
+const MAX_IGNORED_CANCELLED = 32;
 /**
  * The numbers stored per heap entry: the time, a sequence number for ties, the event's index in `#events` (its *seat*),
  * and one unused.
@@ -14,7 +14,7 @@ export class EventHeap {
    * Min-heap: entry i is no later than entries 2i + 1 and 2i + 2. Holds only numbers, because moving object references
    * incurs the garbage collector's write barrier.
    */
-  #heap = withSeats(new Float64Array(WIDTH * 64), 0);
+  #heap = assignSlots(new Float64Array(WIDTH * 64), 0);
   /** Offset just past the last entry. */
   #end = 0;
   /** Events indexed by seat. The seats of entries past the end of the heap are free. */
@@ -62,7 +62,7 @@ export class EventHeap {
     this.#cancelled++;
     // Remove cancelled events once they make up half the heap. Most requests complete long before their timeout, and
     // thousands of cancelled timeouts would deepen the heap.
-    if (this.#cancelled > FEW && 2 * WIDTH * this.#cancelled > this.#end) this.#tidy();
+    if (this.#cancelled > MAX_IGNORED_CANCELLED && 2 * WIDTH * this.#cancelled > this.#end) this.#tidy();
   }
 
   #rise(event: SimEvent, sequence: number): void {
@@ -126,7 +126,7 @@ export class EventHeap {
   #grow(): void {
     const larger = new Float64Array(2 * this.#heap.length);
     larger.set(this.#heap);
-    this.#heap = withSeats(larger, this.#heap.length);
+    this.#heap = assignSlots(larger, this.#heap.length);
   }
 }
 
@@ -137,7 +137,7 @@ function put(heap: Float64Array, at: number, time: number, sequence: number, sea
 }
 
 /** Assigns a unique seat to each entry from offset `from` onwards. */
-function withSeats(heap: Float64Array, from: number): Float64Array {
+function assignSlots(heap: Float64Array, from: number): Float64Array {
   for (let at = from; at < heap.length; at += WIDTH) heap[at + 2] = at / WIDTH;
   return heap;
 }

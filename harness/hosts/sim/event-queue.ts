@@ -9,7 +9,7 @@ import { eventOf, type SimEvent } from './event.ts';
 import { EventHeap } from './event-heap.ts';
 
 /** Maximum length of the list. */
-const MOST = 64;
+const MAX_LIST_LENGTH = 64;
 
 export class EventQueue {
   /** Sentinel of the circular list. */
@@ -63,7 +63,7 @@ export class EventQueue {
     let behind = end.next!;
     while (behind !== end && behind.time <= due) behind = behind.next!;
     insert(event, behind);
-    if (++this.#inList > MOST) this.#putOff();
+    if (++this.#inList > MAX_LIST_LENGTH) this.#putOff();
   }
 
   /** Cancels an event, unless it has already run. */
@@ -115,7 +115,7 @@ export class EventQueue {
 
   /** Moves the later half of the list to the heap. */
   #putOff(): void {
-    while (this.#inList > MOST / 2) {
+    while (this.#inList > MAX_LIST_LENGTH / 2) {
       const last = this.#end.previous!;
       this.#remove(last);
       this.#later.addFirst(last);
@@ -125,7 +125,7 @@ export class EventQueue {
 
   /** Refills the empty list with the earliest events of the heap. */
   #bringUp(): void {
-    while (this.#inList < MOST / 2) {
+    while (this.#inList < MAX_LIST_LENGTH / 2) {
       const event = this.#later.take();
       if (event === undefined) break;
       insert(event, this.#end);

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import type { Env, Node, System } from '../../../systems/contract.ts';
 import { asNode, NondeterminismError } from './guard.ts';
 import { SimHost } from './index.ts';
-import { QUIET } from './settings.ts';
+import { HEALTHY_SETTINGS } from './settings.ts';
 
 const escapes: readonly [what: string, code: () => unknown][] = [
   ['Date.now', () => Date.now()],
@@ -81,7 +81,7 @@ function start(escape: (env: Env) => void): SimHost {
     system: systemThat(escape),
     config: { bugs: [], options: {} },
     nodes: ['n1'],
-    settings: QUIET,
+    settings: HEALTHY_SETTINGS,
     seeds: { network: 1, disks: 1, nodes: 1 },
     onEvent: () => undefined,
   });
@@ -108,7 +108,7 @@ test('a node that throws exits like a process, without local paths in its reason
     }),
     config: { bugs: [], options: {} },
     nodes: ['n1'],
-    settings: QUIET,
+    settings: HEALTHY_SETTINGS,
     seeds: { network: 1, disks: 1, nodes: 1 },
     onEvent: ({ state, reason }) => ends.push(`${state}: ${reason}`),
   });
@@ -144,7 +144,7 @@ test('host code that handles the exit of a node is not guarded: `onEvent` may us
     system,
     config: { bugs: [], options: {} },
     nodes: ['n1'],
-    settings: QUIET,
+    settings: HEALTHY_SETTINGS,
     seeds: { network: 1, disks: 1, nodes: 1 },
     onEvent: ({ reason }) => {
       clearTimeout(setTimeout(() => undefined, 0));

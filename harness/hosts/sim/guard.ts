@@ -16,7 +16,7 @@ export class NondeterminismError extends Error {
 }
 
 /** The node whose handler is running. */
-let inside: string | undefined;
+let runningNode: string | undefined;
 /** The first violation, saved because the node may catch the thrown error. */
 let offence: NondeterminismError | undefined;
 let isWrapped = false;
@@ -38,8 +38,8 @@ export function asNode<A, B, C>(
   last?: C,
 ): void {
   if (!isWrapped) wrapGlobals();
-  const outer = inside;
-  inside = node;
+  const outer = runningNode;
+  runningNode = node;
   offence = undefined;
   try {
     const result = code(given, more as B, last as C);
@@ -47,25 +47,25 @@ export function asNode<A, B, C>(
       offend('a promise', 'handlers are synchronous and end when they return');
     }
   } finally {
-    inside = outer;
+    runningNode = outer;
     if (offence !== undefined) throwOffence();
   }
 }
 
 /** Runs harness code from within a node's handler, with the guards disabled. */
 export function asHarness(code: () => void): void {
-  const outer = inside;
-  inside = undefined;
+  const outer = runningNode;
+  runningNode = undefined;
   try {
     code();
   } finally {
-    inside = outer;
+    runningNode = outer;
   }
 }
 
 /** Throws unless one of the node's handlers is running. Detects `Env` calls from a promise continuation. */
 export function onlyInHandler(node: string, what: string): void {
-  if (inside === node) return;
+  if (runningNode === node) return;
   throw new NondeterminismError(node, `env.${what} outside of a handler`, 'handlers are synchronous');
 }
 
@@ -76,7 +76,7 @@ function throwOffence(): never {
 }
 
 function offend(what: string, instead: string): never {
-  offence ??= new NondeterminismError(inside ?? 'a node', what, instead);
+  offence ??= new NondeterminismError(runningNode ?? 'a node', what, instead);
   throw offence;
 }
 
@@ -134,7 +134,8 @@ function wrapThen(): void {
     ...property,
     value: new Proxy(then, {
       apply(_, promise: Promise<unknown>, given: Parameters<typeof then>) {
-        if (inside !== undefined) offend('a promise', 'handlers are synchronous and end when they return');
+        if (runningNode !== undefined)
+          offend('a promise', 'handlers are synchronous and end when they return');
         return Reflect.apply(then, promise, given);
       },
     }),
@@ -164,7 +165,7 @@ function guard<K extends PropertyKey>(
   Object.defineProperty(owner, name, {
     configurable: true,
     enumerable: Object.getOwnPropertyDescriptor(owner, name)?.enumerable ?? true,
-    get: () => (inside === undefined ? current : inNode(current)),
+    get: () => (runningNode === undefined ? current : inNode(current)),
     set: (value: unknown) => {
       current = value;
     },

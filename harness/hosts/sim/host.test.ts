@@ -12,7 +12,7 @@ import type {
 } from '../../../systems/contract.ts';
 import type { HostEvent } from '../host.ts';
 import { SimHost } from './index.ts';
-import { QUIET } from './settings.ts';
+import { HEALTHY_SETTINGS } from './settings.ts';
 
 /** A node that records its events. It echoes requests, has a timer every 10 ms, and appends and syncs on `save`. */
 class Witness implements Node {
@@ -74,7 +74,7 @@ function rig(nodes = ['n1', 'n2']) {
     system,
     config: { bugs: [], options: {} },
     nodes,
-    settings: { ...QUIET, latency: { min: 1, max: 1 }, fsync: { min: 20, max: 20 } },
+    settings: { ...HEALTHY_SETTINGS, latency: { min: 1, max: 1 }, fsync: { min: 20, max: 20 } },
     seeds: { network: 1, disks: 2, nodes: 3 },
     onEvent: (event) => events.push(event),
   });

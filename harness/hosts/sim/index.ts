@@ -34,7 +34,7 @@ import { Marks } from './marks.ts';
 import { Network, type LinkState } from './network.ts';
 import { SimNode } from './node.ts';
 import { Requests } from './requests.ts';
-import { NOTHING, serialise } from './serialise.ts';
+import { CLOSE_MESSAGE, serialise } from './serialise.ts';
 import type { SimSeeds, SimSettings } from './settings.ts';
 import { VirtualTimeline } from './timeline.ts';
 
@@ -99,7 +99,7 @@ export class SimHost implements Host {
     const { onFate } = options;
     if (onFate !== undefined) {
       this.network.listener = (fate, { from, to }, { message, sent, client = CLIENTS }) => {
-        if (message === NOTHING) return;
+        if (message === CLOSE_MESSAGE) return;
         const isDown = fate === 'ok' && to !== CLIENTS && this.at(to).node === undefined;
         const [src, dest] = [from === CLIENTS ? client : from, to === CLIENTS ? client : to];
         onFate(isDown ? 'down' : fate, sent, src, dest, message.json);
@@ -129,7 +129,7 @@ export class SimHost implements Host {
           options.onMark?.(node, mark);
           this.#marks.reached(mark, node);
         },
-        onEnd: (node, state, reason) => this.#ended(node, state, reason),
+        onEnd: (node, state, reason) => this.#onEnded(node, state, reason),
         ...(handTimers !== undefined && { handTimers }),
       });
       this.#nodes.set(id, node);
@@ -284,7 +284,7 @@ export class SimHost implements Host {
     this.network.send(way.link, serialise(message), false, arrive, way);
   }
 
-  #ended(node: NodeId, state: 'halted' | 'exited', reason: string): void {
+  #onEnded(node: NodeId, state: 'halted' | 'exited', reason: string): void {
     this.#requests.disconnect(node);
     if (!this.#stopped) this.#options.onEvent({ node, state, reason });
   }

@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import { EventQueue } from './event-queue.ts';
 import { Network } from './network.ts';
 import type { Serialised } from './serialise.ts';
-import { QUIET, type NetworkSettings } from './settings.ts';
+import { HEALTHY_SETTINGS, type NetworkSettings } from './settings.ts';
 
 const LINK = { from: 'n1', to: 'n2' };
 const BACK = { from: 'n2', to: 'n1' };
 
 function rig(settings: Partial<NetworkSettings> = {}, seed = 1) {
   const queue = new EventQueue();
-  const network = new Network(queue, { ...QUIET, ...settings }, [LINK, BACK], seed, undefined);
+  const network = new Network(queue, { ...HEALTHY_SETTINGS, ...settings }, [LINK, BACK], seed, undefined);
   const arrived: number[] = [];
   const times: number[] = [];
   const link = network.link('n1', 'n2');
@@ -193,7 +193,7 @@ test('a delay applies until it is removed', () => {
 test('an extra message on one link does not change the timing of another', () => {
   const timesOn = (extra: number): number[] => {
     const queue = new EventQueue();
-    const network = new Network(queue, QUIET, [LINK, BACK], 3, undefined);
+    const network = new Network(queue, HEALTHY_SETTINGS, [LINK, BACK], 3, undefined);
     for (let i = 0; i < extra; i++)
       network.send(network.link('n1', 'n2'), message(1), false, () => undefined);
     const times: number[] = [];
@@ -211,5 +211,5 @@ test('a network has no random faults after it is calmed', () => {
   for (let i = 0; i < 50; i++) send();
   queue.run(1000);
   expect(arrived).toEqual(upTo(50));
-  expect(Math.max(...times)).toBeLessThanOrEqual(QUIET.latency.max);
+  expect(Math.max(...times)).toBeLessThanOrEqual(HEALTHY_SETTINGS.latency.max);
 });

@@ -13,21 +13,21 @@ import { drawsOf, type Draw, type Trace } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
 import { serialise, type Serialised } from './serialise.ts';
-import { QUIET, type NetworkSettings } from './settings.ts';
+import { HEALTHY_SETTINGS, type NetworkSettings } from './settings.ts';
 
 /** Maximum bytes held by a stalled link, and maximum messages in flight per link. The excess is dropped. */
 const MAX_HELD = 64 * 1024 * 1024;
-const MAX_UNDER_WAY = 100_000;
+const MAX_IN_TRANSIT = 100_000;
 /** Fraction of the latency range that the shortest link uses. The longest link uses the whole range. */
-const SHORTEST = 0.2;
+const SHORTEST_LINK_SHARE = 0.2;
 /** Maximum extra delay of a reordered message, as a multiple of the maximum latency. */
-const REORDERED = 4;
+const REORDER_DELAY_FACTOR = 4;
 
 /** Delivers a message to its receiver. */
 export type Arrive<Given> = (json: Message, given: Given) => void;
 
 /** A message in flight. Doubles as its own arrival event, to save an allocation per message. */
-export interface Parcel extends SimEvent {
+export interface MessageInFlight extends SimEvent {
   readonly message: Serialised;
   readonly arrive: Arrive<unknown>;
   /** Argument for `arrive`. Storing it is cheaper than allocating a closure. */
@@ -38,7 +38,7 @@ export interface Parcel extends SimEvent {
 }
 
 /** Called with a message's fate, before the receiver gets the message. */
-export type Listener = (fate: 'ok' | 'cut' | 'lost', link: Link, parcel: Parcel) => void;
+export type Listener = (fate: 'ok' | 'cut' | 'lost', link: Link, parcel: MessageInFlight) => void;
 
 /** A class, so that all instances share one shape from the start. These fields are accessed for every message. */
 export class LinkState implements Link {
@@ -52,7 +52,7 @@ export class LinkState implements Link {
   shape: Shape | undefined = undefined;
   /** Arrival time of the last in-order message. */
   last = 0;
-  readonly held: Parcel[] = [];
+  readonly held: MessageInFlight[] = [];
   heldBytes = 0;
   underWay = 0;
   offered = 0;
@@ -64,7 +64,7 @@ export class LinkState implements Link {
     this.to = link.to;
     this.name = keyOf(link);
     this.draw = draw;
-    this.length = SHORTEST + (1 - SHORTEST) * draw('length');
+    this.length = SHORTEST_LINK_SHARE + (1 - SHORTEST_LINK_SHARE) * draw('length');
   }
 }
 
@@ -77,10 +77,10 @@ export class Network {
    * Hook for tests that drive a simulation manually. Intercepts each arriving message, which the test can deliver with
    * `admit` immediately, later or never.
    */
-  gate: ((link: LinkState, parcel: Parcel) => void) | undefined;
+  gate: ((link: LinkState, parcel: MessageInFlight) => void) | undefined;
   listener: Listener | undefined;
   /** Stalled messages that have not been delivered. Tracked only for the listener. */
-  readonly #stalled = new Map<Parcel, Link>();
+  readonly #stalled = new Map<MessageInFlight, Link>();
 
   constructor(
     queue: EventQueue,
@@ -134,7 +134,7 @@ export class Network {
   }
 
   /** Delivers a message that has reached the end of its link, unless the link is cut. */
-  admit(link: LinkState, parcel: Parcel): void {
+  admit(link: LinkState, parcel: MessageInFlight): void {
     const { json, size } = parcel.message;
     if (link.cut !== undefined) {
       if (link.cut !== 'stall' || link.heldBytes + size > MAX_HELD) {
@@ -180,15 +180,18 @@ export class Network {
   /** Removes background network faults, because recovery is only checked on a healthy network. */
   calm(): void {
     const { latency } = this.#settings;
-    this.#settings = { ...QUIET, latency: latency.max <= QUIET.latency.max ? latency : QUIET.latency };
+    this.#settings = {
+      ...HEALTHY_SETTINGS,
+      latency: latency.max <= HEALTHY_SETTINGS.latency.max ? latency : HEALTHY_SETTINGS.latency,
+    };
   }
 
   counters(links: readonly Link[]): readonly LinkCounters[] {
     return this.#of(links).map(({ offered, delivered, mangled }) => ({ offered, delivered, mangled }));
   }
 
-  #dispatch(link: LinkState, parcel: Parcel, outOfOrder: boolean): void {
-    if (link.underWay >= MAX_UNDER_WAY) return;
+  #dispatch(link: LinkState, parcel: MessageInFlight, outOfOrder: boolean): void {
+    if (link.underWay >= MAX_IN_TRANSIT) return;
     link.underWay++;
     const time = this.#queue.now + this.#latency(link, outOfOrder);
     if (!outOfOrder) link.last = Math.max(link.last, time);
@@ -203,7 +206,7 @@ export class Network {
     receiver: unknown,
     sent: number,
     client: string | undefined,
-  ): Parcel {
+  ): MessageInFlight {
     const { name: label } = link;
     const more: unknown = undefined;
     const parcel = {
@@ -225,7 +228,7 @@ export class Network {
   }
 
   /** Shared by all messages, to avoid a closure for each. */
-  readonly #arrive = (link: LinkState, parcel: Parcel): void => {
+  readonly #arrive = (link: LinkState, parcel: MessageInFlight): void => {
     link.underWay--;
     if (this.gate === undefined) this.admit(link, parcel);
     else this.gate(link, parcel);
@@ -236,7 +239,7 @@ export class Network {
     const { min, max } = this.#settings.latency;
     const tail = link.draw('latency');
     let latency = min + (max - min) * link.length * tail * tail * tail;
-    if (outOfOrder) latency += REORDERED * max * link.draw('held back');
+    if (outOfOrder) latency += REORDER_DELAY_FACTOR * max * link.draw('held back');
     const { shape } = link;
     if (shape !== undefined) {
       latency += shape.delay;

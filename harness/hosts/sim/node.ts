@@ -2,7 +2,7 @@
  * One simulated node across restarts: its `Env`, its disk, and pause, crash and restart. Handlers run one at a time,
  * each to completion, and are guarded against nondeterminism.
  */
-import { extended } from '../../../history/extended.ts';
+import { extendObject } from '../../../history/extended.ts';
 import type { NodeState, Skew } from '../../../nemesis/host.ts';
 import type {
   Disk,
@@ -114,7 +114,7 @@ export class SimNode {
     // Discard the unsynced data of a node that ended on its own.
     this.disk.crash(LOSE_ALL);
     const { system, config } = this.#options;
-    this.#guarded(
+    this.#runGuarded(
       (env: Env) => {
         this.#node = system.createNode(env, config);
         this.#node.onStart();
@@ -150,12 +150,12 @@ export class SimNode {
   toNode<A, B>(handler: (node: Node, given: A, more: B) => void, given: A, more: B): void;
   toNode<A, B>(handler: (node: Node, given: A, more: B) => void, given?: A, more?: B): void {
     if (this.#state === 'up') {
-      if (this.#node !== undefined) this.#guarded(handler, this.#node, given as A, more as B);
-    } else if (this.#state === 'paused') this.#keep(handler, given as A, more as B);
+      if (this.#node !== undefined) this.#runGuarded(handler, this.#node, given as A, more as B);
+    } else if (this.#state === 'paused') this.#deferCall(handler, given as A, more as B);
   }
 
   /** Separate from `toNode`, because capturing parameters in a closure would allocate on every call. */
-  #keep<A, B>(handler: (node: Node, given: A, more: B) => void, given: A, more: B): void {
+  #deferCall<A, B>(handler: (node: Node, given: A, more: B) => void, given: A, more: B): void {
     if (this.#waiting.length < MAX_WAITING) this.#waiting.push(() => this.toNode(handler, given, more));
   }
 
@@ -163,7 +163,7 @@ export class SimNode {
     const node = this.#node;
     if (this.#state !== 'up' || node === undefined) return undefined;
     let status: NodeStatus | undefined;
-    this.#guarded(
+    this.#runGuarded(
       (node: Node) => {
         status = node.status();
       },
@@ -184,7 +184,7 @@ export class SimNode {
   }
 
   set skew(skew: Skew | null) {
-    this.#skew = skew === null ? undefined : extended(skew, { since: this.#queue.now });
+    this.#skew = skew === null ? undefined : extendObject(skew, { since: this.#queue.now });
   }
 
   /** Returns the node's clock reading, in ms. */
@@ -196,7 +196,7 @@ export class SimNode {
   }
 
   /** Runs node code. An exception ends the node, as it would end a process; nondeterminism ends the run. */
-  #guarded<A, B, C>(code: (given: A, more: B, last: C) => void, given: A, more: B, last: C): void {
+  #runGuarded<A, B, C>(code: (given: A, more: B, last: C) => void, given: A, more: B, last: C): void {
     const life = this.#life;
     try {
       asNode(this.id, code, given, more, last);

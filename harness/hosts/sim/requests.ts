@@ -9,12 +9,12 @@ import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
 import type { LinkState, Network } from './network.ts';
 import type { SimNode } from './node.ts';
-import { NOTHING, serialise } from './serialise.ts';
+import { CLOSE_MESSAGE, serialise } from './serialise.ts';
 
 const onRequest = (node: Node, request: RequestId, message: Message): void =>
   node.onRequest(request, message);
 
-interface Seat {
+interface NodeConnection {
   readonly node: SimNode;
   readonly there: LinkState;
   readonly back: LinkState;
@@ -23,9 +23,9 @@ interface Seat {
 }
 
 /** A pending request. Doubles as its own timeout event. */
-interface Open extends SimEvent {
+interface PendingRequest extends SimEvent {
   readonly request: RequestId;
-  readonly seat: Seat;
+  readonly seat: NodeConnection;
   /** The node's generation when the request was sent. */
   readonly life: number;
   readonly client: string | undefined;
@@ -33,22 +33,22 @@ interface Open extends SimEvent {
 }
 
 /** Delivers a request, unless the node has ended or restarted since it was sent. */
-const arrive = (message: Message, { request, seat, life }: Open): void => {
+const arrive = (message: Message, { request, seat, life }: PendingRequest): void => {
   if (seat.node.life === life) seat.node.toNode(onRequest, request, message);
 };
 
-const refuse = (done: Open['done']): void => done({ kind: 'not-sent' });
+const refuse = (done: PendingRequest['done']): void => done({ kind: 'not-sent' });
 
 /** The array of pending requests is compacted once this many finished entries have accumulated at its start. */
-const SPENT = 1024;
+const COMPACT_AFTER = 1024;
 
 export class Requests {
   readonly #queue: EventQueue;
   readonly #network: Network;
   readonly #nodes: readonly NodeId[];
-  readonly #seats: ReadonlyMap<NodeId, Seat>;
+  readonly #seats: ReadonlyMap<NodeId, NodeConnection>;
   /** Pending requests, indexed by request id minus `#first`. */
-  #open: (Open | undefined)[] = [];
+  #open: (PendingRequest | undefined)[] = [];
   #first: RequestId = 1;
   /** All requests before this index have finished. */
   #spent = 0;
@@ -123,7 +123,8 @@ export class Requests {
   /** Closes a node's connections. Waiting clients are notified over the return link, subject to its cuts. */
   disconnect(id: NodeId): void {
     const seat = this.#seat(id);
-    for (const open of this.#openAt(seat)) this.#network.send(seat.back, NOTHING, true, this.#closed, open);
+    for (const open of this.#openAt(seat))
+      this.#network.send(seat.back, CLOSE_MESSAGE, true, this.#closed, open);
   }
 
   /** Resets the connections between the clients and a node, as a middlebox would. */
@@ -133,24 +134,25 @@ export class Requests {
     }
   }
 
-  #openAt(seat: Seat): readonly Open[] {
-    return this.#open.filter((open) => open?.seat === seat) as Open[];
+  #openAt(seat: NodeConnection): readonly PendingRequest[] {
+    return this.#open.filter((open) => open?.seat === seat) as PendingRequest[];
   }
 
   // These callbacks are shared by all requests, to avoid allocating closures for each.
-  readonly #late = (open: Open): void => this.#end(open, { kind: 'no-answer', why: 'timeout' });
-  readonly #closed = (_: Message, open: Open): void => this.#end(open, { kind: 'no-answer', why: 'closed' });
-  readonly #answered = (body: Message, open: Open | undefined): void => {
+  readonly #late = (open: PendingRequest): void => this.#end(open, { kind: 'no-answer', why: 'timeout' });
+  readonly #closed = (_: Message, open: PendingRequest): void =>
+    this.#end(open, { kind: 'no-answer', why: 'closed' });
+  readonly #answered = (body: Message, open: PendingRequest | undefined): void => {
     if (open !== undefined) this.#end(open, { kind: 'reply', body });
   };
 
-  #end(open: Open, answer: Answer): void {
+  #end(open: PendingRequest, answer: Answer): void {
     const place = open.request - this.#first;
     if (this.#open[place] !== open) return;
     this.#open[place] = undefined;
     this.#queue.cancel(open);
     while (this.#spent < this.#open.length && this.#open[this.#spent] === undefined) this.#spent++;
-    if (this.#spent > SPENT) {
+    if (this.#spent > COMPACT_AFTER) {
       this.#open = this.#open.slice(this.#spent);
       this.#first += this.#spent;
       this.#spent = 0;
@@ -158,7 +160,7 @@ export class Requests {
     open.done(answer);
   }
 
-  #seat(id: NodeId): Seat {
+  #seat(id: NodeId): NodeConnection {
     const seat = this.#seats.get(id);
     if (seat === undefined) throw new Error(`no node is named ${JSON.stringify(id)}`);
     return seat;

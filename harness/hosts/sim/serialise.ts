@@ -3,7 +3,7 @@
  * faster to make. Nodes never share an object, so one cannot observe another's mutations.
  */
 import type { Json, Message } from '../../../systems/contract.ts';
-import { eachKind } from './copiers.ts';
+import { copyPerKind } from './copiers.ts';
 
 /** A copied message and its approximate encoded size in bytes. */
 export interface Serialised {
@@ -12,7 +12,7 @@ export interface Serialised {
 }
 
 /** Empty message that represents a connection close travelling over a link. */
-export const NOTHING: Serialised = { json: null, size: 0 };
+export const CLOSE_MESSAGE: Serialised = { json: null, size: 0 };
 
 /** Running size of the message being copied, and the helpers that the recompiled `copyObject` needs. */
 const copying = { size: 0, copyOf, copyList, put };
@@ -97,7 +97,7 @@ function copyObject(value: object, isMessage: boolean, to: typeof copying): Json
   return copy;
 }
 
-const copierOf = eachKind(copyObject);
+const copierOf = copyPerKind(copyObject);
 
 /** Sets an own property, even if `key` is `__proto__`. */
 function put(copy: { [key: string]: Json | Uint8Array }, key: string, value: Json | Uint8Array): void {

@@ -16,7 +16,7 @@ export interface SimSettings extends NetworkSettings {
 }
 
 /** A healthy environment, similar to the process host on one machine but slightly slower. */
-export const QUIET: SimSettings = {
+export const HEALTHY_SETTINGS: SimSettings = {
   latency: { min: 0.2, max: 3 },
   loss: 0,
   duplicate: 0,

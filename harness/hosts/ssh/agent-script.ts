@@ -7,15 +7,15 @@
  */
 
 /** After this many seconds without a heartbeat, a machine ends the run. Cuts expire after the same time. */
-export const LEASE = 7;
+export const LEASE_SECONDS = 7;
 export const BASE_FOLDER = '/var/tmp';
 /** Identifies Faultline's queueing discipline on a network device. */
-export const QDISC = 'fa17:';
+export const QDISC_HANDLE = 'fa17:';
 /** The last digits of the tag of everything but the node's own processes, whose tags are lower. */
 export const HELPER_TAG = '999';
 
 /** Returns the command that tags the current shell. Shells disagree on the option's letter. */
-export function tagging(tag: string): string {
+export function tagShellCommand(tag: string): string {
   return `{ ulimit -x ${tag} || ulimit -w ${tag}; } 2>/dev/null`;
 }
 
@@ -51,7 +51,7 @@ signal() {
 clean() {
   signal KILL "$1[0-9][0-9][0-9]" '^ZX'
   [ ! -e "$base-$1/rules" ] || $root nft delete table ip "faultline_$1"
-  for device in $(cat "$base-$1/devices"); do $root tc qdisc del dev "$device" root handle ${QDISC}; done
+  for device in $(cat "$base-$1/devices"); do $root tc qdisc del dev "$device" root handle ${QDISC_HANDLE}; done
   rm -rf "$base-$1" || { chmod -R u+rwx "$base-$1" && rm -rf "$base-$1"; }
 } </dev/null >/dev/null 2>&1
 
@@ -70,7 +70,7 @@ neighbours() {
 watchdog() {
   trap 'silence=0' USR1
   silence=0
-  while [ $((silence += 1)) -le ${LEASE * 2} ]; do sleep 0.5 9>&-; done
+  while [ $((silence += 1)) -le ${LEASE_SECONDS * 2} ]; do sleep 0.5 9>&-; done
   # The shell may be gone, and another process may have its ID.
   shell= sessions=
   [ "$(readlink "/proc/$$/fd/9")" != "$folder/claim" ] || shell=$$
@@ -103,7 +103,7 @@ request() {
 detach() { (tag_helper; setsid -f sh -c "$1") </dev/null 2>/dev/null 9>&-; }
 `;
 
-const START = String.raw`
+const START_SCRIPT = String.raw`
 PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin
 unset http_proxy https_proxy all_proxy HTTP_PROXY HTTPS_PROXY ALL_PROXY
 [ -r /proc/self/limits ] || { echo 'the machine does not run Linux' >&2; exit 1; }
@@ -130,5 +130,7 @@ trap - USR1
 /** `ports` are those that the run claims. An empty list claims the whole machine. */
 export function agentScript(run: string, ports: readonly number[]): string {
   const variables = `run=${run} base=${BASE_FOLDER}/faultline claimed_ports='${ports.join(' ')}'; folder=$base-$run`;
-  return [variables, `tag_helper() { ${tagging(run + HELPER_TAG)}; }`, FUNCTIONS, START].join('\n');
+  return [variables, `tag_helper() { ${tagShellCommand(run + HELPER_TAG)}; }`, FUNCTIONS, START_SCRIPT].join(
+    '\n',
+  );
 }

@@ -5,7 +5,7 @@
 import { createInterface } from 'node:readline';
 import { within } from '../../../systems/programs/wire/within.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { agentScript, BASE_FOLDER, HELPER_TAG, LEASE, tagging } from './agent-script.ts';
+import { agentScript, BASE_FOLDER, HELPER_TAG, LEASE_SECONDS, tagShellCommand } from './agent-script.ts';
 import { Session, type Destination } from './session.ts';
 
 /** In ms. */
@@ -18,7 +18,7 @@ export interface Reply {
   readonly stderr: string;
 }
 
-interface Pending {
+interface PendingCall {
   readonly parts: { [kind: string]: string };
   readonly onPid: ((pid: number) => void) | undefined;
   readonly resolve: (reply: Reply) => void;
@@ -42,7 +42,7 @@ export class Agent {
   readonly #options: AgentOptions;
   readonly #control: Session;
   readonly #sessions = new Set<Session>();
-  readonly #pending = new Map<number, Pending>();
+  readonly #pending = new Map<number, PendingCall>();
   readonly #heartbeat: NodeJS.Timeout;
   #requests = 0;
   #unansweredBeats = 0;
@@ -84,7 +84,7 @@ export class Agent {
   /** Runs a script in a new session with the given tag. Resolves with the exit status. */
   async start(tag: string, script: string, onPid: (pid: number) => void): Promise<number> {
     const { status } = await this.#send((id) => {
-      const tagged = `${tagging(this.run + tag)}; echo "${id} pid $$"; ${script}`;
+      const tagged = `${tagShellCommand(this.run + tag)}; echo "${id} pid $$"; ${script}`;
       const waiter = `setsid sh -c ${shellWord(tagged)}; echo "${id} status $?"; echo "${id} end"`;
       return `detach ${shellWord(waiter)}`;
     }, onPid);
@@ -93,7 +93,7 @@ export class Agent {
 
   /** Runs a script in the run's folder over a connection of its own, so that bulk data cannot delay heartbeats. */
   async open(script: string): Promise<Session> {
-    const setup = `${tagging(this.run + HELPER_TAG)}; umask 022; cd ${this.folder} || exit 1`;
+    const setup = `${tagShellCommand(this.run + HELPER_TAG)}; umask 022; cd ${this.folder} || exit 1`;
     const session = await Session.open(this.#options.destination, setup, script);
     this.#sessions.add(session);
     void session.closed.then(() => this.#sessions.delete(session));
@@ -131,7 +131,8 @@ export class Agent {
 
   /** Counts heartbeats instead of time, so that a stall of this process is not blamed on the machine. */
   #beat(): void {
-    if (++this.#unansweredBeats * BEAT_INTERVAL > LEASE * 1000) this.lose(`no response for ${LEASE} s`);
+    if (++this.#unansweredBeats * BEAT_INTERVAL > LEASE_SECONDS * 1000)
+      this.lose(`no response for ${LEASE_SECONDS} s`);
     else this.#control.input.write('beat\n');
   }
 

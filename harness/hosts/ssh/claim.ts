@@ -1,10 +1,10 @@
 /** Keeps a run away from other runs and other servers on its machines. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LEASE } from './agent-script.ts';
+import { LEASE_SECONDS } from './agent-script.ts';
 import type { Agent } from './agent.ts';
 
 /** How long to wait for another run to end, in ms. A run that has lost its harness ends within the lease. */
-const PATIENCE = (LEASE + 2) * 1000;
+const WAIT_TIMEOUT_MS = (LEASE_SECONDS + 2) * 1000;
 const INTERVAL = 500;
 
 export interface Neighbour {
@@ -35,7 +35,7 @@ export async function untilFree(agent: Agent, ports: readonly number[]): Promise
     const rival = (await neighboursOn(agent)).find(conflicts);
     if (rival === undefined) return;
     // If two runs start at once and wait for each other, the one with the lower ID waits longer and gets the machine.
-    if (performance.now() - began > PATIENCE * (agent.run < rival.run ? 1.5 : 1))
+    if (performance.now() - began > WAIT_TIMEOUT_MS * (agent.run < rival.run ? 1.5 : 1))
       throw new Error(
         `${agent.name} is in use by another Faultline run; runs can share a machine only if their ports differ and neither has a delay fault`,
       );

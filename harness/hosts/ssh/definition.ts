@@ -25,7 +25,7 @@ export const ssh: HostDefinition = {
   start: {
     driver: 'sandbox',
     async launch(argv) {
-      const { beside, sandboxEnvironment } = await import('../sandbox/enter.ts');
+      const { withoutNamespaces: beside, sandboxEnvironment } = await import('../sandbox/enter.ts');
       // The SSH agent and proxy commands depend on the user's whole environment.
       return { argv: beside(argv), env: sandboxEnvironment() };
     },

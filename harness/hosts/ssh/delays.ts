@@ -4,7 +4,7 @@
  */
 import { CLIENTS, type Endpoint, type Link, type Shape } from '../../../nemesis/host.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { QDISC } from './agent-script.ts';
+import { QDISC_HANDLE } from './agent-script.ts';
 import type { Machine } from './survey.ts';
 
 /** With a rate, netem keeps packets in order despite jitter. */
@@ -48,13 +48,13 @@ export class Delays {
     await agent.ask(`echo ${shellWord(devices.join(' '))} >devices`);
     const sshPorts = [...new Set(machines.map(({ sshPort }) => sshPort))];
     await this.#tc((dev) => [
-      `qdisc add ${dev} root handle ${QDISC} htb`,
+      `qdisc add ${dev} root handle ${QDISC_HANDLE} htb`,
       ...sshPorts.flatMap((port) =>
         ['sport', 'dport'].map((end) => filter(dev, 1, `${end} ${port} 0xffff`, 0)),
       ),
       ...this.#receivers.flatMap((receiver, index) => [
-        `class add ${dev} parent ${QDISC} classid ${QDISC}${index + 1} htb rate 100gbit burst 1m cburst 1m quantum 65536`,
-        `qdisc add ${dev} parent ${QDISC}${index + 1} ${NETEM}`,
+        `class add ${dev} parent ${QDISC_HANDLE} classid ${QDISC_HANDLE}${index + 1} htb rate 100gbit burst 1m cburst 1m quantum 65536`,
+        `qdisc add ${dev} parent ${QDISC_HANDLE}${index + 1} ${NETEM}`,
         ...(machines.find(({ node }) => node === receiver)?.sources ?? []).map((address) =>
           filter(dev, 2, `dst ${address}/32`, index + 1),
         ),
@@ -88,7 +88,7 @@ export class Delays {
           links.reduce((sum, link) => sum + (shapeOf(link)?.[field] ?? 0), 0);
         // The jitter of netem extends to both sides of the delay.
         const [mean, spread] = [total('delay') + total('jitter') / 2, total('jitter') / 2];
-        return `qdisc change ${dev} parent ${QDISC}${index + 1} ${NETEM} delay ${microseconds(mean)} ${microseconds(spread)}`;
+        return `qdisc change ${dev} parent ${QDISC_HANDLE}${index + 1} ${NETEM} delay ${microseconds(mean)} ${microseconds(spread)}`;
       }),
     ]);
     for (const port of newPorts) this.#filteredPorts.add(port);
@@ -103,7 +103,7 @@ export class Delays {
 
 /** Class 0 bypasses all delays. */
 function filter(dev: string, priority: number, match: string, target: number): string {
-  return `filter add ${dev} parent ${QDISC} protocol ip prio ${priority} u32 match ip ${match} flowid ${QDISC}${target}`;
+  return `filter add ${dev} parent ${QDISC_HANDLE} protocol ip prio ${priority} u32 match ip ${match} flowid ${QDISC_HANDLE}${target}`;
 }
 
 function microseconds(ms: number): string {

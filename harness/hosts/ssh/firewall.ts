@@ -5,7 +5,7 @@
  */
 import { CLIENTS, type CutMode, type Endpoint, type Link, type LinkCounters } from '../../../nemesis/host.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { LEASE } from './agent-script.ts';
+import { LEASE_SECONDS } from './agent-script.ts';
 import { neighboursOn } from './claim.ts';
 import type { Machine } from './survey.ts';
 
@@ -13,7 +13,7 @@ import type { Machine } from './survey.ts';
 const RENEWAL_INTERVAL = 1500;
 const PROTOCOLS = ['icmp', 'tcp', 'udp', 'sctp'];
 /** The sets of each link. `reverse_reset` is filled while the opposite direction is reset. */
-const STATES = ['stall', 'reset', 'reverse_reset'] as const;
+const LINK_SETS = ['stall', 'reset', 'reverse_reset'] as const;
 
 export interface FirewallOptions {
   readonly machine: Machine;
@@ -47,7 +47,7 @@ export class Firewall {
         `network faults need nft on ${agent.name}; on Debian or Ubuntu: apt-get install nftables`,
       );
     await agent.ask(': >rules');
-    await this.#nft([this.#rules(), ...this.#filling('ports', [...this.#options.ports])]).catch(
+    await this.#nft([this.#rules(), ...this.#fillSetCommands('ports', [...this.#options.ports])]).catch(
       (error: Error) => {
         const need = /not supported|No such file/.test(error.message)
           ? 'the kernel modules nf_tables, nft_objref and nft_reject_ipv4'
@@ -92,25 +92,25 @@ export class Firewall {
     const sets = this.#links.flatMap(({ from, to }, index) => {
       const [mode, reverse] = [modeOf({ from, to }), modeOf({ from: to, to: from })];
       const isOn = { stall: mode === 'stall', reset: mode === 'reset', reverse_reset: reverse === 'reset' };
-      return STATES.map((state) => ({ name: `link${index}_${state}`, isOn: isOn[state] }));
+      return LINK_SETS.map((state) => ({ name: `link${index}_${state}`, isOn: isOn[state] }));
     });
     const hasCuts = sets.some(({ isOn }) => isOn);
     // If a renewal fails, the cut expires, and the counters show that the fault was not in effect.
     if (hasCuts)
       this.#renewal = setTimeout(() => this.update().catch(() => undefined), RENEWAL_INTERVAL).unref();
     const spared = hasCuts ? (await neighboursOn(machine.agent)).flatMap((other) => other.ports) : [];
-    const leased = PROTOCOLS.map((protocol) => `${protocol} timeout ${LEASE}s`);
+    const leased = PROTOCOLS.map((protocol) => `${protocol} timeout ${LEASE_SECONDS}s`);
     await this.#nft([
-      ...this.#filling('ports', [...ports]),
-      ...this.#filling(
+      ...this.#fillSetCommands('ports', [...ports]),
+      ...this.#fillSetCommands(
         'spared',
         [...new Set(spared)].filter((port) => !ports.has(port)),
       ),
-      ...sets.flatMap(({ name, isOn }) => this.#filling(name, isOn ? leased : [])),
+      ...sets.flatMap(({ name, isOn }) => this.#fillSetCommands(name, isOn ? leased : [])),
     ]);
   }
 
-  #filling(set: string, elements: readonly (string | number)[]): readonly string[] {
+  #fillSetCommands(set: string, elements: readonly (string | number)[]): readonly string[] {
     const added =
       elements.length === 0 ? [] : [`add element ${this.#table} ${set} { ${elements.join(', ')} }`];
     return [`flush set ${this.#table} ${set}`, ...added];
@@ -152,8 +152,8 @@ export class Firewall {
 
 /** A cut in mode `reset` rejects packets with TCP RST packets, so those must pass in both directions and are not counted. */
 function linkRules(link: string): string {
-  const [stall, reset, reverseReset] = STATES.map((state) => `meta l4proto @${link}_${state}`);
-  return `${STATES.map((state) => `set ${link}_${state} { type inet_proto; flags timeout; }`).join('\n')}
+  const [stall, reset, reverseReset] = LINK_SETS.map((state) => `meta l4proto @${link}_${state}`);
+  return `${LINK_SETS.map((state) => `set ${link}_${state} { type inet_proto; flags timeout; }`).join('\n')}
     counter ${link}_offered { }
     counter ${link}_delivered { }
     chain ${link} {

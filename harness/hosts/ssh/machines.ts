@@ -7,7 +7,7 @@ import type { NodeId } from '../../../systems/contract.ts';
 import type { Address, Executable } from '../../../systems/program.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import type { BackendOptions, SandboxRun } from '../definition.ts';
-import { placed } from '../executables.ts';
+import { withAbsoluteFiles } from '../executables.ts';
 import type { Backend, NodeSandbox } from '../program/backend.ts';
 import type { Release, ReleaseChoice } from '../program/release.ts';
 import { Agent } from './agent.ts';
@@ -17,7 +17,7 @@ import { translatorOf } from './paths.ts';
 import { releaseOn } from './release.ts';
 import { sandboxOn } from './remote-node.ts';
 import { machinesOf, type MachineSettings, type SshSettings } from '../settings/machines.ts';
-import { survey, type Connected, type Machine } from './survey.ts';
+import { survey, type ConnectedMachine, type Machine } from './survey.ts';
 import { download, upload } from './transfer.ts';
 
 export class Machines implements Backend {
@@ -28,7 +28,7 @@ export class Machines implements Backend {
   readonly #uploads: readonly string[];
   /** The program's known ports, and every port that a client has connected to. */
   readonly #ports: Set<number>;
-  readonly #connected: Connected[] = [];
+  readonly #connected: ConnectedMachine[] = [];
   #machines: readonly Machine[] = [];
   #links!: Links;
   #onLost!: (reason: string) => void;
@@ -126,12 +126,16 @@ export class Machines implements Backend {
   }
 
   /** Waits for every attempt, so that `down` closes all connections even if one fails. */
-  async #connectAll(claimedPorts: readonly number[]): Promise<readonly Connected[]> {
+  async #connectAll(claimedPorts: readonly number[]): Promise<readonly ConnectedMachine[]> {
     const { folder, ssh = ['ssh'] } = this.#settings;
     const id = randomInt(1e6, 1e7);
-    const connect = async (node: NodeId, settings: MachineSettings, index: number): Promise<Connected> => {
+    const connect = async (
+      node: NodeId,
+      settings: MachineSettings,
+      index: number,
+    ): Promise<ConnectedMachine> => {
       const agent = await Agent.connect({
-        destination: { command: placed(ssh, folder), cwd: folder, name: settings.ssh },
+        destination: { command: withAbsoluteFiles(ssh, folder), cwd: folder, name: settings.ssh },
         run: String(id * 100 + index),
         claimedPorts,
         onLost: this.#onLost,

@@ -7,7 +7,7 @@ import type { Agent } from './agent.ts';
 const ANY_PROCESS = '[0-8][0-9][0-9]';
 
 /** The state that the handles of one node share. */
-interface Shared {
+interface SharedNodeState {
   readonly tags: Set<string>;
   readonly paused: Set<string>;
   /** Resolves when every process that was started has its tag, so that a signal cannot miss one. */
@@ -16,11 +16,11 @@ interface Shared {
 
 export class RemoteProcesses implements NodeProcesses {
   readonly #agent: Agent;
-  readonly #shared: Shared;
+  readonly #shared: SharedNodeState;
   /** Undefined in the handle for all processes of the node. */
   readonly #tag: string | undefined;
 
-  constructor(agent: Agent, part?: { readonly tag: string; readonly shared: Shared }) {
+  constructor(agent: Agent, part?: { readonly tag: string; readonly shared: SharedNodeState }) {
     this.#agent = agent;
     this.#tag = part?.tag;
     this.#shared = part?.shared ?? { tags: new Set(['000']), paused: new Set(), started: Promise.resolve() };

@@ -68,7 +68,7 @@ export class Session {
       // The shell parses the whole group before it runs any of it, so it consumes none of the later input.
       session.input.write(`{\n${setup}\necho ${GREETING}${script}\n}\n`);
       const closed = session.closed.then((reason) => reason ?? 'the login did not start a shell');
-      const problem = await within(OPEN_TIMEOUT, Promise.race([session.#greeted(), closed]));
+      const problem = await within(OPEN_TIMEOUT, Promise.race([session.#waitForGreeting(), closed]));
       if (problem === null) return session;
       session.kill();
       throw new Error(problem ?? `no response within ${OPEN_TIMEOUT / 1000} s`);
@@ -81,7 +81,7 @@ export class Session {
     for (const stream of this.#child.stdio) stream?.destroy();
   }
 
-  #greeted(): Promise<null> {
+  #waitForGreeting(): Promise<null> {
     return new Promise((resolve) => {
       let received = Buffer.alloc(0);
       const read = (): void => {

@@ -4,13 +4,13 @@ import type { NodeId } from '../../../systems/contract.ts';
 import type { Agent } from './agent.ts';
 import type { MachineSettings } from '../settings/machines.ts';
 
-export interface Connected {
+export interface ConnectedMachine {
   readonly node: NodeId;
   readonly agent: Agent;
   readonly settings: MachineSettings;
 }
 
-interface Facts extends Connected {
+interface MachineFacts extends ConnectedMachine {
   /** The address on which the node listens. */
   readonly address: string;
   /** Where the SSH connection comes from: the harness, or a jump host. */
@@ -22,14 +22,14 @@ interface Facts extends Connected {
   readonly identity: string;
 }
 
-export interface Machine extends Facts {
+export interface Machine extends MachineFacts {
   /** Every address from which the machine sends to the other machines. */
   readonly sources: readonly string[];
   /** The network devices that lead to the other machines and to the harness. */
   readonly devices: readonly string[];
 }
 
-export async function survey(connected: readonly Connected[]): Promise<readonly Machine[]> {
+export async function survey(connected: readonly ConnectedMachine[]): Promise<readonly Machine[]> {
   const all = await Promise.all(connected.map(factsOf));
   for (const [index, machine] of all.entries()) {
     const { name } = machine.agent;
@@ -53,7 +53,7 @@ export async function survey(connected: readonly Connected[]): Promise<readonly 
   return machines;
 }
 
-async function factsOf(connected: Connected): Promise<Facts> {
+async function factsOf(connected: ConnectedMachine): Promise<MachineFacts> {
   const { agent, settings } = connected;
   const lines = await agent.ask(
     'printf "%s\\n" "$SSH_CONNECTION" "$(id -u)" "$PATH" "$(cat /proc/sys/kernel/random/boot_id) $network"; ip -4 -o address',
@@ -74,7 +74,7 @@ async function factsOf(connected: Connected): Promise<Facts> {
   return { ...connected, address, client, sshPort: Number(port), isRoot: uid === '0', path, identity };
 }
 
-async function withRoutes(machine: Facts, all: readonly Facts[]): Promise<Machine> {
+async function withRoutes(machine: MachineFacts, all: readonly MachineFacts[]): Promise<Machine> {
   const { agent, address, client } = machine;
   const peers = all.filter((other) => other !== machine).map((other) => other.address);
   const routes = await agent

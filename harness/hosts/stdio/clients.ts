@@ -12,7 +12,7 @@ export interface ClientTime {
   after(ms: number, fire: () => void): () => void;
 }
 
-const REAL: ClientTime = { now: () => performance.now(), after: setTimer };
+const REAL_TIME: ClientTime = { now: () => performance.now(), after: setTimer };
 
 export class Clients {
   readonly #nodes: readonly NodeId[];
@@ -22,7 +22,7 @@ export class Clients {
   readonly #branching: Branching | undefined;
   #names = 0;
 
-  constructor(nodes: readonly NodeId[], network: Network, time = REAL, branching?: Branching) {
+  constructor(nodes: readonly NodeId[], network: Network, time = REAL_TIME, branching?: Branching) {
     this.#branching = branching;
     this.#nodes = nodes;
     this.#network = network;
@@ -45,7 +45,7 @@ export class Clients {
 
   /** Returns the client that initializes nodes. It uses real time even in lockstep. */
   greeter(): ClientEnv['request'] {
-    return this.#connect(REAL, GREETER);
+    return this.#connect(REAL_TIME, GREETER);
   }
 
   /** Cancels pending timeouts, which would keep the process alive. */

@@ -152,8 +152,8 @@ class StdioHost implements Host {
             this.#carry(id, message, line);
           else lockstep.hear(id, message, line);
         },
-        onMisfit: (line, why) => this.#complain(id, why, `${shortened(line)}: ${why}`),
-        onEnd: (reason) => this.#ended(id, reason),
+        onMisfit: (line, why) => this.#complain(id, why, `${truncate(line)}: ${why}`),
+        onEnd: (reason) => this.#onEnded(id, reason),
       });
       this.#nodes.set(id, node);
       this.#network.attach(id, (message, line) => {
@@ -209,24 +209,24 @@ class StdioHost implements Host {
   }
 
   pause(node: NodeId): Promise<void> {
-    return this.#during(this.#node(node).pause());
+    return this.#runWithLockstep(this.#node(node).pause());
   }
 
   resume(node: NodeId): Promise<void> {
     this.#options.lockstep?.woke(this.#node(node));
-    return this.#during(this.#node(node).resume());
+    return this.#runWithLockstep(this.#node(node).resume());
   }
 
   crash(node: NodeId): Promise<void> {
     const killed = this.#node(node).kill();
-    return this.#during(killed.then(() => this.#lab?.onExit(node)));
+    return this.#runWithLockstep(killed.then(() => this.#lab?.onExit(node)));
   }
 
   restart(node: NodeId): Promise<void> {
-    return this.#during(this.#startAgain(node));
+    return this.#runWithLockstep(this.#startAgain(node));
   }
 
-  #during<T>(work: Promise<T>): Promise<T> {
+  #runWithLockstep<T>(work: Promise<T>): Promise<T> {
     return this.#options.lockstep?.during(work) ?? work;
   }
 
@@ -326,10 +326,10 @@ class StdioHost implements Host {
     const { src, dest } = message;
     // A node may forward a request under the client's name, so that the response goes to the client.
     if (src !== from && !/^c\d+$/.test(src))
-      this.#complain(from, 'src', `it sends messages as "${shortened(src)}", not by its own name`);
+      this.#complain(from, 'src', `it sends messages as "${truncate(src)}", not by its own name`);
     // A message to a client that has closed is not the node's error.
     if (this.#network.knows(dest) || /^c\d+$/.test(dest)) this.#network.send(message, line);
-    else this.#complain(from, 'dest', `it sent to "${shortened(dest)}", and there is no node of that name`);
+    else this.#complain(from, 'dest', `it sent to "${truncate(dest)}", and there is no node of that name`);
   }
 
   #complain(node: NodeId, kind: string, what: string): void {
@@ -339,7 +339,7 @@ class StdioHost implements Host {
     this.#options.onMisfit?.(node, what);
   }
 
-  #ended(node: NodeId, reason: string): void {
+  #onEnded(node: NodeId, reason: string): void {
     this.#failures.set(node, reason);
     this.#lab?.onExit(node);
     this.#greeting.get(node)?.();
@@ -353,8 +353,8 @@ class StdioHost implements Host {
   }
 }
 
-const SHOWN = 120;
+const MAX_SHOWN_LENGTH = 120;
 
-function shortened(text: string): string {
-  return text.length > SHOWN ? `${text.slice(0, SHOWN)}…` : text;
+function truncate(text: string): string {
+  return text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text;
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { LabRpc, longestDelay } from './labrpc.ts';
 import { Network } from './network.ts';
-import { PERFECT } from './settings.ts';
+import { PERFECT_NETWORK } from './settings.ts';
 
 /** Creates the RPC layer with a random source that always returns 1, so every delay is the longest. */
 function setUp(): { readonly lab: LabRpc; readonly failures: string[] } {
@@ -40,7 +40,7 @@ test('a delay holds a reply for its whole length, and a request only as long as 
   const arrivals: number[] = [];
   const network = new Network({
     nodes: ['n0', 'n1'],
-    settings: PERFECT,
+    settings: PERFECT_NETWORK,
     seed: 1,
     now: () => 0,
     schedule: (time) => void arrivals.push(time),

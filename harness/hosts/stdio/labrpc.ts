@@ -14,7 +14,7 @@ export const CLERKS = 'clerks';
 export const STATUS = 'faultline';
 
 /** The longest delays in ms before the course's RPC library reports a failed call. */
-const LONGEST_DELAY = { lost: 27, unreachable: 100 };
+const MAX_FAILURE_DELAY_MS = { lost: 27, unreachable: 100 };
 
 /** The course's network holds a request for at most 27 ms, and only replies for longer. */
 export const longestDelay = ({ body }: Message): number =>
@@ -47,7 +47,8 @@ export class LabRpc {
       ? { caller: dest, server: src, id: repliedTo }
       : { caller: src, server: dest, id: id ?? null };
     if (/^c\d+$/.test(call.caller) || call.id === null) return;
-    if (fate !== 'ok') this.#fail(call, fate === 'lost' ? LONGEST_DELAY.lost : LONGEST_DELAY.unreachable);
+    if (fate !== 'ok')
+      this.#fail(call, fate === 'lost' ? MAX_FAILURE_DELAY_MS.lost : MAX_FAILURE_DELAY_MS.unreachable);
     else if (isReply) this.#open.delete(keyOf(call));
     else this.#open.set(keyOf(call), call);
   }
@@ -73,7 +74,8 @@ export class LabRpc {
   }
 
   #failAll(isAffected: (call: Call) => boolean): void {
-    for (const call of this.#open.values()) if (isAffected(call)) this.#fail(call, LONGEST_DELAY.unreachable);
+    for (const call of this.#open.values())
+      if (isAffected(call)) this.#fail(call, MAX_FAILURE_DELAY_MS.unreachable);
   }
 
   #fail(call: Call, longestDelay: number): void {

@@ -32,9 +32,9 @@ export class Link {
     const { shape } = this;
     if (shape === null && loss === 0 && duplicate === 0 && reorder === 0)
       return [this.#latency(latency, spread)];
-    const isLost = this.#happens(either(loss, shape?.loss));
-    const isTwice = this.#happens(either(duplicate, shape?.duplicate));
-    const isLate = this.#happens(either(reorder, shape?.reorder));
+    const isLost = this.#happens(probabilityOfEither(loss, shape?.loss));
+    const isTwice = this.#happens(probabilityOfEither(duplicate, shape?.duplicate));
+    const isLate = this.#happens(probabilityOfEither(reorder, shape?.reorder));
     if (isLost || isTwice || isLate) this.mangled++;
     if (isLost) return [];
     const added = shape === null ? 0 : shape.delay + this.#random() * shape.jitter;
@@ -58,6 +58,6 @@ export class Link {
 }
 
 /** Returns the probability that at least one of two independent events happens. */
-function either(one: number, other = 0): number {
+function probabilityOfEither(one: number, other = 0): number {
   return 1 - (1 - one) * (1 - other);
 }

@@ -18,7 +18,7 @@ export interface Worker {
   isAtRest(): Promise<boolean>;
 }
 
-interface Heard {
+interface ReceivedMessage {
   readonly from: string;
   readonly message: Message;
   readonly line: string;
@@ -27,7 +27,7 @@ interface Heard {
 /** Maximum time to wait for busy workers, in ms. */
 const TIMEOUT_MS = 10_000;
 /** Real-time limit of a run: `least` ms plus `times` the elapsed virtual time. */
-const SLOW = { least: 60_000, times: 20 } as const;
+const REAL_TIME_LIMIT = { least: 60_000, times: 20 } as const;
 /**
  * Maximum lag behind real time, in ms, before all due events run in one batch. Nodes with timers can send messages
  * faster than they can be delivered one by one.
@@ -42,14 +42,14 @@ export class Lockstep {
   readonly #started = Date.now();
   readonly #busy = new Set<Promise<unknown>>();
   readonly #woken = new Set<Worker>();
-  #heard: Heard[] = [];
+  #heard: ReceivedMessage[] = [];
   #onHeard = (): void => undefined;
   /** Real and virtual time at which pacing began, in ms. */
   #paced: { readonly real: number; readonly virtual: number } | undefined;
-  #carry: (heard: Heard) => void = () => undefined;
+  #carry: (heard: ReceivedMessage) => void = () => undefined;
 
   /** Sets the callback that routes the nodes' messages. */
-  carriedBy(carry: (heard: Heard) => void): void {
+  carriedBy(carry: (heard: ReceivedMessage) => void): void {
     this.#carry = carry;
   }
 
@@ -86,8 +86,8 @@ export class Lockstep {
       await this.#settle();
       if (end.reached) return work;
       const took = performance.now() - start;
-      if (took > SLOW.least + SLOW.times * this.queue.now)
-        throw new SetupError(tooSlow(this.queue.now, took));
+      if (took > REAL_TIME_LIMIT.least + REAL_TIME_LIMIT.times * this.queue.now)
+        throw new SetupError(slowRunError(this.queue.now, took));
       const ahead = this.#ahead;
       if (ahead > 0) {
         await this.#wait(ahead);
@@ -142,7 +142,7 @@ export class Lockstep {
 }
 
 /** Returns the error for a slow run. Timers that fire before a reply can arrive cause retries, slowing it further. */
-function tooSlow(virtual: number, real: number): string {
+function slowRunError(virtual: number, real: number): string {
   return `${milliseconds(virtual)} of the run took ${milliseconds(real)} in lockstep; at that speed, nodes with their own timers send more and more retries. Lower the rate, or run it without lockstep`;
 }
 

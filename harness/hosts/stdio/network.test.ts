@@ -2,7 +2,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { readMessage } from './message.ts';
 import type { Fate } from '../host.ts';
 import { Network } from './network.ts';
-import { PERFECT, type NetworkSettings } from './settings.ts';
+import { PERFECT_NETWORK, type NetworkSettings } from './settings.ts';
 import { topology } from './topologies.ts';
 
 const between = (settings: Partial<NetworkSettings> = {}) => {
@@ -10,7 +10,7 @@ const between = (settings: Partial<NetworkSettings> = {}) => {
   const heard: number[] = [];
   const network = new Network({
     nodes: ['n0', 'n1', 'cat'],
-    settings: { ...PERFECT, ...settings },
+    settings: { ...PERFECT_NETWORK, ...settings },
     seed: 7,
     now: () => Date.now(),
     onFate: (fate) => fates.push(fate),

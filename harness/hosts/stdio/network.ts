@@ -20,7 +20,7 @@ import { EventQueue } from '../sim/event-queue.ts';
 import { CLERKS } from './labrpc.ts';
 import { Link } from './link.ts';
 import type { Message } from './message.ts';
-import { PERFECT, type NetworkSettings } from './settings.ts';
+import { PERFECT_NETWORK, type NetworkSettings } from './settings.ts';
 
 /** Receives a message and its text. Returns false if the receiver is down. */
 export type Inbox = (message: Message, line: string) => boolean;
@@ -49,7 +49,7 @@ export interface NetworkOptions {
     | undefined;
 }
 
-export interface Traffic {
+export interface MessageCounts {
   /** The number of messages between nodes and services, including lost ones. */
   readonly messages: number;
   readonly types: { readonly [type: string]: number };
@@ -100,7 +100,10 @@ export class Network {
     const { schedule, isAtOnce } = this.#options;
     if (schedule !== undefined && (isAtOnce?.(src) === true || isAtOnce?.(dest) === true))
       return this.#arrive(link, sent, message, line);
-    const delays = link.delays(isNear ? PERFECT : this.#settings, this.#options.longestDelay?.(message));
+    const delays = link.delays(
+      isNear ? PERFECT_NETWORK : this.#settings,
+      this.#options.longestDelay?.(message),
+    );
     if (delays.length === 0) this.#options.onFate?.('lost', sent, sent, message, line);
     for (const delay of delays) {
       const arrive = (): void => this.#arrive(link, sent, message, line);
@@ -142,10 +145,10 @@ export class Network {
   /** Stops random loss, duplication and reordering. */
   calm(): void {
     const { latency, spread } = this.#settings;
-    this.#settings = { ...PERFECT, latency, spread };
+    this.#settings = { ...PERFECT_NETWORK, latency, spread };
   }
 
-  get traffic(): Traffic {
+  get traffic(): MessageCounts {
     const types = Object.fromEntries(this.#types);
     return { messages: [...this.#types.values()].reduce((sum, count) => sum + count, 0), types };
   }

@@ -8,18 +8,18 @@ import type { Body } from './message.ts';
 /** Returns the body of the response to a request from the node `from`. */
 export type Service = (from: string, request: Body) => Body;
 
-const MISSING: Body = { type: 'error', code: 20, text: 'key does not exist' };
+const MISSING_KEY_ERROR: Body = { type: 'error', code: 20, text: 'key does not exist' };
 
 /** Returns equal strings for equal values, whatever the order of their members or the spelling of their numbers. */
 function canonical(value: Json = null): string {
   return String(identity(typeof value === 'object' ? parseExact(jsonText(value)) : value));
 }
 
-function unsupported(type: Json = null): Body {
+function unsupportedRequestError(type: Json = null): Body {
   return { type: 'error', code: 10, text: `no such request: ${jsonText(type)}` };
 }
 
-interface Answered {
+interface ServiceResponse {
   readonly answer: Body;
   /** The key's new value, or undefined if the request changes nothing. */
   readonly change?: Json;
@@ -29,21 +29,21 @@ interface Answered {
 function apply(
   held: Json | undefined,
   { type, value, from, to, create_if_not_exists: creates }: Body,
-): Answered {
+): ServiceResponse {
   switch (type) {
     case 'read':
-      return { answer: held === undefined ? MISSING : { type: 'read_ok', value: held } };
+      return { answer: held === undefined ? MISSING_KEY_ERROR : { type: 'read_ok', value: held } };
     case 'write':
       return { answer: { type: 'write_ok' }, change: value ?? null };
     case 'cas':
-      if (held === undefined && (creates ?? false) === false) return { answer: MISSING };
+      if (held === undefined && (creates ?? false) === false) return { answer: MISSING_KEY_ERROR };
       if (held !== undefined && canonical(held) !== canonical(from)) {
         const text = `current value ${jsonText(held)} is not ${jsonText(from ?? null)}`;
         return { answer: { type: 'error', code: 22, text } };
       }
       return { answer: { type: 'cas_ok' }, change: to ?? null };
     default:
-      return { answer: unsupported(type) };
+      return { answer: unsupportedRequestError(type) };
   }
 }
 
@@ -58,7 +58,7 @@ function linearizable(): Service {
 }
 
 /** The number of recent states that a read may see. */
-const PAST = 32;
+const VISIBLE_PAST_STATES = 32;
 
 /** Reads may see a past state, but never one older than the client has seen. Updates apply to the latest state. */
 function sequential(random: () => number): Service {
@@ -71,7 +71,7 @@ function sequential(random: () => number): Service {
     values.get(key)?.findLast(({ since }) => since <= state)?.value;
   return (from, request) => {
     const key = canonical(request['key']);
-    const earliest = Math.max(seen.get(from) ?? 0, now - PAST + 1, 0);
+    const earliest = Math.max(seen.get(from) ?? 0, now - VISIBLE_PAST_STATES + 1, 0);
     const state = earliest + Math.floor(random() * (now - earliest + 1));
     const past = apply(valueAt(key, state), request);
     if (past.change === undefined) {
@@ -83,7 +83,7 @@ function sequential(random: () => number): Service {
       now++;
       const kept = values.get(key) ?? [];
       // Of the values written before the oldest visible state, only the last is still visible.
-      const first = kept.findLastIndex(({ since }) => since <= now - PAST + 1);
+      const first = kept.findLastIndex(({ since }) => since <= now - VISIBLE_PAST_STATES + 1);
       values.set(key, [...kept.slice(Math.max(0, first)), { since: now, value: change }]);
     }
     seen.set(from, now);
@@ -96,12 +96,12 @@ interface Replica {
   readonly values: Map<string, { readonly at: number; readonly value: Json }>;
 }
 
-const REPLICAS = 5;
+const REPLICA_COUNT = 5;
 
 /** Each request merges two random replicas and goes to a third. In a merge, the later write wins. */
 function lastWriteWins(random: () => number): Service {
-  const replicas = Array.from({ length: REPLICAS }, (): Replica => ({ clock: 0, values: new Map() }));
-  const any = (): Replica => replicas[Math.floor(random() * REPLICAS)]!;
+  const replicas = Array.from({ length: REPLICA_COUNT }, (): Replica => ({ clock: 0, values: new Map() }));
+  const any = (): Replica => replicas[Math.floor(random() * REPLICA_COUNT)]!;
   return (_, request) => {
     merge(any(), any());
     const replica = any();
@@ -132,7 +132,7 @@ function timestamps(): Service {
   let next = 0;
   return (_, { type }): Body => {
     if (type === 'ts') return { type: 'ts_ok', ts: next++ };
-    return unsupported(type);
+    return unsupportedRequestError(type);
   };
 }
 

@@ -10,7 +10,7 @@ import { prepare, type CheckRequest } from '../prepare.ts';
 import { judgePrepared } from '../judged.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 
-const SILENT = { read: () => {}, checked: () => {}, clear: () => {} };
+const SILENT_PROGRESS = { read: () => {}, checked: () => {}, clear: () => {} };
 
 export type TextOptions = Omit<Partial<CheckRequest>, 'map'> & {
   /** The argument of `--map`, as the user would type it. */
@@ -30,8 +30,8 @@ export async function checkText(text: string, { map, ...options }: TextOptions =
     ...(names && { map: new Map(names) }),
   };
   try {
-    const prepared = await prepare(file, checkRequest, false, SILENT);
-    const { judged, explanation, otherChoice } = await judgePrepared(prepared, checkRequest, SILENT);
+    const prepared = await prepare(file, checkRequest, false, SILENT_PROGRESS);
+    const { judged, explanation, otherChoice } = await judgePrepared(prepared, checkRequest, SILENT_PROGRESS);
     const checks = judged.checks as readonly CheckResult[];
     const crash = failureIn(checks);
     if (crash !== undefined) throw crash;

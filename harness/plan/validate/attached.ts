@@ -1,6 +1,6 @@
 /** Validates a plan for a system that is already running (`system.at`). */
 import type { SystemEntry } from '../../fields/catalogue.ts';
-import { own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import { COMMAND_FAULTS } from '../../hosts/settings/attach.ts';
 import { hasImages } from '../../programs/container-fields.ts';
 import { definesClient, describesProgram, FUNCTIONS } from '../../programs/fields.ts';
@@ -18,36 +18,38 @@ const mistake = (path: Path, message: string, hint?: string): Diagnostic[] => [
 
 /** `named` is the catalogue entry for `system.name`, before the plan's own fields are applied. */
 export function checkAttached(data: unknown, named: SystemEntry | undefined): Diagnostic[] {
-  const system = own(data, 'system');
+  const system = ownProperty(data, 'system');
   const given = (fields: readonly string[]): string[] =>
-    fields.filter((field) => own(system, field) !== undefined);
-  if (own(system, 'at') === undefined)
+    fields.filter((field) => ownProperty(system, field) !== undefined);
+  if (ownProperty(system, 'at') === undefined)
     return given([
       'faults',
       ...(hasImages(system) ? [] : ['tls']),
-      ...(own(system, 'protocol') === undefined ? [] : ['login']),
+      ...(ownProperty(system, 'protocol') === undefined ? [] : ['login']),
     ]).flatMap((field) =>
       mistake(
         ['system', field],
-        `${quoted(field)} applies only to a running system`,
+        `${inBackticks(field)} applies only to a running system`,
         'add `at`, or remove this field',
       ),
     );
   return [
-    ...(entriesOf(own(system, 'at')).length === 0 ? mistake(['system', 'at'], '`at` names no node') : []),
+    ...(entriesOf(ownProperty(system, 'at')).length === 0
+      ? mistake(['system', 'at'], '`at` names no node')
+      : []),
     ...given(FOR_STARTING).flatMap((field) =>
       mistake(
         ['system', field],
-        `${quoted(field)} has no effect on a running system`,
+        `${inBackticks(field)} has no effect on a running system`,
         'remove this field, or `at`',
       ),
     ),
     ...['ready', 'status']
-      .filter((probe) => own(own(system, probe), 'log') !== undefined)
+      .filter((probe) => ownProperty(ownProperty(system, probe), 'log') !== undefined)
       .flatMap((probe) => mistake(['system', probe, 'log'], 'the output of a running system is not visible')),
     ...(describesProgram(system) || named === undefined ? [] : checkNamed(system, named)),
     ...checkLogin(system, named?.attach?.takesToken === true),
-    ...checkRequests(own(system, 'client')),
+    ...checkRequests(ownProperty(system, 'client')),
     ...checkFaults(data, describesProgram(system)),
   ];
 }
@@ -56,11 +58,11 @@ function checkNamed(system: unknown, { attach, nodes, options }: SystemEntry): D
   if (attach === undefined)
     return mistake(
       ['system', 'at'],
-      `system ${quoted(String(own(system, 'name')))} cannot connect to running nodes`,
+      `system ${inBackticks(String(ownProperty(system, 'name')))} cannot connect to running nodes`,
       'remove `name`, and describe the client with `client`',
     );
-  const count = entriesOf(own(system, 'at')).length;
-  const ineffective = entriesOf(own(system, 'options')).filter(([name, value]) => {
+  const count = entriesOf(ownProperty(system, 'at')).length;
+  const ineffective = entriesOf(ownProperty(system, 'options')).filter(([name, value]) => {
     const spec = Object.hasOwn(options, name) ? options[name] : undefined;
     // Accept an option that has its default value, because the plan in a run folder lists every option.
     return (
@@ -76,18 +78,22 @@ function checkNamed(system: unknown, { attach, nodes, options }: SystemEntry): D
     ...ineffective.flatMap(([name]) =>
       mistake(
         ['system', 'options', name],
-        `option ${quoted(name)} configures the servers, so it has no effect on a running system`,
+        `option ${inBackticks(name)} configures the servers, so it has no effect on a running system`,
       ),
     ),
   ];
 }
 
 function checkLogin(system: unknown, takesToken: boolean): Diagnostic[] {
-  const [login, client, tls] = [own(system, 'login'), own(system, 'client'), own(system, 'tls')];
-  const has = (field: string): boolean => own(login, field) !== undefined;
+  const [login, client, tls] = [
+    ownProperty(system, 'login'),
+    ownProperty(system, 'client'),
+    ownProperty(system, 'tls'),
+  ];
+  const has = (field: string): boolean => ownProperty(login, field) !== undefined;
   const at = (field: string): Path => ['system', 'login', field];
   return [
-    ...(own(client, 'password') === undefined
+    ...(ownProperty(client, 'password') === undefined
       ? []
       : mistake(
           ['system', 'client', 'password'],
@@ -99,14 +105,14 @@ function checkLogin(system: unknown, takesToken: boolean): Diagnostic[] {
       ? mistake(at('token'), 'this client logs in with `user` and `password`')
       : []),
     ...(has('header') && !has('token') ? mistake(at('header'), '`header` needs `token`') : []),
-    ...((has('password') || has('token') || tls !== undefined) && own(client, 'program') !== undefined
+    ...((has('password') || has('token') || tls !== undefined) && ownProperty(client, 'program') !== undefined
       ? mistake(
           ['system', tls === undefined ? 'login' : 'tls'],
           'a client program receives only the host of each node',
           'let the program read its own settings from the environment',
         )
       : []),
-    ...((own(tls, 'cert') === undefined) !== (own(tls, 'key') === undefined)
+    ...((ownProperty(tls, 'cert') === undefined) !== (ownProperty(tls, 'key') === undefined)
       ? mistake(['system', 'tls'], '`cert` and `key` must be given together')
       : []),
   ];
@@ -114,14 +120,18 @@ function checkLogin(system: unknown, takesToken: boolean): Diagnostic[] {
 
 /** Rejects HTTP requests that omit the key. The key has a per-run prefix, which keeps the data of runs separate. */
 function checkRequests(client: unknown): Diagnostic[] {
-  if (own(client, 'http') === undefined) return [];
+  if (ownProperty(client, 'http') === undefined) return [];
   const requests = [
-    ...FUNCTIONS.map((name) => [[name], own(client, name)] as const),
-    ...entriesOf(own(client, 'requests')).map(([name, request]) => [['requests', name], request] as const),
+    ...FUNCTIONS.map((name) => [[name], ownProperty(client, name)] as const),
+    ...entriesOf(ownProperty(client, 'requests')).map(
+      ([name, request]) => [['requests', name], request] as const,
+    ),
   ];
   const hasKey = (value: unknown): boolean => JSON.stringify(value ?? null).includes('{key}');
   return requests
-    .filter(([, request]) => request !== undefined && !hasKey(request) && !hasKey(own(client, 'headers')))
+    .filter(
+      ([, request]) => request !== undefined && !hasKey(request) && !hasKey(ownProperty(client, 'headers')),
+    )
     .flatMap(([path]) =>
       mistake(
         ['system', 'client', ...path],
@@ -132,26 +142,28 @@ function checkRequests(client: unknown): Diagnostic[] {
 }
 
 function checkFaults(data: unknown, isDescribed: boolean): Diagnostic[] {
-  const system = own(data, 'system');
+  const system = ownProperty(data, 'system');
   const hasProbe =
     !isDescribed ||
-    [own(system, 'ready'), own(system, 'status'), own(own(system, 'client'), 'http')].some(
-      (probe) => probe !== undefined,
-    );
+    [
+      ownProperty(system, 'ready'),
+      ownProperty(system, 'status'),
+      ownProperty(ownProperty(system, 'client'), 'http'),
+    ].some((probe) => probe !== undefined);
   return COMMAND_FAULTS.flatMap((fault) => {
-    const commands = own(own(system, 'faults'), fault);
+    const commands = ownProperty(ownProperty(system, 'faults'), fault);
     const path = ['system', 'faults', fault];
     if (commands === undefined)
       return usesOf(fault, data).flatMap((use) =>
         mistake(
           use,
-          `a running system needs commands for fault ${quoted(fault)}`,
+          `a running system needs commands for fault ${inBackticks(fault)}`,
           `add \`system.faults.${fault}\` with \`start\` and \`stop\``,
         ),
       );
     const isOfLinks = fault === 'partition';
     const words = [...(isOfLinks ? ['from', 'to', 'fromHost', 'toHost'] : ['node', 'host']), 'folder'];
-    const isBlind = own(commands, 'seen') === undefined && (isOfLinks || !hasProbe);
+    const isBlind = ownProperty(commands, 'seen') === undefined && (isOfLinks || !hasProbe);
     return [
       ...checkPlaceholders(path, commands, words),
       ...(isBlind
@@ -167,10 +179,10 @@ function checkFaults(data: unknown, isDescribed: boolean): Diagnostic[] {
 
 function usesOf(fault: string, data: unknown): readonly Path[] {
   return ['nemesis', 'schedule'].flatMap((field) => {
-    const entries = own(data, field);
+    const entries = ownProperty(data, field);
     return Array.isArray(entries)
       ? entries.flatMap((entry: unknown, index) =>
-          own(entry, 'fault') === fault ? [[field, index, 'fault']] : [],
+          ownProperty(entry, 'fault') === fault ? [[field, index, 'fault']] : [],
         )
       : [];
   });

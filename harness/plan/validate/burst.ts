@@ -1,18 +1,18 @@
 /** Validates `workload.burst`. */
-import { own, type Diagnostic } from '../../fields/diagnostic.ts';
+import { ownProperty, type Diagnostic } from '../../fields/diagnostic.ts';
 import { lengthOf } from './timing.ts';
 
 export function checkBurst(workload: unknown): Diagnostic[] {
-  const burst = own(workload, 'burst');
+  const burst = ownProperty(workload, 'burst');
   if (burst === undefined) return [];
   const wrong = (message: string, hint: string, ...field: string[]): Diagnostic[] => [
     { path: ['workload', 'burst', ...field], at: 'value', message, hint },
   ];
-  if (own(workload, 'operations') !== undefined)
+  if (ownProperty(workload, 'operations') !== undefined)
     return wrong('`burst` would have no effect: the operations are listed', 'remove this field');
-  if (own(workload, 'rate') === 'max' || own(burst, 'rate') === 'max')
+  if (ownProperty(workload, 'rate') === 'max' || ownProperty(burst, 'rate') === 'max')
     return wrong('bursts need finite rates', 'give both rates as numbers, such as 500/s');
-  const [length, every] = [lengthOf(own(burst, 'for')), lengthOf(own(burst, 'every'))];
+  const [length, every] = [lengthOf(ownProperty(burst, 'for')), lengthOf(ownProperty(burst, 'every'))];
   return length !== undefined && every !== undefined && length >= every
     ? wrong('a burst must end before it starts again', 'make `for` shorter than `every`', 'for')
     : [];

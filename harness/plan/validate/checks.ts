@@ -4,7 +4,7 @@
  */
 import { checkersByName, unsupportedFunctions } from '../../../checkers/catalogue.ts';
 import type { SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
-import { oneOf, own, quoted, type Diagnostic } from '../../fields/diagnostic.ts';
+import { oneOf, ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
 import { invokedBy } from '../offered.ts';
 import { CHECKS, type CheckName } from '../plan.ts';
 
@@ -19,7 +19,7 @@ export function checkChecks(
   const unfit = (check: CheckName): Pick<Diagnostic, 'message' | 'hint'> | undefined => {
     const words = checkersByName[check].functions;
     if (check === 'invariants' && system?.hasInvariants === false) {
-      const message = `check ${quoted(check)} does not apply: this system has no invariants`;
+      const message = `check ${inBackticks(check)} does not apply: this system has no invariants`;
       return {
         message,
         hint: system.isProgram
@@ -28,16 +28,18 @@ export function checkChecks(
       };
     }
     if (check === 'workload' && ownCheck === undefined)
-      return { message: `check ${quoted(check)} does not apply: this workload has no \`check\` function` };
+      return {
+        message: `check ${inBackticks(check)} does not apply: this workload has no \`check\` function`,
+      };
     if (words === undefined && !hasModel)
-      return { message: `check ${quoted(check)} needs a model, and this workload has none` };
+      return { message: `check ${inBackticks(check)} needs a model, and this workload has none` };
     const unknown = unsupportedFunctions(check, invoked);
     if (unknown.length === 0 || !Array.isArray(words)) return undefined;
-    const message = `check ${quoted(check)} does not support this workload's ${unknown.map(quoted).join(', ')}`;
-    return { message, hint: `the check supports ${words.map(quoted).join(', ')}` };
+    const message = `check ${inBackticks(check)} does not support this workload's ${unknown.map(inBackticks).join(', ')}`;
+    return { message, hint: `the check supports ${words.map(inBackticks).join(', ')}` };
   };
   const nameOf = (check: unknown): unknown =>
-    own(check, 'transactions') === undefined ? check : 'transactions';
+    ownProperty(check, 'transactions') === undefined ? check : 'transactions';
   const fitting = CHECKS.filter((check) => unfit(check) === undefined);
   return checks.flatMap((given: unknown, index) => {
     const check = CHECKS.find((known) => known === nameOf(given));
@@ -51,23 +53,25 @@ const CHECK_OPTIONS = { durableAfter: ['set', 'set-full'], delivery: ['watch'], 
 
 /** Rejects fields that no check would use. */
 export function checkOptionsOfChecks(data: unknown, workload: WorkloadEntry | undefined): Diagnostic[] {
-  const checks = own(data, 'checks') ?? workload?.checks;
+  const checks = ownProperty(data, 'checks') ?? workload?.checks;
   if (!Array.isArray(checks)) return [];
   return Object.entries(CHECK_OPTIONS).flatMap(([field, users]): Diagnostic[] => {
-    if (own(data, field) === undefined || users.some((check) => checks.includes(check))) return [];
-    const message = `${quoted(field)} applies only to the check${users.length > 1 ? 's' : ''} ${users.map(quoted).join(' and ')}`;
-    return [{ path: [field], at: 'name', message, hint: `use the workload ${quoted(users[0]!)}` }];
+    if (ownProperty(data, field) === undefined || users.some((check) => checks.includes(check))) return [];
+    const message = `${inBackticks(field)} applies only to the check${users.length > 1 ? 's' : ''} ${users.map(inBackticks).join(' and ')}`;
+    return [{ path: [field], at: 'name', message, hint: `use the workload ${inBackticks(users[0]!)}` }];
   });
 }
 
 /** Rejects a plan in which `isolation` and `{ transactions: … }` name different levels. */
 export function checkLevels(data: unknown): Diagnostic[] {
-  const checks = own(data, 'checks');
-  const said = (Array.isArray(checks) ? checks : []).map((check: unknown) => own(check, 'transactions'));
-  const first = own(data, 'isolation') ?? said.find((level) => level !== undefined);
+  const checks = ownProperty(data, 'checks');
+  const said = (Array.isArray(checks) ? checks : []).map((check: unknown) =>
+    ownProperty(check, 'transactions'),
+  );
+  const first = ownProperty(data, 'isolation') ?? said.find((level) => level !== undefined);
   return said.flatMap((level, index): Diagnostic[] => {
     if (level === undefined || level === first) return [];
-    const message = `the isolation level is already set to ${quoted(String(first))} elsewhere in this plan`;
+    const message = `the isolation level is already set to ${inBackticks(String(first))} elsewhere in this plan`;
     return [
       { path: ['checks', index, 'transactions'], at: 'value', message, hint: 'set the level only once' },
     ];

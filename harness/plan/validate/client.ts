@@ -3,7 +3,7 @@ import { validateHeaderName, validateHeaderValue } from 'node:http';
 import { statusesOf } from '../../programs/clients/http-response.ts';
 import { FUNCTIONS } from '../../programs/fields.ts';
 import { REQUEST_WORDS } from '../../programs/template-vars.ts';
-import { own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import { checkPlaceholders, entriesOf } from '../placeholders.ts';
 import { dialectOf } from '../../programs/sql-client.ts';
 import { sqlFields } from '../../programs/sql-fields.ts';
@@ -35,25 +35,25 @@ export function checkClient(client: unknown): Diagnostic[] {
     ];
   }
   if (typeof client !== 'object' || client === null || Array.isArray(client)) return [];
-  const kinds = KINDS.filter((kind) => own(client, kind) !== undefined);
+  const kinds = KINDS.filter((kind) => ownProperty(client, kind) !== undefined);
   const [kind] = kinds;
   if (kind === undefined || kinds.length > 1) {
     const message =
       kind === undefined
         ? 'the client has no `http`, `module`, `program` or `sql`'
-        : `${kinds.map(quoted).join(' and ')} are mutually exclusive`;
+        : `${kinds.map(inBackticks).join(' and ')} are mutually exclusive`;
     return [{ path: PATH, at: 'value', message, expected: 'one of http, module, program, sql' }];
   }
   const foreign = Object.entries(APPLIES_TO)
-    .filter(([field, kinds]) => own(client, field) !== undefined && !kinds.includes(kind))
+    .filter(([field, kinds]) => ownProperty(client, field) !== undefined && !kinds.includes(kind))
     .map(([field, kinds]): Diagnostic => {
-      const message = `${quoted(field)} applies only to a client with ${kinds.map(quoted).join(' or ')}`;
+      const message = `${inBackticks(field)} applies only to a client with ${kinds.map(inBackticks).join(' or ')}`;
       return { path: [...PATH, field], at: 'name', message, hint: 'remove this field' };
     });
   if (kind === 'sql') return [...foreign, ...checkSqlClient(client, dialectOf(client))];
   if (kind === 'http') return [...foreign, ...checkHttpClient(client)];
-  const mistakes = [...foreign, ...checkClientCommand(own(client, 'program'))];
-  if (own(client, 'operations') !== undefined) return mistakes;
+  const mistakes = [...foreign, ...checkClientCommand(ownProperty(client, 'program'))];
+  if (ownProperty(client, 'operations') !== undefined) return mistakes;
   const message = 'missing field `operations`, which lists the operations that this client supports';
   return [
     ...mistakes,
@@ -65,27 +65,29 @@ export function checkClient(client: unknown): Diagnostic[] {
 function checkClientCommand(command: unknown): Diagnostic[] {
   const word = /(?<!\{)\{(node|number|ip|host|data)\}/.exec([command].flat().join(' '))?.[0];
   if (word === undefined) return [];
-  const message = `${quoted(word)} is not replaced in the command of a client program`;
+  const message = `${inBackticks(word)} is not replaced in the command of a client program`;
   return [
     { path: [...PATH, 'program'], at: 'value', message, hint: 'each request has `node` and `address`' },
   ];
 }
 
 function checkHttpClient(client: unknown): Diagnostic[] {
-  const direct = FUNCTIONS.filter((name) => own(client, name) !== undefined) as readonly string[];
-  const others = entriesOf(own(client, 'requests'));
-  const listed = own(client, 'operations');
+  const direct = FUNCTIONS.filter((name) => ownProperty(client, name) !== undefined) as readonly string[];
+  const others = entriesOf(ownProperty(client, 'requests'));
+  const listed = ownProperty(client, 'operations');
   return [
-    ...checkHeaders([...PATH, 'headers'], own(client, 'headers')),
-    ...direct.flatMap((name) => checkRequest([...PATH, name], own(client, name))),
+    ...checkHeaders([...PATH, 'headers'], ownProperty(client, 'headers')),
+    ...direct.flatMap((name) => checkRequest([...PATH, name], ownProperty(client, name))),
     ...others.flatMap(([name, request]): Diagnostic[] => {
       const path = [...PATH, 'requests', name];
       if (!direct.includes(name)) return checkRequest(path, request);
-      return [{ path, at: 'name', message: `${quoted(name)} is defined twice`, hint: 'keep one of them' }];
+      return [
+        { path, at: 'name', message: `${inBackticks(name)} is defined twice`, hint: 'keep one of them' },
+      ];
     }),
     ...(Array.isArray(listed) ? listed : []).flatMap((name: unknown, index): Diagnostic[] => {
       if (direct.includes(String(name)) || others.some(([other]) => other === name)) return [];
-      const message = `no request is defined for ${quoted(String(name))}`;
+      const message = `no request is defined for ${inBackticks(String(name))}`;
       return [
         {
           path: [...PATH, 'operations', index],
@@ -103,12 +105,12 @@ function checkRequest(path: Path, request: unknown): Diagnostic[] {
     return [{ path, at: 'value', message: 'expected a request, such as `{ do: POST /{key}, ok: 200 }`' }];
   const mistakes = [
     ...['do', 'body', 'json', 'headers'].flatMap((field) =>
-      checkPlaceholders([...path, field], own(request, field), REQUEST_WORDS),
+      checkPlaceholders([...path, field], ownProperty(request, field), REQUEST_WORDS),
     ),
-    ...checkRequestLine([...path, 'do'], own(request, 'do')),
-    ...checkHeaders([...path, 'headers'], own(request, 'headers')),
+    ...checkRequestLine([...path, 'do'], ownProperty(request, 'do')),
+    ...checkHeaders([...path, 'headers'], ownProperty(request, 'headers')),
   ];
-  if (own(request, 'body') !== undefined && own(request, 'json') !== undefined)
+  if (ownProperty(request, 'body') !== undefined && ownProperty(request, 'json') !== undefined)
     mistakes.push({
       path: [...path, 'json'],
       at: 'name',
@@ -116,11 +118,11 @@ function checkRequest(path: Path, request: unknown): Diagnostic[] {
     });
   const meanings = new Map<number, string>();
   for (const field of ['ok', 'mismatch', 'refused']) {
-    for (const status of new Set(statusesOf(own(request, field)))) {
+    for (const status of new Set(statusesOf(ownProperty(request, field)))) {
       const earlier = meanings.get(status);
       meanings.set(status, field);
       if (earlier === undefined || Number.isNaN(status)) continue;
-      const message = `status ${status} is already listed under ${quoted(earlier)}`;
+      const message = `status ${status} is already listed under ${inBackticks(earlier)}`;
       const hint = `if the body tells them apart, select the flag: \`ok: { ${status}: json.succeeded }\``;
       mistakes.push({ path: [...path, field], at: 'value', message, hint });
     }
@@ -151,22 +153,22 @@ export function checkRequestLine(path: Path, line: unknown): Diagnostic[] {
 function checkHeaders(path: Path, headers: unknown): Diagnostic[] {
   return entriesOf(headers).flatMap(([name, value]): Diagnostic[] => {
     const place = [...path, name];
-    if (throws(() => validateHeaderName(name)))
+    if (throwsError(() => validateHeaderName(name)))
       return [{ path: place, at: 'name', message: `${JSON.stringify(name)} is not a valid header name` }];
     if (name.toLowerCase() === 'trailer')
       return [
         { path: place, at: 'name', message: 'requests cannot have trailers', hint: 'remove this header' },
       ];
-    const character = [...String(value)].find((one) => throws(() => validateHeaderValue(name, one)));
+    const character = [...String(value)].find((one) => throwsError(() => validateHeaderValue(name, one)));
     if (character === undefined) return [];
-    const message = `the value of header ${quoted(name)} cannot contain ${JSON.stringify(character)}`;
+    const message = `the value of header ${inBackticks(name)} cannot contain ${JSON.stringify(character)}`;
     const hint =
       character === '\n' && 'a YAML block ends with a line break unless it starts with `|-` or `>-`';
     return [{ path: place, at: 'value', message, ...(hint && { hint }) }];
   });
 }
 
-function throws(run: () => void): boolean {
+function throwsError(run: () => void): boolean {
   try {
     run();
     return false;

@@ -1,6 +1,6 @@
 /** Validates a plan whose nodes run from container images (`system.compose` or `system.image`). */
 import type { SystemEntry } from '../../fields/catalogue.ts';
-import { own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import { hasImages } from '../../programs/container-fields.ts';
 import { describesProgram } from '../../programs/fields.ts';
 import { rawTopology } from '../node-names.ts';
@@ -25,8 +25,8 @@ export function checkContainers(
   named: SystemEntry | undefined,
   isToRead: boolean,
 ): Diagnostic[] {
-  const system = own(data, 'system');
-  const kinds = entriesOf(own(system, 'kinds')).map(
+  const system = ownProperty(data, 'system');
+  const kinds = entriesOf(ownProperty(system, 'kinds')).map(
     ([name, kind]) => [['system', 'kinds', name], kind] as const,
   );
   const parts = [[['system'], system] as const, ...kinds];
@@ -38,12 +38,14 @@ export function checkContainers(
   ): Diagnostic[] =>
     where.flatMap(([path, part]) =>
       fields
-        .filter((field) => own(part, field) !== undefined)
-        .map((field) => diagnostic([...path, field], `${quoted(field)} ${problem}`, hint)),
+        .filter((field) => ownProperty(part, field) !== undefined)
+        .map((field) => diagnostic([...path, field], `${inBackticks(field)} ${problem}`, hint)),
     );
   const top = parts.slice(0, 1);
-  const isComposed = own(system, 'compose') !== undefined;
-  const withoutImage = parts.filter(([, part]) => (own(part, 'image') ?? own(system, 'image')) === undefined);
+  const isComposed = ownProperty(system, 'compose') !== undefined;
+  const withoutImage = parts.filter(
+    ([, part]) => (ownProperty(part, 'image') ?? ownProperty(system, 'image')) === undefined,
+  );
   const diagnostics = isComposed
     ? refuse(
         parts,
@@ -82,9 +84,9 @@ export function checkContainers(
 
 function refuseFault(data: unknown, fault: string, message: string, hint: string): Diagnostic[] {
   return ['nemesis', 'schedule'].flatMap((field) => {
-    const entries = own(data, field);
+    const entries = ownProperty(data, field);
     return (Array.isArray(entries) ? entries : []).flatMap((entry: unknown, index) =>
-      own(entry, 'fault') === fault ? [diagnostic([field, index, 'fault'], message, hint)] : [],
+      ownProperty(entry, 'fault') === fault ? [diagnostic([field, index, 'fault'], message, hint)] : [],
     );
   });
 }
@@ -92,7 +94,7 @@ function refuseFault(data: unknown, fault: string, message: string, hint: string
 /** With a compose file, a built-in system supplies only the client and the probes. */
 function checkNamed(system: unknown, named: SystemEntry): Diagnostic[] {
   const { attach, nodes, options } = named;
-  const name = quoted(String(own(system, 'name')));
+  const name = inBackticks(String(ownProperty(system, 'name')));
   if (attach === undefined)
     return [
       diagnostic(
@@ -102,7 +104,7 @@ function checkNamed(system: unknown, named: SystemEntry): Diagnostic[] {
       ),
     ];
   const count = rawTopology(system, entryOfSystem(system, named))?.clientNodes.length ?? 0;
-  const ineffective = entriesOf(own(system, 'options')).filter(([option, value]) => {
+  const ineffective = entriesOf(ownProperty(system, 'options')).filter(([option, value]) => {
     const spec = Object.hasOwn(options, option) ? options[option] : undefined;
     // The plan in a run folder lists every option, with its default.
     return spec && !attach.options.includes(option) && optionValue(value as string, spec) !== spec.default;
@@ -115,7 +117,7 @@ function checkNamed(system: unknown, named: SystemEntry): Diagnostic[] {
     ...ineffective.map(([option]) =>
       diagnostic(
         ['system', 'options', option],
-        `option ${quoted(option)} configures the servers, which the compose file starts`,
+        `option ${inBackticks(option)} configures the servers, which the compose file starts`,
         'configure the service instead',
       ),
     ),

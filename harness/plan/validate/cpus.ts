@@ -1,5 +1,5 @@
 /** Validates `cpus`, which only the tracer can apply. */
-import { own, quoted, type Diagnostic } from '../../fields/diagnostic.ts';
+import { ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
 import { executionOf } from '../../hosts/execution.ts';
 import { hosts, HOSTS } from '../../hosts/registry.ts';
 import { holdingHost } from '../holds-field.ts';
@@ -7,11 +7,16 @@ import { holdingHost } from '../holds-field.ts';
 /** `given` is the unvalidated host of the raw plan `data`. */
 export function checkCpus(data: unknown, given: unknown): Diagnostic[] {
   const host = HOSTS.find((name) => name === given);
-  if (own(data, 'cpus') === undefined || host === undefined) return [];
-  if (executionOf({ host, network: { lockstep: own(own(data, 'network'), 'lockstep') === true } }).isTraced)
+  if (ownProperty(data, 'cpus') === undefined || host === undefined) return [];
+  if (
+    executionOf({
+      host,
+      network: { lockstep: ownProperty(ownProperty(data, 'network'), 'lockstep') === true },
+    }).isTraced
+  )
     return [];
   const remedy =
     hosts[host].runs === 'maelstrom' ? 'with `network.lockstep: true`' : `for programs on: ${holdingHost}`;
-  const message = `host ${quoted(host)} cannot set the number of processors`;
+  const message = `host ${inBackticks(host)} cannot set the number of processors`;
   return [{ path: ['cpus'], at: 'value', message, hint: `this works ${remedy}` }];
 }

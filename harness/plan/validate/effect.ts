@@ -1,23 +1,23 @@
 /** Rejects settings that a system would accept but ignore or misread, given the rest of the plan. */
 import type { OptionValues } from '../../../systems/contract.ts';
 import type { SystemEntry, WorkloadEntry } from '../../fields/catalogue.ts';
-import { oneOf, own, quoted, type Diagnostic } from '../../fields/diagnostic.ts';
+import { oneOf, ownProperty, inBackticks, type Diagnostic } from '../../fields/diagnostic.ts';
 import { wordsOf } from '../offered.ts';
 import { parseDuration } from '../../fields/units.ts';
 
 const DEFAULT_OP_TIMEOUT = 1000;
 
 export function checkEffect(data: unknown, system: SystemEntry, workload: WorkloadEntry): Diagnostic[] {
-  const operations = wordsOf(own(data, 'workload'), workload);
+  const operations = wordsOf(ownProperty(data, 'workload'), workload);
   return [
-    ...checkObject(own(data, 'workload'), system, workload, operations),
+    ...checkObject(ownProperty(data, 'workload'), system, workload, operations),
     ...checkOptions(data, system, operations),
-    ...checkOpenAhead(own(data, 'workload'), workload),
+    ...checkOpenAhead(ownProperty(data, 'workload'), workload),
   ];
 }
 
 function checkOpenAhead(given: unknown, { object }: WorkloadEntry): Diagnostic[] {
-  if (own(given, 'openAhead') === undefined || object === 'stream') return [];
+  if (ownProperty(given, 'openAhead') === undefined || object === 'stream') return [];
   const message = '`openAhead` would have no effect: this workload has no streams';
   return [{ path: ['workload', 'openAhead'], at: 'value', message, hint: 'remove this field' }];
 }
@@ -30,37 +30,37 @@ function checkObject(
   operations: readonly string[],
 ): Diagnostic[] {
   // Skip this check if the client lacks one of the workload's operations, which is reported elsewhere.
-  if (!needs.every((f) => offered.includes(f)) && own(given, 'ops') === undefined) return [];
+  if (!needs.every((f) => offered.includes(f)) && ownProperty(given, 'ops') === undefined) return [];
   const f = operations.find((one) => Object.hasOwn(objects, one) && !objects[one]!.includes(object ?? ''));
   if (f === undefined) return [];
-  const path = ['workload', own(given, 'name') === undefined ? 'model' : 'name'];
+  const path = ['workload', ownProperty(given, 'name') === undefined ? 'model' : 'name'];
   if (object !== undefined) {
-    const message = `this system's client has no ${quoted(f)} for an object of type ${quoted(object)}`;
+    const message = `this system's client has no ${inBackticks(f)} for an object of type ${inBackticks(object)}`;
     return [{ path, at: 'value', message, expected: `an object type that is ${oneOf(objects[f]!)}` }];
   }
-  const message = `the workload does not say which type of object ${quoted(f)} applies to`;
+  const message = `the workload does not say which type of object ${inBackticks(f)} applies to`;
   return [{ path, at: 'value', message, hint: `give the workload an \`object\`: ${oneOf(objects[f]!)}` }];
 }
 
 function checkOptions(data: unknown, system: SystemEntry, operations: readonly string[]): Diagnostic[] {
   if (system.ineffectiveOptions === undefined) return [];
-  const given = own(own(data, 'system'), 'options');
+  const given = ownProperty(ownProperty(data, 'system'), 'options');
   const options = Object.fromEntries(
     Object.entries(system.options).map(([name, spec]) => {
-      const value = own(given, name);
+      const value = ownProperty(given, name);
       return [name, (spec.kind === 'duration' ? milliseconds(value) : value) ?? spec.default];
     }),
   ) as OptionValues;
   const reasons = system.ineffectiveOptions({
     options,
     operations,
-    nodes: Number(own(own(data, 'system'), 'nodes') ?? system.nodes.default),
-    opTimeout: milliseconds(own(own(data, 'workload'), 'opTimeout')) ?? DEFAULT_OP_TIMEOUT,
+    nodes: Number(ownProperty(ownProperty(data, 'system'), 'nodes') ?? system.nodes.default),
+    opTimeout: milliseconds(ownProperty(ownProperty(data, 'workload'), 'opTimeout')) ?? DEFAULT_OP_TIMEOUT,
   });
   // Never reject a default value, because the plan saved in a run folder lists every option.
   return Object.entries(reasons).flatMap(([name, reason]): Diagnostic[] => {
     if (reason === false || options[name] === system.options[name]?.default) return [];
-    const message = `${quoted(`${name}: ${String(own(given, name))}`)} would have no effect: ${reason}`;
+    const message = `${inBackticks(`${name}: ${String(ownProperty(given, name))}`)} would have no effect: ${reason}`;
     return [{ path: ['system', 'options', name], at: 'value', message, hint: 'remove this option' }];
   });
 }

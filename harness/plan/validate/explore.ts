@@ -6,8 +6,8 @@ import type { Catalogue, SystemEntry, WorkloadEntry } from '../../fields/catalog
 import {
   lookup,
   oneOf,
-  own,
-  quoted,
+  ownProperty,
+  inBackticks,
   unknownWord,
   wrongValue,
   type Diagnostic,
@@ -26,51 +26,53 @@ export function checkExplore(
   catalogue: Catalogue,
   checkOption: CheckOption,
 ): Diagnostic[] {
-  const explore = own(data, 'explore');
+  const explore = ownProperty(data, 'explore');
   return [
     ...checkRanges(explore),
-    ...(system ? checkNodes(own(explore, 'nodes'), system) : []),
-    ...(system ? checkOptions(own(explore, 'options'), system, checkOption) : []),
-    ...(workload ? checkOps(own(explore, 'ops'), workload) : []),
-    ...checkFaults(own(explore, 'faults'), exploredHost(data, system, catalogue), catalogue),
-    ...(system ? checkFinds(own(explore, 'finds'), system) : []),
-    ...(system ? checkActions(own(explore, 'actions'), system) : []),
-    ...(system ? checkMarks(['explore', 'triggers'], own(explore, 'triggers'), system) : []),
-    ...(system ? checkMarks(['require', 'marks'], own(own(data, 'require'), 'marks'), system) : []),
+    ...(system ? checkNodes(ownProperty(explore, 'nodes'), system) : []),
+    ...(system ? checkOptions(ownProperty(explore, 'options'), system, checkOption) : []),
+    ...(workload ? checkOps(ownProperty(explore, 'ops'), workload) : []),
+    ...checkFaults(ownProperty(explore, 'faults'), exploredHost(data, system, catalogue), catalogue),
+    ...(system ? checkFinds(ownProperty(explore, 'finds'), system) : []),
+    ...(system ? checkActions(ownProperty(explore, 'actions'), system) : []),
+    ...(system ? checkMarks(['explore', 'triggers'], ownProperty(explore, 'triggers'), system) : []),
+    ...(system
+      ? checkMarks(['require', 'marks'], ownProperty(ownProperty(data, 'require'), 'marks'), system)
+      : []),
   ];
 }
 
 /** One raw value from a list or range, with its path in the plan. */
-interface Held {
+interface ValueAtPath {
   readonly path: Path;
   readonly value: unknown;
 }
 
-function heldBy(path: Path, choice: unknown): readonly Held[] {
+function heldBy(path: Path, choice: unknown): readonly ValueAtPath[] {
   if (choice === undefined || choice === null) return [];
   if (Array.isArray(choice))
     return choice.map((value: unknown, index) => ({ path: [...path, index], value }));
   if (typeof choice !== 'object') return [{ path, value: choice }];
   return ['min', 'max'].flatMap((end) => {
-    const value = own(choice, end);
+    const value = ownProperty(choice, end);
     return value === undefined ? [] : [{ path: [...path, end], value }];
   });
 }
 
 /** The `explore` fields whose entries are each a list or range. */
-const MAPPINGS = ['options', 'ops', 'sim'];
+const MAPPING_FIELDS = ['options', 'ops', 'sim'];
 
 /** Checks that every range is finite and has min <= max. */
 function checkRanges(explore: unknown): Diagnostic[] {
   return entriesOf(explore).flatMap(([field, choice]) =>
-    MAPPINGS.includes(field)
+    MAPPING_FIELDS.includes(field)
       ? entriesOf(choice).flatMap(([name, inner]) => checkRange(['explore', field, name], inner))
       : checkRange(['explore', field], choice),
   );
 }
 
 function checkRange(path: Path, choice: unknown): Diagnostic[] {
-  const [min, max] = [magnitude(own(choice, 'min')), magnitude(own(choice, 'max'))];
+  const [min, max] = [magnitude(ownProperty(choice, 'min')), magnitude(ownProperty(choice, 'max'))];
   if (min === Infinity || max === Infinity) {
     const hint = 'use a list instead: [500/s, max]';
     return [
@@ -101,11 +103,11 @@ function checkOptions(choices: unknown, { options }: SystemEntry, checkOption: C
     const spec = lookup(options, option);
     if (spec === undefined)
       return [{ ...unknownWord(path, 'option', option, Object.keys(options)), at: 'name' as const }];
-    if (spec.kind === 'flag' && own(choice, 'min') !== undefined)
+    if (spec.kind === 'flag' && ownProperty(choice, 'min') !== undefined)
       return [wrongValue(path, choice, 'true, false, or [true, false]')];
-    if (spec.kind === 'choice' && own(choice, 'min') !== undefined)
+    if (spec.kind === 'choice' && ownProperty(choice, 'min') !== undefined)
       return [wrongValue(path, choice, `${oneOf(spec.values)}, or a list of them`)];
-    if (spec.kind === 'text' && own(choice, 'min') !== undefined)
+    if (spec.kind === 'text' && ownProperty(choice, 'min') !== undefined)
       return [wrongValue(path, choice, 'a string or a list of strings')];
     return heldBy(path, choice).flatMap((held) => checkOption(held.path, held.value, spec));
   });
@@ -136,7 +138,7 @@ function checkFaults(named: unknown, name: string, { hosts }: Catalogue): Diagno
   if (!Array.isArray(named) || !host?.available) return [];
   return named.flatMap((fault: unknown, index) => {
     if (typeof fault !== 'string' || host.faults.some((known) => known === fault)) return [];
-    const message = `host ${quoted(name)} does not support fault ${quoted(fault)}`;
+    const message = `host ${inBackticks(name)} does not support fault ${inBackticks(fault)}`;
     return [{ path: ['explore', 'faults', index], at: 'value', message, expected: oneOf(host.faults) }];
   });
 }

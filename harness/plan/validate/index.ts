@@ -26,8 +26,8 @@ import {
   lookup,
   missingField,
   oneOf,
-  own,
-  quoted,
+  ownProperty,
+  inBackticks,
   unknownWord,
   wrongValue,
   type Diagnostic,
@@ -39,28 +39,28 @@ import { checkNeeds } from '../offered.ts';
 import { entryOfSystem } from '../program.ts';
 import { describesProgram } from '../../programs/fields.ts';
 import { parseDuration } from '../../fields/units.ts';
-import { describedIn, entryOf } from '../workload-entry.ts';
+import { inlineWorkloadOf, entryOf } from '../workload-entry.ts';
 import type { OptionSpec } from '../../../systems/contract.ts';
 
 export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[] {
-  const [system, workload] = [own(data, 'system'), own(data, 'workload')];
-  const [systemName, workloadName] = [own(system, 'name'), own(workload, 'name')];
-  const knownSystem = entryOfSystem(system, meant(catalogue.systems, systemName));
-  const described = describedIn(workload);
+  const [system, workload] = [ownProperty(data, 'system'), ownProperty(data, 'workload')];
+  const [systemName, workloadName] = [ownProperty(system, 'name'), ownProperty(workload, 'name')];
+  const knownSystem = entryOfSystem(system, lookUpNearest(catalogue.systems, systemName));
+  const described = inlineWorkloadOf(workload);
   const knownWorkload = described
     ? entryOf(ownWorkload(described))
-    : meant(catalogue.workloads, workloadName);
+    : lookUpNearest(catalogue.workloads, workloadName);
   return [
     ...(describesProgram(system) ? [] : checkSystemName(system, catalogue)),
-    ...checkContainers(data, meant(catalogue.systems, systemName), catalogue.isToRead === true),
+    ...checkContainers(data, lookUpNearest(catalogue.systems, systemName), catalogue.isToRead === true),
     ...checkProgram(system, knownSystem),
-    ...checkAttached(data, meant(catalogue.systems, systemName)),
+    ...checkAttached(data, lookUpNearest(catalogue.systems, systemName)),
     ...checkMachines(system, knownSystem, catalogue.isToRead === true),
     ...checkWorkloadName(workload, catalogue),
     ...(knownSystem ? checkSystem(system, knownSystem) : []),
-    ...(knownWorkload ? checkOps(own(workload, 'ops'), knownWorkload) : []),
+    ...(knownWorkload ? checkOps(ownProperty(workload, 'ops'), knownWorkload) : []),
     ...(knownSystem ? checkNeeds(workload, knownWorkload, knownSystem, catalogue.workloads) : []),
-    ...(knownWorkload ? checkChecks(own(data, 'checks'), workload, knownWorkload, knownSystem) : []),
+    ...(knownWorkload ? checkChecks(ownProperty(data, 'checks'), workload, knownWorkload, knownSystem) : []),
     ...(knownSystem && knownWorkload && !catalogue.isToRead
       ? checkEffect(data, knownSystem, knownWorkload)
       : []),
@@ -68,7 +68,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
     ...checkOptionsOfChecks(data, knownWorkload),
     ...checkHost(hostOf(data, knownSystem, catalogue.hosts), knownSystem, catalogue),
     ...checkNodeLimit(
-      own(system, 'nodes') ?? knownSystem?.nodes.default,
+      ownProperty(system, 'nodes') ?? knownSystem?.nodes.default,
       hostOf(data, knownSystem, catalogue.hosts),
       catalogue,
     ),
@@ -79,7 +79,7 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
     ...checkSchedule(data, knownSystem, catalogue),
     ...Object.entries({ traceFiles: 'see file operations', fromCopy: 'copy data folders' }).flatMap(
       ([field, purpose]) =>
-        own(data, field) === true
+        ownProperty(data, field) === true
           ? checkHasDisks([field], settingOf(data, knownSystem, catalogue), purpose)
           : [],
     ),
@@ -91,14 +91,14 @@ export function checkSemantics(data: unknown, catalogue: Catalogue): Diagnostic[
 }
 
 /** Looks up `name`, falling back to the closest match so that validation can continue after a typo. */
-function meant<T>(table: { readonly [name: string]: T }, name: unknown): T | undefined {
+function lookUpNearest<T>(table: { readonly [name: string]: T }, name: unknown): T | undefined {
   if (typeof name !== 'string') return undefined;
   return lookup(table, name) ?? lookup(table, nearest(name, Object.keys(table)));
 }
 
 function checkSystemName(system: unknown, catalogue: Catalogue): Diagnostic[] {
   const path = ['system', 'name'];
-  const name = own(system, 'name');
+  const name = ownProperty(system, 'name');
   if (name === undefined && typeof system === 'object' && system !== null && !Array.isArray(system)) {
     return [missingField(path, 'the name of a system')];
   }
@@ -121,7 +121,7 @@ function checkModule(
   const message = lookup(unusable, name);
   if (message !== undefined) return [{ path, at: 'value', message }];
   if (isToRead || lookup(loaded, name) !== undefined) return [];
-  return [{ path, at: 'value', message: `the module ${quoted(name)} was not loaded` }];
+  return [{ path, at: 'value', message: `the module ${inBackticks(name)} was not loaded` }];
 }
 
 function checkName(
@@ -136,7 +136,9 @@ function checkName(
 
 /** A workload must have either `name` or `model`, but not both. */
 function checkWorkloadName(workload: unknown, catalogue: Catalogue): Diagnostic[] {
-  const [name, model, functions] = ['name', 'model', 'functions'].map((field) => own(workload, field));
+  const [name, model, functions] = ['name', 'model', 'functions'].map((field) =>
+    ownProperty(workload, field),
+  );
   if (model !== undefined) {
     const both = '`name` and `model` are mutually exclusive: a named workload already has a model';
     return [
@@ -165,14 +167,14 @@ function checkFunctions(model: string, functions: unknown): Diagnostic[] {
   return entriesOf(functions).flatMap(([f, given]): Diagnostic[] => {
     const path = ['workload', 'functions', f];
     if (!known.includes(f)) return [unknownName(path, 'function', f, known)];
-    if (own(given, 'value') !== undefined || !needsValues(model, f)) return [];
+    if (ownProperty(given, 'value') !== undefined || !needsValues(model, f)) return [];
     return [missingField([...path, 'value'], `the operation's argument: ${entry.functions[f]}`)];
   });
 }
 
 function checkSystem(data: unknown, system: SystemEntry): Diagnostic[] {
   const mistakes: Diagnostic[] = [];
-  const nodes = own(data, 'nodes');
+  const nodes = ownProperty(data, 'nodes');
   const { min, max } = system.nodes;
   if (typeof nodes === 'number' && (nodes < min || nodes > max)) {
     mistakes.push(
@@ -183,9 +185,9 @@ function checkSystem(data: unknown, system: SystemEntry): Diagnostic[] {
       ),
     );
   }
-  const bugs = own(data, 'bugs');
+  const bugs = ownProperty(data, 'bugs');
   if (Array.isArray(bugs)) mistakes.push(...checkBugs(bugs, system));
-  const options = own(data, 'options');
+  const options = ownProperty(data, 'options');
   for (const [option, value] of entriesOf(options)) {
     const path = ['system', 'options', option];
     const spec = lookup(system.options, option);
@@ -202,7 +204,7 @@ function checkBugs(bugs: readonly unknown[], system: SystemEntry): Diagnostic[] 
     if (lookup(system.bugs, bug) === undefined)
       return [unknownWord(path, 'bug', bug, Object.keys(system.bugs))];
     if (bugs.indexOf(bug) === index) return [];
-    return [{ path, at: 'value', message: `${quoted(bug)} is listed twice`, hint: 'keep one of them' }];
+    return [{ path, at: 'value', message: `${inBackticks(bug)} is listed twice`, hint: 'keep one of them' }];
   });
 }
 
@@ -273,12 +275,12 @@ function checkHost(name: unknown, system: SystemEntry | undefined, { hosts }: Ca
                   : runsPrograms(String(name))
                     ? 'the ports of its nodes are unknown; set `ports`'
                     : 'an external program needs real time and its own network';
-    const message = `host ${quoted(String(name))} cannot run this system: ${why}`;
+    const message = `host ${inBackticks(String(name))} cannot run this system: ${why}`;
     return [{ path: ['host'], at: 'value', message, ...choices }];
   }
   if (host.available) return [];
   const others = there.length === 0 ? '' : `; available hosts: ${there.join(', ')}`;
-  const message = `host ${quoted(String(name))} is not available: ${host.why}${others}`;
+  const message = `host ${inBackticks(String(name))} is not available: ${host.why}${others}`;
   return [{ path: ['host'], at: 'value', message, ...choices }];
 }
 
@@ -286,7 +288,9 @@ function checkNodeLimit(nodes: unknown, name: unknown, { hosts }: Catalogue): Di
   const host = lookup(hosts, name);
   const max = host?.available ? host.maxNodes : undefined;
   if (max === undefined || typeof nodes !== 'number' || nodes <= max) return [];
-  return [wrongValue(['system', 'nodes'], nodes, `at most ${max} nodes on host ${quoted(String(name))}`)];
+  return [
+    wrongValue(['system', 'nodes'], nodes, `at most ${max} nodes on host ${inBackticks(String(name))}`),
+  ];
 }
 
 function unknownName(path: Path, what: string, name: string, known: readonly string[]): Diagnostic {

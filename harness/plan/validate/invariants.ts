@@ -1,12 +1,18 @@
 /** Validates `system.invariants` and `system.replicaGroups`. */
 import type { SystemEntry } from '../../fields/catalogue.ts';
-import { own, quoted, unknownWord, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import {
+  ownProperty,
+  inBackticks,
+  unknownWord,
+  type Diagnostic,
+  type Path,
+} from '../../fields/diagnostic.ts';
 import { asksForInvariants, CONSENSUS_NAMES, statusesOf } from '../../programs/chosen-invariants.ts';
 import { rawTopology } from '../node-names.ts';
 import { isMapping } from '../paths.ts';
 import { entriesOf } from '../placeholders.ts';
 
-const FORMS = ['neverDecreases', 'unique', 'equal', 'module'];
+const RULE_FORMS = ['neverDecreases', 'unique', 'equal', 'module'];
 
 export function checkInvariants(system: unknown, known: SystemEntry): Diagnostic[] {
   const path = ['system', 'invariants'];
@@ -14,7 +20,9 @@ export function checkInvariants(system: unknown, known: SystemEntry): Diagnostic
   if (lacksStatus && asksForInvariants(system))
     return [{ path, at: 'name', message: 'invariants need the statuses of the nodes', hint: 'add `status`' }];
   return [
-    ...entriesOf(own(system, 'invariants')).flatMap(([name, rule]) => checkRule([...path, name], name, rule)),
+    ...entriesOf(ownProperty(system, 'invariants')).flatMap(([name, rule]) =>
+      checkRule([...path, name], name, rule),
+    ),
     ...checkGroups(system, known),
   ];
 }
@@ -25,12 +33,12 @@ function checkRule(path: Path, name: string, rule: unknown): Diagnostic[] {
       ? []
       : [{ ...unknownWord(path, 'consensus invariant', name, CONSENSUS_NAMES), at: 'name' }];
   if (!isMapping(rule)) return [];
-  const forms = FORMS.filter((form) => rule[form] !== undefined);
+  const forms = RULE_FORMS.filter((form) => rule[form] !== undefined);
   if (forms.length !== 1) {
     const message =
       forms.length === 0
         ? 'the rule is missing'
-        : `${forms.map(quoted).join(' and ')} are mutually exclusive`;
+        : `${forms.map(inBackticks).join(' and ')} are mutually exclusive`;
     return [{ path, at: 'value', message, expected: 'neverDecreases, unique, equal or module' }];
   }
   const unused = [
@@ -42,12 +50,12 @@ function checkRule(path: Path, name: string, rule: unknown): Diagnostic[] {
     .map((field) => ({
       path: [...path, field],
       at: 'name',
-      message: `${quoted(field)} has no effect with ${quoted(forms[0]!)}`,
+      message: `${inBackticks(field)} has no effect with ${inBackticks(forms[0]!)}`,
     }));
 }
 
 function checkGroups(system: unknown, known: SystemEntry): Diagnostic[] {
-  const [groups, topology] = [own(system, 'replicaGroups'), rawTopology(system, known)];
+  const [groups, topology] = [ownProperty(system, 'replicaGroups'), rawTopology(system, known)];
   if (!Array.isArray(groups) || topology === undefined) return [];
   const names = [...new Set([...Object.keys(topology.kinds), ...topology.nodes])];
   const listed = new Set<string>();
@@ -59,7 +67,9 @@ function checkGroups(system: unknown, known: SystemEntry): Diagnostic[] {
       const nodes = topology.groups.get(name) ?? [];
       const twice = nodes.find((node) => listed.has(node));
       for (const node of nodes) listed.add(node);
-      return twice === undefined ? [] : [{ path, at: 'value', message: `${quoted(twice)} is listed twice` }];
+      return twice === undefined
+        ? []
+        : [{ path, at: 'value', message: `${inBackticks(twice)} is listed twice` }];
     }),
   );
 }

@@ -5,8 +5,8 @@ import type { SystemEntry } from '../../fields/catalogue.ts';
 import {
   lookup,
   missingField,
-  own,
-  quoted,
+  ownProperty,
+  inBackticks,
   unknownWord,
   wrongValue,
   type Diagnostic,
@@ -20,14 +20,14 @@ import { entriesOf } from '../placeholders.ts';
 
 const KINDS = ['system', 'kinds'];
 /** Words that already mean something where a node, kind or process can be named. */
-const RESERVED: readonly string[] = [...NAMED_TARGETS, CLIENTS, 'others'];
+const RESERVED_NAMES: readonly string[] = [...NAMED_TARGETS, CLIENTS, 'others'];
 
 export function checkKinds(system: unknown, known: SystemEntry): Diagnostic[] {
   const topology = rawTopology(system, known);
   if (topology === undefined) return [];
-  const given = own(system, 'kinds');
+  const given = ownProperty(system, 'kinds');
   const kinds = entriesOf(given);
-  const isDescribed = describesProgram(system) || own(system, 'compose') !== undefined;
+  const isDescribed = describesProgram(system) || ownProperty(system, 'compose') !== undefined;
   if (given !== undefined && known.shape?.kinds === undefined) {
     const message = isDescribed ? 'expected at least one kind' : 'this system has only one kind of node';
     return [{ path: KINDS, at: 'name', message, hint: 'remove this field, or give each kind a `command`' }];
@@ -46,13 +46,13 @@ export function checkKinds(system: unknown, known: SystemEntry): Diagnostic[] {
 
 /** Validates the fields that the system and a kind have in common. */
 function checkPart(path: Path, part: unknown): Diagnostic[] {
-  const [names, nodes, processes] = ['names', 'nodes', 'processes'].map((field) => own(part, field));
+  const [names, nodes, processes] = ['names', 'nodes', 'processes'].map((field) => ownProperty(part, field));
   const mistakes = entriesOf(processes).flatMap(([name]) =>
     checkFree([...path, 'processes', name], name, 'name'),
   );
   const wrong = (field: string, message: string): void =>
     void mistakes.push({ path: [...path, field], at: 'name', message });
-  if (processes !== undefined && own(part, 'command') !== undefined)
+  if (processes !== undefined && ownProperty(part, 'command') !== undefined)
     wrong('processes', '`command` and `processes` are mutually exclusive');
   if (processes !== undefined && entriesOf(processes).length === 0)
     wrong('processes', 'expected at least one process');
@@ -63,19 +63,19 @@ function checkPart(path: Path, part: unknown): Diagnostic[] {
 
 function checkOwnKind(name: string, kind: unknown, system: unknown): Diagnostic[] {
   const path = [...KINDS, name];
-  const kinds = own(system, 'kinds');
+  const kinds = ownProperty(system, 'kinds');
   const names = entriesOf(kinds).map(([other]) => other);
   const afterOf = (other: string): readonly string[] =>
-    [own(own(kinds, other), 'after') ?? []].flat().map(String);
+    [ownProperty(ownProperty(kinds, other), 'after') ?? []].flat().map(String);
   const earlier = new Set(afterOf(name));
   for (const other of earlier) for (const next of afterOf(other)) earlier.add(next);
   const hasCommand = [kind, system].some((part) =>
-    ['command', 'processes', 'image', 'compose'].some((field) => own(part, field) !== undefined),
+    ['command', 'processes', 'image', 'compose'].some((field) => ownProperty(part, field) !== undefined),
   );
   const cycle: Diagnostic = {
     path: [...path, 'after'],
     at: 'value',
-    message: `kind ${quoted(name)} would wait for itself`,
+    message: `kind ${inBackticks(name)} would wait for itself`,
   };
   return [
     ...checkFree(path, name, 'name'),
@@ -94,10 +94,12 @@ function checkNamedKind(name: string, kind: unknown, { shape }: SystemEntry): Di
   const limits = lookup(shape?.kinds ?? {}, name)?.nodes;
   if (limits === undefined)
     return [{ ...unknownWord(path, 'kind', name, Object.keys(shape?.kinds ?? {})), at: 'name' }];
-  if (own(kind, 'after') !== undefined)
+  if (ownProperty(kind, 'after') !== undefined)
     return [{ path: [...path, 'after'], at: 'name', message: 'the named system defines the start order' }];
-  const names = own(kind, 'names');
-  const [field, count] = Array.isArray(names) ? ['names', names.length] : ['nodes', own(kind, 'nodes')];
+  const names = ownProperty(kind, 'names');
+  const [field, count] = Array.isArray(names)
+    ? ['names', names.length]
+    : ['nodes', ownProperty(kind, 'nodes')];
   if (typeof count !== 'number' || (count >= limits.min && count <= limits.max)) return [];
   return [wrongValue([...path, field], count, `${limits.min} to ${limits.max} nodes of this kind`)];
 }
@@ -114,11 +116,11 @@ function checkTotals(system: unknown, { nodes, kinds }: Topology): Diagnostic[] 
       },
     ];
   return ['nodes', 'names']
-    .filter((field) => own(system, field) !== undefined)
+    .filter((field) => ownProperty(system, field) !== undefined)
     .map((field) => ({
       path: ['system', field],
       at: 'name',
-      message: `a system with kinds takes ${quoted(field)} for each kind`,
+      message: `a system with kinds takes ${inBackticks(field)} for each kind`,
       hint: `set system.kinds.${first}.${field} instead`,
     }));
 }
@@ -131,7 +133,9 @@ function checkNames(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
   const parts = Object.keys(kinds).length === 0 ? [[undefined, nodes] as const] : Object.entries(kinds);
   return parts.flatMap(([kind, members]) => {
     const path = kind === undefined ? ['system'] : [...KINDS, kind];
-    const isNamed = own(kind === undefined ? system : own(own(system, 'kinds'), kind), 'names') !== undefined;
+    const isNamed =
+      ownProperty(kind === undefined ? system : ownProperty(ownProperty(system, 'kinds'), kind), 'names') !==
+      undefined;
     if (kind === undefined && !isNamed) return [];
     return members.flatMap((node, index): Diagnostic[] => {
       const place = isNamed ? [...path, 'names', index] : path;
@@ -141,7 +145,7 @@ function checkNames(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
         {
           path: place,
           at: isNamed ? 'value' : 'name',
-          message: `${quoted(node)} names more than one node or kind`,
+          message: `${inBackticks(node)} names more than one node or kind`,
         },
       ];
     });
@@ -149,8 +153,8 @@ function checkNames(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
 }
 
 function checkFree(path: Path, name: string, at: Diagnostic['at']): Diagnostic[] {
-  if (!RESERVED.includes(name) && name !== 'localhost') return [];
-  return [{ path, at, message: `the name ${quoted(name)} is reserved`, hint: 'choose another name' }];
+  if (!RESERVED_NAMES.includes(name) && name !== 'localhost') return [];
+  return [{ path, at, message: `the name ${inBackticks(name)} is reserved`, hint: 'choose another name' }];
 }
 
 function checkReferences(system: unknown, { nodes, kinds }: Topology): Diagnostic[] {
@@ -161,21 +165,26 @@ function checkReferences(system: unknown, { nodes, kinds }: Topology): Diagnosti
       .flatMap((name) =>
         typeof name !== 'string' || known.includes(name) ? [] : [unknownWord(path, what, name, known)],
       );
-  const prepare = own(system, 'prepare');
+  const prepare = ownProperty(system, 'prepare');
   return [
-    ...check(['system', 'client', 'to'], own(own(system, 'client'), 'to'), 'node or kind', places),
+    ...check(
+      ['system', 'client', 'to'],
+      ownProperty(ownProperty(system, 'client'), 'to'),
+      'node or kind',
+      places,
+    ),
     ...[prepare]
       .flat()
       .flatMap((step, index) =>
         check(
           ['system', 'prepare', ...(Array.isArray(prepare) ? [index] : []), 'on'],
-          own(step, 'on'),
+          ownProperty(step, 'on'),
           'node or kind',
           places,
         ),
       ),
-    ...entriesOf(own(system, 'lists')).flatMap(([name, list]) =>
-      check(['system', 'lists', name, 'of'], own(list, 'of'), 'set of nodes', [
+    ...entriesOf(ownProperty(system, 'lists')).flatMap(([name, list]) =>
+      check(['system', 'lists', name, 'of'], ownProperty(list, 'of'), 'set of nodes', [
         'all',
         'others',
         ...Object.keys(kinds),

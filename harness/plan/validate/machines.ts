@@ -2,8 +2,8 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { SystemEntry } from '../../fields/catalogue.ts';
-import { own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
-import { placed } from '../../hosts/executables.ts';
+import { ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { withAbsoluteFiles } from '../../hosts/executables.ts';
 import { isInside } from '../../hosts/ssh/paths.ts';
 import { commandLine } from '../../programs/command-line.ts';
 import { plural } from '../../words/text.ts';
@@ -12,7 +12,7 @@ import { entriesOf } from '../placeholders.ts';
 
 const ONLY_WITH_MACHINES = ['ssh', 'upload', 'download'];
 const NOT_WITH_MACHINES = ['at', 'protocol', 'compose', 'image'];
-const MACHINES = ['system', 'machines'];
+const MACHINES_PATH = ['system', 'machines'];
 
 /** `isToRead` skips the checks of local files, which the reader of a recorded run may not have. */
 export function checkMachines(
@@ -20,14 +20,14 @@ export function checkMachines(
   known: SystemEntry | undefined,
   isToRead: boolean,
 ): Diagnostic[] {
-  const machines = own(system, 'machines');
+  const machines = ownProperty(system, 'machines');
   const misplaced = (fields: readonly string[], problem: string, hint: string): Diagnostic[] =>
     fields
-      .filter((field) => own(system, field) !== undefined)
+      .filter((field) => ownProperty(system, field) !== undefined)
       .map((field) => ({
         path: ['system', field],
         at: 'name',
-        message: `${quoted(field)} ${problem}`,
+        message: `${inBackticks(field)} ${problem}`,
         hint,
       }));
   if (machines === undefined)
@@ -38,22 +38,24 @@ export function checkMachines(
     );
   if (typeof machines === 'string') {
     const hint = 'for a list of machines, write [db1, db2, db3]';
-    return [{ path: MACHINES, at: 'value', message: `cannot read the file ${quoted(machines)}`, hint }];
+    return [
+      { path: MACHINES_PATH, at: 'value', message: `cannot read the file ${inBackticks(machines)}`, hint },
+    ];
   }
   const conflicts = misplaced(NOT_WITH_MACHINES, 'cannot be combined with `machines`', 'keep one of them');
   if (conflicts.length > 0 || !Array.isArray(machines)) return conflicts;
-  const names = machines.map((machine: unknown) => own(machine, 'ssh') ?? machine);
+  const names = machines.map((machine: unknown) => ownProperty(machine, 'ssh') ?? machine);
   const nodes = rawTopology(system, known)?.nodes.length ?? 0;
   return [
     ...names.flatMap((name, index): Diagnostic[] =>
       typeof name === 'string' && names.indexOf(name) < index
-        ? [{ path: [...MACHINES, index], at: 'value', message: `${quoted(name)} is listed twice` }]
+        ? [{ path: [...MACHINES_PATH, index], at: 'value', message: `${inBackticks(name)} is listed twice` }]
         : [],
     ),
     ...(nodes > machines.length && machines.length > 0
       ? [
           {
-            path: MACHINES,
+            path: MACHINES_PATH,
             at: 'value' as const,
             message: `the plan has ${plural(nodes, 'node')}, but only ${plural(machines.length, 'machine')}`,
             hint: 'each node needs a machine of its own',
@@ -66,8 +68,8 @@ export function checkMachines(
 
 /** Every upload must exist, and every local file that a node's command names must be uploaded. */
 function checkUploads(system: unknown): Diagnostic[] {
-  const folder = String(own(system, 'folder'));
-  const listed = own(system, 'upload');
+  const folder = String(ownProperty(system, 'folder'));
+  const listed = ownProperty(system, 'upload');
   const uploads = (Array.isArray(listed) ? listed : []).map((path) => resolve(folder, String(path)));
   const missing = uploads.flatMap((path, index): Diagnostic[] =>
     existsSync(path)
@@ -76,12 +78,12 @@ function checkUploads(system: unknown): Diagnostic[] {
   );
   const forgotten = commandsOf(system).flatMap(([path, command]): Diagnostic[] => {
     const words = commandLine.safeParse(command).data ?? [];
-    const files = placed(words, folder);
+    const files = withAbsoluteFiles(words, folder);
     const word = words.find(
       (each, index) => each !== files[index] && !uploads.some((upload) => isInside(files[index]!, upload)),
     );
     if (word === undefined) return [];
-    const message = `${quoted(word)} is a file next to the plan, but the command runs on another machine`;
+    const message = `${inBackticks(word)} is a file next to the plan, but the command runs on another machine`;
     return [{ path, at: 'value', message, hint: `add ${word} to \`system.upload\`` }];
   });
   return [...missing, ...forgotten];
@@ -90,21 +92,21 @@ function checkUploads(system: unknown): Diagnostic[] {
 /** Returns the commands that run on the nodes, each with its path in the plan. */
 function commandsOf(system: unknown): readonly (readonly [Path, unknown])[] {
   const under = (path: Path, part: unknown, field: string) =>
-    entriesOf(own(part, field)).map(([name, value]) => [[...path, field, name], value] as const);
-  const prepare = own(system, 'prepare');
+    entriesOf(ownProperty(part, field)).map(([name, value]) => [[...path, field, name], value] as const);
+  const prepare = ownProperty(system, 'prepare');
   const steps = Array.isArray(prepare)
     ? prepare.map((step: unknown, index) => [['system', 'prepare', index], step] as const)
     : [[['system', 'prepare'], prepare] as const];
   const nodes = [[['system'], system] as const, ...under(['system'], system, 'kinds')];
   const probes = nodes.flatMap(([path, node]) =>
-    ['ready', 'status'].map((field) => [[...path, field], own(node, field)] as const),
+    ['ready', 'status'].map((field) => [[...path, field], ownProperty(node, field)] as const),
   );
   return [
     ...[...nodes, ...probes, ...steps, ...under(['system'], system, 'actions')].map(
-      ([path, part]) => [[...path, 'command'], own(part, 'command')] as const,
+      ([path, part]) => [[...path, 'command'], ownProperty(part, 'command')] as const,
     ),
     ...nodes.flatMap(([path, node]) => [
-      [[...path, 'setup'], own(node, 'setup')] as const,
+      [[...path, 'setup'], ownProperty(node, 'setup')] as const,
       ...under(path, node, 'processes'),
     ]),
   ];

@@ -7,11 +7,18 @@ import { isFileMoment, isThreadMoment } from '../../../nemesis/moments/moment.ts
 import { operationIn } from '../../faults/moment-fields.ts';
 import type { Catalogue } from '../../fields/catalogue.ts';
 import type { Topology } from '../../fields/topology.ts';
-import { lookup, own, quoted, unknownWord, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import {
+  lookup,
+  ownProperty,
+  inBackticks,
+  unknownWord,
+  type Diagnostic,
+  type Path,
+} from '../../fields/diagnostic.ts';
 import { canHoldThreads, holdingHost } from '../holds-field.ts';
 import { nodeRange } from '../node-names.ts';
 
-interface Setting {
+interface MomentContext {
   readonly catalogue: Catalogue;
   readonly host: string;
   readonly topology: Topology | undefined;
@@ -31,10 +38,10 @@ const isMapping = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Validates the `on` field of the raw entry at `path`, if that field is a moment. */
-export function checkMoment(path: Path, entry: object, setting: Setting): Diagnostic[] {
-  const moment = own(entry, 'on');
+export function checkMoment(path: Path, entry: object, setting: MomentContext): Diagnostic[] {
+  const moment = ownProperty(entry, 'on');
   if (!isMapping(moment)) return [];
-  const has = (field: string): boolean => own(moment, field) !== undefined;
+  const has = (field: string): boolean => ownProperty(moment, field) !== undefined;
   const wrong = (field: string, message: string, hint: string): Diagnostic => ({
     path: [...path, 'on', field],
     at: 'name',
@@ -61,28 +68,30 @@ export function checkMoment(path: Path, entry: object, setting: Setting): Diagno
   const unused = ['file', 'to', 'following', 'bytes'].filter((field) => !taken.includes(field));
   const mistakes = unused
     .filter(has)
-    .map((field) => wrong(field, `${quoted(String(operation))} takes no \`${field}\``, 'remove this field'));
+    .map((field) =>
+      wrong(field, `${inBackticks(String(operation))} takes no \`${field}\``, 'remove this field'),
+    );
   for (const field of ['file', 'to']) {
-    if (!/^(\/|\{data\})/.test(String(own(moment, field)))) continue;
+    if (!/^(\/|\{data\})/.test(String(ownProperty(moment, field)))) continue;
     mistakes.push(wrong(field, 'a file pattern is relative to the data folder', "for example, 'wal/*.log'"));
   }
-  const node = own(moment, 'node');
+  const node = ownProperty(moment, 'node');
   const nodes = setting.topology?.nodes;
   if (typeof node === 'string' && nodes !== undefined && !nodes.includes(node)) {
     const expected = nodeRange(nodes);
     mistakes.push({
       path: [...path, 'on', 'node'],
       at: 'value',
-      message: `no node ${quoted(node)}`,
+      message: `no node ${inBackticks(node)}`,
       expected,
     });
   }
   if (isThreadMoment({ operation }) && !canHoldThreads(setting.host)) {
     const where = operation === 'enter' ? 'in a function' : 'that uses a connection';
-    const message = `host ${quoted(setting.host)} cannot stop a thread ${where}`;
+    const message = `host ${inBackticks(setting.host)} cannot stop a thread ${where}`;
     mistakes.push(wrong(first!, message, `this works for programs on: ${holdingHost}`));
   }
-  const [role, { roles = [], isSilent }] = [own(moment, 'to'), setting];
+  const [role, { roles = [], isSilent }] = [ownProperty(moment, 'to'), setting];
   if ((operation === 'role-change' || operation === 'term-change') && isSilent === true)
     mistakes.push(wrong('after', 'the nodes report no status', 'add `system.status`'));
   else if (
@@ -98,7 +107,7 @@ export function checkMoment(path: Path, entry: object, setting: Setting): Diagno
 /** Reports a host that does not manage the nodes' disks, which only hosts with power losses do. `purpose` needs them. */
 export function checkHasDisks(
   path: Path,
-  { host, catalogue }: Setting,
+  { host, catalogue }: MomentContext,
   purpose = 'see file operations',
 ): Diagnostic[] {
   const able = Object.entries(catalogue.hosts).flatMap(([name, entry]) =>
@@ -110,22 +119,22 @@ export function checkHasDisks(
     able.length > 0
       ? `this works for programs on: ${able.join(', ')}`
       : 'no host on this machine supports this; see `faultline doctor`';
-  return [{ path, at: 'value', message: `host ${quoted(host)} cannot ${purpose}`, hint }];
+  return [{ path, at: 'value', message: `host ${inBackticks(host)} cannot ${purpose}`, hint }];
 }
 
 /** Applies `targetingTrigger` to each entry of a raw plan's `nemesis`. */
 export function targetingTriggers(data: unknown): unknown {
-  const entries = own(data, 'nemesis');
+  const entries = ownProperty(data, 'nemesis');
   return Array.isArray(entries) ? { ...(data as object), nemesis: entries.map(targetingTrigger) } : data;
 }
 
 /** Defaults `target` to `trigger` in a raw entry that waits for a moment and accepts a target. */
 export function targetingTrigger(entry: unknown): unknown {
-  if (!isMapping(own(entry, 'on')) || own(entry, 'target') !== undefined) return entry;
-  const fault = own(entry, 'fault');
+  if (!isMapping(ownProperty(entry, 'on')) || ownProperty(entry, 'target') !== undefined) return entry;
+  const fault = ownProperty(entry, 'fault');
   const hasTarget =
     fault === 'partition'
-      ? ['one', 'clients'].includes(String(own(entry, 'shape') ?? 'one'))
-      : own(lookup(faults, fault)?.defaults, 'target') !== undefined;
+      ? ['one', 'clients'].includes(String(ownProperty(entry, 'shape') ?? 'one'))
+      : ownProperty(lookup(faults, fault)?.defaults, 'target') !== undefined;
   return hasTarget ? { ...(entry as object), target: 'trigger' } : entry;
 }

@@ -6,13 +6,20 @@ import type { Catalogue, HostEntry, SystemEntry } from '../../fields/catalogue.t
 import { hostNamed, runsPrograms } from '../../hosts/registry.ts';
 import { checkMoment } from './moments.ts';
 import { checkTiming } from './timing.ts';
-import { lookup, oneOf, own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import {
+  lookup,
+  oneOf,
+  ownProperty,
+  inBackticks,
+  type Diagnostic,
+  type Path,
+} from '../../fields/diagnostic.ts';
 import { candidatesOf, checkAmong, checkTarget, type TargetSetting } from './targets.ts';
 import { hostOf } from '../host-of.ts';
 import { rawTopology } from '../node-names.ts';
-import { meantFault } from '../shape.ts';
+import { correctedFaultName } from '../shape.ts';
 
-export interface Setting extends TargetSetting {
+export interface NemesisContext extends TargetSetting {
   readonly catalogue: Catalogue;
   readonly host: string;
   /** The actions available to the `do` fault; undefined if unknown. */
@@ -24,20 +31,20 @@ export function checkNemesis(
   system: SystemEntry | undefined,
   catalogue: Catalogue,
 ): Diagnostic[] {
-  const entries = own(data, 'nemesis');
+  const entries = ownProperty(data, 'nemesis');
   if (!Array.isArray(entries)) return [];
-  return checkEntries(['nemesis'], entries, settingOf(data, system, catalogue), own(data, 'time'));
+  return checkEntries(['nemesis'], entries, settingOf(data, system, catalogue), ownProperty(data, 'time'));
 }
 
 /** Validates the list of raw entries at `list`. `time` is the raw duration in which they must start. */
 export function checkEntries(
   list: Path,
   entries: readonly unknown[],
-  setting: Setting,
+  setting: NemesisContext,
   time: unknown,
 ): Diagnostic[] {
   return entries.flatMap((entry: unknown, index) => {
-    const fault = meantFault(entry);
+    const fault = correctedFaultName(entry);
     const path = [...list, index];
     if (typeof entry !== 'object' || entry === null || fault === undefined) return [];
     return [
@@ -52,10 +59,14 @@ export function checkEntries(
   });
 }
 
-export function settingOf(data: unknown, system: SystemEntry | undefined, catalogue: Catalogue): Setting {
+export function settingOf(
+  data: unknown,
+  system: SystemEntry | undefined,
+  catalogue: Catalogue,
+): NemesisContext {
   return {
     catalogue,
-    topology: rawTopology(own(data, 'system'), system),
+    topology: rawTopology(ownProperty(data, 'system'), system),
     host: String(hostOf(data, system, catalogue.hosts)),
     roles: system?.roles,
     actions: system?.actions,
@@ -63,21 +74,25 @@ export function settingOf(data: unknown, system: SystemEntry | undefined, catalo
   };
 }
 
-type Able = Extract<HostEntry, { available: true }>;
+type AvailableHost = Extract<HostEntry, { available: true }>;
 
 export function checkHostCan(
   path: Path,
   fault: string,
   entry: object,
-  { host, catalogue }: Setting,
+  { host, catalogue }: NemesisContext,
 ): Diagnostic[] {
-  const mode = own(entry, 'mode');
+  const mode = ownProperty(entry, 'mode');
   return [
     ...checkWith('fault', fault, ({ faults }) => faults),
     ...(MODES.some((known) => known === mode) ? checkWith('mode', String(mode), ({ modes }) => modes) : []),
   ];
 
-  function checkWith(field: string, word: string, offered: (host: Able) => readonly string[]): Diagnostic[] {
+  function checkWith(
+    field: string,
+    word: string,
+    offered: (host: AvailableHost) => readonly string[],
+  ): Diagnostic[] {
     const here = lookup(catalogue.hosts, host);
     // An unavailable host is reported separately.
     if (!here?.available || offered(here).includes(word)) return [];
@@ -95,7 +110,7 @@ export function checkHostCan(
       {
         path: [...path, field],
         at: 'value',
-        message: `host ${quoted(host)} does not support ${field} ${quoted(word)}`,
+        message: `host ${inBackticks(host)} does not support ${field} ${inBackticks(word)}`,
         expected: oneOf(offered(here)),
         hint:
           able.length > 0
@@ -109,7 +124,7 @@ export function checkHostCan(
 export function aroundOf(
   path: Path,
   entry: object,
-  { topology, actions = [], catalogue: { shapes } }: Setting,
+  { topology, actions = [], catalogue: { shapes } }: NemesisContext,
 ): ValidationContext {
   return { path, nodes: topology && candidatesOf(entry, topology).length, shapes, actions };
 }

@@ -3,33 +3,37 @@ import type { WorkloadEntry } from '../../fields/catalogue.ts';
 import { checkInTime } from './timing.ts';
 import {
   missingField,
-  own,
-  quoted,
+  ownProperty,
+  inBackticks,
   unknownWord,
   wrongValue,
   type Diagnostic,
 } from '../../fields/diagnostic.ts';
 
 export function checkOperations(data: unknown, known: WorkloadEntry | undefined): Diagnostic[] {
-  const workload = own(data, 'workload');
-  const operations = own(workload, 'operations');
+  const workload = ownProperty(data, 'workload');
+  const operations = ownProperty(workload, 'operations');
   if (operations === undefined) return [];
   const mistakes = ['rate', 'ops'].flatMap((field): Diagnostic[] => {
-    if (own(workload, field) === undefined) return [];
+    if (ownProperty(workload, field) === undefined) return [];
     const message = `\`${field}\` and \`operations\` are mutually exclusive: listed operations replace generated ones`;
     return [{ path: ['workload', field], at: 'name', message, hint: 'keep one of them' }];
   });
   if (!Array.isArray(operations)) return mistakes;
-  const clients = own(workload, 'clients');
-  const keys = own(workload, 'keys');
+  const clients = ownProperty(workload, 'clients');
+  const keys = ownProperty(workload, 'keys');
   for (const [index, operation] of operations.entries()) {
     const path = ['workload', 'operations', index];
-    const [f, client, key] = ['f', 'client', 'key'].map((field) => own(operation, field));
+    const [f, client, key] = ['f', 'client', 'key'].map((field) => ownProperty(operation, field));
     if (known !== undefined && typeof f === 'string' && !Object.hasOwn(known.functions, f)) {
       mistakes.push(unknownWord([...path, 'f'], 'function', f, Object.keys(known.functions)));
     }
-    if (typeof f === 'string' && known?.withArgument?.includes(f) && own(operation, 'value') === undefined) {
-      mistakes.push(missingField([...path, 'value'], `the argument of ${quoted(f)}`));
+    if (
+      typeof f === 'string' &&
+      known?.withArgument?.includes(f) &&
+      ownProperty(operation, 'value') === undefined
+    ) {
+      mistakes.push(missingField([...path, 'value'], `the argument of ${inBackticks(f)}`));
     }
     if (typeof clients === 'number' && typeof client === 'number' && client >= clients) {
       const expected = clients === 1 ? '0, the only client' : `a client from 0 to ${clients - 1}`;
@@ -40,7 +44,7 @@ export function checkOperations(data: unknown, known: WorkloadEntry | undefined)
         wrongValue([...path, 'key'], key, keys === 1 ? 'k1, the only key' : `a key from k1 to k${keys}`),
       );
     }
-    mistakes.push(...checkInTime(path, operation, own(data, 'time')));
+    mistakes.push(...checkInTime(path, operation, ownProperty(data, 'time')));
   }
   return mistakes;
 }

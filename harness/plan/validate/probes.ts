@@ -1,32 +1,41 @@
 /** Validates the requests that a plan sends outside the workload: `ready`, `status`, `actions` and `prepare`. */
-import { missingField, own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import {
+  missingField,
+  ownProperty,
+  inBackticks,
+  type Diagnostic,
+  type Path,
+} from '../../fields/diagnostic.ts';
 import { checkRequestLine } from './client.ts';
 import { checkSqlAction } from './sql.ts';
 import { isMapping } from '../paths.ts';
 
-const WAYS = ['http', 'command', 'send'];
+const PROBE_TYPES = ['http', 'command', 'send'];
 
 /** Checks that a probe has exactly one of `http`, `command` and `send`. */
 export function checkProbe(path: Path, probe: unknown): Diagnostic[] {
   if (!isMapping(probe)) return [];
-  const ways = WAYS.filter((way) => own(probe, way) !== undefined);
-  if (ways.length === 1) return [...checkRequest(path, probe), ...needs(path, probe, 'port', ['send'])];
+  const ways = PROBE_TYPES.filter((way) => ownProperty(probe, way) !== undefined);
+  if (ways.length === 1)
+    return [...checkRequest(path, probe), ...requireCompanion(path, probe, 'port', ['send'])];
   const message =
     ways.length === 0
       ? 'missing `http`, `command` or `send`'
-      : `${ways.map(quoted).join(' and ')} are mutually exclusive`;
+      : `${ways.map(inBackticks).join(' and ')} are mutually exclusive`;
   return [{ path, at: 'value', message, expected: 'http, command or send' }];
 }
 
 export function checkAction(path: Path, action: unknown, hasSqlClient: boolean): Diagnostic[] {
-  if (own(action, 'sql') === undefined) return checkProbe(path, action);
-  const unused = ['send', 'port', 'body', 'match'].filter((field) => own(action, field) !== undefined);
+  if (ownProperty(action, 'sql') === undefined) return checkProbe(path, action);
+  const unused = ['send', 'port', 'body', 'match'].filter(
+    (field) => ownProperty(action, field) !== undefined,
+  );
   return [
     ...checkSqlAction(path, action, hasSqlClient),
     ...unused.map((field): Diagnostic => ({
       path: [...path, field],
       at: 'name',
-      message: `an SQL action takes no ${quoted(field)}`,
+      message: `an SQL action takes no ${inBackticks(field)}`,
     })),
   ];
 }
@@ -34,43 +43,53 @@ export function checkAction(path: Path, action: unknown, hasSqlClient: boolean):
 export function checkReady(path: Path, ready: unknown): Diagnostic[] {
   return [
     ...checkRequest(path, ready),
-    ...needs(path, ready, 'match', WAYS),
-    ...checkPattern([...path, 'log'], own(ready, 'log')),
+    ...requireCompanion(path, ready, 'match', PROBE_TYPES),
+    ...checkPattern([...path, 'log'], ownProperty(ready, 'log')),
   ];
 }
 
 export function checkStatus(path: Path, status: unknown): Diagnostic[] {
-  const log = own(status, 'log');
-  const isOnlyPrinted = log !== undefined && WAYS.every((way) => own(status, way) === undefined);
+  const log = ownProperty(status, 'log');
+  const isOnlyPrinted =
+    log !== undefined && PROBE_TYPES.every((way) => ownProperty(status, way) === undefined);
   return [
     ...(isOnlyPrinted
-      ? ['match', 'body', 'port'].flatMap((field) => needs(path, status, field, WAYS))
+      ? ['match', 'body', 'port'].flatMap((field) => requireCompanion(path, status, field, PROBE_TYPES))
       : checkProbe(path, status)),
     ...(Array.isArray(log)
       ? log.flatMap((pattern: unknown, index) => checkPattern([...path, 'log', index], pattern))
       : checkPattern([...path, 'log'], log)),
-    ...needs(path, status, 'roles', ['role', 'match', 'log']),
-    ...needs(path, status, 'id', ['leads', 'match', 'log']),
+    ...requireCompanion(path, status, 'roles', ['role', 'match', 'log']),
+    ...requireCompanion(path, status, 'id', ['leads', 'match', 'log']),
     ...['commitTerm', 'commitHash'].flatMap((field) =>
-      needs(path, status, field, ['commit', 'match', 'log']),
+      requireCompanion(path, status, field, ['commit', 'match', 'log']),
     ),
   ];
 }
 
 function checkRequest(path: Path, probe: unknown): Diagnostic[] {
-  const lacksPort = own(probe, 'send') !== undefined && own(probe, 'port') === undefined;
+  const lacksPort = ownProperty(probe, 'send') !== undefined && ownProperty(probe, 'port') === undefined;
   return [
-    ...checkRequestLine([...path, 'http'], own(probe, 'http')),
-    ...checkPattern([...path, 'match'], own(probe, 'match')),
-    ...needs(path, probe, 'body', ['http']),
+    ...checkRequestLine([...path, 'http'], ownProperty(probe, 'http')),
+    ...checkPattern([...path, 'match'], ownProperty(probe, 'match')),
+    ...requireCompanion(path, probe, 'body', ['http']),
     ...(lacksPort ? [missingField([...path, 'port'], 'the port to send the text to')] : []),
   ];
 }
 
 /** Reports `field` if none of `others` accompanies it. */
-function needs(path: Path, probe: unknown, field: string, others: readonly string[]): Diagnostic[] {
-  if (own(probe, field) === undefined || others.some((other) => own(probe, other) !== undefined)) return [];
-  const message = `${quoted(field)} has no effect without ${others.map(quoted).join(' or ')}`;
+function requireCompanion(
+  path: Path,
+  probe: unknown,
+  field: string,
+  others: readonly string[],
+): Diagnostic[] {
+  if (
+    ownProperty(probe, field) === undefined ||
+    others.some((other) => ownProperty(probe, other) !== undefined)
+  )
+    return [];
+  const message = `${inBackticks(field)} has no effect without ${others.map(inBackticks).join(' or ')}`;
   return [{ path: [...path, field], at: 'name', message }];
 }
 

@@ -7,8 +7,8 @@ import { checkProcesses } from './targets.ts';
 import { checkMoment } from './moments.ts';
 import { aroundOf, checkHostCan, settingOf } from './nemesis.ts';
 import { nodeRange } from '../node-names.ts';
-import { lookup, own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
-import { meantFault } from '../shape.ts';
+import { lookup, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { correctedFaultName } from '../shape.ts';
 import { checkInTime } from './timing.ts';
 import type { Catalogue, SystemEntry } from '../../fields/catalogue.ts';
 
@@ -17,10 +17,10 @@ export function checkSchedule(
   system: SystemEntry | undefined,
   catalogue: Catalogue,
 ): Diagnostic[] {
-  const schedule = own(data, 'schedule');
+  const schedule = ownProperty(data, 'schedule');
   if (schedule === undefined) return [];
   const mistakes: Diagnostic[] = [];
-  if (own(data, 'nemesis') !== undefined) {
+  if (ownProperty(data, 'nemesis') !== undefined) {
     mistakes.push({
       path: ['schedule'],
       at: 'name',
@@ -32,7 +32,7 @@ export function checkSchedule(
   const setting = settingOf(data, system, catalogue);
   for (const [index, entry] of schedule.entries()) {
     const path = ['schedule', index];
-    const fault = meantFault(entry);
+    const fault = correctedFaultName(entry);
     if (typeof entry !== 'object' || entry === null) continue;
     if (fault !== undefined) mistakes.push(...checkHostCan(path, fault, entry, setting));
     // Skip the check for faults without effect in a recorded run, which must still open and replay.
@@ -40,18 +40,18 @@ export function checkSchedule(
     mistakes.push(...(face?.scheduledMistakes?.(entry, aroundOf(path, entry, setting)) ?? []));
     if (setting.topology) mistakes.push(...checkNodes(path, fault ?? '', entry, setting.topology));
     mistakes.push(...checkMoment(path, entry, setting));
-    mistakes.push(...checkInTime(path, entry, own(data, 'time')));
+    mistakes.push(...checkInTime(path, entry, ownProperty(data, 'time')));
   }
   return mistakes;
 }
 
 /** Reports unknown nodes in `nodes`, `links` and `skews`. */
 function checkNodes(path: Path, fault: string, entry: object, { nodes, groups }: Topology): Diagnostic[] {
-  const skews = own(entry, 'skews');
+  const skews = ownProperty(entry, 'skews');
   const skewed = typeof skews === 'object' && skews !== null ? Object.keys(skews) : [];
   const inSkews = skewed.map((node) => ['skews', node, node] as const);
   const inLists = ['nodes', 'links'].flatMap((field) => {
-    const named = own(entry, field);
+    const named = ownProperty(entry, field);
     return Array.isArray(named) ? named.map((text: unknown, index) => [field, index, text] as const) : [];
   });
   return [...inLists, ...inSkews].flatMap(([field, index, text]) => {
@@ -65,7 +65,7 @@ function checkNodes(path: Path, fault: string, entry: object, { nodes, groups }:
       {
         path: [...path, field, index],
         at: 'value' as const,
-        message: `no node ${quoted(missing)}`,
+        message: `no node ${inBackticks(missing)}`,
         expected,
       },
     ];

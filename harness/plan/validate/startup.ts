@@ -2,11 +2,11 @@
 import { isFileMoment, isHarnessMoment } from '../../../nemesis/moments/moment.ts';
 import { operationIn } from '../../faults/moment-fields.ts';
 import type { Catalogue, SystemEntry } from '../../fields/catalogue.ts';
-import { oneOf, own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { oneOf, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import { formatDuration } from '../../fields/units.ts';
 import { STARTUP_PHASES } from '../../hosts/host.ts';
 import { runsPrograms } from '../../hosts/registry.ts';
-import { meantFault } from '../shape.ts';
+import { correctedFaultName } from '../shape.ts';
 import { STARTUP_FAULTS, STARTUP_MS } from '../startup-field.ts';
 import { checkEntries, settingOf } from './nemesis.ts';
 
@@ -15,15 +15,15 @@ export function checkStartup(
   system: SystemEntry | undefined,
   catalogue: Catalogue,
 ): Diagnostic[] {
-  const startup = own(data, 'startup');
+  const startup = ownProperty(data, 'startup');
   if (startup === undefined) return [];
   const setting = settingOf(data, system, catalogue);
   if (!runsPrograms(setting.host)) {
-    const message = `host ${quoted(setting.host)} cannot inject faults before the workload begins`;
+    const message = `host ${inBackticks(setting.host)} cannot inject faults before the workload begins`;
     return [{ path: ['startup'], at: 'name', message, hint: 'use `nemesis` with `after: 0s`' }];
   }
   return STARTUP_PHASES.flatMap((phase) => {
-    const entries = own(startup, phase);
+    const entries = ownProperty(startup, phase);
     if (!Array.isArray(entries)) return [];
     return [
       ...entries.flatMap((entry: unknown, index) => checkPossible(['startup', phase, index], entry)),
@@ -33,12 +33,12 @@ export function checkStartup(
 }
 
 function checkPossible(path: Path, entry: unknown): Diagnostic[] {
-  const fault = meantFault(entry);
+  const fault = correctedFaultName(entry);
   if (fault !== undefined && !STARTUP_FAULTS.some((known) => known === fault)) {
-    const message = `${quoted(fault)} cannot be injected before the workload begins`;
+    const message = `${inBackticks(fault)} cannot be injected before the workload begins`;
     return [{ path: [...path, 'fault'], at: 'value', message, expected: oneOf(STARTUP_FAULTS) }];
   }
-  const moment = { operation: operationIn(own(entry, 'on')) };
+  const moment = { operation: operationIn(ownProperty(entry, 'on')) };
   if (!isFileMoment(moment) && !isHarnessMoment(moment) && moment.operation !== 'enter') return [];
   const message = 'before the workload begins, a fault can wait only for a mark or a network moment';
   return [{ path: [...path, 'on'], at: 'value', message, hint: 'for example, on: { after: connect }' }];

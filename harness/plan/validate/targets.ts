@@ -2,8 +2,15 @@
 import { isProcessId, nodeOf } from '../../../nemesis/among.ts';
 import { NAMED_TARGETS, NODES_FOR_TARGET } from '../../../nemesis/entry.ts';
 import { faults } from '../../../nemesis/faults.ts';
-import { NODE_ID, ROLE } from '../../fields/fields.ts';
-import { lookup, own, quoted, unknownWord, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { NODE_ID, ROLE_PATTERN } from '../../fields/fields.ts';
+import {
+  lookup,
+  ownProperty,
+  inBackticks,
+  unknownWord,
+  type Diagnostic,
+  type Path,
+} from '../../fields/diagnostic.ts';
 import { GROUP_NAME, type Topology } from '../../fields/topology.ts';
 import { nodeRange } from '../node-names.ts';
 
@@ -17,11 +24,13 @@ export interface TargetSetting {
 }
 
 /** Targets that can be resolved only if the program reports its role. */
-const LEADING = ['leader', 'followers'];
+const ROLE_TARGETS = ['leader', 'followers'];
 
 /** Returns the nodes or processes from which a raw entry chooses. */
 export function candidatesOf(entry: object, { nodes, groups }: Topology): readonly string[] {
-  const members = [own(entry, 'among') ?? []].flat().flatMap((name) => groups.get(String(name)) ?? []);
+  const members = [ownProperty(entry, 'among') ?? []]
+    .flat()
+    .flatMap((name) => groups.get(String(name)) ?? []);
   return members.length === 0 ? nodes : [...new Set(members)];
 }
 
@@ -31,7 +40,7 @@ export function checkAmong(
   entry: object,
   { topology }: TargetSetting,
 ): Diagnostic[] {
-  const among = own(entry, 'among');
+  const among = ownProperty(entry, 'among');
   if (among === undefined || topology === undefined) return [];
   const place = [...path, 'among'];
   if (lookup(faults, fault)?.hitsNoNodes)
@@ -39,7 +48,7 @@ export function checkAmong(
       {
         path: place,
         at: 'name',
-        message: `fault ${quoted(fault)} affects no nodes`,
+        message: `fault ${inBackticks(fault)} affects no nodes`,
         hint: 'remove this field',
       },
     ];
@@ -53,7 +62,7 @@ export function checkAmong(
 
 export function checkTarget(path: Path, fault: string, entry: object, setting: TargetSetting): Diagnostic[] {
   const { topology, roles, isSilent } = setting;
-  const target = own(entry, 'shape') === 'isolate-leader' ? 'leader' : own(entry, 'target');
+  const target = ownProperty(entry, 'shape') === 'isolate-leader' ? 'leader' : ownProperty(entry, 'target');
   if (typeof target !== 'string' || !GROUP_NAME.test(target)) return [];
   const place = [...path, 'target'];
   const wrong = (message: string, rest: { expected?: string; hint?: string } = {}): Diagnostic[] => [
@@ -66,16 +75,16 @@ export function checkTarget(path: Path, fault: string, entry: object, setting: T
     const isCandidate = (member: string): boolean =>
       candidates!.includes(member) || candidates!.includes(nodeOf(member));
     if (members.some(isCandidate)) return checkProcesses(place, fault, target, members);
-    return wrong(`target ${quoted(target)} is not in \`among\``);
+    return wrong(`target ${inBackticks(target)} is not in \`among\``);
   }
-  const isRole = !isNamed && ROLE.test(target);
+  const isRole = !isNamed && ROLE_PATTERN.test(target);
   const hasGroups = topology !== undefined && topology.groups.size > topology.nodes.length;
-  if (isSilent && ((isRole && !hasGroups) || LEADING.includes(target))) {
-    const field = own(entry, 'target') === undefined ? 'shape' : 'target';
-    const message = `cannot find the ${quoted(target)} target: the plan does not define how to query a node's role`;
+  if (isSilent && ((isRole && !hasGroups) || ROLE_TARGETS.includes(target))) {
+    const field = ownProperty(entry, 'target') === undefined ? 'shape' : 'target';
+    const message = `cannot find the ${inBackticks(target)} target: the plan does not define how to query a node's role`;
     return [{ path: [...path, field], at: 'value', message, hint: 'add `status` to the system' }];
   }
-  if (target === 'trigger' && own(entry, 'on') === undefined) {
+  if (target === 'trigger' && ownProperty(entry, 'on') === undefined) {
     return wrong('target `trigger` is the node that reached a mark, but this fault has no `on` mark', {
       hint: 'name the mark with `on`, or choose another target',
     });
@@ -83,7 +92,7 @@ export function checkTarget(path: Path, fault: string, entry: object, setting: T
   if (NODE_ID.test(target)) {
     if (topology === undefined) return [];
     const expected = `${nodeRange(topology.nodes)}, or one of ${NAMED_TARGETS.join(', ')}`;
-    return wrong(`no node ${quoted(target)}`, { expected });
+    return wrong(`no node ${inBackticks(target)}`, { expected });
   }
   if (!isNamed) {
     if (isRole && (roles === undefined || roles.includes(target))) return [];
@@ -96,8 +105,10 @@ export function checkTarget(path: Path, fault: string, entry: object, setting: T
   }
   const needs = lookup(NODES_FOR_TARGET, target) ?? 1;
   if (candidates === undefined || candidates.length >= needs) return [];
-  const owner = own(entry, 'among') === undefined ? 'this system' : '`among`';
-  return wrong(`target ${quoted(target)} needs at least ${needs} nodes; ${owner} has ${candidates.length}`);
+  const owner = ownProperty(entry, 'among') === undefined ? 'this system' : '`among`';
+  return wrong(
+    `target ${inBackticks(target)} needs at least ${needs} nodes; ${owner} has ${candidates.length}`,
+  );
 }
 
 /** Reports processes in a fault that acts on whole nodes. */
@@ -109,7 +120,7 @@ export function checkProcesses(
 ): Diagnostic[] {
   if (!members.some(isProcessId) || lookup(faults, fault)?.canHitProcess) return [];
   const able = Object.values(faults).flatMap((other) => (other.canHitProcess ? [other.name] : []));
-  const message = `${quoted(name)} is a process, but fault ${quoted(fault)} affects whole nodes`;
+  const message = `${inBackticks(name)} is a process, but fault ${inBackticks(fault)} affects whole nodes`;
   return [
     {
       path,

@@ -1,11 +1,11 @@
 /** Validates the timing fields of a fault and applies their defaults. */
 import type { Span, Timing } from '../../../nemesis/entry.ts';
 import { faults } from '../../../nemesis/faults.ts';
-import { lookup, own, quoted, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
+import { lookup, ownProperty, inBackticks, type Diagnostic, type Path } from '../../fields/diagnostic.ts';
 import type { WrittenEntry } from '../../faults/index.ts';
 import { momentOf, writtenMoment } from '../../faults/moment-fields.ts';
 import { DEFAULTS } from '../schema.ts';
-import { flat, formatDuration, parseDuration, spanOf } from '../../fields/units.ts';
+import { collapseSpan, formatDuration, parseDuration, spanOf } from '../../fields/units.ts';
 
 type TimingFields = Pick<WrittenEntry, 'every' | 'for' | 'after' | 'always' | 'on' | 'until'>;
 
@@ -34,7 +34,7 @@ export function fieldsOf(timing: Timing): TimingFields {
 
 function recurrenceFields(timing: Timing): TimingFields {
   if (timing.kind === 'always') return { always: true };
-  const spans = { every: flat(timing.every), for: flat(timing.for) };
+  const spans = { every: collapseSpan(timing.every), for: collapseSpan(timing.for) };
   const after = timing.after !== undefined && { after: timing.after };
   if (timing.kind === 'clock') return { ...spans, ...after };
   return { on: timing.kind === 'mark' ? timing.mark : writtenMoment(timing.moment), ...spans, ...after };
@@ -45,12 +45,12 @@ function recurrenceFields(timing: Timing): TimingFields {
  */
 export function checkTiming(path: Path, fault: string, entry: object, time: unknown): Diagnostic[] {
   const mistakes: Diagnostic[] = [];
-  const has = (field: string): boolean => own(entry, field) !== undefined;
+  const has = (field: string): boolean => ownProperty(entry, field) !== undefined;
   const wrong = (field: string, at: Diagnostic['at'], message: string, hint?: string): void => {
     mistakes.push({ path: [...path, field], at, message, ...(hint !== undefined && { hint }) });
   };
   for (const field of ['every', 'for']) {
-    const span = read(own(entry, field));
+    const span = read(ownProperty(entry, field));
     if (span && span.min > span.max) {
       wrong(
         field,
@@ -59,12 +59,12 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
       );
     }
   }
-  if (own(entry, 'always') === true) {
+  if (ownProperty(entry, 'always') === true) {
     for (const field of ['every', 'for', 'after', 'on'].filter(has)) {
       wrong(
         field,
         'name',
-        `${quoted(field)} and \`always: true\` are mutually exclusive`,
+        `${inBackticks(field)} and \`always: true\` are mutually exclusive`,
         'keep one of them',
       );
     }
@@ -72,8 +72,8 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
   }
   if (has('on')) return mistakes;
   const defaults = lookup(faults, fault)?.defaults;
-  const every = has('every') ? read(own(entry, 'every')) : defaults && spanOf(defaults.every);
-  const lasts = has('for') ? read(own(entry, 'for')) : defaults && spanOf(defaults.for);
+  const every = has('every') ? read(ownProperty(entry, 'every')) : defaults && spanOf(defaults.every);
+  const lasts = has('for') ? read(ownProperty(entry, 'for')) : defaults && spanOf(defaults.for);
   if (every && lasts && every.min > 0 && lasts.max >= every.min) {
     const field = has('for') ? 'for' : 'every';
     const told = (name: string, length: number): string =>
@@ -83,7 +83,7 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
     wrong(field, 'value', message, hint);
   }
   const first = firstStart(entry, fault);
-  const until = lengthOf(own(entry, 'until'));
+  const until = lengthOf(ownProperty(entry, 'until'));
   if (first !== undefined && until !== undefined && first >= until) {
     const message = `this fault never happens: it would first start at ${formatDuration(first)}`;
     wrong('until', 'value', message, `set \`until\` to more than ${formatDuration(first)}`);
@@ -98,10 +98,10 @@ export function checkTiming(path: Path, fault: string, entry: object, time: unkn
 }
 
 /** Returns when a raw entry first starts, in ms, or undefined if it is not time-based or is invalid. */
-export function firstStart(entry: unknown, fault = own(entry, 'fault')): number | undefined {
-  if (own(entry, 'always') === true || own(entry, 'on') !== undefined) return undefined;
+export function firstStart(entry: unknown, fault = ownProperty(entry, 'fault')): number | undefined {
+  if (ownProperty(entry, 'always') === true || ownProperty(entry, 'on') !== undefined) return undefined;
   const usual = lookup(faults, fault)?.defaults.every;
-  const first = own(entry, 'after') ?? own(entry, 'every');
+  const first = ownProperty(entry, 'after') ?? ownProperty(entry, 'every');
   return first === undefined ? usual && spanOf(usual).min : read(first)?.min;
 }
 
@@ -112,7 +112,7 @@ export function lengthOf(value: unknown): number | undefined {
 
 /** Checks that an entry with `at` and an optional `for` fits within the plan's raw `time`. */
 export function checkInTime(path: Path, entry: unknown, time: unknown): Diagnostic[] {
-  const [at, lasts] = [read(own(entry, 'at'))?.min, read(own(entry, 'for') ?? 0)?.min];
+  const [at, lasts] = [read(ownProperty(entry, 'at'))?.min, read(ownProperty(entry, 'for') ?? 0)?.min];
   const end = read(time ?? DEFAULTS.time)?.min;
   if (at === undefined || end === undefined) return [];
   const wrong = (field: string, message: string): Diagnostic[] => [
@@ -125,7 +125,7 @@ export function checkInTime(path: Path, entry: unknown, time: unknown): Diagnost
 
 /** Parses a raw duration or range. Returns undefined for values that schema validation rejects anyway. */
 function read(value: unknown): Span | undefined {
-  const [min, max] = [own(value, 'min') ?? value, own(value, 'max') ?? value].map((end) =>
+  const [min, max] = [ownProperty(value, 'min') ?? value, ownProperty(value, 'max') ?? value].map((end) =>
     parseDuration(end),
   );
   return min && max && 'value' in min && 'value' in max ? { min: min.value, max: max.value } : undefined;

@@ -4,16 +4,16 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import type { Client, Invocation } from '../../../systems/contract.ts';
 import { systems } from '../../../systems/index.ts';
 import { isProgram, type ProgramEnv } from '../../../systems/program.ts';
-import { broker, confirmed, refused, returned } from '../../../systems/programs/testing/amqp.ts';
+import { broker, ackFrame, nackFrame, returnFrames } from '../../../systems/programs/testing/amqp.ts';
 import {
   clientFor,
   envOf,
   httpResponse,
-  invoked,
+  invokeAndWait,
   mockServer,
 } from '../../../systems/programs/testing/mock.ts';
-import { changed, mysqlError, mysqlServer } from '../../../systems/programs/testing/mysql.ts';
-import { DONE, pgError, postgresServer } from '../../../systems/programs/testing/postgres.ts';
+import { okPacket, mysqlError, mysqlServer } from '../../../systems/programs/testing/mysql.ts';
+import { ROW_CHANGED_REPLY, pgError, postgresServer } from '../../../systems/programs/testing/postgres.ts';
 import type { ClientFields } from '../fields.ts';
 import { prepareClients } from './index.ts';
 import { mongoAnswer, mongoServer } from '../../../systems/programs/testing/mongodb.ts';
@@ -87,7 +87,7 @@ const SUBJECTS: { readonly [name: string]: Subject } = {
   },
   postgres: {
     serve: (answer) => postgresServer({ answer }),
-    ok: DONE,
+    ok: ROW_CHANGED_REPLY,
     noEffect: ['40001', '40P01', '23505', '55P03', '25006'].map((state) => pgError('ERROR', state)),
     unknown: [
       ...['58030', '53100', 'XX000', '57014', '08006', '40003'].map((state) => pgError('ERROR', state)),
@@ -97,13 +97,13 @@ const SUBJECTS: { readonly [name: string]: Subject } = {
   },
   galera: {
     serve: mysqlServer,
-    ok: changed(1),
+    ok: okPacket(1),
     noEffect: [1205, 1062, 1047].map(mysqlError),
     unknown: [1213, 1180, 1317].map(mysqlError),
   },
   mysql: {
     serve: mysqlServer,
-    ok: changed(1),
+    ok: okPacket(1),
     noEffect: [1205, 1062, 1290].map(mysqlError),
     unknown: [1213, 1180, 1317, 1598].map(mysqlError),
   },
@@ -120,9 +120,9 @@ const SUBJECTS: { readonly [name: string]: Subject } = {
     serve: (onRequest) => broker((_, socket) => onRequest(socket)),
     write: { f: 'enqueue', key: 'k1', value: 7 },
     read: { f: 'dequeue', key: 'k1' },
-    ok: confirmed,
-    noEffect: [Buffer.concat([returned, confirmed])],
-    unknown: [refused],
+    ok: ackFrame,
+    noEffect: [Buffer.concat([returnFrames, ackFrame])],
+    unknown: [nackFrame],
   },
   'an HTTP mapping': {
     ...httpStore,
@@ -195,20 +195,20 @@ describe.each(Object.entries(SUBJECTS))('%s', (name, subject) => {
     ];
     const { client, requests } = await start([...cases.map(({ reply }) => reply), subject.ok].map(replying));
     for (const { reply, type } of cases)
-      expect(await invoked(client, write), String(reply)).toEqual({
+      expect(await invokeAndWait(client, write), String(reply)).toEqual({
         type,
         node: 'n1',
         error: expect.stringMatching(/\w/),
       });
-    expect(await invoked(client, write)).toEqual({ type: 'ok', node: 'n1' });
+    expect(await invokeAndWait(client, write)).toEqual({ type: 'ok', node: 'n1' });
     expect(requests()).toBe(cases.length + 1);
   });
 
   test('after a broken connection a write is `info` and a read is `fail`', async () => {
     const close = (socket: Socket): void => void socket.destroy();
     const { client, requests } = await start([close, close]);
-    expect(await invoked(client, write)).toMatchObject({ type: 'info', node: 'n1' });
-    expect(await invoked(client, read)).toMatchObject({ type: 'fail', node: 'n1' });
+    expect(await invokeAndWait(client, write)).toMatchObject({ type: 'info', node: 'n1' });
+    expect(await invokeAndWait(client, read)).toMatchObject({ type: 'fail', node: 'n1' });
     expect(requests()).toBe(2);
   });
 
@@ -218,24 +218,24 @@ describe.each(Object.entries(SUBJECTS))('%s', (name, subject) => {
       socket.write(subject.noEffect[0] ?? subject.unknown[0]!);
     };
     const { client, requests } = await start([late, late, replying(subject.ok)]);
-    expect(await invoked(client, write)).toEqual({ type: 'info', node: 'n1', error: 'timeout' });
-    expect(await invoked(client, read)).toEqual({ type: 'fail', node: 'n1', error: 'timeout' });
-    expect(await invoked(client, write)).toEqual({ type: 'ok', node: 'n1' });
+    expect(await invokeAndWait(client, write)).toEqual({ type: 'info', node: 'n1', error: 'timeout' });
+    expect(await invokeAndWait(client, read)).toEqual({ type: 'fail', node: 'n1', error: 'timeout' });
+    expect(await invokeAndWait(client, write)).toEqual({ type: 'ok', node: 'n1' });
     expect(requests()).toBe(3);
   });
 
   test('a write that times out before it is sent is `fail`, and is never sent', async () => {
     const { client, expire, requests } = await start([replying(subject.ok), replying(subject.ok)]);
-    const first = invoked(client, write);
+    const first = invokeAndWait(client, write);
     expire();
     expect((await first).type).toBe('fail');
-    expect((await invoked(client, write)).type).toBe('ok');
+    expect((await invokeAndWait(client, write)).type).toBe('ok');
     expect(requests()).toBe(1);
   });
 
   test('a write to a closed port is `fail`', async () => {
     const { client } = await connect(await closedPort());
-    expect(await invoked(client, write)).toMatchObject({
+    expect(await invokeAndWait(client, write)).toMatchObject({
       type: 'fail',
       error: expect.stringContaining('ECONNREFUSED'),
     });

@@ -6,7 +6,7 @@ import type { Attempt } from '../../../systems/programs/kit/attempt.ts';
 import type { Adapter } from '../../../systems/programs/kit/client.ts';
 import { Connections } from '../../../systems/programs/kit/connections.ts';
 import {
-  DECLINED,
+  DECLINED_ERRORS,
   errorText,
   isConditional,
   isRead,
@@ -129,13 +129,14 @@ export class FunctionAdapter implements Adapter {
   #success(invocation: Invocation, result: unknown): Outcome {
     const { f } = invocation;
     if (hasNoResult(invocation) || (isConditional(f) && result === true)) return { kind: 'ok' };
-    if (isConditional(f) && result === false) return { kind: 'declined', error: DECLINED[f] };
+    if (isConditional(f) && result === false) return { kind: 'declined', error: DECLINED_ERRORS[f] };
     if (isConditional(f) && !(f === 'acquire' && Number.isFinite(result))) {
       const expected = f === 'acquire' ? 'true, false or a fencing token' : 'true or false';
-      return this.#malformed(`${f}() returned ${inspect(result, { depth: 0 })}; expected ${expected}`);
+      return this.#abortAsMalformed(`${f}() returned ${inspect(result, { depth: 0 })}; expected ${expected}`);
     }
     const part = nonJsonPart(result);
-    if (part !== undefined) return this.#malformed(`${f}() returned ${part}, which is not a JSON value`);
+    if (part !== undefined)
+      return this.#abortAsMalformed(`${f}() returned ${part}, which is not a JSON value`);
     if (result !== undefined) return { kind: 'ok', value: result as Json };
     return isRead(invocation) ? { kind: 'ok', value: null } : { kind: 'ok' };
   }
@@ -153,7 +154,7 @@ export class FunctionAdapter implements Adapter {
     return { kind: isDefinite || isRead(invocation) ? 'refused' : 'error', error: text };
   }
 
-  #malformed(problem: string): Outcome {
+  #abortAsMalformed(problem: string): Outcome {
     this.#env.abort?.(new SetupError(`${this.#subject}: ${problem}`));
     return { kind: 'error', error: problem };
   }

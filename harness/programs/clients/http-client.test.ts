@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import type { Completion, Invocation } from '../../../systems/contract.ts';
 import { clientOf } from '../../../systems/programs/kit/client.ts';
-import { envOf, httpResponse, invoked, mockServer } from '../../../systems/programs/testing/mock.ts';
+import { envOf, httpResponse, invokeAndWait, mockServer } from '../../../systems/programs/testing/mock.ts';
 import type { HttpOperation } from '../fields.ts';
 import { HttpAdapter } from './http-client.ts';
 
@@ -13,7 +13,7 @@ async function exchange(invocation: Invocation, operation: HttpOperation, status
     new HttpAdapter(env, { http: port, requests: { [invocation.f]: operation }, refused: [503] }),
   );
   onTestFinished(() => client.close());
-  const { node: _, ...completion } = await invoked(client, invocation, 60_000);
+  const { node: _, ...completion } = await invokeAndWait(client, invocation, 60_000);
   return { request: received.join(''), completion };
 }
 

@@ -65,7 +65,9 @@ function requestOf(
     method,
     path: fillIn(path, texts, encodeURIComponent),
     body:
-      json === undefined ? body && fillIn(body, texts) : JSON.stringify(filled(json as Json, values, texts)),
+      json === undefined
+        ? body && fillIn(body, texts)
+        : JSON.stringify(fillPlaceholders(json as Json, values, texts)),
     headers: {
       ...(json !== undefined && { 'content-type': 'application/json' }),
       ...Object.fromEntries(headers.map(([name, text]) => [name, fillIn(text, texts)])),
@@ -78,14 +80,17 @@ function textOf(value: Json): string {
 }
 
 /** A string that is only a placeholder becomes the value itself, with its JSON type. */
-function filled(json: Json, values: Values, texts: TemplateVars): Json {
+function fillPlaceholders(json: Json, values: Values, texts: TemplateVars): Json {
   if (typeof json === 'string') {
     const alone = /^\{(\w+)\}$/.exec(json)?.[1];
     return alone !== undefined && Object.hasOwn(values, alone) ? values[alone]! : fillIn(json, texts);
   }
-  if (Array.isArray(json)) return json.map((inner: Json) => filled(inner, values, texts));
+  if (Array.isArray(json)) return json.map((inner: Json) => fillPlaceholders(inner, values, texts));
   if (typeof json !== 'object' || json === null) return json;
   return Object.fromEntries(
-    Object.entries(json).map(([name, inner]) => [fillIn(name, texts), filled(inner as Json, values, texts)]),
+    Object.entries(json).map(([name, inner]) => [
+      fillIn(name, texts),
+      fillPlaceholders(inner as Json, values, texts),
+    ]),
   );
 }

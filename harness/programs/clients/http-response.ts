@@ -1,7 +1,12 @@
 /** Interprets an HTTP response according to the `ok`, `mismatch` and `refused` fields of a plan. */
 import type { Invocation, Json } from '../../../systems/contract.ts';
 import { statusText, type HttpResponse } from '../../../systems/programs/kit/http.ts';
-import { DECLINED, isConditional, shortLine, type Outcome } from '../../../systems/programs/kit/outcome.ts';
+import {
+  DECLINED_ERRORS,
+  isConditional,
+  shortLine,
+  type Outcome,
+} from '../../../systems/programs/kit/outcome.ts';
 import type { ClientFields, HttpOperation } from '../fields.ts';
 import { memberAt, parsedJson } from '../json-path.ts';
 import { hasNoResult } from './results.ts';
@@ -9,7 +14,7 @@ import { hasNoResult } from './results.ts';
 /** Operations whose result is the whole body if `ok` lists only status codes. */
 const BODY_IS_RESULT = ['get', 'read', 'dequeue', 'generate', 'txn'];
 /** Object types whose reads are never strings, so a text body is parsed as JSON. */
-const STRUCTURED = ['set', 'counter', 'bank', 'log', 'lists', 'registers'];
+const STRUCTURED_TYPES = ['set', 'counter', 'bank', 'log', 'lists', 'registers'];
 /** The result of a read for which `ok` gives null. */
 const EMPTY: { readonly [object: string]: Json } = { set: [], counter: 0, bank: {}, log: [], text: '' };
 
@@ -27,7 +32,7 @@ export function outcomeOf(
     return BODY_IS_RESULT.includes(f) ? successOf(invocation, 'text', response.body) : { kind: 'ok' };
   }
   if (statusesOf(mismatch).includes(status))
-    return { kind: 'declined', error: DECLINED[isConditional(f) ? f : 'cas'] };
+    return { kind: 'declined', error: DECLINED_ERRORS[isConditional(f) ? f : 'cas'] };
   const isRefused = statusesOf(refused).includes(status) || statusesOf(alwaysRefused).includes(status);
   return { kind: isRefused ? 'refused' : 'error', error: statusText(response) };
 }
@@ -50,7 +55,7 @@ function successOf(invocation: Invocation, part: string | null, body: string): O
   const selected = json === undefined ? body : memberAt(json, part.split('.').slice(1));
   if (isFlag) return flagOutcome(f, part, selected, body);
   if (selected === undefined) return { kind: 'error', error: `the response has no ${part}` };
-  const isParsed = typeof selected === 'string' && STRUCTURED.includes(object);
+  const isParsed = typeof selected === 'string' && STRUCTURED_TYPES.includes(object);
   return { kind: 'ok', value: isParsed ? (parsedJson(selected) ?? selected) : selected };
 }
 
@@ -60,7 +65,7 @@ function flagOutcome(f: string, part: string, selected: Json | undefined, body: 
   // Treat 0 as failure only for a conditional write. An unconditional write may return 0 as a result, such as a sum.
   const isFalse = flag === undefined || flag === null || flag === false || (flag === 0 && isConditional(f));
   if (!isFalse) return { kind: 'ok' };
-  if (isConditional(f)) return { kind: 'declined', error: DECLINED[f] };
+  if (isConditional(f)) return { kind: 'declined', error: DECLINED_ERRORS[f] };
   // The server did not confirm the write, and the plan does not say that such a write has no effect.
   return { kind: 'error', error: shortLine(`${part} is not true in the response: ${body}`) };
 }

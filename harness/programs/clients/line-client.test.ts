@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Client, Json } from '../../../systems/contract.ts';
 import { clientOf } from '../../../systems/programs/kit/client.ts';
-import { envOf, invoked, mockServer } from '../../../systems/programs/testing/mock.ts';
+import { envOf, invokeAndWait, mockServer } from '../../../systems/programs/testing/mock.ts';
 import { LineAdapter } from './line-client.ts';
 import { LinePool } from './line-pool.ts';
 
@@ -40,9 +40,9 @@ function runOf(command: readonly string[], isShared = false, speed = 1) {
 
 const obedient = (isShared?: boolean) => runOf([process.execPath, '-e', OBEDIENT], isShared);
 const put = (client: Client, value: Json, timeout = 60_000) =>
-  invoked(client, { f: 'put', key: 'k1', value }, timeout);
+  invokeAndWait(client, { f: 'put', key: 'k1', value }, timeout);
 const finalRead = (client: Client) =>
-  void invoked(client, { f: 'get', value: 'silent', final: true }, 60_000);
+  void invokeAndWait(client, { f: 'get', value: 'silent', final: true }, 60_000);
 
 test.each([true, false])(
   'a client program receives requests and its answers become completions (shared: %s)',
@@ -50,7 +50,11 @@ test.each([true, false])(
     const { newClient } = obedient(isShared);
     const [first, second] = [newClient(), newClient()];
     expect(
-      await invoked(second, { f: 'read', key: 'k1', value: 'echo', object: 'set', final: true }, 60_000),
+      await invokeAndWait(
+        second,
+        { f: 'read', key: 'k1', value: 'echo', object: 'set', final: true },
+        60_000,
+      ),
     ).toMatchObject({
       value: { client: 1, node: 'n1', address: '127.0.0.1', key: 'k1', object: 'set', final: true },
     });

@@ -3,7 +3,7 @@ import type { Completion, Invocation } from '../../../systems/contract.ts';
 import type { ProgramEnv } from '../../../systems/program.ts';
 import type { Attempt } from '../../../systems/programs/kit/attempt.ts';
 import type { Adapter } from '../../../systems/programs/kit/client.ts';
-import { DECLINED, type Outcome } from '../../../systems/programs/kit/outcome.ts';
+import { DECLINED_ERRORS, type Outcome } from '../../../systems/programs/kit/outcome.ts';
 import type { LinePool, PooledProgram } from './line-pool.ts';
 
 export class LineAdapter implements Adapter {
@@ -72,5 +72,9 @@ function outcomeOf({ type, value, error = `the client program answered ${type}` 
   const result = value !== undefined && { value };
   if (type === 'ok') return { kind: 'ok', ...result };
   if (type === 'info') return { kind: 'error', error, ...result };
-  return { kind: Object.values<string>(DECLINED).includes(error) ? 'declined' : 'refused', error, ...result };
+  return {
+    kind: Object.values<string>(DECLINED_ERRORS).includes(error) ? 'declined' : 'refused',
+    error,
+    ...result,
+  };
 }

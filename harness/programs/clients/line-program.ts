@@ -25,7 +25,7 @@ const MALFORMED_OK = /^\W*ok\W*$|\btype\W{1,4}(init_)?ok\b/i;
 
 type Request = { readonly [member: string]: Json | undefined };
 
-interface Waiting {
+interface PendingRequest {
   readonly resolve: (answer: Completion) => void;
   readonly reject: (error: Error) => void;
 }
@@ -35,7 +35,7 @@ export class LineProgram {
   readonly #onProtocolError: (problem: string) => void;
   /** Whether the program leads a process group, which also holds what a wrapper such as `sh -c` has started. */
   readonly #hasGroup: boolean;
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #waiting = new Map<number, PendingRequest>();
   #lastId = 0;
   #ending: string | undefined;
   #partialLine = '';

@@ -35,7 +35,7 @@ export async function loadClientModule(
   if (typeof createClient === 'function') {
     return (env, config) => {
       const all = { ...config.options, ...options } as SystemConfig['options'];
-      return guarded(subject, env, () => createClient(env, { ...config, options: all }));
+      return guardClient(subject, env, () => createClient(env, { ...config, options: all }));
     };
   }
   const missing = operations.filter((f) => typeof module[f] !== 'function');
@@ -48,7 +48,7 @@ export async function loadClientModule(
 }
 
 /** Wraps the result of `createClient`, so that its exceptions and malformed completions are reported as the user's. */
-function guarded(subject: string, env: ClientEnv, create: () => unknown): Client {
+function guardClient(subject: string, env: ClientEnv, create: () => unknown): Client {
   const call = <T>(method: string, run: () => T): T => {
     try {
       return run();

@@ -5,10 +5,10 @@ import { MISMATCH } from '../../../history/op.ts';
 import type { Answer, Client, ClientEnv, Completion, Invocation } from '../../../systems/contract.ts';
 import type { Body } from '../../hosts/stdio/message.ts';
 import { LOG_FUNCTIONS, LogClient, type Send } from './log-client.ts';
-import { REQUESTS, resultIn, type Expected } from './requests.ts';
+import { REQUESTS, resultIn, type ExpectedResult } from './requests.ts';
 
 /** Maelstrom's definite errors, by code. After any other error the operation may have taken effect. */
-const REFUSALS: { readonly [code: number]: string } = {
+const DEFINITE_ERRORS: { readonly [code: number]: string } = {
   1: 'node not found',
   10: 'not supported',
   11: 'temporarily unavailable',
@@ -19,7 +19,7 @@ const REFUSALS: { readonly [code: number]: string } = {
   22: 'precondition failed',
   30: 'transaction conflict',
 };
-const DOUBTS: { readonly [code: number]: string } = { 0: 'timeout', 13: 'crash' };
+const INDEFINITE_ERRORS: { readonly [code: number]: string } = { 0: 'timeout', 13: 'crash' };
 const [NO_KEY, OTHER_VALUE] = [20, 22];
 
 export class MaelstromClient implements Client {
@@ -61,7 +61,7 @@ export class MaelstromClient implements Client {
 function completionOf(
   invocation: Invocation,
   body: Body,
-  expected: Expected | undefined,
+  expected: ExpectedResult | undefined,
   answer: Answer,
 ): Completion {
   if (answer.kind !== 'reply') return { type: 'info', error: 'timeout' };
@@ -76,7 +76,7 @@ function completionOf(
   const member = expected === undefined ? '' : `, "${expected.member}": ${expected.kind}`;
   return {
     type: 'info',
-    error: `${WRONG_ANSWER}answered ${shown(body)} with ${shown(response)}; expected { "type": "${type}"${member} }`,
+    error: `${WRONG_ANSWER}answered ${formatBody(body)} with ${formatBody(response)}; expected { "type": "${type}"${member} }`,
   };
 }
 
@@ -86,16 +86,16 @@ function errorIn(word: string, { code, text }: Body): Completion {
   if (word === 'cas-key' && (code === NO_KEY || code === OTHER_VALUE))
     return { type: 'fail', error: MISMATCH };
   const number = Number(code);
-  const name = REFUSALS[number] ?? DOUBTS[number];
+  const name = DEFINITE_ERRORS[number] ?? INDEFINITE_ERRORS[number];
   const said = typeof text === 'string' && text !== '' ? `: ${text}` : '';
   const error = `error ${jsonText(code ?? null)}${name === undefined ? '' : ` (${name})`}${said}`;
-  return { type: REFUSALS[number] === undefined ? 'info' : 'fail', error };
+  return { type: DEFINITE_ERRORS[number] === undefined ? 'info' : 'fail', error };
 }
 
-const SHOWN = 200;
+const MAX_SHOWN_LENGTH = 200;
 
 /** Formats a message body for an error message, without the message ids. */
-function shown({ msg_id: _, in_reply_to: __, ...body }: Body): string {
+function formatBody({ msg_id: _, in_reply_to: __, ...body }: Body): string {
   const text = jsonText(body);
-  return text.length > SHOWN ? `${text.slice(0, SHOWN)}…` : text;
+  return text.length > MAX_SHOWN_LENGTH ? `${text.slice(0, MAX_SHOWN_LENGTH)}…` : text;
 }

@@ -6,12 +6,12 @@ import { pairsOf } from '../../../checkers/objects/logs.ts';
 import { integerJson, integerOf } from '../../../history/numbers.ts';
 import type { Completion, Invocation, Json } from '../../../systems/contract.ts';
 import type { Body } from '../../hosts/stdio/message.ts';
-import { keyNumber, type Expected } from './requests.ts';
+import { keyNumber, type ExpectedResult } from './requests.ts';
 
 type Callback = (completion: Completion) => void;
 
 /** Sends one request. On success the completion's value is the `expected` member of the response. */
-export type Send = (body: Body, expected: Expected | undefined, done: Callback) => void;
+export type Send = (body: Body, expected: ExpectedResult | undefined, done: Callback) => void;
 
 type Offsets = Map<string, bigint>;
 type Pair = readonly [offset: bigint, message: Json];
@@ -81,7 +81,7 @@ function poll(
   onError: Callback,
   onMessages: (messages: Messages, completion: Completion) => void,
 ): void {
-  const expected: Expected = { member: 'msgs', kind: '{ "KEY": [[OFFSET, MESSAGE], …] }' };
+  const expected: ExpectedResult = { member: 'msgs', kind: '{ "KEY": [[OFFSET, MESSAGE], …] }' };
   send({ type: 'poll', offsets: offsetsJson(offsets, wireKey) }, expected, (completion) => {
     if (completion.type !== 'ok') return onError(completion);
     const entries = Object.entries(completion.value as Body);

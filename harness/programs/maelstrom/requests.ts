@@ -9,13 +9,13 @@ export interface Request {
   /** Returns the body to send, without `msg_id`. */
   readonly body: (invocation: Invocation) => Body;
   /** The result that the response must contain. Undefined if the response has none besides its type. */
-  readonly answer?: Expected;
+  readonly answer?: ExpectedResult;
   /** Whether the request never changes state. */
   readonly isRead?: boolean;
 }
 
 /** The member of a response that holds the result, and its required shape. */
-export interface Expected {
+export interface ExpectedResult {
   readonly member: string;
   readonly kind: keyof typeof KINDS;
 }
@@ -40,7 +40,7 @@ const KINDS = {
 /** Returns the result in `response`, or undefined if it is missing or has another shape. */
 export function resultIn(
   response: Body,
-  { member, kind }: Expected,
+  { member, kind }: ExpectedResult,
   invocation: Invocation,
 ): Json | undefined {
   const value = response[member];
@@ -62,7 +62,7 @@ const with_ =
   (type: string, member: string) =>
   ({ value = null }: Invocation): Body => ({ type, [member]: value });
 
-const read = (member: string, kind: Expected['kind']): Request => ({
+const read = (member: string, kind: ExpectedResult['kind']): Request => ({
   body: () => ({ type: 'read' }),
   answer: { member, kind },
   isRead: true,

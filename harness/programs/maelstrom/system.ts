@@ -6,7 +6,7 @@ import type { Command } from '../../../systems/program.ts';
 import { sandboxEnvironment } from '../../hosts/sandbox/enter.ts';
 import { SetupError } from '../../hosts/prepare.ts';
 import type { ProgramSpec } from '../described.ts';
-import { locate, needsOf, placed } from '../../hosts/executables.ts';
+import { locate, needsOf, withAbsoluteFiles } from '../../hosts/executables.ts';
 import { CLERK_OPERATIONS, clerkClient } from './clerk-client.ts';
 import { MaelstromClient } from './client.ts';
 import { LOG_FUNCTIONS } from './log-client.ts';
@@ -38,7 +38,7 @@ export function maelstromSystem(described: ProgramSpec): SystemTraits {
 
 /** Returns the command that starts each node, on any host. */
 export function commandOf({ command = [], folder, env = {} }: ProgramSpec): Command {
-  return { argv: placed(command, folder), env };
+  return { argv: withAbsoluteFiles(command, folder), env };
 }
 
 /** Throws `SetupError` with advice if the file cannot be executed. */

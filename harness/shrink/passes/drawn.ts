@@ -5,13 +5,13 @@ import type { Pass } from '../failing.ts';
 import { fewer, firstOf } from './fewer.ts';
 
 /** Divisors of the plan's duration to try, shortest run first. */
-const SHARES = [16, 8, 4];
+const DURATION_DIVISORS = [16, 8, 4];
 /** Total time simulated per divisor across seeds, as a multiple of the plan's duration. */
-const SPENT = 2;
+const TIME_BUDGET_FACTOR = 2;
 /** Duration in ms below which no faster seed is searched for. */
-const SOON = 3000;
+const MIN_DURATION_MS = 3000;
 /** Number of seeds to try for each smaller load. */
-const TRIES = 4;
+const SEEDS_PER_LOAD = 4;
 
 /**
  * Tries shorter runs of the same plan with other seeds. A rare failure is about as likely in sixteen short runs as in
@@ -20,11 +20,11 @@ const TRIES = 4;
 export const sooner: Pass = {
   name: 'a seed that fails sooner',
   async shrink(from, attempt) {
-    if (isExplicit(from.plan) || from.plan.time < SOON) return from;
+    if (isExplicit(from.plan) || from.plan.time < MIN_DURATION_MS) return from;
     const { plan } = from;
-    for (const share of SHARES) {
+    for (const share of DURATION_DIVISORS) {
       const time = Math.ceil(plan.time / share);
-      for (let nth = 1; nth <= share * SPENT; nth++) {
+      for (let nth = 1; nth <= share * TIME_BUDGET_FACTOR; nth++) {
         const seed = (plan.seed + nth) % 2 ** 32;
         const failing = await attempt({
           ...plan,
@@ -77,7 +77,7 @@ export const lessLoad: Pass = {
         const half = Math.floor(plan.workload[field] / 2);
         if (half < 1 || !Number.isFinite(half)) break;
         const less = { ...plan, workload: { ...plan.workload, [field]: half } };
-        const next = await firstOf(best, underSeeds(less, TRIES), attempt);
+        const next = await firstOf(best, underSeeds(less, SEEDS_PER_LOAD), attempt);
         if (next === undefined) break;
         best = next;
       }

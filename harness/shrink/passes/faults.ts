@@ -1,18 +1,18 @@
 /** Passes that remove faults, shorten them, and reduce the nodes and links that they affect. */
 import type { Link } from '../../../nemesis/host.ts';
 import { nodeNames, pairedLinks, type Plan } from '../../plan/index.ts';
-import { rotated, withEffect, withSchedule, type Fault } from '../change.ts';
+import { rotateNodes, withEffect, withSchedule, type Fault } from '../change.ts';
 import type { Failing, Pass } from '../failing.ts';
 import { fewer, firstOf } from './fewer.ts';
 
 /** Duration in ms below which shortening a fault does not help the reader. */
-const SHORT = 10;
+const MIN_DURATION_MS = 10;
 
-const listed = ({ schedule }: Plan): readonly Fault[] => schedule ?? [];
+const listedFaults = ({ schedule }: Plan): readonly Fault[] => schedule ?? [];
 
 export const fewerFaults: Pass = {
   name: 'fewer faults',
-  shrink: (from, attempt) => fewer(from, listed(from.plan), attempt, withSchedule),
+  shrink: (from, attempt) => fewer(from, listedFaults(from.plan), attempt, withSchedule),
 };
 
 /** Number of faults to try alone. */
@@ -23,8 +23,8 @@ export const singleFault: Pass = {
   name: 'a single fault',
   async shrink(from, attempt) {
     const { plan } = from;
-    if (listed(plan).length < 2) return from;
-    const longest = listed(plan).toSorted((a, b) => b.until - b.at - (a.until - a.at));
+    if (listedFaults(plan).length < 2) return from;
+    const longest = listedFaults(plan).toSorted((a, b) => b.until - b.at - (a.until - a.at));
     const candidates = longest.slice(0, MAX_ALONE).map((fault) => withSchedule(plan, [fault]));
     return (await firstOf(from, candidates, attempt)) ?? from;
   },
@@ -41,11 +41,11 @@ export const movedFault: Pass = {
   name: 'a single fault on another node',
   async shrink(from, attempt) {
     const { plan } = from;
-    if (listed(plan).length < 2 || listed(plan).length > MAX_MOVED) return from;
+    if (listedFaults(plan).length < 2 || listedFaults(plan).length > MAX_MOVED) return from;
     const nodes = nodeNames(plan);
-    const candidates = listed(plan)
+    const candidates = listedFaults(plan)
       .toReversed()
-      .flatMap((fault) => nodes.map((_, by) => withSchedule(plan, [rotated(fault, nodes, by)])));
+      .flatMap((fault) => nodes.map((_, by) => withSchedule(plan, [rotateNodes(fault, nodes, by)])));
     return (await firstOf(from, candidates, attempt)) ?? from;
   },
 };
@@ -53,14 +53,16 @@ export const movedFault: Pass = {
 export const shorterFaults: Pass = {
   name: 'shorter faults',
   shrink: (from, attempt) =>
-    each(from, async (best, index) => {
+    shrinkEachFault(from, async (best, index) => {
       for (;;) {
-        const fault = listed(best.plan)[index]!;
+        const fault = listedFaults(best.plan)[index]!;
         const length = fault.until - fault.at;
-        if (length <= SHORT) return best;
-        const lengths = [SHORT, length / 4, length / 2, length * 0.75].filter((ms) => ms < length - 1);
+        if (length <= MIN_DURATION_MS) return best;
+        const lengths = [MIN_DURATION_MS, length / 4, length / 2, length * 0.75].filter(
+          (ms) => ms < length - 1,
+        );
         const candidates = lengths.map((ms) =>
-          replaced(best.plan, index, { ...fault, until: fault.at + Math.ceil(ms) }),
+          withFaultAt(best.plan, index, { ...fault, until: fault.at + Math.ceil(ms) }),
         );
         const shorter = await firstOf(best, candidates, attempt);
         if (shorter === undefined) return best;
@@ -73,51 +75,52 @@ export const shorterFaults: Pass = {
 export const simplerFaults: Pass = {
   name: 'simpler faults',
   shrink: (from, attempt) =>
-    each(from, async (best, index) => {
-      const { effect } = listed(best.plan)[index]!;
+    shrinkEachFault(from, async (best, index) => {
+      const { effect } = listedFaults(best.plan)[index]!;
       if (!('links' in effect)) {
         if (!('nodes' in effect)) return best;
         return fewer(
           best,
           effect.nodes,
           attempt,
-          (plan, nodes) => changed(plan, index, { ...effect, nodes }),
-          ONE,
+          (plan, nodes) => withEffectAt(plan, index, { ...effect, nodes }),
+          AT_LEAST_ONE,
         );
       }
-      const put = (plan: Plan, links: readonly Link[]): Plan => changed(plan, index, { ...effect, links });
+      const put = (plan: Plan, links: readonly Link[]): Plan =>
+        withEffectAt(plan, index, { ...effect, links });
       const pairs = await fewer(
         best,
         pairedLinks(effect.links),
         attempt,
         (plan, kept) => put(plan, kept.flat()),
-        ONE,
+        AT_LEAST_ONE,
       );
-      const left = listed(pairs.plan)[index]!.effect;
-      return 'links' in left ? fewer(pairs, left.links, attempt, put, ONE) : pairs;
+      const left = listedFaults(pairs.plan)[index]!.effect;
+      return 'links' in left ? fewer(pairs, left.links, attempt, put, AT_LEAST_ONE) : pairs;
     }),
 };
 
 /** A fault needs at least one target. */
-const ONE = { atLeast: 1 };
+const AT_LEAST_ONE = { atLeast: 1 };
 
 /** Applies `shrink` to each fault from last to first, passing on the best result so far. */
-async function each(
+async function shrinkEachFault(
   from: Failing,
   shrink: (best: Failing, index: number) => Promise<Failing>,
 ): Promise<Failing> {
   let best = from;
-  for (let index = listed(from.plan).length - 1; index >= 0; index--) best = await shrink(best, index);
+  for (let index = listedFaults(from.plan).length - 1; index >= 0; index--) best = await shrink(best, index);
   return best;
 }
 
-function replaced(plan: Plan, index: number, fault: Fault): Plan {
+function withFaultAt(plan: Plan, index: number, fault: Fault): Plan {
   return withSchedule(
     plan,
-    listed(plan).map((other, at) => (at === index ? fault : other)),
+    listedFaults(plan).map((other, at) => (at === index ? fault : other)),
   );
 }
 
-function changed(plan: Plan, index: number, effect: Fault['effect']): Plan {
-  return replaced(plan, index, withEffect(listed(plan)[index]!, effect));
+function withEffectAt(plan: Plan, index: number, effect: Fault['effect']): Plan {
+  return withFaultAt(plan, index, withEffect(listedFaults(plan)[index]!, effect));
 }

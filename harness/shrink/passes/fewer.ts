@@ -4,7 +4,7 @@ import { ddmin } from '../ddmin.ts';
 import type { Attempt, Failing } from '../failing.ts';
 
 /** Maximum number of chunks into which a coarse pass splits a list. */
-const PIECES = 8;
+const MAX_CHUNKS = 8;
 
 /** Minimizes `items` by delta debugging. `put` writes the kept items into the best plan so far. */
 export async function fewer<T>(
@@ -21,7 +21,7 @@ export async function fewer<T>(
     if (failing !== undefined) best = failing;
     return failing !== undefined;
   };
-  await ddmin(items, fails, { finest: isCoarse ? Math.ceil(items.length / PIECES) : 1 });
+  await ddmin(items, fails, { finest: isCoarse ? Math.ceil(items.length / MAX_CHUNKS) : 1 });
   return best;
 }
 

@@ -13,7 +13,7 @@ import {
   fewerOperations,
   mergedClients,
   noGaps,
-  thinned,
+  everySecondOperation,
   thinnedAround,
   untilViolation,
 } from './operations.ts';
@@ -32,7 +32,7 @@ import {
 import { closedGaps, endsWithViolation, roundTimes, shorterRun } from './times.ts';
 
 /** Gaps of at least this fraction of the run are closed before individual operations are removed. */
-const LARGE = 0.1;
+const LARGE_GAP_SHARE = 0.1;
 
 /** Returns the passes, coarse ones first so that the many fine-grained attempts are cheap. */
 export function passesFor(system: SystemEntry, checker: string, trial: Trial): readonly Pass[] {
@@ -56,16 +56,16 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
     endsWithViolation,
     listedOneByOne,
     untilViolation,
-    thinned,
+    everySecondOperation,
     fewerFaults,
     fewerNodes(nodes.min),
     lowCounts(options),
     counterexample,
     endsWithViolation,
-    thinned,
+    everySecondOperation,
     fewerClients,
     fewerKeys,
-    closedGaps(LARGE),
+    closedGaps(LARGE_GAP_SHARE),
     fewerOperations,
     fewerFaults,
     shorterRun,
@@ -113,11 +113,11 @@ function programPasses(leastNodes: number, isDeterministic: boolean): readonly P
     shorterRun,
     counterexample,
     fewerNodes(leastNodes),
-    thinned,
+    everySecondOperation,
     simplerFaults,
     fewerKeys,
     fewerClients,
-    closedGaps(LARGE),
+    closedGaps(LARGE_GAP_SHARE),
     fewerOperations,
     noGaps,
     shorterRun,
@@ -141,7 +141,7 @@ function maelstromPasses(checker: string): readonly Pass[] {
     fewerLanes,
     lessLoad,
     fewerFaults,
-    closedGaps(LARGE),
+    closedGaps(LARGE_GAP_SHARE),
     fewerBranches,
     plainMessages,
     fewerOperations,

@@ -3,11 +3,11 @@ import type { LinearizableDetails } from '../../../checkers/linearizable/lineari
 import type { EverywhereDetails } from '../../../checkers/objects/everywhere.ts';
 import type { Plan, PlanOperation } from '../../plan/index.ts';
 import { proofsIn } from '../../report/proofs.ts';
-import { renumbered, withOperations, withSchedule } from '../change.ts';
+import { renumberClientsAndKeys, withOperations, withSchedule } from '../change.ts';
 import { listedTime, type Failing, type Pass } from '../failing.ts';
 import { fewer, firstOf } from './fewer.ts';
 
-const listed = ({ workload }: Plan): readonly PlanOperation[] => workload.operations ?? [];
+const listedOperations = ({ workload }: Plan): readonly PlanOperation[] => workload.operations ?? [];
 
 /** Removes the operations and faults after the violation, which cannot have caused it. */
 export const untilViolation: Pass = {
@@ -19,7 +19,7 @@ export const untilViolation: Pass = {
     const cut = withSchedule(
       withOperations(
         plan,
-        listed(plan).filter(({ at }) => at <= end),
+        listedOperations(plan).filter(({ at }) => at <= end),
       ),
       (plan.schedule ?? []).filter(({ at }) => at <= end),
     );
@@ -38,25 +38,25 @@ export const counterexample: Pass = {
       withOperations(plan, operations),
       withOperations(
         plan,
-        listed(plan).filter(({ key }) => keys.has(key)),
+        listedOperations(plan).filter(({ key }) => keys.has(key)),
       ),
-    ].filter((candidate) => listed(candidate).length > 0 && !isSame(candidate, plan));
+    ].filter((candidate) => listedOperations(candidate).length > 0 && !isSame(candidate, plan));
     return (await firstOf(from, candidates, attempt)) ?? from;
   },
 };
 
 /** Above this many operations, clients and keys are only removed in coarse chunks. */
-const MUCH = 200;
-const isMuch = (plan: Plan): boolean => listed(plan).length > MUCH;
+const MANY_OPERATIONS = 200;
+const isMuch = (plan: Plan): boolean => listedOperations(plan).length > MANY_OPERATIONS;
 
 /** Repeatedly removes every second operation, which thins the load but keeps its shape. */
-export const thinned: Pass = {
+export const everySecondOperation: Pass = {
   name: 'every second operation',
   async shrink(from, attempt) {
     for (let best = from; ;) {
       const { plan } = best;
-      if (listed(plan).length < 4) return best;
-      const halves = [0, 1].map((rest) => listed(plan).filter((_, index) => index % 2 === rest));
+      if (listedOperations(plan).length < 4) return best;
+      const halves = [0, 1].map((rest) => listedOperations(plan).filter((_, index) => index % 2 === rest));
       const next = await firstOf(
         best,
         halves.map((half) => withOperations(plan, half)),
@@ -70,7 +70,7 @@ export const thinned: Pass = {
 
 /**
  * Keeps the counterexample's operations, and repeatedly keeps only every eighth or every second of the others. Unlike
- * `thinned`, this pass never removes the operations that show the violation.
+ * `everySecondOperation`, this pass never removes the operations that show the violation.
  */
 export const thinnedAround: Pass = {
   name: 'most other operations',
@@ -78,14 +78,14 @@ export const thinnedAround: Pass = {
     for (let best = from; ;) {
       const { plan } = best;
       const proving = new Set(provingOf(best));
-      const others = listed(plan).filter((operation) => !proving.has(operation));
+      const others = listedOperations(plan).filter((operation) => !proving.has(operation));
       const candidates = [8, 2]
         .filter((step) => others.length >= 2 * step)
         .map((step) => new Set(others.filter((_, index) => index % step !== 0)))
         .map((removed) =>
           withOperations(
             plan,
-            listed(plan).filter((operation) => !removed.has(operation)),
+            listedOperations(plan).filter((operation) => !removed.has(operation)),
           ),
         );
       const next = await firstOf(best, candidates, attempt);
@@ -100,12 +100,12 @@ export const fewerClients: Pass = {
   shrink: (from, attempt) =>
     fewer(
       from,
-      once(listed(from.plan).map(({ client }) => client)),
+      unique(listedOperations(from.plan).map(({ client }) => client)),
       attempt,
       (plan, kept) =>
         withOperations(
           plan,
-          listed(plan).filter(({ client }) => kept.includes(client)),
+          listedOperations(plan).filter(({ client }) => kept.includes(client)),
         ),
       { isCoarse: isMuch(from.plan) },
     ),
@@ -116,12 +116,12 @@ export const fewerKeys: Pass = {
   shrink: (from, attempt) =>
     fewer(
       from,
-      once(listed(from.plan).map(({ key }) => key)),
+      unique(listedOperations(from.plan).map(({ key }) => key)),
       attempt,
       (plan, kept) =>
         withOperations(
           plan,
-          listed(plan).filter(({ key }) => kept.includes(key)),
+          listedOperations(plan).filter(({ key }) => kept.includes(key)),
         ),
       { isCoarse: isMuch(from.plan) },
     ),
@@ -129,7 +129,7 @@ export const fewerKeys: Pass = {
 
 export const fewerOperations: Pass = {
   name: 'fewer operations',
-  shrink: (from, attempt) => fewer(from, listed(from.plan), attempt, withOperations),
+  shrink: (from, attempt) => fewer(from, listedOperations(from.plan), attempt, withOperations),
 };
 
 /** Merges clients, so that one client runs the operations of two in sequence. */
@@ -137,15 +137,15 @@ export const mergedClients: Pass = {
   name: 'clients in one',
   async shrink(from, attempt) {
     let best = from;
-    const clients = once(listed(from.plan).map(({ client }) => client)).sort((a, b) => b - a);
+    const clients = unique(listedOperations(from.plan).map(({ client }) => client)).sort((a, b) => b - a);
     for (const client of clients) {
-      const others = once(listed(best.plan).map((operation) => operation.client)).filter(
+      const others = unique(listedOperations(best.plan).map((operation) => operation.client)).filter(
         (other) => other < client,
       );
       const into = others.map((other) =>
         withOperations(
           best.plan,
-          listed(best.plan).map((op) => (op.client === client ? { ...op, client: other } : op)),
+          listedOperations(best.plan).map((op) => (op.client === client ? { ...op, client: other } : op)),
         ),
       );
       best = (await firstOf(best, into, attempt)) ?? best;
@@ -164,17 +164,20 @@ export const noGaps: Pass = {
   name: 'unused clients and keys',
   async shrink(from, attempt) {
     const { plan } = from;
-    const all = renumbered(plan);
+    const all = renumberClientsAndKeys(plan);
     const { clients, keys } = plan.workload;
-    const used = Math.max(0, ...listed(plan).map(({ client }) => client)) + 1;
+    const used = Math.max(0, ...listedOperations(plan).map(({ client }) => client)) + 1;
     const candidates = [
       all,
-      renumbered(plan, { clients }),
+      renumberClientsAndKeys(plan, { clients }),
       ...[used, Math.ceil(clients / 4), Math.ceil(clients / 2)].map((left) =>
-        renumbered(plan, { clients: Math.max(all.workload.clients, left), keys: plan.workload.keys }),
+        renumberClientsAndKeys(plan, {
+          clients: Math.max(all.workload.clients, left),
+          keys: plan.workload.keys,
+        }),
       ),
       ...[Math.ceil(keys / 4), Math.ceil(keys / 2)].map((left) =>
-        renumbered(plan, { clients, keys: Math.max(all.workload.keys, left) }),
+        renumberClientsAndKeys(plan, { clients, keys: Math.max(all.workload.keys, left) }),
       ),
     ].filter(
       ({ workload }) =>
@@ -201,7 +204,7 @@ function provingOf({ plan, run }: Failing): readonly PlanOperation[] {
   // The cast is safe: `details` has the type that the checker documents for its result.
   const lost = (everywhere as unknown as EverywhereDetails | null | undefined)?.lost.first[0];
   if (lost !== undefined)
-    return listed(plan).filter(
+    return listedOperations(plan).filter(
       ({ f, value }) => f === 'add' && JSON.stringify(value) === JSON.stringify(lost.element),
     );
   const transactions = proofsIn(run.checks)[0]?.transactions ?? [];
@@ -210,7 +213,7 @@ function provingOf({ plan, run }: Failing): readonly PlanOperation[] {
     const values = run.history.flatMap(({ index, value }) =>
       begins.has(index) ? JSON.stringify(value) : [],
     );
-    return listed(plan).filter(({ value }) => values.includes(JSON.stringify(value)));
+    return listedOperations(plan).filter(({ value }) => values.includes(JSON.stringify(value)));
   }
   const broken = detailsOf(run.checks)?.keys.find(({ verdict }) => verdict === 'invalid');
   const invocations = broken?.counterexample?.operations ?? [];
@@ -221,7 +224,7 @@ function provingOf({ plan, run }: Failing): readonly PlanOperation[] {
     invocations.some(
       (op) => op.f === f && JSON.stringify(op.value ?? null) === JSON.stringify(value ?? null),
     );
-  return listed(plan).filter(isProving);
+  return listedOperations(plan).filter(isProving);
 }
 
 function detailsOf(checks: Failing['run']['checks']): LinearizableDetails | undefined {
@@ -230,7 +233,7 @@ function detailsOf(checks: Failing['run']['checks']): LinearizableDetails | unde
   return (found?.details ?? undefined) as unknown as LinearizableDetails | undefined;
 }
 
-function once<T>(items: readonly T[]): T[] {
+function unique<T>(items: readonly T[]): T[] {
   return [...new Set(items)];
 }
 

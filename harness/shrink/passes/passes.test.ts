@@ -5,7 +5,7 @@ import { catalogue } from '../../plan/test-catalogue.ts';
 import { scheduledFault, stringifyPlan, type Plan } from '../../plan/index.ts';
 import { momentsOf, withSchedule } from '../change.ts';
 import type { Pass } from '../failing.ts';
-import { attempts, cut, failing, operation, pause, planOf, type Fault } from '../testing/oracle.ts';
+import { attempts, cut, failingRun, operation, pause, planOf, type Fault } from '../testing/oracle.ts';
 import { fewerLanes, lessLoad, sooner } from './drawn.ts';
 import { fewerFaults, movedFault, shorterFaults, simplerFaults, singleFault } from './faults.ts';
 import { fewerNodes } from './nodes.ts';
@@ -15,7 +15,7 @@ import {
   fewerOperations,
   mergedClients,
   noGaps,
-  thinned,
+  everySecondOperation,
   thinnedAround,
 } from './operations.ts';
 import { defaultOptions, fewerBugs, lowCounts, onlyCheck, plainMessages, plainNetwork } from './settings.ts';
@@ -33,7 +33,7 @@ const plan = planOf({
 /** Returns the plan that a pass produces. Asserts that every candidate can be saved and loaded as a plan. */
 async function after(pass: Pass, from: Plan, fails: (plan: Plan) => boolean): Promise<Plan> {
   const { attempt, tried } = attempts(fails);
-  const result = await pass.shrink(failing(from), attempt);
+  const result = await pass.shrink(failingRun(from), attempt);
   for (const candidate of tried) {
     const resolved = resolvePlan(stringifyPlan({ ...candidate, host: 'process' }), 'p.yaml', {}, catalogue);
     expect('problems' in resolved ? resolved.problems : []).toEqual([]);
@@ -59,7 +59,7 @@ test.each([
   fewerOperations,
   mergedClients,
   noGaps,
-  thinned,
+  everySecondOperation,
   thinnedAround,
   plainNetwork,
   fewerBugs,
@@ -76,14 +76,14 @@ test.each([
 test('a stalled partition stays only if the failure needs the stall', async () => {
   const stalls = (of: Plan): boolean =>
     faults(of).some(({ effect }) => effect.fault === 'partition' && effect.mode === 'stall');
-  const needed = await plainMessages.shrink(failing(plan), attempts(stalls).attempt);
-  const unneeded = await plainMessages.shrink(failing(plan), attempts(() => true).attempt);
+  const needed = await plainMessages.shrink(failingRun(plan), attempts(stalls).attempt);
+  const unneeded = await plainMessages.shrink(failingRun(plan), attempts(() => true).attempt);
   expect([stalls(needed.plan), stalls(unneeded.plan)]).toEqual([true, false]);
 });
 
 test('the longest fault is tried alone first', async () => {
   const { attempt, tried } = attempts(() => true);
-  await singleFault.shrink(failing(plan), attempt);
+  await singleFault.shrink(failingRun(plan), attempt);
   expect(tried.map(faults)).toEqual([[faults(plan)[1]]]);
 });
 
@@ -104,7 +104,7 @@ describe('operations', () => {
     const proving = operations(plan)[5]!;
     const counterexample = { operations: [{ f: 'put', value: `v${proving.at}` }] };
     const details = { keys: [{ key: proving.key!, verdict: 'invalid', counterexample }] };
-    const { run } = failing(plan);
+    const { run } = failingRun(plan);
     const from = { plan, run: { ...run, checks: [{ ...run.checks[0]!, details }] } };
     const { attempt, tried } = attempts(() => true);
     await thinnedAround.shrink(from, attempt);
@@ -133,7 +133,9 @@ describe('operations', () => {
     expect(operations(left).map(({ at }) => at)).toEqual(operations(plan).map(({ at }) => at));
   });
   test('shrinking repeatedly removes every second operation', async () => {
-    expect(operations(await after(thinned, plan, (p) => operations(p).length >= 4))).toHaveLength(5);
+    expect(
+      operations(await after(everySecondOperation, plan, (p) => operations(p).length >= 4)),
+    ).toHaveLength(5);
   });
   test('shrinking removes clients and keys that no operation uses', async () => {
     const few = {

@@ -7,7 +7,7 @@ import type { Failing, Pass } from '../failing.ts';
 import { fewer, firstOf } from './fewer.ts';
 
 /** Constant message latency and fsync time, in ms. */
-const STEADY = { min: 1, max: 1 };
+const CONSTANT_LATENCY = { min: 1, max: 1 };
 
 export const defaultOptions = (options: { readonly [name: string]: OptionSpec }): Pass => ({
   name: 'default options',
@@ -79,7 +79,13 @@ export const fewerBugs: Pass = {
 export const plainNetwork: Pass = {
   name: 'a plain network',
   async shrink(from, attempt) {
-    const steps = [{ loss: 0 }, { duplicate: 0 }, { reorder: 0 }, { latency: STEADY }, { fsync: STEADY }];
+    const steps = [
+      { loss: 0 },
+      { duplicate: 0 },
+      { reorder: 0 },
+      { latency: CONSTANT_LATENCY },
+      { fsync: CONSTANT_LATENCY },
+    ];
     const with_ = (plan: Plan, step: Partial<Plan['sim']>): Plan => ({
       ...plan,
       sim: { ...plan.sim, ...step },
@@ -105,10 +111,10 @@ export const plainMessages: Pass = {
   async shrink(from, attempt) {
     let best: Failing = from;
     for (const simplify of [
-      withoutChance('duplicate'),
+      withoutRandomFault('duplicate'),
       withoutStalls,
-      withoutChance('reorder'),
-      withoutChance('loss'),
+      withoutRandomFault('reorder'),
+      withoutRandomFault('loss'),
     ]) {
       const candidate = simplify(best.plan);
       if (JSON.stringify(candidate) !== JSON.stringify(best.plan)) best = (await attempt(candidate)) ?? best;
@@ -117,12 +123,12 @@ export const plainMessages: Pass = {
   },
 };
 
-const withoutChance =
+const withoutRandomFault =
   (chance: 'duplicate' | 'reorder' | 'loss') =>
   (plan: Plan): Plan => ({
     ...plan,
     ...(plan.network && { network: { ...plan.network, [chance]: 0 } }),
-    ...(plan.schedule && { schedule: plan.schedule.flatMap((fault) => without(chance, fault)) }),
+    ...(plan.schedule && { schedule: plan.schedule.flatMap((fault) => withoutPacketEffect(chance, fault)) }),
   });
 
 function withoutStalls(plan: Plan): Plan {
@@ -134,7 +140,7 @@ function withoutStalls(plan: Plan): Plan {
   return { ...plan, ...(schedule && { schedule }) };
 }
 
-function without(chance: 'duplicate' | 'reorder' | 'loss', fault: Fault): readonly Fault[] {
+function withoutPacketEffect(chance: 'duplicate' | 'reorder' | 'loss', fault: Fault): readonly Fault[] {
   if (fault.effect.fault !== 'packet' || fault.effect[chance] === 0) return [fault];
   const effect = { ...fault.effect, [chance]: 0 };
   return effect.duplicate + effect.reorder + effect.loss === 0 ? [] : [withEffect(fault, effect)];

@@ -1,22 +1,23 @@
 /** Passes that remove idle time: move events earlier, round their times, and end the run after the last event. */
 import { nanoseconds, type Plan } from '../../plan/index.ts';
-import { earlier, fits, momentsOf, withTimes } from '../change.ts';
+import { earlier, fitsInRun, momentsOf, withTimes } from '../change.ts';
 import type { Failing, Pass } from '../failing.ts';
 import { firstOf } from './fewer.ts';
 
 /** Gaps shorter than this many ms are not worth an attempt. */
-const SMALL = 5;
+const MIN_GAP_MS = 5;
 /** Rounding units in ms, coarsest first. */
-const GRIDS = [100, 50, 10, 1];
+const ROUNDING_UNITS = [100, 50, 10, 1];
 /** Margins to try between the last listed event and the end of the run, in ms. */
-const MARGINS = [1, 100, 1000];
+const END_MARGINS = [1, 100, 1000];
 
 /** Cuts the plan's duration to the time at which the violation stopped the run. */
 export const endsWithViolation: Pass = {
   name: 'what came after the violation',
   async shrink(from, attempt) {
     const time = Math.ceil(from.run.virtual) + 1;
-    if (time > from.plan.time - SMALL || momentsOf(from.plan).some((moment) => moment >= time)) return from;
+    if (time > from.plan.time - MIN_GAP_MS || momentsOf(from.plan).some((moment) => moment >= time))
+      return from;
     return (await attempt({ ...from.plan, time })) ?? from;
   },
 };
@@ -36,10 +37,10 @@ export const closedGaps = (least = 0): Pass => ({
         if (moment === undefined) break;
         const before = index === 0 ? 0 : moments[index - 1]!;
         const gap = moment - before;
-        if (gap * share < Math.max(SMALL, least * best.plan.time)) break;
+        if (gap * share < Math.max(MIN_GAP_MS, least * best.plan.time)) break;
         const to = share === 1 ? before : Math.max(before, nanoseconds(moment - gap * share));
         const candidate = earlier(best.plan, moment, to);
-        const closer = fits(candidate) ? await attempt(candidate) : undefined;
+        const closer = fitsInRun(candidate) ? await attempt(candidate) : undefined;
         if (closer === undefined) share /= 2;
         else best = closer;
         // The gap is closed completely, so the next gap now has the current index.
@@ -61,8 +62,8 @@ export const shorterRun: Pass = {
     for (;;) {
       const { plan } = best;
       const end = Math.ceil(momentsOf(plan).at(-1) ?? 0);
-      const lengths = [...MARGINS.map((margin) => end + margin), Math.ceil((end + plan.time) / 2)];
-      const shorter = lengths.filter((time) => time < plan.time - SMALL).sort((a, b) => a - b);
+      const lengths = [...END_MARGINS.map((margin) => end + margin), Math.ceil((end + plan.time) / 2)];
+      const shorter = lengths.filter((time) => time < plan.time - MIN_GAP_MS).sort((a, b) => a - b);
       const next = await firstOf(
         best,
         shorter.map((time) => ({ ...plan, time })),
@@ -80,21 +81,21 @@ export const roundTimes: Pass = {
   async shrink(from, attempt) {
     const isNew = (candidate: Plan, plan: Plan): boolean =>
       JSON.stringify(candidate) !== JSON.stringify(plan);
-    const rounded = GRIDS.map((grid) => withTimes(from.plan, (time) => down(time, grid))).filter(
-      (candidate) => isNew(candidate, from.plan) && fits(candidate),
-    );
+    const rounded = ROUNDING_UNITS.map((grid) =>
+      withTimes(from.plan, (time) => roundDown(time, grid)),
+    ).filter((candidate) => isNew(candidate, from.plan) && fitsInRun(candidate));
     let best: Failing = (await firstOf(from, rounded, attempt)) ?? from;
     for (const moment of momentsOf(best.plan)) {
       const { plan } = best;
-      const candidates = GRIDS.map((grid) =>
-        withTimes(plan, (time) => (time === moment ? down(time, grid) : time)),
-      ).filter((candidate) => isNew(candidate, plan) && fits(candidate));
+      const candidates = ROUNDING_UNITS.map((grid) =>
+        withTimes(plan, (time) => (time === moment ? roundDown(time, grid) : time)),
+      ).filter((candidate) => isNew(candidate, plan) && fitsInRun(candidate));
       best = (await firstOf(best, candidates, attempt)) ?? best;
     }
     return best;
   },
 };
 
-function down(time: number, grid: number): number {
+function roundDown(time: number, grid: number): number {
   return Math.floor(time / grid) * grid;
 }

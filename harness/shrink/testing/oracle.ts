@@ -1,7 +1,7 @@
 /** Plans and fake runs for shrinking tests. Each test decides which plans fail. */
 import type { Plan, PlanOperation } from '../../plan/index.ts';
 import { scheduledFault } from '../../plan/index.ts';
-import type { Simulated } from '../../runner/run-in-memory.ts';
+import type { SimulationResult } from '../../runner/run-in-memory.ts';
 import type { Attempt, Failing } from '../failing.ts';
 
 export type Fault = NonNullable<Plan['schedule']>[number];
@@ -83,7 +83,7 @@ export function runOf(
   plan: Plan,
   verdict: 'valid' | 'invalid' | 'unknown',
   checker = 'linearizable',
-): Simulated {
+): SimulationResult {
   return {
     verdict,
     ops: plan.workload.operations?.length ?? 0,
@@ -104,11 +104,11 @@ export function attempts(fails: (plan: Plan) => boolean): { attempt: Attempt; tr
     tried,
     attempt: (plan) => {
       tried.push(plan);
-      return Promise.resolve(fails(plan) ? failing(plan) : undefined);
+      return Promise.resolve(fails(plan) ? failingRun(plan) : undefined);
     },
   };
 }
 
-export function failing(plan: Plan): Failing {
+export function failingRun(plan: Plan): Failing {
   return { plan, run: runOf(plan, 'invalid') };
 }

@@ -3,9 +3,9 @@ import { count, milliseconds } from '../../words/text.ts';
 import { cell, span, type Line, type Style } from '../spans.ts';
 import { sparkline, type Column } from '../sparkline.ts';
 import { faultsDuring, letterOf, type FaultView } from './fault-views.ts';
-import type { Picture, SecondView } from './picture.ts';
+import type { DashboardState, SecondView } from './picture.ts';
 
-const LABEL = 17;
+const LABEL_WIDTH = 17;
 
 /** One column of the charts. On a wide screen, a second spans several columns. */
 interface Slice {
@@ -17,8 +17,13 @@ interface Slice {
  * Renders three charts of `height` lines each, scaled so that the plan's duration fills the width. Below them
  * are the faults, with a row per nemesis entry if there are at most `lanes` entries, and a legend.
  */
-export function chartLines(picture: Picture, width: number, height: number, lanes: number): readonly Line[] {
-  const slices = slicesOf(picture, Math.max(1, width - LABEL));
+export function chartLines(
+  picture: DashboardState,
+  width: number,
+  height: number,
+  lanes: number,
+): readonly Line[] {
+  const slices = slicesOf(picture, Math.max(1, width - LABEL_WIDTH));
   const last = picture.seconds.at(-1);
   const chart = (
     name: string,
@@ -33,13 +38,13 @@ export function chartLines(picture: Picture, width: number, height: number, lane
     const label = (title: string, value: number | undefined, style: Style): Line => [
       cell(` ${title}`, 7, style),
       span(
-        `${(value === undefined ? '' : format(value)).padStart(LABEL - 8)} `,
+        `${(value === undefined ? '' : format(value)).padStart(LABEL_WIDTH - 8)} `,
         style === 'dim' ? 'dim' : 'plain',
       ),
     ];
     const labels = [label(name, last && valueOf(last), 'title'), label(' peak', max || undefined, 'dim')];
     return sparkline(columns, max, height).map((bars, row) => [
-      ...(labels[row] ?? [span(' '.repeat(LABEL))]),
+      ...(labels[row] ?? [span(' '.repeat(LABEL_WIDTH))]),
       ...bars,
     ]);
   };
@@ -55,7 +60,7 @@ export function chartLines(picture: Picture, width: number, height: number, lane
 /**
  * Maps the run's seconds to chart columns. A run with more seconds than columns gets one column per second and scrolls.
  */
-function slicesOf({ seconds, faults, plan }: Picture, room: number): readonly Slice[] {
+function slicesOf({ seconds, faults, plan }: DashboardState, room: number): readonly Slice[] {
   const shown = seconds.slice(-room);
   const total = Math.min(room, Math.max(shown.length, Math.ceil((plan?.time ?? 0) / 1000)));
   const columnOf = (index: number): number => Math.floor((index * room) / total);
@@ -75,7 +80,11 @@ function styleOf({ paused }: SecondView, faults: readonly FaultView[]): Style {
 }
 
 /** Marks each active fault with its letter (lowercase if manual), or with a count if several overlap. */
-function laneLines({ faults, plan }: Picture, slices: readonly Slice[], lanes: number): readonly Line[] {
+function laneLines(
+  { faults, plan }: DashboardState,
+  slices: readonly Slice[],
+  lanes: number,
+): readonly Line[] {
   const planned = (plan?.nemesis ?? []).map((_, lane): FaultView['lane'] => lane);
   const each = [...new Set([...planned, ...faults.map(({ lane }) => lane)])];
   if (each.length < 2 || each.length > lanes) return [row('faults', slices, (slice) => slice.faults)];
@@ -92,7 +101,7 @@ function row(name: string, slices: readonly Slice[], faultsOf: (slice: Slice) =>
     if (active.length === 0) return slice.second.paused ? '‖' : ' ';
     return symbolOf(active[0]!);
   });
-  return [cell(` ${name}`, LABEL, 'title'), span(text.join(''), 'fault')];
+  return [cell(` ${name}`, LABEL_WIDTH, 'title'), span(text.join(''), 'fault')];
 }
 
 function symbolOf({ name, lane }: FaultView): string {
@@ -105,5 +114,5 @@ function legendLines(slices: readonly Slice[]): readonly Line[] {
   const entries = new Set(
     visible.map((fault) => `${symbolOf(fault)} ${fault.name}${fault.lane === 'hand' ? ' by hand' : ''}`),
   );
-  return entries.size === 0 ? [] : [[span(' '.repeat(LABEL)), span([...entries].join('  '), 'dim')]];
+  return entries.size === 0 ? [] : [[span(' '.repeat(LABEL_WIDTH)), span([...entries].join('  '), 'dim')]];
 }

@@ -1,14 +1,14 @@
 /** The dashboard panel that shows the progress of the online checkers. */
 import { count, plural } from '../../words/text.ts';
 import { span, type Line } from '../spans.ts';
-import type { Picture } from './picture.ts';
+import type { DashboardState } from './picture.ts';
 
 /** Returns the one-line summary shown above the panels. */
-export function checksLine(picture: Picture): Line {
+export function checksLine(picture: DashboardState): Line {
   return [span(' checks ', 'title'), ...summary(picture)];
 }
 
-function summary({ plan, watched, watchLost, violation }: Picture): Line {
+function summary({ plan, watched, watchLost, violation }: DashboardState): Line {
   if (watchLost !== undefined) return [span('! live checking stopped; checked after the run', 'bad')];
   if (!isWatched(plan?.checks)) return [span('checked after the run', 'dim')];
   if (watched === undefined) return [span('watching, nothing checked yet', 'dim')];
@@ -22,17 +22,18 @@ function summary({ plan, watched, watchLost, violation }: Picture): Line {
   ];
 }
 
-function keysText({ keys, explained, undecided }: NonNullable<Picture['watched']>): string {
+function keysText({ keys, explained, undecided }: NonNullable<DashboardState['watched']>): string {
   if (keys === 0) return '';
   const gaveUp = undecided > 0 ? `, ${undecided} undecided` : '';
   return `${explained} of ${plural(keys, 'key')} proven${gaveUp}`;
 }
 
 /** Returns the full panel, with one line per check. */
-export function checkLines(picture: Picture): readonly Line[] {
+export function checkLines(picture: DashboardState): readonly Line[] {
   const { plan, watched } = picture;
   const lines = (plan?.checks ?? []).map((check): Line => {
-    const isWatchedNow = WATCHED.includes(check) && watched !== undefined && picture.watchLost === undefined;
+    const isWatchedNow =
+      ONLINE_CHECKS.includes(check) && watched !== undefined && picture.watchLost === undefined;
     const text = isWatchedNow
       ? check === 'linearizable'
         ? `every completion is checked against all orders that are possible; ${keysText(watched) || 'no key yet'}`
@@ -53,8 +54,8 @@ export function checkLines(picture: Picture): readonly Line[] {
   ];
 }
 
-const WATCHED: readonly string[] = ['linearizable', 'invariants'];
+const ONLINE_CHECKS: readonly string[] = ['linearizable', 'invariants'];
 
 function isWatched(checks: readonly string[] = []): boolean {
-  return checks.some((check) => WATCHED.includes(check));
+  return checks.some((check) => ONLINE_CHECKS.includes(check));
 }

@@ -12,8 +12,8 @@ import { frameOf, type Frame } from './frame.ts';
 import type { ManualFaultKind } from '../../faults/by-hand.ts';
 import { faultMenu } from './fault-menu.ts';
 import { LogTail } from './log-tail.ts';
-import { NOTHING_YET, pictureAfter, type Picture } from './picture.ts';
-import { FIRST_UI, press, uiAfter, type Action, type Decision, type Ui } from './ui.ts';
+import { NOTHING_YET, pictureAfter, type DashboardState } from './picture.ts';
+import { INITIAL_UI, press, uiAfter, type Action, type Decision, type Ui } from './ui.ts';
 
 const FRAME_MS = 100;
 /** How long to wait for the user's decision after a violation before following the plan, in ms. */
@@ -29,8 +29,8 @@ export interface DashboardOptions {
 
 export class Dashboard implements View {
   readonly #options: DashboardOptions;
-  #picture: Picture = NOTHING_YET;
-  #ui: Ui = FIRST_UI;
+  #picture: DashboardState = NOTHING_YET;
+  #ui: Ui = INITIAL_UI;
   #menu: readonly ManualFaultKind[] = [];
   #frame: Pick<Frame, 'length' | 'height'> = { length: 0, height: 0 };
   #tail: LogTail | undefined;
@@ -47,7 +47,7 @@ export class Dashboard implements View {
 
   readonly live: Live = {
     onHandle: (handle) => (this.#handle = handle),
-    mayEnd: () => this.#asked(),
+    mayEnd: () => this.#askWhetherToStop(),
   };
 
   constructor(options: DashboardOptions) {
@@ -65,7 +65,7 @@ export class Dashboard implements View {
     const before = this.#picture;
     this.#picture = pictureAfter(before, event);
     this.#ui = uiAfter(this.#ui, before, this.#picture);
-    if (event.kind === 'started') this.#started(event);
+    if (event.kind === 'started') this.#onStarted(event);
     if ('ms' in event) this.#start = performance.now() - event.ms;
     // Do not stop a run that is already finishing, because its final reads may reveal more about the violation.
     if (event.kind === 'ending' || event.kind === 'final-reads') this.#decide(false);
@@ -125,7 +125,7 @@ export class Dashboard implements View {
 
   readonly version = (): number => this.#version;
 
-  #started({ folder, nodes, plan }: Extract<RunEvent, { kind: 'started' }>): void {
+  #onStarted({ folder, nodes, plan }: Extract<RunEvent, { kind: 'started' }>): void {
     this.#start = performance.now();
     this.#tail = new LogTail(folder);
     this.#menu = faultMenu({ nodes, leaderRole: 'leader' });
@@ -149,7 +149,7 @@ export class Dashboard implements View {
       case 'end':
         return handle?.end();
       case 'start':
-        return this.#told(handle?.startFault(action.entry));
+        return this.#showIfRefused(handle?.startFault(action.entry));
       case 'decide': {
         const ends = action.decision !== 'continue';
         if (this.#thinking) this.#decide(ends);
@@ -160,15 +160,15 @@ export class Dashboard implements View {
   }
 
   /** Shows a hint if a manual fault was refused. The result is a promise if the run is in another process. */
-  #told(isStarted: boolean | Promise<boolean> | undefined): void {
-    if (isStarted instanceof Promise) return void isStarted.then((now) => this.#told(now));
+  #showIfRefused(isStarted: boolean | Promise<boolean> | undefined): void {
+    if (isStarted instanceof Promise) return void isStarted.then((now) => this.#showIfRefused(now));
     if (isStarted !== false) return;
     this.#ui = { ...this.#ui, hint: 'no fault can be started now' };
     this.#redraw();
   }
 
   /** Asks the user whether to stop after a violation. With several plans to run, stops without asking. */
-  #asked(): Promise<boolean> {
+  #askWhetherToStop(): Promise<boolean> {
     if (this.#options.turns > 1) {
       this.#ui = { ...this.#ui, decision: 'stop' };
       return Promise.resolve(true);

@@ -1,7 +1,7 @@
 /** Builds the menu of manual faults: fault types, each with a list of targets. */
 import { faultDefinitions } from '../../faults/index.ts';
-import type { ManualFaultKind, Offer } from '../../faults/by-hand.ts';
+import type { ManualFaultKind, ManualFaultContext } from '../../faults/by-hand.ts';
 
-export function faultMenu(offer: Offer): readonly ManualFaultKind[] {
+export function faultMenu(offer: ManualFaultContext): readonly ManualFaultKind[] {
   return Object.values(faultDefinitions).flatMap((face) => face.byHand(offer));
 }

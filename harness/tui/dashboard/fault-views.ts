@@ -17,7 +17,7 @@ export interface FaultView {
 }
 
 /** The one-letter symbol of each fault type in the charts. */
-const LETTERS: Readonly<Record<string, string>> = {
+const FAULT_LETTERS: Readonly<Record<string, string>> = {
   partition: 'P',
   pause: 'Z',
   crash: 'C',
@@ -36,14 +36,14 @@ const LETTERS: Readonly<Record<string, string>> = {
 
 /** The legend for the fault letters, split to fit a small terminal. */
 export const LETTERS_TEXT: readonly string[] = [0, 7].map((from) =>
-  Object.entries(LETTERS)
+  Object.entries(FAULT_LETTERS)
     .slice(from, from + 7)
     .map(([name, letter]) => `${letter} ${name}`)
     .join('  '),
 );
 
 export function letterOf(name: string): string {
-  return LETTERS[name] ?? '?';
+  return FAULT_LETTERS[name] ?? '?';
 }
 
 /** Returns the fault list updated with a nemesis op. */
@@ -66,7 +66,7 @@ export function withFault(before: readonly FaultView[], op: Op): readonly FaultV
 }
 
 /** A fault must overlap a chart column by at least this many ms to be shown in it. */
-const EDGE = 50;
+const MIN_OVERLAP_MS = 50;
 
 /** Returns the faults that were active between `from` and `until`, in ms. */
 export function faultsDuring(
@@ -78,7 +78,9 @@ export function faultsDuring(
     const end = fault.until ?? Infinity;
     const shared = Math.min(until, end) - Math.max(from, fault.from);
     return (
-      about !== undefined && shared > 0 && shared >= Math.min(EDGE, (until - from) / 2, end - fault.from)
+      about !== undefined &&
+      shared > 0 &&
+      shared >= Math.min(MIN_OVERLAP_MS, (until - from) / 2, end - fault.from)
     );
   });
 }

@@ -1,23 +1,23 @@
 /** Lays out the dashboard for terminals of 80×24 and larger. A pure function from state to lines. */
 import { keyBar, type KeyHint } from '../key-bar.ts';
 import { topOf, type Scroll } from '../scroll.ts';
-import { beside, line, span, type Line, widthOf } from '../spans.ts';
+import { sideBySide, line, span, type Line, widthOf } from '../spans.ts';
 import { chartLines } from './charts.ts';
 import { checkLines, checksLine } from './checks-panel.ts';
 import type { ManualFaultKind } from '../../faults/by-hand.ts';
-import { headerLines, type Place } from './header.ts';
+import { headerLines, type RunPosition } from './header.ts';
 import { helpLines } from './help.ts';
 import { linkMatrix } from './link-matrix.ts';
 import { logLine } from './log-panel.ts';
 import { menuLines, menuTitle } from './menu-panel.ts';
 import { nodeTable } from './nodes-panel.ts';
-import { faultByHand, type Picture } from './picture.ts';
+import { faultByHand, type DashboardState } from './picture.ts';
 import { timelineLine } from './timeline-panel.ts';
 import { isOn, tabsOf, type Tab, type Ui } from './ui.ts';
 import { violationLines } from './violation-panel.ts';
 
-export interface Scene extends Place {
-  readonly picture: Picture;
+export interface FrameInput extends RunPosition {
+  readonly picture: DashboardState;
   readonly ui: Ui;
   readonly menu: readonly ManualFaultKind[];
   /** The selected node's log, and the start of the run as a Unix time in ms. */
@@ -35,10 +35,10 @@ export interface Frame {
 }
 
 /** The minimum useful height of a panel. */
-const LEAST = 3;
-const GAP = 2;
+const MIN_PANEL_HEIGHT = 3;
+const PANEL_GAP = 2;
 
-export function frameOf(scene: Scene, columns: number, rows: number): Frame {
+export function frameOf(scene: FrameInput, columns: number, rows: number): Frame {
   const { picture, ui } = scene;
   const room = Math.max(0, rows - 1);
   const bar = keyBar(hintsOf(scene), columns);
@@ -46,31 +46,38 @@ export function frameOf(scene: Scene, columns: number, rows: number): Frame {
   if (ui.overlay.kind === 'help') {
     const height = Math.max(0, room - head.length);
     const { shown, length } = windowOf(list(helpLines()), ui.overlay.scroll, height);
-    return { lines: [...filled([...head, ...shown], room), bar], length, height };
+    return { lines: [...padToHeight([...head, ...shown], room), bar], length, height };
   }
-  const nodes = nodesPart(picture, columns, Math.max(LEAST + 1, room - head.length - 5 - 1 - LEAST));
+  const nodes = nodesPart(
+    picture,
+    columns,
+    Math.max(MIN_PANEL_HEIGHT + 1, room - head.length - 5 - 1 - MIN_PANEL_HEIGHT),
+  );
   // The lines left after the minimum layout: three charts, a fault row, the legend, the checks and the tab bar.
-  const spare = room - head.length - nodes.length - 3 - 1 - 1 - 1 - 1 - LEAST;
+  const spare = room - head.length - nodes.length - 3 - 1 - 1 - 1 - 1 - MIN_PANEL_HEIGHT;
   // The charts take about half of the spare lines, or less if the explanation of a violation needs the room.
   const chartHeight = 1 + Math.floor(Math.max(0, spare) / (picture.violation ? 12 : 6));
   const lanes = Math.max(1, Math.min(8, spare - 1));
   const charts = spare < -1 ? [] : chartLines(picture, columns, chartHeight, lanes);
-  const top = [...head, ...nodes, ...charts, checksLine(picture)].slice(0, Math.max(0, room - LEAST));
+  const top = [...head, ...nodes, ...charts, checksLine(picture)].slice(
+    0,
+    Math.max(0, room - MIN_PANEL_HEIGHT),
+  );
   const height = Math.max(0, room - top.length - 1);
   const bottom = bottomPart(scene, columns, height);
-  return { lines: [...filled([...top, ...bottom.lines], room), bar], length: bottom.length, height };
+  return { lines: [...padToHeight([...top, ...bottom.lines], room), bar], length: bottom.length, height };
 }
 
-function nodesPart(picture: Picture, columns: number, height: number): readonly Line[] {
+function nodesPart(picture: DashboardState, columns: number, height: number): readonly Line[] {
   const nodes = nodeTable(picture);
   const width = Math.min(columns, widthOf(nodes[0]!));
-  const matrix = linkMatrix(picture, columns - width - GAP);
+  const matrix = linkMatrix(picture, columns - width - PANEL_GAP);
   const cut = picture.links.filter((link) => link.cut !== undefined).length;
   const more = cut > 0 ? [line(`${cut} links cut`, 'bad')] : [];
-  const lines = beside([
+  const lines = sideBySide([
     { lines: nodes, width },
-    { lines: [], width: GAP },
-    { lines: matrix ?? more, width: Math.max(0, columns - width - GAP) },
+    { lines: [], width: PANEL_GAP },
+    { lines: matrix ?? more, width: Math.max(0, columns - width - PANEL_GAP) },
   ]);
   if (lines.length <= height) return lines;
   const left = lines.length - height + 1;
@@ -78,16 +85,16 @@ function nodesPart(picture: Picture, columns: number, height: number): readonly 
 }
 
 /** A list whose lines are rendered on demand. */
-interface Listed {
+interface LazyLines {
   readonly length: number;
   readonly at: (index: number) => Line;
 }
 
-function list(lines: readonly Line[]): Listed {
+function list(lines: readonly Line[]): LazyLines {
   return { length: lines.length, at: (index) => lines[index]! };
 }
 
-function bottomPart(scene: Scene, columns: number, height: number): Frame {
+function bottomPart(scene: FrameInput, columns: number, height: number): Frame {
   const { picture, ui, menu } = scene;
   const { overlay } = ui;
   if (overlay.kind === 'menu') {
@@ -105,9 +112,9 @@ function bottomPart(scene: Scene, columns: number, height: number): Frame {
   // Wide layout: the timeline on the left and a second panel on the right. Keys scroll the selected one.
   const left = Math.floor(columns / 2);
   const other: Tab = tab ?? (picture.violation ? 'violation' : 'log');
-  const faults = windowOf(panelOf('faults', scene, left - GAP), ui.scrolls.faults, height);
+  const faults = windowOf(panelOf('faults', scene, left - PANEL_GAP), ui.scrolls.faults, height);
   const beyond = windowOf(panelOf(other, scene, columns - left), ui.scrolls[other], height);
-  const lines = beside([
+  const lines = sideBySide([
     { lines: faults.shown, width: left },
     { lines: beyond.shown, width: columns - left },
   ]);
@@ -118,7 +125,7 @@ function bottomPart(scene: Scene, columns: number, height: number): Frame {
   };
 }
 
-function panelOf(tab: Tab, { picture, ui, log, epoch, endsIn }: Scene, width: number): Listed {
+function panelOf(tab: Tab, { picture, ui, log, epoch, endsIn }: FrameInput, width: number): LazyLines {
   switch (tab) {
     case 'faults':
       return { length: picture.timeline.length, at: (index) => timelineLine(picture.timeline[index]!) };
@@ -134,7 +141,7 @@ function panelOf(tab: Tab, { picture, ui, log, epoch, endsIn }: Scene, width: nu
 }
 
 function windowOf(
-  { length, at }: Listed,
+  { length, at }: LazyLines,
   scroll: Scroll,
   height: number,
 ): { readonly shown: readonly Line[]; readonly length: number } {
@@ -144,7 +151,7 @@ function windowOf(
 }
 
 /** Renders the tab bar: `─ [1 faults]  2 log n1  3 checks`. Brackets mark the selected tab even without color. */
-function titles({ picture, ui }: Scene): Line {
+function titles({ picture, ui }: FrameInput): Line {
   const tabs = tabsOf(picture).map((tab, at) => {
     const what = tab === 'log' ? `log ${picture.nodes[ui.node]?.node ?? ''}` : tab;
     const name = `${at + 1} ${what}`;
@@ -153,7 +160,7 @@ function titles({ picture, ui }: Scene): Line {
   return [span('─ ', 'dim'), ...tabs];
 }
 
-function hintsOf({ picture, ui }: Scene): readonly KeyHint[] {
+function hintsOf({ picture, ui }: FrameInput): readonly KeyHint[] {
   if (ui.hint !== undefined) return [{ key: '!', does: ui.hint }];
   switch (ui.overlay.kind) {
     case 'help':
@@ -197,7 +204,7 @@ function hintsOf({ picture, ui }: Scene): readonly KeyHint[] {
   ];
 }
 
-function filled(lines: readonly Line[], height: number): readonly Line[] {
+function padToHeight(lines: readonly Line[], height: number): readonly Line[] {
   const blank: Line = [];
   return Array.from({ length: height }, (_, row) => lines[row] ?? blank);
 }

@@ -1,9 +1,9 @@
 /** The dashboard header: plan name, progress and operation counts. */
 import { count } from '../../words/text.ts';
 import { fit, span, widthOf, type Line, type Span } from '../spans.ts';
-import type { Phase, Picture } from './picture.ts';
+import type { Phase, DashboardState } from './picture.ts';
 
-export interface Place {
+export interface RunPosition {
   /** The 1-based number of this run out of `turns`. */
   readonly turn: number;
   readonly turns: number;
@@ -11,7 +11,7 @@ export interface Place {
   readonly now: number;
 }
 
-const PHASES: Readonly<Record<Phase, string>> = {
+const PHASE_LABELS: Readonly<Record<Phase, string>> = {
   starting: 'starting the nodes',
   running: 'running',
   ending: 'ending early',
@@ -20,9 +20,13 @@ const PHASES: Readonly<Record<Phase, string>> = {
   judged: 'judged',
 };
 
-const BAR = 12;
+const BAR_WIDTH = 12;
 
-export function headerLines(picture: Picture, { turn, turns, now }: Place, width: number): readonly Line[] {
+export function headerLines(
+  picture: DashboardState,
+  { turn, turns, now }: RunPosition,
+  width: number,
+): readonly Line[] {
   const { plan, totals, phase, paused, violation } = picture;
   const bugs = plan?.system.bugs ?? [];
   const name: Line = [
@@ -37,10 +41,10 @@ export function headerLines(picture: Picture, { turn, turns, now }: Place, width
   const doing: Span =
     paused && phase === 'running'
       ? span('‖ workload paused', 'fault')
-      : span(PHASES[phase], phase === 'running' ? 'plain' : 'bold');
+      : span(PHASE_LABELS[phase], phase === 'running' ? 'plain' : 'bold');
   return [
-    ends(name, which, width),
-    ends(
+    alignEnds(name, which, width),
+    alignEnds(
       [
         span(' '),
         ...progress(picture, now),
@@ -62,19 +66,19 @@ export function headerLines(picture: Picture, { turn, turns, now }: Place, width
   ];
 }
 
-function progress({ plan, upAt }: Picture, now: number): Line {
+function progress({ plan, upAt }: DashboardState, now: number): Line {
   const time = plan?.time ?? 0;
   const elapsed = upAt === undefined ? 0 : Math.max(0, now - upAt);
-  const full = time > 0 ? Math.min(BAR, Math.round((elapsed / time) * BAR)) : 0;
+  const full = time > 0 ? Math.min(BAR_WIDTH, Math.round((elapsed / time) * BAR_WIDTH)) : 0;
   const seconds = (ms: number): string => (ms / 1000).toFixed(1);
   return [
     span('█'.repeat(full), 'chart'),
-    span('░'.repeat(BAR - full), 'dim'),
+    span('░'.repeat(BAR_WIDTH - full), 'dim'),
     span(` ${seconds(Math.min(elapsed, Math.max(time, elapsed)))} of ${seconds(time)} s`),
   ];
 }
 
 /** Aligns one part left and one right. The left part is truncated if both do not fit. */
-function ends(left: Line, right: Line, width: number): Line {
+function alignEnds(left: Line, right: Line, width: number): Line {
   return [...fit(left, Math.max(0, width - widthOf(right))), ...right];
 }

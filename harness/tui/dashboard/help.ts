@@ -14,7 +14,7 @@ const KEYS: readonly (readonly [key: string, does: string])[] = [
   ['ctrl-c', 'abort: clean up immediately; the verdict is unknown'],
 ];
 
-const SIGNS: readonly (readonly [sign: string, means: string])[] = [
+const LEGEND: readonly (readonly [sign: string, means: string])[] = [
   ['● ◐ ‖ ✗', 'node: up; some links cut; paused; down or exited'],
   ['○', 'cut off: isolated, deaf (cannot receive) or mute (cannot send)'],
   ['· ✗ ~', 'link: healthy; cut; slow or lossy (cl: all clients)'],
@@ -30,7 +30,7 @@ export function helpLines(): readonly Line[] {
     line(' Keys', 'title'),
     ...KEYS.map(row),
     line(' Signs', 'title'),
-    ...SIGNS.map(row),
+    ...LEGEND.map(row),
     line(' Faults are shaded in the charts, with a letter below (lowercase: by hand)', 'title'),
     ...LETTERS_TEXT.map((text) => line(` ${text}`)),
   ];

@@ -1,28 +1,31 @@
 /** A matrix of link states, with a row per sender and a column per receiver. */
 import { CLIENTS } from '../../../nemesis/host.ts';
 import { cell, span, type Line, type Span } from '../spans.ts';
-import type { Picture } from './picture.ts';
+import type { DashboardState } from './picture.ts';
 
-const LABEL = 4;
-const SIGNS = { cut: '✗', shaped: '~', whole: '·' } as const;
+const LABEL_WIDTH = 4;
+const LINK_SYMBOLS = { cut: '✗', shaped: '~', whole: '·' } as const;
 
 /** Returns a header and one line for each node and for the clients, or undefined if `width` is too small. */
-export function linkMatrix({ nodes, links }: Picture, width: number): readonly Line[] | undefined {
+export function linkMatrix({ nodes, links }: DashboardState, width: number): readonly Line[] | undefined {
   const ends = [...nodes.map(({ node }) => node), CLIENTS];
-  const wide = [3, 2, 1].find((cells) => LABEL + cells * ends.length <= width);
+  const wide = [3, 2, 1].find((cells) => LABEL_WIDTH + cells * ends.length <= width);
   if (wide === undefined) return undefined;
   const of = (from: string, to: string): Span => {
     const broken = links.find(({ link }) => link.from === from && link.to === to);
     const isNone = from === to;
     if (isNone) return span(' '.repeat(wide));
-    if (broken?.cut !== undefined) return span(SIGNS.cut.padStart(wide), 'bad');
-    if (broken?.shape !== undefined) return span(SIGNS.shaped.padStart(wide), 'fault');
-    return span(SIGNS.whole.padStart(wide), 'dim');
+    if (broken?.cut !== undefined) return span(LINK_SYMBOLS.cut.padStart(wide), 'bad');
+    if (broken?.shape !== undefined) return span(LINK_SYMBOLS.shaped.padStart(wide), 'fault');
+    return span(LINK_SYMBOLS.whole.padStart(wide), 'dim');
   };
-  const header = [span('→'.padEnd(LABEL), 'title'), ...ends.map((end) => span(short(end, wide), 'title'))];
+  const header = [
+    span('→'.padEnd(LABEL_WIDTH), 'title'),
+    ...ends.map((end) => span(abbreviate(end, wide), 'title')),
+  ];
   return [
     header,
-    ...ends.map((from) => [cell(nameOf(from), LABEL, 'bold'), ...ends.map((to) => of(from, to))]),
+    ...ends.map((from) => [cell(nameOf(from), LABEL_WIDTH, 'bold'), ...ends.map((to) => of(from, to))]),
   ];
 }
 
@@ -31,7 +34,7 @@ function nameOf(end: string): string {
 }
 
 /** Abbreviates a column header to `wide` cells by keeping the end of the name. The row labels have the full names. */
-function short(end: string, wide: number): string {
+function abbreviate(end: string, wide: number): string {
   const name = nameOf(end);
   if (name.length < wide) return name.padStart(wide);
   return wide === 1 ? name.slice(-1) : name.slice(-(wide === 3 ? 2 : wide)).padStart(wide);

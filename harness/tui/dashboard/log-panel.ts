@@ -7,7 +7,7 @@ const MAX_TEXT = 500;
 
 /** Formats one log line. `epoch` is the start of the run as a Unix time in ms. */
 export function logLine(text: string, epoch: number): Line {
-  const read = parsed(text);
+  const read = parseLogLine(text);
   if (read === undefined) return [span(text.slice(0, MAX_TEXT), 'dim')];
   const data = read.data === undefined ? '' : JSON.stringify(read.data).slice(0, MAX_TEXT);
   return [
@@ -18,7 +18,7 @@ export function logLine(text: string, epoch: number): Line {
   ];
 }
 
-function parsed(
+function parseLogLine(
   text: string,
 ): { readonly time: number; readonly event: string; readonly data: unknown } | undefined {
   let json: unknown;

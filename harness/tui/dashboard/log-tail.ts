@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { timedLogIn } from '../../store/node-logs.ts';
 
 /** The number of bytes to read from the end of the log. */
-const TAIL = 64 * 1024;
+const TAIL_BYTES = 64 * 1024;
 
 export class LogTail {
   readonly #folder: string;
@@ -40,7 +40,7 @@ export class LogTail {
 }
 
 function tailOf(fd: number, size: number): readonly string[] {
-  const from = Math.max(0, size - TAIL);
+  const from = Math.max(0, size - TAIL_BYTES);
   const buffer = Buffer.allocUnsafe(size - from);
   const read = readSync(fd, buffer, 0, buffer.length, from);
   const lines = buffer.toString('utf8', 0, read).split('\n');

@@ -1,7 +1,7 @@
 /** The dashboard's table of nodes: state, role, term, commit position and known leader. */
 import { count } from '../../words/text.ts';
 import { cell, numberCell, span, type Line, type Span, type Style } from '../spans.ts';
-import type { NodeView, Picture } from './picture.ts';
+import type { NodeView, DashboardState } from './picture.ts';
 import { reachOf, type Reach } from './reach.ts';
 
 type Status = NonNullable<NodeView['status']>;
@@ -32,12 +32,12 @@ const STATUS_COLUMNS: readonly StatusColumn[] = [
   {
     title: 'follows',
     render: (text, style) => cell(`  ${text}`, 10, style),
-    textOf: ({ leader }, node) => followed(node, leader),
+    textOf: ({ leader }, node) => leaderLabel(node, leader),
   },
 ];
 
 /** Returns the header and one line per node. Columns for which no node has a value are omitted. */
-export function nodeTable({ nodes, links, phase }: Picture): readonly Line[] {
+export function nodeTable({ nodes, links, phase }: DashboardState): readonly Line[] {
   const names = nodes.map(({ node }) => node);
   const columns = STATUS_COLUMNS.filter(({ textOf }) =>
     nodes.some((node) => node.status !== undefined && textOf(node.status, node) !== undefined),
@@ -45,7 +45,7 @@ export function nodeTable({ nodes, links, phase }: Picture): readonly Line[] {
   const header = [span('  '), cell('node', 5, 'title'), cell('state', 12, 'title')];
   const rows = nodes.map((node): Line => {
     const { sign, word, style } =
-      phase === 'starting' ? STARTING : stateOf(node, reachOf(node.node, names, links));
+      phase === 'starting' ? STARTING_STATE : stateOf(node, reachOf(node.node, names, links));
     // The last status of an unresponsive node is dimmed, because it may be out of date.
     const statusStyle: Style = node.answers ? 'plain' : 'dim';
     return [
@@ -60,13 +60,13 @@ export function nodeTable({ nodes, links, phase }: Picture): readonly Line[] {
   return [[...header, ...columns.map(({ title, render }) => render(title, 'title'))], ...rows];
 }
 
-const STARTING = { sign: '·', word: 'starting', style: 'dim' } as const;
+const STARTING_STATE = { sign: '·', word: 'starting', style: 'dim' } as const;
 
 function numberOf(value: number | undefined): string | undefined {
   return value === undefined ? undefined : count(value);
 }
 
-function followed({ node }: NodeView, leader: string | null): string {
+function leaderLabel({ node }: NodeView, leader: string | null): string {
   if (leader === null) return 'none';
   return leader === node ? 'itself' : leader;
 }

@@ -3,7 +3,7 @@ import type { RunEvent } from '../../runner/events.ts';
 import type { Plan } from '../../plan/index.ts';
 import { fault, look, sceneOf, second, stagedPlan } from './fixtures/scenes.ts';
 import { faultsDuring } from './fault-views.ts';
-import { faultByHand, NOTHING_YET, pictureAfter, type Picture } from './picture.ts';
+import { faultByHand, NOTHING_YET, pictureAfter, type DashboardState } from './picture.ts';
 import { reachOf } from './reach.ts';
 
 let plan: Plan;
@@ -11,7 +11,7 @@ beforeAll(async () => {
   plan = await stagedPlan();
 });
 
-const after = (events: readonly RunEvent[], before = NOTHING_YET): Picture =>
+const after = (events: readonly RunEvent[], before = NOTHING_YET): DashboardState =>
   events.reduce(pictureAfter, before);
 
 test('totals, rates and the clock are updated each second, and the number of stored seconds is bounded', () => {

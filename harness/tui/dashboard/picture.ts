@@ -9,7 +9,7 @@ import type { NodeState } from '../../../nemesis/host.ts';
 import type { NodeId, ProgramStatus } from '../../../systems/contract.ts';
 import type { Explanation } from '../../explain/index.ts';
 import type { Plan } from '../../plan/index.ts';
-import type { RunEvent, Second } from '../../runner/events.ts';
+import type { RunEvent, SecondStats } from '../../runner/events.ts';
 import type { SeenViolation, OnlineThreadProgress } from '../../judge/online-protocol.ts';
 import { withFault, type FaultView } from './fault-views.ts';
 
@@ -28,7 +28,7 @@ export interface NodeView {
 }
 
 /** The statistics of one second. `ms` is the end of that second. */
-export interface SecondView extends Second {
+export interface SecondView extends SecondStats {
   readonly ms: number;
   readonly paused: boolean;
 }
@@ -45,7 +45,7 @@ export interface Violation extends SeenViolation {
   readonly stops: boolean;
 }
 
-export interface Picture {
+export interface DashboardState {
   readonly plan: Plan | undefined;
   readonly folder: string;
   readonly phase: Phase;
@@ -66,7 +66,7 @@ export interface Picture {
   readonly explanation: Explanation | undefined;
 }
 
-export const NOTHING_YET: Picture = {
+export const NOTHING_YET: DashboardState = {
   plan: undefined,
   folder: '',
   phase: 'starting',
@@ -86,13 +86,13 @@ export const NOTHING_YET: Picture = {
 };
 
 /** Returns the state after applying `event`. */
-export function pictureAfter(before: Picture, event: RunEvent): Picture {
-  const after = changed(before, event);
+export function pictureAfter(before: DashboardState, event: RunEvent): DashboardState {
+  const after = applyEvent(before, event);
   const ms = 'ms' in event ? event.ms : event.kind === 'fault' ? event.op.time / 1e6 : before.ms;
   return { ...after, ms: Math.max(before.ms, ms) };
 }
 
-function changed(before: Picture, event: RunEvent): Picture {
+function applyEvent(before: DashboardState, event: RunEvent): DashboardState {
   switch (event.kind) {
     case 'started': {
       const nodes = event.nodes.map((node): NodeView => ({
@@ -105,16 +105,16 @@ function changed(before: Picture, event: RunEvent): Picture {
     }
     case 'programs': {
       const text = event.programs.map(({ name, version }) => `${name} ${version}`).join(', ');
-      return text === '' ? before : noted(before, before.ms, text);
+      return text === '' ? before : withNote(before, before.ms, text);
     }
     case 'notice':
-      return noted(before, before.ms, event.text);
+      return withNote(before, before.ms, event.text);
     case 'up': {
       const nodes = before.nodes.map((one) => ({ ...one, state: 'up' as const }));
-      return noted({ ...before, phase: 'running', upAt: event.ms, nodes }, event.ms, 'all nodes up');
+      return withNote({ ...before, phase: 'running', upAt: event.ms, nodes }, event.ms, 'all nodes up');
     }
     case 'first-op':
-      return noted(before, event.ms, 'first operation answered');
+      return withNote(before, event.ms, 'first operation answered');
     case 'second':
       return withSecond(before, event.second, event.ms);
     case 'fault': {
@@ -123,15 +123,15 @@ function changed(before: Picture, event: RunEvent): Picture {
       const isBad = event.op.type === 'fail' || event.op.type === 'info';
       const tone = isBad ? 'bad' : event.op.f.endsWith('.start') ? 'start' : 'stop';
       const ms = event.op.time / 1e6;
-      return text === undefined ? { ...before, faults } : noted({ ...before, faults }, ms, text, tone);
+      return text === undefined ? { ...before, faults } : withNote({ ...before, faults }, ms, text, tone);
     }
     case 'host': {
       const { node, state, reason } = event.event;
       const nodes = before.nodes.map((one) => (one.node === node ? { ...one, state, answers: false } : one));
-      return noted({ ...before, nodes }, event.ms, `✗ ${node} ${state}: ${reason}`, 'bad');
+      return withNote({ ...before, nodes }, event.ms, `✗ ${node} ${state}: ${reason}`, 'bad');
     }
     case 'misfit':
-      return noted(before, event.ms, `! ${event.node}: ${event.what}`, 'bad');
+      return withNote(before, event.ms, `! ${event.node}: ${event.what}`, 'bad');
     case 'look': {
       const { node, state, status } = event.look;
       const nodes = before.nodes.map((one) =>
@@ -154,28 +154,33 @@ function changed(before: Picture, event: RunEvent): Picture {
     case 'watched':
       return { ...before, watched: { ...event.progress, recorded: event.recorded } };
     case 'watch-lost':
-      return noted(
+      return withNote(
         { ...before, watchLost: event.reason },
         event.ms,
         `! live checking stopped; the history is checked when the run ends: ${event.reason}`,
         'bad',
       );
     case 'workload':
-      return noted(
+      return withNote(
         { ...before, paused: event.paused },
         event.ms,
         event.paused ? '‖ workload paused by hand' : '▶ workload resumed',
       );
     case 'ending':
-      return noted({ ...before, phase: 'ending' }, event.ms, 'ending early, by hand');
+      return withNote({ ...before, phase: 'ending' }, event.ms, 'ending early, by hand');
     case 'violation': {
       const violation = { ...event.violation, ms: event.ms, stops: event.stops };
-      return noted({ ...before, violation }, event.ms, `✗ violation: ${event.violation.description}`, 'bad');
+      return withNote(
+        { ...before, violation },
+        event.ms,
+        `✗ violation: ${event.violation.description}`,
+        'bad',
+      );
     }
     case 'explained':
       return { ...before, explanation: event.explanation };
     case 'final-reads':
-      return noted(
+      return withNote(
         { ...before, phase: 'final-reads', paused: false },
         event.ms,
         'everything healed; final reads',
@@ -189,7 +194,7 @@ function changed(before: Picture, event: RunEvent): Picture {
   }
 }
 
-function withSecond(before: Picture, second: Second, ms: number): Picture {
+function withSecond(before: DashboardState, second: SecondStats, ms: number): DashboardState {
   const { ok, fail, info } = before.totals;
   return {
     ...before,
@@ -198,13 +203,18 @@ function withSecond(before: Picture, second: Second, ms: number): Picture {
   };
 }
 
-function noted(before: Picture, ms: number, text: string, tone: TimelineLine['tone'] = 'note'): Picture {
+function withNote(
+  before: DashboardState,
+  ms: number,
+  text: string,
+  tone: TimelineLine['tone'] = 'note',
+): DashboardState {
   const line = { ms, text: elided(text), tone };
   return { ...before, timeline: [...before.timeline.slice(-MAX_LINES + 1), line] };
 }
 
 /** Returns the manual fault that is starting or active, if any. */
-export function faultByHand({ faults }: Picture): FaultView | undefined {
+export function faultByHand({ faults }: DashboardState): FaultView | undefined {
   return faults.findLast(({ lane, until }) => lane === 'hand' && until === undefined);
 }
 

@@ -2,20 +2,24 @@ import { beforeAll, expect, test } from 'vitest';
 import type { Plan } from '../../plan/index.ts';
 import { faultMenu } from './fault-menu.ts';
 import { NODES, sceneOf, stagedPlan } from './fixtures/scenes.ts';
-import { NOTHING_YET, pictureAfter, type Picture } from './picture.ts';
-import { FIRST_UI, press, uiAfter, type Action, type Ui } from './ui.ts';
+import { NOTHING_YET, pictureAfter, type DashboardState } from './picture.ts';
+import { INITIAL_UI, press, uiAfter, type Action, type Ui } from './ui.ts';
 
 let plan: Plan;
 beforeAll(async () => {
   plan = await stagedPlan();
 });
 
-const pictureOf = (scene: Parameters<typeof sceneOf>[0]): Picture =>
+const pictureOf = (scene: Parameters<typeof sceneOf>[0]): DashboardState =>
   sceneOf(scene, plan, '/run').reduce(pictureAfter, NOTHING_YET);
 const menu = faultMenu({ nodes: NODES, leaderRole: 'leader' });
 
 /** Presses the keys in turn, and returns the resulting UI state and the actions that were triggered. */
-function pressed(picture: Picture, keys: readonly string[], from = FIRST_UI): { ui: Ui; actions: Action[] } {
+function pressed(
+  picture: DashboardState,
+  keys: readonly string[],
+  from = INITIAL_UI,
+): { ui: Ui; actions: Action[] } {
   const actions: Action[] = [];
   let ui = from;
   for (const key of keys) {

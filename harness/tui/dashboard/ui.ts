@@ -4,9 +4,9 @@
  */
 import type { NemesisEntry } from '../../../nemesis/faults.ts';
 import type { KeyName } from '../keys.ts';
-import { FOLLOW, scrolled, TOP, type Scroll } from '../scroll.ts';
+import { FOLLOW_END, scrolled, AT_TOP, type Scroll } from '../scroll.ts';
 import type { ManualFaultKind } from '../../faults/by-hand.ts';
-import { faultByHand, type Picture } from './picture.ts';
+import { faultByHand, type DashboardState } from './picture.ts';
 
 const TABS = ['faults', 'log', 'checks', 'violation'] as const;
 export type Tab = (typeof TABS)[number];
@@ -32,9 +32,9 @@ export interface Ui {
   readonly hint: string | undefined;
 }
 
-export const FIRST_UI: Ui = {
+export const INITIAL_UI: Ui = {
   tab: 'faults',
-  scrolls: { faults: FOLLOW, log: FOLLOW, checks: TOP, violation: TOP },
+  scrolls: { faults: FOLLOW_END, log: FOLLOW_END, checks: AT_TOP, violation: AT_TOP },
   node: 0,
   overlay: { kind: 'none' },
   decision: 'asked',
@@ -47,20 +47,20 @@ export type Action =
   | { readonly kind: 'start'; readonly entry: NemesisEntry };
 
 /** What is on the screen when a key is pressed. */
-export interface Seen {
-  readonly picture: Picture;
+export interface ScreenContext {
+  readonly picture: DashboardState;
   readonly menu: readonly ManualFaultKind[];
   /** The total and visible line counts of the scrollable panel. */
   readonly length: number;
   readonly height: number;
 }
 
-export interface Pressed {
+export interface KeyResult {
   readonly ui: Ui;
   readonly action?: Action;
 }
 
-export function press(before: Ui, key: KeyName, seen: Seen): Pressed {
+export function press(before: Ui, key: KeyName, seen: ScreenContext): KeyResult {
   const ui: Ui = { ...before, hint: undefined };
   // Ctrl-C always aborts, even while an overlay is open.
   if (key === 'ctrl-c') return { ui, action: { kind: 'interrupt' } };
@@ -70,14 +70,14 @@ export function press(before: Ui, key: KeyName, seen: Seen): Pressed {
     case 'menu':
       return inMenu(ui, ui.overlay, key, seen);
     case 'confirm-end':
-      if (key === 'y' || key === 'return') return { ui: closed(ui), action: { kind: 'end' } };
-      return { ui: closed(ui) };
+      if (key === 'y' || key === 'return') return { ui: closeOverlay(ui), action: { kind: 'end' } };
+      return { ui: closeOverlay(ui) };
     case 'none':
-      return atLarge(ui, key, seen);
+      return pressWithoutOverlay(ui, key, seen);
   }
 }
 
-function atLarge(ui: Ui, key: KeyName, seen: Seen): Pressed {
+function pressWithoutOverlay(ui: Ui, key: KeyName, seen: ScreenContext): KeyResult {
   const { picture } = seen;
   const tabs = tabsOf(picture);
   const moved = scrolled(ui.scrolls[ui.tab], key, seen.length, seen.height);
@@ -98,10 +98,10 @@ function atLarge(ui: Ui, key: KeyName, seen: Seen): Pressed {
     case 'right': {
       const count = Math.max(1, picture.nodes.length);
       const node = (ui.node + (key === 'right' ? 1 : count - 1)) % count;
-      return { ui: { ...ui, tab: 'log', node, scrolls: { ...ui.scrolls, log: FOLLOW } } };
+      return { ui: { ...ui, tab: 'log', node, scrolls: { ...ui.scrolls, log: FOLLOW_END } } };
     }
     case '?':
-      return { ui: { ...ui, overlay: { kind: 'help', scroll: TOP } } };
+      return { ui: { ...ui, overlay: { kind: 'help', scroll: AT_TOP } } };
     case 'p':
       if (picture.phase !== 'running') return { ui: { ...ui, hint: 'there is no workload to pause now' } };
       return { ui, action: { kind: picture.paused ? 'resume' : 'pause' } };
@@ -130,19 +130,19 @@ function atLarge(ui: Ui, key: KeyName, seen: Seen): Pressed {
   }
 }
 
-function inHelp(ui: Ui, scroll: Scroll, key: KeyName, { length, height }: Seen): Pressed {
+function inHelp(ui: Ui, scroll: Scroll, key: KeyName, { length, height }: ScreenContext): KeyResult {
   const moved = scrolled(scroll, key, length, height);
-  return { ui: moved === undefined ? closed(ui) : { ...ui, overlay: { kind: 'help', scroll: moved } } };
+  return { ui: moved === undefined ? closeOverlay(ui) : { ...ui, overlay: { kind: 'help', scroll: moved } } };
 }
 
 function inMenu(
   ui: Ui,
   menu: Extract<Overlay, { kind: 'menu' }>,
   key: KeyName,
-  { menu: kinds, picture }: Seen,
-): Pressed {
+  { menu: kinds, picture }: ScreenContext,
+): KeyResult {
   const choices = menu.of === undefined ? kinds : kinds[menu.of]!.choices;
-  const at = (cursor: number): Pressed => ({
+  const at = (cursor: number): KeyResult => ({
     ui: { ...ui, overlay: { ...menu, cursor: (cursor + choices.length) % choices.length } },
   });
   switch (key) {
@@ -153,16 +153,17 @@ function inMenu(
     case 'escape':
     case 'left':
     case 'backspace': {
-      if (menu.of === undefined) return { ui: closed(ui) };
+      if (menu.of === undefined) return { ui: closeOverlay(ui) };
       return { ui: { ...ui, overlay: { kind: 'menu', of: undefined, cursor: menu.of } } };
     }
     case 'return':
     case 'right': {
       if (menu.of === undefined)
         return { ui: { ...ui, overlay: { kind: 'menu', of: menu.cursor, cursor: 0 } } };
-      if (picture.phase !== 'running') return { ui: { ...closed(ui), hint: 'no fault can be started now' } };
+      if (picture.phase !== 'running')
+        return { ui: { ...closeOverlay(ui), hint: 'no fault can be started now' } };
       const { entry } = kinds[menu.of]!.choices[menu.cursor]!;
-      return { ui: { ...closed(ui), tab: 'faults' }, action: { kind: 'start', entry } };
+      return { ui: { ...closeOverlay(ui), tab: 'faults' }, action: { kind: 'start', entry } };
     }
     default: {
       const digit = /^[1-9]$/.test(key) ? Number(key) - 1 : -1;
@@ -171,22 +172,22 @@ function inMenu(
   }
 }
 
-function closed(ui: Ui): Ui {
+function closeOverlay(ui: Ui): Ui {
   return { ...ui, overlay: { kind: 'none' } };
 }
 
 /** Returns whether the run can still be stopped or continued. */
-export function isOn({ phase }: Picture): boolean {
+export function isOn({ phase }: DashboardState): boolean {
   return phase === 'running';
 }
 
 /** Returns the available tabs. The violation tab appears only after a violation. */
-export function tabsOf({ violation }: Picture): readonly Tab[] {
+export function tabsOf({ violation }: DashboardState): readonly Tab[] {
   return violation === undefined ? TABS.filter((tab) => tab !== 'violation') : TABS;
 }
 
 /** Switches to the violation tab when the first violation arrives. */
-export function uiAfter(ui: Ui, before: Picture, after: Picture): Ui {
+export function uiAfter(ui: Ui, before: DashboardState, after: DashboardState): Ui {
   if (before.violation !== undefined || after.violation === undefined) return ui;
-  return { ...closed(ui), tab: 'violation' };
+  return { ...closeOverlay(ui), tab: 'violation' };
 }

@@ -1,14 +1,14 @@
 /** The dashboard panel for a violation: its description, explanation and the available actions. */
 import { moment } from '../../words/text.ts';
-import { line, span, wrapped, type Line } from '../spans.ts';
-import { violationText, type Picture } from './picture.ts';
+import { line, span, wrapText, type Line } from '../spans.ts';
+import { violationText, type DashboardState } from './picture.ts';
 import { isOn, type Decision } from './ui.ts';
 
 /**
  * Renders the panel. `endsIn` is the time in ms until the run stops automatically, or undefined if it keeps running.
  */
 export function violationLines(
-  { violation, explanation, ...picture }: Picture,
+  { violation, explanation, ...picture }: DashboardState,
   decision: Decision,
   endsIn: number | undefined,
   width: number,
@@ -19,19 +19,19 @@ export function violationLines(
   const body = explanation
     ? [
         line(explanation.pattern, 'bold'),
-        ...explanation.sentences.flatMap((sentence) => wrapped(sentence, room)),
+        ...explanation.sentences.flatMap((sentence) => wrapText(sentence, room)),
       ]
     : violation.checker === 'linearizable'
       ? [line('looking for the reason …', 'dim')]
       : [];
   return [
-    ...wrapped(text, room, 'bad'),
+    ...wrapText(text, room, 'bad'),
     ...choices({ violation, explanation, ...picture }, decision, endsIn),
     ...body,
   ].map((one) => [span(' '), ...one]);
 }
 
-function choices(picture: Picture, decision: Decision, endsIn: number | undefined): readonly Line[] {
+function choices(picture: DashboardState, decision: Decision, endsIn: number | undefined): readonly Line[] {
   if (decision === 'inspect') return [line('stopping, then the run can be inspected', 'bold')];
   if (decision === 'stop' || (!isOn(picture) && decision === 'asked'))
     return [line('the run is ending', 'bold')];

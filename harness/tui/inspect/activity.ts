@@ -1,36 +1,36 @@
 /** A histogram of completed operations over time, by outcome. */
 
-export type Ending = 'ok' | 'fail' | 'info';
+export type CompletionType = 'ok' | 'fail' | 'info';
 
 /** The number of buckets, and their initial width in ns. */
-const PIECES = 512;
-const LEAST = 1e6;
+const BUCKET_COUNT = 512;
+const INITIAL_BUCKET_NS = 1e6;
 
 /** Uses constant memory: when time runs past the last bucket, the buckets double in width. */
 export class Activity {
   /** The bucket width in ns. */
-  width = LEAST;
+  width = INITIAL_BUCKET_NS;
   /** The time of the latest completion in ns. */
   last = 0;
-  readonly #counts: { readonly [ending in Ending]: Float64Array } = {
-    ok: new Float64Array(PIECES),
-    fail: new Float64Array(PIECES),
-    info: new Float64Array(PIECES),
+  readonly #counts: { readonly [ending in CompletionType]: Float64Array } = {
+    ok: new Float64Array(BUCKET_COUNT),
+    fail: new Float64Array(BUCKET_COUNT),
+    info: new Float64Array(BUCKET_COUNT),
   };
 
-  push(time: number, ending: Ending): void {
+  push(time: number, ending: CompletionType): void {
     if (!(time >= 0)) return;
-    while (time >= this.width * PIECES) this.#halve();
+    while (time >= this.width * BUCKET_COUNT) this.#halve();
     const piece = Math.floor(time / this.width);
     this.#counts[ending][piece] = this.#counts[ending][piece]! + 1;
     if (time > this.last) this.last = time;
   }
 
   /** Resamples the counts of one outcome between `from` and `until` (ns) into `columns` values. */
-  columns(ending: Ending, columns: number, from: number, until: number): readonly number[] {
+  columns(ending: CompletionType, columns: number, from: number, until: number): readonly number[] {
     const sums = new Array<number>(columns).fill(0);
     const span = Math.max(1, until - from);
-    for (let piece = 0; piece < PIECES; piece++) {
+    for (let piece = 0; piece < BUCKET_COUNT; piece++) {
       const at = piece * this.width;
       if (at + this.width <= from || at >= until) continue;
       const first = Math.max(0, Math.floor(((at - from) / span) * columns));
@@ -49,8 +49,8 @@ export class Activity {
   #halve(): void {
     this.width *= 2;
     for (const counts of Object.values(this.#counts)) {
-      for (let at = 0; at < PIECES / 2; at++) counts[at] = counts[2 * at]! + counts[2 * at + 1]!;
-      counts.fill(0, PIECES / 2);
+      for (let at = 0; at < BUCKET_COUNT / 2; at++) counts[at] = counts[2 * at]! + counts[2 * at + 1]!;
+      counts.fill(0, BUCKET_COUNT / 2);
     }
   }
 }

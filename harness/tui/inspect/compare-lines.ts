@@ -2,8 +2,8 @@
 import { hostNamed } from '../../hosts/registry.ts';
 import { count } from '../../words/text.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
-import { beside, cell, line, numberCell, span, wrapped, type Line } from '../spans.ts';
-import { isSameFault, type Comparison, type Difference, type Parting } from './compare.ts';
+import { sideBySide, cell, line, numberCell, span, wrapText, type Line } from '../spans.ts';
+import { isSameFault, type Comparison, type Difference, type HistoryDivergence } from './compare.ts';
 import { momentText } from './op-lines.ts';
 import type { Window } from './windows.ts';
 import { metSpan, verdictSpan } from './words.ts';
@@ -15,7 +15,7 @@ export function comparisonLines(found: Comparison, width: number): readonly Line
   const { runs, verdicts, plan, environment } = found;
   const sides = (one: readonly Line[], other: readonly Line[]): readonly Line[] => {
     const half = Math.max(10, (width - 3) >> 1);
-    return beside([
+    return sideBySide([
       { lines: one, width: half },
       {
         lines: Array.from({ length: Math.max(one.length, other.length) }, () => [span(' │ ', 'dim')]),
@@ -26,10 +26,10 @@ export function comparisonLines(found: Comparison, width: number): readonly Line
   };
   const half = Math.max(10, (width - 3) >> 1);
   return [
-    ...sides(wrapped(runs.one, half, 'title'), wrapped(runs.other, half, 'title')),
+    ...sides(wrapText(runs.one, half, 'title'), wrapText(runs.other, half, 'title')),
     ...sides(verdictLine(verdicts.one), verdictLine(verdicts.other)),
     [],
-    ...partingLines(found, width),
+    ...divergenceLines(found, width),
     [],
     ...section(
       'plan',
@@ -76,7 +76,7 @@ function differenceLines(differences: readonly Difference[], width: number): rea
   ]);
 }
 
-function partingLines({ histories, verdicts }: Comparison, width: number): readonly Line[] {
+function divergenceLines({ histories, verdicts }: Comparison, width: number): readonly Line[] {
   const title = span('histories  ', 'bold');
   switch (histories.kind) {
     case 'identical':
@@ -100,13 +100,13 @@ function isExact({ one, other }: Comparison['verdicts']): boolean {
 }
 
 function partLines(
-  { before, one, other }: Extract<Parting, { kind: 'parts' }>,
+  { before, one, other }: Extract<HistoryDivergence, { kind: 'parts' }>,
   width: number,
 ): readonly Line[] {
   const room = Math.max(10, width - 12);
   const cut = (text: string): string => (text.length > room * 4 ? `${text.slice(0, room * 4)}…` : text);
   const row = (name: string, text: string | undefined): readonly Line[] =>
-    wrapped(text === undefined ? 'the history has ended' : cut(text), room).map((part, at): Line => [
+    wrapText(text === undefined ? 'the history has ended' : cut(text), room).map((part, at): Line => [
       span(`  ${(at === 0 ? name : '').padEnd(10)}`, 'dim'),
       ...part,
     ]);
@@ -175,7 +175,7 @@ function explanationLines(verdict: RunVerdict | undefined, width: number): reado
   const explanation = verdict?.explanation;
   if (explanation == null) return [line('none', 'dim')];
   return [
-    ...wrapped(explanation.pattern, width, 'bad'),
-    ...explanation.sentences.flatMap((sentence) => wrapped(sentence, width)),
+    ...wrapText(explanation.pattern, width, 'bad'),
+    ...explanation.sentences.flatMap((sentence) => wrapText(sentence, width)),
   ];
 }

@@ -21,7 +21,7 @@ export interface Difference extends Pair<string> {
   readonly name: string;
 }
 
-export type Parting =
+export type HistoryDivergence =
   | { readonly kind: 'identical' }
   /** The histories differ from op `index` on. `before` holds the last common lines, oldest first. */
   | ({ readonly kind: 'parts'; readonly index: number; readonly before: readonly string[] } & Pair<string>)
@@ -40,7 +40,7 @@ export interface Comparison {
     readonly one: number | undefined;
     readonly other: number | undefined;
   }[];
-  readonly histories: Parting;
+  readonly histories: HistoryDivergence;
 }
 
 /** Reads both histories, yielding to the event loop regularly. */
@@ -55,9 +55,9 @@ export async function compareRuns(one: Run, other: Run): Promise<Comparison> {
       new Map(Object.entries(one.verdict?.environment ?? {})),
       new Map(Object.entries(other.verdict?.environment ?? {})),
     ),
-    faults: paired(one.windows, other.windows),
+    faults: zipPairs(one.windows, other.windows),
     measures: measuresOf(one, other),
-    histories: await partingOf(one, other),
+    histories: await findDivergence(one, other),
   };
 }
 
@@ -70,7 +70,7 @@ export function isSameFault({ one, other }: Pair<Window>): boolean {
   );
 }
 
-function paired<T>(one: readonly T[], other: readonly T[]): readonly Pair<T>[] {
+function zipPairs<T>(one: readonly T[], other: readonly T[]): readonly Pair<T>[] {
   return Array.from({ length: Math.max(one.length, other.length) }, (_, at) => ({
     one: one[at],
     other: other[at],
@@ -139,7 +139,7 @@ function numbersOf({ history, verdict }: Run): ReadonlyMap<string, number> {
   return numbers;
 }
 
-async function partingOf(one: Run, other: Run): Promise<Parting> {
+async function findDivergence(one: Run, other: Run): Promise<HistoryDivergence> {
   const problem = one.history.problem ?? other.history.problem;
   if (problem !== undefined) return { kind: 'unknown', problem };
   if (one.history.isPlainText && other.history.isPlainText) {
@@ -148,12 +148,12 @@ async function partingOf(one: Run, other: Run): Promise<Parting> {
       ? { kind: 'identical' }
       : { kind: 'parts', index: found.line - 1, one: found.first, other: found.second, before: found.before };
   }
-  return partingOfRows(one, other);
+  return findRowDivergence(one, other);
 }
 
 /** Compares op by op, for histories that are not both plain JSON lines. */
-async function partingOfRows(one: Run, other: Run): Promise<Parting> {
-  let found: Parting | undefined;
+async function findRowDivergence(one: Run, other: Run): Promise<HistoryDivergence> {
+  let found: HistoryDivergence | undefined;
   const before: string[] = [];
   await one.history.scan((row, at) => {
     const [first, second] = [textOf(row), textOf(other.history.rows(at, 1)[0])];

@@ -7,14 +7,14 @@ import { plural } from '../../words/text.ts';
 import type { Counterexample, Order, Step } from '../../report/page/data.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
-import { fit, line, span, wrapped, type Line } from '../spans.ts';
+import { fit, line, span, wrapText, type Line } from '../spans.ts';
 import type { Pane, Size, PaneHost } from './pane.ts';
 import { logsPane } from './logs-pane.ts';
 import type { Run } from './run.ts';
 import { faultRows, layoutOf, progressOf, scaleLine, timelineLines, TIMELINE_LABEL } from './timeline.ts';
 
 /** Below this many columns, the header omits secondary details. */
-const ROOMY = 80;
+const MIN_DETAIL_COLUMNS = 80;
 
 export class CounterexamplePane implements Pane {
   readonly #run: Run;
@@ -53,12 +53,12 @@ export class CounterexamplePane implements Pane {
   }
 
   frame(size: Size): readonly Line[] {
-    const shown = this.#shown;
-    return shown === undefined ? this.#nothing(size.columns) : this.#draw(shown, size);
+    const shown = this.#current;
+    return shown === undefined ? this.#emptyStateLines(size.columns) : this.#draw(shown, size);
   }
 
   key(name: KeyName): boolean {
-    const shown = this.#shown;
+    const shown = this.#current;
     if (shown === undefined) return this.#scroll(name);
     const last = this.#steps.length - 1;
     switch (name) {
@@ -109,7 +109,7 @@ export class CounterexamplePane implements Pane {
   }
 
   hints(): readonly KeyHint[] {
-    const shown = this.#shown;
+    const shown = this.#current;
     if (shown === undefined) return [{ key: '↑↓', does: 'scroll' }];
     return [
       { key: '←→', does: 'step' },
@@ -121,12 +121,12 @@ export class CounterexamplePane implements Pane {
     ];
   }
 
-  get #shown(): Counterexample | undefined {
+  get #current(): Counterexample | undefined {
     return this.#all?.[this.#nth];
   }
 
   get #steps(): Order['steps'] {
-    return this.#shown?.orders[this.#order]?.steps ?? [];
+    return this.#current?.orders[this.#order]?.steps ?? [];
   }
 
   #go(step: number): true {
@@ -134,8 +134,8 @@ export class CounterexamplePane implements Pane {
     return true;
   }
 
-  #nothing(width: number): readonly Line[] {
-    if (this.#problem !== undefined) return wrapped(this.#problem, width, 'bad');
+  #emptyStateLines(width: number): readonly Line[] {
+    if (this.#problem !== undefined) return wrapText(this.#problem, width, 'bad');
     if (this.#all === undefined) return [line('  reading …', 'dim')];
     const { findings } = this.#run;
     if (findings === undefined)
@@ -145,7 +145,7 @@ export class CounterexamplePane implements Pane {
     const details = JSON.stringify(broken.details ?? null, tagsAsText, 2).split('\n');
     this.#down = Math.min(this.#down, details.length - 1);
     return [
-      ...wrapped(`${broken.checker}: ${broken.summary}`, width, 'bad'),
+      ...wrapText(`${broken.checker}: ${broken.summary}`, width, 'bad'),
       [],
       line('This check has no operation order to step through. Its details:', 'dim'),
       ...details.slice(this.#down, this.#down + 500).map((one) => line(one)),
@@ -209,11 +209,11 @@ function headLines(
     others.length > 0
       ? `; the proof needs ${operations.length - others.length}`
       : `, ${minimal ? 'none can be left out' : 'possibly not minimal'}`;
-  const before = others.length === 0 || width < ROOMY ? '' : ` (context: ${others.join(', ')})`;
+  const before = others.length === 0 || width < MIN_DETAIL_COLUMNS ? '' : ` (context: ${others.join(', ')})`;
   const failing = operations.find(({ id }) => id === blocked);
   const which = orders.length > 1 ? ` · order ${nth + 1} of ${orders.length}` : '';
   return [
-    ...wrapped(
+    ...wrapText(
       `${operations.length} of the ${plural(of, 'operation')}${named} are enough to show it${size}${before}${which}`,
       width,
       'bold',
@@ -238,13 +238,13 @@ function stepLines(shown: Counterexample, step: Step, place: string, width: numb
       : `other orders of ${plural(placed, 'operation')} lead to ${others.join(' or ') || 'the same'}${more ? ', and more' : ''}`;
   const after = step.operation === undefined ? 'before any of them' : `after ${textOf(step.operation)}`;
   return [
-    ...wrapped(`${place}, ${after}`, width, 'title'),
-    ...wrapped(`state: ${step.state}${placed === 0 ? '' : `; ${reached}`}`, width),
+    ...wrapText(`${place}, ${after}`, width, 'title'),
+    ...wrapText(`state: ${step.state}${placed === 0 ? '' : `; ${reached}`}`, width),
     ...(step.remaining.length === 0 ? [line('none is left')] : []),
     ...step.remaining.flatMap(({ operation, why, possible }) => {
       const sign = operation === blocked ? '✗' : possible ? '▸' : '×';
       const style = operation === blocked ? 'bad' : possible ? 'bold' : 'plain';
-      return wrapped(`${textOf(operation)}: ${why}`, Math.max(10, width - 4)).map((part, row): Line => [
+      return wrapText(`${textOf(operation)}: ${why}`, Math.max(10, width - 4)).map((part, row): Line => [
         span(row === 0 ? `  ${sign} ` : '    ', style),
         ...part.map(({ text }) => span(text, style)),
       ]);
@@ -255,7 +255,7 @@ function stepLines(shown: Counterexample, step: Step, place: string, width: numb
 /** Explains why there is nothing to step through: the counterexample was truncated, or the model is unknown. */
 function noOrder(shown: Counterexample, width: number): readonly Line[] {
   const operation = shown.operations.find(({ id }) => id === shown.blocked);
-  return wrapped(
+  return wrapText(
     `Nothing explains op ${shown.blocked}, process ${operation?.process}: ${operation?.text}. Stepping is not available, because there are too many operations or the plan's model is unknown.`,
     width,
   );

@@ -5,8 +5,8 @@ import { cell, numberCell, span, type Line, type Span } from '../spans.ts';
 import type { HistorySource } from './history-source.ts';
 import { lanesOf, type Window } from './windows.ts';
 
-const LABEL = 12;
-const LANES_MARGIN = LABEL + 1;
+const LABEL_WIDTH = 12;
+const LANES_MARGIN = LABEL_WIDTH + 1;
 
 /** Renders one row per nemesis entry, from `from` to `until` (ns). `chosen` is the number of the selected fault. */
 export function laneLines(
@@ -19,7 +19,7 @@ export function laneLines(
   const columns = Math.max(1, width - LANES_MARGIN);
   const column = (ns: number): number => Math.floor(((ns - from) / Math.max(1, until - from)) * columns);
   return [...lanesOf(windows)].map(([lane, all]): Line => {
-    const spans: Span[] = [cell(lane.replace(/^nemesis-/, 'faults '), LABEL, 'dim'), span(' ')];
+    const spans: Span[] = [cell(lane.replace(/^nemesis-/, 'faults '), LABEL_WIDTH, 'dim'), span(' ')];
     let at = 0;
     for (const window of all) {
       if (!window.wasOn || window.until < from || window.from > until) continue;
@@ -69,12 +69,12 @@ export function activityLines(
         height,
       );
       const labels = height > 1 ? [`${ending} up to`, numberLabel(peak)] : [`${ending}`];
-      return lines.map((one, row): Line => [cell(labels[row] ?? '', LABEL, 'dim'), span(' '), ...one]);
+      return lines.map((one, row): Line => [cell(labels[row] ?? '', LABEL_WIDTH, 'dim'), span(' '), ...one]);
     });
 }
 
 function numberLabel(text: string): string {
-  return text.padStart(LABEL);
+  return text.padStart(LABEL_WIDTH);
 }
 
 /** Renders the time axis with as many labels as fit. */

@@ -9,7 +9,7 @@ import type { Run } from './run.ts';
 import type { Window } from './windows.ts';
 
 /** The minimum number of rows reserved for the list. */
-const LEAST_LIST = 5;
+const MIN_LIST_ROWS = 5;
 
 export class FaultsPane implements Pane {
   readonly #run: Run;
@@ -32,7 +32,7 @@ export class FaultsPane implements Pane {
       ...lanes,
       axisLine(0, until, columns),
       [],
-    ].slice(0, Math.max(0, rows - LEAST_LIST));
+    ].slice(0, Math.max(0, rows - MIN_LIST_ROWS));
     if (windows.length === 0)
       return [...picture, line(history.isComplete ? '  No fault in this history.' : '  reading …', 'dim')];
     const room = rows - picture.length - 1;

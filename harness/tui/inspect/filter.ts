@@ -31,7 +31,7 @@ export interface FilterProblem {
 }
 
 const TYPES = ['invoke', 'ok', 'fail', 'info'];
-const TERM = /(?:([a-zA-Z]+)(!?=))?((?:"[^"]*"?|[^\s"])*)/y;
+const FILTER_TERM = /(?:([a-zA-Z]+)(!?=))?((?:"[^"]*"?|[^\s"])*)/y;
 
 /** Returns the parsed filter, or the first error. */
 export function parseFilter(text: string): { readonly filter: Filter } | { readonly problem: FilterProblem } {
@@ -40,8 +40,8 @@ export function parseFilter(text: string): { readonly filter: Filter } | { reado
   for (;;) {
     while (/\s/.test(text[at] ?? '')) at++;
     if (at >= text.length) return { filter: terms };
-    TERM.lastIndex = at;
-    const [whole, name, sign = '=', written] = TERM.exec(text)! as unknown as readonly [
+    FILTER_TERM.lastIndex = at;
+    const [whole, name, sign = '=', written] = FILTER_TERM.exec(text)! as unknown as readonly [
       string,
       string | undefined,
       string | undefined,

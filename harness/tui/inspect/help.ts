@@ -1,5 +1,5 @@
 /** The inspector's help screen: keys, filter syntax and symbols. */
-import { line, span, wrapped, type Line } from '../spans.ts';
+import { line, span, wrapText, type Line } from '../spans.ts';
 
 const KEYS: readonly (readonly [string, string])[] = [
   ['↑ ↓  j k', 'move one row; PgUp and PgDn move a page; Home, End'],
@@ -15,7 +15,7 @@ const KEYS: readonly (readonly [string, string])[] = [
   ['Esc  q', 'go back; quit'],
 ];
 
-const FILTERS: readonly (readonly [string, string])[] = [
+const FILTER_EXAMPLES: readonly (readonly [string, string])[] = [
   ['process=3', 'ops of this process; names work too: process=nemesis*'],
   ['key=x f=read', 'both terms must match'],
   ['type=fail,info', 'any of these types: invoke, ok, fail, info'],
@@ -32,7 +32,7 @@ export function helpLines(width: number): readonly Line[] {
     ...table(KEYS, width),
     [],
     line('Filters', 'title'),
-    ...table(FILTERS, width),
+    ...table(FILTER_EXAMPLES, width),
     [],
     line('Signs', 'title'),
     ...table(
@@ -49,7 +49,7 @@ export function helpLines(width: number): readonly Line[] {
 function table(rows: readonly (readonly [string, string])[], width: number): readonly Line[] {
   const left = 24;
   return rows.flatMap(([key, does]) =>
-    wrapped(does, Math.max(10, width - left)).map((part, row): Line => [
+    wrapText(does, Math.max(10, width - left)).map((part, row): Line => [
       span(`  ${row === 0 ? key : ''}`.padEnd(left), 'bold'),
       ...part,
     ]),

@@ -3,18 +3,18 @@ import { printableLine } from '../../words/printable.ts';
 import type { Size, View } from '../screen.ts';
 import { keyBar, type KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
-import { line, span, widthOf, wrapped, type Line } from '../spans.ts';
+import { line, span, widthOf, wrapText, type Line } from '../spans.ts';
 import { helpLines } from './help.ts';
 import type { Pane, PaneHost } from './pane.ts';
 import { Prompt, type PromptOptions } from './prompt.ts';
 import { TextPane } from './text-pane.ts';
 
 /** The maximum frames per second during background work. */
-const FRAMES = 10;
+const MAX_FRAMES_PER_SECOND = 10;
 
 /** Matches a mouse report or an unknown key sequence, without its leading ESC. */
-const SEQUENCE = /^[[O][<\d;?]*[A-Za-z~]$/;
-const WORDS: { readonly [char: string]: KeyName } = {
+const ESCAPE_SEQUENCE = /^[[O][<\d;?]*[A-Za-z~]$/;
+const KEY_NAMES: { readonly [char: string]: KeyName } = {
   '\r': 'return',
   '\n': 'return',
   '\t': 'tab',
@@ -70,15 +70,15 @@ export class Inspector implements View, PaneHost {
     this.#message = undefined;
     this.#copied = undefined;
     const pane = this.#panes.at(-1);
-    if (pane?.key(name) !== true) this.#own(name);
+    if (pane?.key(name) !== true) this.#handleGlobalKey(name);
     this.#draw();
   }
 
   /** Handles pasted or buffered input as a series of key presses. */
   text(typed: string): void {
-    if (SEQUENCE.test(typed)) return;
+    if (ESCAPE_SEQUENCE.test(typed)) return;
     for (const char of typed) {
-      const name = WORDS[char] ?? (/\p{Cc}/u.test(char) ? undefined : char);
+      const name = KEY_NAMES[char] ?? (/\p{Cc}/u.test(char) ? undefined : char);
       if (name !== undefined) this.key(name);
     }
   }
@@ -87,7 +87,7 @@ export class Inspector implements View, PaneHost {
     this.#timer ??= setTimeout(() => {
       this.#timer = undefined;
       this.#draw();
-    }, 1000 / FRAMES);
+    }, 1000 / MAX_FRAMES_PER_SECOND);
   }
 
   say(text: string, style?: 'good' | 'bad'): void {
@@ -117,7 +117,7 @@ export class Inspector implements View, PaneHost {
     this.#options.onClosed();
   }
 
-  #own(name: KeyName): void {
+  #handleGlobalKey(name: KeyName): void {
     switch (name) {
       case 'q':
         this.end();
@@ -148,7 +148,7 @@ export class Inspector implements View, PaneHost {
     if (this.#copied !== undefined) {
       return [
         line(' Copied to the clipboard if your terminal supports OSC 52. The command is:', 'good'),
-        ...wrapped(this.#copied, width, 'bold'),
+        ...wrapText(this.#copied, width, 'bold'),
         keys,
       ];
     }

@@ -9,22 +9,22 @@
 import { closeSync, openSync } from 'node:fs';
 import { setImmediate as turn } from 'node:timers/promises';
 import { contentOf, type Content } from '../../../history/blocks.ts';
-import { Activity, type Ending } from './activity.ts';
+import { Activity, type CompletionType } from './activity.ts';
 import type { Counts, HistorySource } from './history-source.ts';
 import { Faults } from './windows.ts';
 import { RowReader, timeOf, type Row } from './rows.ts';
 
 /** The interval between indexed lines. 100 million lines need about 12 MB. */
-const STRIDE = 64;
+const INDEX_STRIDE = 64;
 const CHUNK_BYTES = 512 * 1024;
 /** How long to work before yielding to keyboard input, in ms. */
 const SLICE_MS = 8;
 
 const NEWLINE = 10;
-const INDEX = Buffer.from('{"index":');
-const TIME = Buffer.from(',"time":');
-const PROCESS = Buffer.from(',"process":');
-const TYPE = Buffer.from(',"type":"');
+const INDEX_PREFIX = Buffer.from('{"index":');
+const TIME_PREFIX = Buffer.from(',"time":');
+const PROCESS_PREFIX = Buffer.from(',"process":');
+const TYPE_PREFIX = Buffer.from(',"type":"');
 
 export class LineHistory implements HistorySource {
   readonly file: string;
@@ -41,7 +41,7 @@ export class LineHistory implements HistorySource {
   readonly #content: Content;
   readonly #size: number;
   readonly #reader = new RowReader();
-  /** The byte offset and time (ns) of every `STRIDE`th row. */
+  /** The byte offset and time (ns) of every `INDEX_STRIDE`th row. */
   readonly #offsets: number[] = [];
   readonly #times: number[] = [];
   #pass: Generator<void> | undefined;
@@ -54,7 +54,7 @@ export class LineHistory implements HistorySource {
     this.#fd = openSync(file, 'r');
     this.#content = contentOf(this.#fd);
     this.#size = this.#content.size;
-    this.#pass = this.#indexing();
+    this.#pass = this.#buildIndex();
     this.#step();
   }
 
@@ -90,7 +90,7 @@ export class LineHistory implements HistorySource {
       if (this.#times[middle]! < time) low = middle + 1;
       else high = middle;
     }
-    const start = Math.max(0, low - 1) * STRIDE;
+    const start = Math.max(0, low - 1) * INDEX_STRIDE;
     for (const [row, at] of this.#from(start)) if ((timeOf(row) ?? -1) >= time) return at;
     return this.length;
   }
@@ -104,7 +104,7 @@ export class LineHistory implements HistorySource {
     let until = performance.now() + SLICE_MS;
     for (const [row, at] of this.#from(from)) {
       if (visit(row, at) === 'stop' || this.#isClosed) return;
-      if (at % STRIDE !== 0 || performance.now() < until) continue;
+      if (at % INDEX_STRIDE !== 0 || performance.now() < until) continue;
       await turn();
       until = performance.now() + SLICE_MS;
     }
@@ -133,10 +133,10 @@ export class LineHistory implements HistorySource {
     this.problem = problem;
   }
 
-  *#indexing(): Generator<void> {
+  *#buildIndex(): Generator<void> {
     for (const { buffer, from, to, offset, isEnded, isLastOfChunk } of this.#lines(0)) {
       this.#note(buffer, from, to, isEnded);
-      if (this.length % STRIDE === 0) {
+      if (this.length % INDEX_STRIDE === 0) {
         this.#offsets.push(offset);
         // A line without a time inherits that of the previous line.
         this.#times.push(this.lastTime);
@@ -170,10 +170,10 @@ export class LineHistory implements HistorySource {
 
   /** Yields each row with its number, from `start` to the last indexed row. */
   *#from(start: number): Generator<readonly [Row, number]> {
-    const place = Math.floor(start / STRIDE);
+    const place = Math.floor(start / INDEX_STRIDE);
     const offset = this.#offsets[place];
     if (offset === undefined || this.#isClosed) return;
-    let at = place * STRIDE;
+    let at = place * INDEX_STRIDE;
     // Start with a small read, since usually only one screen of rows is needed.
     for (const { buffer, from, to, isEnded } of this.#lines(offset, 16 * 1024)) {
       if (at >= this.length) return;
@@ -238,17 +238,17 @@ function headerOf(
   buffer: Buffer,
   from: number,
   to: number,
-): { readonly time: number; readonly type: 'invoke' | Ending } | undefined {
-  let at = skip(buffer, from, INDEX);
-  at = skip(buffer, at < 0 ? at : digits(buffer, at), TIME);
+): { readonly time: number; readonly type: 'invoke' | CompletionType } | undefined {
+  let at = skip(buffer, from, INDEX_PREFIX);
+  at = skip(buffer, at < 0 ? at : digits(buffer, at), TIME_PREFIX);
   if (at < 0) return undefined;
   const end = digits(buffer, at);
   // Up to 15 digits always fit exactly in a double.
   if (end < 0 || end - at > 15) return undefined;
   let time = 0;
   for (let i = at; i < end; i++) time = time * 10 + (buffer[i]! - 48);
-  at = skip(buffer, end, PROCESS);
-  at = skip(buffer, at < 0 ? at : digits(buffer, at), TYPE);
+  at = skip(buffer, end, PROCESS_PREFIX);
+  at = skip(buffer, at < 0 ? at : digits(buffer, at), TYPE_PREFIX);
   if (at < 0 || at + 3 > to) return undefined;
   switch (buffer[at]) {
     case 111: // "o" as in ok

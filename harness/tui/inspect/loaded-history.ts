@@ -76,12 +76,12 @@ export class LoadedHistory implements HistorySource {
   }
 
   rowAt(time: number): number {
-    return this.#first((op) => op.time >= time);
+    return this.#findFirst((op) => op.time >= time);
   }
 
   /** Uses binary search, because other tools' histories can have gaps in their indexes. */
   rowOf(index: number): number | undefined {
-    const at = this.#first((op) => op.index >= index);
+    const at = this.#findFirst((op) => op.index >= index);
     return this.#ops[at]?.index === index ? at : undefined;
   }
 
@@ -112,7 +112,7 @@ export class LoadedHistory implements HistorySource {
   }
 
   /** Binary search for the first op that satisfies `holds`, which must be monotonic. */
-  #first(holds: (op: Op) => boolean): number {
+  #findFirst(holds: (op: Op) => boolean): number {
     let [low, high] = [0, this.#ops.length];
     while (low < high) {
       const middle = (low + high) >> 1;

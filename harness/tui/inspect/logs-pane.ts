@@ -1,5 +1,5 @@
 /** The inspector pane that merges the logs of all nodes for a time range. */
-import { line, span, wrapped, type Line } from '../spans.ts';
+import { line, span, wrapText, type Line } from '../spans.ts';
 import { momentText } from './op-lines.ts';
 import type { Run } from './run.ts';
 import { TextPane } from './text-pane.ts';
@@ -18,7 +18,7 @@ export function logsPane(run: Run, from: number, until: number): TextPane {
     line(`Node logs from ${momentText(Math.max(0, from - MARGIN))} to ${momentText(until + MARGIN)}`, 'bold'),
     ...(entries.length === 0 ? [line('nothing', 'dim')] : []),
     ...entries.slice(0, MAX_LINES).flatMap(({ node, time, text }) =>
-      wrapped(text, Math.max(10, width - 18 - wide)).map((part, row): Line => {
+      wrapText(text, Math.max(10, width - 18 - wide)).map((part, row): Line => {
         const isWithin = time * 1e6 >= from && time * 1e6 <= until;
         return [
           span(row === 0 && isWithin ? ' │' : '  ', 'bad'),

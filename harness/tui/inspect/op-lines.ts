@@ -68,7 +68,7 @@ export class OpTable {
       span('  '),
       cell(op.type, 6, TYPE_STYLE[op.type]),
       span('  '),
-      ...whatSpans(op, isChosen),
+      ...operationSpans(op, isChosen),
     ];
   }
 
@@ -85,7 +85,7 @@ export class OpTable {
 }
 
 /** Formats an op as `put k1 "9" · n3 · timeout`. */
-function whatSpans(op: Op, isChosen: boolean): readonly Span[] {
+function operationSpans(op: Op, isChosen: boolean): readonly Span[] {
   const { f, key, value, node, error } = op;
   const style: Style = isChosen ? 'bold' : 'plain';
   return [

@@ -7,7 +7,7 @@ import { isClientOp, type Op } from '../../../history/op.ts';
 import { drawTrace } from '../../messages/diagram.ts';
 import { messagesBeside } from '../../messages/recorded.ts';
 import { traceOf, type MessageTrace } from '../../messages/trace.ts';
-import { line, span, wrapped, type Line } from '../spans.ts';
+import { line, span, wrapText, type Line } from '../spans.ts';
 import type { HistorySource } from './history-source.ts';
 import { momentText } from './op-lines.ts';
 import type { Run } from './run.ts';
@@ -19,7 +19,7 @@ import { startingAt, windowsAt } from './windows.ts';
 const LOG_MARGIN = 50e6;
 /** The maximum number of rows to search for the matching invocation or completion. */
 const MAX_DISTANCE = 20_000;
-const PIECE = 500;
+const ROWS_PER_READ = 500;
 /** The maximum number of characters to show of a value. */
 const MAX_TEXT = 20_000;
 
@@ -31,14 +31,14 @@ export function opPane(run: Run, at: number, changed: () => void): TextPane {
     return new TextPane((width) => [
       line(`Line ${at} is not a valid op: ${row.problem}`, 'bad'),
       [],
-      ...wrapped(row.text, width),
+      ...wrapText(row.text, width),
     ]);
   }
   const { op } = row;
   const other =
-    isClientOp(op) || /^nemesis/.test(String(op.process)) ? otherHalf(run.history, op, at) : undefined;
+    isClientOp(op) || /^nemesis/.test(String(op.process)) ? findCounterpart(run.history, op, at) : undefined;
   const logs = logLines(run, op, other);
-  const way = isClientOp(op) ? wayLines(run, op, other, changed) : () => [];
+  const way = isClientOp(op) ? messageRenderer(run, op, other, changed) : () => [];
   return new TextPane((width) => [
     line(`op ${op.index}`, 'title'),
     ...fieldLines(op, width),
@@ -56,7 +56,7 @@ function fieldLines(op: Op, width: number): readonly Line[] {
   return Object.entries(fields).flatMap(([name, value]) => {
     const text = typeof value === 'string' ? value : formatValue(value);
     const cut = text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}… (${text.length} characters)` : text;
-    return wrapped(cut, Math.max(10, width - 11)).map((part, row): Line => [
+    return wrapText(cut, Math.max(10, width - 11)).map((part, row): Line => [
       span(`  ${(row === 0 ? name : '').padEnd(9)}`, 'dim'),
       ...part,
     ]);
@@ -86,7 +86,7 @@ function faultLines(run: Run, op: Op, width: number): readonly Line[] {
   return [
     line(`${on.length === 1 ? 'A fault was' : `${on.length} faults were`} active:`, 'bold'),
     ...on.flatMap(({ number, name, about, from, until }) =>
-      wrapped(
+      wrapText(
         `#${number} ${name} ${about}, ${momentText(from)} to ${until === Infinity ? 'the end' : momentText(until)}`,
         Math.max(10, width - 4),
         'fault',
@@ -97,7 +97,7 @@ function faultLines(run: Run, op: Op, width: number): readonly Line[] {
 }
 
 /** Loads the operation's messages once and returns a renderer for them. Renders nothing if the run has no messages. */
-function wayLines(
+function messageRenderer(
   run: Run,
   op: Op,
   other: Op | undefined,
@@ -144,7 +144,7 @@ function logLines(run: Run, op: Op, other: Op | undefined): (width: number) => r
     return logs.flatMap(([name, lines]) => [
       line(`${name} logged, from ${margin} before to ${margin} after:`, 'bold'),
       ...lines.flatMap(({ time, text }) =>
-        wrapped(text, Math.max(10, width - 16)).map((part, row): Line => [
+        wrapText(text, Math.max(10, width - 16)).map((part, row): Line => [
           span(`  ${(row === 0 ? momentText(time * 1e6) : '').padStart(12)}  `, 'dim'),
           ...part,
         ]),
@@ -155,11 +155,11 @@ function logLines(run: Run, op: Op, other: Op | undefined): (width: number) => r
 }
 
 /** Finds the completion of an invocation, or the invocation of a completion. */
-function otherHalf(history: HistorySource, op: Op, at: number): Op | undefined {
+function findCounterpart(history: HistorySource, op: Op, at: number): Op | undefined {
   const step = op.type === 'invoke' ? 1 : -1;
-  for (let distance = 0; distance < MAX_DISTANCE; distance += PIECE) {
-    const from = step > 0 ? at + 1 + distance : Math.max(0, at - distance - PIECE);
-    const size = step > 0 ? PIECE : at - distance - from;
+  for (let distance = 0; distance < MAX_DISTANCE; distance += ROWS_PER_READ) {
+    const from = step > 0 ? at + 1 + distance : Math.max(0, at - distance - ROWS_PER_READ);
+    const size = step > 0 ? ROWS_PER_READ : at - distance - from;
     if (size <= 0) return undefined;
     const rows = history.rows(from, size);
     const found = (step > 0 ? rows : [...rows].reverse()).find(

@@ -74,7 +74,7 @@ export class OpsPane implements Pane {
       table.line(row, at, indexWidth, top + place === this.#cursor.at),
     );
     const status = this.#status(length);
-    return [status, table.head(indexWidth), ...(lines.length > 0 ? lines : this.#nothing(columns))];
+    return [status, table.head(indexWidth), ...(lines.length > 0 ? lines : this.#emptyStateLines(columns))];
   }
 
   key(name: KeyName): boolean {
@@ -170,7 +170,7 @@ export class OpsPane implements Pane {
     ];
   }
 
-  #nothing(columns: number): readonly Line[] {
+  #emptyStateLines(columns: number): readonly Line[] {
     const { history } = this.#run;
     if (!history.isComplete || (this.#terms.length > 0 && this.#search?.isComplete !== true)) return [];
     const text =

@@ -4,7 +4,7 @@ import { headingOf, moreLikeIt, type Proof } from '../../report/proofs.ts';
 import { circleLines } from '../../words/circle.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
-import { line, span, wrapped, type Line } from '../spans.ts';
+import { line, span, wrapText, type Line } from '../spans.ts';
 import type { Pane, Size } from './pane.ts';
 
 export class ProofPane implements Pane {
@@ -20,25 +20,29 @@ export class ProofPane implements Pane {
   }
 
   frame({ columns, rows }: Size): readonly Line[] {
-    const { level, transactions, sentences, more } = this.#shown;
+    const { level, transactions, sentences, more } = this.#current;
     const spoken = this.#spokenOf;
     const which = this.#proofs.length > 1 ? ` · proof ${this.#nth + 1} of ${this.#proofs.length}` : '';
-    const picture = circleLines(this.#shown);
+    const picture = circleLines(this.#current);
     const told = sentences
       .slice(0, this.#step + 1)
       .flatMap((sentence, at) =>
-        wrapped(sentence, Math.max(10, columns - 4)).map((part, row): Line => [
+        wrapText(sentence, Math.max(10, columns - 4)).map((part, row): Line => [
           span(row === 0 && at === this.#step ? '  ▸ ' : '    ', 'bold'),
           ...part.map(({ text }) => span(text, at === this.#step ? 'bold' : 'plain')),
         ]),
       );
     const lines: readonly Line[] = [
-      ...wrapped(`${headingOf(this.#shown)} rules out ${level}${moreLikeIt(more)}${which}`, columns, 'bad'),
+      ...wrapText(
+        `${headingOf(this.#current)} rules out ${level}${moreLikeIt(more)}${which}`,
+        columns,
+        'bad',
+      ),
       [],
       ...transactions.flatMap((one, at) => {
         const text = `T${at + 1}  process ${one.process}  ${one.steps}  ${originOf(one)}`;
         const style = spoken.includes(at) ? 'bold' : 'dim';
-        return wrapped(text, Math.max(10, columns - 4), style).map((part, row): Line => [
+        return wrapText(text, Math.max(10, columns - 4), style).map((part, row): Line => [
           span(row === 0 ? '  ' : '      '),
           ...part,
         ]);
@@ -54,7 +58,7 @@ export class ProofPane implements Pane {
   }
 
   key(name: KeyName): boolean {
-    const last = this.#shown.sentences.length - 1;
+    const last = this.#current.sentences.length - 1;
     switch (name) {
       case 'left':
         this.#step = Math.max(0, this.#step - 1);
@@ -73,7 +77,7 @@ export class ProofPane implements Pane {
         this.#step = 0;
         return true;
       case 'return':
-        this.#jump(this.#shown.transactions[this.#spokenOf[0] ?? 0]?.begin ?? 0);
+        this.#jump(this.#current.transactions[this.#spokenOf[0] ?? 0]?.begin ?? 0);
         return true;
       default:
         return false;
@@ -88,13 +92,13 @@ export class ProofPane implements Pane {
     ];
   }
 
-  get #shown(): Proof {
+  get #current(): Proof {
     return this.#proofs[this.#nth]!;
   }
 
   /** The indexes of the transactions that the current step mentions. `T2` has index 1. */
   get #spokenOf(): readonly number[] {
-    const { sentences, transactions } = this.#shown;
+    const { sentences, transactions } = this.#current;
     const names = new Set(sentences[this.#step]!.match(/\bT\d+\b/g));
     return transactions.flatMap((_, at) => (names.has(`T${at + 1}`) ? [at] : []));
   }

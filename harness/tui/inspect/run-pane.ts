@@ -44,7 +44,7 @@ export class RunPane implements Pane {
   }
 
   frame({ columns, rows }: Size): readonly Line[] {
-    return [this.#title(), this.#tabs(), ...this.#shown.frame({ columns, rows: rows - 2 })];
+    return [this.#title(), this.#tabs(), ...this.#currentPane.frame({ columns, rows: rows - 2 })];
   }
 
   key(name: KeyName): boolean {
@@ -58,7 +58,7 @@ export class RunPane implements Pane {
       this.#tab = TABS[(TABS.indexOf(this.#tab) + step) % TABS.length]!;
       return true;
     }
-    if (this.#shown.key(name)) return true;
+    if (this.#currentPane.key(name)) return true;
     switch (name) {
       case '/':
       case 'v':
@@ -80,7 +80,7 @@ export class RunPane implements Pane {
   }
 
   hints(): readonly KeyHint[] {
-    const here = this.#shown.hints();
+    const here = this.#currentPane.hints();
     const shown = new Set(here.map(({ key }) => key));
     const more = [
       { key: 'Tab', does: 'next view' },
@@ -119,7 +119,7 @@ export class RunPane implements Pane {
     this.#run.close();
   }
 
-  get #shown(): Pane {
+  get #currentPane(): Pane {
     switch (this.#tab) {
       case 'summary':
         return this.#summary;

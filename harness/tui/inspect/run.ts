@@ -41,7 +41,7 @@ export class Run {
   #model: Promise<Model | undefined> | undefined;
   #counterexamples: Promise<readonly Counterexample[]> | undefined;
   /** Extra arguments for `check`, such as `--model`. */
-  readonly #said: readonly string[];
+  readonly #checkArguments: readonly string[];
   readonly #closed = new AbortController();
 
   constructor(
@@ -53,7 +53,7 @@ export class Run {
     this.name = relative(process.cwd(), folder?.path ?? path) || '.';
     this.folder = folder;
     this.history = history;
-    this.#said = said;
+    this.#checkArguments = said;
     if (folder === undefined) {
       this.#problem = 'not judged';
       return;
@@ -81,7 +81,7 @@ export class Run {
   async judge(): Promise<string | undefined> {
     const judgement = await judgeHistory(
       this.folder?.path ?? this.history.file,
-      this.#said,
+      this.#checkArguments,
       this.#closed.signal,
     );
     if ('problem' in judgement) {
@@ -117,7 +117,7 @@ export class Run {
       verdict?.reproduce ?? (folder === undefined ? [] : seeAgain(folder, [`faultline replay ${name}`]));
     return commands.length > 0
       ? commands
-      : [['faultline check', name, ...this.#said.map(shellWord)].join(' ')];
+      : [['faultline check', name, ...this.#checkArguments.map(shellWord)].join(' ')];
   }
 
   /** Returns each node's log lines between `from` and `until`, in ns. */
@@ -130,7 +130,7 @@ export class Run {
   #note({ checks }: Findings, seen: number | undefined): void {
     const shown = invalidKeys(checks).flatMap(({ counterexample }) => counterexample ?? []);
     const blocked = shown.map((one) => one.blocked);
-    this.violations = blocked.length > 0 ? blocked : seen !== undefined ? [seen] : named(checks);
+    this.violations = blocked.length > 0 ? blocked : seen !== undefined ? [seen] : citedOps(checks);
     this.involved = new Set(
       shown.flatMap(({ operations }) =>
         operations.flatMap(({ invoke, complete }) => (complete === null ? [invoke] : [invoke, complete])),
@@ -149,7 +149,7 @@ export class Run {
 }
 
 /** Extracts failing ops from check summaries such as `… (op 521); and 27 more`. */
-function named(checks: Findings['checks']): readonly number[] {
+function citedOps(checks: Findings['checks']): readonly number[] {
   return checks
     .filter(({ verdict }) => verdict === 'invalid')
     .flatMap(({ summary }) =>
@@ -158,7 +158,7 @@ function named(checks: Findings['checks']): readonly number[] {
 }
 
 /** Passing one of these files opens the run folder that contains it. */
-const OF_A_RUN = [
+const RUN_FILES = [
   'history.jsonl',
   'history.jsonl.gz',
   'verdict.json',
@@ -175,7 +175,7 @@ export function openRun(path: string, said: readonly string[] = []): Run {
   if (path !== '-' && !existsSync(path))
     throw new NoRunOrHistoryError(`no run at ${path}: run a plan first, or name a run's folder or a history`);
   const isFolder = path !== '-' && statSync(path).isDirectory();
-  const folder = isFolder || OF_A_RUN.includes(basename(path)) ? findRunFolder(path) : undefined;
+  const folder = isFolder || RUN_FILES.includes(basename(path)) ? findRunFolder(path) : undefined;
   if (folder !== undefined)
     return new Run(path, said.length > 0 ? undefined : folder, historyOf(folder.history), said);
   try {

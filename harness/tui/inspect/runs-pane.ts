@@ -5,7 +5,7 @@ import { typeable } from '../../words/own-name.ts';
 import { count, plural } from '../../words/text.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
-import { cell, numberCell, span, wrapped, type Line } from '../spans.ts';
+import { cell, numberCell, span, wrapText, type Line } from '../spans.ts';
 import { Cursor } from './cursor.ts';
 import type { Pane, Size, PaneHost } from './pane.ts';
 import { stateOf, type RunPlace, type RunState } from './runs.ts';
@@ -58,18 +58,18 @@ export class RunsPane implements Pane {
       const hint = typeable(
         'No runs yet. faultline run PLAN starts one; faultline inspect FILE opens a history.',
       );
-      return [title, [], ...wrapped(hint, columns)];
+      return [title, [], ...wrapText(hint, columns)];
     }
     const height = Math.max(1, rows - 2);
     const top = this.#cursor.topFor(length, height);
     const widths = widthsFor(columns);
     const head = [
       cell('   when', widths.when + 3, 'dim'),
-      cell('verdict', VERDICT + MET, 'dim'),
+      cell('verdict', VERDICT_WIDTH + EXPECTATION_WIDTH, 'dim'),
       cell('plan', widths.plan, 'dim'),
-      numberCell('seed', SEED, 'dim'),
-      cell('  host', HOST, 'dim'),
-      numberCell('ops', OPS, 'dim'),
+      numberCell('seed', SEED_WIDTH, 'dim'),
+      cell('  host', HOST_WIDTH, 'dim'),
+      numberCell('ops', OPS_WIDTH, 'dim'),
     ];
     return [
       title,
@@ -130,8 +130,8 @@ export class RunsPane implements Pane {
       return [
         ...begin,
         cell(whenText(place.started, widths.when), widths.when, 'dim'),
-        cell('?', VERDICT, 'unsure'),
-        cell(state.problem, MET, 'unsure'),
+        cell('?', VERDICT_WIDTH, 'unsure'),
+        cell(state.problem, EXPECTATION_WIDTH, 'unsure'),
         span(place.name, isChosen ? 'bold' : 'plain'),
       ];
     }
@@ -140,12 +140,12 @@ export class RunsPane implements Pane {
     return [
       ...begin,
       cell(whenText(new Date(started), widths.when), widths.when, 'dim'),
-      cell(verdictSpan(verdict).text, VERDICT, verdictSpan(verdict).style),
-      cell(met.text, MET, met.style),
+      cell(verdictSpan(verdict).text, VERDICT_WIDTH, verdictSpan(verdict).style),
+      cell(met.text, EXPECTATION_WIDTH, met.style),
       cell(plan, widths.plan, isChosen ? 'bold' : 'plain'),
-      numberCell(String(seed), SEED),
-      cell(`  ${host}`, HOST),
-      numberCell(count(ops), OPS),
+      numberCell(String(seed), SEED_WIDTH),
+      cell(`  ${host}`, HOST_WIDTH),
+      numberCell(count(ops), OPS_WIDTH),
       ...(pattern === null || !widths.isWide ? [] : [span(`  ${pattern}`)]),
       ...(interrupted && widths.isWide ? [span('  interrupted', 'unsure')] : []),
     ];
@@ -171,17 +171,17 @@ interface Widths {
   readonly isWide: boolean;
 }
 
-const VERDICT = 10;
-const MET = 17;
-const SEED = 7;
-const HOST = 9;
-const OPS = 9;
+const VERDICT_WIDTH = 10;
+const EXPECTATION_WIDTH = 17;
+const SEED_WIDTH = 7;
+const HOST_WIDTH = 9;
+const OPS_WIDTH = 9;
 
 /** Computes the column widths. Narrow terminals omit the year. */
 function widthsFor(columns: number): Widths {
   const isWide = columns >= 100;
   const when = isWide ? 17 : 12;
-  const rest = columns - 3 - when - VERDICT - MET - SEED - HOST - OPS;
+  const rest = columns - 3 - when - VERDICT_WIDTH - EXPECTATION_WIDTH - SEED_WIDTH - HOST_WIDTH - OPS_WIDTH;
   return { when, plan: Math.max(12, Math.min(32, rest - (isWide ? 24 : 0))), isWide };
 }
 

@@ -56,7 +56,7 @@ const headSchema = z.object({
 /** Returns the runs, newest first. Unreadable directories are skipped. */
 export function findRuns(root: string): readonly RunPlace[] {
   const latest = latestOf(root);
-  return below(root, 0)
+  return runsBelow(root, 0)
     .map((path) => ({ path, stamp: stampOf(path) }))
     .sort((a, b) => b.stamp.getTime() - a.stamp.getTime() || b.path.localeCompare(a.path))
     .map(({ path, stamp }) => ({
@@ -86,7 +86,7 @@ export function stateOf({ path }: RunPlace): RunState {
 }
 
 /** Does not follow symbolic links, so the run that `latest` points to is listed only once. */
-function below(folder: string, depth: number): readonly string[] {
+function runsBelow(folder: string, depth: number): readonly string[] {
   let entries: readonly Dirent[];
   try {
     entries = readdirSync(folder, { withFileTypes: true });
@@ -97,7 +97,7 @@ function below(folder: string, depth: number): readonly string[] {
   if (depth === MAX_DEPTH) return [];
   return entries
     .filter((entry) => entry.isDirectory() && entry.name !== 'node_modules')
-    .flatMap((entry) => below(join(folder, entry.name), depth + 1));
+    .flatMap((entry) => runsBelow(join(folder, entry.name), depth + 1));
 }
 
 /** Returns the timestamp in the folder's name, or else its modification time. */

@@ -3,14 +3,14 @@ import type { HistorySource } from './history-source.ts';
 import type { Matcher } from './matcher.ts';
 import { timeOf, type Row } from './rows.ts';
 
-const FIRST_ROOM = 1024;
+const INITIAL_CAPACITY = 1024;
 
 export class Search {
   isComplete = false;
   /** The number of rows scanned so far. */
   seen = 0;
   length = 0;
-  #rows = new Uint32Array(FIRST_ROOM);
+  #rows = new Uint32Array(INITIAL_CAPACITY);
   #isStopped = false;
 
   /** Scans until the end or until `stop` is called, calling `onChange` as it progresses. */

@@ -5,7 +5,7 @@ import { shorterThan } from '../../report/shorter.ts';
 import { typeable } from '../../words/own-name.ts';
 import { count, milliseconds } from '../../words/text.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
-import { cell, line, numberCell, span, wrapped, type Line } from '../spans.ts';
+import { cell, line, numberCell, span, wrapText, type Line } from '../spans.ts';
 import type { Findings } from './judging.ts';
 import type { Run } from './run.ts';
 import { metSpan, verdictSpan } from './words.ts';
@@ -31,7 +31,7 @@ export function summaryLines(run: Run, width: number, hint?: string): readonly L
     ...statsLines(verdict),
     ...commandLines(run, width),
     [],
-    ...wrapped(
+    ...wrapText(
       Object.entries(verdict.environment)
         .map(([name, value]) => `${name} ${value}`)
         .join(' · '),
@@ -44,14 +44,14 @@ export function summaryLines(run: Run, width: number, hint?: string): readonly L
 /** Warns if the history has fewer operations than the verdict. Needs the whole history to be loaded. */
 function shorterLines({ history }: Run, verdict: RunVerdict, width: number): readonly Line[] {
   const shorter = history.isComplete ? shorterThan(verdict, history.counts.invoke) : undefined;
-  return shorter === undefined ? [] : wrapped(shorter, width, 'bad');
+  return shorter === undefined ? [] : wrapText(shorter, width, 'bad');
 }
 
 function bareLines(run: Run, width: number): readonly Line[] {
   const { counts, length, format, isComplete, problem } = run.history;
   return [
-    ...(run.findings === undefined ? wrapped(run.problem ?? 'no verdict', width, 'unsure') : []),
-    ...(problem === undefined ? [] : wrapped(problem, width, 'bad')),
+    ...(run.findings === undefined ? wrapText(run.problem ?? 'no verdict', width, 'unsure') : []),
+    ...(problem === undefined ? [] : wrapText(problem, width, 'bad')),
     [],
     line(
       `${count(length)} ops in ${format}${isComplete ? '' : ' so far'}: ${count(counts.invoke)} operations invoked, ${count(counts.ok)} ok, ${count(counts.fail)} fail, ${count(counts.info)} info`,
@@ -80,7 +80,7 @@ function checkLines(
   width: number,
 ): readonly Line[] {
   const mark = isMeasurement({ checker, verdict }) ? span('· ', 'dim') : verdictSpan(verdict, '');
-  return wrapped(summary, Math.max(10, width - CHECKER_WIDTH - 4)).map((part, row): Line => {
+  return wrapText(summary, Math.max(10, width - CHECKER_WIDTH - 4)).map((part, row): Line => {
     const head = row === 0 ? [mark, cell(checker, CHECKER_WIDTH)] : [span(' '.repeat(CHECKER_WIDTH + 2))];
     return [...head, span('  '), ...part];
   });
@@ -91,7 +91,7 @@ function explanationLines({ explanation }: Findings, width: number): readonly Li
   return [
     line(explanation.pattern, 'bad'),
     ...explanation.sentences.flatMap((sentence) =>
-      wrapped(sentence, Math.max(10, width - 4)).map((part, row): Line => [
+      wrapText(sentence, Math.max(10, width - 4)).map((part, row): Line => [
         span(row === 0 ? '  ' : '    '),
         ...part,
       ]),

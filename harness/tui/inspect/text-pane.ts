@@ -1,12 +1,12 @@
 /** A pane of scrollable text. */
 import type { KeyHint } from '../key-bar.ts';
-import { scrolled, topOf, TOP, type Scroll } from '../scroll.ts';
+import { scrolled, topOf, AT_TOP, type Scroll } from '../scroll.ts';
 import type { Line } from '../spans.ts';
 import type { Pane, Size } from './pane.ts';
 
 export class TextPane implements Pane {
   readonly #lines: (width: number) => readonly Line[];
-  #scroll: Scroll = TOP;
+  #scroll: Scroll = AT_TOP;
   #length = 0;
   #height = 1;
 

@@ -8,10 +8,10 @@ import type { Window } from './windows.ts';
 
 export const TIMELINE_LABEL = 13;
 /** The minimum number of columns between two consecutive events. */
-const LEAST_GAP = 2;
+const MIN_GAP = 2;
 const WIDEST_LABEL = 28;
 
-export interface Placed {
+export interface PlacedOperation {
   readonly operation: Operation;
   readonly left: number;
   readonly right: number;
@@ -19,7 +19,7 @@ export interface Placed {
 
 export interface Layout {
   readonly processes: readonly string[];
-  readonly placed: readonly Placed[];
+  readonly placed: readonly PlacedOperation[];
   readonly width: number;
   /** Maps a time in ms to a column. */
   column(ms: number): number;
@@ -33,7 +33,7 @@ export function layoutOf({ operations, blocked }: Counterexample, width: number)
   );
   const place = new Map(moments.map((moment, at) => [moment, at]));
   const last = moments.length;
-  const gaps = new Array<number>(last).fill(LEAST_GAP);
+  const gaps = new Array<number>(last).fill(MIN_GAP);
   const ends = operations.map((operation) => ({
     operation,
     from: place.get(operation.id)!,
@@ -85,18 +85,18 @@ export function layoutOf({ operations, blocked }: Counterexample, width: number)
 
 export interface Progress {
   /** The state of each operation after a step: its 1-based place in the order, or whether it can come next. */
-  readonly standing: ReadonlyMap<number, Standing>;
+  readonly standing: ReadonlyMap<number, OperationStatus>;
   /** The operation that this step added to the order. */
   readonly current: number | undefined;
 }
 
-export type Standing =
+export type OperationStatus =
   | { readonly kind: 'placed'; readonly nth: number }
   | { readonly kind: 'possible' }
   | { readonly kind: 'impossible' };
 
 export function progressOf(order: Order, step: number): Progress {
-  const standing = new Map<number, Standing>();
+  const standing = new Map<number, OperationStatus>();
   const now = order.steps[step];
   for (const { operation, possible } of now?.remaining ?? [])
     standing.set(operation, { kind: possible ? 'possible' : 'impossible' });
@@ -129,7 +129,7 @@ export function timelineLines(
       at = right;
     }
     const label = fit([span(`process ${process}`, 'dim')], TIMELINE_LABEL);
-    return [...label, ...part(spans, from, columns)];
+    return [...label, ...sliceColumns(spans, from, columns)];
   });
 }
 
@@ -138,7 +138,7 @@ export function timelineLines(
  * next, `×` if it cannot, or `✗` for the failing operation.
  */
 function barOf(
-  { operation }: Placed,
+  { operation }: PlacedOperation,
   width: number,
   blocked: number,
   { standing, current }: Progress,
@@ -206,7 +206,7 @@ export function faultRows(
     const text = width < 3 ? '▒'.repeat(width) : `▒${label}${'▒'.repeat(width - 1 - span(label).width)}`;
     return [
       ...fit([span(`fault #${window.number}`, 'dim')], TIMELINE_LABEL),
-      ...part([span(' '.repeat(left)), span(text, 'fault')], from, columns),
+      ...sliceColumns([span(' '.repeat(left)), span(text, 'fault')], from, columns),
     ];
   });
 }
@@ -227,7 +227,7 @@ export function scaleLine(range: { readonly from: number; readonly until: number
 }
 
 /** Returns `columns` columns of a line, starting at column `from`. */
-function part(spans: readonly Span[], from: number, columns: number): Line {
+function sliceColumns(spans: readonly Span[], from: number, columns: number): Line {
   if (from === 0) return fit(spans, columns);
   const kept: Span[] = [];
   let at = 0;

@@ -41,7 +41,7 @@ function windowsOf(faults: readonly Fault[]): readonly Window[] {
     number: at + 1,
     lane: fault.lane,
     name: fault.name,
-    about: fault.about ?? aboutOf(fault),
+    about: fault.about ?? describeTargets(fault),
     requested: fault.from,
     from: startOf(fault),
     until: fault.until ?? (wasOn(fault) || fault.outcome === 'starting' ? Infinity : startOf(fault)),
@@ -72,7 +72,7 @@ export function lanesOf(windows: readonly Window[]): ReadonlyMap<string, readonl
   return new Map([...lanes].sort(([a], [b]) => a.localeCompare(b, 'en', { numeric: true })));
 }
 
-function aboutOf({ targets, parameters }: Fault): string {
+function describeTargets({ targets, parameters }: Fault): string {
   if (Array.isArray(targets) && targets.length > 0) return targets.map(String).join(' ');
   return isObject(parameters)
     ? Object.entries(parameters)

@@ -3,11 +3,11 @@ import { span, type Span, type Style } from '../spans.ts';
 
 type Verdict = 'valid' | 'invalid' | 'unknown';
 
-const MARKS: { readonly [verdict in Verdict]: string } = { valid: '✓', invalid: '✗', unknown: '?' };
+const VERDICT_SYMBOLS: { readonly [verdict in Verdict]: string } = { valid: '✓', invalid: '✗', unknown: '?' };
 const STYLES: { readonly [verdict in Verdict]: Style } = { valid: 'good', invalid: 'bad', unknown: 'unsure' };
 
 export function verdictSpan(verdict: Verdict, text: string = verdict): Span {
-  return span(`${MARKS[verdict]} ${text}`, STYLES[verdict]);
+  return span(`${VERDICT_SYMBOLS[verdict]} ${text}`, STYLES[verdict]);
 }
 
 /** Renders "as expected", or the verdict that the plan expected instead. */

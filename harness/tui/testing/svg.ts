@@ -1,46 +1,47 @@
 /** Renders a terminal screen as an SVG with real text, which keeps the image small, sharp and searchable. */
-import type { Colour, Look, Run } from './terminal.ts';
+import type { Colour, CellStyle, Run } from './terminal.ts';
 
 /** Cell size and margins in px. */
 const WIDTH = 8.4;
 const HEIGHT = 18;
 const MARGIN = 14;
-const BAR = 26;
+const TITLE_BAR_HEIGHT = 26;
 
 const FOREGROUND = '#d4d7dd';
 const BACKGROUND = '#16181d';
 /** The 16 ANSI colors: black, red, green, yellow, blue, magenta, cyan and white, then their bright variants. */
-const NAMED =
+const ANSI_COLORS =
   '#2b2f38 #e0605e #8fc36b #e2b95b #6ea8e8 #c58ae0 #5fc2c2 #d4d7dd #7c828e #ff8683 #b3e08e #ffd98a #9cc8ff #e2b3f5 #8ae6e6 #ffffff'.split(
     ' ',
   );
 
-export interface Picture {
+export interface SvgOptions {
   readonly title: string;
   readonly columns: number;
 }
 
-export function svgOf(rows: readonly (readonly Run[])[], { title, columns }: Picture): string {
+export function svgOf(rows: readonly (readonly Run[])[], { title, columns }: SvgOptions): string {
   const width = Math.ceil(columns * WIDTH + 2 * MARGIN);
-  const height = Math.ceil(rows.length * HEIGHT + BAR + MARGIN);
-  const lines = rows.flatMap((runs, row) => runs.flatMap((run) => drawn(run, row)));
+  const height = Math.ceil(rows.length * HEIGHT + TITLE_BAR_HEIGHT + MARGIN);
+  const lines = rows.flatMap((runs, row) => runs.flatMap((run) => drawRun(run, row)));
   return [
-    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${escaped(title)}" font-family="ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace" font-size="14">`,
+    `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${width} ${height}" width="${width}" height="${height}" role="img" aria-label="${escapeXml(title)}" font-family="ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace" font-size="14">`,
     `<rect width="${width}" height="${height}" rx="8" fill="${BACKGROUND}"/>`,
     ...['#e0605e', '#e2b95b', '#8fc36b'].map(
-      (colour, at) => `<circle cx="${MARGIN + 6 + at * 18}" cy="${BAR / 2}" r="5" fill="${colour}"/>`,
+      (colour, at) =>
+        `<circle cx="${MARGIN + 6 + at * 18}" cy="${TITLE_BAR_HEIGHT / 2}" r="5" fill="${colour}"/>`,
     ),
-    `<text x="${width / 2}" y="${BAR / 2 + 5}" text-anchor="middle" fill="#7c828e">${escaped(title)}</text>`,
+    `<text x="${width / 2}" y="${TITLE_BAR_HEIGHT / 2 + 5}" text-anchor="middle" fill="#7c828e">${escapeXml(title)}</text>`,
     ...lines,
     '</svg>',
     '',
   ].join('\n');
 }
 
-function drawn({ column, width, text, look }: Run, row: number): string[] {
+function drawRun({ column, width, text, look }: Run, row: number): string[] {
   const { foreground, background } = coloursOf(look);
   const x = round(MARGIN + column * WIDTH);
-  const top = BAR + row * HEIGHT;
+  const top = TITLE_BAR_HEIGHT + row * HEIGHT;
   const length = round(width * WIDTH);
   const parts: string[] = [];
   if (background !== undefined)
@@ -49,12 +50,12 @@ function drawn({ column, width, text, look }: Run, row: number): string[] {
   const weight = look.bold ? ' font-weight="bold"' : '';
   const faint = look.dim ? ' opacity="0.6"' : '';
   parts.push(
-    `<text x="${x}" y="${top + 13.5}" textLength="${length}" lengthAdjust="spacingAndGlyphs" xml:space="preserve" fill="${foreground}"${weight}${faint}>${escaped(text)}</text>`,
+    `<text x="${x}" y="${top + 13.5}" textLength="${length}" lengthAdjust="spacingAndGlyphs" xml:space="preserve" fill="${foreground}"${weight}${faint}>${escapeXml(text)}</text>`,
   );
   return parts;
 }
 
-function coloursOf({ foreground, background, inverse }: Look): {
+function coloursOf({ foreground, background, inverse }: CellStyle): {
   foreground: string;
   background: string | undefined;
 } {
@@ -66,7 +67,7 @@ function coloursOf({ foreground, background, inverse }: Look): {
 /** Converts a 256-color index to CSS: 16 ANSI colors, a 6×6×6 cube and 24 grays. */
 function cssOf(colour: Colour): string | undefined {
   if (typeof colour !== 'number') return colour;
-  if (colour < 16) return NAMED[colour];
+  if (colour < 16) return ANSI_COLORS[colour];
   if (colour >= 232) {
     const grey = 8 + (colour - 232) * 10;
     return `rgb(${grey},${grey},${grey})`;
@@ -80,6 +81,6 @@ function round(px: number): number {
   return Math.round(px * 10) / 10;
 }
 
-function escaped(text: string): string {
+function escapeXml(text: string): string {
   return text.replace(/[&<>"]/g, (sign) => `&#${sign.charCodeAt(0)};`);
 }

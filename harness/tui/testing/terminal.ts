@@ -9,7 +9,7 @@ import { readSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
 
 /** The sequence with which `painter.ts` ends each frame. */
-const END = '\x1b[?2026l';
+const END_FRAME = '\x1b[?2026l';
 
 export interface TerminalOptions {
   readonly columns: number;
@@ -18,7 +18,7 @@ export interface TerminalOptions {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-export interface Look {
+export interface CellStyle {
   /** The text color: `#rrggbb`, a 256-color index, or undefined for the terminal's default. */
   readonly foreground: Colour;
   readonly background: Colour;
@@ -35,7 +35,7 @@ export interface Run {
   readonly column: number;
   readonly width: number;
   readonly text: string;
-  readonly look: Look;
+  readonly look: CellStyle;
 }
 
 function colourOf(isDefault: boolean, isRgb: boolean, colour: number): Colour {
@@ -71,7 +71,7 @@ export class Terminal {
   #waiting = 0;
   /** The output length at the last resize. Frames before that point have the old size. */
   #stale = 0;
-  #over = false;
+  #hasExited = false;
 
   constructor(file: string, args: readonly string[], { columns, rows, cwd, env }: TerminalOptions) {
     this.#screen = new headless.Terminal({ cols: columns, rows, allowProposedApi: true, scrollback: 5000 });
@@ -104,7 +104,7 @@ export class Terminal {
       this.#pty.onExit(({ exitCode, signal }) => {
         // Wait until the emulator has processed the last output.
         this.#screen.write('', () => {
-          this.#over = true;
+          this.#hasExited = true;
           resolve(signal ? 128 + signal : exitCode);
           for (const heard of [...this.#changed]) heard();
         });
@@ -131,11 +131,11 @@ export class Terminal {
     const { active } = this.#screen.buffer;
     return Array.from({ length: this.#screen.rows }, (_, row) => {
       const line = active.getLine(active.baseY + row);
-      const runs: { column: number; width: number; text: string; look: Look }[] = [];
+      const runs: { column: number; width: number; text: string; look: CellStyle }[] = [];
       for (let column = 0; column < this.#screen.cols; column++) {
         const cell = line?.getCell(column);
         if (cell === undefined || cell.getWidth() === 0) continue; // the second cell of a wide character
-        const look: Look = {
+        const look: CellStyle = {
           foreground: colourOf(cell.isFgDefault(), cell.isFgRGB(), cell.getFgColor()),
           background: colourOf(cell.isBgDefault(), cell.isBgRGB(), cell.getBgColor()),
           bold: cell.isBold() !== 0,
@@ -189,7 +189,7 @@ export class Terminal {
       const look = (): void => {
         const screen = this.text();
         if (shows(screen)) settle(() => resolve(screen));
-        else if (this.#over)
+        else if (this.#hasExited)
           settle(() => reject(new Error(`the command ended and never showed ${what}:\n${screen}`)));
       };
       const timer = setTimeout(
@@ -211,7 +211,10 @@ export class Terminal {
           : what.test(screen);
     return this.until(
       (screen) =>
-        this.#waiting === 0 && this.#raw.length > this.#stale && this.#raw.endsWith(END) && shows(screen),
+        this.#waiting === 0 &&
+        this.#raw.length > this.#stale &&
+        this.#raw.endsWith(END_FRAME) &&
+        shows(screen),
       timeout,
     ).catch((error: unknown) => {
       throw new Error(`no frame with ${what}`, { cause: error });
@@ -225,7 +228,7 @@ export class Terminal {
 
   /** Kills the command if it is still running. */
   close(): void {
-    if (!this.#over) this.#pty.kill('SIGKILL');
+    if (!this.#hasExited) this.#pty.kill('SIGKILL');
     this.#screen.dispose();
   }
 }

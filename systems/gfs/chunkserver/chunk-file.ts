@@ -9,25 +9,25 @@
  *
  * Only one sync is in flight at a time. Data appended meanwhile waits for the next.
  */
-import { extended } from '../../../history/extended.ts';
+import { extendObject } from '../../../history/extended.ts';
 import type { Disk, DiskToken, Json } from '../../contract.ts';
 import { isCount, isObject } from '../../../history/json.ts';
 import { crc32 } from '../../kit/crc32.ts';
 import { decodeText, encodeJson, parseJson } from '../../kit/json-records.ts';
 import { anyRecordAfter, encodeRecord, HEADER_BYTES, recordAt } from '../../kit/records.ts';
-import { joined } from '../bytes.ts';
+import { concatenate } from '../bytes.ts';
 import type { Handle } from '../messages.ts';
 import { sumOf } from './sums.ts';
 
 const PREFIX = 'chunk-';
-export const BLOCK = 65_536;
+export const BLOCK_SIZE = 65_536;
 
 export interface Piece {
   readonly head: { readonly [name: string]: Json };
   readonly bytes: Uint8Array;
 }
 
-export type Found =
+export type ScanResult =
   | { readonly state: 'whole'; readonly pieces: readonly Piece[]; readonly torn: number }
   | { readonly state: 'damaged'; readonly offset: number };
 
@@ -57,7 +57,7 @@ export class ChunkFile {
   }
 
   /** Reads the file at startup and truncates a torn tail. If `verify` is false, data checksums are skipped. */
-  read(verify: boolean): Found {
+  read(verify: boolean): ScanResult {
     const file = this.#disk.read(this.#name) ?? new Uint8Array(0);
     const pieces: Piece[] = [];
     let end = 0;
@@ -93,8 +93,8 @@ export class ChunkFile {
   }
 
   /** The caller must not modify `bytes` afterwards. */
-  append(head: Piece['head'], bytes: Uint8Array = NOTHING): void {
-    for (const part of encoded({ head, bytes })) {
+  append(head: Piece['head'], bytes: Uint8Array = EMPTY_BYTES): void {
+    for (const part of encodePiece({ head, bytes })) {
       this.#grownBytes += part.length;
       this.#disk.append(this.#name, part);
     }
@@ -104,7 +104,7 @@ export class ChunkFile {
   rewrite(pieces: readonly Piece[]): void {
     this.#grownBytes = 0;
     this.#asked++;
-    const token = this.#disk.replace(this.#name, joined([...pieces.flatMap(encoded), seal()]));
+    const token = this.#disk.replace(this.#name, concatenate([...pieces.flatMap(encodePiece), seal()]));
     // Completions for a file arrive in order, so this one also covers any sync in flight.
     this.#writing = { token, upTo: this.#asked };
   }
@@ -143,15 +143,15 @@ export class ChunkFile {
   }
 }
 
-const NOTHING = new Uint8Array(0);
+const EMPTY_BYTES = new Uint8Array(0);
 
 function seal(): Uint8Array {
-  return encodeRecord(NOTHING);
+  return encodeRecord(EMPTY_BYTES);
 }
 
 /** Returns large data as a separate array, to avoid copying it after the header. */
-function encoded({ head, bytes }: Piece): readonly Uint8Array[] {
+function encodePiece({ head, bytes }: Piece): readonly Uint8Array[] {
   if (bytes.length === 0) return [encodeJson(head)];
-  const parts = [encodeJson(extended(head, { bytes: bytes.length, sum: sumOf(bytes) })), bytes];
-  return bytes.length < BLOCK ? [joined(parts)] : parts;
+  const parts = [encodeJson(extendObject(head, { bytes: bytes.length, sum: sumOf(bytes) })), bytes];
+  return bytes.length < BLOCK_SIZE ? [concatenate(parts)] : parts;
 }

@@ -16,7 +16,7 @@ import {
   type Session,
   type Version,
 } from '../messages.ts';
-import { BLOCK, ChunkFile, type Piece } from './chunk-file.ts';
+import { BLOCK_SIZE, ChunkFile, type Piece } from './chunk-file.ts';
 
 /** The number of client sessions kept per chunk. The least recently active one is evicted. */
 const MAX_SESSIONS = 10_000;
@@ -25,7 +25,7 @@ const MAX_SESSIONS = 10_000;
  * The commit position is written to the file after this many bytes of mutations. Otherwise a restarted replica would
  * treat the whole file as its tail, which would not fit in one message.
  */
-const SETTLE = 1_048_576;
+const COMMIT_FLUSH_BYTES = 1_048_576;
 
 export interface ChunkOptions {
   readonly size: number;
@@ -121,7 +121,7 @@ export class Chunk {
 
   /** The CRC-32 of the committed content, or 0 if the content is too large to hash cheaply. */
   get hash(): number {
-    if (this.#committedLength > BLOCK) return 0;
+    if (this.#committedLength > BLOCK_SIZE) return 0;
     if (this.#sum?.commit !== this.commit || this.#sum.length !== this.#committedLength) {
       const hash = crc32(this.#buffer, 0, this.#committedLength);
       this.#sum = { commit: this.commit, length: this.#committedLength, hash };
@@ -201,11 +201,11 @@ export class Chunk {
   prepare(mutation: Mutation): void {
     const [serial, kind, offset, client, seq, data] = mutation;
     this.#unsettled += data?.length ?? 0;
-    const isLong = this.#options.strong && this.#unsettled >= SETTLE;
+    const isLong = this.#options.strong && this.#unsettled >= COMMIT_FLUSH_BYTES;
     if (isLong) this.#unsettled = 0;
     const op = [serial, kind, offset, client, seq];
-    this.file.append({ op, ...(isLong && { commit: this.commit }) }, data ?? NOTHING);
-    this.#take(mutation);
+    this.file.append({ op, ...(isLong && { commit: this.commit }) }, data ?? EMPTY_BYTES);
+    this.#accept(mutation);
     this.#compactIfLong();
   }
 
@@ -219,7 +219,7 @@ export class Chunk {
   /** The bytes of mutations written since the commit position was last recorded in the file. */
   #unsettled = 0;
 
-  #take(mutation: Mutation): void {
+  #accept(mutation: Mutation): void {
     if (this.#options.strong) this.tail.push(mutation);
     else this.#apply(mutation);
   }
@@ -262,16 +262,16 @@ export class Chunk {
     const pieces: Piece[] = [
       {
         head: { base: { version, learning, begun, commit, length, sessions: this.sessionList } },
-        bytes: NOTHING,
+        bytes: EMPTY_BYTES,
       },
     ];
-    for (let at = 0; at < length; at += BLOCK) {
-      pieces.push({ head: { block: at }, bytes: this.#buffer.slice(at, Math.min(length, at + BLOCK)) });
+    for (let at = 0; at < length; at += BLOCK_SIZE) {
+      pieces.push({ head: { block: at }, bytes: this.#buffer.slice(at, Math.min(length, at + BLOCK_SIZE)) });
     }
     for (const [serial, kind, offset, client, seq, data] of this.tail) {
       pieces.push({
         head: { op: [serial, kind, offset, client, seq] },
-        bytes: data ?? NOTHING,
+        bytes: data ?? EMPTY_BYTES,
       });
     }
     this.#unsettled = 0;
@@ -305,7 +305,7 @@ export class Chunk {
       if (kind !== 'write' && kind !== 'append' && kind !== 'pad') return false;
       const data = kind === 'pad' ? null : bytes;
       if (offset + bytes.length > this.#options.size) return false;
-      this.#take([serial, kind, offset, client, seq, data]);
+      this.#accept([serial, kind, offset, client, seq, data]);
       if (isCount(commit)) this.commitTo(commit);
       return true;
     }
@@ -335,4 +335,4 @@ function isSame(a: Mutation, b: Mutation): boolean {
   });
 }
 
-const NOTHING = new Uint8Array(0);
+const EMPTY_BYTES = new Uint8Array(0);

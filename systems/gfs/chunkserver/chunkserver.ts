@@ -19,16 +19,16 @@ import { chunkRequestIn } from '../requests.ts';
 import { MASTER } from '../roles.ts';
 import type { Settings } from '../settings.ts';
 import { Holdings } from './holdings.ts';
-import { Lead } from './lead.ts';
+import { ChunkPrimary } from './lead.ts';
 import { Replica } from './replica.ts';
-import { Serving } from './serving.ts';
+import { ClientRequestHandler } from './serving.ts';
 
 export class Chunkserver implements Node {
   readonly holdings: Holdings;
   readonly #env: MarkingEnv;
   readonly #settings: Settings;
   readonly #replica: Replica;
-  readonly #serving: Serving;
+  readonly #serving: ClientRequestHandler;
   readonly #served = new Map<Handle, Version[]>();
   #ticker: TimerId | undefined;
   #heart: TimerId | undefined;
@@ -38,7 +38,7 @@ export class Chunkserver implements Node {
     this.#settings = settings;
     this.holdings = new Holdings(env, settings, bugs);
     this.#replica = new Replica(this.holdings);
-    this.#serving = new Serving(this.holdings);
+    this.#serving = new ClientRequestHandler(this.holdings);
   }
 
   onStart(): void {
@@ -145,7 +145,7 @@ export class Chunkserver implements Node {
       if (lead?.version === version) lead.extend(expires);
       else if (chunk?.eligible === version && chunk.version === version && !chunk.learning) {
         const { env, settings, bugs } = this.holdings;
-        this.holdings.leads.set(handle, new Lead(env, settings, bugs, chunk, grant, expires));
+        this.holdings.leads.set(handle, new ChunkPrimary(env, settings, bugs, chunk, grant, expires));
         this.#served.set(handle, [...(this.#served.get(handle) ?? []), version].slice(-4));
       } else {
         // Decline the lease: this replica has seen a later version, or it restarted and lost its state as primary.

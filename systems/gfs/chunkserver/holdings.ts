@@ -2,11 +2,11 @@
 import type { NodeId } from '../../contract.ts';
 import type { Bugs } from '../bugs.ts';
 import type { MarkingEnv } from '../marks.ts';
-import { travelling, type Handle, type Holding, type Message } from '../messages.ts';
+import { toWireMessage, type Handle, type ReplicaReport, type Message } from '../messages.ts';
 import type { Settings } from '../settings.ts';
 import { handlesOn } from './chunk-file.ts';
 import { Chunk } from './chunk.ts';
-import type { Lead } from './lead.ts';
+import type { ChunkPrimary } from './lead.ts';
 import { PushBuffer } from './push-buffer.ts';
 
 export class Holdings {
@@ -14,7 +14,7 @@ export class Holdings {
   readonly settings: Settings;
   readonly bugs: Bugs;
   readonly chunks = new Map<Handle, Chunk>();
-  readonly leads = new Map<Handle, Lead>();
+  readonly leads = new Map<Handle, ChunkPrimary>();
   readonly pushed: PushBuffer;
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
@@ -65,10 +65,10 @@ export class Holdings {
   }
 
   send(to: NodeId, message: Message): void {
-    this.env.send(to, travelling(message));
+    this.env.send(to, toWireMessage(message));
   }
 
-  get list(): readonly Holding[] {
+  get list(): readonly ReplicaReport[] {
     return [...this.chunks.values()].map(({ handle, version, damaged, learning }) => [
       handle,
       version,

@@ -16,7 +16,7 @@ import type { NodeId, RequestId } from '../../contract.ts';
 import type { Bugs } from '../bugs.ts';
 import type { MarkingEnv } from '../marks.ts';
 import {
-  travelling,
+  toWireMessage,
   type FromPrimary,
   type Grant,
   type Mutation,
@@ -49,14 +49,14 @@ interface Follower {
   owesSince: number | undefined;
 }
 
-interface Waiting {
+interface PendingResponse {
   readonly serial: number;
   readonly request: RequestId;
   readonly response: Response;
   readonly since: number;
 }
 
-export class Lead {
+export class ChunkPrimary {
   readonly version: Version;
   readonly members: readonly NodeId[];
   readonly learners: readonly NodeId[];
@@ -69,8 +69,8 @@ export class Lead {
   /** The last serial number at the time this primary began. It serves only after that mutation is committed. */
   readonly #inherited: number;
   #ownDurable = 0;
-  #waiting: Waiting[] = [];
-  #told: number;
+  #waiting: PendingResponse[] = [];
+  #announcedCommit: number;
   #wasReady = false;
   /** Each client's newest request and attempt, used to reject delayed older ones. */
   readonly #newest = new Map<number, readonly [seq: number, attempt: number]>();
@@ -86,7 +86,7 @@ export class Lead {
     this.learners = learners;
     this.#expires = expires;
     this.#inherited = chunk.last;
-    this.#told = chunk.commit;
+    this.#announcedCommit = chunk.commit;
     this.#followers = [...members, ...learners].flatMap((id) =>
       id === env.id ? [] : [this.#followerOf(id)],
     );
@@ -125,7 +125,7 @@ export class Lead {
 
   /** Whether all replicas have acknowledged `begin` and the inherited mutations are committed. */
   get ready(): boolean {
-    return this.#followers.every(({ begun }) => begun) && this.#committed >= this.#inherited;
+    return this.#followers.every(({ begun }) => begun) && this.#commitPosition >= this.#inherited;
   }
 
   /** Returns whether mutations of this total size fit within the limits on uncommitted work. */
@@ -161,7 +161,7 @@ export class Lead {
       follower.owesSince ??= this.#env.now();
       this.#send(follower.id, this.#prepare(mutations));
     }
-    this.#told = this.#committed;
+    this.#announcedCommit = this.#commitPosition;
     return serial;
   }
 
@@ -224,7 +224,7 @@ export class Lead {
   /** Unacknowledged mutations kept for resending in relaxed mode, where the chunk has no tail. */
   #recent: Mutation[] = [];
 
-  get #committed(): number {
+  get #commitPosition(): number {
     if (this.#bugs.has('ack-before-secondaries')) return this.#ownDurable;
     return this.#followers.reduce((least, { acked }) => Math.min(least, acked), this.#ownDurable);
   }
@@ -239,7 +239,7 @@ export class Lead {
 
   /** Commits the mutations that all replicas have on disk, and replies to their clients. */
   #advance(): void {
-    const committed = this.#committed;
+    const committed = this.#commitPosition;
     if (!this.#followers.every(({ begun }) => begun) && !this.#bugs.has('ack-before-secondaries')) return;
     this.#chunk.commitTo(committed);
     if (!this.#wasReady && this.ready) {
@@ -253,7 +253,7 @@ export class Lead {
   }
 
   #resend(): void {
-    const least = this.#committed;
+    const least = this.#commitPosition;
     this.#recent = this.#recent.filter(([serial]) => serial > least);
     for (const follower of this.#followers) {
       if (follower.installed !== undefined) this.#install(follower);
@@ -262,9 +262,9 @@ export class Lead {
         this.#send(follower.id, { type: 'begin', handle, version: this.version, commit, last, tail });
       } else if (follower.acked < this.#chunk.last) {
         this.#send(follower.id, this.#prepare(this.#from(follower.acked + 1)));
-      } else if (this.#told < least) this.#send(follower.id, this.#prepare([]));
+      } else if (this.#announcedCommit < least) this.#send(follower.id, this.#prepare([]));
     }
-    this.#told = least;
+    this.#announcedCommit = least;
   }
 
   #from(serial: number): readonly Mutation[] {
@@ -280,12 +280,18 @@ export class Lead {
   }
 
   #send(to: NodeId, message: FromPrimary): void {
-    this.#env.send(to, travelling(message));
+    this.#env.send(to, toWireMessage(message));
   }
 
   #prepare(mutations: readonly Mutation[]) {
     const { handle } = this.#chunk;
-    return { type: 'prepare' as const, handle, version: this.version, commit: this.#committed, mutations };
+    return {
+      type: 'prepare' as const,
+      handle,
+      version: this.version,
+      commit: this.#commitPosition,
+      mutations,
+    };
   }
 
   #install({ id, installed = 0 }: Follower): void {

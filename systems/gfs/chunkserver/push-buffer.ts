@@ -5,7 +5,7 @@
 import { crc32 } from '../../kit/crc32.ts';
 import { rememberSum } from './sums.ts';
 
-interface Held {
+interface PushedData {
   readonly bytes: Uint8Array;
   /** The offsets of the pieces received. */
   readonly pieces: Set<number>;
@@ -18,7 +18,7 @@ interface Held {
 
 export class PushBuffer {
   readonly #limit: number;
-  readonly #held = new Map<string, Held>();
+  readonly #entries = new Map<string, PushedData>();
   #bytes = 0;
 
   constructor(limit: number) {
@@ -48,27 +48,27 @@ export class PushBuffer {
     return held?.missing === 0 ? held.bytes : undefined;
   }
 
-  #begin(id: string, size: number, data: Uint8Array): Held {
+  #begin(id: string, size: number, data: Uint8Array): PushedData {
     const bytes = data.length === size ? data : new Uint8Array(size);
     const held = { bytes, pieces: new Set<number>(), missing: size, sum: 0, summed: 0 };
-    this.#held.set(id, held);
+    this.#entries.set(id, held);
     this.#bytes += size;
     return held;
   }
 
-  #touch(id: string): Held | undefined {
-    const held = this.#held.get(id);
+  #touch(id: string): PushedData | undefined {
+    const held = this.#entries.get(id);
     if (held === undefined) return undefined;
-    this.#held.delete(id);
-    this.#held.set(id, held);
+    this.#entries.delete(id);
+    this.#entries.set(id, held);
     return held;
   }
 
   #makeRoomFor(id: string): number {
     let evicted = 0;
-    for (const [oldest, { bytes }] of this.#held) {
+    for (const [oldest, { bytes }] of this.#entries) {
       if (this.#bytes <= this.#limit || oldest === id) break;
-      this.#held.delete(oldest);
+      this.#entries.delete(oldest);
       this.#bytes -= bytes.length;
       evicted++;
     }

@@ -8,14 +8,14 @@
  * acknowledged once they are on disk.
  */
 import type { NodeId } from '../../contract.ts';
-import { joined } from '../bytes.ts';
-import type { FromPrimary, Handle, Mutation, Raise, Session, Version } from '../messages.ts';
+import { concatenate } from '../bytes.ts';
+import type { FromPrimary, Handle, Mutation, RaiseVersionMessage, Session, Version } from '../messages.ts';
 import type { Chunk } from './chunk.ts';
 import type { Holdings } from './holdings.ts';
 import { pushId } from './push-buffer.ts';
 
 /** The chunk content that a new replica (a learner) has received from the primary so far. */
-interface Installing {
+interface PartialInstall {
   readonly version: Version;
   readonly commit: number;
   readonly size: number;
@@ -26,19 +26,19 @@ interface Installing {
 
 export class Replica {
   readonly #holdings: Holdings;
-  readonly #installing = new Map<Handle, Installing>();
+  readonly #installing = new Map<Handle, PartialInstall>();
 
   constructor(holdings: Holdings) {
     this.#holdings = holdings;
   }
 
-  onRaise(master: NodeId, raise: Raise): void {
+  onRaise(master: NodeId, raise: RaiseVersionMessage): void {
     const { handle, version } = raise;
     const holdings = this.#holdings;
     const chunk = holdings.chunks.get(handle);
     if (chunk !== undefined && chunk.version > version && !chunk.damaged) return;
     if (chunk?.version !== version || chunk.damaged) {
-      if (!this.#raised(raise, chunk)) {
+      if (!this.#raiseVersion(raise, chunk)) {
         this.#confirm(master, raise, false);
         return;
       }
@@ -60,7 +60,7 @@ export class Replica {
         return;
       case 'prepare':
         if (chunk.begun !== message.version) return;
-        for (const mutation of message.mutations) this.#take(from, chunk, mutation);
+        for (const mutation of message.mutations) this.#acceptMutation(from, chunk, mutation);
         chunk.commitTo(message.commit);
         this.#acknowledge(from, chunk);
         return;
@@ -71,7 +71,10 @@ export class Replica {
   }
 
   /** Raises the replica to the new version. Returns false if it is not eligible. */
-  #raised({ handle, version, from, how, source }: Raise, chunk: Chunk | undefined): boolean {
+  #raiseVersion(
+    { handle, version, from, how, source }: RaiseVersionMessage,
+    chunk: Chunk | undefined,
+  ): boolean {
     const holdings = this.#holdings;
     const isWhole = chunk !== undefined && !chunk.damaged && !chunk.learning;
     const isCurrent = isWhole && (chunk.version >= from || holdings.bugs.has('stale-replica-served'));
@@ -109,7 +112,7 @@ export class Replica {
     }
   }
 
-  #confirm(master: NodeId, { handle, version }: Raise, ok: boolean): void {
+  #confirm(master: NodeId, { handle, version }: RaiseVersionMessage, ok: boolean): void {
     const chunk = this.#holdings.chunks.get(handle);
     if (ok && chunk?.version !== version) return;
     const whole = ok && chunk?.learning === false;
@@ -123,7 +126,7 @@ export class Replica {
     });
   }
 
-  #take(from: NodeId, chunk: Chunk, mutation: Mutation): void {
+  #acceptMutation(from: NodeId, chunk: Chunk, mutation: Mutation): void {
     const { bugs, env, pushed } = this.#holdings;
     const [serial, kind, offset, client, seq, data] = mutation;
     const { last, version, handle } = chunk;
@@ -170,7 +173,7 @@ export class Replica {
       return;
     }
     this.#installing.delete(handle);
-    chunk.fill(version, joined(installing.pieces).slice(), commit, installing.sessions, tail);
+    chunk.fill(version, concatenate(installing.pieces).slice(), commit, installing.sessions, tail);
     this.#acknowledge(from, chunk);
   }
 }

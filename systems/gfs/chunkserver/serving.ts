@@ -9,13 +9,13 @@
  * **Deduplication.** Each replica stores every client's latest mutation with the content. In strong mode a retry gets
  * the original response. In both modes, an attempt that arrives after a later one from the same client is rejected.
  */
-import { extended } from '../../../history/extended.ts';
+import { extendObject } from '../../../history/extended.ts';
 import type { Message, RequestId } from '../../contract.ts';
-import type { Pushing } from '../messages.ts';
+import type { PushMessage } from '../messages.ts';
 import type { ChunkRequest, Refusal, Response } from '../requests.ts';
 import type { Chunk } from './chunk.ts';
 import type { Holdings } from './holdings.ts';
-import type { Lead } from './lead.ts';
+import type { ChunkPrimary } from './lead.ts';
 import { pushId } from './push-buffer.ts';
 
 type Change = ChunkRequest & { readonly f: 'write' | 'append' };
@@ -23,7 +23,7 @@ type Change = ChunkRequest & { readonly f: 'write' | 'append' };
 /** The limit on pushes that await a reply. The oldest is dropped. */
 const MAX_PUSHES = 10_000;
 
-export class Serving {
+export class ClientRequestHandler {
   readonly #holdings: Holdings;
   readonly #pushes = new Map<string, RequestId>();
 
@@ -45,7 +45,7 @@ export class Serving {
   }
 
   /** Stores a piece from a client or from the previous replica in the chain, and forwards it immediately. */
-  onPush(push: Pushing & { readonly type: 'push' }): void {
+  onPush(push: PushMessage & { readonly type: 'push' }): void {
     const { id, offset, size, data, chain, origin } = push;
     const { env, pushed } = this.#holdings;
     if (pushed.put(id, offset, size, data) > 0) env.reached('data-evicted');
@@ -68,7 +68,7 @@ export class Serving {
     this.#pushes.delete(key);
     this.#pushes.set(key, request);
     if (this.#pushes.size > MAX_PUSHES) this.#pushes.delete(this.#pushes.keys().next().value!);
-    this.onPush(extended(piece, { type: f, origin: this.#holdings.env.id }));
+    this.onPush(extendObject(piece, { type: f, origin: this.#holdings.env.id }));
   }
 
   #read({ handle, version, offset, length }: ChunkRequest & { readonly f: 'read' }): Message {
@@ -123,7 +123,7 @@ export class Serving {
     request: RequestId,
     change: Change,
     chunk: Chunk,
-    lead: Lead,
+    lead: ChunkPrimary,
     before: { readonly seq: number; readonly serial: number } | undefined,
   ): void {
     const { env, pushed, settings } = this.#holdings;
@@ -161,7 +161,7 @@ export class Serving {
   }
 
   /** Returns the primary for this version if its lease is valid and it is ready, or else the reason to refuse. */
-  #leadOf(chunk: Chunk, version: number): Lead | Refusal {
+  #leadOf(chunk: Chunk, version: number): ChunkPrimary | Refusal {
     const { env, leads } = this.#holdings;
     const lead = leads.get(chunk.handle);
     if (lead === undefined) return 'not-primary';

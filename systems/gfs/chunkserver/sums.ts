@@ -2,13 +2,13 @@
 import { crc32 } from '../../kit/crc32.ts';
 
 /** Keyed by array identity. An array must not be modified once its checksum is cached. */
-const known = new WeakMap<Uint8Array, number>();
+const checksumCache = new WeakMap<Uint8Array, number>();
 
 export function sumOf(bytes: Uint8Array): number {
-  return known.get(bytes) ?? crc32(bytes, 0, bytes.length);
+  return checksumCache.get(bytes) ?? crc32(bytes, 0, bytes.length);
 }
 
 /** Caches the checksum of `bytes`. */
 export function rememberSum(bytes: Uint8Array, sum: number): void {
-  known.set(bytes, sum);
+  checksumCache.set(bytes, sum);
 }

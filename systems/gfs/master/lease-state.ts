@@ -1,6 +1,6 @@
 /** The master's in-memory state of one chunk: its lease, and any version raise in progress. See `leases.ts`. */
 import type { NodeId } from '../../contract.ts';
-import type { Handle, Raise, Version } from '../messages.ts';
+import type { Handle, RaiseVersionMessage, Version } from '../messages.ts';
 import type { Change } from './tables.ts';
 
 export interface Lease {
@@ -13,7 +13,7 @@ export interface Lease {
 }
 
 /** Options for raising a version. */
-export interface Wanted {
+export interface RaiseOptions {
   /** Replicas to exclude because they did not respond to the primary. */
   readonly without?: readonly NodeId[];
   /** Whether to add replicas up to the configured count. */
@@ -30,10 +30,10 @@ export interface Copy {
   readonly change: Change;
 }
 
-export interface Raising {
-  readonly wanted: Wanted;
+export interface PendingRaise {
+  readonly wanted: RaiseOptions;
   version: Version;
-  told: Map<NodeId, Raise['how']>;
+  told: Map<NodeId, RaiseVersionMessage['how']>;
   confirmed: Map<NodeId, { readonly sentAt: number; readonly whole: boolean }>;
   phase: 'logging' | 'telling' | 'settling' | 'coming-into-force';
   deadline: number;
@@ -41,7 +41,7 @@ export interface Raising {
 
 export interface LeaseState {
   lease: Lease | undefined;
-  raising: Raising | undefined;
+  raising: PendingRaise | undefined;
   /** The earliest time to retry after a failed version raise. */
   notBefore: number;
 }

@@ -18,7 +18,7 @@ import type { Bugs } from '../bugs.ts';
 import type { MarkingEnv } from '../marks.ts';
 import type { Grant, Handle, ToMaster, Version } from '../messages.ts';
 import type { Settings } from '../settings.ts';
-import type { Lease, LeaseState, Raising, Wanted } from './lease-state.ts';
+import type { Lease, LeaseState, PendingRaise, RaiseOptions } from './lease-state.ts';
 import type { Ledger } from './ledger.ts';
 import { placeCopy, placeNewChunk, placeNextVersion, type Placement } from './placement.ts';
 import type { Servers } from './servers.ts';
@@ -105,7 +105,7 @@ export class Leases {
   }
 
   /** Starts raising the chunk's version, if that is currently allowed. */
-  want(handle: Handle, wanted: Wanted): void {
+  want(handle: Handle, wanted: RaiseOptions): void {
     const state = this.#state(handle);
     const { raising, lease, notBefore } = state;
     if (raising !== undefined || this.#blocked.has(handle) || this.#env.now() < notBefore) return;
@@ -234,7 +234,7 @@ export class Leases {
     return lease.learners.some((id) => this.#servers.lives(id) && !whole.includes(id));
   }
 
-  #placement(handle: Handle, wanted: Wanted): Placement {
+  #placement(handle: Handle, wanted: RaiseOptions): Placement {
     const { replicas } = this.#settings;
     if (wanted.copy !== undefined) {
       const lease = this.usable(wanted.copy.of);
@@ -245,7 +245,7 @@ export class Leases {
     return placeNextVersion(this.#servers, replicas, current, wanted);
   }
 
-  #raise(handle: Handle, raising: Raising): void {
+  #raise(handle: Handle, raising: PendingRaise): void {
     const { raised, inForce } = this.#row(handle);
     raising.version = Math.max(raised, inForce, this.#servers.highest(handle)) + 1;
     raising.confirmed = new Map();
@@ -260,7 +260,7 @@ export class Leases {
     });
   }
 
-  #tell(handle: Handle, { version, told, confirmed, wanted }: Raising): void {
+  #tell(handle: Handle, { version, told, confirmed, wanted }: PendingRaise): void {
     const { inForce: from } = this.#row(handle);
     for (const [id, how] of told) {
       if (confirmed.has(id)) continue;
@@ -270,7 +270,7 @@ export class Leases {
   }
 
   /** Raises a higher version without the replicas that did not confirm in time. */
-  #narrow(handle: Handle, raising: Raising): void {
+  #narrow(handle: Handle, raising: PendingRaise): void {
     const { told, confirmed } = raising;
     const whole = [...confirmed].filter(([, { whole }]) => whole);
     if (whole.length === 0) {
@@ -291,7 +291,7 @@ export class Leases {
     this.#changed();
   }
 
-  #settle(handle: Handle, raising: Raising): void {
+  #settle(handle: Handle, raising: PendingRaise): void {
     const { told, confirmed, wanted } = raising;
     if (confirmed.size < told.size) return;
     if (![...confirmed.values()].some(({ whole }) => whole)) {
@@ -321,7 +321,7 @@ export class Leases {
     this.#ledger.log.whenDurable(() => this.#grant(handle, raising));
   }
 
-  #grant(handle: Handle, { version, confirmed }: Raising): void {
+  #grant(handle: Handle, { version, confirmed }: PendingRaise): void {
     const state = this.#state(handle);
     const whole = [...confirmed].flatMap(([id, { whole }]) => (whole ? [id] : []));
     const learners = [...confirmed.keys()].filter((id) => !whole.includes(id));

@@ -5,7 +5,7 @@
  *
  * A lookup that depends on such work waits. All waiting lookups are retried whenever the master's state changes.
  */
-import { extended } from '../../../history/extended.ts';
+import { extendObject } from '../../../history/extended.ts';
 import type { RequestId } from '../../contract.ts';
 import type { MarkingEnv } from '../marks.ts';
 import type { Handle } from '../messages.ts';
@@ -16,7 +16,7 @@ import type { Ledger } from './ledger.ts';
 
 export type Lookup = MasterRequest & { readonly f: 'locate' };
 
-interface Asked {
+interface PendingLookup {
   readonly request: RequestId;
   readonly lookup: Lookup;
   readonly until: number;
@@ -30,7 +30,7 @@ export class Lookups {
   readonly #settings: Settings;
   readonly #ledger: Ledger;
   readonly #leases: Leases;
-  #waiting: Asked[] = [];
+  #waiting: PendingLookup[] = [];
   /** The copy-on-write operations in progress. */
   #copies: {
     readonly path: string;
@@ -90,7 +90,7 @@ export class Lookups {
     let handle = chunks[index] ?? null;
     if (handle === null) {
       if (!isMutation) {
-        this.#answer(request, { ok: nowhere(chunks.length, index) });
+        this.#answer(request, { ok: missingLocation(chunks.length, index) });
         return true;
       }
       if (index > MAX_INDEX) {
@@ -110,7 +110,7 @@ export class Lookups {
       return false;
     }
     const count = tables.files.get(path)?.length ?? 0;
-    this.#answer(request, { ok: extended(location, { count, index, handle }) });
+    this.#answer(request, { ok: extendObject(location, { count, index, handle }) });
     return true;
   }
 
@@ -176,6 +176,6 @@ export class Lookups {
 /** The highest allowed chunk index, because each file's chunk list is kept in memory. */
 const MAX_INDEX = 1_000_000;
 
-function nowhere(count: number, index: number): Location {
+function missingLocation(count: number, index: number): Location {
   return { count, index, handle: null, version: 0, primary: null, replicas: [] };
 }

@@ -13,9 +13,9 @@ import type { Requester, NameChange, Refusal, Response } from '../requests.ts';
 import type { Settings } from '../settings.ts';
 import type { Leases } from './leases.ts';
 import type { Ledger } from './ledger.ts';
-import type { Answered, Change } from './tables.ts';
+import type { LastResponse, Change } from './tables.ts';
 
-interface Asked {
+interface PendingNameChange {
   /** The request of the latest attempt, which receives the response. */
   request: RequestId;
   attempt: number;
@@ -30,7 +30,7 @@ export class Names {
   readonly #settings: Settings;
   readonly #ledger: Ledger;
   readonly #leases: Leases;
-  #waiting: Asked[] = [];
+  #waiting: PendingNameChange[] = [];
   #alsoBlocked: readonly Handle[] = [];
 
   constructor(env: MarkingEnv, settings: Settings, ledger: Ledger, leases: Leases) {
@@ -85,7 +85,7 @@ export class Names {
     return chunks.flatMap((handle) => (handle === null ? [] : [handle]));
   }
 
-  #carryOut({ request, attempt, change }: Asked): void {
+  #carryOut({ request, attempt, change }: PendingNameChange): void {
     const { client, seq } = change;
     const [lastSeq, lastOutcome] = this.#ledger.tables.answered.get(client) ?? [0, ''];
     if (lastSeq >= seq) {
@@ -94,7 +94,7 @@ export class Names {
       return;
     }
     const outcome = this.#outcomeOf(change);
-    const by: Answered = [client, seq, outcome];
+    const by: LastResponse = [client, seq, outcome];
     if (outcome === 'ok') {
       this.#ledger.record(this.#recordOf(change), by);
       if (change.f === 'snapshot') this.#env.reached('snapshot-taken');

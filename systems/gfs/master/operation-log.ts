@@ -12,7 +12,7 @@ import type { Disk, DiskToken, Json } from '../../contract.ts';
 import { isCount, isObject } from '../../../history/json.ts';
 import { CorruptFile, decodeText, encodeJson, parseJson } from '../../kit/json-records.ts';
 import { encodeRecord, scanRecords } from '../../kit/records.ts';
-import { joined } from '../bytes.ts';
+import { concatenate } from '../bytes.ts';
 
 const LOG = 'operations';
 const CHECKPOINT = 'checkpoint';
@@ -135,7 +135,7 @@ export class OperationLog {
     this.#checkpointIndex = index;
     this.#records = this.#options.forgetsTail ? [] : this.#records.filter((record) => record.index > index);
     const seal = encodeRecord(new Uint8Array(0));
-    const token = this.#disk.replace(LOG, joined([...this.#records.map(({ bytes }) => bytes), seal]));
+    const token = this.#disk.replace(LOG, concatenate([...this.#records.map(({ bytes }) => bytes), seal]));
     // Completions for a file arrive in order, so this one also covers any sync in flight.
     this.#writing = { token, upTo: this.#lastIndex };
   }

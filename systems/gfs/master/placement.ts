@@ -1,10 +1,10 @@
 /** Chooses the chunkservers that take part in a chunk's next version, and how each one gets the content. */
 import type { NodeId } from '../../contract.ts';
-import type { Raise } from '../messages.ts';
-import type { Wanted } from './lease-state.ts';
+import type { RaiseVersionMessage } from '../messages.ts';
+import type { RaiseOptions } from './lease-state.ts';
 import type { Servers } from './servers.ts';
 
-export type Placement = Map<NodeId, Raise['how']>;
+export type Placement = Map<NodeId, RaiseVersionMessage['how']>;
 
 export function placeNewChunk(servers: Servers, replicas: number): Placement {
   return new Map(servers.choose(replicas, []).map((id) => [id, 'create']));
@@ -27,7 +27,7 @@ export function placeNextVersion(
   servers: Servers,
   replicas: number,
   current: readonly NodeId[],
-  { without = [], replicate }: Wanted,
+  { without = [], replicate }: RaiseOptions,
 ): Placement {
   const placement: Placement = new Map();
   for (const id of current) if (!without.includes(id)) placement.set(id, 'hold');

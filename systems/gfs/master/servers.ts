@@ -4,18 +4,18 @@
  */
 import type { NodeId } from '../../contract.ts';
 import type { MarkingEnv } from '../marks.ts';
-import type { Handle, Holding, Version } from '../messages.ts';
+import type { Handle, ReplicaReport, Version } from '../messages.ts';
 
-export interface Held {
+export interface ReplicaState {
   readonly version: Version;
-  readonly state: Holding[2];
+  readonly state: ReplicaReport[2];
 }
 
 export class Servers {
   readonly #env: MarkingEnv;
   readonly #deadAfter: number;
   readonly #heard = new Map<NodeId, number>();
-  readonly #held = new Map<NodeId, Map<Handle, Held>>();
+  readonly #replicas = new Map<NodeId, Map<Handle, ReplicaState>>();
 
   constructor(env: MarkingEnv, deadAfter: number) {
     this.#env = env;
@@ -23,15 +23,15 @@ export class Servers {
   }
 
   /** Records a heartbeat, which lists all of the chunkserver's replicas. */
-  report(id: NodeId, holds: readonly Holding[]): void {
+  report(id: NodeId, holds: readonly ReplicaReport[]): void {
     this.#heard.set(id, this.#env.now());
-    this.#held.set(id, new Map(holds.map(([handle, version, state]) => [handle, { version, state }])));
+    this.#replicas.set(id, new Map(holds.map(([handle, version, state]) => [handle, { version, state }])));
   }
 
   /** Updates one replica of a chunkserver, or removes it if `held` is undefined. */
-  correct(id: NodeId, handle: Handle, held: Held | undefined): void {
-    if (held === undefined) this.#held.get(id)?.delete(handle);
-    else this.#held.get(id)?.set(handle, held);
+  correct(id: NodeId, handle: Handle, held: ReplicaState | undefined): void {
+    if (held === undefined) this.#replicas.get(id)?.delete(handle);
+    else this.#replicas.get(id)?.set(handle, held);
   }
 
   lives(id: NodeId): boolean {
@@ -44,23 +44,23 @@ export class Servers {
   }
 
   /** Returns the live chunkservers that have a replica of the chunk. */
-  holders(handle: Handle): readonly (readonly [NodeId, Held])[] {
+  holders(handle: Handle): readonly (readonly [NodeId, ReplicaState])[] {
     return this.living.flatMap((id) => {
-      const held = this.#held.get(id)?.get(handle);
+      const held = this.#replicas.get(id)?.get(handle);
       return held === undefined ? [] : [[id, held] as const];
     });
   }
 
   /** Returns the highest version among the chunk's known replicas, including those on dead chunkservers. */
   highest(handle: Handle): Version {
-    return Math.max(0, ...[...this.#held.values()].map((held) => held.get(handle)?.version ?? 0));
+    return Math.max(0, ...[...this.#replicas.values()].map((held) => held.get(handle)?.version ?? 0));
   }
 
   /** Chooses up to `count` live chunkservers that are not in `others`, preferring those with the fewest replicas. */
   choose(count: number, others: readonly NodeId[]): readonly NodeId[] {
     const rated = this.living
       .filter((id) => !others.includes(id))
-      .map((id) => ({ id, load: (this.#held.get(id)?.size ?? 0) + this.#env.random('placement') }));
+      .map((id) => ({ id, load: (this.#replicas.get(id)?.size ?? 0) + this.#env.random('placement') }));
     rated.sort((a, b) => a.load - b.load);
     return rated.slice(0, count).map(({ id }) => id);
   }

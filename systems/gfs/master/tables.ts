@@ -8,7 +8,7 @@ import { isCount, isList, isObject, isText } from '../../../history/json.ts';
 import type { ClientId, Handle, Version } from '../messages.ts';
 
 /** A client's latest namespace request and its outcome, kept so that a retry gets the same response. */
-export type Answered = readonly [client: ClientId, seq: number, outcome: string];
+export type LastResponse = readonly [client: ClientId, seq: number, outcome: string];
 
 export type Change =
   | readonly ['start']
@@ -31,7 +31,7 @@ export type Change =
 
 export interface LogRecord {
   readonly change: Change;
-  readonly by?: Answered;
+  readonly by?: LastResponse;
 }
 
 interface ChunkRow {
@@ -86,7 +86,7 @@ export class Tables {
       case 'allocate': {
         const [, path, index, handle] = change;
         this.#add(handle);
-        this.#place(path, index, handle);
+        this.#setChunk(path, index, handle);
         this.#chunk(handle).shares++;
         return;
       }
@@ -99,7 +99,7 @@ export class Tables {
         return;
       case 'own': {
         const [, path, index, shared, handle] = change;
-        this.#place(path, index, handle);
+        this.#setChunk(path, index, handle);
         this.#chunk(handle).shares++;
         this.#release(shared);
         return;
@@ -169,7 +169,7 @@ export class Tables {
     this.nextHandle = Math.max(this.nextHandle, handle + 1);
   }
 
-  #place(path: string, index: number, handle: Handle): void {
+  #setChunk(path: string, index: number, handle: Handle): void {
     const chunks = [...this.#file(path)];
     while (chunks.length < index) chunks.push(null);
     chunks[index] = handle;
@@ -181,7 +181,7 @@ export class Tables {
     if (--row.shares === 0) this.chunks.delete(handle);
   }
 
-  #remember([client, seq, outcome]: Answered): void {
+  #remember([client, seq, outcome]: LastResponse): void {
     this.answered.delete(client);
     this.answered.set(client, [seq, outcome]);
     if (this.answered.size > MAX_ANSWERED) this.answered.delete(this.answered.keys().next().value!);
@@ -200,7 +200,7 @@ export function recordIn(json: Json | undefined): LogRecord | undefined {
   return isAnswered(by) ? { change, by } : undefined;
 }
 
-function isAnswered(json: Json): json is Answered {
+function isAnswered(json: Json): json is LastResponse {
   return isList(json) && json.length === 3 && isCount(json[0]) && isCount(json[1]) && isText(json[2], 100);
 }
 

@@ -15,12 +15,18 @@ export function startedCluster({ nodes = 5, seed = 1, ...more }: DriveOptions = 
 }
 
 /** Holds an operation's completion once it is available. */
-export interface Pending {
+export interface PendingCompletion {
   completion: Completion | undefined;
 }
 
-export function begin(client: Client, f: string, key?: string, value?: Json, timeout = 5000): Pending {
-  const pending: Pending = { completion: undefined };
+export function begin(
+  client: Client,
+  f: string,
+  key?: string,
+  value?: Json,
+  timeout = 5000,
+): PendingCompletion {
+  const pending: PendingCompletion = { completion: undefined };
   const invocation: Invocation = {
     f,
     ...(key !== undefined && { key }),
@@ -30,7 +36,7 @@ export function begin(client: Client, f: string, key?: string, value?: Json, tim
   return pending;
 }
 
-export function ended(cluster: Cluster, pending: Pending): Completion {
+export function runUntilComplete(cluster: Cluster, pending: PendingCompletion): Completion {
   while (pending.completion === undefined) {
     if (!cluster.queue.step()) throw new Error('nothing is left to happen');
   }
@@ -39,7 +45,7 @@ export function ended(cluster: Cluster, pending: Pending): Completion {
 
 /** Runs one operation to completion. Uses a new client by default. */
 export function done(cluster: Cluster, f: string, key?: string, value?: Json, client?: Client): Completion {
-  return ended(cluster, begin(client ?? cluster.client(), f, key, value));
+  return runUntilComplete(cluster, begin(client ?? cluster.client(), f, key, value));
 }
 
 /** Returns a chunk's primary and secondaries according to the master. */

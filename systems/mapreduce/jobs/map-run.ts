@@ -23,7 +23,8 @@ export class MapRun {
     this.#split = split;
     this.#text = text;
     const { combine } = job;
-    this.#emit = combine === undefined ? (key, value) => this.#keep(key, value) : this.#combining(combine);
+    this.#emit =
+      combine === undefined ? (key, value) => this.#storePair(key, value) : this.#combiningEmit(combine);
   }
 
   /** Maps about `size` more characters. Returns false if no input remains. */
@@ -57,7 +58,7 @@ export class MapRun {
     return buckets.map((bucket) => (bucket.length === 0 ? '' : `${bucket.join('\n')}\n`));
   }
 
-  #combining(combine: NonNullable<Job['combine']>): Emit {
+  #combiningEmit(combine: NonNullable<Job['combine']>): Emit {
     const combined = this.#combined;
     return (key, value) => {
       this.pairs++;
@@ -67,7 +68,7 @@ export class MapRun {
     };
   }
 
-  #keep(key: string, value: Json): void {
+  #storePair(key: string, value: Json): void {
     this.pairs++;
     const held = this.#emitted.get(key);
     if (held === undefined) this.#emitted.set(key, [value]);

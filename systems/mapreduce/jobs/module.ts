@@ -4,7 +4,7 @@
  */
 import type { Job } from './job.ts';
 
-const loaded = new Map<string, Job>();
+const loadedJobs = new Map<string, Job>();
 
 /** Registers a module as a job. Throws if its exports are invalid. */
 export function addModule(path: string, module: unknown): void {
@@ -15,11 +15,11 @@ export function addModule(path: string, module: unknown): void {
   if (!isReduce(reduce)) throw new Error(`${path} exports no function \`reduce(key, values, emit)\``);
   if (combine !== undefined && !isCombine(combine))
     throw new Error(`${path} exports \`combine\`, but it is not a function \`combine(one, other)\``);
-  loaded.set(path, { name: 'module', map, reduce, combine });
+  loadedJobs.set(path, { name: 'module', map, reduce, combine });
 }
 
 export function moduleAt(path: string): Job | undefined {
-  return loaded.get(path);
+  return loadedJobs.get(path);
 }
 
 function isMap(value: unknown): value is Job['map'] {

@@ -2,7 +2,7 @@
  * Generates deterministic input text from a seed. A few words are common and most are rare, so every map emits some
  * keys that the other maps also emit.
  */
-const WORDS = 400;
+const VOCABULARY_SIZE = 400;
 const SYLLABLES = [
   'ka',
   'ro',
@@ -32,7 +32,7 @@ export function textFromSeed(seed: number, split: number, size: number): string 
     let line = '';
     for (let at = 0; at < words; at++) {
       const rank = draw();
-      line += (at === 0 ? '' : ' ') + word(Math.floor(rank * rank * rank * WORDS));
+      line += (at === 0 ? '' : ' ') + wordOfRank(Math.floor(rank * rank * rank * VOCABULARY_SIZE));
     }
     lines.push(line);
     length += line.length + 1;
@@ -40,7 +40,7 @@ export function textFromSeed(seed: number, split: number, size: number): string 
   return `${lines.join('\n')}\n`;
 }
 
-function word(rank: number): string {
+function wordOfRank(rank: number): string {
   let text = '';
   for (let left = rank; ; left = Math.floor(left / SYLLABLES.length) - 1) {
     text += SYLLABLES[left % SYLLABLES.length]!;

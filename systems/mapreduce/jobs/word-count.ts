@@ -1,7 +1,7 @@
 /** Counts the occurrences of each word. This is the paper's first example (§2.1). */
 import type { Job } from './job.ts';
 
-const BLANK = 32;
+const SPACE = 32;
 
 const sum = (one: unknown, other: unknown): number => Number(one) + Number(other);
 
@@ -11,7 +11,7 @@ export const wordCount: Job = {
     // Scan manually, because `split(' ')` would allocate an array for every line.
     let start = 0;
     for (let at = 0; at <= line.length; at++) {
-      if (at < line.length && line.charCodeAt(at) !== BLANK) continue;
+      if (at < line.length && line.charCodeAt(at) !== SPACE) continue;
       if (at > start) emit(line.slice(start, at), 1);
       start = at + 1;
     }

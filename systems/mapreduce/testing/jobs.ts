@@ -25,19 +25,25 @@ export function startJobs({ options, ...changes }: Changes = {}): Cluster {
   return cluster;
 }
 
-export interface Pending {
+export interface PendingCompletion {
   completion: Completion | undefined;
 }
 
-export function invoke(cluster: Cluster, f: string, key: string, value?: Json, timeout = 60_000): Pending {
-  const pending: Pending = { completion: undefined };
+export function invoke(
+  cluster: Cluster,
+  f: string,
+  key: string,
+  value?: Json,
+  timeout = 60_000,
+): PendingCompletion {
+  const pending: PendingCompletion = { completion: undefined };
   const invocation = { f, key, ...(value !== undefined && { value }) };
   cluster.client().invoke(invocation, timeout, (completion) => (pending.completion = completion));
   return pending;
 }
 
 /** Runs the simulation until the operation completes. */
-export function answered(cluster: Cluster, pending: Pending): Completion {
+export function runUntilComplete(cluster: Cluster, pending: PendingCompletion): Completion {
   while (pending.completion === undefined) {
     if (!cluster.queue.step()) throw new Error('nothing happens any more, and there is no answer');
   }
@@ -55,7 +61,7 @@ export function until(cluster: Cluster, mark: string, count = 1): void {
 /** Returns the job's actual output and the expected output from a sequential run. */
 export function outputs(cluster: Cluster, key: string, job: Json): { found: Json; sequential: Json } {
   return {
-    found: answered(cluster, invoke(cluster, 'output', key)).value ?? null,
-    sequential: answered(cluster, invoke(cluster, 'sequential', key, job)).value ?? null,
+    found: runUntilComplete(cluster, invoke(cluster, 'output', key)).value ?? null,
+    sequential: runUntilComplete(cluster, invoke(cluster, 'sequential', key, job)).value ?? null,
   };
 }

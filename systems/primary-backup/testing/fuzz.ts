@@ -3,10 +3,10 @@ import type { NodeId, OptionValues } from '../../contract.ts';
 import { Cluster } from '../../testing/cluster.ts';
 import { Fuzz, type FuzzResult } from '../../testing/fuzz.ts';
 import { system } from '../index.ts';
-import { Promises } from './promises.ts';
+import { SafetyMonitor } from './promises.ts';
 
 /** Relative weight of each fault. */
-export interface Troubles {
+export interface FaultWeights {
   readonly partPair: number;
   readonly isolatePrimary: number;
   readonly split: number;
@@ -25,7 +25,7 @@ export interface FuzzOptions {
   readonly bugs?: readonly string[];
   readonly nodes?: number;
   readonly options?: OptionValues;
-  readonly troubles?: Partial<Troubles>;
+  readonly troubles?: Partial<FaultWeights>;
   /** Relative weight of each operation. */
   readonly mix?: { readonly [f: string]: number };
   readonly clients?: number;
@@ -33,7 +33,7 @@ export interface FuzzOptions {
   readonly arbiterSync?: number;
 }
 
-const EVERYTHING: Troubles = {
+const ALL_FAULTS: FaultWeights = {
   partPair: 3,
   isolatePrimary: 3,
   split: 2,
@@ -46,7 +46,7 @@ const EVERYTHING: Troubles = {
   pause: 3,
   heal: 7,
 };
-const MIX = { get: 4, put: 2, append: 3, cas: 2, delete: 1, draw: 1 };
+const OPERATION_WEIGHTS = { get: 4, put: 2, append: 3, cas: 2, delete: 1, draw: 1 };
 const ARBITER = 'n1';
 
 export function fuzz(options: FuzzOptions): FuzzResult {
@@ -61,8 +61,8 @@ class PrimaryBackupFuzz extends Fuzz {
       {
         seed: options.seed,
         clients: options.clients ?? 5,
-        mix: options.mix ?? MIX,
-        troubles: { ...EVERYTHING, ...options.troubles },
+        mix: options.mix ?? OPERATION_WEIGHTS,
+        troubles: { ...ALL_FAULTS, ...options.troubles },
         firstTrouble: 500,
         pace: 350,
         thinking: 40,
@@ -96,7 +96,7 @@ class PrimaryBackupFuzz extends Fuzz {
           },
           ...hooks,
         }),
-      (cluster) => new Promises(cluster),
+      (cluster) => new SafetyMonitor(cluster),
     );
     if (options.arbiterSync !== undefined)
       this.cluster.at(ARBITER).disk.trouble = { kind: 'slow', delay: options.arbiterSync };

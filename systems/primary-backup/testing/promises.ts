@@ -6,13 +6,13 @@ import type { NodeId } from '../../contract.ts';
 import type { Cluster } from '../../testing/cluster.ts';
 import { Replica } from '../replica.ts';
 
-export class Promises {
+export class SafetyMonitor {
   readonly violations: string[] = [];
   readonly #cluster: Cluster;
   readonly #primaries = new Map<number, NodeId>();
   readonly #digests = new Map<string, { readonly node: NodeId; readonly digest: number }>();
   /** The last position checked for each replica. */
-  readonly #seen = new Map<NodeId, { readonly replica: Replica; applied: number }>();
+  readonly #lastChecked = new Map<NodeId, { readonly replica: Replica; applied: number }>();
 
   constructor(cluster: Cluster) {
     this.#cluster = cluster;
@@ -24,9 +24,9 @@ export class Promises {
       if (!(node instanceof Replica)) continue;
       const { role, term, applied } = node.status();
       if (role === 'primary') this.#serves(id, term);
-      const seen = this.#seen.get(id);
+      const seen = this.#lastChecked.get(id);
       if (seen?.replica === node && seen.applied === applied) continue;
-      this.#seen.set(id, { replica: node, applied });
+      this.#lastChecked.set(id, { replica: node, applied });
       for (const [epoch, position, digest] of node.store.digests.recent.slice(-3))
         this.#had(id, `${position} of epoch ${epoch}`, digest);
     }
@@ -35,17 +35,17 @@ export class Promises {
   #serves(id: NodeId, epoch: number): void {
     const other = this.#primaries.get(epoch);
     if (other === undefined) this.#primaries.set(epoch, id);
-    else if (other !== id) this.#violated(`${other} and ${id} serve in epoch ${epoch}`);
+    else if (other !== id) this.#recordViolation(`${other} and ${id} serve in epoch ${epoch}`);
   }
 
   #had(node: NodeId, position: string, digest: number): void {
     const other = this.#digests.get(position);
     if (other === undefined) this.#digests.set(position, { node, digest });
     else if (other.digest !== digest)
-      this.#violated(`${other.node} and ${node} have different states at position ${position}`);
+      this.#recordViolation(`${other.node} and ${node} have different states at position ${position}`);
   }
 
-  #violated(what: string): void {
+  #recordViolation(what: string): void {
     if (this.violations.length < 20)
       this.violations.push(`${what}, at ${this.#cluster.queue.now.toFixed(1)} ms`);
   }

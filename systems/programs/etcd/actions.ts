@@ -5,7 +5,7 @@ import { statusText } from '../kit/http.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { perRun } from '../kit/run-state.ts';
 import { administer, hasAuth, sendAsRoot, USER } from './gateway.ts';
-import { compaction, encoded, fieldOf, revisionOf } from './requests.ts';
+import { compaction, toBase64, fieldOf, revisionOf } from './requests.ts';
 
 const call = (env: ProgramEnv, node: NodeId, name: string, body: Json = {}): Promise<Json> =>
   administer(env, node, { path: `/v3/${name}`, body });
@@ -16,7 +16,7 @@ const LEARNER = { peerURLs: ['unix://learner:2380'], isLearner: true };
 const grants = perRun(() => ({ count: 0 }));
 
 /** Returns a handler for rejections that ignores errors whose message contains `text`. */
-const ignoring = (text: string) => (error: Error) => {
+const ignoreErrorsWith = (text: string) => (error: Error) => {
   if (!error.message.includes(text)) throw error;
 };
 
@@ -26,23 +26,25 @@ async function membersOf(env: ProgramEnv, node: NodeId): Promise<readonly Json[]
 
 const isLearner = (member: Json): boolean => fieldOf(member, 'isLearner') === true;
 
-function compacting(about: string, physical: boolean): Action {
+function compactAction(about: string, physical: boolean): Action {
   return {
     about,
     async run(env, node) {
       const revision = Number(revisionOf(await call(env, node, 'maintenance/status')));
-      await administer(env, node, compaction(revision, physical)).catch(ignoring('has been compacted'));
+      await administer(env, node, compaction(revision, physical)).catch(
+        ignoreErrorsWith('has been compacted'),
+      );
       return { revision };
     },
   };
 }
 
 export const actions: { readonly [name: string]: Action } = {
-  compact: compacting(
+  compact: compactAction(
     'discard the history before the current revision; the workload `watch` does this itself with `trim`',
     false,
   ),
-  'compact-physically': compacting('compact, and wait until the old versions are removed', true),
+  'compact-physically': compactAction('compact, and wait until the old versions are removed', true),
   defrag: {
     about: "rewrite the member's database file to release free space",
     run: async (env, node) => (await call(env, node, 'maintenance/defragment'), null),
@@ -85,8 +87,8 @@ export const actions: { readonly [name: string]: Action } = {
     about: "add a permission to the clients' role, which changes the revision of the authentication store",
     async run(env, node) {
       if (!hasAuth())
-        await call(env, node, 'auth/role/add', { name: USER }).catch(ignoring('already exists'));
-      const perm = { permType: 'READ', key: encoded(`unused-${++grants().count}`) };
+        await call(env, node, 'auth/role/add', { name: USER }).catch(ignoreErrorsWith('already exists'));
+      const perm = { permType: 'READ', key: toBase64(`unused-${++grants().count}`) };
       await call(env, node, 'auth/role/grant', { name: USER, perm });
       return null;
     },

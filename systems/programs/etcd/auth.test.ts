@@ -1,7 +1,7 @@
 /** Releases that show their status only to a user, or only to root, and compact only for root. */
 import { expect, test } from 'vitest';
 import type { ProgramEnv } from '../../program.ts';
-import { clientFor, envOf, httpResponse, invoked, mockServer } from '../testing/mock.ts';
+import { clientFor, envOf, httpResponse, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
 const runOn = async (): Promise<string> => '';
@@ -44,7 +44,7 @@ test('with `auth`, a trim is sent as root', async () => {
   const { env } = await member();
   await system.program.prepare!(env, runOn, { auth: true });
   const trim = { f: 'trim', value: 5, object: 'stream' };
-  expect((await invoked(clientFor(system, env, { auth: true }), trim)).type).toBe('ok');
+  expect((await invokeAndWait(clientFor(system, env, { auth: true }), trim)).type).toBe('ok');
 });
 
 test("if the plan's user may not read the status, the role comes from the metrics", async () => {

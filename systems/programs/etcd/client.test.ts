@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { clientFor, envOf, httpResponse, invoked, mockServer } from '../testing/mock.ts';
+import { clientFor, envOf, httpResponse, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
 const GET = { f: 'get', key: 'k1' };
@@ -13,10 +13,10 @@ test('the client decodes responses and reuses one connection', async () => {
   const bodies = [{ kvs: [{ key: 'azE=', value: 'Nw==', mod_revision: '2' }] }, {}, { succeeded: true }, {}];
   const { port, connections } = await mockServer((_, socket, n) => socket.write(response(bodies[n]!)));
   const client = clientFor(system, envOf(port));
-  expect(await invoked(client, GET)).toEqual({ type: 'ok', node: 'n1', value: '7' });
-  expect(await invoked(client, GET)).toEqual({ type: 'ok', node: 'n1', value: null });
-  expect(await invoked(client, CAS)).toEqual({ type: 'ok', node: 'n1' });
-  expect(await invoked(client, CAS)).toEqual({ type: 'fail', node: 'n1', error: 'mismatch' });
+  expect(await invokeAndWait(client, GET)).toEqual({ type: 'ok', node: 'n1', value: '7' });
+  expect(await invokeAndWait(client, GET)).toEqual({ type: 'ok', node: 'n1', value: null });
+  expect(await invokeAndWait(client, CAS)).toEqual({ type: 'ok', node: 'n1' });
+  expect(await invokeAndWait(client, CAS)).toEqual({ type: 'fail', node: 'n1', error: 'mismatch' });
   expect(connections()).toBe(1);
 });
 
@@ -28,13 +28,13 @@ test.each([
     n === lost ? socket.destroy() : socket.write(response({})),
   );
   const add = { f: 'add', key: 'k1', value: 2, object: 'counter' };
-  expect((await invoked(clientFor(system, envOf(port)), add)).type).toBe(type);
+  expect((await invokeAndWait(clientFor(system, envOf(port)), add)).type).toBe(type);
 });
 
 test('a client first connects to its home node', async () => {
   const { port } = await mockServer((_, socket) => socket.write(response({})));
   const env = { ...envOf(port, port, port), home: 'n3' };
-  expect((await invoked(clientFor(system, env), GET)).node).toBe('n3');
+  expect((await invokeAndWait(clientFor(system, env), GET)).node).toBe('n3');
 });
 
 test("a follower's status names its leader, although each probe gets a new environment", async () => {
@@ -57,7 +57,7 @@ test.each([
   );
   const client = system.createClient(envOf(port), { bugs: [], options: { requests } });
   onTestFinished(() => client.close());
-  expect((await invoked(client, CAS)).type).toBe(type);
+  expect((await invokeAndWait(client, CAS)).type).toBe(type);
   expect(bodyOf(received.join(''))).toMatchObject({
     [branch]: [{ requestTxn: { compare: [{ key: 'azE=' }] } }],
   });
@@ -67,7 +67,7 @@ test.each([false, true])('a serializable read is linearizable only if it is fina
   const { port, received } = await mockServer((_, socket) => socket.write(response({})));
   const client = system.createClient(envOf(port), { bugs: [], options: { reads: 'serializable' } });
   onTestFinished(() => client.close());
-  await invoked(client, { f: 'read', key: 'k1', object: 'set', ...(final && { final }) });
+  await invokeAndWait(client, { f: 'read', key: 'k1', object: 'set', ...(final && { final }) });
   expect(received.join('').includes('serializable')).toBe(!final);
 });
 
@@ -77,7 +77,7 @@ test.each([
   ['3.4.3', '/v3/'],
 ])('the HTTP gateway of etcd %s is at %s', async (version, path) => {
   const { port, received } = await mockServer((_, socket) => socket.write(response({})));
-  await invoked(clientFor(system, { ...envOf(port), versionOf: () => version }), GET);
+  await invokeAndWait(clientFor(system, { ...envOf(port), versionOf: () => version }), GET);
   expect(received[0]).toContain(`POST ${path}kv/range`);
 });
 
@@ -86,7 +86,7 @@ test('the form beside-history reads an old revision in the transaction of a writ
     socket.write(response({ succeeded: true, responses: [{ response_put: {} }, { response_range: {} }] })),
   );
   const client = clientFor(system, envOf(port), { requests: 'beside-history' });
-  expect((await invoked(client, { f: 'put', key: 'k1', value: '7' })).type).toBe('ok');
+  expect((await invokeAndWait(client, { f: 'put', key: 'k1', value: '7' })).type).toBe('ok');
   expect(bodyOf(received.join(''))).toMatchObject({
     success: [{ requestPut: { key: 'azE=' } }, { requestRange: { revision: 1 } }],
   });
@@ -105,8 +105,8 @@ test.each([
     });
     const client = clientFor(system, envOf(port), { locks: 'service' });
     const acquire = { f: 'acquire', key: 'k1', object: 'lease', value: { holder: `h${lease}`, ttl: 2000 } };
-    expect((await invoked(client, acquire)).type).toBe('info');
-    expect((await invoked(client, acquire)).type).toBe('ok');
+    expect((await invokeAndWait(client, acquire)).type).toBe('info');
+    expect((await invokeAndWait(client, acquire)).type).toBe('ok');
     expect(bodyOf(received.at(-1)!)).toMatchObject({ lease });
   },
 );

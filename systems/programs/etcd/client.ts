@@ -3,7 +3,7 @@ import type { Invocation, Json } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import type { Attempt } from '../kit/attempt.ts';
 import type { Adapter } from '../kit/client.ts';
-import { DECLINED, isRead, type Outcome } from '../kit/outcome.ts';
+import { DECLINED_ERRORS, isRead, type Outcome } from '../kit/outcome.ts';
 import {
   decodeElement,
   decodeNumber,
@@ -15,17 +15,17 @@ import {
 import { Gateway, INVALID_TOKEN } from './gateway.ts';
 import { performOnLease } from './leases.ts';
 import {
-  found,
+  keyValuesOf,
   get,
-  holds,
+  valueEquals,
   isUnchanged,
   list,
   put,
-  putting,
+  putStep,
   remove,
-  removing,
+  deleteStep,
   revisionOf,
-  succeeded,
+  transactionSucceeded,
   transaction,
   type Compare,
   type KeyValue,
@@ -39,7 +39,7 @@ import { planTransaction } from './transactions.ts';
  * Errors that the server returns before it proposes a write; README.md gives the source. Even "no leader" is not among
  * them: a leader that steps down reports it for a write that the next leader can commit.
  */
-const REJECTED = ['etcdserver: too many requests', 'etcdserver: request is too large', INVALID_TOKEN];
+const DEFINITE_ERRORS = ['etcdserver: too many requests', 'etcdserver: request is too large', INVALID_TOKEN];
 
 export interface EtcdOptions {
   /** If true, the contacted node serves reads from its local state, except the final reads, which must not lag. */
@@ -87,7 +87,7 @@ export class EtcdAdapter implements Adapter {
         this.#serializable && !final,
       );
     } catch (error) {
-      if (error instanceof Error && REJECTED.includes(error.message))
+      if (error instanceof Error && DEFINITE_ERRORS.includes(error.message))
         return { kind: 'refused', error: error.message };
       throw error;
     }
@@ -102,7 +102,7 @@ export class EtcdAdapter implements Adapter {
     const { prefix = '' } = this.#env;
     const bank = `${prefix}bank/`;
     const read = async (request: Request): Promise<readonly KeyValue[]> =>
-      found(await this.#gateway.post(request, attempt, false));
+      keyValuesOf(await this.#gateway.post(request, attempt, false));
     const write = async (request: Request): Promise<Outcome> => {
       await this.#gateway.post(request, attempt, true);
       return { kind: 'ok' };
@@ -114,7 +114,7 @@ export class EtcdAdapter implements Adapter {
       valueOf?: (response: Json) => Json,
     ): Promise<Outcome> => {
       const response = await this.#gateway.post(transaction(compare, steps), attempt, true);
-      if (!succeeded(response)) return { kind: 'declined', error };
+      if (!transactionSucceeded(response)) return { kind: 'declined', error };
       return valueOf === undefined ? { kind: 'ok' } : ok(valueOf(response));
     };
     /** Adds to the numbers at some keys, unless another client changed one of the keys after `before` was read. */
@@ -125,7 +125,7 @@ export class EtcdAdapter implements Adapter {
       const at = (name: string): KeyValue | undefined => before.find((kv) => kv.key === name);
       return writeIf(
         amounts.map(([name]) => isUnchanged(name, at(name)?.revision ?? '0')),
-        amounts.map(([name, amount]) => putting(name, String(Number(at(name)?.value ?? 0) + amount))),
+        amounts.map(([name, amount]) => putStep(name, String(Number(at(name)?.value ?? 0) + amount))),
         'conflict',
       );
     };
@@ -141,8 +141,8 @@ export class EtcdAdapter implements Adapter {
         return write(remove(key));
       case 'cas': {
         const { expected, text } = operation;
-        const compare = expected === undefined ? isUnchanged(key, '0') : holds(key, expected);
-        return writeIf([compare], [putting(key, text)], DECLINED.cas);
+        const compare = expected === undefined ? isUnchanged(key, '0') : valueEquals(key, expected);
+        return writeIf([compare], [putStep(key, text)], DECLINED_ERRORS.cas);
       }
       case 'set-add':
         return write(put(`${key}/${operation.text}`, ''));
@@ -157,19 +157,19 @@ export class EtcdAdapter implements Adapter {
       case 'acquire':
         return writeIf(
           [isUnchanged(key, '0')],
-          [putting(key, operation.text)],
-          DECLINED.acquire,
+          [putStep(key, operation.text)],
+          DECLINED_ERRORS.acquire,
           (response) => decodeNumber(revisionOf(response)),
         );
       case 'release':
-        return writeIf([holds(key, operation.text)], [removing(key)], DECLINED.release);
+        return writeIf([valueEquals(key, operation.text)], [deleteStep(key)], DECLINED_ERRORS.release);
       case 'enqueue': // every element gets its own key, because elements can be equal
         return write(put(`${key}/${this.#name}-${++this.#enqueued}`, operation.text));
       case 'dequeue': {
         const [head] = await read(list(`${key}/`, false, 1));
         if (head === undefined) return ok(null);
         const compare = isUnchanged(head.key, head.revision);
-        return writeIf([compare], [removing(head.key)], 'conflict', () => decodeElement(head.value));
+        return writeIf([compare], [deleteStep(head.key)], 'conflict', () => decodeElement(head.value));
       }
       case 'counter-read':
         return ok(decodeNumber((await read(get(key, serializable)))[0]?.value));

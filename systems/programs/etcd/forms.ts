@@ -1,6 +1,6 @@
 /** Equivalent ways to send a request to etcd. Each way takes a different path through the server. */
 import type { Json } from '../../contract.ts';
-import { encoded, fieldOf, revisionOf, type Request } from './requests.ts';
+import { toBase64, fieldOf, revisionOf, type Request } from './requests.ts';
 
 export type Send = (request: Request) => Promise<Json>;
 
@@ -22,7 +22,7 @@ const STEPS: { readonly [path: string]: readonly [request: string, response: str
 };
 
 /** A comparison that is always false, because no version is negative. */
-const NEVER = { key: encoded('never'), target: 'VERSION', result: 'LESS', version: 0 };
+const ALWAYS_FALSE = { key: toBase64('never'), target: 'VERSION', result: 'LESS', version: 0 };
 /** The time to live of a lease that outlasts every run, in seconds. */
 const LONG_TTL = 30 * 86_400;
 
@@ -36,7 +36,7 @@ function inBranch(branch: 'success' | 'failure', others: readonly Json[] = []): 
   return async ({ path, body }, send) => {
     if (!Object.hasOwn(STEPS, path)) return send({ path, body });
     const [step, result] = STEPS[path]!;
-    const compare = branch === 'success' ? [] : [NEVER];
+    const compare = branch === 'success' ? [] : [ALWAYS_FALSE];
     const response = await send({ path: TXN, body: { compare, [branch]: [{ [step]: body }, ...others] } });
     const inner = fieldOf((fieldOf(response, 'responses') as readonly Json[] | null)?.[0], result);
     if (inner === null) throw new Error(`the transaction did not run its ${branch} branch`);
@@ -49,7 +49,7 @@ const FORMS: { readonly [name: string]: Form } = {
   transaction: inBranch('success'),
   'else-branch': inBranch('failure'),
   // Reading revision 1 fails once it is compacted, and every member must then reject the whole transaction.
-  'beside-history': inBranch('success', [{ requestRange: { key: encoded('never'), revision: 1 } }]),
+  'beside-history': inBranch('success', [{ requestRange: { key: toBase64('never'), revision: 1 } }]),
   'previous-value': (request, send) =>
     send([PUT, DELETE].includes(request.path) ? withFields(request, { prev_kv: true }) : request),
   interval(request, send) {

@@ -1,16 +1,25 @@
 /** The operations of the workload `lease`. A lock is a key that is attached to its holder's lease. */
 import type { Invocation, Json } from '../../contract.ts';
 import type { Attempt } from '../kit/attempt.ts';
-import { DECLINED, type Outcome } from '../kit/outcome.ts';
+import { DECLINED_ERRORS, type Outcome } from '../kit/outcome.ts';
 import { perRun } from '../kit/run-state.ts';
 import type { Gateway } from './gateway.ts';
-import { encoded, fieldOf, found, get, isUnchanged, revisionOf, succeeded, transaction } from './requests.ts';
+import {
+  toBase64,
+  fieldOf,
+  keyValuesOf,
+  get,
+  isUnchanged,
+  revisionOf,
+  transactionSucceeded,
+  transaction,
+} from './requests.ts';
 
 /** The lease ID of each lock holder. Module state is safe here, because every run has its own process. */
 const leases = perRun(() => new Map<Json, Json>());
 
-const HELD: Outcome = { kind: 'declined', error: DECLINED.acquire };
-const NOT_HELD: Outcome = { kind: 'declined', error: DECLINED.release };
+const ALREADY_HELD: Outcome = { kind: 'declined', error: DECLINED_ERRORS.acquire };
+const NOT_HELD: Outcome = { kind: 'declined', error: DECLINED_ERRORS.release };
 const LEASE_GONE = /requested lease not found|session is expired/;
 
 /** If `usesService` is true, `acquire` waits in etcd's lock service. Otherwise it creates a key with a transaction. */
@@ -38,7 +47,8 @@ async function acquire(
 ): Promise<Outcome> {
   const [name, holder] = [`lease/${key}`, fieldOf(value, 'holder')];
   // Read the lock first, to avoid granting a lease for a lock that is already held.
-  if (!usesService && found(await gateway.post(get(name, false), attempt, false)).length > 0) return HELD;
+  if (!usesService && keyValuesOf(await gateway.post(get(name, false), attempt, false)).length > 0)
+    return ALREADY_HELD;
   const grant = { path: '/v3/lease/grant', body: { TTL: Math.ceil(Number(fieldOf(value, 'ttl')) / 1000) } };
   // With authentication, the service fails to remove a waiter that gave up. A retry with a new lease would queue behind
   // its own earlier attempt, and never succeed.
@@ -46,14 +56,15 @@ async function acquire(
   const isAlive = earlier !== undefined && (await keepAlive(earlier, gateway, attempt, false));
   const lease = isAlive ? earlier : fieldOf(await gateway.post(grant, attempt, false), 'ID');
   leases().set(holder, lease);
-  const attach = { requestPut: { key: encoded(name), value: encoded(String(holder)), lease } };
+  const attach = { requestPut: { key: toBase64(name), value: toBase64(String(holder)), lease } };
   const request = usesService
-    ? { path: '/v3/lock/lock', body: { name: encoded(name), lease } }
+    ? { path: '/v3/lock/lock', body: { name: toBase64(name), lease } }
     : transaction([isUnchanged(name, '0')], [attach]);
   const response = await gateway.post(request, attempt, true);
-  if (usesService || succeeded(response)) return { kind: 'ok', value: Number(revisionOf(response)) };
+  if (usesService || transactionSucceeded(response))
+    return { kind: 'ok', value: Number(revisionOf(response)) };
   leases().delete(holder);
-  return HELD;
+  return ALREADY_HELD;
 }
 
 async function renewOrRevoke({ f, value }: Invocation, gateway: Gateway, attempt: Attempt): Promise<Outcome> {

@@ -27,29 +27,29 @@ export function pathOn(env: ProgramEnv, node: NodeId, path: string): string {
   return path.replace('/v3/', isAtLeast(version, '3.3') ? '/v3beta/' : '/v3alpha/');
 }
 
-export const encoded = (text: string): string => Buffer.from(text).toString('base64');
-export const decoded = (text: unknown): string =>
+export const toBase64 = (text: string): string => Buffer.from(text).toString('base64');
+export const fromBase64 = (text: unknown): string =>
   typeof text === 'string' ? Buffer.from(text, 'base64').toString() : '';
 
 /** Reads one key. If `serializable` is true, the contacted node answers from its local state. */
 export function get(key: string, serializable: boolean): Request {
-  return { path: '/v3/kv/range', body: { key: encoded(key), ...(serializable && { serializable }) } };
+  return { path: '/v3/kv/range', body: { key: toBase64(key), ...(serializable && { serializable }) } };
 }
 
 /** Reads the keys that begin with `prefix`, oldest first. */
 export function list(prefix: string, serializable: boolean, limit = 0): Request {
   const end = prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
   const order = { sort_order: 'ASCEND', sort_target: 'CREATE', limit };
-  const range = { key: encoded(prefix), range_end: encoded(end), ...order };
+  const range = { key: toBase64(prefix), range_end: toBase64(end), ...order };
   return { path: '/v3/kv/range', body: { ...range, ...(serializable && { serializable }) } };
 }
 
 export function put(key: string, value: string): Request {
-  return { path: '/v3/kv/put', body: { key: encoded(key), value: encoded(value) } };
+  return { path: '/v3/kv/put', body: { key: toBase64(key), value: toBase64(value) } };
 }
 
 export function remove(key: string): Request {
-  return { path: '/v3/kv/deleterange', body: { key: encoded(key) } };
+  return { path: '/v3/kv/deleterange', body: { key: toBase64(key) } };
 }
 
 /** Discards the history before `revision`. If `physical` is true, the server answers only after it has removed the old versions. */
@@ -62,35 +62,35 @@ export function transaction(compare: readonly Compare[], success: readonly Step[
   return { path: '/v3/kv/txn', body: { compare, success } };
 }
 
-export function holds(key: string, value: string): Compare {
-  return { key: encoded(key), target: 'VALUE', result: 'EQUAL', value: encoded(value) };
+export function valueEquals(key: string, value: string): Compare {
+  return { key: toBase64(key), target: 'VALUE', result: 'EQUAL', value: toBase64(value) };
 }
 
 /** Revision 0 means that the key does not exist. */
 export function isUnchanged(key: string, revision: string): Compare {
-  return { key: encoded(key), target: 'MOD', result: 'EQUAL', modRevision: revision };
+  return { key: toBase64(key), target: 'MOD', result: 'EQUAL', modRevision: revision };
 }
 
-export function putting(key: string, value: string): Step {
+export function putStep(key: string, value: string): Step {
   return { requestPut: put(key, value).body };
 }
 
-export function removing(key: string): Step {
+export function deleteStep(key: string): Step {
   return { requestDeleteRange: remove(key).body };
 }
 
-export function found(answer: Json): readonly KeyValue[] {
+export function keyValuesOf(answer: Json): readonly KeyValue[] {
   const kvs = fieldOf(answer, 'kvs');
   if (!Array.isArray(kvs)) return [];
   return kvs.map((kv: Json) => ({
-    key: decoded(fieldOf(kv, 'key')),
-    value: decoded(fieldOf(kv, 'value')),
+    key: fromBase64(fieldOf(kv, 'key')),
+    value: fromBase64(fieldOf(kv, 'value')),
     revision: String(fieldOf(kv, 'mod_revision')),
   }));
 }
 
 /** Returns whether a transaction's conditions held. The gateway omits fields that are false. */
-export function succeeded(answer: Json): boolean {
+export function transactionSucceeded(answer: Json): boolean {
   return fieldOf(answer, 'succeeded') === true;
 }
 

@@ -11,11 +11,11 @@ import { PROGRESS_REQUEST } from './forms.ts';
 import { CLIENT_PORT, httpRequest, tokens, type Gateway } from './gateway.ts';
 import {
   compaction,
-  decoded,
-  encoded,
+  fromBase64,
+  toBase64,
   fieldOf,
   put,
-  putting,
+  putStep,
   remove,
   revisionOf,
   transaction,
@@ -42,7 +42,7 @@ export async function performOnStream(
       return position(await gateway.post(put(PREFIX + key, String(value)), attempt, true));
     case 'batch': {
       const puts = (value as readonly (readonly string[])[]).map(([name, text]) =>
-        putting(PREFIX + name, text!),
+        putStep(PREFIX + name, text!),
       );
       return position(await gateway.post(transaction([], puts), attempt, true));
     }
@@ -102,7 +102,11 @@ class WatchStream {
   constructor(env: ProgramEnv, node: NodeId, { from, token, asksForProgress }: WatchOptions) {
     this.node = node;
     // Revision 0 would mean the current revision.
-    const range = { key: encoded(PREFIX), range_end: encoded(PREFIX_END), start_revision: Math.max(1, from) };
+    const range = {
+      key: toBase64(PREFIX),
+      range_end: toBase64(PREFIX_END),
+      start_revision: Math.max(1, from),
+    };
     const body = { create_request: { ...range, progress_notify: true } };
     const { body: text, ...message } = httpRequest(env, node, { path: '/v3/watch', body }, token);
     this.#request = request({ ...env.reach(node, CLIENT_PORT), ...message, agent: false });
@@ -169,7 +173,7 @@ function eventOf(event: Json) {
   const kv = fieldOf(event, 'kv');
   return {
     position: Number(fieldOf(kv, 'mod_revision')),
-    key: decoded(fieldOf(kv, 'key')).slice(PREFIX.length),
-    value: fieldOf(event, 'type') === 'DELETE' ? null : decoded(fieldOf(kv, 'value')),
+    key: fromBase64(fieldOf(kv, 'key')).slice(PREFIX.length),
+    value: fieldOf(event, 'type') === 'DELETE' ? null : fromBase64(fieldOf(kv, 'value')),
   };
 }

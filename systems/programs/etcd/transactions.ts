@@ -2,11 +2,20 @@
 import type { Json } from '../../contract.ts';
 import { isReadStep } from '../kit/outcome.ts';
 import { decodeElement } from '../kit/store.ts';
-import { fieldOf, found, get, list, putting, transaction, type Request, type Step } from './requests.ts';
+import {
+  fieldOf,
+  keyValuesOf,
+  get,
+  list,
+  putStep,
+  transaction,
+  type Request,
+  type Step,
+} from './requests.ts';
 
 type MicroOp = readonly [f: string, key: Json, value: Json];
 
-export interface Planned {
+export interface PlannedTransaction {
   readonly request: Request;
   /** Returns the steps with the results of their reads. */
   resultOf(response: Json): Json;
@@ -16,7 +25,12 @@ export interface Planned {
  * Converts transaction steps to one etcd request. Each list element is stored as its own key, so an append needs no
  * read.
  */
-export function planTransaction(value: Json, areLists: boolean, serializable: boolean, prefix = ''): Planned {
+export function planTransaction(
+  value: Json,
+  areLists: boolean,
+  serializable: boolean,
+  prefix = '',
+): PlannedTransaction {
   const steps = value as readonly MicroOp[];
   const isLocal = serializable && steps.every(([f]) => isReadStep(f));
   const requests: Step[] = [];
@@ -29,7 +43,7 @@ export function planTransaction(value: Json, areLists: boolean, serializable: bo
     const name = `${prefix}txn/${String(key)}`;
     if (f === 'append')
       requests.push(
-        putting(
+        putStep(
           `${name}/${String(index).padStart(4, '0')}/${JSON.stringify(argument)}`,
           JSON.stringify(argument),
         ),
@@ -38,7 +52,7 @@ export function planTransaction(value: Json, areLists: boolean, serializable: bo
       omitted.set(key, argument);
       if (steps.findLastIndex(([other, same]) => !isReadStep(other) && same === key) === index) {
         omitted.delete(key);
-        requests.push(putting(name, JSON.stringify(argument)));
+        requests.push(putStep(name, JSON.stringify(argument)));
       }
     } else if (!isReadStep(f)) throw new Error(`etcd has no transaction step ${f}`);
     else if (omitted.has(key)) {
@@ -48,7 +62,7 @@ export function planTransaction(value: Json, areLists: boolean, serializable: bo
       const place =
         requests.push({ requestRange: (areLists ? list(`${name}/`, isLocal) : get(name, isLocal)).body }) - 1;
       return (responses) => {
-        const kvs = found(fieldOf(responses[place], 'response_range'));
+        const kvs = keyValuesOf(fieldOf(responses[place], 'response_range'));
         const values = kvs
           .toSorted((a, b) => Number(a.revision) - Number(b.revision) || (a.key < b.key ? -1 : 1))
           .map((kv) => decodeElement(kv.value));

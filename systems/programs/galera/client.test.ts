@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Client } from '../../contract.ts';
-import { clientFor, envOf, invoked } from '../testing/mock.ts';
-import { changed, mysqlError, mysqlServer } from '../testing/mysql.ts';
+import { clientFor, envOf, invokeAndWait } from '../testing/mock.ts';
+import { okPacket, mysqlError, mysqlServer } from '../testing/mysql.ts';
 import { system } from './index.ts';
 import { closedPort } from '../../../testing/ports.ts';
 
@@ -12,11 +12,11 @@ const clientOf = (...ports: readonly number[]): Client => clientFor(system, envO
 
 test('a statement that found nothing to change is a mismatch', async () => {
   let rows = 1;
-  const { port, statements } = await mysqlServer((socket) => socket.write(changed(rows)));
+  const { port, statements } = await mysqlServer((socket) => socket.write(okPacket(rows)));
   const client = clientOf(port);
-  expect(await invoked(client, CAS)).toEqual({ type: 'ok', node: 'n1' });
+  expect(await invokeAndWait(client, CAS)).toEqual({ type: 'ok', node: 'n1' });
   rows = 0;
-  expect(await invoked(client, CAS)).toEqual({ type: 'fail', node: 'n1', error: 'mismatch' });
+  expect(await invokeAndWait(client, CAS)).toEqual({ type: 'fail', node: 'n1', error: 'mismatch' });
   expect(statements[0]).toBe(`update kv set v = '2' where k = 'k1' and v = '1'`);
 });
 
@@ -25,31 +25,35 @@ test.each([
   ['commit', 'info', ['begin', 'insert', 'commit']],
 ])('a deadlock reported for the %s of a transaction is %s', async (failing, type, sent) => {
   const { port, statements } = await mysqlServer((socket, statement) =>
-    socket.write(statement.startsWith(failing) ? mysqlError(1213) : changed(1)),
+    socket.write(statement.startsWith(failing) ? mysqlError(1213) : okPacket(1)),
   );
-  const completion = await invoked(clientOf(port), { f: 'txn', value: [['append', 'k1', 1]] });
+  const completion = await invokeAndWait(clientOf(port), { f: 'txn', value: [['append', 'k1', 1]] });
   expect(completion).toMatchObject({ type, error: expect.stringContaining('ER_LOCK_DEADLOCK') });
   expect(statements.map((statement) => statement.split(' ')[0])).toEqual(sent);
 });
 
 test('a transaction whose connection breaks before the commit is a fail', async () => {
   const { port } = await mysqlServer((socket, statement) =>
-    statement === 'begin' ? socket.write(changed(0)) : socket.destroy(),
+    statement === 'begin' ? socket.write(okPacket(0)) : socket.destroy(),
   );
-  expect((await invoked(clientOf(port), { f: 'txn', value: [['w', 'k1', 1]] })).type).toBe('fail');
+  expect((await invokeAndWait(clientOf(port), { f: 'txn', value: [['w', 'k1', 1]] })).type).toBe('fail');
 });
 
 test('the client moves to the next node if one is unreachable or rejects statements', async () => {
   const alone = await mysqlServer((socket) => socket.write(mysqlError(1047)));
-  const ready = await mysqlServer((socket) => socket.write(changed(1)));
+  const ready = await mysqlServer((socket) => socket.write(okPacket(1)));
   const client = clientOf(await closedPort(), alone.port, ready.port);
-  expect(await invoked(client, ADD)).toEqual({ type: 'fail', node: 'n1', error: 'ECONNREFUSED' });
-  expect(await invoked(client, ADD)).toEqual({ type: 'fail', node: 'n2', error: 'ER_UNKNOWN_COM_ERROR' });
-  expect(await invoked(client, ADD)).toEqual({ type: 'ok', node: 'n3' });
+  expect(await invokeAndWait(client, ADD)).toEqual({ type: 'fail', node: 'n1', error: 'ECONNREFUSED' });
+  expect(await invokeAndWait(client, ADD)).toEqual({
+    type: 'fail',
+    node: 'n2',
+    error: 'ER_UNKNOWN_COM_ERROR',
+  });
+  expect(await invokeAndWait(client, ADD)).toEqual({ type: 'ok', node: 'n3' });
 });
 
 test('the client disables automatic statement retries before its first write', async () => {
-  const { port, received } = await mysqlServer((socket) => socket.write(changed(1)));
-  await invoked(clientOf(port), ADD);
+  const { port, received } = await mysqlServer((socket) => socket.write(okPacket(1)));
+  await invokeAndWait(clientOf(port), ADD);
   expect(received.join('')).toMatch(/wsrep_retry_autocommit = 0.*insert/s);
 });

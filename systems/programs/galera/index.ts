@@ -4,7 +4,7 @@
  */
 import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv, ProgramNode } from '../../program.ts';
-import { once } from '../sql/database.ts';
+import { queryOnNewConnection } from '../sql/database.ts';
 import { mysql, PROBE_LOGIN } from '../sql/mysql/index.ts';
 import {
   CLIENT_OPTIONS,
@@ -26,7 +26,7 @@ const PROVIDER = '/usr/lib/galera/libgalera_smm.so';
  * Restart script that first recovers the replication position. After an unclean shutdown the position is stored only in
  * the tables, which only the server can read. A node without a position copies all data from another node.
  */
-const RECOVERED = `position=$("$@" --wsrep-recover 2>&1 | sed -n 's/.*WSREP: Recovered position: *//p')
+const RECOVERY_SCRIPT = `position=$("$@" --wsrep-recover 2>&1 | sed -n 's/.*WSREP: Recovered position: *//p')
 exec "$@" \${position:+"--wsrep-start-position=$position"}`;
 
 /** Maps `wsrep_local_state_comment` to a role. */
@@ -84,7 +84,7 @@ const server: Server = {
     },
     command(node) {
       const argv = [node.pathOf('mariadbd'), '--no-defaults', ...settingsOf(node)];
-      if (node.restarted) return { argv: ['sh', '-c', RECOVERED, 'faultline', ...argv] };
+      if (node.restarted) return { argv: ['sh', '-c', RECOVERY_SCRIPT, 'faultline', ...argv] };
       return { argv: [...argv, ...(node.id === node.nodes[0] ? ['--wsrep-new-cluster'] : [])] };
     },
     async ready(env, nodes) {
@@ -149,7 +149,14 @@ function settingsOf({ id, nodes, address, addressOf, data, options }: ProgramNod
 }
 
 async function variablesOf(env: ProgramEnv, node: NodeId): Promise<ReadonlyMap<unknown, unknown>> {
-  const { rows = [] } = await once(mysql, env, node, PROBE_LOGIN, [`show status like 'wsrep%'`], TIMEOUT_MS);
+  const { rows = [] } = await queryOnNewConnection(
+    mysql,
+    env,
+    node,
+    PROBE_LOGIN,
+    [`show status like 'wsrep%'`],
+    TIMEOUT_MS,
+  );
   return new Map(rows.map((row) => [row['Variable_name'], row['Value']]));
 }
 

@@ -48,10 +48,10 @@ export class ResponseReader {
     if (text === undefined) return false;
     if (this.#expects === 'head') this.#readHead(text);
     else if (this.#expects === 'chunk size') {
-      this.#missing = parseInt(matched(/^([\da-f]{1,8})(?:[\s;]|$)/i, text, 'chunk size')[1]!, 16);
+      this.#missing = parseInt(requireMatch(/^([\da-f]{1,8})(?:[\s;]|$)/i, text, 'chunk size')[1]!, 16);
       this.#expects = this.#missing === 0 ? 'trailer' : 'chunk';
     } else if (this.#expects === 'chunk end') {
-      matched(/^$/, text, 'end of a chunk');
+      requireMatch(/^$/, text, 'end of a chunk');
       this.#expects = 'chunk size';
     } else if (text === '') this.#expects = 'nothing';
     return true;
@@ -67,7 +67,7 @@ export class ResponseReader {
   }
 
   #readHead(head: string): void {
-    const [, minorVersion, status] = matched(STATUS_LINE, head, 'status line');
+    const [, minorVersion, status] = requireMatch(STATUS_LINE, head, 'status line');
     this.status = Number(status);
     // An interim response is followed by the final one.
     if (this.status < 200) return;
@@ -76,12 +76,12 @@ export class ResponseReader {
     if (this.status === 204 || this.status === 304) this.#missing = 0;
     else if (/^transfer-encoding:.*chunked\s*$/im.test(head)) this.#expects = 'chunk size';
     else if (length === undefined) this.#missing = Infinity;
-    else this.#missing = Number(matched(/^\s*(\d+)\s*$/, length, 'content length')[1]);
+    else this.#missing = Number(requireMatch(/^\s*(\d+)\s*$/, length, 'content length')[1]);
     this.isPersistent = minorVersion === '1' && !/^connection:.*\bclose\b/im.test(head);
   }
 }
 
-function matched(pattern: RegExp, text: string, part: string): RegExpExecArray {
+function requireMatch(pattern: RegExp, text: string, part: string): RegExpExecArray {
   const match = pattern.exec(text);
   if (match === null) throw new Error(`the HTTP response has an invalid ${part}`);
   return match;

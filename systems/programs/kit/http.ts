@@ -106,7 +106,7 @@ export function authorizationOf({ user = '', password, token, header }: Credenti
   return { authorization: `Basic ${Buffer.from(`${user}:${password ?? ''}`).toString('base64')}` };
 }
 
-const UNTRACKED: Progress = { onAbort() {}, connected() {}, sending() {} };
+const NO_PROGRESS_TRACKING: Progress = { onAbort() {}, connected() {}, sending() {} };
 
 /** Sends one request on a connection of its own, for probes and actions. Rejects after `timeout` ms. */
 export async function sendOnce(
@@ -116,7 +116,7 @@ export async function sendOnce(
   sender: Sender = new HttpSender(),
 ): Promise<HttpResponse> {
   try {
-    const response = await within(timeout, sender.send(address, message, UNTRACKED));
+    const response = await within(timeout, sender.send(address, message, NO_PROGRESS_TRACKING));
     if (response === undefined) throw new Error(`no response within ${timeout} ms`);
     return response;
   } finally {

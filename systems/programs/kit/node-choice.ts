@@ -10,7 +10,7 @@ import { isRead, type Outcome } from './outcome.ts';
 export type Routing = 'any-node' | 'leader-writes';
 
 /** How long a client avoids a home node that refused it or was unreachable, ms. */
-const AVOID = 3000;
+const AVOID_NODE_MS = 3000;
 
 export class NodeChoice {
   readonly #env: ClientEnv;
@@ -43,7 +43,7 @@ export class NodeChoice {
       this.#leader = next;
       return;
     }
-    this.#avoidedUntil.set(node, this.#env.now() + AVOID);
+    this.#avoidedUntil.set(node, this.#env.now() + AVOID_NODE_MS);
     if (this.#fallback === undefined || this.#fallback === node) this.#fallback = next;
   }
 

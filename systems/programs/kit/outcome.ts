@@ -32,10 +32,10 @@ export function isReadStep(name: unknown): boolean {
 }
 
 /** The error that is recorded when the condition of a conditional operation does not hold. */
-export const DECLINED = { cas: 'mismatch', acquire: 'held', release: 'not held' } as const;
+export const DECLINED_ERRORS = { cas: 'mismatch', acquire: 'held', release: 'not held' } as const;
 
-export function isConditional(f: string): f is keyof typeof DECLINED {
-  return Object.hasOwn(DECLINED, f);
+export function isConditional(f: string): f is keyof typeof DECLINED_ERRORS {
+  return Object.hasOwn(DECLINED_ERRORS, f);
 }
 
 /** Longest error text that is recorded in a history. */

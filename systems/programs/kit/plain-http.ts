@@ -66,9 +66,9 @@ class Connection {
     this.#onClose = onClose;
     this.#socket = openSocket(address, () => {
       this.#isOpen = true;
-      this.#guarded(() => this.#current?.send());
+      this.#closeOnError(() => this.#current?.send());
     });
-    this.#socket.on('data', (bytes: Buffer) => this.#guarded(() => this.#receive(bytes)));
+    this.#socket.on('data', (bytes: Buffer) => this.#closeOnError(() => this.#receive(bytes)));
     this.#socket.on('end', () => {
       if (this.#current?.reader.endsAtClose === true) this.#complete();
       this.close();
@@ -89,7 +89,7 @@ class Connection {
       };
       const exchange = (this.#current = { reader: new ResponseReader(), send, resolve, reject });
       attempt.onAbort(() => this.#current === exchange && this.close());
-      if (this.#isOpen) this.#guarded(send);
+      if (this.#isOpen) this.#closeOnError(send);
     });
   }
 
@@ -125,7 +125,7 @@ class Connection {
     current.resolve({ status: current.reader.status, body: current.reader.body });
   }
 
-  #guarded(work: () => void): void {
+  #closeOnError(work: () => void): void {
     try {
       work();
     } catch (error) {

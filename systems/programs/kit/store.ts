@@ -6,13 +6,16 @@ import type { Invocation, Json } from '../../contract.ts';
 import { perRun } from './run-state.ts';
 
 /** For each function that depends on the object type: object type → store operation. */
-const BY_OBJECT = {
+const OPERATION_BY_OBJECT = {
   add: { set: 'set-add', counter: 'counter-add' },
   read: { set: 'set-read', counter: 'counter-read', bank: 'bank-read', kv: 'get', text: 'get' },
 } as const;
 
 /** The value of `SystemTraits.objects` for a store. */
-export const STORE_OBJECTS = { add: Object.keys(BY_OBJECT.add), read: Object.keys(BY_OBJECT.read) };
+export const STORE_OBJECTS = {
+  add: Object.keys(OPERATION_BY_OBJECT.add),
+  read: Object.keys(OPERATION_BY_OBJECT.read),
+};
 
 export type StoreOperation = { readonly key: string } & (
   | { readonly name: 'get'; readonly absent: Json }
@@ -36,7 +39,8 @@ export function storeOperation(
   { f, key = 'k1', value = null, object }: Invocation,
   client: string,
 ): StoreOperation {
-  const name = f === 'add' || f === 'read' ? (BY_OBJECT[f] as Record<string, string>)[object ?? 'set'] : f;
+  const name =
+    f === 'add' || f === 'read' ? (OPERATION_BY_OBJECT[f] as Record<string, string>)[object ?? 'set'] : f;
   switch (name) {
     case 'get':
       return { name, key, absent: object === 'text' ? '' : null };

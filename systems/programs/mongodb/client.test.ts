@@ -1,6 +1,6 @@
 import { BSON } from 'mongodb';
 import { expect, test } from 'vitest';
-import { clientFor, envOf, invoked } from '../testing/mock.ts';
+import { clientFor, envOf, invokeAndWait } from '../testing/mock.ts';
 import { mongoAnswer, mongoServer } from '../testing/mongodb.ts';
 import { system } from './index.ts';
 
@@ -16,9 +16,15 @@ test('a final read avoids a secondary, which may lag', async () => {
   const primary = await mongoServer((socket) => socket.write(mongoAnswer(cursor(['1']))));
   const client = clientFor(system, envOf(secondary.port, primary.port));
   const read = { f: 'read', key: 'k1', object: 'set' };
-  expect(await invoked(client, read, 60_000)).toMatchObject({ type: 'ok', node: 'n1', value: [] });
-  expect(await invoked(client, { ...read, final: true }, 60_000)).toMatchObject({ type: 'fail', node: 'n1' });
-  expect(await invoked(client, { ...read, final: true }, 60_000)).toMatchObject({ node: 'n2', value: [1] });
+  expect(await invokeAndWait(client, read, 60_000)).toMatchObject({ type: 'ok', node: 'n1', value: [] });
+  expect(await invokeAndWait(client, { ...read, final: true }, 60_000)).toMatchObject({
+    type: 'fail',
+    node: 'n1',
+  });
+  expect(await invokeAndWait(client, { ...read, final: true }, 60_000)).toMatchObject({
+    node: 'n2',
+    value: [1],
+  });
 });
 
 test.each([
@@ -39,8 +45,8 @@ test.each([
     );
     const client = clientFor(system, envOf(port), { retries: true });
     const cas = { f: 'cas', key: 'k1', value: ['1', '2'] };
-    expect((await invoked(client, cas)).type).toBe(retried);
+    expect((await invokeAndWait(client, cas)).type).toBe(retried);
     expect(requests).toBe(2);
-    expect((await invoked(client, cas)).type).toBe(once);
+    expect((await invokeAndWait(client, cas)).type).toBe(once);
   },
 );

@@ -12,7 +12,11 @@ const FORMING_TIMEOUT = 120_000;
 const DONE_BEFORE = ['AlreadyInitialized', 'NamespaceExists'];
 
 /** By default, an election starts only after ten seconds. */
-const ELECTIONS = { electionTimeoutMillis: 1000, heartbeatIntervalMillis: 300, catchUpTimeoutMillis: 1000 };
+const ELECTION_SETTINGS = {
+  electionTimeoutMillis: 1000,
+  heartbeatIntervalMillis: 300,
+  catchUpTimeoutMillis: 1000,
+};
 
 export const CONFIG_SET = 'config';
 
@@ -41,7 +45,7 @@ export async function formCluster(env: ProgramEnv, options: OptionValues): Promi
       const config = {
         _id: name,
         members,
-        settings: ELECTIONS,
+        settings: ELECTION_SETTINGS,
         ...(name === CONFIG_SET && { configsvr: true }),
       };
       return repeat(env, [nodes[0]!], { replSetInitiate: config });

@@ -6,7 +6,7 @@ const NOT_WRITABLE_PRIMARY = 10_107;
 /** The node is not the primary, or is stepping or shutting down. */
 const WRONG_NODE = [NOT_WRITABLE_PRIMARY, 13_435, 13_436, 11_600, 11_602, 189, 91];
 /** The error codes WriteConflict and NoSuchTransaction. */
-const ABORTED = [112, 251];
+const ABORT_CODES = [112, 251];
 export const DUPLICATE_KEY = 11_000;
 
 /**
@@ -21,7 +21,7 @@ export function outcomeOf(error: MongoError, stage: Stage): Outcome {
   const isAnswer = name === 'MongoServerError';
   const text = shortLine(isAnswer ? `${code} ${codeName ?? message}` : `${name}: ${message}`);
   const isAborted =
-    ABORTED.includes(code) &&
+    ABORT_CODES.includes(code) &&
     errorLabels.includes('TransientTransactionError') &&
     !errorLabels.includes('UnknownTransactionCommitResult');
   const hadNoEffect =

@@ -2,7 +2,7 @@
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv, RunOn } from '../../program.ts';
 import { isAtLeast } from '../kit/version.ts';
-import { once } from '../sql/database.ts';
+import { queryOnNewConnection } from '../sql/database.ts';
 import type { Row } from '../sql/dialect.ts';
 import { mysql, PROBE_LOGIN } from '../sql/mysql/index.ts';
 import { isMariaDb, ROLE_FILE, SOURCE_FILE } from './server.ts';
@@ -17,7 +17,7 @@ export async function rowsOf(
   text: string,
   timeout = PROBE_TIMEOUT,
 ): Promise<readonly Row[]> {
-  return (await once(mysql, env, node, PROBE_LOGIN, [text], timeout)).rows ?? [];
+  return (await queryOnNewConnection(mysql, env, node, PROBE_LOGIN, [text], timeout)).rows ?? [];
 }
 
 /** MySQL 8.0.23 renamed the replication statements, and 8.4 removed the old names. */
@@ -44,7 +44,7 @@ export async function follow(env: ProgramEnv, node: NodeId, runOn: RunOn): Promi
     `${change} ${settings.map((one) => `${source}_${one}`).join(', ')}`,
     `start ${replica}`,
   ];
-  await once(mysql, env, node, mysql.login, statements, CHANGE_TIMEOUT);
+  await queryOnNewConnection(mysql, env, node, mysql.login, statements, CHANGE_TIMEOUT);
 }
 
 export async function promote(env: ProgramEnv, node: NodeId, runOn: RunOn): Promise<string> {

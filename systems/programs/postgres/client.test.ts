@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { clientFor, envOf, invoked } from '../testing/mock.ts';
+import { clientFor, envOf, invokeAndWait } from '../testing/mock.ts';
 import { GREETING, pgError, pgErrorAlone, postgresServer, recoveryRow } from '../testing/postgres.ts';
 import { system } from './index.ts';
 import { closedPort } from '../../../testing/ports.ts';
@@ -16,8 +16,8 @@ test('a connection that is still open after an operation is reused by the next',
   let greeted: Socket | undefined;
   const slow = await postgresServer({ greet: (socket) => (greeted ??= socket) });
   const client = clientFor(system, envOf(slow.port));
-  expect(await invoked(client, PUT, 1)).toEqual({ type: 'fail', error: 'timeout while connecting' });
-  const next = invoked(client, PUT);
+  expect(await invokeAndWait(client, PUT, 1)).toEqual({ type: 'fail', error: 'timeout while connecting' });
+  const next = invokeAndWait(client, PUT);
   await expect.poll(() => greeted).toBeDefined();
   greeted!.write(GREETING);
   expect(await next).toEqual({ type: 'ok', node: 'n1' });
@@ -26,18 +26,18 @@ test('a connection that is still open after an operation is reused by the next',
 
 test('with two primaries, the client uses the one that was promoted last', async () => {
   const env = envFor(await Promise.all([postgresServer(), silent(), postgresServer()]));
-  expect(await invoked(clientFor(system, env), PUT)).toEqual({ type: 'ok', node: 'n3' });
+  expect(await invokeAndWait(clientFor(system, env), PUT)).toEqual({ type: 'ok', node: 'n3' });
 });
 
 test('a server that does not answer does not block the search for the primary', async () => {
   const env = envFor(await Promise.all([postgresServer(), standby(), silent()]));
-  expect(await invoked(clientFor(system, env), PUT)).toEqual({ type: 'ok', node: 'n1' });
+  expect(await invokeAndWait(clientFor(system, env), PUT)).toEqual({ type: 'ok', node: 'n1' });
 });
 
 test('without a primary, the error says why each node was rejected', async () => {
   const env = envOf(await closedPort(), (await standby()).port);
   const error = 'no primary (n1: ECONNREFUSED, n2: standby)';
-  expect(await invoked(clientFor(system, env), PUT)).toEqual({ type: 'fail', error });
+  expect(await invokeAndWait(clientFor(system, env), PUT)).toEqual({ type: 'fail', error });
 });
 
 test.each(['n2', 'n3'])(
@@ -49,9 +49,12 @@ test.each(['n2', 'n3'])(
     };
     const client = clientFor(system, env, { reads: 'standby' });
     const writing = { f: 'txn', value: [...READ_ONLY.value, ['append', 'k1', 1]] };
-    expect(await invoked(client, READ_ONLY)).toMatchObject({ type: 'ok', node: home });
-    expect(await invoked(client, writing)).toMatchObject({ type: 'ok', node: 'n1' });
-    expect(await invoked(client, { ...READ_ONLY, final: true })).toMatchObject({ type: 'ok', node: 'n1' });
+    expect(await invokeAndWait(client, READ_ONLY)).toMatchObject({ type: 'ok', node: home });
+    expect(await invokeAndWait(client, writing)).toMatchObject({ type: 'ok', node: 'n1' });
+    expect(await invokeAndWait(client, { ...READ_ONLY, final: true })).toMatchObject({
+      type: 'ok',
+      node: 'n1',
+    });
   },
 );
 
@@ -61,7 +64,7 @@ test('the session has the isolation level of the plan, whatever the environment 
   onTestFinished(() => void vi.unstubAllEnvs());
   const { port, received } = await postgresServer();
   const client = clientFor(system, envOf(port), { isolation: 'serializable' });
-  expect((await invoked(client, PUT)).type).toBe('ok');
+  expect((await invokeAndWait(client, PUT)).type).toBe('ok');
   expect(received[0]).toContain('options\0-c default_transaction_isolation=serializable\0');
 });
 
@@ -69,7 +72,7 @@ test.each(['FEHLER', 'ERREUR', 'ОШИБКА'])(
   'a serialization failure with the severity %s is a fail',
   async (severity) => {
     const { port } = await postgresServer({ answer: (socket) => socket.write(pgError(severity, '40001')) });
-    expect(await invoked(clientFor(system, envOf(port)), PUT)).toMatchObject({
+    expect(await invokeAndWait(clientFor(system, envOf(port)), PUT)).toMatchObject({
       type: 'fail',
       error: '40001',
     });
@@ -78,5 +81,5 @@ test.each(['FEHLER', 'ERREUR', 'ОШИБКА'])(
 
 test('a localized error that ends the session leaves the outcome unknown', async () => {
   const { port } = await postgresServer({ answer: (socket) => socket.end(pgErrorAlone('ВАЖНО', '40001')) });
-  expect((await invoked(clientFor(system, envOf(port)), PUT)).type).toBe('info');
+  expect((await invokeAndWait(clientFor(system, envOf(port)), PUT)).type).toBe('info');
 });

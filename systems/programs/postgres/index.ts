@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId, ProgramStatus } from '../../contract.ts';
 import type { ProgramEnv, ProgramNode } from '../../program.ts';
 import { isAtLeast } from '../kit/version.ts';
-import { once } from '../sql/database.ts';
+import { queryOnNewConnection } from '../sql/database.ts';
 import type { Row } from '../sql/dialect.ts';
 import { postgres } from '../sql/postgres/index.ts';
 import type { Settings } from '../sql/settings.ts';
@@ -26,7 +26,7 @@ const LOGIN = { port: POSTGRES_PORT, user: USER, database: 'postgres' };
 /** Probe timeout in ms, generous for slow machines. */
 const TIMEOUT_MS = 3000;
 /** Debian's binary directories for each version, newest first so that the newest installed version is used. */
-const FOLDERS = [18, 17, 16, 15, 14, 13, 12, 11, 10, 9.6, 9.5].map(
+const BINARY_FOLDERS = [18, 17, 16, 15, 14, 13, 12, 11, 10, 9.6, 9.5].map(
   (version) => `/usr/lib/postgresql/${version}/bin`,
 );
 
@@ -83,7 +83,7 @@ const server: Server = {
     needs: ['postgres', 'initdb', 'pg_basebackup', 'pg_ctl'].map((name) => ({
       name,
       ...(name === 'postgres' && { version: ['--version'] }),
-      paths: FOLDERS,
+      paths: BINARY_FOLDERS,
       package: 'postgresql',
     })),
     ports: [POSTGRES_PORT],
@@ -145,7 +145,7 @@ export const system = withSqlClient(server, {
 });
 
 async function rowsOf(env: ProgramEnv, node: NodeId, text: string): Promise<readonly Row[]> {
-  return (await once(postgres, env, node, LOGIN, [text], TIMEOUT_MS)).rows ?? [];
+  return (await queryOnNewConnection(postgres, env, node, LOGIN, [text], TIMEOUT_MS)).rows ?? [];
 }
 
 /** Returns the server settings. They go on the command line so that standbys do not copy the primary's settings. */

@@ -1,8 +1,18 @@
 /** What RabbitMQ's client makes of confirms, of messages, of an empty queue, and of no answer. */
 import { expect, test } from 'vitest';
 import type { Client } from '../../contract.ts';
-import { ACK, broker, confirmed, empty, GET, message, PUBLISH, refused, returned } from '../testing/amqp.ts';
-import { clientFor, envOf, invoked } from '../testing/mock.ts';
+import {
+  ACK,
+  broker,
+  ackFrame,
+  empty,
+  GET,
+  message,
+  PUBLISH,
+  nackFrame,
+  returnFrames,
+} from '../testing/amqp.ts';
+import { clientFor, envOf, invokeAndWait } from '../testing/mock.ts';
 import { system } from './index.ts';
 import { closedPort } from '../../../testing/ports.ts';
 
@@ -13,29 +23,29 @@ const clientOf = (...ports: readonly number[]): Client => clientFor(system, envO
 
 test('an enqueue succeeds once the broker confirms it, and a dequeue acknowledges its message', async () => {
   const { port, methods } = await broker((name, socket) => {
-    if (name === PUBLISH) socket.write(confirmed);
+    if (name === PUBLISH) socket.write(ackFrame);
     if (name === GET) socket.write(message);
   });
   const client = clientOf(port);
-  expect(await invoked(client, ENQUEUE)).toEqual({ type: 'ok', node: 'n1' });
-  expect(await invoked(client, DEQUEUE)).toEqual({ type: 'ok', node: 'n1', value: 7 });
+  expect(await invokeAndWait(client, ENQUEUE)).toEqual({ type: 'ok', node: 'n1' });
+  expect(await invokeAndWait(client, DEQUEUE)).toEqual({ type: 'ok', node: 'n1', value: 7 });
   await expect.poll(() => methods).toEqual([PUBLISH, GET, ACK]);
 });
 
 test('an unroutable message is a fail, and an unconfirmed one has an unknown outcome', async () => {
-  const lost = await broker((_, socket) => socket.write(Buffer.concat([returned, confirmed])));
-  expect(await invoked(clientOf(lost.port), ENQUEUE)).toEqual({
+  const lost = await broker((_, socket) => socket.write(Buffer.concat([returnFrames, ackFrame])));
+  expect(await invokeAndWait(clientOf(lost.port), ENQUEUE)).toEqual({
     type: 'fail',
     node: 'n1',
     error: 'no queue',
   });
-  const doubtful = await broker((_, socket) => socket.write(refused));
-  expect(await invoked(clientOf(doubtful.port), ENQUEUE)).toMatchObject({ type: 'info', node: 'n1' });
+  const doubtful = await broker((_, socket) => socket.write(nackFrame));
+  expect(await invokeAndWait(clientOf(doubtful.port), ENQUEUE)).toMatchObject({ type: 'info', node: 'n1' });
 });
 
 test('a dequeue without a reply is a fail, because the message was never acknowledged', async () => {
   const { port, methods } = await broker((_, socket) => socket.destroy());
-  expect((await invoked(clientOf(port), DEQUEUE)).type).toBe('fail');
+  expect((await invokeAndWait(clientOf(port), DEQUEUE)).type).toBe('fail');
   expect(methods).toEqual([GET]);
 });
 
@@ -43,13 +53,17 @@ test('a final drain retries an empty queue, because a broken connection may stil
   let gets = 0;
   const { port } = await broker((name, socket) => name === GET && socket.write(gets++ < 2 ? empty : message));
   const client = clientOf(port);
-  expect(await invoked(client, DEQUEUE)).toEqual({ type: 'ok', node: 'n1', value: null });
-  expect(await invoked(client, { ...DEQUEUE, final: true })).toEqual({ type: 'ok', node: 'n1', value: 7 });
+  expect(await invokeAndWait(client, DEQUEUE)).toEqual({ type: 'ok', node: 'n1', value: null });
+  expect(await invokeAndWait(client, { ...DEQUEUE, final: true })).toEqual({
+    type: 'ok',
+    node: 'n1',
+    value: 7,
+  });
 });
 
 test('the client moves to the next broker if one is unreachable', async () => {
-  const { port } = await broker((_, socket) => socket.write(confirmed));
+  const { port } = await broker((_, socket) => socket.write(ackFrame));
   const client = clientOf(await closedPort(), port);
-  expect(await invoked(client, ENQUEUE)).toEqual({ type: 'fail', node: 'n1', error: 'ECONNREFUSED' });
-  expect(await invoked(client, ENQUEUE)).toEqual({ type: 'ok', node: 'n2' });
+  expect(await invokeAndWait(client, ENQUEUE)).toEqual({ type: 'fail', node: 'n1', error: 'ECONNREFUSED' });
+  expect(await invokeAndWait(client, ENQUEUE)).toEqual({ type: 'ok', node: 'n2' });
 });

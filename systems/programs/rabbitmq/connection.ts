@@ -6,7 +6,7 @@ import { amqp, type AmqpConnection } from './driver.ts';
 export const AMQP_PORT = 5672;
 export const TLS_PORT = 5671;
 /** Heartbeat interval in seconds. The broker drops a connection that is silent for two intervals. */
-const HEARTBEAT = 2;
+const HEARTBEAT_SECONDS = 2;
 /** Socket timeout during the connection handshake, in ms. */
 const TIMEOUT_MS = 3000;
 
@@ -18,7 +18,7 @@ export async function connected(env: ProgramEnv, node: NodeId): Promise<AmqpConn
     protocol: tls === undefined ? 'amqp' : 'amqps',
     hostname: host,
     port,
-    heartbeat: HEARTBEAT,
+    heartbeat: HEARTBEAT_SECONDS,
     ...(login && { username: login.user, password: login.password }),
   };
   const connection = await amqp().connect(where, { ...from, ...tls, timeout: TIMEOUT_MS, noDelay: true });

@@ -12,7 +12,7 @@ import { AMQP_PORT, connected, end, TLS_PORT } from './connection.ts';
 import { amqp } from './driver.ts';
 
 /** Directory of the real executables. Those in PATH are wrappers that switch user and directory. */
-const FOLDER = ['/usr/lib/rabbitmq/bin'];
+const BINARY_FOLDERS = ['/usr/lib/rabbitmq/bin'];
 /** The Erlang cookie, which authenticates brokers and command-line tools. */
 const COOKIE = 'FAULTLINE';
 /** Timeout for forming the cluster, in ms. Each broker needs about 30 s of CPU time to start. */
@@ -50,8 +50,8 @@ export const system: ProgramSystem = {
   },
   program: {
     needs: [
-      { name: 'rabbitmq-server', first: FOLDER, package: 'rabbitmq-server' },
-      { name: 'rabbitmqctl', first: FOLDER, package: 'rabbitmq-server' },
+      { name: 'rabbitmq-server', first: BINARY_FOLDERS, package: 'rabbitmq-server' },
+      { name: 'rabbitmqctl', first: BINARY_FOLDERS, package: 'rabbitmq-server' },
       { name: 'erl_call', inRelease: ['lib/erlang/bin'], package: 'erlang-base', isTool: true },
     ],
     within: START_LIMIT,
@@ -82,7 +82,7 @@ export const system: ProgramSystem = {
       const first = env.nodes[0]!;
       const problem = removedOption(
         options,
-        JSON.parse(await ask(first, runOn, 'rabbit_misc version []')) as string,
+        JSON.parse(await evalOnBroker(first, runOn, 'rabbit_misc version []')) as string,
       );
       if (problem !== undefined) throw new Error(problem);
       if (options['queues'] !== 'mirrored') return;
@@ -94,7 +94,7 @@ export const system: ProgramSystem = {
     },
     ready: async (env, nodes, runOn) => (await isCluster(nodes, runOn)) && acceptLogins(env, nodes),
     async status(env, node, runOn) {
-      const said = await ask(node, runOn, `ra_leaderboard lookup_leader ['${FIRST_QUEUE}']`);
+      const said = await evalOnBroker(node, runOn, `ra_leaderboard lookup_leader ['${FIRST_QUEUE}']`);
       const leader = env.nodes.find((other) => said.includes(nameOf(other))) ?? null;
       return { role: leader === node ? 'leader' : 'follower', leader };
     },
@@ -146,12 +146,12 @@ function nameOf(node: NodeId): string {
 /** Returns whether every node sees all the others as running. */
 async function isCluster(nodes: readonly NodeId[], runOn: RunOn): Promise<boolean> {
   const all = await Promise.all(
-    nodes.map((node) => ask(node, runOn, 'rabbit_nodes all_running []').catch(() => '')),
+    nodes.map((node) => evalOnBroker(node, runOn, 'rabbit_nodes all_running []').catch(() => '')),
   );
   return all.every((running) => nodes.every((node) => running.includes(nameOf(node))));
 }
 
 /** Calls an Erlang function on a broker and returns the printed result. */
-function ask(node: NodeId, runOn: RunOn, call: string): Promise<string> {
+function evalOnBroker(node: NodeId, runOn: RunOn, call: string): Promise<string> {
   return runOn(node, { argv: ['erl_call', '-sname', nameOf(node), '-c', COOKIE, '-a', call] });
 }

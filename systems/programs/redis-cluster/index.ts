@@ -11,7 +11,7 @@ import { deleteLibrary } from '../redis/clean-up.ts';
 import { RedisAdapter, REDIS_PORT } from '../redis/client.ts';
 import { OPERATIONS } from '../redis/commands.ts';
 import { REDIS_CLI, REDIS_SERVER } from '../redis/executables.ts';
-import { answersPing, ask, statusOf } from '../redis/probes.ts';
+import { answersPing, sendCommand, statusOf } from '../redis/probes.ts';
 import {
   ACTIONS,
   COMMON_OPTIONS,
@@ -19,7 +19,7 @@ import {
   MARK_PATTERNS,
   MARKS,
   REPLICATION_ACTIONS,
-  sending,
+  commandAction,
   settingsOf,
   whySpins,
   WAIT_OPTION,
@@ -110,7 +110,7 @@ export const system: ProgramSystem = {
       ...ACTIONS,
       ...REPLICATION_ACTIONS,
       ...RESHARDING_ACTIONS,
-      failover: sending('make a replica take over from its master without losing writes', [
+      failover: commandAction('make a replica take over from its master without losing writes', [
         'cluster',
         'failover',
       ]),
@@ -124,11 +124,11 @@ export const system: ProgramSystem = {
 };
 
 async function isServing(env: ProgramEnv, node: NodeId): Promise<boolean> {
-  return String(await ask(env, node, ['cluster', 'info'])).includes('cluster_state:ok');
+  return String(await sendCommand(env, node, ['cluster', 'info'])).includes('cluster_state:ok');
 }
 
 /** Counts the replicas that have finished their initial sync. A master killed before that is never replaced. */
 async function replicasOf(env: ProgramEnv, nodes: readonly NodeId[]): Promise<number> {
-  const roles = await Promise.all(nodes.map((node) => ask(env, node, ['role'])));
+  const roles = await Promise.all(nodes.map((node) => sendCommand(env, node, ['role'])));
   return roles.filter((role) => Array.isArray(role) && role[0] === 'slave' && role[3] === 'connected').length;
 }

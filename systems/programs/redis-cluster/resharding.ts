@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../contract.ts';
 import { ActionSkipped, type Action, type ProgramEnv } from '../../program.ts';
-import { ask, nodeAt } from '../redis/probes.ts';
+import { sendCommand, nodeAt } from '../redis/probes.ts';
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
 
 /** How long a slot stays in migration before and after its keys move, so that clients meet both states, in ms. */
@@ -14,7 +14,7 @@ const ATOMIC_TIMEOUT = 10_000;
  * Matches a master in the reply to CLUSTER NODES: its ID, host and port. It must own slots, because a new replica is
  * listed as a master until gossip corrects that.
  */
-const MASTER = /^(\w+) (\S*):(\d+)@\S+ (?:myself,)?master .*connected \d/gm;
+const MASTER_LINE = /^(\w+) (\S*):(\d+)@\S+ (?:myself,)?master .*connected \d/gm;
 
 interface Master {
   readonly node: NodeId;
@@ -23,7 +23,7 @@ interface Master {
   readonly port: string;
 }
 
-interface Move {
+interface SlotMove {
   readonly slot: string;
   /** One of the slot's keys. */
   readonly key: string;
@@ -33,15 +33,15 @@ interface Move {
 }
 
 async function send(env: ProgramEnv, node: NodeId, ...words: readonly string[]): Promise<RespValue> {
-  const reply = await ask(env, node, words);
+  const reply = await sendCommand(env, node, words);
   if (reply === undefined) throw new Error(`${node} did not answer ${words.slice(0, 2).join(' ')}`);
   if (reply instanceof ErrorReply) throw new Error(`${node}: ${reply.message}`);
   return reply;
 }
 
 /** Chooses a slot that has keys on another master than `node`. */
-async function moveTo(env: ProgramEnv, node: NodeId): Promise<Move> {
-  const lines = String(await send(env, node, 'cluster', 'nodes')).matchAll(MASTER);
+async function moveTo(env: ProgramEnv, node: NodeId): Promise<SlotMove> {
+  const lines = String(await send(env, node, 'cluster', 'nodes')).matchAll(MASTER_LINE);
   const masters = [...lines].flatMap(([, id = '', host = '', port = '']): Master[] => {
     const named = nodeAt(env, host, Number(port));
     return named === undefined ? [] : [{ node: named, id, host, port }];
@@ -59,7 +59,7 @@ async function moveTo(env: ProgramEnv, node: NodeId): Promise<Move> {
 }
 
 /** Follows the steps and their order in the manual's page on CLUSTER SETSLOT. */
-async function migrateKeys(env: ProgramEnv, { slot, source, target, others }: Move): Promise<void> {
+async function migrateKeys(env: ProgramEnv, { slot, source, target, others }: SlotMove): Promise<void> {
   await send(env, target.node, 'cluster', 'setslot', slot, 'importing', source.id);
   await send(env, source.node, 'cluster', 'setslot', slot, 'migrating', target.id);
   await sleep(STEP_PAUSE);
@@ -86,7 +86,7 @@ async function isAccepted(reply: Promise<RespValue>): Promise<boolean> {
 }
 
 /** Redis starts an atomic migration on the target, and Valkey on the source. Older releases move key by key. */
-async function migrateAtomically(env: ProgramEnv, move: Move): Promise<void> {
+async function migrateAtomically(env: ProgramEnv, move: SlotMove): Promise<void> {
   const { slot, key, source, target } = move;
   const isStarted =
     (await isAccepted(send(env, target.node, 'cluster', 'migration', 'import', slot, slot))) ||
@@ -95,13 +95,13 @@ async function migrateAtomically(env: ProgramEnv, move: Move): Promise<void> {
     ));
   if (!isStarted) return migrateKeys(env, move);
   for (const deadline = env.now() + ATOMIC_TIMEOUT; env.now() < deadline; await sleep(STEP_PAUSE)) {
-    const reply = await ask(env, source.node, ['exists', key]);
+    const reply = await sendCommand(env, source.node, ['exists', key]);
     if (reply instanceof ErrorReply && reply.message.startsWith('MOVED')) return;
   }
   throw new Error(`${source.node} still serves slot ${slot} after ${ATOMIC_TIMEOUT / 1000} s`);
 }
 
-function moving(about: string, migrate: (env: ProgramEnv, move: Move) => Promise<void>): Action {
+function slotMoveAction(about: string, migrate: (env: ProgramEnv, move: SlotMove) => Promise<void>): Action {
   return {
     about,
     async run(env, node) {
@@ -113,8 +113,8 @@ function moving(about: string, migrate: (env: ProgramEnv, move: Move) => Promise
 }
 
 export const RESHARDING_ACTIONS: { readonly [name: string]: Action } = {
-  reshard: moving('move a slot to this master, a few keys at a time', migrateKeys),
-  'reshard-atomically': moving(
+  reshard: slotMoveAction('move a slot to this master, a few keys at a time', migrateKeys),
+  'reshard-atomically': slotMoveAction(
     'move a slot to this master in one step, if the release can',
     migrateAtomically,
   ),

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Client } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
-import { clientFor, envOf, invoked, mockServer } from '../testing/mock.ts';
+import { clientFor, envOf, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 import { closedPort } from '../../../testing/ports.ts';
 
@@ -24,8 +24,8 @@ test('the client follows a MOVED redirect at once, and uses that node first afte
   const other = await mockServer((_, socket) => socket.write('-MOVED 12706 localhost:6379\r\n'));
   const master = await mockServer((_, socket) => socket.write('+OK\r\n'));
   const client = clientOf([other.port, master.port]);
-  expect(await invoked(client, PUT)).toEqual({ type: 'ok', node: 'n2' });
-  expect(await invoked(client, PUT)).toEqual({ type: 'ok', node: 'n2' });
+  expect(await invokeAndWait(client, PUT)).toEqual({ type: 'ok', node: 'n2' });
+  expect(await invokeAndWait(client, PUT)).toEqual({ type: 'ok', node: 'n2' });
   expect([other.received.length, master.received.length]).toEqual([1, 2]);
 });
 
@@ -46,9 +46,9 @@ test.each([
   const source = await answering({ set: '-ASK 12706 localhost:6379', exec: '-EXECABORT discarded' });
   const importer = await answering({ exec: '*1\r\n+OK' });
   const client = clientOf([source.port, importer.port], { commands });
-  expect(await invoked(client, PUT)).toEqual({ type: 'ok', node: 'n2' });
+  expect(await invokeAndWait(client, PUT)).toEqual({ type: 'ok', node: 'n2' });
   expect(namesIn(importer.received.join('')).join(' ')).toBe(expected);
-  await invoked(client, PUT);
+  await invokeAndWait(client, PUT);
   expect(namesIn(source.received.join('')).filter((name) => name === 'set')).toHaveLength(2);
 });
 
@@ -56,7 +56,7 @@ test('the client gives up on a redirect loop', async () => {
   const first = await mockServer((_, socket) => socket.write('-MOVED 12706 localhost:6379\r\n'));
   const second = await mockServer((_, socket) => socket.write('-MOVED 12706 127.0.0.1:6379\r\n'));
   const client = clientOf([first.port, second.port]);
-  expect(await invoked(client, PUT)).toMatchObject({ type: 'fail', error: 'MOVED' });
+  expect(await invokeAndWait(client, PUT)).toMatchObject({ type: 'fail', error: 'MOVED' });
   expect(first.received.length + second.received.length).toBeLessThan(10);
 });
 
@@ -65,6 +65,6 @@ test('the client forgets a master that is unreachable or has no majority', async
     socket.write(n === 0 ? '-MOVED 12706 localhost:6379\r\n' : '+OK\r\n'),
   );
   const client = clientOf([first.port, await closedPort()]);
-  expect(await invoked(client, PUT)).toMatchObject({ type: 'fail', error: 'ECONNREFUSED', node: 'n2' });
-  expect(await invoked(client, PUT)).toEqual({ type: 'ok', node: 'n1' });
+  expect(await invokeAndWait(client, PUT)).toMatchObject({ type: 'fail', error: 'ECONNREFUSED', node: 'n2' });
+  expect(await invokeAndWait(client, PUT)).toEqual({ type: 'ok', node: 'n1' });
 });

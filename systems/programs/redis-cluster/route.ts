@@ -26,16 +26,16 @@ export class ClusterRoute implements Route {
   }
 
   forget(key: string, error: string): void {
-    const master = this.#named('MOVED', error);
+    const master = this.#redirectTarget('MOVED', error);
     if (master === undefined) this.#masters.delete(key);
     else this.#masters.set(key, master);
   }
 
   importerIn(error: string): NodeId | undefined {
-    return this.#named('ASK', error);
+    return this.#redirectTarget('ASK', error);
   }
 
-  #named(kind: string, error: string): NodeId | undefined {
+  #redirectTarget(kind: string, error: string): NodeId | undefined {
     const [, found, host, port] = REDIRECTION.exec(error) ?? [];
     return found === kind ? nodeAt(this.#env, host!, Number(port)) : undefined;
   }

@@ -11,7 +11,7 @@ import { deleteLibrary } from '../redis/clean-up.ts';
 import { RedisAdapter, REDIS_PORT } from '../redis/client.ts';
 import { OPERATIONS } from '../redis/commands.ts';
 import { REDIS_SERVER } from '../redis/executables.ts';
-import { answersPing, ask, statusOf } from '../redis/probes.ts';
+import { answersPing, sendCommand, statusOf } from '../redis/probes.ts';
 import {
   ACTIONS,
   COMMON_OPTIONS,
@@ -19,12 +19,12 @@ import {
   MARK_PATTERNS,
   MARKS,
   REPLICATION_ACTIONS,
-  sending,
+  commandAction,
   settingsOf,
   whySpins,
   WAIT_OPTION,
 } from '../redis/shared.ts';
-import { knownTo, masterNamedBy, running, SENTINEL_PORT, SentinelRoute } from './route.ts';
+import { masterInfo, masterNamedBy, nodesRunning, SENTINEL_PORT, SentinelRoute } from './route.ts';
 
 export const system: ProgramSystem = {
   name: 'redis-sentinel',
@@ -92,13 +92,17 @@ export const system: ProgramSystem = {
       failover: {
         about: 'make the Sentinel on the node promote a replica',
         run: (env, node, runOn) =>
-          sending('', ['sentinel', 'failover', groupOf(env, node)], SENTINEL_PORT).run(env, node, runOn),
+          commandAction('', ['sentinel', 'failover', groupOf(env, node)], SENTINEL_PORT).run(
+            env,
+            node,
+            runOn,
+          ),
       },
     },
     shows: MARK_PATTERNS,
   },
   createClient(env: ProgramEnv, { options }) {
-    const copies = running('redis', env).length - 1;
+    const copies = nodesRunning('redis', env).length - 1;
     const confirmation = () => (options['wait'] ? { words: ['wait', copies], copies } : undefined);
     return clientOf(
       env,
@@ -131,13 +135,13 @@ function groupOf(env: ProgramEnv, node: NodeId): string {
 }
 
 async function isSentinelUp(env: ProgramEnv, node: NodeId): Promise<boolean> {
-  return (await ask(env, node, ['ping'], SENTINEL_PORT)) === 'PONG';
+  return (await sendCommand(env, node, ['ping'], SENTINEL_PORT)) === 'PONG';
 }
 
 /** Returns whether every Sentinel has discovered all replicas and all other Sentinels. */
 async function knowEachOther(env: ProgramEnv): Promise<boolean> {
-  const [servers, sentinels] = [running('redis', env), running('sentinel', env)];
-  const all = await Promise.all(sentinels.map((node) => knownTo(env, node, groupOf(env, node))));
+  const [servers, sentinels] = [nodesRunning('redis', env), nodesRunning('sentinel', env)];
+  const all = await Promise.all(sentinels.map((node) => masterInfo(env, node, groupOf(env, node))));
   return all.every(
     (known) =>
       known.get('num-other-sentinels') === String(sentinels.length - 1) &&
@@ -147,7 +151,7 @@ async function knowEachOther(env: ProgramEnv): Promise<boolean> {
 
 function redisConf(node: ProgramNode): string {
   const { id, address, addressOf, options } = node;
-  const first = running('redis', node)[0]!;
+  const first = nodesRunning('redis', node)[0]!;
   const least = Number(options['minReplicas']);
   return [
     `bind ${address}`,
@@ -165,13 +169,13 @@ function redisConf(node: ProgramNode): string {
 function sentinelConf(node: ProgramNode): string {
   const { id, address, addressOf, options } = node;
   const group = String(options['group']);
-  const majority = Math.floor(running('sentinel', node).length / 2) + 1;
+  const majority = Math.floor(nodesRunning('sentinel', node).length / 2) + 1;
   return [
     `bind ${address}`,
     `port ${SENTINEL_PORT}`,
     `sentinel announce-ip ${addressOf(id)}`,
     'protected-mode no',
-    `sentinel monitor ${group} ${addressOf(running('redis', node)[0]!)} ${REDIS_PORT} ${majority}`,
+    `sentinel monitor ${group} ${addressOf(nodesRunning('redis', node)[0]!)} ${REDIS_PORT} ${majority}`,
     `sentinel down-after-milliseconds ${group} 1000`,
     `sentinel failover-timeout ${group} 5000`,
     '',
@@ -181,7 +185,9 @@ function sentinelConf(node: ProgramNode): string {
 /** Without a Sentinel, clients would read from replicas and seem to find stale reads. */
 async function checkSentinels(env: ProgramEnv, _: unknown, options: OptionValues): Promise<void> {
   const group = String(options['group']);
-  const masters = await Promise.all(running('sentinel', env).map((node) => masterNamedBy(env, node, group)));
+  const masters = await Promise.all(
+    nodesRunning('sentinel', env).map((node) => masterNamedBy(env, node, group)),
+  );
   if (masters.every((master) => master === undefined))
     throw new Error(
       `no Sentinel names one of the servers as the master of "${group}"; check the option \`group\` and \`client.sentinels\`, and list hosts in \`at\` without ports`,

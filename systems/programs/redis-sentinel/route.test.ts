@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clientFor, envOf, invoked, mockServer } from '../testing/mock.ts';
+import { clientFor, envOf, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
 const list = (...items: unknown[]) =>
@@ -16,6 +16,10 @@ test('a final read goes to the master of the latest failover', async () => {
   const client = clientFor(system, envOf(replaced.port, current.port));
   const read = { f: 'read', key: 'k1', object: 'set' };
 
-  expect(await invoked(client, read)).toEqual({ type: 'ok', node: 'n1', value: [1] });
-  expect(await invoked(client, { ...read, final: true })).toEqual({ type: 'ok', node: 'n2', value: [2] });
+  expect(await invokeAndWait(client, read)).toEqual({ type: 'ok', node: 'n1', value: [1] });
+  expect(await invokeAndWait(client, { ...read, final: true })).toEqual({
+    type: 'ok',
+    node: 'n2',
+    value: [2],
+  });
 });

@@ -2,13 +2,13 @@
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import type { Route } from '../redis/client.ts';
-import { ask, nodeAt } from '../redis/probes.ts';
+import { sendCommand, nodeAt } from '../redis/probes.ts';
 import type { RespValue } from '../wire/resp.ts';
 
 export const SENTINEL_PORT = 26379;
 
 /** Returns the nodes that run a server or a Sentinel. */
-export function running(
+export function nodesRunning(
   kind: 'redis' | 'sentinel',
   { kinds, nodes }: Pick<ProgramEnv, 'kinds' | 'nodes'>,
 ): readonly NodeId[] {
@@ -16,7 +16,7 @@ export function running(
 }
 
 /** Returns a Sentinel's information about the master, converted from a flat list of names and values. */
-export async function knownTo(
+export async function masterInfo(
   env: ProgramEnv,
   node: NodeId,
   group: string,
@@ -40,11 +40,11 @@ async function askSentinel(
   node: NodeId,
   words: readonly string[],
 ): Promise<readonly RespValue[] | undefined> {
-  let answer = await ask(env, node, words, SENTINEL_PORT);
+  let answer = await sendCommand(env, node, words, SENTINEL_PORT);
   const { login, ...anonymous } = env.reach(node, SENTINEL_PORT);
   // Sentinels often have no password although their servers do, and then they refuse a login.
   if (answer === undefined && login !== undefined)
-    answer = await ask({ ...env, reach: () => anonymous }, node, words);
+    answer = await sendCommand({ ...env, reach: () => anonymous }, node, words);
   return Array.isArray(answer) ? answer : undefined;
 }
 
@@ -78,8 +78,8 @@ export class SentinelRoute implements Route {
   /** Returns the master of the latest failover that any Sentinel knows. */
   async #findLatest(): Promise<NodeId> {
     const answers = await Promise.all(
-      running('sentinel', this.#env).map(async (node) => ({
-        epoch: Number((await knownTo(this.#env, node, this.#group)).get('config-epoch') ?? -1),
+      nodesRunning('sentinel', this.#env).map(async (node) => ({
+        epoch: Number((await masterInfo(this.#env, node, this.#group)).get('config-epoch') ?? -1),
         master: await masterNamedBy(this.#env, node, this.#group),
       })),
     );
@@ -89,7 +89,7 @@ export class SentinelRoute implements Route {
 
   /** Returns the master named by the first Sentinel that responds. */
   async #find(): Promise<NodeId> {
-    const [servers, nodes] = [running('redis', this.#env), running('sentinel', this.#env)];
+    const [servers, nodes] = [nodesRunning('redis', this.#env), nodesRunning('sentinel', this.#env)];
     const first = Math.floor(this.#env.random('sentinel') * nodes.length);
     for (const [index] of nodes.entries()) {
       const node = nodes[(first + index) % nodes.length]!;

@@ -1,20 +1,20 @@
 /** Redis commands that together perform one operation. */
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
 
-export type Words = readonly (string | number)[];
+export type CommandWords = readonly (string | number)[];
 
 /** Commands that are sent together. */
 export interface Batch {
-  readonly commands: readonly Words[];
+  readonly commands: readonly CommandWords[];
   /** Returns the reply that the single command would have had. */
   replyIn(replies: readonly RespValue[]): RespValue;
   /** Returns the commands that depend on the replies, if there are any. They then determine the reply. */
   next?(replies: readonly RespValue[]): Batch | undefined;
 }
 
-export const first = ([reply]: readonly RespValue[]): RespValue => reply ?? null;
-export const single = (words: Words, decode = (reply: RespValue): RespValue => reply): Batch => ({
+export const firstReply = ([reply]: readonly RespValue[]): RespValue => reply ?? null;
+export const single = (words: CommandWords, decode = (reply: RespValue): RespValue => reply): Batch => ({
   commands: [words],
   replyIn: ([reply = null]) => (reply instanceof ErrorReply ? reply : decode(reply)),
 });
-export const firstItem = (reply: RespValue): RespValue => (Array.isArray(reply) ? first(reply) : reply);
+export const firstItem = (reply: RespValue): RespValue => (Array.isArray(reply) ? firstReply(reply) : reply);

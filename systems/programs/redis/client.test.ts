@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { clientFor, envOf, invoked, mockServer } from '../testing/mock.ts';
+import { clientFor, envOf, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
 test('the client decodes replies that arrive in pieces, and reuses one connection', async () => {
@@ -9,8 +9,8 @@ test('the client decodes replies that arrive in pieces, and reuses one connectio
   });
   const client = clientFor(system, envOf(port));
   const read = { f: 'read', key: 'k1', object: 'set' };
-  expect(await invoked(client, read)).toEqual({ type: 'ok', node: 'n1', value: [7, '13'] });
-  expect(await invoked(client, read)).toEqual({ type: 'ok', node: 'n1', value: [] });
+  expect(await invokeAndWait(client, read)).toEqual({ type: 'ok', node: 'n1', value: [7, '13'] });
+  expect(await invokeAndWait(client, read)).toEqual({ type: 'ok', node: 'n1', value: [] });
   expect(connections()).toBe(1);
 });
 
@@ -24,7 +24,7 @@ test.each([
   [{ f: 'cas', value: [null, '1'] }, 'setnx k1 1'],
 ])('the operation %j is sent as %s', async (invocation, command) => {
   const { port, received } = await mockServer((_, socket) => socket.write(':1\r\n'));
-  await invoked(clientFor(system, envOf(port)), { key: 'k1', ...invocation });
+  await invokeAndWait(clientFor(system, envOf(port)), { key: 'k1', ...invocation });
   expect(
     received[0]!
       .split('\r\n')
@@ -40,8 +40,8 @@ test.each(['7', 7, 'json:7', { a: [1] }, false])('the value %j is read back with
     socket.write(n === 0 ? '+OK\r\n' : stored);
   });
   const client = clientFor(system, envOf(port));
-  await invoked(client, { f: 'put', key: 'k1', value });
-  expect((await invoked(client, { f: 'get', key: 'k1' })).value).toEqual(value);
+  await invokeAndWait(client, { f: 'put', key: 'k1', value });
+  expect((await invokeAndWait(client, { f: 'get', key: 'k1' })).value).toEqual(value);
 });
 
 test.each([
@@ -54,7 +54,7 @@ test.each([
   const { port } = await mockServer((text, socket) => text.includes('exec') && socket.write(replies));
   const client = system.createClient(envOf(port), { bugs: [], options: { commands: 'transaction' } });
   onTestFinished(() => client.close());
-  expect((await invoked(client, { f: 'put', key: 'k1', value: 'a' })).type).toBe(type);
+  expect((await invokeAndWait(client, { f: 'put', key: 'k1', value: 'a' })).type).toBe(type);
 });
 
 test.each([
@@ -67,7 +67,7 @@ test.each([
   );
   const client = system.createClient(envOf(port), { bugs: [], options: { waitaof: true } });
   onTestFinished(() => client.close());
-  expect((await invoked(client, { f: 'put', key: 'k1', value: 'a' })).type).toBe(type);
+  expect((await invokeAndWait(client, { f: 'put', key: 'k1', value: 'a' })).type).toBe(type);
 });
 
 test.each([
@@ -90,7 +90,7 @@ test.each([
         if (Object.hasOwn(replies, line)) socket.write(`${replies[line as keyof typeof replies]}\r\n`);
     });
     const client = clientFor(system, envOf(port), { commands: 'watch' });
-    expect(await invoked(client, { f: 'cas', key: 'k1', value: ['7', '8'] })).toMatchObject(outcome);
+    expect(await invokeAndWait(client, { f: 'cas', key: 'k1', value: ['7', '8'] })).toMatchObject(outcome);
   },
 );
 
@@ -102,7 +102,7 @@ test.each([
     socket.write(text.includes('save') ? reply : '+OK\r\n'),
   );
   const client = clientFor(system, envOf(port), { save: true });
-  expect((await invoked(client, { f: 'put', key: 'k1', value: 'a' })).type).toBe(type);
+  expect((await invokeAndWait(client, { f: 'put', key: 'k1', value: 'a' })).type).toBe(type);
 });
 
 test.each([
@@ -115,7 +115,7 @@ test.each([
     socket.write(n === 0 ? `${reply}\r\n` : ':1\r\n'),
   );
   const client = clientFor(system, envOf(port), { commands: 'synonyms' });
-  expect((await invoked(client, { f: 'cas', key: 'k1', value: ['7', '8'] })).type).toBe(type);
+  expect((await invokeAndWait(client, { f: 'cas', key: 'k1', value: ['7', '8'] })).type).toBe(type);
   const words = received.map((text) => text.split('\r\n').filter((line) => /^[^*$]/.test(line)));
   expect(words.map((one) => (one[0] === 'eval' ? 'eval' : one.join(' ')))).toEqual(sent);
 });
@@ -126,7 +126,7 @@ test("on a running server, the function library has the run's prefix and is dele
   );
   const env = { ...envOf(port), prefix: 'faultline_ab_' };
   const options = { commands: 'function' };
-  await invoked(clientFor(system, env, options), { f: 'put', key: 'k1', value: '1' });
+  await invokeAndWait(clientFor(system, env, options), { f: 'put', key: 'k1', value: '1' });
   expect(received.join('')).toMatch(/name=faultline_ab_call\n.*register_function\('faultline_ab_call'/);
   expect(await system.attach!.hooks!.cleanUp!(env, options)).toEqual([]);
   expect(received.at(-1)).toMatch(/delete\r\n\$\d+\r\nfaultline_ab_call\r\n/);

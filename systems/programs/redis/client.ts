@@ -8,7 +8,7 @@ import { isRead, shortLine, type Outcome } from '../kit/outcome.ts';
 import { newClientName, storeOperation } from '../kit/store.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { ErrorReply, Resp, type RespValue } from '../wire/resp.ts';
-import type { Batch, Words } from './batch.ts';
+import type { Batch, CommandWords } from './batch.ts';
 import { commandFor, type RedisCommand } from './commands.ts';
 import { outcomeOfError } from './errors.ts';
 import { FORMS, formNames } from './forms.ts';
@@ -37,7 +37,7 @@ export interface RedisClientOptions {
    * that number; any other command must return OK.
    */
   readonly confirmation?:
-    | ((node: NodeId) => { readonly words: Words; readonly copies?: number } | undefined)
+    | ((node: NodeId) => { readonly words: CommandWords; readonly copies?: number } | undefined)
     | undefined;
 }
 
@@ -51,7 +51,7 @@ export class RedisAdapter implements Adapter {
   readonly #name = newClientName();
   readonly #connections: Connections<NodeId, Resp>;
   /** Nodes that have been asked. If one of them has no connection now, it may no longer be the master. */
-  readonly #asked = new Set<NodeId>();
+  readonly #askedNodes = new Set<NodeId>();
 
   constructor(env: ProgramEnv, route: Route, { options, confirmation }: RedisClientOptions) {
     this.#env = env;
@@ -78,7 +78,7 @@ export class RedisAdapter implements Adapter {
       attempt.sending();
       const reply = await send(batch, connection, importer !== undefined);
       if (!(reply instanceof ErrorReply))
-        return this.#confirmed(invocation, outcome(reply), connection, attempt);
+        return this.#confirmWrite(invocation, outcome(reply), connection, attempt);
       const failure = outcomeOfError(reply.message);
       if (failure.kind !== 'refused') return failure;
       importer = this.#route.importerIn?.(reply.message);
@@ -106,7 +106,7 @@ export class RedisAdapter implements Adapter {
   }
 
   /** A write that is not confirmed has taken effect but may be lost, so its outcome is unknown. */
-  async #confirmed(
+  async #confirmWrite(
     invocation: Invocation,
     outcome: Outcome,
     connection: Resp,
@@ -126,12 +126,12 @@ export class RedisAdapter implements Adapter {
 
   async #nodeFor(key: string): Promise<NodeId> {
     let node = await this.#route.nodeFor(key);
-    if (!this.#connections.has(node) && this.#asked.delete(node)) {
+    if (!this.#connections.has(node) && this.#askedNodes.delete(node)) {
       // A master that is demoted closes its client connections.
       this.#route.forget(key, 'closed');
       node = await this.#route.nodeFor(key);
     }
-    this.#asked.add(node);
+    this.#askedNodes.add(node);
     return node;
   }
 }
@@ -139,7 +139,7 @@ export class RedisAdapter implements Adapter {
 /** With `isAsking`, sends ASKING before each command. One ASKING before MULTI covers the whole transaction. */
 async function send(batch: Batch, connection: Resp, isAsking: boolean): Promise<RespValue> {
   const { commands } = batch;
-  const ask = async (words: Words, at: number): Promise<RespValue> => {
+  const ask = async (words: CommandWords, at: number): Promise<RespValue> => {
     const needsAsking = isAsking && (at === 0 || commands[0]![0] !== 'multi');
     const [, reply] = await Promise.all([needsAsking && connection.ask(['asking']), connection.ask(words)]);
     return reply;

@@ -1,6 +1,6 @@
 /** Each store operation as one Redis command. Operations with several steps are Lua scripts, which run atomically. */
 import type { Json } from '../../contract.ts';
-import { DECLINED, type Outcome } from '../kit/outcome.ts';
+import { DECLINED_ERRORS, type Outcome } from '../kit/outcome.ts';
 import { decodeElement, decodeNumber, decodeValue, type StoreOperation } from '../kit/store.ts';
 import type { RespValue } from '../wire/resp.ts';
 
@@ -25,10 +25,10 @@ const unlessZero =
 
 export const CAS = `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end
 redis.call('set', KEYS[1], ARGV[2]) return 1`;
-const ACQUIRE = `if redis.call('exists', KEYS[1]) == 1 then return 0 end
+const ACQUIRE_SCRIPT = `if redis.call('exists', KEYS[1]) == 1 then return 0 end
 redis.call('set', KEYS[1], ARGV[1]) return redis.call('incr', KEYS[2])`;
-export const RELEASE = `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end return redis.call('del', KEYS[1])`;
-const TRANSFER = `redis.call('hincrby', KEYS[1], ARGV[1], -ARGV[3])
+export const RELEASE_SCRIPT = `if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end return redis.call('del', KEYS[1])`;
+const TRANSFER_SCRIPT = `redis.call('hincrby', KEYS[1], ARGV[1], -ARGV[3])
 redis.call('hincrby', KEYS[1], ARGV[2], ARGV[3]) return 1`;
 
 export const OPERATIONS =
@@ -70,7 +70,7 @@ export function commandFor(operation: StoreOperation, prefix = '', setType = 'se
     case 'cas': {
       const { expected, text } = operation;
       const words = expected === undefined ? ['setnx', key, text] : ['eval', CAS, 1, key, expected, text];
-      return command(words, unlessZero(DECLINED.cas, done));
+      return command(words, unlessZero(DECLINED_ERRORS.cas, done));
     }
     case 'append':
       return command(['append', key, operation.text], done);
@@ -86,11 +86,14 @@ export function commandFor(operation: StoreOperation, prefix = '', setType = 'se
       return command(['lpop', key], (reply) => ok(reply === null ? null : decodeElement(String(reply))));
     case 'acquire': // the hash tag `{…}` puts both keys on one node of a cluster
       return command(
-        ['eval', ACQUIRE, 2, key, `{${key}}:token`, operation.text],
-        unlessZero(DECLINED.acquire, numeric),
+        ['eval', ACQUIRE_SCRIPT, 2, key, `{${key}}:token`, operation.text],
+        unlessZero(DECLINED_ERRORS.acquire, numeric),
       );
     case 'release':
-      return command(['eval', RELEASE, 1, key, operation.text], unlessZero(DECLINED.release, done));
+      return command(
+        ['eval', RELEASE_SCRIPT, 1, key, operation.text],
+        unlessZero(DECLINED_ERRORS.release, done),
+      );
     case 'generate':
       return command(['incr', `${prefix}ids`], numeric);
     case 'counter-add':
@@ -99,7 +102,7 @@ export function commandFor(operation: StoreOperation, prefix = '', setType = 'se
       return command(['get', key], numeric);
     case 'transfer':
       return command(
-        ['eval', TRANSFER, 1, `${prefix}bank`, operation.from, operation.to, operation.amount],
+        ['eval', TRANSFER_SCRIPT, 1, `${prefix}bank`, operation.from, operation.to, operation.amount],
         done,
       );
     case 'bank-read':

@@ -2,7 +2,7 @@
 import { shortLine, type Outcome } from '../kit/outcome.ts';
 
 /** The server sends these errors instead of executing the command. */
-const REJECTED =
+const DEFINITE_ERRORS =
   /^(READONLY|NOREPLICAS|MISCONF|OOM|LOADING|MASTERDOWN|BUSY|NOAUTH|NOPERM|MOVED|ASK|TRYAGAIN|CLUSTERDOWN|NOSCRIPT)\b/;
 /**
  * A script that fails keeps its earlier writes. These two conditions cannot change while a script runs, so they stop
@@ -15,6 +15,8 @@ export const CONFLICT = 'conflict';
 
 export function outcomeOfError(message: string): Outcome {
   if (message === CONFLICT) return { kind: 'declined', error: CONFLICT };
-  const code = (/user_(script|function)/.test(message) ? REJECTED_IN_SCRIPT : REJECTED).exec(message)?.[1];
+  const code = (/user_(script|function)/.test(message) ? REJECTED_IN_SCRIPT : DEFINITE_ERRORS).exec(
+    message,
+  )?.[1];
   return code === undefined ? { kind: 'error', error: shortLine(message) } : { kind: 'refused', error: code };
 }

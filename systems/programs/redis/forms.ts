@@ -1,33 +1,33 @@
 /** Equivalent ways to send one Redis command. Each way exercises a different code path in the server and its log. */
 import { createHash } from 'node:crypto';
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
-import { first, firstItem, single, type Batch, type Words } from './batch.ts';
+import { firstReply, firstItem, single, type Batch, type CommandWords } from './batch.ts';
 import { CAS } from './commands.ts';
 import { CONFLICT } from './errors.ts';
 import { synonymsOf } from './synonyms.ts';
 
 /** `prefix` is that of a run on a running server. */
-type Form = (words: Words, draw: (count: number) => number, prefix?: string) => Batch;
+type Form = (words: CommandWords, draw: (count: number) => number, prefix?: string) => Batch;
 
-const CALL = 'return redis.call(ARGV[1], KEYS[1], unpack(ARGV, 2))';
+const LUA_CALL = 'return redis.call(ARGV[1], KEYS[1], unpack(ARGV, 2))';
 /**
  * A Lua loop that runs for tens of milliseconds. After `lua-time-limit`, the server handles other clients' events while
  * the script is still running.
  */
-const SPIN = 'for i = 1, 3000000 do end ';
+const LUA_BUSY_LOOP = 'for i = 1, 3000000 do end ';
 /** One in this many commands of the form `slow-script` is slow, so that the server still makes progress. */
 const SLOW_SHARE = 16;
 
 const SLOW_SCRIPTS = [
-  (source: string): string => SPIN + source,
-  (source: string): string => `local reply = (function() ${source} end)() ${SPIN}return reply`,
+  (source: string): string => LUA_BUSY_LOOP + source,
+  (source: string): string => `local reply = (function() ${source} end)() ${LUA_BUSY_LOOP}return reply`,
 ];
 
-function scripted([command, key, ...rest]: Words, wrap = (source: string): string => source): Batch {
+function asScript([command, key, ...rest]: CommandWords, wrap = (source: string): string => source): Batch {
   return single(
     command === 'eval'
       ? [command, wrap(String(key)), ...rest]
-      : ['eval', wrap(CALL), 1, key!, command!, ...rest],
+      : ['eval', wrap(LUA_CALL), 1, key!, command!, ...rest],
   );
 }
 
@@ -37,11 +37,11 @@ export function libraryName(prefix = 'faultline_'): string {
 }
 
 function library(name: string): string {
-  return `#!lua name=${name}\nredis.register_function('${name}', function(KEYS, ARGV) ${CALL} end)`;
+  return `#!lua name=${name}\nredis.register_function('${name}', function(KEYS, ARGV) ${LUA_CALL} end)`;
 }
 
 /** Sends `load` before `call`, because a restart or a failover may have discarded what an earlier request loaded. */
-function loading(load: Words, call: Words): Batch {
+function loadThenCall(load: CommandWords, call: CommandWords): Batch {
   return {
     commands: [load, call],
     replyIn: ([loaded, reply = null]) =>
@@ -52,14 +52,14 @@ function loading(load: Words, call: Words): Batch {
 }
 
 /** A compare-and-set by optimistic locking: reads the watched key, and writes it in a transaction. */
-function watched(key: string | number, expected: string | number, value: string | number): Batch {
+function watchedCas(key: string | number, expected: string | number, value: string | number): Batch {
   const ending = (reply: RespValue): Batch => ({ commands: [['unwatch']], replyIn: () => reply });
   return {
     commands: [
       ['watch', key],
       ['get', key],
     ],
-    replyIn: first,
+    replyIn: firstReply,
     next(replies) {
       const error = replies.find((reply) => reply instanceof ErrorReply);
       if (error !== undefined) return ending(error);
@@ -69,7 +69,7 @@ function watched(key: string | number, expected: string | number, value: string 
 }
 
 /** Wraps commands in MULTI and EXEC. The reply is the list of their replies. */
-export function transaction(commands: readonly Words[]): Batch {
+export function transaction(commands: readonly CommandWords[]): Batch {
   return {
     commands: [['multi'], ...commands, ['exec']],
     replyIn(replies) {
@@ -97,30 +97,30 @@ export const FORMS: { readonly [name: string]: Form } = {
     const others = synonymsOf(words);
     return others.length === 0 ? single(words) : others[draw(others.length)]!;
   },
-  script: (words) => scripted(words),
+  script: (words) => asScript(words),
   'cached-script'(words) {
-    const [, source, ...rest] = scripted(words).commands[0]!;
+    const [, source, ...rest] = asScript(words).commands[0]!;
     const hash = createHash('sha1').update(String(source)).digest('hex');
-    return loading(['script', 'load', source!], ['evalsha', hash, ...rest]);
+    return loadThenCall(['script', 'load', source!], ['evalsha', hash, ...rest]);
   },
   function([command, key, ...rest], _, prefix) {
     if (command === 'eval') return single([command, key!, ...rest]);
     const name = libraryName(prefix);
-    return loading(
+    return loadThenCall(
       ['function', 'load', 'replace', library(name)],
       ['fcall', name, 1, key!, command!, ...rest],
     );
   },
-  watch: (words) => (words[1] === CAS ? watched(words[3]!, words[4]!, words[5]!) : single(words)),
+  watch: (words) => (words[1] === CAS ? watchedCas(words[3]!, words[4]!, words[5]!) : single(words)),
   'slow-script': (words, draw) =>
-    draw(SLOW_SHARE) === 0 ? scripted(words, SLOW_SCRIPTS[draw(SLOW_SCRIPTS.length)]) : single(words),
+    draw(SLOW_SHARE) === 0 ? asScript(words, SLOW_SCRIPTS[draw(SLOW_SCRIPTS.length)]) : single(words),
   transaction(words) {
     const { commands, replyIn } = transaction([words]);
     return { commands, replyIn: (replies) => firstItem(replyIn(replies)) };
   },
   pipeline: (words) => ({
     commands: [['ping'], words, ['ping']],
-    replyIn: (replies) => first(replies.slice(1)),
+    replyIn: (replies) => firstReply(replies.slice(1)),
   }),
 };
 

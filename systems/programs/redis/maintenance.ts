@@ -1,7 +1,7 @@
 /** Actions of a single server that must keep its data: they move every key away and back, or reconfigure the log. */
 import { ActionSkipped, type Action } from '../../program.ts';
 import { isAtLeast } from '../kit/version.ts';
-import { sending } from './shared.ts';
+import { commandAction } from './shared.ts';
 
 export function hasWaitAof(version: string | undefined): boolean {
   return isAtLeast(version, '7.2');
@@ -9,20 +9,20 @@ export function hasWaitAof(version: string | undefined): boolean {
 
 /** Runs Lua statements for each key `k`, all in one atomic script. */
 const forEachKey = (about: string, statements: string): Action =>
-  sending(about, [
+  commandAction(about, [
     'eval',
     `for _, k in ipairs(redis.call('keys', '*')) do ${statements} end return 'OK'`,
     '0',
   ]);
 
 /** Writes are not synced for a while, so only WAITAOF can tell which of them are durable. */
-function reconfiguring(about: string, setting: string, values: readonly string[]): Action {
+function reconfigureAction(about: string, setting: string, values: readonly string[]): Action {
   return {
     about: `${about}; needs the option \`waitaof\``,
     async run(env, node, runOn) {
       if (!hasWaitAof(env.versionOf?.(node))) throw new ActionSkipped('this release has no WAITAOF');
       for (const value of values)
-        await sending(about, ['config', 'set', setting, value]).run(env, node, runOn);
+        await commandAction(about, ['config', 'set', setting, value]).run(env, node, runOn);
       return 'OK';
     },
   };
@@ -42,13 +42,13 @@ export const SERVER_ACTIONS: { readonly [name: string]: Action } = {
     'move every key to another database and back',
     `redis.call('move', k, 1) redis.call('select', 1) redis.call('move', k, 0) redis.call('select', 0)`,
   ),
-  'swap-databases': sending('swap two databases, and swap them back', [
+  'swap-databases': commandAction('swap two databases, and swap them back', [
     'eval',
     `redis.call('swapdb', 0, 1) return redis.call('swapdb', 0, 1)`,
     '0',
   ]),
-  'restart-log': reconfiguring('turn the append-only file off and on', 'appendonly', ['no', 'yes']),
-  'switch-fsync': reconfiguring('change `appendfsync`, ending with `everysec`', 'appendfsync', [
+  'restart-log': reconfigureAction('turn the append-only file off and on', 'appendonly', ['no', 'yes']),
+  'switch-fsync': reconfigureAction('change `appendfsync`, ending with `everysec`', 'appendfsync', [
     'no',
     'always',
     'everysec',

@@ -13,7 +13,7 @@ const TIMEOUT = 3000;
 const BUSY_PAUSE = 5;
 
 /** Sends one command on a connection of its own, and waits for a slow script to end. Returns undefined if there is no reply. */
-export async function ask(
+export async function sendCommand(
   env: ProgramEnv,
   node: NodeId,
   words: readonly string[],
@@ -41,7 +41,7 @@ async function request(
 }
 
 export async function answersPing(env: ProgramEnv, nodes: readonly NodeId[]): Promise<boolean> {
-  const answers = await Promise.all(nodes.map((node) => ask(env, node, ['ping'])));
+  const answers = await Promise.all(nodes.map((node) => sendCommand(env, node, ['ping'])));
   return answers.every((answer) => answer === 'PONG');
 }
 

@@ -6,7 +6,7 @@ import { isAtLeast } from '../kit/version.ts';
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
 import { SET_TYPES } from './commands.ts';
 import { FORMS, formNames } from './forms.ts';
-import { ask } from './probes.ts';
+import { sendCommand } from './probes.ts';
 
 /** How long an action is retried, and how often, in ms. */
 const RETRY_TIME = 2000;
@@ -74,15 +74,15 @@ export function whySpins(
 }
 
 /** Returns an action that sends one command. */
-export function sending(about: string, words: readonly string[], port?: number): Action {
+export function commandAction(about: string, words: readonly string[], port?: number): Action {
   return {
     about,
     async run(env, node) {
       // Another action may close the connection, and a restarted server rejects commands while it loads its data.
-      let reply = await ask(env, node, words, port);
+      let reply = await sendCommand(env, node, words, port);
       for (const deadline = env.now() + RETRY_TIME; isPending(reply) && env.now() < deadline;) {
         await sleep(RETRY_PAUSE);
-        reply = await ask(env, node, words, port);
+        reply = await sendCommand(env, node, words, port);
       }
       if (reply === undefined) throw new Error(`${node} did not answer ${words[0]}`);
       if (!(reply instanceof ErrorReply)) return String(reply);
@@ -97,15 +97,15 @@ function isPending(reply: RespValue | undefined): boolean {
 }
 
 export const ACTIONS: { readonly [name: string]: Action } = {
-  rewrite: sending('rewrite the append-only file in the background', ['bgrewriteaof']),
-  snapshot: sending('save a snapshot in the background', ['bgsave', 'schedule']),
-  'flush-scripts': sending('empty the script cache', ['script', 'flush']),
-  'pause-writes': sending('delay all writes for 200 ms', ['client', 'pause', '200', 'write']),
-  'drop-clients': sending('close the connections of all clients', ['client', 'kill', 'type', 'normal']),
+  rewrite: commandAction('rewrite the append-only file in the background', ['bgrewriteaof']),
+  snapshot: commandAction('save a snapshot in the background', ['bgsave', 'schedule']),
+  'flush-scripts': commandAction('empty the script cache', ['script', 'flush']),
+  'pause-writes': commandAction('delay all writes for 200 ms', ['client', 'pause', '200', 'write']),
+  'drop-clients': commandAction('close the connections of all clients', ['client', 'kill', 'type', 'normal']),
 };
 
 export const REPLICATION_ACTIONS: { readonly [name: string]: Action } = {
-  'drop-replicas': sending('close the connections of replicas, which must then resynchronize', [
+  'drop-replicas': commandAction('close the connections of replicas, which must then resynchronize', [
     'client',
     'kill',
     'type',
@@ -114,7 +114,7 @@ export const REPLICATION_ACTIONS: { readonly [name: string]: Action } = {
 };
 
 /** The marks that are detected in the server's log, each with its description and its pattern. */
-const LOGGED = {
+const LOGGED_MARKS = {
   rewriting: [
     'a server starts to rewrite its append-only file',
     'Background append only file rewriting started',
@@ -125,7 +125,7 @@ const LOGGED = {
   promoted: ['a replica becomes a master', '(MASTER|PRIMARY) MODE enabled|Failover election won'],
 } as const;
 
-export const MARKS = Object.fromEntries(Object.entries(LOGGED).map(([mark, [about]]) => [mark, about]));
+export const MARKS = Object.fromEntries(Object.entries(LOGGED_MARKS).map(([mark, [about]]) => [mark, about]));
 export const MARK_PATTERNS = Object.fromEntries(
-  Object.entries(LOGGED).map(([mark, [, pattern]]) => [mark, pattern]),
+  Object.entries(LOGGED_MARKS).map(([mark, [, pattern]]) => [mark, pattern]),
 );

@@ -1,16 +1,16 @@
 /** Other Redis commands with the same effect as a given command. */
 import { ErrorReply, type RespValue } from '../wire/resp.ts';
-import { first, firstItem, single, type Batch, type Words } from './batch.ts';
-import { CAS, RELEASE } from './commands.ts';
+import { firstReply, firstItem, single, type Batch, type CommandWords } from './batch.ts';
+import { CAS, RELEASE_SCRIPT } from './commands.ts';
 
-const DAY = 86_400;
+const DAY_SECONDS = 86_400;
 /** Long enough to end a compact encoding. */
 const LONG_VALUE = 'x'.repeat(200);
 /** Repeats an argument of a variadic command, to send many arguments with the effect of one. */
-const repeated = (word: string | number): Words => Array.from({ length: 200 }, () => word);
+const repeatArgument = (word: string | number): CommandWords => Array.from({ length: 200 }, () => word);
 const zeroIfNull = (reply: RespValue): RespValue => (reply === null ? 0 : 1);
 
-type Table = { readonly [command: string]: (key: string | number, rest: Words) => readonly Batch[] };
+type Table = { readonly [command: string]: (key: string | number, rest: CommandWords) => readonly Batch[] };
 
 /** Commands that every supported release has. */
 const SYNONYMS: Table = {
@@ -18,22 +18,22 @@ const SYNONYMS: Table = {
     single(['mget', key], firstItem),
     single(['getex', key]),
     single(['getex', key, 'persist']),
-    single(['getex', key, 'ex', 30 * DAY]),
+    single(['getex', key, 'ex', 30 * DAY_SECONDS]),
   ],
   set: (key, rest) => [
     single(['mset', key, ...rest]),
     single(['getset', key, ...rest]),
     single(['set', key, ...rest, 'get']),
     single(['set', key, ...rest, 'keepttl']),
-    single(['setex', key, 30 * DAY, ...rest]),
-    single(['set', key, ...rest, 'px', 30 * DAY * 1000]),
+    single(['setex', key, 30 * DAY_SECONDS, ...rest]),
+    single(['set', key, ...rest, 'px', 30 * DAY_SECONDS * 1000]),
   ],
   setnx: (key, rest) => [single(['msetnx', key, ...rest]), single(['set', key, ...rest, 'nx'], zeroIfNull)],
   del: (key) => [single(['unlink', key]), single(['getdel', key]), single(['expireat', key, 1])],
-  sadd: (key, [element]) => [single(['sadd', key, ...repeated(element!)])],
+  sadd: (key, [element]) => [single(['sadd', key, ...repeatArgument(element!)])],
   hset: (key, [field]) => [
     single(['hsetnx', key, field!, '']),
-    single(['hmset', key, ...repeated(field!)]),
+    single(['hmset', key, ...repeatArgument(field!)]),
     single(['hset', key, field!, LONG_VALUE]),
     single(['hincrby', key, field!, 1]),
     single(['hincrbyfloat', key, field!, 0.5]),
@@ -64,7 +64,7 @@ const SYNONYMS: Table = {
   lpop: (key) => [
     single(['lpop', key, 1], firstItem),
     single(['lmove', key, `{${key}}:taken`, 'left', 'right']),
-    single(['blpop', key, 0.05], (reply) => (Array.isArray(reply) ? first(reply.slice(1)) : null)),
+    single(['blpop', key, 0.05], (reply) => (Array.isArray(reply) ? firstReply(reply.slice(1)) : null)),
   ],
   incr: (key) => [single(['incrby', key, 1]), single(['decrby', key, -1])],
   incrby: (key, [amount]) => [
@@ -74,32 +74,32 @@ const SYNONYMS: Table = {
 };
 
 /** LMPOP returns the key and a list of elements. */
-const popped = (reply: RespValue): RespValue =>
-  Array.isArray(reply) ? firstItem(first(reply.slice(1))) : null;
+const poppedElement = (reply: RespValue): RespValue =>
+  Array.isArray(reply) ? firstItem(firstReply(reply.slice(1))) : null;
 /** The reply is that of the first command. The others change only expiry times, so they may fail. */
-const followed = (...commands: readonly Words[]): Batch => ({ commands, replyIn: first });
+const withFollowUps = (...commands: readonly CommandWords[]): Batch => ({ commands, replyIn: firstReply });
 
 /** Commands and options that only some releases of Redis or Valkey have. */
-const NEWER: Table = {
-  set: (key, rest) => [single(['msetex', 1, key, ...rest, 'ex', 30 * DAY])],
+const NEWER_SYNONYMS: Table = {
+  set: (key, rest) => [single(['msetex', 1, key, ...rest, 'ex', 30 * DAY_SECONDS])],
   setnx: (key, rest) => [single(['msetex', 1, key, ...rest, 'nx'])],
   del: (key) => [single(['delex', key])],
   eval(script, [, key, ...values]) {
     if (script === CAS) return [single(['set', key!, values[1]!, 'ifeq', values[0]!], zeroIfNull)];
-    if (script !== RELEASE) return [];
+    if (script !== RELEASE_SCRIPT) return [];
     return [single(['delex', key!, 'ifeq', values[0]!]), single(['delifeq', key!, values[0]!])];
   },
   hset(key, [field]) {
     const fields = ['fields', 1, field!];
     const [write, expire] = [
       ['hset', key, field!, ''],
-      ['hexpire', key, 30 * DAY, ...fields],
+      ['hexpire', key, 30 * DAY_SECONDS, ...fields],
     ];
     return [
-      followed(write, expire),
-      followed(write, expire, ['hpersist', key, ...fields]),
-      followed(write, expire, ['hgetex', key, 'persist', ...fields]),
-      single(['hsetex', key, 'ex', 30 * DAY, ...fields, '']),
+      withFollowUps(write, expire),
+      withFollowUps(write, expire, ['hpersist', key, ...fields]),
+      withFollowUps(write, expire, ['hgetex', key, 'persist', ...fields]),
+      single(['hsetex', key, 'ex', 30 * DAY_SECONDS, ...fields, '']),
       single(['hsetex', key, 'fnx', 'keepttl', ...fields, LONG_VALUE]),
     ];
   },
@@ -109,21 +109,21 @@ const NEWER: Table = {
   ],
   smembers: (key) => [single(['sort_ro', key, 'alpha'])],
   lpop: (key) => [
-    single(['lmpop', 1, key, 'left'], popped),
-    single(['blmpop', 0.05, 1, key, 'left'], popped),
+    single(['lmpop', 1, key, 'left'], poppedElement),
+    single(['blmpop', 0.05, 1, key, 'left'], poppedElement),
   ],
-  incrby: (key, [amount]) => [single(['increx', key, 'byint', amount!, 'ex', 30 * DAY], firstItem)],
+  incrby: (key, [amount]) => [single(['increx', key, 'byint', amount!, 'ex', 30 * DAY_SECONDS], firstItem)],
 };
 
 /** The errors with which a server rejects a command or an option that it lacks, before the command has any effect. */
-const UNSUPPORTED = /^ERR (unknown command|syntax error|wrong number of arguments|Invalid stream ID)/;
+const UNSUPPORTED_ERROR = /^ERR (unknown command|syntax error|wrong number of arguments|Invalid stream ID)/;
 
 /** Returns the synonyms of a command. If the server lacks a synonym, that batch continues with the command itself. */
-export function synonymsOf(words: Words): readonly Batch[] {
+export function synonymsOf(words: CommandWords): readonly Batch[] {
   const [command, key, ...rest] = words;
   const from = (table: Table): readonly Batch[] =>
     Object.hasOwn(table, command!) ? table[command!]!(key!, rest) : [];
   const next = ([reply]: readonly RespValue[]): Batch | undefined =>
-    reply instanceof ErrorReply && UNSUPPORTED.test(reply.message) ? single(words) : undefined;
-  return [...from(SYNONYMS), ...from(NEWER).map((batch) => ({ ...batch, next }))];
+    reply instanceof ErrorReply && UNSUPPORTED_ERROR.test(reply.message) ? single(words) : undefined;
+  return [...from(SYNONYMS), ...from(NEWER_SYNONYMS).map((batch) => ({ ...batch, next }))];
 }

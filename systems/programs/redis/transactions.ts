@@ -2,13 +2,13 @@
 import type { Invocation, Json } from '../../contract.ts';
 import { decodeElement } from '../kit/store.ts';
 import type { RespValue } from '../wire/resp.ts';
-import type { Batch, Words } from './batch.ts';
+import type { Batch, CommandWords } from './batch.ts';
 import type { RedisCommand } from './commands.ts';
 import { transaction } from './forms.ts';
 
 /** Puts all keys into one slot, because a transaction cannot span the nodes of a cluster. */
-const TAG = '{txn}';
-const SCRIPT = `local replies = {}
+const HASH_TAG = '{txn}';
+const TRANSACTION_SCRIPT = `local replies = {}
 for i, key in ipairs(KEYS) do
   local step = cjson.decode(ARGV[i])
   replies[i] = redis.call(step[1], key, unpack(step, 2))
@@ -23,8 +23,8 @@ export function transactionFor(
   prefix = '',
 ): Omit<RedisCommand, 'words'> & { readonly batch: Batch } {
   const steps = value as unknown as readonly Step[];
-  const commands = steps.map(([name, key, element]): Words => {
-    const stored = `${TAG}${prefix}${String(key)}`;
+  const commands = steps.map(([name, key, element]): CommandWords => {
+    const stored = `${HASH_TAG}${prefix}${String(key)}`;
     if (name === 'append') return ['rpush', stored, JSON.stringify(element)];
     if (name === 'w') return ['set', stored, JSON.stringify(element)];
     if (name === 'r') return object === 'lists' ? ['lrange', stored, '0', '-1'] : ['get', stored];
@@ -33,13 +33,13 @@ export function transactionFor(
   const keys = commands.map((words) => words[1]!);
   const script = [
     'eval',
-    SCRIPT,
+    TRANSACTION_SCRIPT,
     keys.length,
     ...keys,
     ...commands.map((words) => JSON.stringify(words.toSpliced(1, 1))),
   ];
   return {
-    key: TAG,
+    key: HASH_TAG,
     batch: isScript ? { commands: [script], replyIn: ([reply]) => reply ?? null } : transaction(commands),
     outcome(reply) {
       if (!Array.isArray(reply) || reply.length !== steps.length)

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clientFor, envOf, httpResponse, invoked, mockServer } from '../testing/mock.ts';
+import { clientFor, envOf, httpResponse, invokeAndWait, mockServer } from '../testing/mock.ts';
 import { system } from './index.ts';
 
 const hex = (text: string): string => `x${Buffer.from(text).toString('hex')}`;
@@ -19,7 +19,7 @@ async function reader(key: string, answer: (path: string) => string) {
   const { port } = await mockServer((text, socket) => socket.write(answer(text.split(' ')[1]!)));
   const client = clientFor(system, envOf(port));
   return (more: { readonly final?: true } = {}) =>
-    invoked(client, { f: 'read', key, object: 'set', ...more });
+    invokeAndWait(client, { f: 'read', key, object: 'set', ...more });
 }
 
 test.each([

@@ -11,9 +11,9 @@ export const FILER_PORT = 8888;
 /** Entries per page of a directory listing. */
 const PAGE = 1000;
 /** The number of files that a final read requests at a time. */
-const BATCH = 8;
+const READ_BATCH_SIZE = 8;
 
-interface Listing {
+interface DirectoryListing {
   readonly Entries: readonly { readonly FullPath: string }[] | null;
   readonly LastFileName: string;
   readonly ShouldDisplayLoadMore: boolean;
@@ -28,7 +28,7 @@ const textOf = (path: string): string =>
  * The content of each file that a final read has fetched, by path. Fetching all files can take longer than one
  * operation may, so the next attempt, by any client, continues from here. Every run has its own process.
  */
-const fetched = new Map<string, string>();
+const fetchedContents = new Map<string, string>();
 
 export class FilerAdapter implements Adapter {
   readonly routing = 'any-node';
@@ -91,7 +91,7 @@ export class FilerAdapter implements Adapter {
         if (last === '' && !(await this.#exists(directory, attempt))) return [];
         throw new Error('the listing of an existing directory failed with status 404');
       }
-      const { Entries, LastFileName, ShouldDisplayLoadMore } = JSON.parse(response.body) as Listing;
+      const { Entries, LastFileName, ShouldDisplayLoadMore } = JSON.parse(response.body) as DirectoryListing;
       elements.push(...(Entries ?? []).map(({ FullPath }) => textOf(FullPath)));
       if (!ShouldDisplayLoadMore || !Entries?.length) return elements;
       last = LastFileName;
@@ -110,9 +110,9 @@ export class FilerAdapter implements Adapter {
   /** A listing shows only the filer's metadata, so it cannot show that a volume server has lost a file. */
   async #contents(directory: string, names: readonly string[], attempt: Attempt): Promise<readonly string[]> {
     const paths = names.map((name) => `${directory}/${nameOf(name)}`);
-    const missing = paths.filter((path) => !fetched.has(path));
+    const missing = paths.filter((path) => !fetchedContents.has(path));
     const address = this.#env.reach(attempt.node!, FILER_PORT);
-    for (let at = 0; at < missing.length; at += BATCH) {
+    for (let at = 0; at < missing.length; at += READ_BATCH_SIZE) {
       // An attempt can abort only one request, so the batch collects the aborts of its own.
       const aborts: (() => void)[] = [];
       attempt.onAbort(() => aborts.forEach((abort) => abort()));
@@ -124,11 +124,11 @@ export class FilerAdapter implements Adapter {
       const fetchFile = async (path: string): Promise<void> => {
         const response = await this.#http.send(address, { method: 'GET', path }, progress);
         if (response.status !== 200) throw new Error(`the file of ${textOf(path)}: ${statusText(response)}`);
-        fetched.set(path, response.body);
+        fetchedContents.set(path, response.body);
       };
-      await Promise.all(missing.slice(at, at + BATCH).map(fetchFile));
+      await Promise.all(missing.slice(at, at + READ_BATCH_SIZE).map(fetchFile));
     }
-    return paths.map((path) => fetched.get(path)!);
+    return paths.map((path) => fetchedContents.get(path)!);
   }
 
   /** Rejects if the status is not expected. The filer documents no error that rules out an effect. */

@@ -30,7 +30,7 @@ export const system: ProgramSystem = {
   attach: {
     ports: [FILER_PORT],
     options: ['fsync'],
-    hooks: { ready: answers(FILER_PORT, '/healthz') },
+    hooks: { ready: httpReadiness(FILER_PORT, '/healthz') },
     takesToken: true,
   },
   options: {
@@ -51,7 +51,7 @@ export const system: ProgramSystem = {
       master: {
         nodes: { default: 3, min: 1, max: 7 },
         command: (node) =>
-          weed(node, 'master', {
+          weedCommand(node, 'master', {
             mdir: node.data,
             peers: node.kinds!['master']!.length === 1 ? 'none' : mastersOf(node),
             resumeState: true,
@@ -70,25 +70,25 @@ export const system: ProgramSystem = {
         nodes: { default: 3, min: 1, max: 9 },
         after: ['master'],
         command: (node) =>
-          weed(node, 'volume', {
+          weedCommand(node, 'volume', {
             dir: node.data,
             master: mastersOf(node),
             max: 50,
             minFreeSpace: '1MiB',
             preStopSeconds: 0,
           }),
-        ready: answers(VOLUME_PORT, '/status'),
+        ready: httpReadiness(VOLUME_PORT, '/status'),
       },
       filer: {
         nodes: { default: 1, min: 1, max: 1 },
         after: ['master'],
         command: (node) =>
-          weed(node, 'filer', {
+          weedCommand(node, 'filer', {
             defaultStoreDir: node.data,
             master: mastersOf(node),
             localSocket: 'filer.sock',
           }),
-        ready: answers(FILER_PORT, '/healthz'),
+        ready: httpReadiness(FILER_PORT, '/healthz'),
       },
     },
     clientsTo: ['filer'],
@@ -111,7 +111,7 @@ export const system: ProgramSystem = {
     clientOf(env, new FilerAdapter(env as ProgramEnv, { fsync: options['fsync'] === true })),
 };
 
-function weed(
+function weedCommand(
   node: ProgramNode,
   server: string,
   flags: { readonly [name: string]: string | number | boolean },
@@ -132,7 +132,7 @@ function mastersOf({ kinds, addressOf }: ProgramNode): string {
 }
 
 /** Returns the response body. Rejects unless the request succeeds. */
-async function ask(
+async function fetchBody(
   env: ProgramEnv,
   node: NodeId,
   port: number,
@@ -144,15 +144,15 @@ async function ask(
   return response.body;
 }
 
-function answers(port: number, path: string): NonNullable<Kind['ready']> {
+function httpReadiness(port: number, path: string): NonNullable<Kind['ready']> {
   return async (env, nodes) => {
-    await Promise.all(nodes.map((node) => ask(env, node, port, { method: 'GET', path })));
+    await Promise.all(nodes.map((node) => fetchBody(env, node, port, { method: 'GET', path })));
     return true;
   };
 }
 
 async function masterStatus(env: ProgramEnv, node: NodeId): Promise<ProgramStatus> {
-  const body = await ask(env, node, MASTER_PORT, { method: 'GET', path: '/cluster/status' });
+  const body = await fetchBody(env, node, MASTER_PORT, { method: 'GET', path: '/cluster/status' });
   const { IsLeader, Leader } = JSON.parse(body) as { readonly IsLeader?: boolean; readonly Leader?: string };
   const leader = env.nodes.find((other) => Leader?.startsWith(`${env.reach(other, MASTER_PORT).host}:`));
   return { role: IsLeader ? 'leader' : 'follower', leader: leader ?? null };
@@ -161,7 +161,7 @@ async function masterStatus(env: ProgramEnv, node: NodeId): Promise<ProgramStatu
 /** Asks `node` if it is a master, and else the first master. A follower forwards the request to the leader. */
 async function askMaster(env: ProgramEnv, node: NodeId, path: string): Promise<string> {
   const masters = env.kinds!['master']!;
-  await ask(
+  await fetchBody(
     env,
     masters.includes(node) ? node : masters[0]!,
     MASTER_PORT,
@@ -177,7 +177,7 @@ async function writeFirstFile(env: ProgramEnv): Promise<void> {
   for (;;) {
     try {
       await askMaster(env, env.nodes[0]!, '/vol/grow?count=2');
-      await ask(
+      await fetchBody(
         env,
         env.nodes[0]!,
         FILER_PORT,

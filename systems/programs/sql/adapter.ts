@@ -9,11 +9,11 @@ import { homeOf } from '../kit/node-choice.ts';
 import { errorText, isRead, type Outcome } from '../kit/outcome.ts';
 import { newClientName, storeOperation } from '../kit/store.ts';
 import type { Database } from './database.ts';
-import { limited } from './dialect.ts';
+import { withQueryTimeout } from './dialect.ts';
 import { statementFor } from './operations.ts';
 import { CONNECT_TIMEOUT, findServer, type Server } from './servers.ts';
-import { traced, type Query } from './trace.ts';
-import { Abandoned, Transaction } from './transaction.ts';
+import { tracingQuery, type Query } from './trace.ts';
+import { TransactionAbandonedError, Transaction } from './transaction.ts';
 
 /** How long a client waits after it could not connect, ms. */
 const RECONNECT_PAUSE = 200;
@@ -47,7 +47,7 @@ export class SqlAdapter implements Adapter {
     const target = this.#targetOf(invocation, attempt);
     const session = await this.#sessions.use(target, attempt);
     attempt.node = session.node;
-    const send = traced(
+    const send = tracingQuery(
       this.#env,
       dialect,
       session.connection,
@@ -113,7 +113,7 @@ export class SqlAdapter implements Adapter {
       return await transaction.run();
     } catch (error) {
       if (transaction.isPastPrepare) throw error;
-      const isAnswer = error instanceof Abandoned || dialect.codeOf(error) !== undefined;
+      const isAnswer = error instanceof TransactionAbandonedError || dialect.codeOf(error) !== undefined;
       const outcome: Outcome | undefined =
         dialect.noEffect(error, attempt.wasSent && !isRead(invocation)) ??
         (isAnswer && !attempt.wasSent ? { kind: 'declined', error: errorText(error) } : undefined);
@@ -149,7 +149,7 @@ export class SqlAdapter implements Adapter {
       for (const text of setup) await connection.query(text);
     };
     try {
-      await limited(connection, CONNECT_TIMEOUT, configure());
+      await withQueryTimeout(connection, CONNECT_TIMEOUT, configure());
     } catch (error) {
       connection.close();
       throw error;

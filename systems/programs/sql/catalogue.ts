@@ -88,7 +88,7 @@ export function textOf(statement: Statement): string {
 export type Values = { readonly [placeholder: string]: string | number };
 
 /** Leaves other braces alone, because SQL uses them for arrays and JSON. */
-export function filled(text: string, values: Values): string {
+export function fillPlaceholders(text: string, values: Values): string {
   return text.replaceAll(/\{(\w+)\}/g, (whole, name: string) =>
     Object.hasOwn(values, name) ? String(values[name]) : whole,
   );
@@ -98,7 +98,7 @@ export function filled(text: string, values: Values): string {
 export function forEachTable(texts: readonly string[], tables: number, values: Values = {}): string[] {
   return texts.flatMap((text) =>
     Array.from({ length: text.includes('{table}') ? tables : 1 }, (_, table) =>
-      filled(text, { ...values, table }),
+      fillPlaceholders(text, { ...values, table }),
     ),
   );
 }

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import type { Invocation } from '../../contract.ts';
 import { clientOf } from '../kit/client.ts';
-import { envOf, invoked } from '../testing/mock.ts';
+import { envOf, invokeAndWait } from '../testing/mock.ts';
 import { SqlAdapter } from './adapter.ts';
 import { GROUPS } from './catalogue.ts';
 import { Database } from './database.ts';
@@ -64,7 +64,7 @@ test('a write tries its statements in turn, and survives a duplicate key in a sa
   const { sent, client } = start({ changes: { append, begin: ['start {isolation}'] } }, (text) =>
     text === 'a 1' ? { count: 0 } : text === 'b 7' ? failure('23505') : undefined,
   );
-  const completion = await invoked(client, APPEND);
+  const completion = await invokeAndWait(client, APPEND);
   expect(completion.type).toBe('ok');
   expect(sent.join('; ')).toBe(
     'start serializable; lock 3; a 1; savepoint s; b 7; rollback to savepoint s; c; commit',
@@ -74,15 +74,17 @@ test('a write tries its statements in turn, and survives a duplicate key in a sa
 
 test('a write that changes no row is rolled back', async () => {
   const { sent, client } = start({}, () => ({ count: 0 }));
-  expect(await invoked(client, APPEND)).toMatchObject({ type: 'fail', error: 'no row changed' });
+  expect(await invokeAndWait(client, APPEND)).toMatchObject({ type: 'fail', error: 'no row changed' });
   expect(sent.at(-1)).toBe('rollback');
 });
 
 test('a read returns every row, so that a duplicated row reaches the checker', async () => {
   const { client } = start({}, () => ({ count: 2, rows: [{ val: '1,2' }, { val: '1' }] }));
   const read = txn(['r', 'k1', null]);
-  expect((await invoked(client, read)).value).toEqual([['r', 'k1', [1, 2, 1]]]);
-  expect((await invoked(client, { ...read, object: 'registers' })).value).toEqual([['r', 'k1', '1,2,1']]);
+  expect((await invokeAndWait(client, read)).value).toEqual([['r', 'k1', [1, 2, 1]]]);
+  expect((await invokeAndWait(client, { ...read, object: 'registers' })).value).toEqual([
+    ['r', 'k1', '1,2,1'],
+  ]);
 });
 
 test.each([
@@ -99,7 +101,7 @@ test.each([
     text.startsWith(failing) ? failure(code) : undefined,
   );
   env.random = () => 0.99;
-  expect((await invoked(client, APPEND)).type).toBe(type);
+  expect((await invokeAndWait(client, APPEND)).type).toBe(type);
 });
 
 test('a new connection rolls back abandoned prepared transactions, and no others', async () => {
@@ -109,7 +111,7 @@ test('a new connection rolls back abandoned prepared transactions, and no others
   );
   database.prepared.end(database.prepared.begin());
   database.prepared.begin();
-  await invoked(client, APPEND);
+  await invokeAndWait(client, APPEND);
   expect(sent.filter((text) => text.startsWith('rollback'))).toEqual([`rollback prepared 'faultline_1'`]);
 });
 
@@ -159,17 +161,17 @@ test('a final read goes to the primary, because a standby may lag', async () => 
   onTestFinished(() => client.close());
   const read = txn(['r', 'k3', null]);
 
-  expect(await invoked(client, read)).toMatchObject({ type: 'ok', node: 'n2' });
-  expect(await invoked(client, { ...read, final: true })).toMatchObject({ type: 'ok', node: 'n1' });
+  expect(await invokeAndWait(client, read)).toMatchObject({ type: 'ok', node: 'n2' });
+  expect(await invokeAndWait(client, { ...read, final: true })).toMatchObject({ type: 'ok', node: 'n1' });
 });
 
 test('only a final read waits until its node has caught up', async () => {
   const { sent, client } = start({ catchUp: 'catch up' });
   const read = txn(['r', 'k3', null]);
-  await invoked(client, read);
+  await invokeAndWait(client, read);
   expect(sent).not.toContain('catch up');
   const before = sent.length;
-  await invoked(client, { ...read, final: true });
+  await invokeAndWait(client, { ...read, final: true });
   expect(sent[before]).toBe('catch up');
 });
 
@@ -198,7 +200,7 @@ function slowPrepare(canRollBack: boolean) {
 
 test('the end of a run waits for a late PREPARE, and rolls back only its own transactions', async () => {
   const { client, database, env, prepared, sent } = slowPrepare(true);
-  expect((await invoked(client, APPEND)).type).toBe('info');
+  expect((await invokeAndWait(client, APPEND)).type).toBe('info');
   expect(await database.cleanUp(env)).toEqual([]);
   expect(sent).toContain("rollback prepared 'faultline_1'");
   expect([...prepared]).toEqual(['of_another_user']);
@@ -206,7 +208,7 @@ test('the end of a run waits for a late PREPARE, and rolls back only its own tra
 
 test('the end of a run says how to roll back the prepared transactions that may remain', async () => {
   const { client, database, env } = slowPrepare(false);
-  await invoked(client, APPEND);
+  await invokeAndWait(client, APPEND);
   expect(await database.cleanUp(env)).toEqual([
     expect.stringMatching(/may remain on n1.*faultline_.*rollback prepared/),
   ]);

@@ -11,7 +11,7 @@ import {
   type Forms,
   type Values,
 } from './catalogue.ts';
-import { limited, type Connection, type Dialect, type Result } from './dialect.ts';
+import { withQueryTimeout, type Connection, type Dialect, type Result } from './dialect.ts';
 import { PreparedTransactions } from './prepared.ts';
 import { CONNECT_TIMEOUT, findServer } from './servers.ts';
 import { SetUp } from './set-up.ts';
@@ -20,7 +20,7 @@ import { selected, type Settings } from './settings.ts';
 /** Time allowed for creating the schema and for one action, ms. */
 const SLOW_TIMEOUT = 60_000;
 /** How often an action is tried if it loses a race for a lock. */
-const TRIES = 3;
+const MAX_ATTEMPTS = 3;
 
 export class Database {
   readonly dialect: Dialect;
@@ -63,7 +63,7 @@ export class Database {
 
   /** Sends statements on a new connection, and returns the last result. */
   once(env: ProgramEnv, node: NodeId, texts: readonly string[], timeout = SLOW_TIMEOUT): Promise<Result> {
-    return once(this.dialect, env, node, this.settings.login, texts, timeout);
+    return queryOnNewConnection(this.dialect, env, node, this.settings.login, texts, timeout);
   }
 
   /** Creates the schema and leaves out the forms that the server does not support. */
@@ -81,7 +81,7 @@ export class Database {
       this.prepared.prefix,
       async (work) => {
         const connection = await this.connect(env, node);
-        return limited(connection, SLOW_TIMEOUT, work(connection)).finally(() => connection.close());
+        return withQueryTimeout(connection, SLOW_TIMEOUT, work(connection)).finally(() => connection.close());
       },
     );
     const { forms, schema, unsupported } = await setUp.run();
@@ -144,7 +144,7 @@ export class Database {
         const code = this.dialect.codeOf(error);
         if (code !== undefined && !this.dialect.conflicts.includes(code)) throw error;
         // Another fault has made the node unavailable, or transactions keep winning the locks.
-        if (code === undefined || tries === TRIES) throw new ActionSkipped(errorText(error));
+        if (code === undefined || tries === MAX_ATTEMPTS) throw new ActionSkipped(errorText(error));
       }
     }
   }
@@ -175,7 +175,7 @@ function loginFor(env: ProgramEnv, node: NodeId, login: Settings['login']): Sett
 }
 
 /** Sends statements on a new connection, and returns the last result. */
-export async function once(
+export async function queryOnNewConnection(
   dialect: Dialect,
   env: ProgramEnv,
   node: NodeId,
@@ -189,5 +189,5 @@ export async function once(
     for (const text of texts) result = await connection.query(text);
     return result;
   };
-  return limited(connection, timeout, sendAll()).finally(() => connection.close());
+  return withQueryTimeout(connection, timeout, sendAll()).finally(() => connection.close());
 }

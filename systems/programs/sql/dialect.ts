@@ -55,7 +55,11 @@ export interface Dialect {
 }
 
 /** Closes the connection if `work` takes longer than `timeout` ms, which makes its pending query reject. */
-export async function limited<T>(connection: Connection, timeout: number, work: Promise<T>): Promise<T> {
+export async function withQueryTimeout<T>(
+  connection: Connection,
+  timeout: number,
+  work: Promise<T>,
+): Promise<T> {
   let isLate = false;
   const timer = setTimeout(() => {
     isLate = true;

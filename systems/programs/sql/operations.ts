@@ -1,6 +1,6 @@
 /** Each store operation as one SQL statement, which the server executes atomically. Each dialect has its own statements. */
 import type { Json } from '../../contract.ts';
-import { DECLINED, type Outcome } from '../kit/outcome.ts';
+import { DECLINED_ERRORS, type Outcome } from '../kit/outcome.ts';
 import { decodeElement, decodeNumber, decodeValue, type StoreOperation } from '../kit/store.ts';
 import type { Result } from './result.ts';
 
@@ -56,7 +56,7 @@ interface Statement {
 type Decode = Statement['outcome'];
 const ok = (value: Json): Outcome => ({ kind: 'ok', value });
 const done: Decode = () => ({ kind: 'ok' });
-const first =
+const decodeFirstRow =
   (decode: (text: string) => Json, absent: Json = null): Decode =>
   ({ rows: [row] = [] }) =>
     ok(row === undefined ? absent : decode(String(row['v'])));
@@ -74,14 +74,14 @@ export function statementFor(texts: StoreStatements, operation: StoreOperation):
   });
   switch (operation.name) {
     case 'get':
-      return statement(texts.get, [key], first(decodeValue, operation.absent));
+      return statement(texts.get, [key], decodeFirstRow(decodeValue, operation.absent));
     case 'put':
     case 'append':
     case 'enqueue':
       return statement(texts[operation.name], [key, operation.text], done);
     case 'cas': {
       const { expected, text } = operation;
-      const outcome = unlessUnchanged(DECLINED.cas, done);
+      const outcome = unlessUnchanged(DECLINED_ERRORS.cas, done);
       return expected === undefined
         ? statement(texts.create, [key, text], outcome)
         : statement(texts.cas, [key, expected, text], outcome);
@@ -95,21 +95,21 @@ export function statementFor(texts: StoreStatements, operation: StoreOperation):
         ok(rows.map(({ v }) => decodeElement(String(v)))),
       );
     case 'dequeue':
-      return statement(texts.dequeue, [key], first(decodeElement));
+      return statement(texts.dequeue, [key], decodeFirstRow(decodeElement));
     case 'acquire':
       return statement(
         texts.acquire,
         [key, operation.text],
-        unlessUnchanged(DECLINED.acquire, first(decodeNumber)),
+        unlessUnchanged(DECLINED_ERRORS.acquire, decodeFirstRow(decodeNumber)),
       );
     case 'release':
-      return statement(texts.release, [key, operation.text], unlessUnchanged(DECLINED.release, done));
+      return statement(texts.release, [key, operation.text], unlessUnchanged(DECLINED_ERRORS.release, done));
     case 'generate':
-      return statement(texts.generate, [], first(decodeNumber));
+      return statement(texts.generate, [], decodeFirstRow(decodeNumber));
     case 'counter-add':
       return statement(texts.count, [key, operation.amount], done);
     case 'counter-read':
-      return statement(texts.sum, [key], first(decodeNumber, 0));
+      return statement(texts.sum, [key], decodeFirstRow(decodeNumber, 0));
     case 'transfer': {
       const { from, to, amount } = operation;
       // A fixed order of rows keeps opposite transfers from deadlocking.

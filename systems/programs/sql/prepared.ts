@@ -6,8 +6,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../contract.ts';
 import { errorText } from '../kit/outcome.ts';
-import { filled, textOf, type Catalogue } from './catalogue.ts';
-import { limited, type Connection, type Dialect } from './dialect.ts';
+import { fillPlaceholders, textOf, type Catalogue } from './catalogue.ts';
+import { withQueryTimeout, type Connection, type Dialect } from './dialect.ts';
 import type { Server } from './servers.ts';
 
 /** How long the end of a run tries to roll back, and the pause between its attempts, in ms. */
@@ -74,12 +74,12 @@ export class PreparedTransactions {
           if (left.length === 0 && !mayPrepareMore) return;
         }
       };
-      await limited(connection, CLEANUP_TIME, untilNoneIsLeft()).finally(() => connection.close());
+      await withQueryTimeout(connection, CLEANUP_TIME, untilNoneIsLeft()).finally(() => connection.close());
       return undefined;
     } catch (error) {
       if (left.length > 0)
-        return `prepared transactions remain on ${node}. ${harm}; run: ${left.map((txn) => `${filled(rollback, { txn })};`).join(' ')}`;
-      return `prepared transactions may remain on ${node} (${errorText(error)}). ${harm}; find those that start with ${this.prefix} with \`${list}\`, and end each with \`${filled(rollback, { txn: 'NAME' })}\``;
+        return `prepared transactions remain on ${node}. ${harm}; run: ${left.map((txn) => `${fillPlaceholders(rollback, { txn })};`).join(' ')}`;
+      return `prepared transactions may remain on ${node} (${errorText(error)}). ${harm}; find those that start with ${this.prefix} with \`${list}\`, and end each with \`${fillPlaceholders(rollback, { txn: 'NAME' })}\``;
     }
   }
 
@@ -115,7 +115,7 @@ export async function rollBackPrepared(
   const ignoreAnswer = ignoringAnswers(dialect);
   const { rows = [] } = (await connection.query(list).catch(ignoreAnswer)) ?? {};
   const names = rows.map((row) => String(Object.values(row).at(-1))).filter(isAbandoned);
-  for (const txn of names) await connection.query(filled(rollback, { txn })).catch(ignoreAnswer);
+  for (const txn of names) await connection.query(fillPlaceholders(rollback, { txn })).catch(ignoreAnswer);
   return names;
 }
 

@@ -2,12 +2,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeId } from '../../contract.ts';
 import { errorText } from '../kit/outcome.ts';
-import { limited, type Connection, type Dialect } from './dialect.ts';
+import { withQueryTimeout, type Connection, type Dialect } from './dialect.ts';
 
 /** How long a server may take to greet a client, and again to answer its first statements, ms. */
 export const CONNECT_TIMEOUT = 3000;
 /** How long a search waits for a preferred server after it has found another one, ms. */
-const GRACE = 300;
+const GRACE_MS = 300;
 
 export type Role = 'primary' | 'standby';
 
@@ -26,7 +26,7 @@ export async function findServer(
   const connectAs = async (node: NodeId): Promise<Server> => {
     const connection = await connect(node);
     try {
-      const isStandby = await limited(connection, CONNECT_TIMEOUT, dialect.isStandby(connection));
+      const isStandby = await withQueryTimeout(connection, CONNECT_TIMEOUT, dialect.isStandby(connection));
       const actual = isStandby ? 'standby' : 'primary';
       if (actual !== role) throw new Error(actual);
       return { node, connection };
@@ -42,7 +42,7 @@ export async function findServer(
   const graceOver = Promise.any(
     tries.map(async (one) => (await one) ?? Promise.reject(new Error('no match'))),
   ).then(
-    () => sleep(GRACE, undefined),
+    () => sleep(GRACE_MS, undefined),
     () => undefined,
   );
   let found: Server | undefined;

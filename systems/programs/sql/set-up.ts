@@ -4,7 +4,7 @@
  */
 import { errorText } from '../kit/outcome.ts';
 import {
-  filled,
+  fillPlaceholders,
   forEachTable,
   GROUPS,
   textOf,
@@ -17,9 +17,9 @@ import type { Connection, Dialect } from './dialect.ts';
 import { namesIn, PLAN_FORM, type Settings } from './settings.ts';
 
 /** Forms are tried with a key that no workload uses, in a transaction that is rolled back. */
-const TRIAL = { key: 999_999_999, value: 1, low: 1, high: 2, table: 0 };
+const TRIAL_VALUES = { key: 999_999_999, value: 1, low: 1, high: 2, table: 0 };
 
-export interface Prepared {
+export interface PreparedForms {
   /** The forms that the server supports. */
   readonly forms: Forms;
   /** The statements that created the schema. */
@@ -28,7 +28,7 @@ export interface Prepared {
   readonly unsupported: readonly string[];
 }
 
-class Rejected extends Error {}
+class FormRejectedError extends Error {}
 
 export class SetUp {
   readonly #dialect: Dialect;
@@ -56,7 +56,7 @@ export class SetUp {
   }
 
   /** Rejects if the server does not accept a statement that the plan wrote or named. */
-  async run(): Promise<Prepared> {
+  async run(): Promise<PreparedForms> {
     const { tables, changes, isolation } = this.#settings;
     const { schema, session, forms } = this.#catalogue;
     await this.#withConnection(async (connection) => {
@@ -83,7 +83,7 @@ export class SetUp {
 
   async #createTable(connection: Connection, table: number): Promise<void> {
     const forms = this.#catalogue.forms.table;
-    const textsOf = ({ send }: Form): string[] => send.map((one) => filled(textOf(one), { table }));
+    const textsOf = ({ send }: Form): string[] => send.map((one) => fillPlaceholders(textOf(one), { table }));
     const form = forms[table % forms.length]!;
     try {
       await this.#create(connection, textsOf(form));
@@ -109,7 +109,7 @@ export class SetUp {
 
   async #try(connection: Connection, group: Group, form: Form): Promise<void> {
     const values = {
-      ...TRIAL,
+      ...TRIAL_VALUES,
       isolation: this.#settings.isolation,
       txn: `${this.#prefix}trial_${++this.#trials}`,
     };
@@ -131,7 +131,9 @@ export class SetUp {
     if (group === 'begin' && form.name === PLAN_FORM) return;
     for (const text of [...(form.session ?? []), ...texts]) {
       // The statements of a write are alternatives, so sending all of them may insert the row twice.
-      await this.#send(connection, filled(text, values), (error) => this.#dialect.isDuplicate(error));
+      await this.#send(connection, fillPlaceholders(text, values), (error) =>
+        this.#dialect.isDuplicate(error),
+      );
     }
   }
 
@@ -143,13 +145,13 @@ export class SetUp {
       // PostgreSQL rejects all statements after a duplicate key, until the rollback.
       if (isExpected(error) || (this.#dialect.codeOf(error) === '25P02' && !/^(commit|prepare)/.test(text)))
         return;
-      throw new Rejected(`the server rejected \`${text}\`: ${errorText(error)}`);
+      throw new FormRejectedError(`the server rejected \`${text}\`: ${errorText(error)}`);
     }
   }
 
   #leaveOut({ name }: Form, error: unknown): void {
     const isAsked = name === PLAN_FORM || namesIn(this.#settings.statements).includes(name);
-    if (isAsked || !(error instanceof Rejected)) throw error;
+    if (isAsked || !(error instanceof FormRejectedError)) throw error;
     this.#unsupported.add(`${name}: ${error.message}`);
   }
 }

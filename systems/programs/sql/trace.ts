@@ -11,7 +11,7 @@ export type Purpose = Pick<SentStatement, 'step' | 'changes' | 'commits'> & {
 export type Query = (text: string, purpose?: Purpose, values?: readonly unknown[]) => Promise<Result>;
 
 /** Returns a `query` function that appends to `trace`. */
-export function traced(
+export function tracingQuery(
   clock: Pick<ClientEnv, 'now'>,
   dialect: Dialect,
   connection: Connection,

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Invocation, Json } from '../../contract.ts';
 import { isRead, isReadStep, type Outcome } from '../kit/outcome.ts';
 import { decodeElement } from '../kit/store.ts';
-import { filled, textOf, type Form, type Forms, type Group, type Values } from './catalogue.ts';
+import { fillPlaceholders, textOf, type Form, type Forms, type Group, type Values } from './catalogue.ts';
 import type { Dialect, Result } from './dialect.ts';
 import type { Purpose, Query } from './trace.ts';
 
@@ -27,7 +27,7 @@ export interface Context {
 type Step = readonly [f: string, key: Json, value: Json];
 
 /** The transaction was not committed, and must be rolled back. */
-export class Abandoned extends Error {}
+export class TransactionAbandonedError extends Error {}
 
 export class Transaction {
   /**
@@ -57,7 +57,7 @@ export class Transaction {
     const commit = this.#draw('commit', traits);
     const begin = commit.begin ?? this.#draw('begin', traits).send.map(textOf);
     this.canRollBack = commit.begin === undefined || commit.begin.length === 0;
-    for (const text of begin) await query(filled(text, values));
+    for (const text of begin) await query(fillPlaceholders(text, values));
     if (commit.send.length === 0) committing();
     const results: Json[] = [];
     for (const [at, step] of this.#steps.entries()) {
@@ -74,7 +74,7 @@ export class Transaction {
       // Pause between PREPARE and COMMIT, so that other sessions and faults can overlap a prepared transaction.
       if (at > 0) await this.#pause();
       const commits = at === commit.send.length - 1 && commit.aborts !== true;
-      await query(filled(textOf(statement), values), commits ? { commits } : {});
+      await query(fillPlaceholders(textOf(statement), values), commits ? { commits } : {});
       this.isPastPrepare = true;
     }
     return commit.aborts === true
@@ -105,7 +105,8 @@ export class Transaction {
     const [f, target, value] = step;
     const { locate, values, query } = this.#context;
     if (!isReadStep(f)) {
-      if (!Number.isInteger(value)) throw new Abandoned('transactions can only write integers');
+      if (!Number.isInteger(value))
+        throw new TransactionAbandonedError('transactions can only write integers');
       await this.#write(form, purpose, { ...values, ...locate(target), value: value as number });
       return step;
     }
@@ -113,8 +114,9 @@ export class Transaction {
     const placeholders = { ...values, ...locate(key), low, high };
     let rows: Result['rows'];
     for (const statement of form.send)
-      rows = (await query(filled(textOf(statement), placeholders), purpose)).rows ?? rows;
-    if (rows === undefined) throw new Abandoned('the statements of a read returned no result set');
+      rows = (await query(fillPlaceholders(textOf(statement), placeholders), purpose)).rows ?? rows;
+    if (rows === undefined)
+      throw new TransactionAbandonedError('the statements of a read returned no result set');
     const cells = rows.map((row) => Object.values(row)[0]);
     return [f, target, resultOfRead(f, cells, this.#invocation.object === 'lists')];
   }
@@ -122,7 +124,7 @@ export class Transaction {
   async #write({ send }: Form, purpose: Purpose, values: Values): Promise<void> {
     const { query, dialect } = this.#context;
     for (const statement of send) {
-      const text = filled(textOf(statement), values);
+      const text = fillPlaceholders(textOf(statement), values);
       if (typeof statement === 'string') {
         if ((await query(text, { ...purpose, changes: true })).count > 0) return;
       } else if ('always' in statement) await query(text, purpose);
@@ -136,7 +138,7 @@ export class Transaction {
         }
       }
     }
-    throw new Abandoned('no row changed');
+    throw new TransactionAbandonedError('no row changed');
   }
 }
 
@@ -155,5 +157,5 @@ function groupOf([f, target]: Step): Group {
   if (isReadStep(f)) return 'r';
   if (f === 'append' || f === 'insert') return f;
   if (f === 'w' || f === 'write') return 'w';
-  throw new Abandoned(`a transaction has no step ${f}`);
+  throw new TransactionAbandonedError(`a transaction has no step ${f}`);
 }

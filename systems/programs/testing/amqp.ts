@@ -8,8 +8,8 @@ function number(value: number, bytes: number): Buffer {
   all.writeBigUInt64BE(BigInt(value));
   return all.subarray(8 - bytes);
 }
-const short = (text: string): Buffer => Buffer.concat([number(text.length, 1), Buffer.from(text)]);
-const long = (text: string): Buffer => Buffer.concat([number(text.length, 4), Buffer.from(text)]);
+const shortString = (text: string): Buffer => Buffer.concat([number(text.length, 1), Buffer.from(text)]);
+const longString = (text: string): Buffer => Buffer.concat([number(text.length, 4), Buffer.from(text)]);
 
 /** One frame of AMQP 0-9-1; type 1 is a method, 2 a header, 3 a body. */
 function frame(type: number, channel: number, ...parts: readonly Buffer[]): Buffer {
@@ -24,29 +24,36 @@ const method = (
 ): Buffer => frame(1, channel, number(group, 2), number(name, 2), ...parts);
 
 /** A broker's replies to the methods that open a connection, a channel and a queue. */
-const OPENING: { readonly [method: string]: Buffer } = {
+const OPENING_REPLIES: { readonly [method: string]: Buffer } = {
   '10.11': method(0, [10, 30], number(0, 2), number(131_072, 4), number(0, 2)),
-  '10.40': method(0, [10, 41], short('')),
-  '20.10': method(1, [20, 11], long('')),
+  '10.40': method(0, [10, 41], shortString('')),
+  '20.10': method(1, [20, 11], longString('')),
   '85.10': method(1, [85, 11]),
-  '50.10': method(1, [50, 11], short('k1'), number(0, 4), number(0, 4)),
+  '50.10': method(1, [50, 11], shortString('k1'), number(0, 4), number(0, 4)),
 };
-const START = method(0, [10, 10], Buffer.from([0, 9]), long(''), long('PLAIN'), long('en_US'));
-export const confirmed = method(1, [60, 80], number(1, 8), number(0, 1));
-export const refused = method(1, [60, 120], number(1, 8), number(0, 1));
+const START_FRAME = method(
+  0,
+  [10, 10],
+  Buffer.from([0, 9]),
+  longString(''),
+  longString('PLAIN'),
+  longString('en_US'),
+);
+export const ackFrame = method(1, [60, 80], number(1, 8), number(0, 1));
+export const nackFrame = method(1, [60, 120], number(1, 8), number(0, 1));
 const content = (text: string): readonly Buffer[] => [
   frame(2, 1, number(60, 2), number(0, 2), number(text.length, 8), number(0, 2)),
   frame(3, 1, Buffer.from(text)),
 ];
 export const message = Buffer.concat([
-  method(1, [60, 71], number(1, 8), number(0, 1), short(''), short('k1'), number(0, 4)),
+  method(1, [60, 71], number(1, 8), number(0, 1), shortString(''), shortString('k1'), number(0, 4)),
   ...content('7'),
 ]);
-export const returned = Buffer.concat([
-  method(1, [60, 50], number(312, 2), short('NO_ROUTE'), short(''), short('k1')),
+export const returnFrames = Buffer.concat([
+  method(1, [60, 50], number(312, 2), shortString('NO_ROUTE'), shortString(''), shortString('k1')),
   ...content('7'),
 ]);
-export const empty = method(1, [60, 72], short(''));
+export const empty = method(1, [60, 72], shortString(''));
 
 export const PUBLISH = '60.40';
 export const GET = '60.70';
@@ -58,11 +65,11 @@ export async function broker(
 ): Promise<{ readonly port: number; readonly methods: readonly string[] }> {
   const methods: string[] = [];
   const { port } = await mockServer((text, socket, _, piece) => {
-    if (text.startsWith('AMQP')) return void socket.write(START);
+    if (text.startsWith('AMQP')) return void socket.write(START_FRAME);
     for (let at = 0; at < piece.length; at += 8 + piece.readUInt32BE(at + 3)) {
       if (piece[at] !== 1) continue;
       const name = `${piece.readUInt16BE(at + 7)}.${piece.readUInt16BE(at + 9)}`;
-      const opened = OPENING[name];
+      const opened = OPENING_REPLIES[name];
       if (opened !== undefined) socket.write(opened);
       else if (name.startsWith('60.')) {
         methods.push(name);

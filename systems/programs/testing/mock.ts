@@ -33,7 +33,7 @@ export async function mockServer(
       answer(piece.toString(), socket, received.length - 1, piece);
     });
   });
-  await listening(server);
+  await listenOnFreePort(server);
   onTestFinished(() => {
     for (const socket of sockets) socket.destroy();
     server.close();
@@ -41,7 +41,7 @@ export async function mockServer(
   return { port: (server.address() as AddressInfo).port, received, connections: () => connections };
 }
 
-function listening(server: Server): Promise<void> {
+function listenOnFreePort(server: Server): Promise<void> {
   return new Promise((resolve) => server.listen(0, '127.0.0.1', resolve));
 }
 
@@ -63,7 +63,7 @@ export function envOf(...ports: readonly number[]): ProgramEnv {
   };
 }
 
-export function invoked(client: Client, invocation: Invocation, timeout = 60_000): Promise<Completion> {
+export function invokeAndWait(client: Client, invocation: Invocation, timeout = 60_000): Promise<Completion> {
   return new Promise((resolve) => client.invoke(invocation, timeout, resolve));
 }
 

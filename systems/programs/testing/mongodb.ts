@@ -4,7 +4,7 @@ import { BSON } from 'mongodb';
 import { mockServer, type Mock } from './mock.ts';
 
 const [OP_REPLY, OP_QUERY, OP_MSG] = [1, 2004, 2013];
-const HELLO = {
+const HELLO_REPLY = {
   ok: 1,
   ismaster: true,
   isWritablePrimary: true,
@@ -28,8 +28,8 @@ export function mongoAnswer(document: object, operation = OP_MSG): Buffer {
 /** Answers the driver's handshakes and heartbeats, and passes reads and writes to `answer`. */
 export function mongoServer(answer: (socket: Socket) => void): Promise<Mock> {
   return mockServer((text, socket, _, bytes) => {
-    if (bytes.readInt32LE(12) === OP_QUERY) socket.write(mongoAnswer(HELLO, OP_REPLY));
+    if (bytes.readInt32LE(12) === OP_QUERY) socket.write(mongoAnswer(HELLO_REPLY, OP_REPLY));
     else if (text.includes('documents')) answer(socket);
-    else socket.write(mongoAnswer(HELLO));
+    else socket.write(mongoAnswer(HELLO_REPLY));
   });
 }

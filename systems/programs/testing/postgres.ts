@@ -12,7 +12,7 @@ function message(type: string, body: string | Buffer = ''): Buffer {
 const READY = message('Z', 'I');
 export const GREETING = Buffer.concat([message('R', Buffer.alloc(4)), READY]);
 /** The reply to a statement that changed one row and returned none. */
-export const DONE = Buffer.concat([message('C', 'INSERT 0 1\0'), READY]);
+export const ROW_CHANGED_REPLY = Buffer.concat([message('C', 'INSERT 0 1\0'), READY]);
 
 export function pgError(severity: string, state: string): Buffer {
   return Buffer.concat([pgErrorAlone(severity, state), READY]);
@@ -41,7 +41,7 @@ interface Behaviour {
 export function postgresServer({
   isStandby = false,
   greet = (socket) => socket.write(GREETING),
-  answer = (socket) => socket.write(DONE),
+  answer = (socket) => socket.write(ROW_CHANGED_REPLY),
 }: Behaviour = {}): Promise<Mock> {
   return mockServer((text, socket) => {
     if (text.includes('pg_is_in_recovery')) socket.write(recoveryRow(isStandby));

@@ -14,14 +14,14 @@ export class ErrorReply {
 
 export type RespValue = string | number | null | ErrorReply | readonly RespValue[];
 
-interface Waiting {
+interface PendingReply {
   readonly resolve: (reply: RespValue) => void;
   readonly reject: (error: Error) => void;
 }
 
 export class Resp {
   readonly #socket: Socket;
-  readonly #waiting: Waiting[] = [];
+  readonly #waiting: PendingReply[] = [];
   #received: Buffer = Buffer.alloc(0);
 
   private constructor(socket: Socket, onClose: (() => void) | undefined) {
@@ -65,7 +65,7 @@ export class Resp {
     if (this.#socket.destroyed) return Promise.reject(new Error('closed'));
     return new Promise((resolve, reject) => {
       this.#waiting.push({ resolve, reject });
-      this.#socket.write(encoded(command));
+      this.#socket.write(encodeCommand(command));
     });
   }
 
@@ -76,7 +76,7 @@ export class Resp {
   #read(piece: Buffer): void {
     this.#received = this.#received.length > 0 ? Buffer.concat([this.#received, piece]) : piece;
     while (this.#waiting.length > 0) {
-      const found = decoded(this.#received, 0);
+      const found = decodeReply(this.#received, 0);
       if (found === undefined) return;
       if (found === 'garbage') return void this.#socket.destroy(new Error('the reply is not RESP'));
       this.#received = this.#received.subarray(found.end);
@@ -85,19 +85,19 @@ export class Resp {
   }
 }
 
-function encoded(command: readonly (string | number)[]): string {
+function encodeCommand(command: readonly (string | number)[]): string {
   const parts = command.map((part) => `$${Buffer.byteLength(String(part))}\r\n${part}\r\n`);
   return `*${command.length}\r\n${parts.join('')}`;
 }
 
-interface Decoded {
+interface DecodedReply {
   readonly value: RespValue;
   /** Offset of the next reply. */
   readonly end: number;
 }
 
 /** Returns undefined if the reply is incomplete, and `garbage` if the bytes are not RESP. */
-function decoded(bytes: Buffer, start: number): Decoded | 'garbage' | undefined {
+function decodeReply(bytes: Buffer, start: number): DecodedReply | 'garbage' | undefined {
   const lineEnd = bytes.indexOf('\r\n', start);
   if (lineEnd < 0) return undefined;
   const line = bytes.toString('utf8', start + 1, lineEnd);
@@ -122,12 +122,12 @@ function decoded(bytes: Buffer, start: number): Decoded | 'garbage' | undefined 
   }
 }
 
-function decodedList(bytes: Buffer, start: number, length: number): Decoded | 'garbage' | undefined {
+function decodedList(bytes: Buffer, start: number, length: number): DecodedReply | 'garbage' | undefined {
   if (length < 0) return { value: null, end: start };
   const values: RespValue[] = [];
   let end = start;
   while (values.length < length) {
-    const found = decoded(bytes, end);
+    const found = decodeReply(bytes, end);
     if (found === undefined || found === 'garbage') return found;
     values.push(found.value);
     end = found.end;

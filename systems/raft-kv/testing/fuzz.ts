@@ -7,7 +7,7 @@ import { system } from '../index.ts';
 import { Invariants } from './invariants.ts';
 
 /** Relative weight of each fault. */
-export interface Troubles {
+export interface FaultWeights {
   readonly isolateLeader: number;
   readonly split: number;
   readonly cutLinks: number;
@@ -29,7 +29,7 @@ export interface FuzzOptions {
   /** Fixed values that override the random choices. */
   readonly nodes?: number;
   readonly options?: OptionValues;
-  readonly troubles?: Partial<Troubles>;
+  readonly troubles?: Partial<FaultWeights>;
   /** Relative weight of each operation. */
   readonly mix?: { readonly [f: string]: number };
   readonly clients?: number;
@@ -41,7 +41,7 @@ export interface FuzzOptions {
   readonly pace?: number;
 }
 
-export const NO_TROUBLE: Troubles = {
+export const NO_TROUBLE: FaultWeights = {
   isolateLeader: 0,
   split: 0,
   cutLinks: 0,
@@ -54,7 +54,7 @@ export const NO_TROUBLE: Troubles = {
   heal: 0,
   changeMembers: 0,
 };
-const EVERYTHING: Troubles = {
+const ALL_FAULTS: FaultWeights = {
   isolateLeader: 3,
   split: 3,
   cutLinks: 3,
@@ -67,7 +67,7 @@ const EVERYTHING: Troubles = {
   heal: 6,
   changeMembers: 0,
 };
-const MIX = { get: 4, put: 2, append: 3, cas: 2, delete: 1 };
+const OPERATION_WEIGHTS = { get: 4, put: 2, append: 3, cas: 2, delete: 1 };
 
 export function fuzz(options: FuzzOptions): FuzzResult {
   return new RaftFuzz(options).run();
@@ -83,8 +83,8 @@ class RaftFuzz extends Fuzz {
       {
         seed: options.seed,
         clients: options.clients ?? 4,
-        mix: options.mix ?? MIX,
-        troubles: { ...EVERYTHING, ...options.troubles },
+        mix: options.mix ?? OPERATION_WEIGHTS,
+        troubles: { ...ALL_FAULTS, ...options.troubles },
         firstTrouble: 400,
         pace: options.pace ?? 300,
         thinking: 60,

@@ -14,7 +14,7 @@ export class Invariants {
   /** Entries that any node has applied, serialized, by index. */
   readonly #committed = new Map<number, { readonly term: number; readonly text: string }>();
   readonly #leaders = new Map<number, NodeId>();
-  readonly #seen = new Map<
+  readonly #lastChecked = new Map<
     NodeId,
     { readonly member: Member; applied: number; role: string; term: number }
   >();
@@ -28,17 +28,17 @@ export class Invariants {
     for (const id of this.#cluster.nodes) {
       const member = this.#member(id);
       if (member === undefined) continue;
-      let seen = this.#seen.get(id);
+      let seen = this.#lastChecked.get(id);
       if (seen?.member !== member) {
         seen = { member, applied: member.log.start.index, role: 'follower', term: 0 };
-        this.#seen.set(id, seen);
+        this.#lastChecked.set(id, seen);
       }
       if (member.applied > seen.applied) {
         this.#stateMachineSafety(id, member, seen.applied);
         seen.applied = member.applied;
       }
       if (member.role === 'leader' && (seen.role !== 'leader' || seen.term !== member.term))
-        this.#elected(id, member);
+        this.#checkNewLeader(id, member);
       seen.role = member.role;
       seen.term = member.term;
     }
@@ -55,7 +55,7 @@ export class Invariants {
           a.applied === b.applied &&
           JSON.stringify(a.machine.dump()) !== JSON.stringify(b.machine.dump())
         ) {
-          this.#violated('states differ', `${a.env.id} and ${b.env.id} at ${a.applied}`);
+          this.#recordViolation('states differ', `${a.env.id} and ${b.env.id} at ${a.applied}`);
         }
       }
     }
@@ -69,18 +69,18 @@ export class Invariants {
       const known = this.#committed.get(index);
       if (known === undefined) this.#committed.set(index, { term: entry[0], text });
       else if (known.text !== text)
-        this.#violated('state machine safety', `${id} at ${index}: ${text}, not ${known.text}`);
+        this.#recordViolation('state machine safety', `${id} at ${index}: ${text}, not ${known.text}`);
     }
   }
 
-  #elected(id: NodeId, { term, log }: Member): void {
+  #checkNewLeader(id: NodeId, { term, log }: Member): void {
     const other = this.#leaders.get(term);
     if (other !== undefined && other !== id)
-      this.#violated('election safety', `${other} and ${id} lead in ${term}`);
+      this.#recordViolation('election safety', `${other} and ${id} lead in ${term}`);
     this.#leaders.set(term, id);
     for (const [index, entry] of this.#committed) {
       if (entry.term < term && index > log.start.index && log.termAt(index) !== entry.term) {
-        this.#violated(
+        this.#recordViolation(
           'leader completeness',
           `${id}, leader of ${term}, lacks the committed ${index}: ${entry.text}`,
         );
@@ -95,7 +95,7 @@ export class Invariants {
     for (let index = Math.min(a.log.lastIndex, b.log.lastIndex); index >= first; index--) {
       agrees ||= a.log.termAt(index) === b.log.termAt(index);
       if (agrees && textOf(a.log.at(index)!) !== textOf(b.log.at(index)!)) {
-        this.#violated('log matching', `${a.env.id} and ${b.env.id} at ${index}`);
+        this.#recordViolation('log matching', `${a.env.id} and ${b.env.id} at ${index}`);
         return;
       }
     }
@@ -106,7 +106,7 @@ export class Invariants {
     return node instanceof RaftNode ? node.member : undefined;
   }
 
-  #violated(property: string, what: string): void {
+  #recordViolation(property: string, what: string): void {
     this.violations.push(`${property} at ${this.#cluster.queue.now.toFixed(1)} ms: ${what}`);
   }
 }

@@ -5,13 +5,13 @@
  */
 export class Coverage {
   readonly #size: number;
-  readonly #whole: Int32Array;
-  readonly #least: Int32Array;
+  readonly #rangeCounts: Int32Array;
+  readonly #minimums: Int32Array;
 
   constructor(points: number) {
     this.#size = 1 << Math.ceil(Math.log2(Math.max(1, points)));
-    this.#whole = new Int32Array(2 * this.#size);
-    this.#least = new Int32Array(2 * this.#size);
+    this.#rangeCounts = new Int32Array(2 * this.#size);
+    this.#minimums = new Int32Array(2 * this.#size);
   }
 
   /** Adds `by` to the count of each point in [from, to). */
@@ -26,13 +26,13 @@ export class Coverage {
 
   #add(node: number, low: number, high: number, from: number, to: number, by: number): void {
     if (from <= low && high <= to) {
-      this.#whole[node] = this.#whole[node]! + by;
+      this.#rangeCounts[node] = this.#rangeCounts[node]! + by;
       return;
     }
     const middle = (low + high) >> 1;
     if (from < middle) this.#add(2 * node, low, middle, from, to, by);
     if (middle < to) this.#add(2 * node + 1, middle, high, from, to, by);
-    this.#least[node] = Math.min(this.#count(2 * node), this.#count(2 * node + 1));
+    this.#minimums[node] = Math.min(this.#count(2 * node), this.#count(2 * node + 1));
   }
 
   #firstFree(node: number, low: number, high: number, from: number): number {
@@ -44,6 +44,6 @@ export class Coverage {
   }
 
   #count(node: number): number {
-    return this.#whole[node]! + this.#least[node]!;
+    return this.#rangeCounts[node]! + this.#minimums[node]!;
   }
 }

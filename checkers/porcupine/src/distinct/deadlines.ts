@@ -8,17 +8,17 @@
 import type { Budget } from '../budget.ts';
 import { countUpTo } from './ascending.ts';
 import { lifetime } from './lifetime.ts';
-import type { Reading, Stay } from './reading.ts';
+import type { ParsedHistory, ElementSpan } from './reading.ts';
 import { Tournament } from './tournament.ts';
 
 export interface Deadline {
-  readonly stay: Stay;
+  readonly stay: ElementSpan;
   /** The deadline, or Infinity if the element may stay on the stack. */
   readonly by: number;
 }
 
 /** Returns the deadlines, earliest first. Among equal deadlines, the element inserted last comes first. */
-export function deadlines({ stays, empties }: Reading, budget: Budget): Deadline[] {
+export function deadlines({ stays, empties }: ParsedHistory, budget: Budget): Deadline[] {
   const removed = stays.filter(({ remove }) => remove).map(lifetime);
   const byEnd = [...removed].sort((a, b) => a.removeFrom - b.removeFrom);
   const ends = Float64Array.from(byEnd, ({ removeFrom }) => removeFrom);

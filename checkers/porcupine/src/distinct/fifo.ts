@@ -8,7 +8,7 @@
 import type { Budget } from '../budget.ts';
 import type { Lifetime } from './lifetime.ts';
 
-export type Passage =
+export type FifoResult =
   | { readonly kind: 'order'; readonly order: readonly Lifetime[] }
   /** `first` is certainly enqueued before `second` and certainly dequeued after `second`. */
   | { readonly kind: 'overtaken'; readonly first: Lifetime; readonly second: Lifetime };
@@ -21,13 +21,13 @@ export type Passage =
  * whose removal must end first. A is ready to be enqueued, so A is certainly dequeued after B. B is ready to be
  * dequeued, so B is certainly enqueued after A. So a cycle of any length implies a cycle of two elements.
  */
-export function passage(lifetimes: readonly Lifetime[], budget: Budget): Passage {
+export function passage(lifetimes: readonly Lifetime[], budget: Budget): FifoResult {
   const insertFrom = Float64Array.from(lifetimes, (lifetime) => lifetime.insertFrom);
   const insertBy = Float64Array.from(lifetimes, (lifetime) => lifetime.insertBy);
   const removeFrom = Float64Array.from(lifetimes, (lifetime) => lifetime.removeFrom);
   const removeBy = Float64Array.from(lifetimes, (lifetime) => lifetime.removeBy);
-  const inserts = new Gate(insertFrom, insertBy);
-  const removes = new Gate(removeFrom, removeBy);
+  const inserts = new CandidateTracker(insertFrom, insertBy);
+  const removes = new CandidateTracker(removeFrom, removeBy);
   const readiness = new Uint8Array(lifetimes.length);
   const gone = new Uint8Array(lifetimes.length);
   const ready: number[] = [];
@@ -51,7 +51,7 @@ export function passage(lifetimes: readonly Lifetime[], budget: Budget): Passage
 }
 
 /** Tracks which of the remaining elements may be enqueued next, or, in a second instance, dequeued next. */
-class Gate {
+class CandidateTracker {
   readonly #from: Float64Array;
   readonly #by: Float64Array;
   readonly #byFrom: Uint32Array;
@@ -62,8 +62,8 @@ class Gate {
   constructor(from: Float64Array, by: Float64Array) {
     this.#from = from;
     this.#by = by;
-    this.#byFrom = sorted(from);
-    this.#byBy = sorted(by);
+    this.#byFrom = sortedIndices(from);
+    this.#byBy = sortedIndices(by);
   }
 
   open(gone: Uint8Array, admit: (element: number) => void): void {
@@ -83,7 +83,7 @@ class Gate {
 }
 
 /** Returns the indices of `keys`, sorted by key. */
-function sorted(keys: Float64Array): Uint32Array {
+function sortedIndices(keys: Float64Array): Uint32Array {
   const positions = Uint32Array.from(keys, (_, i) => i);
   return positions.sort((a, b) => compare(keys[a]!, keys[b]!));
 }

@@ -15,7 +15,7 @@ import type { Span } from './reading.ts';
 import type { Moment } from './sequence.ts';
 
 /** The insertion of one element, and the membership tests that found or missed the element. */
-interface Story {
+interface ElementOperations {
   readonly insert: Span;
   readonly found: Span[];
   readonly missed: Span[];
@@ -26,7 +26,7 @@ export function growOnly<I, O>(
   operations: readonly Operation<I, O>[],
   budget: Budget,
 ): Answer {
-  const stories = new Map<ElementKey, Story>();
+  const stories = new Map<ElementKey, ElementOperations>();
   const looks: { readonly element: ElementKey; readonly isThere: boolean; readonly span: Span }[] = [];
   const reads: Read[] = [];
   const loose: Moment[] = [];
@@ -64,7 +64,7 @@ export function growOnly<I, O>(
 }
 
 function decide(
-  stories: ReadonlyMap<ElementKey, Story>,
+  stories: ReadonlyMap<ElementKey, ElementOperations>,
   reads: readonly Read[],
   loose: readonly Moment[],
   budget: Budget,
@@ -97,7 +97,7 @@ function stepOf({ id, call, return: returned }: Span): Step {
   return { id, from: call, by: returned, because: [id] };
 }
 
-function insertion({ insert, found, missed }: Story): Step {
+function insertion({ insert, found, missed }: ElementOperations): Step {
   let { call: from, return: by } = insert;
   const because = new Set([insert.id]);
   const last = missed.reduce<Span | undefined>((a, b) => (a && a.call >= b.call ? a : b), undefined);

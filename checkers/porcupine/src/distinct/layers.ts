@@ -20,7 +20,7 @@ export interface Read {
 }
 
 /** An operation with its layer number. Insertions have even numbers starting at 2, and reads have odd numbers. */
-interface Layered {
+interface LayeredStep {
   readonly step: Step;
   readonly layer: number;
 }
@@ -28,7 +28,7 @@ interface Layered {
 export interface Layers {
   readonly kind: 'layers';
   /** Sorted by layer, then by earliest start. */
-  readonly steps: readonly Layered[];
+  readonly steps: readonly LayeredStep[];
   /** Returns a read that saw the insertions of layer `earlier` but not those of layer `later`. */
   readBetween(earlier: number, later: number): Step | undefined;
 }
@@ -44,7 +44,7 @@ export function inLayers(
   for (const element of inserts.keys()) numbers.set(element, numbers.size);
   const layerOf = new Int32Array(inserts.size);
   const lastFound = new Int32Array(inserts.size).fill(-1);
-  const steps: Layered[] = [];
+  const steps: LayeredStep[] = [];
   let layer = 0;
   let size = 0;
   for (const [i, { step, elements }] of bySize.entries()) {

@@ -3,7 +3,7 @@
  * the element is inserted before its removal returns, and removed after its insertion is called. The narrowing loses no
  * linearization, and the element is certainly present from `insertBy` to `removeFrom`.
  */
-import type { Span, Stay } from './reading.ts';
+import type { Span, ElementSpan } from './reading.ts';
 
 export interface Lifetime {
   readonly insert: Span;
@@ -18,7 +18,7 @@ export interface Lifetime {
   readonly removeBy: number;
 }
 
-export function lifetime({ insert, remove }: Stay): Lifetime {
+export function lifetime({ insert, remove }: ElementSpan): Lifetime {
   return {
     insert,
     remove,
@@ -40,7 +40,7 @@ export function lifetime({ insert, remove }: Stay): Lifetime {
  * insertion returned, the more of these constraints apply. So the deadlines are ordered like the returns of the
  * insertions, and if any assignment meets the deadlines, the in-order assignment does.
  */
-export function lifetimes(stays: readonly Stay[], takes: readonly Span[]): Lifetime[] {
+export function lifetimes(stays: readonly ElementSpan[], takes: readonly Span[]): Lifetime[] {
   const left = stays.filter(({ remove }) => !remove).sort((a, b) => a.insert.return - b.insert.return);
   const called = [...takes].sort((a, b) => a.call - b.call);
   const taken = new Map(left.map((stay, i) => [stay, called[i]]));

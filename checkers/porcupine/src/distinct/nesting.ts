@@ -18,24 +18,24 @@ import type { Lifetime } from './lifetime.ts';
 import { Tournament } from './tournament.ts';
 
 /** A push or a pop at a given time. */
-export interface Move {
+export interface StackEvent {
   readonly lifetime: Lifetime;
   readonly at: number;
   readonly isRemoval: boolean;
 }
 
-export type Nesting =
-  | { readonly kind: 'moves'; readonly moves: readonly Move[] }
+export type NestingResult =
+  | { readonly kind: 'moves'; readonly moves: readonly StackEvent[] }
   /** No element of `stretch` can be at the bottom for the whole stretch. */
   | { readonly kind: 'bottomless'; readonly stretch: readonly Lifetime[] };
 
 /** Nests the elements. Each of `lifetimes` must be certainly present at some time. */
-export function nest(lifetimes: readonly Lifetime[], budget: Budget): Nesting {
+export function nest(lifetimes: readonly Lifetime[], budget: Budget): NestingResult {
   return new Stretches(lifetimes, budget).run();
 }
 
 /** An entry of the work stack: a range of elements to nest, or a pop to emit. */
-type Task = Move | { readonly from: number; readonly end: number };
+type Task = StackEvent | { readonly from: number; readonly end: number };
 
 class Stretches {
   readonly #budget: Budget;
@@ -54,7 +54,7 @@ class Stretches {
    */
   readonly #next: Int32Array;
   readonly #tasks: Task[] = [];
-  readonly #moves: Move[] = [];
+  readonly #moves: StackEvent[] = [];
 
   constructor(lifetimes: readonly Lifetime[], budget: Budget) {
     this.#budget = budget;
@@ -72,7 +72,7 @@ class Stretches {
     this.#next = Int32Array.from({ length: count + 1 }, (_, i) => i);
   }
 
-  run(): Nesting {
+  run(): NestingResult {
     this.#lifetimes.forEach((lifetime, i) => {
       this.#early.set(i, -lifetime.insertFrom);
       this.#cover(lifetime, 1);
@@ -81,7 +81,7 @@ class Stretches {
     for (let task = this.#tasks.pop(); task; task = this.#tasks.pop()) {
       this.#budget.tick();
       if ('lifetime' in task) this.#moves.push(task);
-      else if (!this.#place(task.from, task.end)) {
+      else if (!this.#chooseBottom(task.from, task.end)) {
         const stretch = this.#lifetimes.slice(task.from, task.end);
         return { kind: 'bottomless', stretch: stretch.filter((_, i) => this.#isLeft(task.from + i)) };
       }
@@ -93,7 +93,7 @@ class Stretches {
    * Chooses the element that stays at the bottom of the stack throughout an interval in which the stack is never empty.
    * Returns false if no element fits.
    */
-  #place(from: number, end: number): boolean {
+  #chooseBottom(from: number, end: number): boolean {
     const begins = this.#lifetimes[from]!.insertBy;
     const ends = this.#times[this.#coverage.firstFree(this.#pointOf(begins) + 1)]!;
     for (let i = this.#early.best(from, end); i >= 0; i = this.#early.best(from, end)) {
@@ -119,12 +119,12 @@ class Stretches {
    */
   #split(from: number, end: number): void {
     const stretches: Task[] = [];
-    for (let first = this.#left(from); first < end;) {
+    for (let first = this.#nextUnplaced(from); first < end;) {
       this.#budget.tick();
       const free = this.#coverage.firstFree(this.#pointOf(this.#lifetimes[first]!.insertBy) + 1);
       const next = this.#firstFrom(this.#times[free]!, end);
       stretches.push({ from: first, end: next });
-      first = this.#left(next);
+      first = this.#nextUnplaced(next);
     }
     for (const stretch of stretches.reverse()) this.#tasks.push(stretch);
   }
@@ -154,7 +154,7 @@ class Stretches {
   }
 
   /** Returns the first unplaced element at or after `element`. */
-  #left(element: number): number {
+  #nextUnplaced(element: number): number {
     let last = element;
     while (this.#next[last] !== last) last = this.#next[last]!;
     for (let i = element; i !== last;) {

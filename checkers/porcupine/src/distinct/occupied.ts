@@ -8,7 +8,7 @@
 import { countBelow } from './ascending.ts';
 import type { Lifetime } from './lifetime.ts';
 
-export class Occupied {
+export class OccupiedIntervals {
   /**
    * Bounds of the maximal intervals, in order. Touching intervals stay separate: the collection may be empty between.
    */

@@ -20,22 +20,26 @@ import type { Answer } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import { passage } from './fifo.ts';
 import { lifetimes, type Lifetime } from './lifetime.ts';
-import { coverOf, Occupied } from './occupied.ts';
-import type { Reading, Span } from './reading.ts';
+import { coverOf, OccupiedIntervals } from './occupied.ts';
+import type { ParsedHistory, Span } from './reading.ts';
 import { sequence, type EmptyObservation } from './sequence.ts';
 
-export function queue(reading: Reading, budget: Budget): Answer {
+export function queue(reading: ParsedHistory, budget: Budget): Answer {
   const passed = passage(lifetimes(reading.stays, reading.takes), budget);
-  if (passed.kind === 'order') return glimpsed(passed.order, reading, true);
+  if (passed.kind === 'order') return placeEmptyObservations(passed.order, reading, true);
   return invalid(reading, [passed.first, passed.second]);
 }
 
-export function bag(reading: Reading): Answer {
-  return glimpsed(lifetimes(reading.stays, reading.takes), reading, false);
+export function bag(reading: ParsedHistory): Answer {
+  return placeEmptyObservations(lifetimes(reading.stays, reading.takes), reading, false);
 }
 
-function glimpsed(order: readonly Lifetime[], reading: Reading, isQueue: boolean): Answer {
-  const occupied = new Occupied(order);
+function placeEmptyObservations(
+  order: readonly Lifetime[],
+  reading: ParsedHistory,
+  isQueue: boolean,
+): Answer {
+  const occupied = new OccupiedIntervals(order);
   const glimpses: EmptyObservation[] = [];
   for (const empty of reading.empties) {
     const at = occupied.freeFrom(empty.call);
@@ -50,7 +54,7 @@ function glimpsed(order: readonly Lifetime[], reading: Reading, isQueue: boolean
  * considered present only because the removals of unknown outcome were assigned to earlier elements, so those
  * insertions and removals are included too.
  */
-function invalid({ stays, takes }: Reading, lifetimes: readonly Lifetime[], ...seen: Span[]): Answer {
+function invalid({ stays, takes }: ParsedHistory, lifetimes: readonly Lifetime[], ...seen: Span[]): Answer {
   const suspects = new Set<number>(seen.map(({ id }) => id));
   const left = new Set(stays.filter(({ remove }) => !remove).map(({ insert }) => insert));
   let last = -Infinity;

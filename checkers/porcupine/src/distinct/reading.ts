@@ -17,15 +17,15 @@ export interface Span {
 }
 
 /** The insertion of an element, and its removal if known. */
-export interface Stay {
+export interface ElementSpan {
   readonly insert: Span;
   readonly remove: Span | undefined;
 }
 
-export interface Reading {
+export interface ParsedHistory {
   readonly kind: 'reading';
   /** The elements that were certainly inserted. */
-  readonly stays: readonly Stay[];
+  readonly stays: readonly ElementSpan[];
   /** Removals of unknown outcome. */
   readonly takes: readonly Span[];
   /** Operations that saw the collection empty. */
@@ -34,7 +34,7 @@ export interface Reading {
   readonly others: readonly Span[];
 }
 
-export type Misread =
+export type ParseFailure =
   | { readonly kind: 'undecided'; readonly why: string }
   | { readonly kind: 'invalid'; readonly suspects: readonly number[] };
 
@@ -42,7 +42,7 @@ export function read<I, O>(
   collection: Collection<I, O>,
   operations: readonly Operation<I, O>[],
   budget: Budget,
-): Reading | Misread {
+): ParsedHistory | ParseFailure {
   const inserts = new Map<ElementKey, Span>();
   const removes = new Map<ElementKey, Span>();
   const takes: Span[] = [];
@@ -80,7 +80,7 @@ export function read<I, O>(
     }
   }
   if (twice) return invalid(twice);
-  const stays: Stay[] = [];
+  const stays: ElementSpan[] = [];
   for (const [element, insert] of inserts) {
     const remove = removes.get(element);
     removes.delete(element);
@@ -91,10 +91,10 @@ export function read<I, O>(
   return { kind: 'reading', stays, takes, empties, others };
 }
 
-function undecided(why: string): Misread {
+function undecided(why: string): ParseFailure {
   return { kind: 'undecided', why };
 }
 
-function invalid(suspects: readonly Span[]): Misread {
+function invalid(suspects: readonly Span[]): ParseFailure {
   return { kind: 'invalid', suspects: suspects.map(({ id }) => id) };
 }

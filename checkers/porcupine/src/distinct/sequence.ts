@@ -25,7 +25,7 @@ export interface Moment {
  * `section` is odd for an operation that saw the collection empty, and even between such operations. At equal times,
  * insertions come first.
  */
-interface Placed extends Moment {
+interface SectionedPoint extends Moment {
   readonly section: number;
   readonly isRemoval: boolean;
 }
@@ -42,7 +42,7 @@ export function sequence(
 ): number[] {
   const seen = [...glimpses].sort((a, b) => a.at - b.at);
   const times = Float64Array.from(seen, ({ at }) => at);
-  const placed: Placed[] = seen.map(({ empty, at }, i) => {
+  const placed: SectionedPoint[] = seen.map(({ empty, at }, i) => {
     return { id: empty.id, at, section: 2 * i + 1, isRemoval: false };
   });
   const inserted = new Float64Array(times.length + 1).fill(-Infinity);

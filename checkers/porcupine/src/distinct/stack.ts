@@ -12,46 +12,46 @@ import type { Answer } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import { deadlines, type Deadline } from './deadlines.ts';
 import { lifetime, type Lifetime } from './lifetime.ts';
-import { nest, type Move } from './nesting.ts';
-import { coverOf, Occupied } from './occupied.ts';
-import type { Reading, Span, Stay } from './reading.ts';
+import { nest, type StackEvent } from './nesting.ts';
+import { coverOf, OccupiedIntervals } from './occupied.ts';
+import type { ParsedHistory, Span, ElementSpan } from './reading.ts';
 import { merge, type EmptyObservation, type Moment } from './sequence.ts';
 
 /** Maximum number of guesses. */
 const ATTEMPTS = 20;
 
-export function stack(reading: Reading, budget: Budget): Answer {
+export function stack(reading: ParsedHistory, budget: Budget): Answer {
   const { stays, takes } = reading;
-  const answer = stacked(stays, reading, budget);
+  const answer = orderAsStack(stays, reading, budget);
   if (answer.kind === 'valid' || takes.length === 0) return answer;
   const called = [...takes].sort((a, b) => a.call - b.call);
-  const everyOne = stacked(
+  const everyOne = orderAsStack(
     stays.map((stay) => ({ ...stay, remove: stay.remove ?? called[0] })),
     reading,
     budget,
   );
   if (everyOne.kind === 'invalid') return everyOne;
-  return guess(reading, called, budget);
+  return assignUnknownPops(reading, called, budget);
 }
 
 /**
  * Assigns the pops of unknown outcome to the elements with the earliest deadlines. If the result cannot be nested,
  * retries with earlier deadlines for the elements involved.
  */
-function guess(reading: Reading, called: readonly Span[], budget: Budget): Answer {
+function assignUnknownPops(reading: ParsedHistory, called: readonly Span[], budget: Budget): Answer {
   let left = deadlines(reading, budget);
   // Pair the earliest deadline with the earliest call. If this pairing misses a deadline, every pairing does.
   const isLate = ({ by }: Deadline, i: number): boolean => by < (called[i]?.call ?? Infinity);
   if (left.some(isLate)) return { kind: 'invalid' };
   for (let attempt = 0; attempt < ATTEMPTS && !left.some(isLate); attempt++) {
     const taken = new Map(left.map(({ stay }, i) => [stay, called[i]]));
-    const answer = stacked(
+    const answer = orderAsStack(
       reading.stays.map((stay) => ({ ...stay, remove: stay.remove ?? taken.get(stay) })),
       reading,
       budget,
     );
     if (answer.kind !== 'invalid') return answer;
-    left = hastened(left, reading, new Set(answer.suspects));
+    left = tightenDeadlines(left, reading, new Set(answer.suspects));
   }
   return { kind: 'undecided', why: 'pops with an unknown outcome may have removed different elements' };
 }
@@ -60,7 +60,11 @@ function guess(reading: Reading, called: readonly Span[], budget: Budget): Answe
  * Returns the removal deadlines for the next guess. Each element involved in the failed guess (`suspects`) must now be
  * removed before the last involved pop or empty observation returns.
  */
-function hastened(left: readonly Deadline[], reading: Reading, suspects: ReadonlySet<number>): Deadline[] {
+function tightenDeadlines(
+  left: readonly Deadline[],
+  reading: ParsedHistory,
+  suspects: ReadonlySet<number>,
+): Deadline[] {
   let end = -Infinity;
   for (const { remove } of reading.stays)
     if (remove && suspects.has(remove.id)) end = Math.max(end, remove.return);
@@ -70,9 +74,13 @@ function hastened(left: readonly Deadline[], reading: Reading, suspects: Readonl
     .sort((a, b) => (a.by === b.by ? 0 : a.by - b.by));
 }
 
-function stacked(stays: readonly Stay[], { empties, others }: Reading, budget: Budget): Answer {
+function orderAsStack(
+  stays: readonly ElementSpan[],
+  { empties, others }: ParsedHistory,
+  budget: Budget,
+): Answer {
   const lifetimes = stays.map(lifetime);
-  const occupied = new Occupied(lifetimes);
+  const occupied = new OccupiedIntervals(lifetimes);
   const glimpses: EmptyObservation[] = [];
   for (const empty of empties) {
     const at = occupied.freeFrom(empty.call);
@@ -80,16 +88,19 @@ function stacked(stays: readonly Stay[], { empties, others }: Reading, budget: B
     glimpses.push({ empty, at });
   }
   const nesting = nest(lifetimes.filter(isCertain), budget);
-  if (nesting.kind === 'bottomless') return invalid(chain(nesting.stretch));
-  const passing = lifetimes.filter((one) => !isCertain(one)).flatMap(inAndOut);
-  return { kind: 'valid', witness: merge(withGlimpses(nesting.moves, glimpses), [...others, ...passing]) };
+  if (nesting.kind === 'bottomless') return invalid(coveringLifetimes(nesting.stretch));
+  const passing = lifetimes.filter((one) => !isCertain(one)).flatMap(immediatePushAndPop);
+  return {
+    kind: 'valid',
+    witness: merge(mergeEmptyObservations(nesting.moves, glimpses), [...others, ...passing]),
+  };
 }
 
 /**
  * Returns a few elements whose lifetimes together cover the whole interval in which nesting failed. None of those
  * elements can be at the bottom of the stack either.
  */
-function chain(stretch: readonly Lifetime[]): Lifetime[] {
+function coveringLifetimes(stretch: readonly Lifetime[]): Lifetime[] {
   const begins = stretch[0]!.insertBy;
   const first = stretch
     .filter(({ insertBy }) => insertBy === begins)
@@ -102,7 +113,7 @@ function isCertain({ insertBy, removeFrom }: Lifetime): boolean {
 }
 
 /** Returns the push and pop of an element, both at the earliest possible common instant. */
-function inAndOut({ insert, remove, removeFrom }: Lifetime): Span[] {
+function immediatePushAndPop({ insert, remove, removeFrom }: Lifetime): Span[] {
   return [insert, remove!].map((span) => ({ ...span, call: removeFrom }));
 }
 
@@ -110,7 +121,10 @@ function inAndOut({ insert, remove, removeFrom }: Lifetime): Span[] {
  * Merges the operations that saw the stack empty into the pushes and pops. At equal times, such an operation comes
  * after pops and before pushes.
  */
-function withGlimpses(moves: readonly Move[], glimpses: readonly EmptyObservation[]): Moment[] {
+function mergeEmptyObservations(
+  moves: readonly StackEvent[],
+  glimpses: readonly EmptyObservation[],
+): Moment[] {
   const waiting = [...glimpses].sort((a, b) => a.at - b.at);
   const moments: Moment[] = [];
   let next = 0;

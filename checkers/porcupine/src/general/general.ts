@@ -18,7 +18,7 @@ import { Steps } from './steps.ts';
 /** Steps in the first turn (an amount per operation plus a fixed amount), and the growth factor per turn. */
 const STEPS_PER_OPERATION = 8;
 const STEPS = 1000;
-const LONGER = 2;
+const BUDGET_GROWTH = 2;
 /** The `early` search gets this many times more steps, because most histories are valid. */
 const EARLY_SHARE = 2;
 
@@ -50,7 +50,7 @@ class General<S, I, O> implements Algorithm {
     };
     const ways: readonly Unknowns[] = layout.lost.length > 0 ? ['early', 'late'] : ['late'];
     this.#searches = ways.map((unknowns) => new Search(layout, unknowns, steps, this.#budget, hold));
-    for (let turn = STEPS + STEPS_PER_OPERATION * layout.count; ; turn *= LONGER) {
+    for (let turn = STEPS + STEPS_PER_OPERATION * layout.count; ; turn *= BUDGET_GROWTH) {
       for (const search of this.#searches) {
         const found = search.run(search.unknowns === 'early' ? EARLY_SHARE * turn : turn);
         if (found === true) return { kind: 'valid', witness: search.longest };

@@ -15,7 +15,7 @@ import type { Steps } from './steps.ts';
  * Maximum number of substitutes (`rivals`) recorded per operation. Omitting one causes repeated work, never a wrong
  * verdict.
  */
-const MOST_RIVALS = 8;
+const MAX_RIVALS = 8;
 
 export interface Layout {
   readonly count: number;
@@ -33,13 +33,13 @@ export interface Layout {
   readonly returns: Int32Array;
   readonly called: Int32Array;
   /** Operations of unknown outcome, in call order. */
-  readonly lost: readonly Lost[];
+  readonly lost: readonly UnknownOperation[];
   /** Operations of unknown outcome grouped by class, in order of each group's first call. */
   readonly groups: readonly Group[];
 }
 
 /** An operation of unknown outcome. */
-export interface Lost {
+export interface UnknownOperation {
   readonly id: number;
   /** Index in `returns` of the first return at or after this operation's call. */
   readonly since: number;
@@ -64,7 +64,7 @@ export function layOut<S, I, O>(
   const classOf = new Int32Array(count);
   const laneOf = new Int32Array(count);
   const called = new Int32Array(count);
-  const open = new Open(known);
+  const open = new PendingOperations(known);
   const rivals = known.map((): number[] => []);
   const free: number[] = [];
   let lanes = 0;
@@ -87,12 +87,12 @@ export function layOut<S, I, O>(
 }
 
 /** The pending operations of known outcome, grouped by class (equal input and output). */
-class Open {
-  readonly #known: readonly Operation[];
+class PendingOperations {
+  readonly #knownOperations: readonly Operation[];
   readonly #byClass = new Map<number, number[]>();
 
   constructor(known: readonly Operation[]) {
-    this.#known = known;
+    this.#knownOperations = known;
   }
 
   /**
@@ -105,10 +105,11 @@ class Open {
       this.#byClass.set(of, [operation]);
       return;
     }
-    const end = this.#known[operation]!.return;
+    const end = this.#knownOperations[operation]!.return;
     for (const other of others) {
-      const [first, second] = this.#known[other]!.return <= end ? [other, operation] : [operation, other];
-      if (rivals[second]!.length < MOST_RIVALS) rivals[second]!.push(first);
+      const [first, second] =
+        this.#knownOperations[other]!.return <= end ? [other, operation] : [operation, other];
+      if (rivals[second]!.length < MAX_RIVALS) rivals[second]!.push(first);
     }
     others.push(operation);
   }
@@ -126,7 +127,7 @@ function lostOf<S, I, O>(
   steps: Steps<S, I, O>,
   budget: Budget,
 ): Pick<Layout, 'lost' | 'groups'> {
-  const lost: Lost[] = [];
+  const lost: UnknownOperation[] = [];
   const groups = new Map<number, { of: number; members: number[] }>();
   let since = 0;
   for (const operation of byCall) {

@@ -12,9 +12,9 @@
  */
 import type { Sets } from './sets.ts';
 
-const HEAD = 4;
+const HEADER_SIZE = 4;
 /** Maximum comparisons per lookup. Giving up early causes repeated work, never a wrong verdict. */
-const MOST_COMPARED = 4096;
+const MAX_COMPARISONS = 4096;
 
 export class Memo {
   readonly #words: number;
@@ -28,7 +28,7 @@ export class Memo {
 
   constructor(words: number, spent: Sets) {
     this.#words = words;
-    this.#size = HEAD + words;
+    this.#size = HEADER_SIZE + words;
     this.#spent = spent;
     this.#entries = new Int32Array(this.#size << 8);
   }
@@ -48,9 +48,9 @@ export class Memo {
   covers(k: number, state: number, spent: number, done: Int32Array): boolean {
     const entries = this.#entries;
     const head = this.#hash(k, state, done, 0);
-    let left = MOST_COMPARED;
+    let left = MAX_COMPARISONS;
     for (let at = this.#heads[head]!; at >= 0 && left > 0; at = entries[at + 3]!, left--) {
-      if (entries[at] !== k || entries[at + 1] !== state || !this.#isDone(at + HEAD, done)) continue;
+      if (entries[at] !== k || entries[at + 1] !== state || !this.#isDone(at + HEADER_SIZE, done)) continue;
       if (this.#spent.within(entries[at + 2]!, spent)) return true;
     }
     this.#add(head, k, state, spent, done);
@@ -74,7 +74,7 @@ export class Memo {
     this.#entries[at + 1] = state;
     this.#entries[at + 2] = spent;
     this.#entries[at + 3] = this.#heads[head]!;
-    for (let w = 0; w < this.#words; w++) this.#entries[at + HEAD + w] = done[w]!;
+    for (let w = 0; w < this.#words; w++) this.#entries[at + HEADER_SIZE + w] = done[w]!;
     this.#heads[head] = at;
     if (++this.#count > this.#heads.length) this.#rehash();
   }
@@ -83,7 +83,7 @@ export class Memo {
     const entries = this.#entries;
     this.#heads = new Int32Array(this.#heads.length * 4).fill(-1);
     for (let at = 0; at < this.#end; at += this.#size) {
-      const head = this.#hash(entries[at]!, entries[at + 1]!, entries, at + HEAD);
+      const head = this.#hash(entries[at]!, entries[at + 1]!, entries, at + HEADER_SIZE);
       entries[at + 3] = this.#heads[head]!;
       this.#heads[head] = at;
     }

@@ -4,7 +4,7 @@
  */
 import type { Layout } from './layout.ts';
 
-export class Remaining {
+export class RemainingOperations {
   /** Index in `returns` of the first remaining return, or the number of returns if none remains. */
   k = 0;
   /**

@@ -19,7 +19,7 @@
 import type { Budget } from '../budget.ts';
 import type { Layout } from './layout.ts';
 import { Memo } from './memo.ts';
-import { Remaining } from './remaining.ts';
+import { RemainingOperations } from './remaining.ts';
 import { EMPTY_SET, Sets } from './sets.ts';
 import { NO_STATE, type Steps } from './steps.ts';
 
@@ -31,10 +31,10 @@ export type Unknowns = 'early' | 'late';
  * return next, then those that make that operation legal, then the rest. Any order is correct; this one rules out the
  * fewest later choices.
  */
-const SAME = 0;
-const DUE = 1;
-const HELPS = 2;
-const OTHER = 3;
+const RANK_SAME_STATE = 0;
+const RANK_DUE = 1;
+const RANK_HELPS = 2;
+const RANK_OTHER = 3;
 
 /** A return index after every real return. Marks an exhausted group. */
 const NONE_LEFT = 2 ** 31 - 1;
@@ -43,7 +43,7 @@ const NONE_LEFT = 2 ** 31 - 1;
  * Integers per stack frame: the linearized operation, then the values to restore on backtracking (the group, the return
  * index `k`, the state, the set of used operations of unknown outcome, and the length of `#pending`).
  */
-const FRAME = 6;
+const FRAME_SIZE = 6;
 
 export class Search<S, I, O> {
   readonly #layout: Layout;
@@ -53,7 +53,7 @@ export class Search<S, I, O> {
   readonly #sets: Sets;
   readonly unknowns: Unknowns;
   readonly #memo: Memo;
-  readonly #remaining: Remaining;
+  readonly #remaining: RemainingOperations;
   #state: number;
   #spent = EMPTY_SET;
   /**
@@ -68,9 +68,9 @@ export class Search<S, I, O> {
   /** For each group, the index of the first return at or after the call of its next member. */
   readonly #since: Int32Array;
   /** Buffers for `#collect`: the candidate operations and their ranks. */
-  readonly #found: Int32Array;
+  readonly #candidates: Int32Array;
   readonly #ranks: Int32Array;
-  #frames = new Int32Array(FRAME << 8);
+  #frames = new Int32Array(FRAME_SIZE << 8);
   #depth = 0;
   /**
    * The deepest dead end so far: the return that it reached, its path, and how many steps the current path shares with
@@ -89,14 +89,14 @@ export class Search<S, I, O> {
     this.#steps = steps;
     this.#budget = budget;
     this.#hold = hold;
-    this.#remaining = new Remaining(layout);
+    this.#remaining = new RemainingOperations(layout);
     this.#sets = new Sets(layout.lost.length);
     this.#memo = new Memo(this.#remaining.done.length, this.#sets);
     this.#state = steps.initial;
     this.#used = new Int32Array(layout.groups.length);
     this.#since = Int32Array.from(layout.groups, ({ members }) => layout.lost[members[0]!]!.since);
     this.#tries = new Float64Array(layout.groups.length);
-    this.#found = new Int32Array(layout.lanes);
+    this.#candidates = new Int32Array(layout.lanes);
     this.#ranks = new Int32Array(layout.lanes);
     if (layout.count > 0) this.#collect();
   }
@@ -149,20 +149,20 @@ export class Search<S, I, O> {
       const of = classOf[at]!;
       const result = this.#steps.result(this.#state, of);
       if (result === NO_STATE || this.#remaining.hasRival(at) || this.#isWasted(of, result)) continue;
-      this.#found[found] = at;
+      this.#candidates[found] = at;
       this.#ranks[found++] = this.#rankOf(at, result, due);
     }
     if (this.#pendingEnd + found > this.#pending.length) this.#growPending(found);
-    for (let rank = OTHER; rank >= 0; rank--) {
+    for (let rank = RANK_OTHER; rank >= 0; rank--) {
       for (let i = found - 1; i >= 0; i--)
-        if (this.#ranks[i] === rank) this.#pending[this.#pendingEnd++] = this.#found[i]!;
+        if (this.#ranks[i] === rank) this.#pending[this.#pendingEnd++] = this.#candidates[i]!;
     }
   }
 
   #rankOf(operation: number, result: number, due: number): number {
-    if (result === this.#state) return SAME;
-    if (operation === due) return DUE;
-    return this.#steps.result(result, this.#layout.classOf[due]!) === NO_STATE ? OTHER : HELPS;
+    if (result === this.#state) return RANK_SAME_STATE;
+    if (operation === due) return RANK_DUE;
+    return this.#steps.result(result, this.#layout.classOf[due]!) === NO_STATE ? RANK_OTHER : RANK_HELPS;
   }
 
   /** Linearizes the next candidate operation. Returns false if no candidate is left. */
@@ -172,7 +172,7 @@ export class Search<S, I, O> {
   }
 
   #nextKnown(): boolean {
-    const start = this.#depth === 0 ? 0 : this.#frames[(this.#depth - 1) * FRAME + 5]!;
+    const start = this.#depth === 0 ? 0 : this.#frames[(this.#depth - 1) * FRAME_SIZE + 5]!;
     while (this.#pendingEnd > start) {
       const operation = this.#pending[--this.#pendingEnd]!;
       this.#push(operation);
@@ -226,7 +226,7 @@ export class Search<S, I, O> {
    * state `result` without it.
    */
   #isWasted(of: number, result: number): boolean {
-    const top = (this.#depth - 1) * FRAME;
+    const top = (this.#depth - 1) * FRAME_SIZE;
     if (this.unknowns === 'early' || top < 0 || this.#frames[top]! >= 0) return false;
     return this.#steps.result(this.#frames[top + 3]!, of) === result;
   }
@@ -243,12 +243,12 @@ export class Search<S, I, O> {
   }
 
   #push(choice: number): void {
-    if ((this.#depth + 1) * FRAME > this.#frames.length) {
+    if ((this.#depth + 1) * FRAME_SIZE > this.#frames.length) {
       const larger = new Int32Array(this.#frames.length * 2);
       larger.set(this.#frames);
       this.#frames = larger;
     }
-    const frame = this.#depth++ * FRAME;
+    const frame = this.#depth++ * FRAME_SIZE;
     this.#frames[frame] = choice;
     this.#frames[frame + 1] = this.#group;
     this.#frames[frame + 2] = this.#remaining.k;
@@ -259,7 +259,7 @@ export class Search<S, I, O> {
 
   /** Undoes the last step. */
   #pop(): number {
-    const frame = --this.#depth * FRAME;
+    const frame = --this.#depth * FRAME_SIZE;
     const choice = this.#frames[frame]!;
     this.#group = this.#frames[frame + 1]!;
     if (choice < 0) this.#use(-1);
@@ -274,7 +274,7 @@ export class Search<S, I, O> {
     if (this.#remaining.k > this.#furthest) {
       this.#furthest = this.#remaining.k;
       this.#longest.length = this.#shared;
-      for (let i = this.#shared; i < this.#depth; i++) this.#longest.push(this.#frames[i * FRAME]!);
+      for (let i = this.#shared; i < this.#depth; i++) this.#longest.push(this.#frames[i * FRAME_SIZE]!);
       this.#shared = this.#depth;
     }
     if (this.#depth === 0) return false;
@@ -285,7 +285,7 @@ export class Search<S, I, O> {
   }
 
   #choices(): number[] {
-    return Array.from({ length: this.#depth }, (_, i) => this.#frames[i * FRAME]!);
+    return Array.from({ length: this.#depth }, (_, i) => this.#frames[i * FRAME_SIZE]!);
   }
 
   #idsOf(choices: readonly number[]): number[] {

@@ -32,7 +32,7 @@ export class Sets {
 
   /** Returns whether `a` is a subset of `b`. */
   within(a: number, b: number): boolean {
-    return this.#within(a, b, this.#depth);
+    return this.#isSubset(a, b, this.#depth);
   }
 
   #add(set: number, item: number, depth: number): number {
@@ -45,13 +45,13 @@ export class Sets {
       : this.#node(this.#add(left, item, depth - 1), right);
   }
 
-  #within(a: number, b: number, depth: number): boolean {
+  #isSubset(a: number, b: number, depth: number): boolean {
     if (a === b || a === EMPTY_SET) return true;
     if (b === EMPTY_SET) return false;
     if (depth === 0) return (this.#left[a]! & ~this.#left[b]!) === 0;
     return (
-      this.#within(this.#left[a]!, this.#left[b]!, depth - 1) &&
-      this.#within(this.#right[a]!, this.#right[b]!, depth - 1)
+      this.#isSubset(this.#left[a]!, this.#left[b]!, depth - 1) &&
+      this.#isSubset(this.#right[a]!, this.#right[b]!, depth - 1)
     );
   }
 
@@ -75,8 +75,8 @@ export class Sets {
 
   #new(left: number, right: number): number {
     if (this.#count === this.#left.length) {
-      this.#left = doubled(this.#left);
-      this.#right = doubled(this.#right);
+      this.#left = withDoubleCapacity(this.#left);
+      this.#right = withDoubleCapacity(this.#right);
     }
     this.#left[this.#count] = left;
     this.#right[this.#count] = right;
@@ -84,7 +84,7 @@ export class Sets {
   }
 }
 
-function doubled(items: Int32Array): Int32Array<ArrayBuffer> {
+function withDoubleCapacity(items: Int32Array): Int32Array<ArrayBuffer> {
   const larger = new Int32Array(items.length * 2);
   larger.set(items);
   return larger;

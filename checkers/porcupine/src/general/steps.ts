@@ -57,12 +57,12 @@ export class Steps<S, I, O> {
   result(state: number, of: number): number {
     const known = this.#results.get(state, of);
     if (known !== NO_ENTRY) return known;
-    const result = this.#ask(state, of);
+    const result = this.#computeStep(state, of);
     this.#results.add(state, of, result);
     return result;
   }
 
-  #ask(state: number, of: number): number {
+  #computeStep(state: number, of: number): number {
     this.#budget.tick();
     const { input, output } = this.#samples[of]!;
     const before = this.#states.get(state);

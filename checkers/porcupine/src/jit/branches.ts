@@ -22,20 +22,20 @@
 import { NO_STATE } from './classes.ts';
 import { ATTEMPT, CAS, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Problem } from './compile.ts';
-import { Foresight } from './foresight.ts';
+import { Lookahead } from './foresight.ts';
 import { has, lowest } from './lanes.ts';
-import { LANE, PASS, TAKE, type Position } from './position.ts';
+import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE, type Position } from './position.ts';
 
 const NONE = -1;
 
 /**
  * Fixed priorities of search choices; lower is tried first. A choice that makes a pending operation legal ranks between
- * `OWN` and `UNASKED`: its priority is the event position of that operation's return.
+ * `PRIORITY_OWN` and `PRIORITY_UNREQUESTED`: its priority is the event position of that operation's return.
  */
-const NOW = -2;
-const OWN = -1;
-const UNASKED = 2 ** 30;
-const LAST = 2 ** 31 - 1;
+const PRIORITY_NOW = -2;
+const PRIORITY_OWN = -1;
+const PRIORITY_UNREQUESTED = 2 ** 30;
+const PRIORITY_LAST = 2 ** 31 - 1;
 
 export class Branches {
   readonly choices: Int32Array;
@@ -44,7 +44,7 @@ export class Branches {
   readonly #ranks: Int32Array;
   readonly #position: Position;
   readonly #problem: Problem;
-  readonly #foresight: Foresight;
+  readonly #foresight: Lookahead;
   readonly #updates: boolean;
   readonly #knownAttempts: boolean;
   /**
@@ -74,7 +74,7 @@ export class Branches {
     this.#position = position;
     this.#problem = problem;
     this.#updates = classes.kind.includes(UPDATE);
-    this.#foresight = new Foresight(position);
+    this.#foresight = new Lookahead(position);
     this.#targeted = new Int32Array(this.#updates || problem.opaque ? 0 : states.size);
     this.#targets = new Int32Array(this.#targeted.length);
     this.#awaitedUntil = new Int32Array(states.size);
@@ -110,7 +110,7 @@ export class Branches {
    * - the returning operation;
    * - operations leading to a state that a pending read or cas needs, ordered by the earliest return of those waiting;
    * - other operations;
-   * - `PASS`, which counts the returning operation as linearized earlier and leaves the state unchanged.
+   * - `CHOICE_PASS`, which counts the returning operation as linearized earlier and leaves the state unchanged.
    */
   collect(): void {
     this.count = 0;
@@ -121,7 +121,8 @@ export class Branches {
     let kept = 0;
     for (let i = 0; i < this.count; i++) {
       const choice = this.choices[i]!;
-      if ((comesAgain && choice !== PASS) || this.#foresight.permits(choice)) this.choices[kept++] = choice;
+      if ((comesAgain && choice !== CHOICE_PASS) || this.#foresight.permits(choice))
+        this.choices[kept++] = choice;
     }
     this.count = kept;
   }
@@ -134,9 +135,9 @@ export class Branches {
     const kind = classes.kind[of]!;
     const lane = laneOf[operation]!;
     const hidden = has(position.either, lane);
-    const result = has(position.pure, lane) ? NO_STATE : position.resultOf(TAKE);
+    const result = has(position.pure, lane) ? NO_STATE : position.resultOf(CHOICE_TAKE);
     if (hidden && !this.#passOrTake(kind, result)) return;
-    if (!hidden && result !== NO_STATE) this.#add(TAKE, OWN);
+    if (!hidden && result !== NO_STATE) this.#add(CHOICE_TAKE, PRIORITY_OWN);
     this.#aim(kind);
     if (!this.#any && !this.#updates && this.#targetCount === 0) return;
     this.#addLanes(lane);
@@ -153,9 +154,9 @@ export class Branches {
     const { state, event } = this.#position;
     if (kind !== WRITE || opaque) {
       const seen = kind === UPDATE && horizon.lastOf(result) > event;
-      if (seen && result !== state) this.#add(TAKE, OWN);
-      this.#add(PASS, LAST);
-      if (!seen && result !== NO_STATE && result !== state) this.#add(TAKE, OWN);
+      if (seen && result !== state) this.#add(CHOICE_TAKE, PRIORITY_OWN);
+      this.#add(CHOICE_PASS, PRIORITY_LAST);
+      if (!seen && result !== NO_STATE && result !== state) this.#add(CHOICE_TAKE, PRIORITY_OWN);
       // A compare-and-set can count as linearized earlier only if it stores the state that it expects, so applying it
       // now is not a separate choice.
       return kind !== CAS;
@@ -163,12 +164,12 @@ export class Branches {
     const dead = horizon.lastOf(result) <= event;
     if (result === state || (dead && horizon.lastOf(state) <= event)) {
       // Apply the write now: it leads to the same or an equivalent state, and can overwrite more pending operations.
-      this.#add(TAKE, OWN);
+      this.#add(CHOICE_TAKE, PRIORITY_OWN);
       return true;
     }
-    this.#add(PASS, LAST);
+    this.#add(CHOICE_PASS, PRIORITY_LAST);
     if (dead && this.#canWait()) return false;
-    this.#add(TAKE, OWN);
+    this.#add(CHOICE_TAKE, PRIORITY_OWN);
     return true;
   }
 
@@ -249,7 +250,7 @@ export class Branches {
 
   /** Returns the rank of a choice leading to `state`. States that no operation waits for rank late. */
   #rankOf(state: number): number {
-    return this.#awaitedIn[state] === this.#round ? this.#awaitedUntil[state]! : UNASKED;
+    return this.#awaitedIn[state] === this.#round ? this.#awaitedUntil[state]! : PRIORITY_UNREQUESTED;
   }
 
   #useful(state: number, deadlineKind: number): boolean {
@@ -273,13 +274,14 @@ export class Branches {
         const lane = lowest(w, left);
         if (lane === deadlineLane) continue;
         const kind = classes.kind[classOf[position.occupant[lane]!]!];
-        const result = position.resultOf(LANE + lane);
+        const result = position.resultOf(FIRST_SLOT_CHOICE + lane);
         if (result === NO_STATE) continue;
         if (result === position.state) {
           if (kind === WRITE && this.#hidesForMore(lane, deadlineLane))
-            this.#add(LANE + lane, this.#rankOf(result));
-        } else if (kind === CAS) this.#add(LANE + lane, NOW);
-        else if (this.#useful(result, deadlineKind)) this.#add(LANE + lane, this.#rankOf(result));
+            this.#add(FIRST_SLOT_CHOICE + lane, this.#rankOf(result));
+        } else if (kind === CAS) this.#add(FIRST_SLOT_CHOICE + lane, PRIORITY_NOW);
+        else if (this.#useful(result, deadlineKind))
+          this.#add(FIRST_SLOT_CHOICE + lane, this.#rankOf(result));
       }
     }
   }
@@ -293,7 +295,7 @@ export class Branches {
     for (const of of this.#unknown) {
       const kind = classes.kind[of]!;
       if (called[of] === used[of] || (kind === ATTEMPT && classes.from[of] !== state)) continue;
-      const choice = LANE + lanes + of;
+      const choice = FIRST_SLOT_CHOICE + lanes + of;
       if (kind === WRITE && classes.to[of] === state) {
         if (this.#hidesForMore(-1, -1)) this.#add(choice, this.#rankOf(state));
         continue;
@@ -324,13 +326,13 @@ export class Branches {
       const target = this.#targets[i]!;
       const writer = this.#writers[target]!;
       if (writer >= 0 && this.#isThere(writer) && (target !== state || this.#hidesForMore(-1, -1)))
-        this.#add(LANE + lanes + writer, this.#rankOf(target));
+        this.#add(FIRST_SLOT_CHOICE + lanes + writer, this.#rankOf(target));
     }
     const attempts = this.#attemptsFrom;
     for (let of = attempts.first(state); of >= 0; of = attempts.next(of)) {
       const to = classes.to[of]!;
       if (to !== state && this.#targeted[to] === this.#round && this.#isThere(of))
-        this.#add(LANE + lanes + of, this.#rankOf(to));
+        this.#add(FIRST_SLOT_CHOICE + lanes + of, this.#rankOf(to));
     }
   }
 

@@ -11,7 +11,7 @@ import { ABSENT, type StateTable } from '../states.ts';
 /** The result of a step that is not allowed. */
 export const NO_STATE = -1;
 /** The result of a step that leads to a state without a number. No operation observes such a state. */
-const NAMELESS = -2;
+const UNNUMBERED_STATE = -2;
 
 export class Classes<S, I, O> {
   readonly kind: number[] = [];
@@ -71,9 +71,9 @@ export class Classes<S, I, O> {
         return this.#add(certain ? CAS : ATTEMPT, from, this.#states.intern(effect.to), operation);
       }
       case 'update':
-        return this.#keyed(UPDATE, operation, effect.shows?.bind(effect));
+        return this.#classByKey(UPDATE, operation, effect.shows?.bind(effect));
       case undefined:
-        return this.#keyed(this.#model.pure?.(input, output) ? PURE : OPAQUE, operation, undefined);
+        return this.#classByKey(this.#model.pure?.(input, output) ? PURE : OPAQUE, operation, undefined);
     }
   }
 
@@ -98,7 +98,7 @@ export class Classes<S, I, O> {
   }
 
   /**
-   * Returns the state after a step, like `result`. If an append-like operation produces a new state, returns `NAMELESS`
+   * Returns the state after a step, like `result`. If an append-like operation produces a new state, returns `UNNUMBERED_STATE`
    * instead of assigning the state a number.
    */
   peek(state: number, of: number): number {
@@ -118,7 +118,7 @@ export class Classes<S, I, O> {
     else {
       result = this.#states.find(next);
       // Not cached, because the state may get a number later.
-      if (result === ABSENT) return NAMELESS;
+      if (result === ABSENT) return UNNUMBERED_STATE;
     }
     this.#results.set(key, result);
     return result;
@@ -132,7 +132,7 @@ export class Classes<S, I, O> {
     return this.#add(kind === CAS && !isKnown ? ATTEMPT : kind, from, to, undefined);
   }
 
-  #keyed(kind: number, operation: Operation<I, O>, shows: ((state: S) => boolean) | undefined): number {
+  #classByKey(kind: number, operation: Operation<I, O>, shows: ((state: S) => boolean) | undefined): number {
     const key = `${kind} ${this.#keys.of(operation.input)} ${this.#keys.of(operation.output)}`;
     const known = this.#byKey.get(key);
     if (known !== undefined) return known;

@@ -4,7 +4,7 @@
  *
  * Dropping the following operations is sound:
  * - A read-only operation of unknown outcome. Whether it ran is unobservable.
- * - A write, append or compare-and-set (cas) of unknown outcome whose result is never observed (see `Horizon`), unless
+ * - A write, append or compare-and-set (cas) of unknown outcome whose result is never observed (see `ObservationHorizon`), unless
  *   a failed cas may need it. Without the operation, the previous state persists. Every operation up to the next write
  *   is either legal in any state or a failed cas, so only a failed cas that expected the previous state can become
  *   illegal.
@@ -17,8 +17,8 @@
 import type { Budget } from '../budget.ts';
 import { Classes } from './classes.ts';
 import { ATTEMPT, NOOP, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
-import { Demand } from './demand.ts';
-import { Horizon } from './horizon.ts';
+import { StateDemand } from './demand.ts';
+import { ObservationHorizon } from './horizon.ts';
 import { chosen, columnsFor, inOrderOfCalls, layOut, NEVER_RETURNS, type Columns } from './layout.ts';
 import type { Given, Model, Operation } from '../model.ts';
 import { StateTable } from '../states.ts';
@@ -46,10 +46,10 @@ export interface Problem {
   readonly states: Pick<StateTable<unknown>, 'size'>;
   readonly initial: number;
   readonly horizon: Pick<
-    Horizon<unknown, unknown, unknown>,
+    ObservationHorizon<unknown, unknown, unknown>,
     'lastOf' | 'firstOf' | 'lastRejectOf' | 'latestReject' | 'updates' | 'parentOf'
   >;
-  readonly demand: Demand;
+  readonly demand: StateDemand;
   /**
    * For each class of operations of unknown outcome: the first call and the last return among the operations that may
    * observe its effect.
@@ -60,7 +60,7 @@ export interface Problem {
 }
 
 /** A `Problem` with the operations, classes and states that its numbers refer to. */
-export interface Compiled<S, I, O> extends Problem {
+export interface CompiledProblem<S, I, O> extends Problem {
   readonly given: Given<I, O>;
   /** The index in `given` of each operation. Operations are numbered in call order. */
   readonly positions: Int32Array;
@@ -73,7 +73,7 @@ export function isUnknown(operation: Operation): boolean {
 }
 
 /** Returns the operations that compilation kept. */
-export function operationsOf<S, I, O>({ given, positions }: Compiled<S, I, O>): Operation<I, O>[] {
+export function operationsOf<S, I, O>({ given, positions }: CompiledProblem<S, I, O>): Operation<I, O>[] {
   const { operations } = given;
   return Array.from(positions, (position) => operations[position]!);
 }
@@ -83,7 +83,7 @@ export function compile<S, I, O>(
   operations: readonly Operation<I, O>[],
   budget: Budget,
   hints = true,
-): Compiled<S, I, O> {
+): CompiledProblem<S, I, O> {
   const states = new StateTable<S>(model);
   const classes = new Classes<S, I, O>(model, states, budget, hints);
   const initial = states.intern(model.init());
@@ -98,7 +98,7 @@ export function compile<S, I, O>(
     const isLeftOut = isUnknown(operation) && changesNothing(model, operation);
     classOf[i] = isLeftOut ? NO_CLASS : classes.of(operation);
   }
-  return compiled(model, { operations }, columns, { states, classes, initial }, budget);
+  return buildProblem(model, { operations }, columns, { states, classes, initial }, budget);
 }
 
 /** Like `compile`, for operations already recorded as rows. Appends are not supported. */
@@ -106,7 +106,7 @@ export function compileRead<S, I, O>(
   model: Model<S, I, O>,
   { given, kindOf, from, to, call, return: end, states, initial }: History<S, I, O>,
   budget: Budget,
-): Compiled<S, I, O> {
+): CompiledProblem<S, I, O> {
   const classes = new Classes<S, I, O>(model, states, budget, true);
   const positions = new Int32Array(call.length);
   const classOf = new Int32Array(call.length);
@@ -118,30 +118,30 @@ export function compileRead<S, I, O>(
     classOf[i] = isLeftOut ? NO_CLASS : classes.with(kind, from[i]!, to[i]!, end[i] !== Infinity);
   }
   const columns = { positions, classOf, call, return: end };
-  return compiled(model, given, columns, { states, classes, initial }, budget);
+  return buildProblem(model, given, columns, { states, classes, initial }, budget);
 }
 
-function compiled<S, I, O>(
+function buildProblem<S, I, O>(
   model: Model<S, I, O>,
   given: Given<I, O>,
   columns: Columns,
-  { states, classes, initial }: Pick<Compiled<S, I, O>, 'states' | 'classes' | 'initial'>,
+  { states, classes, initial }: Pick<CompiledProblem<S, I, O>, 'states' | 'classes' | 'initial'>,
   budget: Budget,
-): Compiled<S, I, O> {
+): CompiledProblem<S, I, O> {
   const telling = inOrderOfCalls(columns);
   const all = layOut(telling);
-  const horizon = new Horizon(model, states, classes, all, budget);
+  const horizon = new ObservationHorizon(model, states, classes, all, budget);
   const opaque =
     classes.kind.some((kind) => kind === OPAQUE || kind === PURE) ||
     (classes.kind.includes(UPDATE) && !model.lineage);
   const seen = seenClasses(classes, horizon, telling);
   const kept = opaque ? telling : dropUnseen(telling, seen, classes);
   const laid = kept === telling ? all : layOut(kept);
-  // Dropping operations shifts the event positions, so the lookahead table (`Horizon`) must be rebuilt.
-  const final = kept === telling ? horizon : new Horizon(model, states, classes, laid, budget);
+  // Dropping operations shifts the event positions, so the lookahead table (`ObservationHorizon`) must be rebuilt.
+  const final = kept === telling ? horizon : new ObservationHorizon(model, states, classes, laid, budget);
   const seenNow = kept === telling ? seen : seenClasses(classes, final, kept);
   if (!opaque) mergeUnseen(kept, seenNow, classes.kind);
-  const demand = new Demand(classes, final, states.size, laid, initial);
+  const demand = new StateDemand(classes, final, states.size, laid, initial);
   return {
     given,
     positions: kept.positions,
@@ -161,14 +161,14 @@ function changesNothing<S, I, O>(model: Model<S, I, O>, { input, output }: Opera
   return kind === 'noop' || kind === 'read' || kind === 'reject' || model.pure?.(input, output) === true;
 }
 
-type Seen = Map<number, { readonly first: number; readonly last: number }>;
+type ObservedRanges = Map<number, { readonly first: number; readonly last: number }>;
 
 function seenClasses<S, I, O>(
   { kind, to, shows }: Classes<S, I, O>,
-  horizon: Horizon<S, I, O>,
+  horizon: ObservationHorizon<S, I, O>,
   { classOf, return: end }: Columns,
-): Seen {
-  const seen: Seen = new Map();
+): ObservedRanges {
+  const seen: ObservedRanges = new Map();
   for (let i = 0; i < classOf.length; i++) {
     const of = classOf[i]!;
     if (end[i] !== Infinity || seen.has(of)) continue;
@@ -179,12 +179,12 @@ function seenClasses<S, I, O>(
   return seen;
 }
 
-function isAnyUnseen(seen: Seen): boolean {
+function isAnyUnseen(seen: ObservedRanges): boolean {
   for (const { last } of seen.values()) if (last < 0) return true;
   return false;
 }
 
-function dropUnseen(columns: Columns, seen: Seen, { kind, from }: Problem['classes']): Columns {
+function dropUnseen(columns: Columns, seen: ObservedRanges, { kind, from }: Problem['classes']): Columns {
   if (!isAnyUnseen(seen)) return columns;
   const { classOf, return: end } = columns;
   let rejects = 0;
@@ -211,7 +211,7 @@ function dropUnseen(columns: Columns, seen: Seen, { kind, from }: Problem['class
  * Merges all unobserved writes of unknown outcome into one class, because no operation can distinguish their results.
  * Does the same for append-like operations.
  */
-function mergeUnseen({ classOf, return: end }: Columns, seen: Seen, kind: readonly number[]): void {
+function mergeUnseen({ classOf, return: end }: Columns, seen: ObservedRanges, kind: readonly number[]): void {
   if (!isAnyUnseen(seen)) return;
   const one = new Map<number, number>();
   for (let i = 0; i < classOf.length; i++) {

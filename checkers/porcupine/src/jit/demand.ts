@@ -12,15 +12,15 @@
  */
 import type { Classes } from './classes.ts';
 import { ATTEMPT, CAS, READ, WRITE } from '../kinds.ts';
-import type { Horizon, Observed } from './horizon.ts';
+import type { ObservationHorizon, ObservedOperations } from './horizon.ts';
 
 const NEVER = -1;
 const UNSET = -2;
 /** Sentinels for a state that no operation produces, and for a state that several operations produce. */
 const NO_SUPPLIER = -1;
-const SEVERAL = -2;
+const SEVERAL_SUPPLIERS = -2;
 
-export class Demand {
+export class StateDemand {
   /** For each state, the last call of a completed read or successful compare-and-set that found the state. */
   readonly #called: Int32Array;
   /** For each state, the last call of an operation that needs the state or a state derived from it by appends. */
@@ -29,13 +29,13 @@ export class Demand {
   readonly #supplied: Int32Array;
   /** For each state, the only operation that can produce that state, directly or through later appends. */
   readonly #supplier: Int32Array;
-  readonly #horizon: Pick<Horizon<unknown, unknown, unknown>, 'parentOf'>;
+  readonly #horizon: Pick<ObservationHorizon<unknown, unknown, unknown>, 'parentOf'>;
 
   constructor(
     { kind, from, to }: Pick<Classes<unknown, unknown, unknown>, 'kind' | 'from' | 'to'>,
-    horizon: Pick<Horizon<unknown, unknown, unknown>, 'parentOf' | 'updates'>,
+    horizon: Pick<ObservationHorizon<unknown, unknown, unknown>, 'parentOf' | 'updates'>,
     states: number,
-    operations: Observed,
+    operations: ObservedOperations,
     initial: number,
   ) {
     this.#horizon = horizon;
@@ -57,7 +57,7 @@ export class Demand {
       // itself.
       if (kind[of] === WRITE && !horizon.updates && operations.laneOf[i]! < 0) continue;
       direct[to[of]!] = Math.max(direct[to[of]!]!, operations.returnedAt[i]!);
-      this.#supplier[to[of]!] = both(this.#supplier[to[of]!]!, i);
+      this.#supplier[to[of]!] = combineSuppliers(this.#supplier[to[of]!]!, i);
     }
     for (let state = 0; state < states; state++) {
       this.#demand(state, source);
@@ -107,14 +107,14 @@ export class Demand {
     let supplier = at >= 0 ? this.#supplier[at]! : NO_SUPPLIER;
     for (const step of path.reverse()) {
       supplied = Math.max(supplied, direct[step]!);
-      supplier = both(supplier, this.#supplier[step]!);
+      supplier = combineSuppliers(supplier, this.#supplier[step]!);
       this.#supplied[step] = supplied;
       this.#supplier[step] = supplier;
     }
   }
 }
 
-function both(a: number, b: number): number {
+function combineSuppliers(a: number, b: number): number {
   if (a === NO_SUPPLIER) return b;
-  return b === NO_SUPPLIER ? a : SEVERAL;
+  return b === NO_SUPPLIER ? a : SEVERAL_SUPPLIERS;
 }

@@ -6,11 +6,11 @@
 import { CAS, READ, UPDATE, WRITE } from '../kinds.ts';
 import type { Problem } from './compile.ts';
 import { lowest } from './lanes.ts';
-import { LANE, PASS, TAKE, type Position } from './position.ts';
+import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE, type Position } from './position.ts';
 
 const NONE = -1;
 
-export class Foresight {
+export class Lookahead {
   readonly #position: Position;
   readonly #problem: Problem;
   /** For each state, the class that writes it with unknown outcome (if any), and the number of such writes. */
@@ -47,10 +47,11 @@ export class Foresight {
     const { opaque, classes, classOf, laneOf, lanes } = this.#problem;
     if (opaque) return true;
     const position = this.#position;
-    if (choice >= LANE + lanes) return this.#mayLeave(choice, classes.kind[choice - LANE - lanes]!, -1);
-    const lane = choice < LANE ? laneOf[position.deadline]! : choice - LANE;
+    if (choice >= FIRST_SLOT_CHOICE + lanes)
+      return this.#mayLeave(choice, classes.kind[choice - FIRST_SLOT_CHOICE - lanes]!, -1);
+    const lane = choice < FIRST_SLOT_CHOICE ? laneOf[position.deadline]! : choice - FIRST_SLOT_CHOICE;
     const of = classOf[position.occupant[lane]!]!;
-    if (choice !== PASS) return this.#mayLeave(choice, classes.kind[of]!, lane);
+    if (choice !== CHOICE_PASS) return this.#mayLeave(choice, classes.kind[of]!, lane);
     return classes.kind[of] !== WRITE || this.#mayPass(classes.to[of]!);
   }
 
@@ -88,7 +89,7 @@ export class Foresight {
     const { state, event } = this.#position;
     // Count the returning operation as a possible producer of the state, unless this choice linearizes it. With appends
     // it counts even then, because it may store a state from which appends lead to this state.
-    const until = choice !== TAKE || horizon.updates ? event - 1 : event;
+    const until = choice !== CHOICE_TAKE || horizon.updates ? event - 1 : event;
     if (!this.#isLastTime(state, until)) return true;
     const result = this.#position.resultOf(choice);
     if (result === state) return true;

@@ -22,7 +22,7 @@ const NEVER = -1;
 const NO_PARENT = -1;
 
 /** An operation's class, and the positions of its call and return among the events. */
-export interface Observed {
+export interface ObservedOperations {
   readonly count: number;
   readonly classOf: Int32Array;
   /** The lane (concurrency slot) of each operation; negative for an operation of unknown outcome. */
@@ -31,7 +31,7 @@ export interface Observed {
   readonly returnedAt: Int32Array;
 }
 
-export class Horizon<S, I, O> {
+export class ObservationHorizon<S, I, O> {
   /** For each state, the first call and the last return among the operations that observe the state. */
   readonly first: number[] = [];
   readonly last: number[] = [];
@@ -51,7 +51,7 @@ export class Horizon<S, I, O> {
     model: Model<S, I, O>,
     states: StateTable<S>,
     classes: Classes<S, I, O>,
-    operations: Observed,
+    operations: ObservedOperations,
     budget: Budget,
   ) {
     this.#states = states;

@@ -1,9 +1,9 @@
 /** The `jit` algorithm: compiles the partition, runs the just-in-time search and builds the witness. */
-import { Linearized, type Algorithm, type Answer, type Progress, type Read } from '../algorithm.ts';
+import { LazyLinearization, type Algorithm, type Answer, type Progress, type Read } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { Given, Model } from '../model.ts';
 import type { History } from '../zones/history.ts';
-import { compile, compileRead, isUnknown, operationsOf, type Compiled } from './compile.ts';
+import { compile, compileRead, isUnknown, operationsOf, type CompiledProblem } from './compile.ts';
 import { Search } from './search.ts';
 import { linearize } from './witness.ts';
 
@@ -22,7 +22,7 @@ class Jit<S, I, O> implements Algorithm {
   readonly #given: Given<I, O>;
   readonly #budget: Budget;
   readonly #read: (() => Read<S, I, O>) | undefined;
-  #compiled: Compiled<S, I, O> | undefined;
+  #compiled: CompiledProblem<S, I, O> | undefined;
   #search: Search | undefined;
 
   constructor(
@@ -48,7 +48,7 @@ class Jit<S, I, O> implements Algorithm {
     const order = positionsOf(compiled, this.#search.choices);
     const isRead = history !== undefined && history.given === this.#given;
     const course = isRead ? { order, columns: history, initial: history.initial } : undefined;
-    return new Linearized(() => idsOf(compiled, order), course);
+    return new LazyLinearization(() => idsOf(compiled, order), course);
   }
 
   progress(): Progress {
@@ -74,7 +74,10 @@ class Jit<S, I, O> implements Algorithm {
  * Returns how often the search tried each group of interchangeable operations of unknown outcome, keyed by the id of
  * the group's first operation.
  */
-function triesById<S, I, O>(compiled: Compiled<S, I, O>, tries: Float64Array): ReadonlyMap<number, number> {
+function triesById<S, I, O>(
+  compiled: CompiledProblem<S, I, O>,
+  tries: Float64Array,
+): ReadonlyMap<number, number> {
   const { classOf } = compiled;
   const first = new Map<number, number>();
   operationsOf(compiled).forEach((operation, i) => {
@@ -85,13 +88,16 @@ function triesById<S, I, O>(compiled: Compiled<S, I, O>, tries: Float64Array): R
 }
 
 /** Returns the indices in `given` of the operations, in linearization order. */
-function positionsOf<S, I, O>(compiled: Compiled<S, I, O>, choices: Int32Array): Int32Array {
+function positionsOf<S, I, O>(compiled: CompiledProblem<S, I, O>, choices: Int32Array): Int32Array {
   const { order } = linearize(compiled, choices);
   // Map in place, because `Int32Array.from` takes as long as the search.
   for (let i = 0; i < order.length; i++) order[i] = compiled.positions[order[i]!]!;
   return order;
 }
 
-function idsOf<S, I, O>({ given: { operations } }: Compiled<S, I, O>, positions: Int32Array): number[] {
+function idsOf<S, I, O>(
+  { given: { operations } }: CompiledProblem<S, I, O>,
+  positions: Int32Array,
+): number[] {
   return Array.from(positions, (position) => operations[position]!.id);
 }

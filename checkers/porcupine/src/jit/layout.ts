@@ -3,7 +3,7 @@
  *
  * Operations are read once. After that, only numeric columns are used, indexed by position in call order.
  */
-import type { Observed } from './horizon.ts';
+import type { ObservedOperations } from './horizon.ts';
 import { sortByTime } from '../by-time.ts';
 
 /** The return position of an operation that never returns. */
@@ -20,7 +20,7 @@ export interface Columns {
   readonly return: Float64Array;
 }
 
-export interface Layout extends Observed {
+export interface Layout extends ObservedOperations {
   /**
    * The calls and returns in time order, encoded as `operation * 2` for a call and `operation * 2 + 1` for a return.
    */
@@ -73,7 +73,7 @@ export function columnsFor(count: number): Columns {
 
 export function layOut({ classOf, call, return: end }: Columns): Layout {
   const count = classOf.length;
-  const returns = knownOf(end);
+  const returns = returningPositions(end);
   sortByTime(returns, end);
   const events = new Int32Array(count + returns.length);
   const laneOf = new Int32Array(count).fill(NO_LANE);
@@ -101,7 +101,7 @@ export function layOut({ classOf, call, return: end }: Columns): Layout {
 }
 
 /** Positions of the operations that return. */
-function knownOf(end: Float64Array): Int32Array {
+function returningPositions(end: Float64Array): Int32Array {
   const known = new Int32Array(end.length);
   let count = 0;
   for (let i = 0; i < end.length; i++) if (end[i] !== Infinity) known[count++] = i;

@@ -12,9 +12,9 @@
  */
 import type { SpentTable } from './spent.ts';
 
-const HEAD = 4;
+const HEADER_SIZE = 4;
 /** Maximum comparisons per lookup. Giving up early causes repeated work, never a wrong verdict. */
-const MOST_COMPARED = 4096;
+const MAX_COMPARISONS = 4096;
 
 export class Memo {
   readonly #words: number;
@@ -28,7 +28,7 @@ export class Memo {
 
   constructor(words: number, spent: SpentTable) {
     this.#words = words;
-    this.#size = HEAD + 2 * words;
+    this.#size = HEADER_SIZE + 2 * words;
     this.#spent = spent;
     this.#entries = new Int32Array(this.#size << 8);
   }
@@ -55,7 +55,7 @@ export class Memo {
   ): boolean {
     const entries = this.#entries;
     const head = this.#hash(e, state);
-    let left = MOST_COMPARED;
+    let left = MAX_COMPARISONS;
     for (let at = this.#heads[head]!; at >= 0 && left > 0; at = entries[at + 3]!, left--) {
       if (entries[at] !== e || entries[at + 1] !== state) continue;
       if (this.#includes(at, done, either, pure) && this.#spent.within(entries[at + 2]!, spent)) return true;
@@ -66,7 +66,7 @@ export class Memo {
 
   #includes(at: number, done: Int32Array, either: Int32Array, pure: Int32Array): boolean {
     const entries = this.#entries;
-    const d = at + HEAD;
+    const d = at + HEADER_SIZE;
     const k = d + this.#words;
     for (let w = 0; w < this.#words; w++) {
       const hisDone = entries[d + w]!;
@@ -90,7 +90,7 @@ export class Memo {
     this.#entries[at + 2] = spent;
     this.#entries[at + 3] = this.#heads[head]!;
     // For one or two words, a loop is faster than `set`.
-    for (let w = 0, to = at + HEAD; w < this.#words; w++, to++) {
+    for (let w = 0, to = at + HEADER_SIZE; w < this.#words; w++, to++) {
       this.#entries[to] = done[w]!;
       this.#entries[to + this.#words] = either[w]!;
     }

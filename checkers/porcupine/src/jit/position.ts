@@ -22,14 +22,14 @@ import { NOTHING_SPENT, SpentTable } from './spent.ts';
 import { lowest } from './lanes.ts';
 
 /** Choice: the returning operation counts as already linearized. */
-export const PASS = 0;
+export const CHOICE_PASS = 0;
 /** Choice: the returning operation is linearized now. */
-export const TAKE = 1;
+export const CHOICE_TAKE = 1;
 /**
  * The first choice number that linearizes another operation before the returning one: `LANE + lane` for the pending
  * operation in that lane (concurrency slot), and `LANE + lanes + class` for an operation of unknown outcome.
  */
-export const LANE = 2;
+export const FIRST_SLOT_CHOICE = 2;
 
 export class Position {
   event = 0;
@@ -91,23 +91,23 @@ export class Position {
     const { classOf, laneOf, lanes } = this.problem;
     const operation = this.deadline;
     const lane = laneOf[operation]!;
-    if (choice === PASS || choice === TAKE) {
+    if (choice === CHOICE_PASS || choice === CHOICE_TAKE) {
       this.#vacate(lane);
       this.event++;
-      if (choice === TAKE) this.#linearize(classOf[operation]!, -1);
+      if (choice === CHOICE_TAKE) this.#linearize(classOf[operation]!, -1);
       return;
     }
     // Another operation goes first, so the returning operation can no longer count as already linearized. It will be
     // the last operation linearized at this event.
     const word = lane >> 5;
     this.either[word] = this.either[word]! & ~(1 << (lane & 31));
-    if (choice < LANE + lanes) {
-      const other = choice - LANE;
+    if (choice < FIRST_SLOT_CHOICE + lanes) {
+      const other = choice - FIRST_SLOT_CHOICE;
       this.done[other >> 5]! |= 1 << (other & 31);
       this.either[other >> 5]! &= ~(1 << (other & 31));
       this.#linearize(classOf[this.occupant[other]!]!, lane);
     } else {
-      const of = choice - LANE - lanes;
+      const of = choice - FIRST_SLOT_CHOICE - lanes;
       this.spent = this.spentTable.spend(this.spent, of);
       this.used[of]!++;
       this.#linearize(of, lane);
@@ -120,15 +120,16 @@ export class Position {
    */
   resultOf(choice: number): number {
     const { classes, classOf, lanes } = this.problem;
-    if (choice === PASS) return this.state;
-    if (choice === TAKE) return classes.peek(this.state, classOf[this.deadline]!);
-    if (choice < LANE + lanes) return classes.peek(this.state, classOf[this.occupant[choice - LANE]!]!);
-    return classes.peek(this.state, choice - LANE - lanes);
+    if (choice === CHOICE_PASS) return this.state;
+    if (choice === CHOICE_TAKE) return classes.peek(this.state, classOf[this.deadline]!);
+    if (choice < FIRST_SLOT_CHOICE + lanes)
+      return classes.peek(this.state, classOf[this.occupant[choice - FIRST_SLOT_CHOICE]!]!);
+    return classes.peek(this.state, choice - FIRST_SLOT_CHOICE - lanes);
   }
 
   /** When backtracking, releases the unknown-outcome operation that a choice used. The caller restores the rest. */
   takeBack(choice: number): void {
-    const of = choice - LANE - this.problem.lanes;
+    const of = choice - FIRST_SLOT_CHOICE - this.problem.lanes;
     if (of >= 0) this.used[of]!--;
   }
 

@@ -16,11 +16,11 @@ import type { Budget } from '../budget.ts';
 import { Branches } from './branches.ts';
 import type { Problem } from './compile.ts';
 import { Memo } from './memo.ts';
-import { LANE, Position } from './position.ts';
+import { FIRST_SLOT_CHOICE, Position } from './position.ts';
 
 /** The state number that stands in the memo for all states that no later operation observes. */
-const DEAD = -1;
-const FRAME = 5;
+const UNOBSERVED_STATE = -1;
+const FRAME_SIZE = 5;
 const SAMPLES = 64;
 
 /** A path of the search: one choice for each call of `Position.apply`. */
@@ -58,7 +58,7 @@ export class Search {
     this.#position = new Position(problem);
     this.#branches = new Branches(this.#position);
     this.#memo = new Memo(this.#position.words, this.#position.spentTable);
-    this.#frameSize = FRAME + 2 * this.#position.words;
+    this.#frameSize = FRAME_SIZE + 2 * this.#position.words;
     this.tries = new Float64Array(problem.classes.size);
   }
 
@@ -94,7 +94,7 @@ export class Search {
       if (this.#sampling) this.#sample();
       branches.collect();
       if (branches.count === 1) this.#go(branches.choices[0]!);
-      else if (branches.count > 1 && !this.#visited()) {
+      else if (branches.count > 1 && !this.#wasVisited()) {
         this.#remember();
         this.#go(branches.choices[0]!);
       } else if (!this.#back()) return false;
@@ -103,16 +103,16 @@ export class Search {
   }
 
   #go(choice: number): void {
-    const of = choice - LANE - this.#problem.lanes;
+    const of = choice - FIRST_SLOT_CHOICE - this.#problem.lanes;
     if (of >= 0) this.tries[of]!++;
     this.#choices.push(choice);
     this.#position.apply(choice);
   }
 
-  #visited(): boolean {
+  #wasVisited(): boolean {
     const { event, state, spent, done, either, pure } = this.#position;
     const { opaque, horizon } = this.#problem;
-    const known = !opaque && horizon.lastOf(state) < event ? DEAD : state;
+    const known = !opaque && horizon.lastOf(state) < event ? UNOBSERVED_STATE : state;
     return this.#memo.covers(event, known, spent, done, either, pure);
   }
 
@@ -144,7 +144,7 @@ export class Search {
     while (this.#choices.length > items[frame + 3]!) position.takeBack(this.#choices.pop());
     this.#common = Math.min(this.#common, this.#choices.length);
     const { words } = position;
-    for (let w = 0, sets = frame + FRAME; w < words; w++, sets++) {
+    for (let w = 0, sets = frame + FRAME_SIZE; w < words; w++, sets++) {
       position.done[w] = items[sets]!;
       position.either[w] = items[sets + words]!;
     }

@@ -12,14 +12,14 @@ import { NO_ENTRY, Pairs } from '../pairs.ts';
 export const NOTHING_SPENT = 0;
 
 /** Header of each multiset: end offset, total count and hash. A multiset starts at the end of the previous one. */
-const HEAD = 3;
-const TOTAL = 1;
-const HASH = 2;
+const HEADER_SIZE = 3;
+const TOTAL_OFFSET = 1;
+const HASH_OFFSET = 2;
 
 export class SpentTable {
   /** Each multiset as (class, count) pairs, in ascending class order. */
   #items = new Int32Array(1 << 8);
-  #heads = new Int32Array(HEAD << 5);
+  #heads = new Int32Array(HEADER_SIZE << 5);
   #size = 1;
   /** Hash table of multiset numbers. The empty multiset is never looked up, so its number marks an empty slot. */
   #numbers = new Int32Array(1 << 6);
@@ -44,7 +44,8 @@ export class SpentTable {
   within(less: number, more: number): boolean {
     if (less === more || less === NOTHING_SPENT) return true;
     // A different multiset can be contained in `more` only if its total count is smaller.
-    if (this.#heads[HEAD * less + TOTAL]! >= this.#heads[HEAD * more + TOTAL]!) return false;
+    if (this.#heads[HEADER_SIZE * less + TOTAL_OFFSET]! >= this.#heads[HEADER_SIZE * more + TOTAL_OFFSET]!)
+      return false;
     const items = this.#items;
     const end = this.#end(less);
     const endOfMore = this.#end(more);
@@ -57,25 +58,26 @@ export class SpentTable {
   }
 
   #end(id: number): number {
-    return id <= NOTHING_SPENT ? 0 : this.#heads[HEAD * id]!;
+    return id <= NOTHING_SPENT ? 0 : this.#heads[HEADER_SIZE * id]!;
   }
 
   #intern(id: number, of: number): number {
     const start = this.#end(this.#size - 1);
     const end = this.#write(start, id, of);
-    const hash = (this.#heads[HEAD * id + HASH]! + mixed(of)) | 0;
+    const hash = (this.#heads[HEADER_SIZE * id + HASH_OFFSET]! + classHash(of)) | 0;
     const mask = this.#numbers.length - 1;
     let at = spread(hash) & mask;
     for (; this.#numbers[at] !== NOTHING_SPENT; at = (at + 1) & mask) {
       const known = this.#numbers[at]!;
-      if (this.#heads[HEAD * known + HASH] === hash && this.#equals(known, start, end)) return known;
+      if (this.#heads[HEADER_SIZE * known + HASH_OFFSET] === hash && this.#equals(known, start, end))
+        return known;
     }
     const number = this.#size++;
     this.#numbers[at] = number;
-    if (HEAD * this.#size > this.#heads.length) this.#heads = doubled(this.#heads);
-    this.#heads[HEAD * number] = end;
-    this.#heads[HEAD * number + TOTAL] = this.#heads[HEAD * id + TOTAL]! + 1;
-    this.#heads[HEAD * number + HASH] = hash;
+    if (HEADER_SIZE * this.#size > this.#heads.length) this.#heads = withDoubleCapacity(this.#heads);
+    this.#heads[HEADER_SIZE * number] = end;
+    this.#heads[HEADER_SIZE * number + TOTAL_OFFSET] = this.#heads[HEADER_SIZE * id + TOTAL_OFFSET]! + 1;
+    this.#heads[HEADER_SIZE * number + HASH_OFFSET] = hash;
     if (2 * this.#size > this.#numbers.length) this.#growNumbers();
     return number;
   }
@@ -84,7 +86,7 @@ export class SpentTable {
   #write(start: number, id: number, of: number): number {
     let from = this.#end(id - 1);
     const fromEnd = this.#end(id);
-    while (start + (fromEnd - from) + 2 > this.#items.length) this.#items = doubled(this.#items);
+    while (start + (fromEnd - from) + 2 > this.#items.length) this.#items = withDoubleCapacity(this.#items);
     const items = this.#items;
     let to = start;
     for (; from < fromEnd && items[from]! < of; from += 2) {
@@ -113,21 +115,21 @@ export class SpentTable {
     this.#numbers = new Int32Array(2 * this.#numbers.length);
     const mask = this.#numbers.length - 1;
     for (let id = 1; id < this.#size; id++) {
-      let at = spread(this.#heads[HEAD * id + HASH]!) & mask;
+      let at = spread(this.#heads[HEADER_SIZE * id + HASH_OFFSET]!) & mask;
       while (this.#numbers[at] !== NOTHING_SPENT) at = (at + 1) & mask;
       this.#numbers[at] = id;
     }
   }
 }
 
-function doubled(items: Int32Array): Int32Array<ArrayBuffer> {
+function withDoubleCapacity(items: Int32Array): Int32Array<ArrayBuffer> {
   const larger = new Int32Array(2 * items.length);
   larger.set(items);
   return larger;
 }
 
 /** Returns the contribution of one operation of the class to a multiset's hash. */
-function mixed(of: number): number {
+function classHash(of: number): number {
   const half = Math.imul(of + 1, 0x9e3779b1);
   return Math.imul(half ^ (half >>> 15), 0x2c1b3c6d);
 }

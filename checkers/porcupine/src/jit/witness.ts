@@ -7,7 +7,7 @@
 import { NO_STATE } from './classes.ts';
 import { ATTEMPT, NOOP, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Problem } from './compile.ts';
-import { LANE, PASS, TAKE } from './position.ts';
+import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE } from './position.ts';
 import type { Choices } from './search.ts';
 import { has, lowest } from './lanes.ts';
 
@@ -25,7 +25,7 @@ export function linearize(problem: Problem, choices: Choices): Linearization {
 
 const NONE = -1;
 /** The list's head node. The node of an operation is its number + 1. */
-const HEAD = 0;
+const HEAD_NODE = 0;
 
 class Walk {
   readonly #problem: Problem;
@@ -33,7 +33,7 @@ class Walk {
   /** The linearization so far, as a doubly linked list: the successor and predecessor of each entry. */
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
-  #tail = HEAD;
+  #tail = HEAD_NODE;
   #placed = 0;
   /**
    * The pending operations that may still need a place in the linearization, as a bit set of lanes (concurrency slots).
@@ -80,7 +80,7 @@ class Walk {
       }
     }
     const order = new Int32Array(this.#placed);
-    let place = this.#next[HEAD]!;
+    let place = this.#next[HEAD_NODE]!;
     for (let i = 0; i < order.length; i++, place = this.#next[place]!) order[i] = place - 1;
     return { order, state: this.#state };
   }
@@ -106,23 +106,23 @@ class Walk {
   #make(choice: number, deadline: number): void {
     const { classOf, laneOf, lanes } = this.#problem;
     const lane = laneOf[deadline]!;
-    if (choice === PASS) {
+    if (choice === CHOICE_PASS) {
       this.#insert(
         deadline,
         this.#behind[lane]! >= 0 ? this.#behind[lane]! : this.#previous[this.#before[lane]!]!,
       );
       this.#close(lane);
-    } else if (choice === TAKE) {
+    } else if (choice === CHOICE_TAKE) {
       this.#close(lane);
       this.#linearize(deadline, classOf[deadline]!, NONE);
     } else {
       this.#forget(lane);
-      if (choice < LANE + lanes) {
-        const other = choice - LANE;
+      if (choice < FIRST_SLOT_CHOICE + lanes) {
+        const other = choice - FIRST_SLOT_CHOICE;
         this.#close(other);
         this.#linearize(this.#byLane[other]!, classOf[this.#byLane[other]!]!, lane);
       } else {
-        const of = choice - LANE - lanes;
+        const of = choice - FIRST_SLOT_CHOICE - lanes;
         const operation = this.#unused[of]!;
         this.#unused[of] = this.#unusedBefore[operation]!;
         this.#linearize(operation, of, lane);

@@ -13,7 +13,7 @@
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
 import { container } from './container.ts';
 import { joinHash } from './list.ts';
-import { byKey, describeStep, keyOf, taken, type Answer } from './observe.ts';
+import { byKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import type { QueueInput } from './queue.ts';
 import { entries, get, hashOf, put, sameMap, without, type TextMap } from './text-map.ts';
 import { describeValue, type Value } from './value.ts';
@@ -30,19 +30,19 @@ interface Level {
 export type BagState = readonly Level[];
 
 const EMPTY_LEVEL: Level = { elements: null, size: 0, lost: 0 };
-const NOTHING: BagState = [EMPTY_LEVEL];
+const EMPTY_BAG: BagState = [EMPTY_LEVEL];
 
 export function bag(): Model<BagState, QueueInput, Answer> {
   return {
     name: 'unordered-queue',
-    init: () => NOTHING,
+    init: () => EMPTY_BAG,
     step(state, input, output) {
       switch (input.f) {
         case 'enqueue':
           return changeAt(state, state.length - 1, describeValue(input.value), 1);
         case 'dequeue':
           if (output === undefined) return lose(state);
-          return take(state, taken(output));
+          return removeElement(state, removedElement(output));
         default:
           throw new TypeError(`an unordered queue has no operation ${JSON.stringify(input)}`);
       }
@@ -55,14 +55,14 @@ export function bag(): Model<BagState, QueueInput, Answer> {
     collection: container('bag', 'enqueue'),
     effect(input, output) {
       if (input.f === 'enqueue' || output === undefined) return { kind: 'update' };
-      return taken(output) === null ? { kind: 'read', state: NOTHING } : undefined;
+      return removedElement(output) === null ? { kind: 'read', state: EMPTY_BAG } : undefined;
     },
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
     describeState: (state) => state.map(describeLevel).join(', then '),
   };
 }
 
-function take(state: BagState, value: Value): BagState | Illegal {
+function removeElement(state: BagState, value: Value): BagState | Illegal {
   if (value === null) return sizeOf(state) === 0 ? state : ILLEGAL;
   const text = describeValue(value);
   const newest = state.findLastIndex(({ elements }) => get(elements, text) !== undefined);

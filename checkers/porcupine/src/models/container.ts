@@ -4,7 +4,7 @@
  * collection event.
  */
 import type { Collection, CollectionEvent } from '../model.ts';
-import { taken, type Answer } from './observe.ts';
+import { removedElement, type Answer } from './observe.ts';
 import { describeValue, type Value } from './value.ts';
 
 interface ContainerInput {
@@ -25,7 +25,7 @@ export function container<I extends ContainerInput>(
         return { kind: 'insert', element: describeValue(value) };
       }
       if (output === undefined) return { kind: 'take' };
-      const element = taken(output);
+      const element = removedElement(output);
       return element === null ? { kind: 'empty' } : { kind: 'remove', element: describeValue(element) };
     },
   };

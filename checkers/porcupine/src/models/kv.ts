@@ -22,10 +22,10 @@ export type KvInput = { readonly key?: string } & (
 export type KvOutput = Answer;
 
 /** The value of a key, or null if the key is missing. */
-export type KvState = Value | Appended;
+export type KvState = Value | AppendedString;
 
 /** A string built by appending, with its cached hash. */
-class Appended {
+class AppendedString {
   readonly text: string;
   /** Equals `hashOfValue(text)`. */
   readonly hash: number;
@@ -92,7 +92,7 @@ export function kv(): Model<KvState, KvInput, KvOutput> {
 
 /** Returns the value that a get would return in this state. */
 export function valueOf(state: KvState): Value {
-  return state instanceof Appended ? state.text : state;
+  return state instanceof AppendedString ? state.text : state;
 }
 
 function textOf(state: KvState): string | undefined {
@@ -101,19 +101,19 @@ function textOf(state: KvState): string | undefined {
 }
 
 function hashOf(state: KvState): number {
-  return state instanceof Appended ? state.hash : hashOfValue(state);
+  return state instanceof AppendedString ? state.hash : hashOfValue(state);
 }
 
 function sameState(a: KvState, b: KvState): boolean {
   if (a === b) return true;
-  if (!(a instanceof Appended) && !(b instanceof Appended)) return sameValue(a, b);
+  if (!(a instanceof AppendedString) && !(b instanceof AppendedString)) return sameValue(a, b);
   return hashOf(a) === hashOf(b) && valueOf(a) === valueOf(b);
 }
 
 function append(state: KvState, text: string): KvState {
   if (state === null) return text;
   const before = textOf(state);
-  return before === undefined ? state : new Appended(before + text, extend(hashOf(state), text));
+  return before === undefined ? state : new AppendedString(before + text, extend(hashOf(state), text));
 }
 
 /** Yields the state and, for a string, its prefixes from longest to shortest, then null (the missing key). */
@@ -124,6 +124,6 @@ function* prefixes(state: KvState): Iterable<KvState> {
   const hashes = new Int32Array(text.length + 1);
   hashes[0] = EMPTY_HASH;
   for (let i = 0; i < text.length; i++) hashes[i + 1] = extend(hashes[i]!, text[i]!);
-  for (let end = text.length - 1; end >= 0; end--) yield new Appended(text.slice(0, end), hashes[end]!);
+  for (let end = text.length - 1; end >= 0; end--) yield new AppendedString(text.slice(0, end), hashes[end]!);
   yield null;
 }

@@ -57,7 +57,7 @@ export function* elements(list: List): Iterable<Value> {
 }
 
 /** Builds a list in reverse order: the last value becomes the head. */
-export function reversed(values: Iterable<Value>): List {
+export function reversedList(values: Iterable<Value>): List {
   let list = EMPTY;
   for (const value of values) list = prepend(value, list);
   return list;

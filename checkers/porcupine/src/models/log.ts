@@ -5,7 +5,7 @@
  * A log shares its earlier entries with the log that it extends. The lineage of a log is its prefixes.
  */
 import { ILLEGAL, type Effect, type Model } from '../model.ts';
-import { elements, EMPTY, prepend, reversed, sameList, type List } from './list.ts';
+import { elements, EMPTY, prepend, reversedList, sameList, type List } from './list.ts';
 import { byKey, describeStep, keyOf, type Answer } from './observe.ts';
 import { describeValue, isList, sameValue, type Value } from './value.ts';
 
@@ -25,7 +25,7 @@ export function log(): Model<LogState, LogInput, Answer> {
     step(state, input, output) {
       switch (input.f) {
         case 'append': {
-          const offset = toldOffset(input.value, output);
+          const offset = reportedOffset(input.value, output);
           return offset === undefined || offset === state.size ? prepend(input.value, state) : ILLEGAL;
         }
         case 'read':
@@ -41,24 +41,24 @@ export function log(): Model<LogState, LogInput, Answer> {
     pure: (input) => input.f === 'read',
     effect,
     lineage: prefixes,
-    describeOperation: (input, output) => describeStep(written(input), output, 'refused'),
+    describeOperation: (input, output) => describeStep(toKvInput(input), output, 'refused'),
     describeState: (state) => describeValue([...elements(state)].reverse()),
   };
 }
 
 function effect(input: LogInput, output: Answer | undefined): Effect<LogState> | undefined {
   if (input.f === 'append') {
-    if (toldOffset(input.value, output) !== undefined) return undefined;
+    if (reportedOffset(input.value, output) !== undefined) return undefined;
     return { kind: 'update', shows: (state) => contains(state, input.value) };
   }
   if (output === undefined) return { kind: 'noop' };
   const seen = output.value ?? [];
   const isWhole = (input.value ?? 0) === 0 && isList(seen);
-  return isWhole ? { kind: 'read', state: reversed(seen) } : undefined;
+  return isWhole ? { kind: 'read', state: reversedList(seen) } : undefined;
 }
 
 /** Returns the offset that an append reported, if any. A non-numeric echo of the appended value is not an offset. */
-function toldOffset(appended: Value, answer: Answer | undefined): Value | undefined {
+function reportedOffset(appended: Value, answer: Answer | undefined): Value | undefined {
   const told = answer?.value ?? undefined;
   return typeof told !== 'number' && told !== undefined && sameValue(told, appended) ? undefined : told;
 }
@@ -83,7 +83,7 @@ function* prefixes(state: LogState): Iterable<LogState> {
   for (let at: LogState | undefined = state; at !== undefined; at = at.tail) yield at;
 }
 
-function written(input: LogInput): { readonly f: string; readonly key?: string; readonly value?: Value } {
+function toKvInput(input: LogInput): { readonly f: string; readonly key?: string; readonly value?: Value } {
   if (input.f === 'append') return input;
   const { value, ...rest } = input;
   return typeof value === 'number' ? { ...rest, value } : rest;

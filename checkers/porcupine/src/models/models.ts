@@ -59,7 +59,7 @@ const REGISTER_FUNCTIONS = {
 const QUEUE_FUNCTIONS = { enqueue: 'value', dequeue: '→ value, or empty' };
 const LOCK_FUNCTIONS = { acquire: '', release: '' };
 
-const ENTRIES: readonly ModelEntry[] = [
+const MODEL_ENTRIES: readonly ModelEntry[] = [
   {
     name: 'register',
     summary: 'a register with read, write and compare-and-set',
@@ -199,7 +199,7 @@ const ENTRIES: readonly ModelEntry[] = [
 ];
 
 export const models: Readonly<Record<string, ModelEntry>> = Object.fromEntries(
-  ENTRIES.map((entry) => [entry.name, entry]),
+  MODEL_ENTRIES.map((entry) => [entry.name, entry]),
 );
 
 function recordOf(initial: Value | undefined): Readonly<Record<string, Value>> {

@@ -81,7 +81,7 @@ function assign(state: MultiRegisterState, [key, value]: readonly [string, Value
 function accessesOf(input: MultiRegisterInput, output: Answer | undefined): readonly Access[] {
   const { f, key, value = null } = input;
   const answer = output?.value;
-  if (f !== 'txn' && f !== 'read' && f !== 'write') throw unfit(input);
+  if (f !== 'txn' && f !== 'read' && f !== 'write') throw unsupportedOperationError(input);
   if (key !== undefined && f === 'read') return [{ f, key, seen: output && (answer ?? null) }];
   if (key !== undefined && f === 'write') return [{ f, key, value }];
   const asked = stepsOf(value);
@@ -89,7 +89,7 @@ function accessesOf(input: MultiRegisterInput, output: Answer | undefined): read
   if (f === 'write' && isRecord(value)) {
     return Object.entries(value).map(([register, written]) => ({ f, key: register, value: written }));
   }
-  if (f !== 'read') throw unfit(input);
+  if (f !== 'read') throw unsupportedOperationError(input);
   return reads(value, input, output);
 }
 
@@ -104,10 +104,12 @@ function steps(
 ): readonly Access[] {
   const answer = output?.value ?? undefined;
   const answered = answer === undefined ? undefined : stepsOf(answer);
-  if (answer !== undefined && answered?.length !== asked.length) throw unfit(input, answer);
+  if (answer !== undefined && answered?.length !== asked.length)
+    throw unsupportedOperationError(input, answer);
   return asked.map(({ f, key, value }, i): Access => {
     const told = answered?.[i];
-    if (told !== undefined && (told.f !== f || told.key !== key)) throw unfit(input, answer);
+    if (told !== undefined && (told.f !== f || told.key !== key))
+      throw unsupportedOperationError(input, answer);
     if (f === 'write') return { f, key, value };
     if (told !== undefined) return { f, key, seen: told.value };
     return { f, key, seen: output && (value ?? undefined) };
@@ -122,7 +124,7 @@ function reads(asked: Value, input: MultiRegisterInput, output: Answer | undefin
     const repeated = output !== undefined && isRecord(asked) ? asked : {};
     return names.map((key) => ({ f: 'read', key, seen: repeated[key] ?? undefined }));
   }
-  if (!isRecord(answer)) throw unfit(input, answer);
+  if (!isRecord(answer)) throw unsupportedOperationError(input, answer);
   const all = new Set([...names, ...Object.keys(answer)]);
   return [...all].map((key) => ({ f: 'read', key, seen: answer[key] ?? null }));
 }
@@ -160,7 +162,7 @@ function textOf(key: Value): string {
   return typeof key === 'string' ? key : describeValue(key);
 }
 
-function unfit(input: MultiRegisterInput, answer?: Value): TypeError {
+function unsupportedOperationError(input: MultiRegisterInput, answer?: Value): TypeError {
   const answered = answer === undefined ? '' : ` answered ${JSON.stringify(answer)}`;
   return new TypeError(`a multi-register has no operation ${JSON.stringify(input)}${answered}`);
 }

@@ -39,7 +39,7 @@ export function effectOfChange<S>(from: S, to: S, answer: Answer | undefined): E
 }
 
 /** Returns the element removed from a container, or null if the container was empty. */
-export function taken(answer: Answer): Value {
+export function removedElement(answer: Answer): Value {
   return answer.ok === false ? null : (answer.value ?? null);
 }
 

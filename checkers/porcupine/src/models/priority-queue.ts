@@ -4,7 +4,7 @@
  */
 import type { Model } from '../model.ts';
 import { elements, EMPTY, prepend, sameList, type List } from './list.ts';
-import { byKey, describeStep, keyOf, taken, type Answer } from './observe.ts';
+import { byKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import { removeHead } from './stack.ts';
 import { describeValue } from './value.ts';
 
@@ -33,7 +33,7 @@ export function priorityQueue(): Model<List, PriorityQueueInput, Answer> {
     keyOf,
     effect(input, output) {
       if (input.f === 'enqueue' || output === undefined) return { kind: 'update' };
-      return taken(output) === null ? { kind: 'read', state: EMPTY } : undefined;
+      return removedElement(output) === null ? { kind: 'read', state: EMPTY } : undefined;
     },
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
     describeState: (state) => describeValue([...elements(state)]),

@@ -7,8 +7,17 @@
  */
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
 import { container } from './container.ts';
-import { elements, EMPTY, spreadHash, joinHash, prepend, reversed, withoutFirst, type List } from './list.ts';
-import { byKey, describeStep, keyOf, taken, type Answer } from './observe.ts';
+import {
+  elements,
+  EMPTY,
+  spreadHash,
+  joinHash,
+  prepend,
+  reversedList,
+  withoutFirst,
+  type List,
+} from './list.ts';
+import { byKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
 
 export type QueueInput = { readonly key?: string } & (
@@ -25,12 +34,12 @@ export interface QueueState {
   readonly hash: number;
 }
 
-const NOTHING: QueueState = { front: EMPTY, back: EMPTY, size: 0, hash: 0 };
+const EMPTY_QUEUE: QueueState = { front: EMPTY, back: EMPTY, size: 0, hash: 0 };
 
 export function fifoQueue(): Model<QueueState, QueueInput, Answer> {
   return {
     name: 'fifo-queue',
-    init: () => NOTHING,
+    init: () => EMPTY_QUEUE,
     step(state, input, output) {
       switch (input.f) {
         case 'enqueue':
@@ -48,7 +57,7 @@ export function fifoQueue(): Model<QueueState, QueueInput, Answer> {
     collection: container('fifo', 'enqueue'),
     effect(input, output) {
       if (input.f === 'enqueue' || output === undefined) return { kind: 'update' };
-      return taken(output) === null ? { kind: 'read', state: NOTHING } : undefined;
+      return removedElement(output) === null ? { kind: 'read', state: EMPTY_QUEUE } : undefined;
     },
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
     describeState: (state) => describeValue(oldestFirst(state)),
@@ -61,10 +70,10 @@ function enqueue(state: QueueState, value: Value): QueueState {
 }
 
 function dequeue(state: QueueState, answer: Answer | undefined): QueueState | Illegal {
-  const expected = answer && taken(answer);
+  const expected = answer && removedElement(answer);
   if (state.size === 0) return expected === undefined || expected === null ? state : ILLEGAL;
   const turned = state.front.tail === undefined;
-  const { head, tail } = turned ? reversed(elements(state.back)) : state.front;
+  const { head, tail } = turned ? reversedList(elements(state.back)) : state.front;
   if (expected !== undefined && (expected === null || !sameValue(head, expected))) return ILLEGAL;
   return {
     front: tail!,

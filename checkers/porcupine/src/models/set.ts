@@ -37,7 +37,7 @@ export function set(): Model<SetState, SetInput, Answer> {
           return without(state, describeValue(input.value));
         case 'contains': {
           const found = get(state, describeValue(input.value)) === true;
-          return output === undefined || found === saysYes(output) ? state : ILLEGAL;
+          return output === undefined || found === membershipResult(output) ? state : ILLEGAL;
         }
         case 'read': {
           if (output === undefined) return state;
@@ -76,7 +76,7 @@ function eventOf(input: SetInput, output: Answer | undefined): CollectionEvent |
   if (input.f === 'remove') return undefined;
   if (output === undefined) return { kind: 'noop' };
   if (input.f === 'contains') {
-    return { kind: saysYes(output) ? 'present' : 'absent', element: elementOf(input.value) };
+    return { kind: membershipResult(output) ? 'present' : 'absent', element: elementOf(input.value) };
   }
   const seen = output.value ?? [];
   if (!isList(seen)) return undefined;
@@ -89,7 +89,7 @@ function elementOf(value: Value): ElementKey {
   return typeof value === 'number' ? value : describeValue(value);
 }
 
-function saysYes({ value, ok }: Answer): boolean {
+function membershipResult({ value, ok }: Answer): boolean {
   const answer = value ?? ok;
   if (typeof answer !== 'boolean')
     throw new TypeError(`contains must return true or false, not ${JSON.stringify(answer)}`);

@@ -5,7 +5,7 @@
 import { ILLEGAL, type Illegal, type Model } from '../model.ts';
 import { container } from './container.ts';
 import { elements, EMPTY, prepend, sameList, type List } from './list.ts';
-import { byKey, describeStep, keyOf, taken, type Answer } from './observe.ts';
+import { byKey, describeStep, keyOf, removedElement, type Answer } from './observe.ts';
 import { describeValue, sameValue, type Value } from './value.ts';
 
 export type StackInput = { readonly key?: string } & (
@@ -34,7 +34,7 @@ export function stack(): Model<List, StackInput, Answer> {
     collection: container('lifo', 'push'),
     effect(input, output) {
       if (input.f === 'push' || output === undefined) return { kind: 'update' };
-      return taken(output) === null ? { kind: 'read', state: EMPTY } : undefined;
+      return removedElement(output) === null ? { kind: 'read', state: EMPTY } : undefined;
     },
     describeOperation: (input, output) => describeStep(input, output, 'empty'),
     describeState: (state) => describeValue([...elements(state)]),
@@ -43,7 +43,7 @@ export function stack(): Model<List, StackInput, Answer> {
 
 /** Removes the head of the list. Returns `ILLEGAL` if a known result does not match. */
 export function removeHead(state: List, answer: Answer | undefined): List | Illegal {
-  const expected = answer && taken(answer);
+  const expected = answer && removedElement(answer);
   if (state.tail === undefined) return expected === undefined || expected === null ? state : ILLEGAL;
   if (expected !== undefined && (expected === null || !sameValue(state.head, expected))) return ILLEGAL;
   return state.tail;

@@ -16,14 +16,14 @@ export function stringAppend(): Model<KvState, StringAppendInput, Answer> {
   return {
     name: 'string-append',
     init: () => '',
-    step: (state, input, output) => store.step(state, inStore(input), seen(input, output)),
+    step: (state, input, output) => store.step(state, inStore(input), observedOutput(input, output)),
     equal: (a, b) => store.equal!(a, b),
     hash: (state) => store.hash!(state),
     partition: byKey,
     keyOf,
-    effect: (input, output) => store.effect!(inStore(input), seen(input, output)),
+    effect: (input, output) => store.effect!(inStore(input), observedOutput(input, output)),
     lineage: (state) => store.lineage!(state),
-    describeOperation: (input, output) => describe(input, seen(input, output), input.f === 'read'),
+    describeOperation: (input, output) => describe(input, observedOutput(input, output), input.f === 'read'),
     describeState: (state) => store.describeState!(state),
   };
 }
@@ -38,6 +38,6 @@ function inStore(input: StringAppendInput): KvInput {
   throw new TypeError(`a string has no operation ${JSON.stringify(input)}`);
 }
 
-function seen({ f }: StringAppendInput, output: Answer | undefined): Answer | undefined {
+function observedOutput({ f }: StringAppendInput, output: Answer | undefined): Answer | undefined {
   return f === 'read' && output !== undefined ? { value: output.value ?? '' } : output;
 }

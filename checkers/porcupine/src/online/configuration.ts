@@ -48,7 +48,7 @@ export class Configuration<S> {
 
   withLane(lane: number, mark: number): Configuration<S> {
     if ((this.lanes[lane] ?? PENDING) === mark) return this;
-    const lanes = padded(this.lanes, lane + 1);
+    const lanes = padWithPending(this.lanes, lane + 1);
     lanes[lane] = mark;
     return new Configuration(lanes, this.spent, this.path, this.isDead);
   }
@@ -68,7 +68,7 @@ export class Configuration<S> {
 }
 
 /** Returns a copy of `lanes`, padded with `PENDING` to at least `length`. */
-export function padded(lanes: readonly number[], length: number): number[] {
+export function padWithPending(lanes: readonly number[], length: number): number[] {
   const copy = lanes.slice();
   while (copy.length < length) copy.push(PENDING);
   return copy;

@@ -5,7 +5,7 @@
 import type { Configuration } from './configuration.ts';
 import type { UnknownClass } from './unknown.ts';
 
-const MOST = 5;
+const MAX_COSTLY_OPERATIONS = 5;
 
 /** Returns the ids of the operations of unknown outcome that enlarge the search most, in descending order. */
 export function costly<S>(configurations: readonly Configuration<S>[]): readonly number[] {
@@ -15,6 +15,6 @@ export function costly<S>(configurations: readonly Configuration<S>[]): readonly
   return [...counts]
     .filter(([, count]) => count < configurations.length)
     .sort(([, a], [, b]) => b - a)
-    .slice(0, MOST)
+    .slice(0, MAX_COSTLY_OPERATIONS)
     .map(([{ example }]) => example);
 }

@@ -17,14 +17,14 @@
 import { ATTEMPT, CAS, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Model } from '../model.ts';
 import type { Action } from './action.ts';
-import { Configuration, countOf, DONE, EITHER, padded, PENDING, spend } from './configuration.ts';
-import { isAtLeast, type Moment, type Open } from './frontier.ts';
+import { Configuration, countOf, DONE, EITHER, padWithPending, PENDING, spend } from './configuration.ts';
+import { isAtLeast, type ComparisonContext, type OpenOperations } from './frontier.ts';
 import type { OnlineOperation } from './operation.ts';
 import type { State, StatePool } from './state-pool.ts';
 import type { UnknownClass, UnknownOperations } from './unknown.ts';
 
 /** Callback that receives a configuration and returns true to stop the expansion. */
-export type Take<S> = (configuration: Configuration<S>) => boolean;
+export type ConfigurationVisitor<S> = (configuration: Configuration<S>) => boolean;
 
 /** For the search's work limit, 2 ** COMPARED_PER_STEP comparisons between configurations count as one step. */
 export const COMPARED_PER_STEP = 4;
@@ -32,19 +32,19 @@ export const COMPARED_PER_STEP = 4;
 export class Expansion<S, I> {
   readonly #model: Pick<Model<S>, 'lineage'>;
   readonly #states: StatePool<S>;
-  readonly #open: Open<S, I>;
+  readonly #open: OpenOperations<S, I>;
   readonly #unknown: UnknownOperations<S>;
   #deadline!: OnlineOperation<S, I>;
-  #moment!: Moment<S, I>;
+  #moment!: ComparisonContext<S, I>;
   #exact = false;
-  #take!: Take<S>;
+  #take!: ConfigurationVisitor<S>;
   #entered: Configuration<S>[] = [];
-  #left = 0;
+  #remainingSteps = 0;
   /**
    * The states that the search tries to reach, because they can make a pending read or compare-and-set legal. If `#any`
    * is set, the search tries all other states too.
    */
-  #wanted = new Set<State<S>>();
+  #targetStates = new Set<State<S>>();
   #origins: ReadonlySet<unknown> | undefined;
   #any = false;
   #anyLive = false;
@@ -52,7 +52,7 @@ export class Expansion<S, I> {
   constructor(
     model: Pick<Model<S>, 'lineage'>,
     states: StatePool<S>,
-    open: Open<S, I>,
+    open: OpenOperations<S, I>,
     unknown: UnknownOperations<S>,
   ) {
     this.#model = model;
@@ -69,23 +69,23 @@ export class Expansion<S, I> {
   run(
     from: Configuration<S>,
     deadline: OnlineOperation<S, I>,
-    moment: Moment<S, I>,
+    moment: ComparisonContext<S, I>,
     { steps, exact }: { readonly steps: number; readonly exact: boolean },
-    take: Take<S>,
+    take: ConfigurationVisitor<S>,
   ): boolean {
     this.#deadline = deadline;
     this.#moment = moment;
     this.#exact = exact;
     this.#take = take;
-    this.#left = steps;
+    this.#remainingSteps = steps;
     this.#entered = [];
     this.#enter(from);
-    return this.#left >= 0;
+    return this.#remainingSteps >= 0;
   }
 
   /** The number of search steps that the last `run` left unused. */
   get left(): number {
-    return Math.max(0, this.#left);
+    return Math.max(0, this.#remainingSteps);
   }
 
   /**
@@ -105,10 +105,10 @@ export class Expansion<S, I> {
       if (this.#take(from.withLane(lane, PENDING))) return true;
     }
     this.#aim(from);
-    if (!this.#any && !this.#anyLive && this.#wanted.size === 0) return false;
+    if (!this.#any && !this.#anyLive && this.#targetStates.size === 0) return false;
     if (this.#entered.some((other) => isAtLeast(this.#moment, other, from))) return false;
-    this.#left -= 1 + (this.#entered.length >> COMPARED_PER_STEP);
-    if (this.#left < 0) return true;
+    this.#remainingSteps -= 1 + (this.#entered.length >> COMPARED_PER_STEP);
+    if (this.#remainingSteps < 0) return true;
     this.#entered.push(from);
     // The candidates are linearized before the returning operation, so that operation can no longer count as already
     // linearized.
@@ -126,9 +126,9 @@ export class Expansion<S, I> {
       found.push(this.#linearize(from, operation.action, next, lane, undefined));
     });
     for (const one of this.#unknownCandidates()) {
-      if (found.length > this.#left) {
+      if (found.length > this.#remainingSteps) {
         // An exhaustive search must not skip candidates, so report that the step limit was exceeded.
-        if (this.#exact) this.#left = -1;
+        if (this.#exact) this.#remainingSteps = -1;
         break;
       }
       this.#tryUnknown(from, one, found);
@@ -143,11 +143,11 @@ export class Expansion<S, I> {
       yield* unknown.writers();
       yield* unknown.attempts();
       const shown = new Set<UnknownClass<S>>();
-      for (const state of this.#wanted) for (const one of unknown.showing(state)) shown.add(one);
+      for (const state of this.#targetStates) for (const one of unknown.showing(state)) shown.add(one);
       if (this.#anyLive) for (const one of this.#moment.outlook!.shown()) shown.add(one);
       yield* shown;
     } else {
-      for (const state of this.#wanted) {
+      for (const state of this.#targetStates) {
         const writer = unknown.writerOf(state);
         if (writer) yield writer;
         yield* unknown.attemptsTo(state);
@@ -166,7 +166,7 @@ export class Expansion<S, I> {
     // An operation that leaves the state unchanged can already count as linearized. Applying it helps only if it is a
     // write, because other pending operations can then be placed just before the write and be overwritten.
     if (next === from.state && (kind !== WRITE || !this.#wouldHide(from, lane))) return false;
-    if (this.#any || kind === CAS || this.#wanted.has(next)) return true;
+    if (this.#any || kind === CAS || this.#targetStates.has(next)) return true;
     if (this.#anyLive && !this.#isDead(next, from.lanes)) return true;
     return this.#origins?.has(this.#states.bucketOf(next.value)) === true;
   }
@@ -185,7 +185,7 @@ export class Expansion<S, I> {
     lane: number,
     unknown: UnknownClass<S> | undefined,
   ): Configuration<S> {
-    const lanes = padded(from.lanes, this.#open.length);
+    const lanes = padWithPending(from.lanes, this.#open.length);
     if (lane >= 0) lanes[lane] = DONE;
     const hides = action.kind === WRITE;
     for (let other = 0; other < lanes.length; other++) {
@@ -220,7 +220,7 @@ export class Expansion<S, I> {
   }
 
   #aim({ lanes, state }: Configuration<S>): void {
-    const wanted = this.#wanted;
+    const wanted = this.#targetStates;
     wanted.clear();
     this.#any = false;
     this.#anyLive = false;
@@ -277,11 +277,11 @@ export class Expansion<S, I> {
   }
 
   /**
-   * Extends the set of states that the search tries to reach (`#wanted`). If a compare-and-set of unknown outcome would
+   * Extends the set of states that the search tries to reach (`#targetStates`). If a compare-and-set of unknown outcome would
    * write a state in the set, the state that it expects is added too.
    */
   #reachBack(): void {
-    const wanted = this.#wanted;
+    const wanted = this.#targetStates;
     // Set iteration also visits the entries that are added during the loop.
     for (const state of wanted) {
       for (const { action } of this.#unknown.attemptsTo(state)) wanted.add(action.from!);
@@ -294,11 +294,11 @@ export class Expansion<S, I> {
 
   /**
    * Extends the set of states that the search tries to reach, for histories with operations such as append. Records in
-   * `#origins` the earlier states from which appends can lead to a state in `#wanted`. If a compare-and-set of unknown
-   * outcome would write such an earlier state, the state that it expects is added to `#wanted`.
+   * `#origins` the earlier states from which appends can lead to a state in `#targetStates`. If a compare-and-set of unknown
+   * outcome would write such an earlier state, the state that it expects is added to `#targetStates`.
    */
   #growBack(lineage: (state: S) => Iterable<S>): void {
-    const wanted = this.#wanted;
+    const wanted = this.#targetStates;
     const origins = new Set<unknown>();
     const attempts = [...this.#unknown.attempts()].map(({ action }) => action);
     for (const operation of this.#open)

@@ -5,30 +5,30 @@
  * A covers B if both have the same state, A used no operation of unknown outcome that B did not use, and they agree on
  * which pending operations are linearized. A may differ by marking an operation `EITHER`, or by having linearized a
  * read-only operation. The states may differ if B used an extra write of unknown outcome that stores B's state, because
- * A can use that write later. See `Outlook` for further rules.
+ * A can use that write later. See `Lookahead` for further rules.
  */
 import { ATTEMPT, UPDATE } from '../kinds.ts';
 import { DONE, EITHER, PENDING, spendsNoMore, type Configuration } from './configuration.ts';
 import type { OnlineOperation } from './operation.ts';
-import type { Outlook } from './outlook.ts';
+import type { Lookahead } from './outlook.ts';
 import type { UnknownOperations } from './unknown.ts';
 
-export type Open<S, I> = readonly (OnlineOperation<S, I> | undefined)[];
+export type OpenOperations<S, I> = readonly (OnlineOperation<S, I> | undefined)[];
 
 /** Context for comparing configurations, either at an event or just after it (`since` is later than `at`). */
-export interface Moment<S, I> {
-  readonly open: Open<S, I>;
-  readonly outlook: Outlook<S, I> | undefined;
+export interface ComparisonContext<S, I> {
+  readonly open: OpenOperations<S, I>;
+  readonly outlook: Lookahead<S, I> | undefined;
   readonly at: number;
   readonly since: number;
 }
 
 export class Frontier<S, I> {
-  readonly #moment: Moment<S, I>;
+  readonly #moment: ComparisonContext<S, I>;
   readonly #unknown: UnknownOperations<S>;
   readonly #configurations: Configuration<S>[] = [];
 
-  constructor(moment: Moment<S, I>, unknown: UnknownOperations<S>) {
+  constructor(moment: ComparisonContext<S, I>, unknown: UnknownOperations<S>) {
     this.#moment = moment;
     this.#unknown = unknown;
   }
@@ -57,7 +57,7 @@ export class Frontier<S, I> {
     return (
       writer !== undefined &&
       spendsNoMore(a.spent, b.spent, writer) &&
-      coversLanes(this.#moment, a, b, NOTHING)
+      coversLanes(this.#moment, a, b, ALLOW_NO_EXTRA)
     );
   }
 }
@@ -67,23 +67,29 @@ export class Frontier<S, I> {
  * linearize although the other has linearized them: none, only those that keep an unobserved state unobserved, or all
  * that are legal in every state.
  */
-const NOTHING = 0;
-const WHAT_LEAVES_IT_DEAD = 1;
-const ANYTHING_TOTAL = 2;
+const ALLOW_NO_EXTRA = 0;
+const ALLOW_EXTRA_UNOBSERVED = 1;
+const ALLOW_EXTRA_TOTAL = 2;
 
 /**
  * Returns whether configuration `a` covers `b`: every continuation that is possible from `b` is also possible from `a`.
  */
-export function isAtLeast<S, I>(moment: Moment<S, I>, a: Configuration<S>, b: Configuration<S>): boolean {
+export function isAtLeast<S, I>(
+  moment: ComparisonContext<S, I>,
+  a: Configuration<S>,
+  b: Configuration<S>,
+): boolean {
   if (!spendsNoMore(a.spent, b.spent)) return false;
-  if (!b.isDead) return a.state === b.state && coversLanes(moment, a, b, NOTHING);
-  const free = moment.outlook?.isAsGoodAsDead(a.state, moment.at) ? ANYTHING_TOTAL : WHAT_LEAVES_IT_DEAD;
-  if (free === WHAT_LEAVES_IT_DEAD && !a.isDead) return false;
+  if (!b.isDead) return a.state === b.state && coversLanes(moment, a, b, ALLOW_NO_EXTRA);
+  const free = moment.outlook?.isAsGoodAsDead(a.state, moment.at)
+    ? ALLOW_EXTRA_TOTAL
+    : ALLOW_EXTRA_UNOBSERVED;
+  if (free === ALLOW_EXTRA_UNOBSERVED && !a.isDead) return false;
   return coversLanes(moment, a, b, free);
 }
 
 function coversLanes<S, I>(
-  { open, outlook, at, since }: Moment<S, I>,
+  { open, outlook, at, since }: ComparisonContext<S, I>,
   a: Configuration<S>,
   b: Configuration<S>,
   free: number,
@@ -96,12 +102,13 @@ function coversLanes<S, I>(
     if (!action) return false;
     if (mark === DONE) {
       if (action.isPure || outlook?.isBetterDone(operation, a.lanes, at, since)) continue;
-    } else if (free === ANYTHING_TOTAL ? action.isTotal : free > 0 && leavesDead(action.kind)) continue;
+    } else if (free === ALLOW_EXTRA_TOTAL ? action.isTotal : free > 0 && keepsStateUnobserved(action.kind))
+      continue;
     return false;
   }
   return true;
 }
 
-function leavesDead(kind: number): boolean {
+function keepsStateUnobserved(kind: number): boolean {
   return kind === UPDATE || kind === ATTEMPT;
 }

@@ -14,7 +14,7 @@
  *                  └─narrow─────────▶ front
  *
  * The base advances at most to the call of the oldest pending operation, and preferably to an earlier read, which
- * leaves few configurations (`Outlook`). So memory use depends on how much happens while one operation is pending, not
+ * leaves few configurations (`Lookahead`). So memory use depends on how much happens while one operation is pending, not
  * on the length of the history. An operation that stays pending too long is treated as having an unknown outcome. That
  * only allows more linearizations, so reported violations remain real. But if the operation returns after all, its
  * result is unchecked and the verdict is at best `unknown`.
@@ -29,8 +29,8 @@ import { Configuration, countOf, type Visit } from './configuration.ts';
 import { costly } from './costly.ts';
 import { Expansion } from './expansion.ts';
 import { OnlineOperation, type OnlineEvent } from './operation.ts';
-import { Outlook } from './outlook.ts';
-import { Passage, TooWide, type Extent } from './passage.ts';
+import { Lookahead } from './outlook.ts';
+import { EventSearch, TooWide, type SearchLimits } from './passage.ts';
 import { RecentEvents } from './recent.ts';
 import type { OnlineKeyVerdict, OnlineOptions, OnlineUnknownReason } from './result.ts';
 import { StatePool, type State } from './state-pool.ts';
@@ -38,34 +38,34 @@ import { UnknownOperations, type UnknownClass } from './unknown.ts';
 
 const DEFAULT_MEMORY = 2 ** 26;
 const DEFAULT_CONFIGURATIONS = 2000;
-const NARROW: Extent = { width: 16, steps: 64, exact: false };
+const NARROW_SEARCH: SearchLimits = { width: 16, steps: 64, exact: false };
 const DEFAULT_CHUNK = 64;
 /**
  * How many chunks of events may accumulate while the checker waits for a read. A read limits the possible states, which
  * makes a checkpoint cheap to compute.
  */
-const PATIENCE = 8;
+const MAX_WAITING_CHUNKS = 8;
 /** Work budget of the exhaustive search: the steps added per event, and the most steps that can accumulate. */
-const EFFORT = 200;
-const MOST_EFFORT = 200_000;
+const STEPS_PER_EVENT = 200;
+const MAX_ACCUMULATED_STEPS = 200_000;
 const SWEEP_AT_LEAST = 256;
 const BYTES_PER_EVENT = 200;
 const BYTES_PER_STATE = 150;
 const BYTES_PER_CONFIGURATION = 250;
 
-type Ended = Pick<OnlineKeyVerdict, 'verdict' | 'blocked' | 'reason'>;
+type FinalVerdict = Pick<OnlineKeyVerdict, 'verdict' | 'blocked' | 'reason'>;
 
 export class KeyChecker<S, I, O> {
   readonly #key: string;
   readonly #model: Model<S, I, O>;
   readonly #keys: Keys;
   readonly #memory: number;
-  readonly #exact: Extent;
+  readonly #exact: SearchLimits;
   readonly #chunk: number;
   readonly #states: StatePool<S>;
   readonly #unknown = new UnknownOperations<S>();
   readonly #recent = new RecentEvents<S, I>();
-  readonly #passage: Passage<S, I>;
+  readonly #passage: EventSearch<S, I>;
   readonly #freeLanes: number[] = [];
   #lanes = 0;
   #base: readonly Configuration<S>[];
@@ -74,7 +74,7 @@ export class KeyChecker<S, I, O> {
   /** Number of stored events at which the checker next tries to advance its checkpoint (`#base`). */
   #moveAt: number;
   #sweepAt = SWEEP_AT_LEAST;
-  #ended: Ended | undefined;
+  #ended: FinalVerdict | undefined;
   #late: OnlineUnknownReason | undefined;
 
   constructor(key: string, model: Model<S, I, O>, keys: Keys, options: OnlineOptions) {
@@ -87,9 +87,9 @@ export class KeyChecker<S, I, O> {
     this.#exact = { width, steps: width, exact: true };
     this.#states = new StatePool(model);
     const expansion = new Expansion(model, this.#states, this.#recent.open, this.#unknown);
-    this.#passage = new Passage(this.#recent, this.#unknown, expansion);
+    this.#passage = new EventSearch(this.#recent, this.#unknown, expansion);
     const path = { state: this.#states.intern(model.init()), at: 0, previous: undefined };
-    this.#passage.allow(MOST_EFFORT, MOST_EFFORT);
+    this.#passage.allow(MAX_ACCUMULATED_STEPS, MAX_ACCUMULATED_STEPS);
     this.#base = this.#front = [new Configuration([], [], path)];
   }
 
@@ -162,9 +162,9 @@ export class KeyChecker<S, I, O> {
   #append(event: OnlineEvent<S, I>): void {
     const { operation } = event;
     this.#recent.push(event);
-    this.#passage.allow(EFFORT, MOST_EFFORT);
-    this.#front = this.#passage.step(this.#front, NARROW);
-    if (this.#front.length === 0) this.#again(operation);
+    this.#passage.allow(STEPS_PER_EVENT, MAX_ACCUMULATED_STEPS);
+    this.#front = this.#passage.step(this.#front, NARROW_SEARCH);
+    if (this.#front.length === 0) this.#searchAgain(operation);
     if (event.kind !== 'call') operation.before = [];
     if (!this.#ended && this.#recent.length >= this.#moveAt) this.#moveBase();
   }
@@ -172,7 +172,7 @@ export class KeyChecker<S, I, O> {
   /**
    * Searches the stored events again, because the result of `operation` contradicts every configuration being tracked.
    */
-  #again(operation: OnlineOperation<S, I>): void {
+  #searchAgain(operation: OnlineOperation<S, I>): void {
     const recent = this.#recent;
     if (operation.before.length > 0) {
       recent.rewind(operation.call);
@@ -180,16 +180,17 @@ export class KeyChecker<S, I, O> {
       for (const open of recent.open) if (open) from = this.#passage.resolve(from, open);
       for (let lane = 0; lane < this.#lanes; lane++)
         if (!recent.open[lane]) from = this.#passage.without(from, lane);
-      this.#front = this.#passage.run(from, recent.end, NARROW);
+      this.#front = this.#passage.run(from, recent.end, NARROW_SEARCH);
       recent.unwind();
       if (this.#front.length > 0) return;
     }
     recent.rewind(recent.start);
     try {
-      const outlook = Outlook.of(this.#model, this.#states, recent, this.#unknown);
+      const outlook = Lookahead.of(this.#model, this.#states, recent, this.#unknown);
       this.#front = this.#passage.run(this.#base, recent.end, this.#exact, outlook);
       if (this.#front.length === 0) this.#end({ verdict: 'invalid', blocked: operation.id });
-      else if (this.#front.length > NARROW.width) this.#front = this.#front.slice(0, NARROW.width);
+      else if (this.#front.length > NARROW_SEARCH.width)
+        this.#front = this.#front.slice(0, NARROW_SEARCH.width);
     } catch (error) {
       if (!(error instanceof TooWide)) throw error;
       this.#endUnknown('configurations', error.costly);
@@ -211,8 +212,8 @@ export class KeyChecker<S, I, O> {
       return;
     }
     recent.rewind(start);
-    const outlook = Outlook.of(this.#model, this.#states, recent, this.#unknown, settled);
-    const isEarly = length < PATIENCE * this.#chunk && this.#bytes <= this.#memory;
+    const outlook = Lookahead.of(this.#model, this.#states, recent, this.#unknown, settled);
+    const isEarly = length < MAX_WAITING_CHUNKS * this.#chunk && this.#bytes <= this.#memory;
     const target = outlook && (isEarly || outlook.limit - start > length / 4) ? outlook.limit : settled;
     if (isEarly && (outlook?.limit ?? start) - start < length / 4) {
       recent.unwind();
@@ -230,7 +231,7 @@ export class KeyChecker<S, I, O> {
     if (this.#base.length === 0) throw new Error('the base has no configuration, although the front has one');
     recent.drop(target);
     this.#moveAt = Math.max(this.#chunk, recent.length * 2);
-    for (const { path } of this.#held()) cut(path, target);
+    for (const { path } of this.#retainedConfigurations()) cut(path, target);
     this.#settleSpent();
     if (this.#states.size >= this.#sweepAt) this.#sweep();
     this.#keepWithin();
@@ -257,10 +258,10 @@ export class KeyChecker<S, I, O> {
       if (least > 0) settled.set(one, least);
     }
     if (settled.size === 0) return;
-    this.#base = this.#base.map((configuration) => without(configuration, settled)!);
+    this.#base = this.#base.map((configuration) => withoutSettled(configuration, settled)!);
     // Drop the current configurations in which the discarded operations did not take effect. These configurations are
     // redundant, and `#front` need not be complete.
-    this.#front = this.#front.flatMap((configuration) => without(configuration, settled) ?? []);
+    this.#front = this.#front.flatMap((configuration) => withoutSettled(configuration, settled) ?? []);
     for (const open of this.#recent.open) if (open) open.before = [];
     for (const [one, count] of settled) {
       one.called -= count;
@@ -269,19 +270,19 @@ export class KeyChecker<S, I, O> {
   }
 
   /** Yields all retained configurations. */
-  *#held(): IterableIterator<Configuration<S>> {
+  *#retainedConfigurations(): IterableIterator<Configuration<S>> {
     yield* this.#base;
     yield* this.#front;
     for (const open of this.#recent.open) if (open) yield* open.before;
   }
 
   #sweep(): void {
-    this.#states.sweep(this.#used());
+    this.#states.sweep(this.#statesInUse());
     this.#sweepAt = Math.max(SWEEP_AT_LEAST, this.#states.size * 2);
   }
 
-  *#used(): IterableIterator<State<S>> {
-    for (const { path } of this.#held()) {
+  *#statesInUse(): IterableIterator<State<S>> {
+    for (const { path } of this.#retainedConfigurations()) {
       for (let visit: Visit<S> | undefined = path; visit; visit = visit.previous) yield visit.state;
     }
     for (const { asked, action } of this.#recent.operations()) {
@@ -331,7 +332,7 @@ export class KeyChecker<S, I, O> {
     this.#end({ verdict: 'unknown', reason: { kind, message: `the key ${most}${which}`, costly: blame } });
   }
 
-  #end(ended: Ended): void {
+  #end(ended: FinalVerdict): void {
     this.#ended = ended;
     this.#base = this.#front = [];
   }
@@ -348,7 +349,7 @@ function cut<S>(path: Visit<S>, before: number): void {
  * Removes `settled` from the operations of unknown outcome that took effect in a configuration. Returns undefined if
  * some operation in `settled` did not take effect there.
  */
-function without<S>(
+function withoutSettled<S>(
   { lanes, spent, path }: Configuration<S>,
   settled: ReadonlyMap<UnknownClass<S>, number>,
 ): Configuration<S> | undefined {

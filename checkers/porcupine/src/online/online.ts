@@ -31,7 +31,7 @@ export interface OnlineChecker<I = unknown, O = unknown> {
   held(): { readonly configurations: number; readonly states: number; readonly events: number };
 }
 
-interface Pending<S, I, O> {
+interface PendingOperation<S, I, O> {
   readonly checker: KeyChecker<S, I, O>;
   readonly operation: OnlineOperation<S, I>;
 }
@@ -43,7 +43,7 @@ export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = 
       `an online check of ${model.name} requires keyOf, because the model defines partition`,
     );
   const checkers = new Map<string, KeyChecker<S, I, O>>();
-  const pending = new Map<number, Pending<S, I, O>>();
+  const pending = new Map<number, PendingOperation<S, I, O>>();
   const keys = new Keys();
 
   const checkerOf = (key: string): KeyChecker<S, I, O> => {
@@ -82,7 +82,7 @@ export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = 
     },
     verdict() {
       const verdicts = [...checkers.values()].map((checker) => checker.verdict());
-      return { verdict: worst(verdicts.map(({ verdict }) => verdict)), keys: verdicts };
+      return { verdict: worstVerdict(verdicts.map(({ verdict }) => verdict)), keys: verdicts };
     },
     held() {
       const sum = { configurations: 0, states: 0, events: 0 };
@@ -96,7 +96,7 @@ export function online<S, I, O>(model: Model<S, I, O>, options: OnlineOptions = 
   };
 }
 
-function worst(verdicts: readonly Verdict[]): Verdict {
+function worstVerdict(verdicts: readonly Verdict[]): Verdict {
   if (verdicts.includes('invalid')) return 'invalid';
   return verdicts.includes('unknown') ? 'unknown' : 'valid';
 }

@@ -37,7 +37,7 @@ interface Observer {
 
 const NO_LANE = -1;
 
-export class Outlook<S, I> {
+export class Lookahead<S, I> {
   /** The outlook is valid for events before this position. */
   readonly limit: number;
   readonly #open: readonly (OnlineOperation<S, I> | undefined)[];
@@ -46,7 +46,7 @@ export class Outlook<S, I> {
   readonly #rejected: ReadonlyMap<State<S>, number>;
   readonly #lastReject: number;
   /** Lazily finds the append-like operations of unknown outcome that may have contributed to an observed state. */
-  readonly #shown: () => ReadonlySet<UnknownClass<S>>;
+  readonly #observedAppends: () => ReadonlySet<UnknownClass<S>>;
 
   private constructor(
     limit: number,
@@ -60,7 +60,7 @@ export class Outlook<S, I> {
     this.#observers = observers;
     this.#rejected = rejected;
     this.#lastReject = Math.max(-1, ...rejected.values());
-    this.#shown = once(shown);
+    this.#observedAppends = lazily(shown);
   }
 
   /**
@@ -74,7 +74,7 @@ export class Outlook<S, I> {
     recent: RecentEvents<S, I>,
     unknown: UnknownOperations<S>,
     settled?: number,
-  ): Outlook<S, I> | undefined {
+  ): Lookahead<S, I> | undefined {
     const operations = [...recent.calls()].filter(({ action, status }) => action && status !== 'failed');
     let limit = recent.end;
     let known = operations;
@@ -124,12 +124,12 @@ export class Outlook<S, I> {
       const seen = new Set(actions.flatMap(({ from }) => from ?? []));
       return new Set([...seen].flatMap((state) => [...unknown.showing(state)]));
     };
-    return new Outlook(limit, recent.open, observers, rejected, shown);
+    return new Lookahead(limit, recent.open, observers, rejected, shown);
   }
 
   /** Returns the append-like operations of unknown outcome that may have contributed to an observed state. */
   shown(): ReadonlySet<UnknownClass<S>> {
-    return this.#shown();
+    return this.#observedAppends();
   }
 
   /**
@@ -199,7 +199,7 @@ function add<K, V>(lists: Map<K, V[]>, key: K, value: V): void {
   else lists.set(key, [value]);
 }
 
-function once<T>(make: () => T): () => T {
+function lazily<T>(make: () => T): () => T {
   let made: { readonly value: T } | undefined;
   return () => (made ??= { value: make() }).value;
 }

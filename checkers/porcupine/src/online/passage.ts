@@ -10,11 +10,11 @@ import { costly } from './costly.ts';
 import { COMPARED_PER_STEP, type Expansion } from './expansion.ts';
 import { Frontier } from './frontier.ts';
 import type { OnlineOperation } from './operation.ts';
-import type { Outlook } from './outlook.ts';
+import type { Lookahead } from './outlook.ts';
 import type { RecentEvents } from './recent.ts';
 import type { UnknownOperations } from './unknown.ts';
 
-export interface Extent {
+export interface SearchLimits {
   /** Maximum number of configurations at one point in time. */
   readonly width: number;
   /** Maximum number of search steps for expanding one configuration when an operation returns. */
@@ -35,11 +35,11 @@ export class TooWide extends Error {
   }
 }
 
-export class Passage<S, I> {
+export class EventSearch<S, I> {
   readonly #recent: RecentEvents<S, I>;
   readonly #unknown: UnknownOperations<S>;
   readonly #expansion: Expansion<S, I>;
-  #outlook: Outlook<S, I> | undefined;
+  #outlook: Lookahead<S, I> | undefined;
   /** The number of steps that exact searches may still take. */
   #effort = 0;
 
@@ -58,8 +58,8 @@ export class Passage<S, I> {
   run(
     from: readonly Configuration<S>[],
     to: number,
-    extent: Extent,
-    outlook?: Outlook<S, I>,
+    extent: SearchLimits,
+    outlook?: Lookahead<S, I>,
   ): readonly Configuration<S>[] {
     this.#outlook = outlook;
     let configurations = from;
@@ -69,7 +69,7 @@ export class Passage<S, I> {
   }
 
   /** Returns the search states that remain possible after the next event of the history. */
-  step(from: readonly Configuration<S>[], extent: Extent): readonly Configuration<S>[] {
+  step(from: readonly Configuration<S>[], extent: SearchLimits): readonly Configuration<S>[] {
     const { kind, operation } = this.#recent.next;
     if (operation.status === 'failed') {
       this.#recent.forward();
@@ -107,7 +107,7 @@ export class Passage<S, I> {
   #return(
     from: readonly Configuration<S>[],
     operation: OnlineOperation<S, I>,
-    extent: Extent,
+    extent: SearchLimits,
   ): readonly Configuration<S>[] {
     const { lane } = operation;
     const { width, exact } = extent;

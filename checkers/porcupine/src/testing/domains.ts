@@ -25,11 +25,11 @@ export interface Domain {
 const DONE: StepAnswer = {};
 const REFUSED: StepAnswer = { ok: false };
 
-const seen = (values: readonly Value[]): StepAnswer[] => values.map((value) => ({ value }));
-const each = (f: string, values: readonly Value[]): StepInput[] => values.map((value) => ({ f, value }));
-const times = (count: number, f: string): StepInput[] => Array.from({ length: count }, () => ({ f }));
+const readAnswers = (values: readonly Value[]): StepAnswer[] => values.map((value) => ({ value }));
+const inputsFor = (f: string, values: readonly Value[]): StepInput[] => values.map((value) => ({ f, value }));
+const repeatInput = (count: number, f: string): StepInput[] => Array.from({ length: count }, () => ({ f }));
 
-const CAS = each('cas', [
+const CAS = inputsFor('cas', [
   [null, 1],
   [1, 2],
   [2, 1],
@@ -37,14 +37,14 @@ const CAS = each('cas', [
 ]);
 
 const register: Domain = {
-  inputs: [...times(4, 'read'), ...each('write', [1, 2, null]), ...CAS],
-  answers: ({ f }) => answersOf(f, { read: seen([null, 1, 2]), cas: [{ ok: true }, REFUSED] }),
+  inputs: [...repeatInput(4, 'read'), ...inputsFor('write', [1, 2, null]), ...CAS],
+  answers: ({ f }) => answersOf(f, { read: readAnswers([null, 1, 2]), cas: [{ ok: true }, REFUSED] }),
 };
 
 function containerOf(put: string, take: string, values: readonly Value[]): Domain {
   return {
-    inputs: [...each(put, values), ...times(values.length, take)],
-    answers: ({ f }) => answersOf(f, { [take]: [...seen(values), REFUSED] }),
+    inputs: [...inputsFor(put, values), ...repeatInput(values.length, take)],
+    answers: ({ f }) => answersOf(f, { [take]: [...readAnswers(values), REFUSED] }),
   };
 }
 
@@ -62,9 +62,9 @@ export const domains: Readonly<Record<string, Domain>> = {
   'cas-register': register,
   'multi-register': {
     inputs: [
-      ...each('write', [{ x: 1 }, { y: 2 }, { x: 1, y: 2 }, { x: 2, y: null }]),
-      ...each('read', [{ x: null }, { x: null, y: null }, ['y']]),
-      ...each('txn', [
+      ...inputsFor('write', [{ x: 1 }, { y: 2 }, { x: 1, y: 2 }, { x: 2, y: null }]),
+      ...inputsFor('read', [{ x: null }, { x: null, y: null }, ['y']]),
+      ...inputsFor('txn', [
         [
           ['read', 'x', null],
           ['write', 'y', 1],
@@ -80,62 +80,79 @@ export const domains: Readonly<Record<string, Domain>> = {
   },
   kv: {
     inputs: [
-      ...times(4, 'get'),
-      ...each('put', ['a', 'b', null]),
-      ...each('append', ['a', 'b', '']),
-      ...times(1, 'delete'),
-      ...each('cas', [
+      ...repeatInput(4, 'get'),
+      ...inputsFor('put', ['a', 'b', null]),
+      ...inputsFor('append', ['a', 'b', '']),
+      ...repeatInput(1, 'delete'),
+      ...inputsFor('cas', [
         [null, 'a'],
         ['a', 'ab'],
         ['ab', 'b'],
       ]),
     ],
-    answers: ({ f }) => answersOf(f, { get: seen([null, '', 'a', 'b', 'ab']), cas: [{ ok: true }, REFUSED] }),
+    answers: ({ f }) =>
+      answersOf(f, { get: readAnswers([null, '', 'a', 'b', 'ab']), cas: [{ ok: true }, REFUSED] }),
   },
   'string-append': {
-    inputs: [...times(3, 'read'), ...each('append', ['a', 'b', 'ab', ''])],
-    answers: ({ f }) => answersOf(f, { read: seen([null, '', 'a', 'b', 'ab', 'ba', 'aab', 'aba']) }),
+    inputs: [...repeatInput(3, 'read'), ...inputsFor('append', ['a', 'b', 'ab', ''])],
+    answers: ({ f }) => answersOf(f, { read: readAnswers([null, '', 'a', 'b', 'ab', 'ba', 'aab', 'aba']) }),
   },
   log: {
-    inputs: [...each('append', [1, 2, 1]), ...times(2, 'read'), ...each('read', [1, 2])],
-    answers: ({ f }) => answersOf(f, { append: [DONE, ...seen([0, 1, 2])], read: seen(LOGS) }),
+    inputs: [...inputsFor('append', [1, 2, 1]), ...repeatInput(2, 'read'), ...inputsFor('read', [1, 2])],
+    answers: ({ f }) => answersOf(f, { append: [DONE, ...readAnswers([0, 1, 2])], read: readAnswers(LOGS) }),
   },
   'fifo-queue': containerOf('enqueue', 'dequeue', [1, 2, 3]),
   'unordered-queue': containerOf('enqueue', 'dequeue', [1, 2, 3]),
   'priority-queue': containerOf('enqueue', 'dequeue', [1, 2, 3]),
   stack: containerOf('push', 'pop', [1, 2, 3]),
   set: {
-    inputs: [...['add', 'remove', 'contains'].flatMap((f) => each(f, [1, 2])), ...times(2, 'read')],
+    inputs: [
+      ...['add', 'remove', 'contains'].flatMap((f) => inputsFor(f, [1, 2])),
+      ...repeatInput(2, 'read'),
+    ],
     answers: ({ f }) =>
-      answersOf(f, { contains: seen([true, false]), read: [DONE, ...seen([...SUBSETS, [1, 1]])] }),
+      answersOf(f, {
+        contains: readAnswers([true, false]),
+        read: [DONE, ...readAnswers([...SUBSETS, [1, 1]])],
+      }),
   },
   counter: {
-    inputs: [...each('add', [1, 2, 0]), ...times(1, 'inc'), ...times(1, 'dec'), ...times(4, 'read')],
-    answers: ({ f }) => answersOf(f, { read: seen([-1, 0, 1, 2, 3]) }),
+    inputs: [
+      ...inputsFor('add', [1, 2, 0]),
+      ...repeatInput(1, 'inc'),
+      ...repeatInput(1, 'dec'),
+      ...repeatInput(4, 'read'),
+    ],
+    answers: ({ f }) => answersOf(f, { read: readAnswers([-1, 0, 1, 2, 3]) }),
   },
   'atomic-counter': {
-    inputs: [...each('add', [2, 0]), ...times(2, 'inc'), ...times(1, 'dec'), ...times(2, 'read')],
-    answers: ({ f }) => [...seen([-1, 0, 1, 2, 3]), ...(f === 'read' ? [] : [DONE])],
+    inputs: [
+      ...inputsFor('add', [2, 0]),
+      ...repeatInput(2, 'inc'),
+      ...repeatInput(1, 'dec'),
+      ...repeatInput(2, 'read'),
+    ],
+    answers: ({ f }) => [...readAnswers([-1, 0, 1, 2, 3]), ...(f === 'read' ? [] : [DONE])],
   },
   'unique-ids': {
-    inputs: times(1, 'generate'),
-    answers: () => [...seen([1, 2, 3, 4, 5, 6]), DONE],
+    inputs: repeatInput(1, 'generate'),
+    answers: () => [...readAnswers([1, 2, 3, 4, 5, 6]), DONE],
   },
-  mutex: { ...lock, inputs: [...times(3, 'acquire'), ...times(3, 'release')] },
+  mutex: { ...lock, inputs: [...repeatInput(3, 'acquire'), ...repeatInput(3, 'release')] },
   'owned-mutex': lock,
   'reentrant-mutex': { ...lock, options: { mostHolds: 2 } },
   'fenced-mutex': {
     inputs: LOCKS,
     answers: ({ f }) =>
-      answersOf(f, { acquire: [...seen([0, 1, 2, 3]), DONE, REFUSED], release: [DONE, REFUSED] }),
+      answersOf(f, { acquire: [...readAnswers([0, 1, 2, 3]), DONE, REFUSED], release: [DONE, REFUSED] }),
   },
   semaphore: {
     options: { permits: 2 },
     inputs: [
-      ...times(2, 'acquire'),
-      ...times(2, 'release'),
-      ...each('acquire', [2]),
-      ...each('release', [2]),
+      ...repeatInput(2, 'acquire'),
+      ...repeatInput(2, 'release'),
+      ...inputsFor('acquire', [2]),
+      ...inputsFor('release', [2]),
     ],
     answers: () => [DONE, DONE, REFUSED],
   },
@@ -151,10 +168,10 @@ function answersOf(
 function multiRegisterAnswers(asked: Value): readonly StepAnswer[] {
   const values = [null, 1, 2];
   const both = values.flatMap((x) => values.map((y) => ({ x, y })));
-  if (!Array.isArray(asked)) return seen('y' in Object(asked) ? both : values.map((x) => ({ x })));
-  if (asked.length === 1) return seen(values.map((y) => ({ y })));
-  if (asked.length === 2) return seen(values.map((x) => [['read', 'x', x], asked[1] as Value]));
-  return seen(
+  if (!Array.isArray(asked)) return readAnswers('y' in Object(asked) ? both : values.map((x) => ({ x })));
+  if (asked.length === 1) return readAnswers(values.map((y) => ({ y })));
+  if (asked.length === 2) return readAnswers(values.map((x) => [['read', 'x', x], asked[1] as Value]));
+  return readAnswers(
     both.map(({ x, y }) => [
       ['w', 'x', 2],
       ['r', 'x', x],

@@ -3,7 +3,7 @@
  * operations took effect.
  */
 import type { Model, Operation } from '../model.ts';
-import { weaker } from '../prefix.ts';
+import { withUnknownOutcome } from '../prefix.ts';
 import type { CheckedPartition } from '../result.ts';
 import { isLinearizable } from './brute-force.ts';
 
@@ -16,7 +16,9 @@ export function whyNotLeast<S, I, O>(
   const blocked = history.find((operation) => operation.id === id)!;
   const seen = history
     .filter(({ call }) => call <= blocked.return)
-    .flatMap((operation) => (operation.return <= blocked.return ? [operation] : weaker(model, operation)));
+    .flatMap((operation) =>
+      operation.return <= blocked.return ? [operation] : withUnknownOutcome(model, operation),
+    );
   const { operations, minimal } = counterexample!;
   const ids = new Set(operations.flatMap((kept) => (kept.needed ? [kept.id] : [])));
   const needed = seen.filter((operation) => ids.has(operation.id));

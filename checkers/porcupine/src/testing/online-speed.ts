@@ -8,22 +8,22 @@ import { online, type OnlineEvent } from '../online/online.ts';
 import { eventsOf } from './events.ts';
 import { simulate, type Simulation } from './simulate.ts';
 
-const PLAIN = { get: 5, put: 3, cas: 2, append: 0, delete: 0 };
+const DEFAULT_WEIGHTS = { get: 5, put: 3, cas: 2, append: 0, delete: 0 };
 const READS_AND_WRITES = { get: 1, put: 1, cas: 0, append: 0, delete: 0 };
 const CASES: Readonly<Record<string, Omit<Simulation, 'seed' | 'operations'>>> = {
   '10 clients, 1 register': { clients: 10, keys: 1, weights: READS_AND_WRITES, unknown: 0 },
-  '10 clients, 1 register, with cas': { clients: 10, keys: 1, weights: PLAIN, unknown: 0 },
+  '10 clients, 1 register, with cas': { clients: 10, keys: 1, weights: DEFAULT_WEIGHTS, unknown: 0 },
   '10 clients, 1 register, 1 % unknown': { clients: 10, keys: 1, weights: READS_AND_WRITES, unknown: 0.01 },
-  '50 clients, 100 keys': { clients: 50, keys: 100, weights: PLAIN, unknown: 0 },
-  '50 clients, 100 keys, 1 % unknown': { clients: 50, keys: 100, weights: PLAIN, unknown: 0.01 },
-  '50 clients, 10 keys': { clients: 50, keys: 10, weights: PLAIN, unknown: 0 },
+  '50 clients, 100 keys': { clients: 50, keys: 100, weights: DEFAULT_WEIGHTS, unknown: 0 },
+  '50 clients, 100 keys, 1 % unknown': { clients: 50, keys: 100, weights: DEFAULT_WEIGHTS, unknown: 0.01 },
+  '50 clients, 10 keys': { clients: 50, keys: 10, weights: DEFAULT_WEIGHTS, unknown: 0 },
   '50 clients, 10 keys, 1 % unknown, reads and writes': {
     clients: 50,
     keys: 10,
     weights: READS_AND_WRITES,
     unknown: 0.01,
   },
-  '50 clients, 10 keys, 1 % unknown': { clients: 50, keys: 10, weights: PLAIN, unknown: 0.01 },
+  '50 clients, 10 keys, 1 % unknown': { clients: 50, keys: 10, weights: DEFAULT_WEIGHTS, unknown: 0.01 },
   '50 clients, 10 keys, appends': {
     clients: 50,
     keys: 10,

@@ -35,8 +35,8 @@ interface Draft {
 }
 
 /** The interval between the starts of two bursts, and the duration of a burst, in units of virtual time. */
-const PERIOD = 5000;
-const BURST = 1000;
+const BURST_PERIOD = 5000;
+const BURST_DURATION = 1000;
 const GIVE_UP = 100;
 
 export function simulate(options: Simulation): KvOperation[] {
@@ -88,8 +88,8 @@ function schedule({ operations, clients, keys, unknown, bursts }: Simulation, ra
   return Array.from({ length: operations }, (_, id) => {
     const next = free[0]!;
     const { process, at: call } = next;
-    const inBurst = call % PERIOD < BURST;
-    const chance = bursts ? (inBurst ? Math.min(1, (unknown * PERIOD) / BURST) : 0) : unknown;
+    const inBurst = call % BURST_PERIOD < BURST_DURATION;
+    const chance = bursts ? (inBurst ? Math.min(1, (unknown * BURST_PERIOD) / BURST_DURATION) : 0) : unknown;
     const lost = random.real() < chance;
     const late = lost && random.real() < 0.1 ? 20 * GIVE_UP : GIVE_UP;
     const apply = call + random.real() * (lost ? late : 10);

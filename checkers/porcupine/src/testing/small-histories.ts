@@ -23,11 +23,11 @@ interface Draft {
   readonly apply: number;
 }
 
-const LONGEST = 7;
+const MAX_OPERATIONS = 7;
 
 export function smallHistory<S, I, O>(random: Random, mix: Mix, model: Model<S, I, O>): Operation<I, O>[] {
   const isRegister = model.name === 'register';
-  const count = 1 + random.int(LONGEST);
+  const count = 1 + random.int(MAX_OPERATIONS);
   const span = 2 + random.int(3 * count);
   const drafts: Draft[] = Array.from({ length: count }, () => {
     const call = random.int(span);
@@ -70,14 +70,19 @@ export function smallHistory<S, I, O>(random: Random, mix: Mix, model: Model<S, 
       return: draft.return,
     };
   });
-  const answered = random.real() < 0.7 ? operations.map((one) => changed(random, one, some)) : operations;
+  const answered =
+    random.real() < 0.7 ? operations.map((one) => maybeChangeResult(random, one, some)) : operations;
   if (random.real() < 0.5) return shuffled(random, answered);
   const isByCall = random.real() < 0.5;
   return [...answered].sort((a, b) => (isByCall ? a.call - b.call : compare(a.return, b.return)));
 }
 
 /** Returns the operation, with a probability of one half that its result is changed. */
-function changed<I, O>(random: Random, operation: Operation<I, O>, some: () => Value): Operation<I, O> {
+function maybeChangeResult<I, O>(
+  random: Random,
+  operation: Operation<I, O>,
+  some: () => Value,
+): Operation<I, O> {
   if (operation.output === undefined || random.real() < 0.5) return operation;
   const { value, ok } = operation.output as { value?: Value; ok?: boolean };
   if (ok !== undefined) return { ...operation, output: { ok: !ok } as O };

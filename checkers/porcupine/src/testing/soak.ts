@@ -25,11 +25,11 @@ export interface Comparison {
 type Decide = (model: Model, history: SmallHistory) => Verdict | 'inapplicable';
 
 /** Runs only `auto`, the default algorithm selection. */
-const CHOSEN: Readonly<Record<string, Decide>> = {
+const DEFAULT_ALGORITHM: Readonly<Record<string, Decide>> = {
   auto: (model, history) => checkOperations(model, history).verdict,
 };
-const ALL: Readonly<Record<string, Decide>> = {
-  ...CHOSEN,
+const ALL_ALGORITHMS: Readonly<Record<string, Decide>> = {
+  ...DEFAULT_ALGORITHM,
   jit: by('jit'),
   general: by('general'),
   zones: by('zones'),
@@ -50,7 +50,7 @@ function by(algorithm: AlgorithmName): Decide {
   };
 }
 
-export function compare(name: string, history: SmallHistory, deciding = CHOSEN): Comparison {
+export function compare(name: string, history: SmallHistory, deciding = DEFAULT_ALGORITHM): Comparison {
   const model = modelOf(name);
   const expected = isLinearizable(model, history) ? 'valid' : 'invalid';
   for (const [by, decide] of Object.entries(deciding)) {
@@ -61,7 +61,7 @@ export function compare(name: string, history: SmallHistory, deciding = CHOSEN):
 }
 
 function disagree(name: string, history: SmallHistory): boolean {
-  const { expected, found } = compare(name, history, ALL);
+  const { expected, found } = compare(name, history, ALL_ALGORITHMS);
   return expected !== found;
 }
 
@@ -73,7 +73,7 @@ function smallest(name: string, history: SmallHistory): SmallHistory {
 
 export function explainDisagreement(name: string, history: SmallHistory): string {
   const small = smallest(name, history);
-  const { expected, found, by } = compare(name, small, ALL);
+  const { expected, found, by } = compare(name, small, ALL_ALGORITHMS);
   return `${name}: ${expected} by definition, ${found} by ${by}\n${drawing(modelOf(name), small)}`;
 }
 
@@ -86,7 +86,7 @@ function main(seconds: number, seed: number): number {
     for (const [name, count] of counts) {
       for (let i = 0; i < 100; i++) {
         const history = randomHistory(name, random);
-        const { expected, found } = compare(name, history, ALL);
+        const { expected, found } = compare(name, history, ALL_ALGORITHMS);
         if (expected !== found) {
           process.stdout.write(`${explainDisagreement(name, history)}\n`);
           return 1;
@@ -97,7 +97,7 @@ function main(seconds: number, seed: number): number {
     }
   }
   const total = [...counts.values()].reduce((sum, { all }) => sum + all, 0);
-  process.stdout.write(`${total} histories by ${Object.keys(ALL).join(', ')}\n`);
+  process.stdout.write(`${total} histories by ${Object.keys(ALL_ALGORITHMS).join(', ')}\n`);
   for (const [name, { all, invalid }] of counts) {
     process.stdout.write(`${name.padEnd(18)} ${all} histories, ${invalid} invalid, no disagreement\n`);
   }

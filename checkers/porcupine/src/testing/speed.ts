@@ -12,20 +12,20 @@ import { checkOperations } from '../check.ts';
 import { kv } from '../models/kv.ts';
 import { simulate, withStaleRead, type KvOperation, type Simulation } from './simulate.ts';
 
-const PLAIN = { get: 5, put: 3, cas: 2, append: 0, delete: 0 };
-const REGISTER = { get: 6, put: 4, cas: 0, append: 0, delete: 0 };
-const APPENDS = { get: 5, put: 2, cas: 1, append: 2, delete: 0 };
+const DEFAULT_WEIGHTS = { get: 5, put: 3, cas: 2, append: 0, delete: 0 };
+const REGISTER_WEIGHTS = { get: 6, put: 4, cas: 0, append: 0, delete: 0 };
+const APPEND_WEIGHTS = { get: 5, put: 2, cas: 1, append: 2, delete: 0 };
 const APPEND_HEAVY = { get: 5, put: 0.05, cas: 0, append: 5, delete: 0 };
 
 type Case = Omit<Simulation, 'seed'>;
 
 const CASES: Readonly<Record<string, Case>> = {
-  ...cases('kv', 1_000_000, [50], [10, 100, 1000], [0.05], PLAIN),
-  ...cases('register', 100_000, [5, 20, 50], [1], [0, 0.05], REGISTER),
-  ...cases('cas register', 100_000, [5, 20, 50], [1], [0, 0.05], PLAIN),
-  ...cases('appends', 100_000, [50], [10], [0.01, 0.05], APPENDS),
+  ...cases('kv', 1_000_000, [50], [10, 100, 1000], [0.05], DEFAULT_WEIGHTS),
+  ...cases('register', 100_000, [5, 20, 50], [1], [0, 0.05], REGISTER_WEIGHTS),
+  ...cases('cas register', 100_000, [5, 20, 50], [1], [0, 0.05], DEFAULT_WEIGHTS),
+  ...cases('appends', 100_000, [50], [10], [0.01, 0.05], APPEND_WEIGHTS),
   ...cases('long appends', 100_000, [50], [10], [0.05], APPEND_HEAVY),
-  ...cases('kv', 100_000, [10, 50], [10], [0.01, 0.05], PLAIN),
+  ...cases('kv', 100_000, [10, 50], [10], [0.01, 0.05], DEFAULT_WEIGHTS),
 };
 
 function cases(

@@ -24,7 +24,7 @@ export interface DrawnOutput {
 }
 
 export function timeline<I = DrawnInput, O = DrawnOutput>(drawing: string): Operation<I, O>[] {
-  return aligned(drawing).map((line, id) => {
+  return dedentedLines(drawing).map((line, id) => {
     const call = line.indexOf('|');
     const end = line.lastIndexOf('|');
     const [asked, answered] = line.slice(0, call).trim().split(' → ');
@@ -46,7 +46,7 @@ export function timeline<I = DrawnInput, O = DrawnOutput>(drawing: string): Oper
 const REFUSALS: ReadonlySet<string> = new Set(['mismatch', 'empty', 'refused']);
 
 /** Returns the non-empty lines, and removes the common indentation from all lines after the first. */
-function aligned(drawing: string): string[] {
+function dedentedLines(drawing: string): string[] {
   const [first, ...others] = drawing.split('\n').filter((line) => line.trim() !== '');
   const indentation = Math.min(...others.map((line) => line.search(/\S/)));
   return first === undefined ? [] : [first, ...others.map((line) => line.slice(indentation))];

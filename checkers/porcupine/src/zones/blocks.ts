@@ -11,7 +11,7 @@ import type { Budget } from '../budget.ts';
 import type { Evidence, Violation } from './evidence.ts';
 import type { History } from './history.ts';
 import { NONE } from '../kinds.ts';
-import { INITIAL, type Versions } from './versions.ts';
+import { INITIAL_VERSION, type Versions } from './versions.ts';
 
 export interface Blocks {
   /** For each version (a state and the operation that produced it), the version derived from it, or `NONE`. */
@@ -45,7 +45,7 @@ export function blocksOf(
   const next = scratch.int32(versions, NONE);
   const firstReturn = scratch.float64(versions, Infinity);
   const lastCall = scratch.float64(versions, -Infinity);
-  firstReturn[INITIAL] = -Infinity;
+  firstReturn[INITIAL_VERSION] = -Infinity;
   for (let i = 0; i < versionOf.length; i++) {
     const version = versionOf[i]!;
     if (version === NONE) continue;
@@ -55,8 +55,9 @@ export function blocksOf(
     if (called > lastCall[version]!) lastCall[version] = called;
   }
   const firstToReturn = (version: number): number =>
-    ofVersion(version, versionOf, end, firstReturn[version]!);
-  const lastToCall = (version: number): number => ofVersion(version, versionOf, call, lastCall[version]!);
+    firstOperationOnVersion(version, versionOf, end, firstReturn[version]!);
+  const lastToCall = (version: number): number =>
+    firstOperationOnVersion(version, versionOf, call, lastCall[version]!);
 
   const roots = scratch.int32(live + 1);
   let blocks = 1;
@@ -158,7 +159,12 @@ function cycle(
 }
 
 /** Returns the first operation on `version` whose entry in `times` equals `time`. A loop is faster than a callback. */
-function ofVersion(version: number, versionOf: Int32Array, times: Float64Array, time: number): number {
+function firstOperationOnVersion(
+  version: number,
+  versionOf: Int32Array,
+  times: Float64Array,
+  time: number,
+): number {
   for (let i = 0; i < versionOf.length; i++) if (versionOf[i] === version && times[i] === time) return i;
   return NONE;
 }

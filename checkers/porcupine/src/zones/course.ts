@@ -5,10 +5,10 @@
  */
 import { NONE } from '../kinds.ts';
 import type { Scratch } from '../scratch.ts';
-import type { Known } from './failed-cas.ts';
+import type { PartitionFacts } from './failed-cas.ts';
 import type { Slots } from './slots.ts';
 
-type Placed = Pick<Known<unknown, unknown, unknown>, 'versions' | 'evidence'> & {
+type OrderedPartition = Pick<PartitionFacts<unknown, unknown, unknown>, 'versions' | 'evidence'> & {
   readonly history: { readonly scratch: Scratch };
 };
 
@@ -17,7 +17,7 @@ type Placed = Pick<Known<unknown, unknown, unknown>, 'versions' | 'evidence'> & 
  * result is a new array, not scratch memory.
  */
 export function courseOf(
-  { versions, evidence, history: { scratch } }: Placed,
+  { versions, evidence, history: { scratch } }: OrderedPartition,
   { versions: inOrder, slotOf }: Slots,
 ): Int32Array {
   const { maker } = versions;

@@ -13,8 +13,8 @@
 import type { Budget } from '../budget.ts';
 import type { History } from './history.ts';
 import { ATTEMPT, CAS, NONE, READ, UPDATE, WRITE } from '../kinds.ts';
-import { UNMADE } from './texts.ts';
-import { INITIAL, type Versions } from './versions.ts';
+import { NO_PRODUCER } from './texts.ts';
+import { INITIAL_VERSION, type Versions } from './versions.ts';
 
 /** The positions of the operations that show a violation. */
 export interface Violation {
@@ -33,8 +33,8 @@ export interface Evidence {
   readonly doubt: string | undefined;
 }
 
-const REPEATED = 'an observed value may have been written by more than one operation';
-const ATTEMPTED = 'whether some cas took effect is unknown';
+const AMBIGUOUS_WRITER_REASON = 'an observed value may have been written by more than one operation';
+const UNKNOWN_CAS_REASON = 'whether some cas took effect is unknown';
 
 /** Collects the evidence from the calls and returns up to the time `until`. */
 export function evidenceOf(
@@ -56,7 +56,7 @@ export function evidenceOf(
 
   /** Records that `observer` proves the existence of a version and its ancestors. Returns a violation, if any. */
   const show = (version: number, observer: number): Violation | undefined => {
-    for (let v = version; v !== INITIAL && shownBy[v] === NONE;) {
+    for (let v = version; v !== INITIAL_VERSION && shownBy[v] === NONE;) {
       const by = maker[v]!;
       if (call[by]! > until) return { suspects: [observer] };
       shownBy[v] = observer;
@@ -67,9 +67,9 @@ export function evidenceOf(
       versionOf[by] = v;
       const before = parentOf[v]!;
       if (before === NONE) return undefined;
-      if (before === UNMADE) return { suspects: [observer, by] };
+      if (before === NO_PRODUCER) return { suspects: [observer, by] };
       if (before < 0) {
-        doubt = REPEATED;
+        doubt = AMBIGUOUS_WRITER_REASON;
         return undefined;
       }
       parent[v] = before;
@@ -87,8 +87,8 @@ export function evidenceOf(
     const kind = kindOf[i]!;
     if (kind === READ) {
       const version = made[from[i]!]!;
-      if (version === UNMADE) return { suspects: [i] };
-      if (version < 0) doubt = REPEATED;
+      if (version === NO_PRODUCER) return { suspects: [i] };
+      if (version < 0) doubt = AMBIGUOUS_WRITER_REASON;
       else {
         versionOf[i] = version;
         // Usually another operation has already proved this version.
@@ -110,7 +110,7 @@ export function evidenceOf(
   live += writes;
   for (let i = 0; areOthers && i < count; i++) {
     if (end[i]! > until || versionOf[i] !== NONE) continue;
-    if (kindOf[i] === ATTEMPT) doubt ??= ATTEMPTED;
+    if (kindOf[i] === ATTEMPT) doubt ??= UNKNOWN_CAS_REASON;
     else if (kindOf[i] === UPDATE) {
       versionOf[i] = own[i]!;
       shownBy[own[i]!] = i;

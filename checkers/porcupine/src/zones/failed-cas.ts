@@ -8,10 +8,10 @@ import type { Evidence, Violation } from './evidence.ts';
 import type { History } from './history.ts';
 import { ATTEMPT, CAS, NONE, UPDATE, WRITE } from '../kinds.ts';
 import type { Order } from './order.ts';
-import { INITIAL, type Versions } from './versions.ts';
+import { INITIAL_VERSION, type Versions } from './versions.ts';
 
 /** The results of the earlier steps of `zones` for a partition whose versions can be ordered. */
-export interface Known<S, I, O> {
+export interface PartitionFacts<S, I, O> {
   readonly model: Model<S, I, O>;
   readonly history: History<S, I, O>;
   readonly versions: Versions;
@@ -26,7 +26,10 @@ export interface Known<S, I, O> {
  * Returns a violation if the expected state is proved both by an operation that returned before the cas was called and
  * by an operation that was called after the cas returned.
  */
-export function certainAllTheTime<S, I, O>(known: Known<S, I, O>, reject: number): Violation | undefined {
+export function provenBeforeAndAfter<S, I, O>(
+  known: PartitionFacts<S, I, O>,
+  reject: number,
+): Violation | undefined {
   const { history, versions, evidence, blocks } = known;
   const version = certainBefore(known, reject);
   if (version === undefined) return undefined;
@@ -44,7 +47,10 @@ export function certainAllTheTime<S, I, O>(known: Known<S, I, O>, reject: number
  * Returns a violation if an operation that returned before the cas was called proves the expected state, and every
  * other change called before the cas returned must precede that state.
  */
-export function nothingElse<S, I, O>(known: Known<S, I, O>, reject: number): Violation | undefined {
+export function provenWithoutLaterWrite<S, I, O>(
+  known: PartitionFacts<S, I, O>,
+  reject: number,
+): Violation | undefined {
   const { history, versions, evidence, blocks, until } = known;
   const version = certainBefore(known, reject);
   if (version === undefined || blocks.next[version] !== NONE) return undefined;
@@ -57,7 +63,7 @@ export function nothingElse<S, I, O>(known: Known<S, I, O>, reject: number): Vio
     if ((kind === ATTEMPT || kind === CAS) && from[i] === from[reject]) return undefined;
   }
   let root = version;
-  while (root !== INITIAL && evidence.parent[root] !== NONE) root = evidence.parent[root]!;
+  while (root !== INITIAL_VERSION && evidence.parent[root] !== NONE) root = evidence.parent[root]!;
   const present = blocks.root.indexOf(root);
   for (let b = 1; b < blocks.root.length; b++) {
     const mustComeBefore = blocks.first[b]! < blocks.last[present]!;
@@ -68,10 +74,10 @@ export function nothingElse<S, I, O>(known: Known<S, I, O>, reject: number): Vio
 
 /** Returns the version that a cas expected, if that version certainly existed before the call. */
 function certainBefore<S, I, O>(
-  { history, versions, evidence, blocks }: Known<S, I, O>,
+  { history, versions, evidence, blocks }: PartitionFacts<S, I, O>,
   reject: number,
 ): number | undefined {
   const version = versions.made[history.from[reject]!]!;
-  if (version < 0 || (version !== INITIAL && evidence.shownBy[version] === NONE)) return undefined;
+  if (version < 0 || (version !== INITIAL_VERSION && evidence.shownBy[version] === NONE)) return undefined;
   return blocks.firstReturn[version]! < history.call[reject]! ? version : undefined;
 }

@@ -10,7 +10,7 @@ import { CAS, NOOP, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 /** The result for a prefix. A valid prefix gives the positions of its operations in linearization order. */
 export type Decision = Int32Array | Violation | Undecided;
 
-export interface Explained {
+export interface ExplainedPrefix {
   readonly completions: number;
   /** True if the next completion is known to be a violation. */
   readonly isMost: boolean;
@@ -29,7 +29,7 @@ export function explainedBefore(
   history: Times,
   violation: Violation,
   decide: (until: number) => Decision,
-): Explained {
+): ExplainedPrefix {
   const returns = returnsOf(history);
   let high = returns.length - 1;
   let low = -1;
@@ -92,7 +92,7 @@ export function explainedBefore(
  * Returns whether each operation that is pending at `until` has the same effect when its result is unknown. The prefix
  * checks assume so, which holds for common models but need not hold for every model.
  */
-export function staySame<S, I, O>(
+export function pendingEffectsAreUnchanged<S, I, O>(
   model: Model<S, I, O>,
   { given: { operations }, kindOf, to, call, return: end, states }: History<S, I, O>,
   until: number,

@@ -29,19 +29,19 @@ export interface History<S, I, O> extends Columns {
 }
 
 /** Approximate bytes per operation, including derived arrays. */
-export const BYTES = 150;
+export const BYTES_PER_OPERATION = 150;
 
 export function numbered<S, I, O>(model: Model<S, I, O>, given: Given<I, O>): History<S, I, O> | Undecided {
   const { operations } = given;
   const count = operations.length;
-  const scratch = new Scratch((BYTES + ROW_BYTES) * count);
+  const scratch = new Scratch((BYTES_PER_OPERATION + ROW_BYTES) * count);
   const rows = rowsOf(model, operations, scratch);
   scratch.keep();
-  return numberedIn(rows, model, given, scratch);
+  return historyFromRows(rows, model, given, scratch);
 }
 
 /** Like `numbered`, for existing rows. Frees the previous temporary allocations in `scratch`. */
-export function numberedIn<S, I, O>(
+export function historyFromRows<S, I, O>(
   rows: Rows<S, I, O>,
   model: Model<S, I, O>,
   given: Given<I, O>,
@@ -59,7 +59,7 @@ export function numberedIn<S, I, O>(
       if (culprit) model.effect?.(culprit.input, culprit.output);
       return undecided('the model throws for some operations');
     case FLAWED:
-      return undecided(lying(culprit!));
+      return undecided(wrongHintReason(culprit!));
     default:
       return undecided('some operations are not plain reads, writes or appends');
   }
@@ -86,7 +86,7 @@ export function numberedIn<S, I, O>(
 }
 
 /** Returns a prefix that contains all operations called up to `until`, and possibly a few later ones. */
-export function knownBy<S, I, O>(history: History<S, I, O>, until: number): History<S, I, O> {
+export function prefixUntil<S, I, O>(history: History<S, I, O>, until: number): History<S, I, O> {
   const { call } = history;
   let { count } = history;
   while (count > 0 && call[count - 1]! > until) count--;
@@ -94,7 +94,7 @@ export function knownBy<S, I, O>(history: History<S, I, O>, until: number): Hist
   return { count, given, kindOf, from, to, call, return: end, states, initial, appends, scratch };
 }
 
-export function lying({ id }: Operation): string {
+export function wrongHintReason({ id }: Operation): string {
   return `the model’s description of operation ${id} disagrees with its step function`;
 }
 

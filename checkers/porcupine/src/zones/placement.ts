@@ -17,18 +17,18 @@
 import type { Budget } from '../budget.ts';
 import { sortByTime } from '../by-time.ts';
 import { courseOf } from './course.ts';
-import { certainAllTheTime, nothingElse, type Known } from './failed-cas.ts';
+import { provenBeforeAndAfter, provenWithoutLaterWrite, type PartitionFacts } from './failed-cas.ts';
 import type { Decision } from './first-violation.ts';
 import { undecided } from './history.ts';
 import { ATTEMPT, NONE, NOOP, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import { Slots } from './slots.ts';
-import { INITIAL } from './versions.ts';
+import { INITIAL_VERSION } from './versions.ts';
 
 /** Maximum number of blocks examined when looking for a block that can begin early. */
-const LOOK = 256;
+const MAX_BLOCKS_EXAMINED = 256;
 
 /** Places all operations, except unneeded operations of unknown outcome. */
-export function place<S, I, O>(known: Known<S, I, O>, budget: Budget): Decision {
+export function placeOperations<S, I, O>(known: PartitionFacts<S, I, O>, budget: Budget): Decision {
   const { history, until } = known;
   const { count, kindOf, return: end, scratch } = history;
   const lookers = scratch.int32(count);
@@ -36,13 +36,13 @@ export function place<S, I, O>(known: Known<S, I, O>, budget: Budget): Decision 
   for (let i = 0; i < count; i++) {
     const kind = kindOf[i]!;
     if ((kind !== REJECT && kind !== NOOP) || end[i]! > until) continue;
-    const wrong = kind === REJECT ? certainAllTheTime(known, i) : undefined;
+    const wrong = kind === REJECT ? provenBeforeAndAfter(known, i) : undefined;
     if (wrong) return wrong;
     lookers[looking++] = i;
   }
   const sweep = new Sweep(known, budget);
   if (sweep.run(lookers.subarray(0, looking))) return courseOf(known, sweep.slots);
-  const wrong = sweep.stuck === NONE ? undefined : nothingElse(known, sweep.stuck);
+  const wrong = sweep.stuck === NONE ? undefined : provenWithoutLaterWrite(known, sweep.stuck);
   return wrong ?? undecided('a failed cas fits nowhere in this order');
 }
 
@@ -50,9 +50,9 @@ class Sweep<S, I, O> {
   /** The first failed compare-and-set for which no position in the linearization was found. */
   stuck = NONE;
   readonly slots: Slots;
-  readonly #known: Known<S, I, O>;
+  readonly #facts: PartitionFacts<S, I, O>;
   readonly #budget: Budget;
-  #version = INITIAL;
+  #version = INITIAL_VERSION;
   /** The block that contains the current version, or `NONE` if that version is unobserved and so is in no block. */
   #block = 0;
   /** The string that the object holds, if an unobserved append produced it. Such a version has no state number. */
@@ -76,8 +76,8 @@ class Sweep<S, I, O> {
   readonly #unseenWrites: number[] = [];
   readonly #unseenAttempts = new Map<number, number[]>();
 
-  constructor(known: Known<S, I, O>, budget: Budget) {
-    this.#known = known;
+  constructor(known: PartitionFacts<S, I, O>, budget: Budget) {
+    this.#facts = known;
     this.#budget = budget;
     const { history, versions, blocks } = known;
     this.slots = new Slots(history, blocks, versions);
@@ -89,7 +89,7 @@ class Sweep<S, I, O> {
 
   /** Returns whether a position in the linearization was found for all `lookers` (no-ops and failed cas operations). */
   run(lookers: Int32Array): boolean {
-    const { call, return: end } = this.#known.history;
+    const { call, return: end } = this.#facts.history;
     if (lookers.length > 0) this.#findUnseen();
     sortByTime(lookers, call);
     const returning = lookers.slice();
@@ -101,7 +101,7 @@ class Sweep<S, I, O> {
         const next = lookers[called++]!;
         // If a state must begin exactly at the time of a call, the call comes first.
         if (!this.#until(call[next]!, false)) return false;
-        this.#look(next);
+        this.#placeObserver(next);
       }
       if (!this.#until(end[looker]!, true)) return false;
       if (this.slots.slotOf[looker] !== NONE || this.#force(looker)) continue;
@@ -112,7 +112,7 @@ class Sweep<S, I, O> {
   }
 
   #findUnseen(): void {
-    const { history, evidence, until } = this.#known;
+    const { history, evidence, until } = this.#facts;
     const { count, kindOf, call, return: end } = history;
     const { versionOf } = evidence;
     for (let i = 0; i < count; i++) {
@@ -136,7 +136,7 @@ class Sweep<S, I, O> {
    * write and the operations that depend on it) must begin before the current block can end.
    */
   #until(time: number, inclusive: boolean): boolean {
-    const { blocks, order } = this.#known;
+    const { blocks, order } = this.#facts;
     for (;;) {
       this.#budget.tick();
       while (this.#position < order.blocks.length && this.#begun[order.blocks[this.#position]!])
@@ -149,18 +149,18 @@ class Sweep<S, I, O> {
       const due = Math.min(blockDue, nextDue);
       if (due > time || (due === time && !inclusive)) return true;
       if (next !== NONE && nextDue <= blockDue) this.#enter(next);
-      else if (this.#lasts() > due) return false;
+      else if (this.#earliestEnd() > due) return false;
       else this.#begin(block);
     }
   }
 
   /** Returns the earliest time at which the current block can end. */
-  #lasts(): number {
-    return this.#block === NONE ? -Infinity : this.#known.blocks.last[this.#block]!;
+  #earliestEnd(): number {
+    return this.#block === NONE ? -Infinity : this.#facts.blocks.last[this.#block]!;
   }
 
-  #look(looker: number): void {
-    const { kindOf, from } = this.#known.history;
+  #placeObserver(looker: number): void {
+    const { kindOf, from } = this.#facts.history;
     if (kindOf[looker] === NOOP || from[looker] !== this.#state) this.slots.look(looker);
     else this.#open.push(looker);
   }
@@ -170,13 +170,13 @@ class Sweep<S, I, O> {
    * return. Returns whether the compare-and-set could then be linearized.
    */
   #force(looker: number): boolean {
-    const { history, versions, blocks } = this.#known;
+    const { history, versions, blocks } = this.#facts;
     const now = history.return[looker]!;
     const next = blocks.next[this.#version]!;
     if (next !== NONE) {
       if (history.call[versions.maker[next]!]! > now) return false;
       this.#enter(next);
-    } else if (this.#lasts() > now) return false;
+    } else if (this.#earliestEnd() > now) return false;
     else {
       const unseen = this.#unseen(now);
       if (unseen !== undefined) this.#enterUnseen(unseen);
@@ -186,7 +186,7 @@ class Sweep<S, I, O> {
   }
 
   #unseen(now: number): number | undefined {
-    const { call, to } = this.#known.history;
+    const { call, to } = this.#facts.history;
     const attempts = this.#unseenAttempts.get(this.#state);
     if (attempts && attempts.length > 0 && call[attempts.at(-1)!]! <= now) return attempts.pop();
     const write = this.#unseenWrites.at(-1);
@@ -200,8 +200,8 @@ class Sweep<S, I, O> {
    * can end before the next block in the order must begin.
    */
   #beginEarly(now: number): boolean {
-    const { history, versions, blocks, order } = this.#known;
-    const end = Math.min(order.blocks.length, this.#position + LOOK);
+    const { history, versions, blocks, order } = this.#facts;
+    const end = Math.min(order.blocks.length, this.#position + MAX_BLOCKS_EXAMINED);
     let found = NONE;
     let first = NONE;
     for (let i = this.#position; i < end; i++) {
@@ -230,7 +230,7 @@ class Sweep<S, I, O> {
 
   /** Enters the remaining versions of the current block, then begins `block`. */
   #begin(block: number): void {
-    const { blocks } = this.#known;
+    const { blocks } = this.#facts;
     for (let next = blocks.next[this.#version]!; next !== NONE; next = blocks.next[next]!) this.#enter(next);
     this.#begun[block] = 1;
     this.#block = block;
@@ -239,7 +239,7 @@ class Sweep<S, I, O> {
   }
 
   #schedule(block: number): void {
-    const { next, root, firstReturn } = this.#known.blocks;
+    const { next, root, firstReturn } = this.#facts.blocks;
     if (next[root[block]!] === NONE) return;
     const versions: number[] = [];
     for (let v = root[block]!; v !== NONE; v = next[v]!) versions.push(v);
@@ -252,7 +252,7 @@ class Sweep<S, I, O> {
 
   #enterUnseen(operation: number): void {
     this.#block = NONE;
-    this.#enter(this.#known.versions.own[operation]!);
+    this.#enter(this.#facts.versions.own[operation]!);
   }
 
   #enter(version: number): void {
@@ -261,16 +261,16 @@ class Sweep<S, I, O> {
   }
 
   #isNow(version: number): void {
-    const { state, maker, own } = this.#known.versions;
+    const { state, maker, own } = this.#facts.versions;
     const by = maker[version]!;
-    const unseen = this.#known.history.kindOf[by] === UPDATE && own[by] === version;
-    this.#text = unseen ? this.#textNow() + this.#known.history.appends.get(by)! : undefined;
+    const unseen = this.#facts.history.kindOf[by] === UPDATE && own[by] === version;
+    this.#text = unseen ? this.#textNow() + this.#facts.history.appends.get(by)! : undefined;
     this.#version = version;
     this.#state = this.#text === undefined ? state[version]! : (this.#stateOf(this.#text) ?? NONE);
     if (this.#open.length === 0) return;
     const looking = this.#open;
     this.#open = [];
-    for (const looker of looking) this.#look(looker);
+    for (const looker of looking) this.#placeObserver(looker);
   }
 
   /**
@@ -278,7 +278,7 @@ class Sweep<S, I, O> {
    * append, but a failed cas may have expected that string, so it is rebuilt from the appends.
    */
   #textNow(): string {
-    const { model, history, versions } = this.#known;
+    const { model, history, versions } = this.#facts;
     if (this.#text !== undefined) return this.#text;
     const appended: string[] = [];
     let version = this.#version;
@@ -288,7 +288,7 @@ class Sweep<S, I, O> {
   }
 
   #stateOf(text: string): number | undefined {
-    const { model, history } = this.#known;
+    const { model, history } = this.#facts;
     if (!this.#byText) {
       this.#byText = new Map();
       for (let state = 0; state < history.states.size; state++)

@@ -13,19 +13,19 @@
 import type { Blocks } from './blocks.ts';
 import type { History } from './history.ts';
 import { NONE } from '../kinds.ts';
-import { INITIAL, type Versions } from './versions.ts';
+import { INITIAL_VERSION, type Versions } from './versions.ts';
 
 /** Maximum number of slots that `putLast` looks back. */
-const BACK = 32;
+const MAX_LOOK_BACK = 32;
 /** Marks a no-op or failed cas that has no position in the linearization yet but may get one later. */
-const LATER = -2;
+const NOT_YET_PLACED = -2;
 
 export class Slots {
   readonly #history: Pick<History<unknown, unknown, unknown>, 'call' | 'return' | 'from'>;
   readonly #blocks: Pick<Blocks, 'first' | 'last'>;
   readonly #stateOf: Int32Array;
   readonly #makerOf: Int32Array;
-  readonly versions: number[] = [INITIAL];
+  readonly versions: number[] = [INITIAL_VERSION];
   /** The block of each slot, or `NONE` for an unobserved version. */
   readonly #blockIn: number[] = [0];
   /**
@@ -72,7 +72,7 @@ export class Slots {
     const count = this.versions.length;
     let lasts = -Infinity;
     let end = count;
-    for (let slot = count - 1; slot > 0 && slot >= count - BACK; slot--) {
+    for (let slot = count - 1; slot > 0 && slot >= count - MAX_LOOK_BACK; slot--) {
       const block = this.#blockIn[slot]!;
       if (block <= 0 || this.#stateOf[this.versions[slot]!] === NONE) return NONE;
       if (this.#blockIn[slot - 1] === block) continue;
@@ -114,14 +114,14 @@ export class Slots {
       // Otherwise the operation moves with the block, if all later blocks' operations were called by its return.
       if (slot < end && returned[looker]! >= lasts) return slot + count - end;
       if (returned[looker]! >= over && from[looker] !== last) return count - 1;
-      return returned[looker]! > now ? LATER : NONE;
+      return returned[looker]! > now ? NOT_YET_PLACED : NONE;
     });
     if (places.includes(NONE) || !this.#areInTime(lookers, places)) return false;
     this.versions.push(...this.versions.splice(begin, shift));
     this.#blockIn.push(...this.#blockIn.splice(begin, shift));
     this.#lookerIn.fill(NONE, begin);
     lookers.forEach((looker, i) => {
-      if (places[i] !== LATER) return this.#put(looker, places[i]!);
+      if (places[i] !== NOT_YET_PLACED) return this.#put(looker, places[i]!);
       this.slotOf[looker] = NONE;
       again.push(looker);
     });
@@ -152,7 +152,7 @@ export class Slots {
     return lookers.every((looker, i) => {
       for (; returned[lookers[returning[gone]!]!]! < call[looker]!; gone++)
         latest = Math.max(latest, places[returning[gone]!]!);
-      return places[i] === LATER || places[i]! >= latest;
+      return places[i] === NOT_YET_PLACED || places[i]! >= latest;
     });
   }
 

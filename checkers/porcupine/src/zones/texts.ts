@@ -8,12 +8,12 @@ import type { Budget } from '../budget.ts';
 import { NONE } from '../kinds.ts';
 
 /** No operation can produce the state. */
-export const UNMADE = -2;
+export const NO_PRODUCER = -2;
 /** The state can be produced in more than one way. */
-export const SEVERAL = -3;
+export const SEVERAL_PRODUCERS = -3;
 
-/** How a state was produced: a version number (`versions.ts`), `UNMADE` if impossible, or `SEVERAL` if ambiguous. */
-export type Made = number;
+/** How a state was produced: a version number (`versions.ts`), `NO_PRODUCER` if impossible, or `SEVERAL_PRODUCERS` if ambiguous. */
+export type Producer = number;
 
 /** A candidate decomposition: the last append, and the string before that append. */
 interface Split {
@@ -22,18 +22,18 @@ interface Split {
 }
 
 export class Texts {
-  /** Maps each initial or written string to its version, or to `SEVERAL` if the string has several producers. */
-  readonly #bases: ReadonlyMap<string, Made>;
+  /** Maps each initial or written string to its version, or to `SEVERAL_PRODUCERS` if the string has several producers. */
+  readonly #bases: ReadonlyMap<string, Producer>;
   readonly #baseLengths: ReadonlySet<number>;
-  /** Maps each appended string to its operation, or to `SEVERAL` if several operations append that string. */
+  /** Maps each appended string to its operation, or to `SEVERAL_PRODUCERS` if several operations append that string. */
   readonly #appends = new Map<string, number>();
   readonly #lengths: readonly number[];
-  readonly #made = new Map<string, Made>();
+  readonly #producers = new Map<string, Producer>();
   readonly #newVersion: (append: number, parent: number) => number;
   readonly #budget: Budget;
 
   constructor(
-    bases: ReadonlyMap<string, Made>,
+    bases: ReadonlyMap<string, Producer>,
     appends: ReadonlyMap<number, string>,
     newVersion: (append: number, parent: number) => number,
     budget: Budget,
@@ -41,31 +41,31 @@ export class Texts {
     this.#bases = bases;
     this.#baseLengths = new Set([...bases.keys()].map(({ length }) => length));
     for (const [operation, text] of appends)
-      this.#appends.set(text, this.#appends.has(text) ? SEVERAL : operation);
+      this.#appends.set(text, this.#appends.has(text) ? SEVERAL_PRODUCERS : operation);
     this.#lengths = [...new Set([...appends.values()].map(({ length }) => length))];
     this.#newVersion = newVersion;
     this.#budget = budget;
   }
 
   /** Returns the version that produces `text`. Iterative, because chains of appends can be long. */
-  made(text: string): Made {
+  made(text: string): Producer {
     const waiting = [text];
     for (;;) {
       this.#budget.tick();
       const top = waiting.at(-1)!;
       const splits = this.#splits(top);
-      const open = splits.filter(({ before }) => !this.#made.has(before));
+      const open = splits.filter(({ before }) => !this.#producers.has(before));
       if (open.length > 0) waiting.push(...open.map(({ before }) => before));
       else {
-        if (!this.#made.has(top)) this.#made.set(top, this.#combine(top, splits));
+        if (!this.#producers.has(top)) this.#producers.set(top, this.#combine(top, splits));
         waiting.pop();
-        if (waiting.length === 0) return this.#made.get(top)!;
+        if (waiting.length === 0) return this.#producers.get(top)!;
       }
     }
   }
 
   #splits(text: string): Split[] {
-    if (this.#made.has(text)) return [];
+    if (this.#producers.has(text)) return [];
     const splits: Split[] = [];
     for (const length of this.#lengths) {
       if (length > text.length) continue;
@@ -89,16 +89,17 @@ export class Texts {
     return this.#baseLengths.has(text.length) && this.#bases.has(text);
   }
 
-  #combine(text: string, splits: readonly Split[]): Made {
-    let made: Made = (this.#isBase(text) ? this.#bases.get(text) : undefined) ?? UNMADE;
+  #combine(text: string, splits: readonly Split[]): Producer {
+    let made: Producer = (this.#isBase(text) ? this.#bases.get(text) : undefined) ?? NO_PRODUCER;
     let only: Split | undefined;
     for (const split of splits) {
-      const before = this.#made.get(split.before)!;
-      if (before === UNMADE) continue;
-      if (made !== UNMADE || only || before === SEVERAL || split.append === SEVERAL) made = SEVERAL;
+      const before = this.#producers.get(split.before)!;
+      if (before === NO_PRODUCER) continue;
+      if (made !== NO_PRODUCER || only || before === SEVERAL_PRODUCERS || split.append === SEVERAL_PRODUCERS)
+        made = SEVERAL_PRODUCERS;
       else only = split;
     }
-    if (made !== UNMADE || !only) return made;
-    return this.#newVersion(only.append, this.#made.get(only.before) ?? NONE);
+    if (made !== NO_PRODUCER || !only) return made;
+    return this.#newVersion(only.append, this.#producers.get(only.before) ?? NONE);
   }
 }

@@ -7,29 +7,29 @@ import type { Budget } from '../budget.ts';
 import type { Model } from '../model.ts';
 import { undecided, type History, type Undecided } from './history.ts';
 import { ATTEMPT, CAS, NONE, UPDATE, WRITE } from '../kinds.ts';
-import { UNMADE, SEVERAL, Texts, type Made } from './texts.ts';
+import { NO_PRODUCER, SEVERAL_PRODUCERS, Texts, type Producer } from './texts.ts';
 
 /** The version before any operation. */
-export const INITIAL = 0;
+export const INITIAL_VERSION = 0;
 
 /**
  * The `zones` algorithm gives up if states have more than this many possible producers on average. Below the limit,
  * some states may still have a single producer, and those states can reveal a violation.
  */
-const MOST_MAKERS = 4;
-const REPEATED = 'a few values are written repeatedly';
+const MAX_AVERAGE_PRODUCERS = 4;
+const REPEATED_VALUES_REASON = 'a few values are written repeatedly';
 
 export interface Versions {
   /** The operation that produces each version, or `NONE` for the initial version. */
   readonly maker: Int32Array;
   /**
-   * For each version, the version that its cas or append found (`UNMADE` if impossible, `SEVERAL` if ambiguous), or
+   * For each version, the version that its cas or append found (`NO_PRODUCER` if impossible, `SEVERAL_PRODUCERS` if ambiguous), or
    * `NONE` if the version does not depend on the previous state.
    */
   readonly parent: Int32Array;
   /** The state of each version, or `NONE` for an append result that is never observed. */
   readonly state: Int32Array;
-  /** For each observed state, its version if unique. Otherwise `UNMADE` or `SEVERAL`. */
+  /** For each observed state, its version if unique. Otherwise `NO_PRODUCER` or `SEVERAL_PRODUCERS`. */
   readonly made: Int32Array;
   /** The version of the object that each operation creates. An append uses this entry only if nothing reads its result. */
   readonly own: Int32Array;
@@ -45,9 +45,9 @@ export function versionsOf<S, I, O>(
   const own = scratch.int32(kindOf.length, NONE);
   const makers = scratch.int32(most, NONE);
   const leads = scratch.int32(most, NONE);
-  const made = scratch.int32(states.size, UNMADE);
-  leads[INITIAL] = initial;
-  made[initial] = INITIAL;
+  const made = scratch.int32(states.size, NO_PRODUCER);
+  leads[INITIAL_VERSION] = initial;
+  made[initial] = INITIAL_VERSION;
   let count = 1;
   for (let i = 0; i < kindOf.length; i++) {
     const kind = kindOf[i]!;
@@ -58,9 +58,10 @@ export function versionsOf<S, I, O>(
     if (kind === UPDATE) continue;
     const leadsTo = to[i]!;
     leads[version] = leadsTo;
-    made[leadsTo] = made[leadsTo] === UNMADE ? version : SEVERAL;
+    made[leadsTo] = made[leadsTo] === NO_PRODUCER ? version : SEVERAL_PRODUCERS;
   }
-  if (count > MOST_MAKERS * states.size && appends.size === 0) return undecided(REPEATED);
+  if (count > MAX_AVERAGE_PRODUCERS * states.size && appends.size === 0)
+    return undecided(REPEATED_VALUES_REASON);
   const maker = makers.subarray(0, count);
   const state = leads.subarray(0, count);
   const parent = scratch.int32(count, NONE);
@@ -113,13 +114,13 @@ function basesOf<S, I, O>(
   model: Model<S, I, O>,
   { states, initial }: History<S, I, O>,
   made: Int32Array,
-): ReadonlyMap<string, Made> | Undecided {
-  const bases = new Map<string, Made>();
+): ReadonlyMap<string, Producer> | Undecided {
+  const bases = new Map<string, Producer>();
   for (let state = 0; state < states.size; state++) {
     const text = model.text?.(states.get(state));
     if (text === undefined) return undecided('some states do not support append');
     if (text === '' && state !== initial) return undecided('two states are the empty string');
-    if (made[state] !== UNMADE) bases.set(text, made[state]!);
+    if (made[state] !== NO_PRODUCER) bases.set(text, made[state]!);
   }
   return bases;
 }

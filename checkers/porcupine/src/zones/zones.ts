@@ -7,16 +7,16 @@
  * Time and memory are nearly linear, so the search memory limit is not enforced. Histories that this algorithm cannot
  * decide are left to a search.
  */
-import { Linearized, type Algorithm, type Answer, type Progress } from '../algorithm.ts';
+import { LazyLinearization, type Algorithm, type Answer, type Progress } from '../algorithm.ts';
 import { OutOfBudget, type Budget } from '../budget.ts';
 import type { Given, Model } from '../model.ts';
 import { blocksOf } from './blocks.ts';
 import { evidenceOf } from './evidence.ts';
-import { explainedBefore, staySame, type Decision } from './first-violation.ts';
-import { knownBy, numbered, undecided, type History, type Undecided } from './history.ts';
+import { explainedBefore, pendingEffectsAreUnchanged, type Decision } from './first-violation.ts';
+import { prefixUntil, numbered, undecided, type History, type Undecided } from './history.ts';
 import { NONE } from '../kinds.ts';
 import { orderOf } from './order.ts';
-import { place } from './placement.ts';
+import { placeOperations } from './placement.ts';
 import { versionsOf, type Versions } from './versions.ts';
 
 /** Creates the algorithm. `read` returns the numeric history, if the operations were already recorded as rows. */
@@ -29,14 +29,14 @@ export function zones<S, I, O>(
   return new Zones(model, given, budget, read);
 }
 
-const NOTHING: Progress = { explained: 0, longest: [] };
+const NO_PROGRESS: Progress = { explained: 0, longest: [] };
 
 class Zones<S, I, O> implements Algorithm {
   readonly #model: Model<S, I, O>;
   readonly #given: Given<I, O>;
   readonly #budget: Budget;
   readonly #read: (() => History<S, I, O> | Undecided) | undefined;
-  #explained = (): Progress => NOTHING;
+  #explained = (): Progress => NO_PROGRESS;
 
   constructor(
     model: Model<S, I, O>,
@@ -62,14 +62,14 @@ class Zones<S, I, O> implements Algorithm {
     if ('why' in decision) return decision;
     if (!('suspects' in decision)) return this.#valid(history, decision);
     this.#explained = () => {
-      if (scratch.lease !== lease) return NOTHING;
+      if (scratch.lease !== lease) return NO_PROGRESS;
       const { completions, isMost, until, next, order, violation } = explainedBefore(
         history,
         decision,
         decide,
       );
-      if (!staySame(this.#model, history, until)) return NOTHING;
-      const isCertain = violation !== undefined && staySame(this.#model, history, next);
+      if (!pendingEffectsAreUnchanged(this.#model, history, until)) return NO_PROGRESS;
+      const isCertain = violation !== undefined && pendingEffectsAreUnchanged(this.#model, history, next);
       const suspects = isCertain && { suspects: idsOf(history, new Set(violation.suspects)) };
       return { explained: completions, isMost, longest: idsOf(history, order), ...suspects };
     };
@@ -85,7 +85,7 @@ class Zones<S, I, O> implements Algorithm {
     try {
       return this.#explained();
     } catch (error) {
-      if (error instanceof OutOfBudget) return NOTHING;
+      if (error instanceof OutOfBudget) return NO_PROGRESS;
       throw error;
     }
   }
@@ -94,11 +94,11 @@ class Zones<S, I, O> implements Algorithm {
     // The fast verifier (`verify-course.ts`) needs the original operation order, and cannot handle appends.
     const isRead = this.#read !== undefined && history.given === this.#given && history.appends.size === 0;
     const course = isRead ? { order, columns: history, initial: history.initial } : undefined;
-    return new Linearized(() => idsOf(history, order), course);
+    return new LazyLinearization(() => idsOf(history, order), course);
   }
 
   #decide(whole: History<S, I, O>, versions: Versions, until: number): Decision {
-    const history = knownBy(whole, until);
+    const history = prefixUntil(whole, until);
     const evidence = evidenceOf(history, versions, until, this.#budget);
     if ('suspects' in evidence) return evidence;
     const blocks = blocksOf(history, versions, evidence, until, this.#budget);
@@ -106,7 +106,10 @@ class Zones<S, I, O> implements Algorithm {
     const order = orderOf(blocks, history.scratch);
     if ('suspects' in order) return order;
     if (evidence.doubt !== undefined) return undecided(evidence.doubt);
-    return place({ model: this.#model, history, versions, evidence, blocks, order, until }, this.#budget);
+    return placeOperations(
+      { model: this.#model, history, versions, evidence, blocks, order, until },
+      this.#budget,
+    );
   }
 }
 

@@ -1,11 +1,11 @@
 /** Determines which programs a service runs, as far as its compose file, its Dockerfile and its mounted scripts show. */
 import { posix, resolve } from 'node:path';
 import type { Service } from '../../../compose/project.ts';
-import { mountedText, orNothing, SHELL } from '../../../compose/settings.ts';
+import { mountedText, orNothing, SHELL_NAME } from '../../../compose/settings.ts';
 import { readTextFile } from '../../../text-file.ts';
 
 /** Matches what can precede the program in a shell command: keywords, assignments and wrappers. */
-const PREFIX =
+const COMMAND_PREFIX =
   /^(?:[\s({!"']+|(?:if|then|else|do|while|until|exec|env|nohup|sudo|time)\s|\w+=(?:"[^"]*"|'[^']*'|\S*)\s|(?:gosu|su-exec|timeout)\s+\S+\s|\S*(?:tini|dumb-init)\s(?:--\s)?|\S*entrypoint(?:\.sh)?\s+(?=[a-z/]))+/;
 
 /** Returns each simple command, starting with the program's base name. Empty if the image's default command runs. */
@@ -16,7 +16,7 @@ export function commandsOf(service: Service): readonly string[] {
   // An entrypoint usually ends by running the command.
   const lines = [[...(entrypoint ?? built.flat()), ...rest], ...(entrypoint?.length ? [rest] : [])];
   const commands = lines.flatMap((argv) => {
-    const shell = argv.findIndex((word, index) => index < 3 && SHELL.test(posix.basename(word)));
+    const shell = argv.findIndex((word, index) => index < 3 && SHELL_NAME.test(posix.basename(word)));
     if (shell < 0) return argv.join(' ');
     return argv
       .slice(shell + 1)
@@ -33,7 +33,7 @@ export function commandsOf(service: Service): readonly string[] {
   return inlined
     .map((one) =>
       one
-        .replace(PREFIX, '')
+        .replace(COMMAND_PREFIX, '')
         .replace(/^\S*\//, '')
         .trim(),
     )

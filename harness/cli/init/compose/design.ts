@@ -4,7 +4,7 @@ import { SetupError } from '../../../hosts/prepare.ts';
 import { namesOf, type ClientChoice, type Remark } from './clients/choice.ts';
 import { clientFor } from './clients/index.ts';
 import { productNamed } from './products.ts';
-import { partOf, uses, type Part } from './roles.ts';
+import { partOf, uses, type ServiceRole } from './roles.ts';
 import { systemUnderTest, type Group } from './system-under-test.ts';
 
 export interface Design {
@@ -44,7 +44,7 @@ export function designOf(services: readonly Service[], preferred: readonly strin
     system,
     kept.map(({ service }) => service),
   );
-  const guessed = (list: readonly Part[]): string =>
+  const guessed = (list: readonly ServiceRole[]): string =>
     namesOf(list.filter(({ isGuess }) => isGuess).map(({ service }) => service));
   const [guessedJobs, guessedOut] = [guessed(jobs), guessed(parts.filter((part) => !kept.includes(part)))];
   const needed = parts
@@ -61,7 +61,7 @@ export function designOf(services: readonly Service[], preferred: readonly strin
     jobs: jobs.map(({ service }) => service),
     omitted,
     client,
-    guesses: applying([
+    guesses: applicableRemarks([
       rivals !== '' &&
         `check the targets: the system under test could also be ${rivals}; to choose, run init again with --service`,
       String(system.signs) === 'name' &&
@@ -72,8 +72,8 @@ export function designOf(services: readonly Service[], preferred: readonly strin
         `check \`services\`: only the name suggests that the system does not need ${guessedOut}`,
       needed.length > 0 && `check \`services\`: the system may need ${namesOf(needed)}, which cannot run`,
     ]),
-    edits: applying(client.edits ?? []),
-    notes: applying(client.notes ?? []),
+    edits: applicableRemarks(client.edits ?? []),
+    notes: applicableRemarks(client.notes ?? []),
   };
 }
 
@@ -82,7 +82,7 @@ function titleOf({ product, services }: Group): string {
 }
 
 /** Returns the services that cannot run, and the bystanders that no remaining service uses. */
-function omittedOf(parts: readonly Part[], required: readonly Service[]): Design['omitted'] {
+function omittedOf(parts: readonly ServiceRole[], required: readonly Service[]): Design['omitted'] {
   const all = parts.map(({ service }) => service);
   const blockerOf = (service: Service) =>
     withDependencies([service], all).find(({ refused }) => refused.length > 0);
@@ -100,7 +100,7 @@ function omittedOf(parts: readonly Part[], required: readonly Service[]): Design
     });
 }
 
-function isBystander({ role }: Part): boolean {
+function isBystander({ role }: ServiceRole): boolean {
   return role === 'observer' || role === 'client';
 }
 
@@ -111,6 +111,6 @@ function withDependencies(services: readonly Service[], all: readonly Service[])
   return [...found];
 }
 
-function applying(remarks: readonly Remark[]): readonly string[] {
+function applicableRemarks(remarks: readonly Remark[]): readonly string[] {
   return remarks.filter((remark) => typeof remark === 'string');
 }

@@ -118,9 +118,9 @@ export function productNamed(name: ProductName): Product {
 }
 
 /** Matches the images and names of services that observe or administer a system. */
-export const OBSERVER =
+export const MONITORING_NAME =
   /^(grafana.*|prometheus|alertmanager|pushgateway|jaeger.*|all-in-one|zipkin.*|loki|promtail|tempo|.*otel.*|opentelemetry.*|cadvisor|kibana|logstash|.*beat|fluent-?(d|bit)|telegraf|portainer.*|watchtower|dozzle|adminer|phpmyadmin|pgadmin\d?|pgweb|mongo-express|redis-?(insight|commander)|kafdrop|akhq|cerebro|etcdkeeper|pmm-.*|.*admin|.*[-_](exporter|ui|dashboards?|vision|console|center|browser|manager-ui))$/;
 
 /** Matches the images of services that only forward connections. */
-export const PROXY =
+export const PROXY_IMAGE =
   /^(haproxy.*|nginx.*|traefik|envoy|caddy|pgbouncer|pgpool.*|pgcat|proxysql|maxscale|(mysql|community)-router|twemproxy|toxiproxy)$/;

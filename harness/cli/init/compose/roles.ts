@@ -2,7 +2,7 @@
 import { addressesOf, type Service } from '../../../compose/project.ts';
 import { textOf } from '../../../compose/settings.ts';
 import { commandsOf, imageNamesOf } from './commands.ts';
-import { OBSERVER, productNamed, PRODUCTS, PROXY, type ProductName } from './products.ts';
+import { MONITORING_NAME, productNamed, PRODUCTS, PROXY_IMAGE, type ProductName } from './products.ts';
 
 /** The usual names of services that run once. */
 const JOB_NAME =
@@ -14,14 +14,14 @@ const CLIENT_NAME =
 const MEMBER_SUFFIX =
   /([-_.]?(\d+|master|primary|source|slave|replica|standby|secondary|node|member|server))+$/;
 /** Commands that administer a server, or prepare its files, and then exit. */
-const TOOL =
+const ADMIN_COMMAND =
   /^((redis|valkey)-(cli|trib\S*)|etcdctl|mongo(sh|import|restore)?|psql|pg_restore|mysql(sh)?|mariadb|rabbitmq(ctl|admin)|cqlsh|kafka-topics\S*|rpk topic|mc|curl|chown|chmod|openssl|flyway|liquibase|(cockroach(\.sh)? )?(init|sql|cert))( |$)/;
 /** Commands that show nothing about a service. */
-const NEUTRAL =
+const NEUTRAL_COMMAND =
   /^(sleep|echo|printf|set|cd|mkdir|cp|cat|yes|true|exit|done|fi|for|getent|grep|awk|test|\[|wait-for\S*|pg_isready|mysqladmin)( |$)/;
-const IDLE = /^(sleep (inf\w*|\d{4,}|\d+[hd])|tail -f( \/dev\/null)?)$/i;
+const IDLE_COMMAND = /^(sleep (inf\w*|\d{4,}|\d+[hd])|tail -f( \/dev\/null)?)$/i;
 
-export interface Part {
+export interface ServiceRole {
   readonly service: Service;
   /** A helper is not part of the system, but others may need it: it sets something up and then keeps running. */
   readonly role: 'server' | 'proxy' | 'job' | 'helper' | 'observer' | 'client';
@@ -32,7 +32,7 @@ export interface Part {
   readonly isGuess?: boolean;
 }
 
-export function partOf(service: Service): Part {
+export function partOf(service: Service): ServiceRole {
   if (service.isAwaited) return { service, role: 'job' };
   const commands = commandsOf(service);
   const images = imageNamesOf(service);
@@ -43,19 +43,19 @@ export function partOf(service: Service): Part {
       ? { service, role: 'proxy' }
       : { service, role: 'server', product: byCommand, sign: 'command' };
   }
-  if (images.some((image) => OBSERVER.test(image))) return { service, role: 'observer' };
-  const work = commands.filter((command) => !NEUTRAL.test(command));
-  const isIdle = commands.some((command) => IDLE.test(command));
+  if (images.some((image) => MONITORING_NAME.test(image))) return { service, role: 'observer' };
+  const work = commands.filter((command) => !NEUTRAL_COMMAND.test(command));
+  const isIdle = commands.some((command) => IDLE_COMMAND.test(command));
   const byImage = productBy('image', images);
   // A server's image that starts no server runs only tools. Other images may run an application after the tools.
   const mayServe = work.some((command) => /entrypoint|run\.sh/.test(command.split(' ')[0]!));
   const runsTools =
-    work.some((command) => TOOL.test(command)) &&
-    (work.every((command) => TOOL.test(command)) ||
+    work.some((command) => ADMIN_COMMAND.test(command)) &&
+    (work.every((command) => ADMIN_COMMAND.test(command)) ||
       (!mayServe && portsOf(service).length === 0 && hasKnownCommand(byImage)));
   if (runsTools) return { service, role: isIdle ? 'helper' : 'job' };
-  if (isIdle && work.every((command) => IDLE.test(command))) return { service, role: 'client' };
-  if (images.some((image) => PROXY.test(image))) return { service, role: 'proxy' };
+  if (isIdle && work.every((command) => IDLE_COMMAND.test(command))) return { service, role: 'client' };
+  if (images.some((image) => PROXY_IMAGE.test(image))) return { service, role: 'proxy' };
   const isSilent = portsOf(service).length === 0 && service.model.healthcheck === undefined;
   const mayExit = !/^(always|unless-stopped)/.test(service.model.restart ?? '');
   // A seed or bootstrap node is a member of its cluster.
@@ -68,14 +68,14 @@ export function partOf(service: Service): Part {
   if (byImage !== undefined) return { service, role: 'server', product: byImage, sign: 'image' };
   const byVariable = productBy('variable', Object.keys(service.model.environment));
   if (byVariable !== undefined) return { service, role: 'server', product: byVariable, sign: 'variables' };
-  if (OBSERVER.test(service.name)) return { service, role: 'observer', isGuess: true };
+  if (MONITORING_NAME.test(service.name)) return { service, role: 'observer', isGuess: true };
   if ([service.name, ...images].some((name) => CLIENT_NAME.test(name)))
     return { service, role: 'client', isGuess: true };
   const byHealth = productBy('health', [service.model.healthcheck?.test?.join(' ') ?? '']);
   if (byHealth !== undefined) return { service, role: 'server', product: byHealth, sign: 'health check' };
   const byName = productBy('image', [service.name.toLowerCase().replace(MEMBER_SUFFIX, '')]);
   if (byName !== undefined) return { service, role: 'server', product: byName, sign: 'name' };
-  return { service, role: PROXY.test(service.name) ? 'proxy' : 'server' };
+  return { service, role: PROXY_IMAGE.test(service.name) ? 'proxy' : 'server' };
 }
 
 /** Returns whether the product's server command is known, so that its absence means something. */

@@ -1,7 +1,7 @@
 /** Groups the servers of a compose project into systems, and chooses the one to test. */
 import type { Service } from '../../../compose/project.ts';
 import { productNamed, type ProductName } from './products.ts';
-import { portsOf, uses, type Part } from './roles.ts';
+import { portsOf, uses, type ServiceRole } from './roles.ts';
 
 /** The services that run one product or, if the product is unknown, one image. */
 export interface Group {
@@ -19,7 +19,7 @@ export interface SystemUnderTest extends Group {
 
 /** `preferred` are the services that the user has named. Returns undefined if no service keeps running. */
 export function systemUnderTest(
-  parts: readonly Part[],
+  parts: readonly ServiceRole[],
   preferred: readonly string[],
 ): SystemUnderTest | undefined {
   const running = parts.filter(({ role }) => role !== 'job');
@@ -78,12 +78,12 @@ export function sizeOf({ services }: Pick<Group, 'services'>): number {
   return services.reduce((sum, { replicas }) => sum + replicas, 0);
 }
 
-function groupsOf(parts: readonly Part[]): readonly Group[] {
-  const keyOf = ({ product, service: { model, image } }: Part): string =>
+function groupsOf(parts: readonly ServiceRole[]): readonly Group[] {
+  const keyOf = ({ product, service: { model, image } }: ServiceRole): string =>
     product ??
     (model.build && model.image === undefined ? `${model.build.context} ${model.build.dockerfile}` : image);
   // A service without `build` may use the image that another one builds.
-  const productOf = (part: Part): Part =>
+  const productOf = (part: ServiceRole): ServiceRole =>
     part.product === undefined
       ? (parts.find((other) => other.product && other.service.image === part.service.image) ?? part)
       : part;

@@ -9,14 +9,14 @@ export interface Import {
 }
 
 const COMMENT_OR_LITERAL = /\/\/.*|\/\*[^]*?\*\/|"(?:\\.|[^"\\\n])*"|`[^`]*`|'(?:\\.|[^'\\\n])+'/g;
-const IMPORTS = /^import\s*(?:\([^)]*\)|.*)/gm;
+const IMPORT_PATTERN = /^import\s*(?:\([^)]*\)|.*)/gm;
 
 export function withoutComments(source: string): string {
   return source.replace(COMMENT_OR_LITERAL, (match) => (match.startsWith('/') ? '' : match));
 }
 
 export function importsOf(source: string): readonly Import[] {
-  const blocks = withoutComments(source).match(IMPORTS) ?? [];
+  const blocks = withoutComments(source).match(IMPORT_PATTERN) ?? [];
   const specs = blocks.flatMap((block) => [
     ...block.slice('import'.length).matchAll(/(?:([\w.]+) +)?"([^"]+)"/g),
   ]);

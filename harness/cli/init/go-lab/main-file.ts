@@ -1,7 +1,7 @@
 /** Generates the `main.go` that starts a lab's servers and clerks, with the signatures of the lab's year. */
 import type { Layout, Service } from './layout.ts';
 
-interface Wiring {
+interface LabWiring {
   /** Import specs, with paths relative to the labs' root. */
   readonly imports: readonly string[];
   /** An expression for the persister, if the server has one. */
@@ -11,12 +11,12 @@ interface Wiring {
   readonly clerk: readonly string[];
 }
 
-const TESTER = 'tester "tester1"';
+const TESTER_IMPORT = 'tester "tester1"';
 /** The threshold for snapshots in the course's tests, in bytes. */
 const MAX_RAFT_STATE = 1000;
 
 /** Returns Go code that runs the template's key-value service on the lab's Raft. `applyPackage` declares `ApplyMsg`. */
-const onRaft = (applyPackage: string): Pick<Wiring, 'server' | 'clerk'> => ({
+const onRaft = (applyPackage: string): Pick<LabWiring, 'server' | 'clerk'> => ({
   server: [
     `applyCh := make(chan ${applyPackage}.ApplyMsg)`,
     'rf := lab.Make(ends, me, persister, applyCh)',
@@ -33,9 +33,9 @@ const onRaft = (applyPackage: string): Pick<Wiring, 'server' | 'clerk'> => ({
   clerk: ['return raftkv.MakeClerk(ends)'],
 });
 
-const wirings = ({ hasTesterClient }: Layout): { readonly [service in Service]: Wiring } => ({
+const wirings = ({ hasTesterClient }: Layout): { readonly [service in Service]: LabWiring } => ({
   kvraft1: {
-    imports: [TESTER],
+    imports: [TESTER_IMPORT],
     persister: 'tester.MakePersister()',
     server: [
       `tester.MaxRaftState = ${MAX_RAFT_STATE}`,
@@ -50,13 +50,13 @@ const wirings = ({ hasTesterClient }: Layout): { readonly [service in Service]: 
     clerk: ['return lab.MakeClerk(faultline.Shuffled(ends))'],
   },
   raft1: {
-    imports: ['"raftapi"', '"raftkv"', TESTER],
+    imports: ['"raftapi"', '"raftkv"', TESTER_IMPORT],
     persister: 'tester.MakePersister()',
     ...onRaft('raftapi'),
   },
   raft: { imports: ['"raftkv"'], persister: 'lab.MakePersister()', ...onRaft('lab') },
   kvsrv1: {
-    imports: [TESTER],
+    imports: [TESTER_IMPORT],
     persister: 'tester.MakePersister()',
     server: [`return lab.StartKVServer(${hasTesterClient ? 'nil, ' : ''}ends, tester.GRP0, me, persister)`],
     clerk: ['clnt := tester.MakeClnt(ends)', 'return lab.MakeClerk(clnt, clnt.Servers[0])'],

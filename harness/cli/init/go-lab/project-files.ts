@@ -8,7 +8,7 @@ import { goFiles, isTestHelper, type GoFile, type Layout } from './layout.ts';
 import { mainFile } from './main-file.ts';
 
 /** The packages that come from a template, and the template of each. */
-const SUPPLIED: { readonly [name: string]: string | undefined } = {
+const TEMPLATE_PACKAGES: { readonly [name: string]: string | undefined } = {
   faultline: 'go-lab',
   labrpc: 'go-lab',
   tester1: 'go-lab',
@@ -74,7 +74,7 @@ function isStandard(path: string, goMod: string): boolean {
 }
 
 function suppliedFiles(name: string, prefix: string): readonly GoFile[] {
-  const template = SUPPLIED[name];
+  const template = TEMPLATE_PACKAGES[name];
   if (template === undefined) return [];
   return goFiles(join(templateFolder(template), name)).map((file) => ({
     ...file,

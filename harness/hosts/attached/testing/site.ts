@@ -8,16 +8,16 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { onTestFinished, vi } from 'vitest';
 
-const CLI = fileURLToPath(new URL('../../../../dist/harness/cli/main.js', import.meta.url));
+const CLI_PATH = fileURLToPath(new URL('../../../../dist/harness/cli/main.js', import.meta.url));
 export const SECRET = 's3cr3t-of-the-test';
-export const WAIT = { timeout: 60_000 };
+export const POLL_OPTIONS = { timeout: 60_000 };
 
 export async function untilListening(port: number): Promise<void> {
   await vi.waitFor(async () => {
     const socket = connect(port, '127.0.0.1');
     await once(socket, 'connect');
     socket.destroy();
-  }, WAIT);
+  }, POLL_OPTIONS);
 }
 
 export class Site {
@@ -57,7 +57,7 @@ export class Site {
   }
 
   faultline(args: readonly string[], env: object = {}) {
-    return execa(process.execPath, [CLI, ...args], {
+    return execa(process.execPath, [CLI_PATH, ...args], {
       cwd: this.folder,
       env: { SECRET, ...env },
       stdin: 'ignore',

@@ -5,39 +5,43 @@ import type { Losses } from '../../../../nemesis/host.ts';
 import type { HostDefinition } from '../../definition.ts';
 import type { Observation } from './probe-run.ts';
 import { durations, expectAtLeast, results, values, type Entry, type Row } from './row.ts';
-import type { Seen } from './seen.ts';
+import type { ProbeObservations } from './seen.ts';
 
-const SLOW = 200;
-const ARM: Entry = { fault: 'do', target: 'n1', run: 'arm' };
+const SLOW_DISK_MS = 200;
+const ARM_ACTION: Entry = { fault: 'do', target: 'n1', run: 'arm' };
 
 /**
  * The disk states that may remain after each kind of power loss, as patterns for the probe's report `PAGES EARLY-NAMES
  * LATE-NAMES` (see `program.py`).
  */
-const SCENES: Record<Losses | 'nothing', { readonly always: RegExp; readonly once?: RegExp }> = {
-  nothing: { always: /^n+ \++ \++$/ },
-  unsynced: { always: /^o+ \++ \++$/ },
-  torn: { always: /^n*o* \++ \++$/, once: /no/ },
-  names: { always: /^n*o* \++ \+*-*$/, once: /-/ },
-  pages: { always: /^[no]+ \++ \++$/, once: /on/ },
-  folders: { always: /^n*o* (\++ \+*-*|\+*-+ -+)$/, once: /- -/ },
-};
+const EXPECTED_DISK_STATES: Record<Losses | 'nothing', { readonly always: RegExp; readonly once?: RegExp }> =
+  {
+    nothing: { always: /^n+ \++ \++$/ },
+    unsynced: { always: /^o+ \++ \++$/ },
+    torn: { always: /^n*o* \++ \++$/, once: /no/ },
+    names: { always: /^n*o* \++ \+*-*$/, once: /-/ },
+    pages: { always: /^[no]+ \++ \++$/, once: /on/ },
+    folders: { always: /^n*o* (\++ \+*-*|\+*-+ -+)$/, once: /- -/ },
+  };
 
 export function diskRows({ runs }: HostDefinition): readonly Row[] {
   const crash = { fault: 'crash', target: 'n1' } as const;
   return [
     ...TROUBLES.map((trouble) => TROUBLE_ROWS[trouble]),
-    { modules: moduleCrash, programs: armed, maelstrom: restart, running: restart }[runs]('crash', crash),
-    armed('shutdown', { fault: 'shutdown', target: 'n1' }),
+    { modules: moduleCrash, programs: rowWithUnsyncedData, maelstrom: restart, running: restart }[runs](
+      'crash',
+      crash,
+    ),
+    rowWithUnsyncedData('shutdown', { fault: 'shutdown', target: 'n1' }),
     ...LOSSES.map((loses) =>
-      armed(`power-loss, ${loses}`, { fault: 'power-loss', target: 'n1', loses }, loses),
+      rowWithUnsyncedData(`power-loss, ${loses}`, { fault: 'power-loss', target: 'n1', loses }, loses),
     ),
     flip,
   ];
 }
 
 /** Checks that `node` started again, once, with all that it had synced. */
-function startOf({ host, before, since }: Seen, node: string, isGraceful = false): Observation {
+function startOf({ host, before, since }: ProbeObservations, node: string, isGraceful = false): Observation {
   const starts = since(node, 'start');
   expect(starts).toHaveLength(1);
   expect(since(node, 'sigterm')).toHaveLength(isGraceful ? 1 : 0);
@@ -81,31 +85,32 @@ function moduleCrash(name: string, entry: Entry): Row {
   };
 }
 
-function armed(name: string, entry: Entry, loses: Losses | 'nothing' = 'nothing'): Row {
-  const { always, once } = SCENES[loses];
-  const sceneOf = (seen: Seen): string => {
+function rowWithUnsyncedData(name: string, entry: Entry, loses: Losses | 'nothing' = 'nothing'): Row {
+  const { always, once } = EXPECTED_DISK_STATES[loses];
+  const sceneOf = (seen: ProbeObservations): string => {
     const { pages, early, late } = startOf(seen, 'n1', entry.fault === 'shutdown').scene!;
     return `${pages} ${early} ${late}`;
   };
   return {
     ...restart(name, entry),
-    prepare: ARM,
+    prepare: ARM_ACTION,
     after: (seen) => expect(sceneOf(seen)).toMatch(always),
-    ...(once && { once: (seen: Seen) => expect(sceneOf(seen)).toMatch(once) }),
+    ...(once && { once: (seen: ProbeObservations) => expect(sceneOf(seen)).toMatch(once) }),
   };
 }
 
-const syncsAgain = ({ after }: Seen): void => expect(results(after('n1', 'sync'))).toContain('ok');
+const syncsAgain = ({ after }: ProbeObservations): void =>
+  expect(results(after('n1', 'sync'))).toContain('ok');
 
 const TROUBLE_ROWS: Record<(typeof TROUBLES)[number], Row> = {
   slow: {
     name: 'disk, slow',
-    entry: { fault: 'disk', target: 'n1', trouble: 'slow', delay: `${SLOW}ms` },
+    entry: { fault: 'disk', target: 'n1', trouble: 'slow', delay: `${SLOW_DISK_MS}ms` },
     during({ during }) {
-      expectAtLeast(durations(during('n1', 'sync')), SLOW - 1);
+      expectAtLeast(durations(during('n1', 'sync')), SLOW_DISK_MS - 1);
       expect(results(during('n1', 'sync'))).toEqual(['ok']);
     },
-    after: ({ after }) => expect(Math.min(...durations(after('n1', 'sync')))).toBeLessThan(SLOW - 1),
+    after: ({ after }) => expect(Math.min(...durations(after('n1', 'sync')))).toBeLessThan(SLOW_DISK_MS - 1),
   },
   fail: {
     name: 'disk, fail',

@@ -4,9 +4,9 @@ import { DIRECTIONS, type Direction } from '../../../../nemesis/entry.ts';
 import type { CutMode } from '../../../../nemesis/host.ts';
 import type { HostDefinition } from '../../definition.ts';
 import { arrivals, durations, expectAtLeast, results, type Row } from './row.ts';
-import type { Seen } from './seen.ts';
+import type { ProbeObservations } from './seen.ts';
 
-const DELAY = 80;
+const DELAY_MS = 80;
 
 export function networkRows({ cutModes }: HostDefinition): readonly Row[] {
   return [
@@ -49,7 +49,7 @@ function partition(mode: CutMode, direction: Direction): Row {
 }
 
 function checkConnections(
-  { host, during, since }: Seen,
+  { host, during, since }: ProbeObservations,
   mode: CutMode,
   from: string,
   to: string,
@@ -98,22 +98,22 @@ function clientPartition(mode: CutMode, direction: Direction): Row {
 
 const delay: Row = {
   name: 'delay',
-  entry: { fault: 'delay', delay: `${DELAY}ms` },
+  entry: { fault: 'delay', delay: `${DELAY_MS}ms` },
   during(seen) {
-    expectAtLeast(durations(arrivals(seen, 'during', 'n1', 'n2')), DELAY - 1);
+    expectAtLeast(durations(arrivals(seen, 'during', 'n1', 'n2')), DELAY_MS - 1);
     if (seen.host.runs === 'programs')
-      expectAtLeast(durations(seen.during('n1', 'dial', 'n2')), 2 * DELAY - 2);
+      expectAtLeast(durations(seen.during('n1', 'dial', 'n2')), 2 * DELAY_MS - 2);
   },
   after: (seen) =>
-    expect(Math.min(...durations(arrivals(seen, 'after', 'n1', 'n2')))).toBeLessThan(DELAY - 1),
+    expect(Math.min(...durations(arrivals(seen, 'after', 'n1', 'n2')))).toBeLessThan(DELAY_MS - 1),
 };
 
 /** Returns the send times of the messages or datagrams that n2 received from n1, in order of arrival. */
-const sendTimes = (select: Seen['during']): number[] =>
+const sendTimes = (select: ProbeObservations['during']): number[] =>
   select('n2', 'message', 'n1').map(({ began }) => began);
 const ascending = (times: readonly number[]): number[] => times.toSorted((a, b) => a - b);
 
-function expectUndisturbed({ after }: Seen): void {
+function expectUndisturbed({ after }: ProbeObservations): void {
   const times = sendTimes(after);
   expect(times.length).toBeGreaterThan(5);
   expect(new Set(times).size).toBe(times.length);

@@ -1,18 +1,18 @@
 /** Test cases for faults of a node's processes, its clock and the clients, with what the probe nodes must observe. */
 import { expect } from 'vitest';
 import { values, type Row } from './row.ts';
-import type { Seen } from './seen.ts';
+import type { ProbeObservations } from './seen.ts';
 
-const OFFSET = -600_000;
+const CLOCK_OFFSET_MS = -600_000;
 
 /** Returns how far the clock of `node` is from that of n2, in multiples of the offset. */
-const offsets = (select: Seen['during'], node: string): number[] =>
-  values(select('n2', 'clock', node)).map((error) => Math.abs(Math.round(error / OFFSET)));
-const hasTrueTime = ({ after }: Seen): void =>
+const offsets = (select: ProbeObservations['during'], node: string): number[] =>
+  values(select('n2', 'clock', node)).map((error) => Math.abs(Math.round(error / CLOCK_OFFSET_MS)));
+const hasTrueTime = ({ after }: ProbeObservations): void =>
   expect(Math.abs(values(after('n2', 'clock', 'n1')).at(-1)!)).toBeLessThan(100);
 
 /** Requests that were sent before the fault may still arrive at its beginning. */
-function hearsNoClient({ during, completions }: Seen): void {
+function hearsNoClient({ during, completions }: ProbeObservations): void {
   const recently = during('n1', 'beat').at(-6)!.began;
   expect(during('n1', 'put').filter(({ began }) => began > recently)).toEqual([]);
   expect(completions).toEqual([]);
@@ -37,10 +37,10 @@ export const nodeRows: readonly Row[] = [
   // Clock faults also skew the timestamps of a JavaScript node's own reports, so n2 reports on the clock of n1.
   {
     name: 'clock, bump',
-    entry: { fault: 'clock', target: 'n1', mode: 'bump', offset: `${OFFSET / 1000}s` },
+    entry: { fault: 'clock', target: 'n1', mode: 'bump', offset: `${CLOCK_OFFSET_MS / 1000}s` },
     stops: 'n1',
     during({ during }) {
-      expect(values(during('n2', 'clock', 'n1')).at(-1)).toBeCloseTo(OFFSET, -3);
+      expect(values(during('n2', 'clock', 'n1')).at(-1)).toBeCloseTo(CLOCK_OFFSET_MS, -3);
       expect(new Set(offsets(during, 'n3'))).toEqual(new Set([0]));
     },
     after: hasTrueTime,
@@ -58,7 +58,13 @@ export const nodeRows: readonly Row[] = [
   },
   {
     name: 'clock, strobe',
-    entry: { fault: 'clock', target: 'n1', mode: 'strobe', offset: `${OFFSET / 1000}s`, period: '200ms' },
+    entry: {
+      fault: 'clock',
+      target: 'n1',
+      mode: 'strobe',
+      offset: `${CLOCK_OFFSET_MS / 1000}s`,
+      period: '200ms',
+    },
     stops: 'n1',
     during: ({ during }) => expect(offsets(during, 'n1').join('')).toMatch(/^[01]*10+1[01]*$/),
     after: hasTrueTime,

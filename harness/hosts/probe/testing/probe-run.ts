@@ -14,7 +14,7 @@ import { HOSTS, hosts, type HostName } from '../../registry.ts';
 const SSH_CONFIG = process.env['MACHINES_SSH_CONFIG'];
 
 /** The hosts that start their own nodes. Host `attached` cannot run a probe; see `attached/attached.test.ts`. */
-export const PROBED = HOSTS.filter((name) => hosts[name].runs !== 'running');
+export const PROBED_HOSTS = HOSTS.filter((name) => hosts[name].runs !== 'running');
 export const NODES = ['n1', 'n2', 'n3'];
 const fixture = (name: string): string => join(import.meta.dirname, '..', 'fixtures', name);
 

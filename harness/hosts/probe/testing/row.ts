@@ -4,10 +4,10 @@
 import { expect } from 'vitest';
 import type { FaultName } from '../../../../nemesis/faults.ts';
 import { NODES, type Observation } from './probe-run.ts';
-import type { Seen } from './seen.ts';
+import type { ProbeObservations } from './seen.ts';
 
 export type Entry = { readonly fault: FaultName; readonly [field: string]: unknown };
-type Check = (seen: Seen) => void;
+type Check = (seen: ProbeObservations) => void;
 
 export interface Row {
   readonly name: string;
@@ -28,14 +28,14 @@ export interface Row {
  */
 const MIN_BEATS = 8;
 
-export function checkDuring({ stops, during }: Pick<Row, 'stops' | 'during'>, seen: Seen): void {
+export function checkDuring({ stops, during }: Pick<Row, 'stops' | 'during'>, seen: ProbeObservations): void {
   for (const node of NODES.filter((node) => node !== stops))
     expect(seen.during(node, 'beat').length, `beats of ${node}`).toBeGreaterThanOrEqual(MIN_BEATS);
   during(seen);
 }
 
 /** Also checks that every link works again, so that the next row starts on a healthy system. */
-export function checkAfter({ after }: Row, seen: Seen): void {
+export function checkAfter({ after }: Row, seen: ProbeObservations): void {
   for (const to of NODES)
     for (const from of NODES.filter((node) => node !== to))
       expect(arrivals(seen, 'after', from, to), `${from} reaches ${to} again`).not.toEqual([]);
@@ -45,7 +45,7 @@ export function checkAfter({ after }: Row, seen: Seen): void {
 
 /** Returns what `to` received from `from`: lines on a TCP stream for programs, and messages for other systems. */
 export function arrivals(
-  seen: Seen,
+  seen: ProbeObservations,
   when: 'during' | 'since' | 'after',
   from: string,
   to: string,

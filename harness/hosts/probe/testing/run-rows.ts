@@ -10,22 +10,22 @@ import type { RunHandle } from '../../../runner/live.ts';
 import { hosts, type HostName } from '../../registry.ts';
 import { ProbeRun, type Observation } from './probe-run.ts';
 import { arrivals, checkAfter, checkDuring, durations, type Entry, type Row } from './row.ts';
-import { seenIn, type Seen, type Window } from './seen.ts';
+import { seenIn, type ProbeObservations, type Window } from './seen.ts';
 
 const MAX_ROUNDS = 10;
 /** Rounds in virtual time are scheduled in advance, and the seed fixes their outcome. */
 const VIRTUAL_ROUNDS = 3;
-const WAIT = { timeout: 60_000, interval: 200 };
+const POLL_OPTIONS = { timeout: 60_000, interval: 200 };
 /** Virtual time in ms: the duration of each fault, and of the pause after it. */
-const SLOT = 1500;
-const PREPARATION = 100;
-const NOT_YET = { stopping: Infinity, stopped: Infinity, next: Infinity };
+const SLOT_MS = 1500;
+const PREPARATION_MS = 100;
+const OPEN_WINDOW = { stopping: Infinity, stopped: Infinity, next: Infinity };
 
 export interface TableRun {
   /** The error of each row that failed. */
   readonly errors: ReadonlyMap<Row, unknown>;
   /** What the probe saw before the first fault, presented as if a fault had been active. */
-  readonly control: Seen;
+  readonly control: ProbeObservations;
 }
 
 export async function runRows(host: HostName, rows: readonly Row[]): Promise<TableRun> {
@@ -38,7 +38,11 @@ export async function runRows(host: HostName, rows: readonly Row[]): Promise<Tab
 }
 
 /** Calls `round` until the row's `once` check holds. Returns the error if the row fails. */
-async function attempt(row: Row, rounds: number, round: (index: number) => Promise<Seen>): Promise<unknown> {
+async function attempt(
+  row: Row,
+  rounds: number,
+  round: (index: number) => Promise<ProbeObservations>,
+): Promise<unknown> {
   try {
     for (let index = 0; ; index++) {
       const seen = await round(index);
@@ -73,20 +77,24 @@ async function inRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableR
       event.kind === 'fault' && event.op.type !== 'invoke' && steps.push({ op: event.op, at: now() }),
     live: { onHandle: (handle) => onHandle(handle) },
   });
-  const until = (window: Window, check: (seen: Seen) => void): Promise<Seen> =>
+  const until = (window: Window, check: (seen: ProbeObservations) => void): Promise<ProbeObservations> =>
     vi.waitFor(() => {
       const seen = seenIn(window, hosts[probe.host], probe.observations(), probe.history());
       check(seen);
       return seen;
-    }, WAIT);
-  const nextStep = () => vi.waitUntil(() => steps.shift(), { ...WAIT, interval: 10 });
+    }, POLL_OPTIONS);
+  const nextStep = () => vi.waitUntil(() => steps.shift(), { ...POLL_OPTIONS, interval: 10 });
 
-  async function apply(handle: RunHandle, entry: Entry, check?: (seen: Seen) => void): Promise<Window> {
+  async function apply(
+    handle: RunHandle,
+    entry: Entry,
+    check?: (seen: ProbeObservations) => void,
+  ): Promise<Window> {
     const requested = now();
-    await vi.waitUntil(() => handle.startFault(resolved(entry)), WAIT);
+    await vi.waitUntil(() => handle.startFault(resolved(entry)), POLL_OPTIONS);
     const { op: start, at: started } = await nextStep();
     expect(start).toMatchObject({ type: 'ok' });
-    const active: Window = { ...NOT_YET, requested, started, ops: [start.index, Infinity] };
+    const active: Window = { ...OPEN_WINDOW, requested, started, ops: [start.index, Infinity] };
     const failure =
       check &&
       (await until(active, check).then(
@@ -108,7 +116,7 @@ async function inRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableR
     ]);
     const started = now();
     const control = await until(
-      { ...NOT_YET, requested: started, started, ops: [0, Infinity] },
+      { ...OPEN_WINDOW, requested: started, started, ops: [0, Infinity] },
       checkControl,
     );
     const errors = new Map<Row, unknown>();
@@ -130,7 +138,7 @@ async function inRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableR
 /**
  * Checks the control period, which has no fault: the system must be healthy for as long as the shortest fault lasts.
  */
-function checkControl(seen: Seen): void {
+function checkControl(seen: ProbeObservations): void {
   checkDuring({ during: () => expect(seen.completions.some(({ type }) => type === 'ok')).toBe(true) }, seen);
   expect(arrivals(seen, 'during', 'n1', 'n2')).not.toEqual([]);
   // On a busy machine, everything may be slow for a while.
@@ -141,7 +149,7 @@ function checkControl(seen: Seen): void {
 
 async function inVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableRun> {
   const nemesis: object[] = [];
-  let time = SLOT;
+  let time = SLOT_MS;
   /** Returns the lane of the entry. */
   const schedule = (entry: Entry, duration: number): number => {
     nemesis.push({ ...entry, after: `${time}ms`, for: `${duration}ms`, every: '60m' });
@@ -150,8 +158,8 @@ async function inVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
   };
   const rounds = rows.map(({ prepare, entry, once }) =>
     Array.from({ length: once ? VIRTUAL_ROUNDS : 1 }, () => {
-      if (prepare !== undefined) schedule(prepare, PREPARATION);
-      return schedule(entry, SLOT);
+      if (prepare !== undefined) schedule(prepare, PREPARATION_MS);
+      return schedule(entry, SLOT_MS);
     }),
   );
   const plan = await probe.plan({ nemesis, time: `${time}ms` });
@@ -161,7 +169,7 @@ async function inVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
   const earliest = (op: Op | undefined): number => (op ? origin.min + op.time / 1e6 : Infinity);
   const latest = (op: Op): number => origin.max + op.time / 1e6;
   const stepsOf = (lane: number): Op[] => history.filter((op) => op.process === `nemesis-${lane}`);
-  const see = (window: Window): Seen => seenIn(window, hosts[probe.host], observations, history);
+  const see = (window: Window): ProbeObservations => seenIn(window, hosts[probe.host], observations, history);
 
   const errors = new Map<Row, unknown>();
   for (const [index, row] of rows.entries()) {

@@ -21,7 +21,7 @@ export interface Window {
 
 type Select = (node: string, kind: string, peer?: string) => readonly Observation[];
 
-export interface Seen {
+export interface ProbeObservations {
   readonly host: HostDefinition;
   /** Observations that ended before the fault was requested. */
   readonly before: Select;
@@ -40,7 +40,7 @@ export function seenIn(
   host: HostDefinition,
   observations: readonly Observation[],
   history: readonly Op[],
-): Seen {
+): ProbeObservations {
   const select =
     (isInTime: (seen: Observation) => boolean): Select =>
     (node, kind, peer) =>

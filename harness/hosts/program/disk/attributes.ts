@@ -55,7 +55,7 @@ export function setAttributes(
   }
 }
 
-export function own(path: string, { uid, gid }: Owner): void {
+export function setOwner(path: string, { uid, gid }: Owner): void {
   const stat = lstatSync(path);
   if (stat.uid !== uid || stat.gid !== gid) lchownSync(path, uid, gid);
 }

@@ -2,7 +2,7 @@
 import type { DataLoss, DiskCounters, DiskFault, Losses } from '../../../../nemesis/host.ts';
 import type { FileTrace } from '../../../../nemesis/moments/file-trace.ts';
 import type { FileOperation, Moment } from '../../../../nemesis/moments/moment.ts';
-import type { Flipped } from './flip.ts';
+import type { FlippedBit } from './flip.ts';
 
 export interface DiskCalls {
   /** Sets the disk fault. Responds once all earlier failures have been returned to the program. */
@@ -22,5 +22,5 @@ export interface DiskCalls {
   /** Ends one wait and resumes its suspended operation. With null, resumes all suspended operations. */
   release(id: number | null): void;
   trace(): FileTrace;
-  flip(where: number): Flipped | undefined;
+  flip(where: number): FlippedBit | undefined;
 }

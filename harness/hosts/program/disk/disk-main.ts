@@ -12,7 +12,7 @@ import type { DiskCalls } from './control.ts';
 import { errnoOf } from './errno.ts';
 import { Files } from './files.ts';
 import { flipStored } from './flip.ts';
-import { Gate } from './gate.ts';
+import { OperationGate } from './gate.ts';
 import { Health } from './health.ts';
 import { dataLoss } from './losses.ts';
 import { REQUEST_SIZE, readRequest } from './protocol.ts';
@@ -28,7 +28,7 @@ const message = Buffer.alloc(REQUEST_SIZE);
 
 const health = new Health(Number(latency));
 const files = new Files('.', { logsNames: flag === '--log-names' });
-const gate = new Gate();
+const gate = new OperationGate();
 const requests = new Requests({ files, health, gate, root: '.', send });
 
 const { ready, refuse } = serveHost<DiskCalls>({

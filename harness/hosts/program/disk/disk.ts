@@ -12,7 +12,7 @@ import { builtModule } from '../../../built.ts';
 import { findExecutable } from '../../executables.ts';
 import { Helper } from '../helper.ts';
 import type { DiskCalls } from './control.ts';
-import type { Flipped } from './flip.ts';
+import type { FlippedBit } from './flip.ts';
 import { syncFilter } from './sync-filter.ts';
 
 const DEVICE = '/dev/fuse';
@@ -104,7 +104,7 @@ export class Disk {
   }
 
   /** Flips one bit of the stored data. The program must be down, and sees the flipped bit after `powerOn`. */
-  flip(where: number): Promise<Flipped | undefined> {
+  flip(where: number): Promise<FlippedBit | undefined> {
     return this.#helper.call('flip', where);
   }
 

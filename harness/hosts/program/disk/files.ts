@@ -24,7 +24,7 @@ export interface Changes extends Attributes {
   readonly size?: number | undefined;
 }
 
-export interface Opened extends Entry {
+export interface OpenedEntry extends Entry {
   readonly handle: number;
 }
 
@@ -64,21 +64,21 @@ export class Files {
   /** Opens a file and returns its handle. Writable files are also readable, so that old bytes can be saved. */
   open(id: number, isWritten: boolean): number {
     const inode = this.#inodes.get(id);
-    return this.#opened(inode, openSync(this.#inodes.path(inode), isWritten ? 'r+' : 'r'));
+    return this.#registerHandle(inode, openSync(this.#inodes.path(inode), isWritten ? 'r+' : 'r'));
   }
 
-  create(folder: number, name: string, mode: number, isNew: boolean, owner: Owner): Opened {
+  create(folder: number, name: string, mode: number, isNew: boolean, owner: Owner): OpenedEntry {
     const path = this.#inodes.pathOf(this.#inodes.get(folder), name);
     const exists = this.folders.has(folder, name);
     const file = openSync(path, O_CREAT | O_RDWR | (isNew ? O_EXCL : 0), mode);
     const entry = exists
       ? this.folders.lookup(folder, name)
       : this.folders.make(folder, name, owner, () => {});
-    return { ...entry, handle: this.#opened(this.#inodes.get(entry.id), file) };
+    return { ...entry, handle: this.#registerHandle(this.#inodes.get(entry.id), file) };
   }
 
   /** Creates a file without a name, as `O_TMPFILE` does. */
-  createUnnamed(folder: number, mode: number, { uid, gid }: Owner): Opened {
+  createUnnamed(folder: number, mode: number, { uid, gid }: Owner): OpenedEntry {
     const file = openSync(this.#inodes.path(this.#inodes.get(folder)), O_TMPFILE | O_RDWR, mode);
     const stat = fstatSync(file);
     if (stat.uid !== uid || stat.gid !== gid) fchownSync(file, uid, gid);
@@ -86,10 +86,10 @@ export class Files {
   }
 
   /** Takes over a descriptor of a backing file whose name is unknown, or that may still get its first name. */
-  adopt(file: number): Opened {
+  adopt(file: number): OpenedEntry {
     const stat = fstatSync(file, { bigint: true });
     const inode = this.#inodes.withBacking(stat.ino) ?? this.#inodes.add(stat.ino);
-    return { id: inode.id, stat, handle: this.#opened(inode, file) };
+    return { id: inode.id, stat, handle: this.#registerHandle(inode, file) };
   }
 
   close(handle: number): void {
@@ -116,12 +116,12 @@ export class Files {
 
   /** Call before the bytes in [from, to) are written through another descriptor. */
   beforeWrite(handle: number, from: number, to: number): void {
-    this.#durability.changing(this.#ofHandle(handle))?.beforeWrite(handle, { from, to });
+    this.#durability.changing(this.#inodeOfHandle(handle))?.beforeWrite(handle, { from, to });
   }
 
   /** `perform` resizes the file through another descriptor. If it throws, nothing is recorded. */
   resize(handle: number, size: number, perform?: () => void): void {
-    this.#resize(this.#ofHandle(handle), handle, size, perform);
+    this.#resize(this.#inodeOfHandle(handle), handle, size, perform);
   }
 
   /** Extends a file to at least `size` bytes. */
@@ -131,19 +131,19 @@ export class Files {
 
   /** Zeroes a range without extending the file. `perform` is as for `resize`. */
   punch(handle: number, hole: Range, perform = (): void => writeZeros(handle, hole)): void {
-    const record = this.#durability.changing(this.#ofHandle(handle))?.beforePunch(handle, hole);
+    const record = this.#durability.changing(this.#inodeOfHandle(handle))?.beforePunch(handle, hole);
     perform();
     record?.();
   }
 
   /** Whether the file of `handle`, or by default every file, is durable. */
   isSynced(handle?: number): boolean {
-    return handle === undefined ? this.#durability.isSynced : this.#ofHandle(handle).undo.isEmpty;
+    return handle === undefined ? this.#durability.isSynced : this.#inodeOfHandle(handle).undo.isEmpty;
   }
 
   /** Starts a sync of a file, or of the pages that `range` touches. */
   sync(handle: number, range?: Range): Commit {
-    const inode = this.#ofHandle(handle);
+    const inode = this.#inodeOfHandle(handle);
     return this.#durability.syncFile(inode, range ? inode.undo.syncRange(handle, range) : inode.undo.sync());
   }
 
@@ -175,13 +175,13 @@ export class Files {
     this.#inodes.renumber();
   }
 
-  #opened(inode: Inode, file: number): number {
+  #registerHandle(inode: Inode, file: number): number {
     inode.open.add(file);
     this.#open.set(file, inode);
     return file;
   }
 
-  #ofHandle(handle: number): Inode {
+  #inodeOfHandle(handle: number): Inode {
     return this.#open.get(handle) ?? failure('EBADF');
   }
 

@@ -3,20 +3,20 @@ import { closeSync, openSync, readSync, readdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { flip } from '../../os/flip-bit.ts';
 
-export interface Flipped {
+export interface FlippedBit {
   /** Path relative to the program's folder. */
   readonly file: string;
   /** Byte offset in the file. */
   readonly offset: number;
 }
 
-const BLOCK = 4096;
+const BLOCK_SIZE = 4096;
 
 /**
  * Flips the bit at fraction `where`, in [0, 1), of all files concatenated in path order. All-zero blocks are skipped,
  * because programs preallocate space that they never read. Returns undefined if there is no other data.
  */
-export function flipStored(directory: string, where: number): Flipped | undefined {
+export function flipStored(directory: string, where: number): FlippedBit | undefined {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => relative(directory, join(entry.parentPath, entry.name)))
@@ -41,13 +41,13 @@ export function flipStored(directory: string, where: number): Flipped | undefine
 /** Returns the blocks of a file that are not all zeros. */
 function blocksOf(path: string): readonly { readonly start: number; readonly length: number }[] {
   const blocks: { start: number; length: number }[] = [];
-  const bytes = Buffer.alloc(256 * BLOCK);
+  const bytes = Buffer.alloc(256 * BLOCK_SIZE);
   const file = openSync(path, 'r');
   try {
     for (let at = 0, read; (read = readSync(file, bytes, 0, bytes.length, at)) > 0; at += read) {
-      for (let from = 0; from < read; from += BLOCK) {
-        const block = bytes.subarray(from, Math.min(from + BLOCK, read));
-        if (!block.equals(ZEROS.subarray(0, block.length)))
+      for (let from = 0; from < read; from += BLOCK_SIZE) {
+        const block = bytes.subarray(from, Math.min(from + BLOCK_SIZE, read));
+        if (!block.equals(ZERO_BLOCK.subarray(0, block.length)))
           blocks.push({ start: at + from, length: block.length });
       }
     }
@@ -57,4 +57,4 @@ function blocksOf(path: string): readonly { readonly start: number; readonly len
   return blocks;
 }
 
-const ZEROS = Buffer.alloc(BLOCK);
+const ZERO_BLOCK = Buffer.alloc(BLOCK_SIZE);

@@ -14,13 +14,13 @@ import {
   unlinkSync,
   type BigIntStats,
 } from 'node:fs';
-import { own, type Owner } from './attributes.ts';
+import { setOwner, type Owner } from './attributes.ts';
 import type { Durability } from './durability.ts';
 import { failure } from './errno.ts';
 import { ROOT, type Inode, type Inodes } from './inodes.ts';
 import type { Name, Removal } from './name-log.ts';
 import { linkOpenFile } from './native.ts';
-import { DIRECTORY, typeOf, type DirectoryEntry } from './protocol.ts';
+import { DIRECTORY_TYPE, typeOf, type DirectoryEntry } from './protocol.ts';
 
 export interface Entry {
   readonly id: number;
@@ -54,7 +54,7 @@ export class Folders {
 
   list(id: number): readonly DirectoryEntry[] {
     const found = readdirSync(this.#inodes.path(this.#inodes.get(id)), { withFileTypes: true });
-    const dots = ['.', '..'].map((name) => ({ name, type: DIRECTORY }));
+    const dots = ['.', '..'].map((name) => ({ name, type: DIRECTORY_TYPE }));
     return [...dots, ...found.map((entry) => ({ name: entry.name, type: typeOf(entry) }))];
   }
 
@@ -91,7 +91,7 @@ export class Folders {
   make(folder: number, name: string, owner: Owner, create: (path: string) => void): Entry {
     const path = this.#path(folder, name);
     create(path);
-    own(path, owner);
+    setOwner(path, owner);
     return this.created(folder, name);
   }
 
@@ -108,7 +108,7 @@ export class Folders {
   unlink(folder: number, name: string, remove: (path: string) => void = unlinkSync): void {
     const place = { folder: this.#inodes.get(folder), name };
     const { inode, stat } = this.#inodes.named(place.folder, name);
-    const removal = this.#removing(place, () => remove(this.#path(folder, name)));
+    const removal = this.#removeWithUndo(place, () => remove(this.#path(folder, name)));
     this.#durability.names.removed(place, removal);
     this.#unname(inode, place, stat);
   }
@@ -127,7 +127,7 @@ export class Folders {
     const replaced = this.has(toFolder, toName) ? this.#inodes.named(target.folder, toName) : undefined;
     if (replaced !== undefined && !mayReplace) failure('EEXIST');
     if (replaced?.inode === inode) return; // both names are hard links to the same file, so the rename changes nothing
-    const removal = this.#removing(replaced && target, () =>
+    const removal = this.#removeWithUndo(replaced && target, () =>
       move(this.#path(folder, name), this.#path(toFolder, toName)),
     );
     this.#durability.names.renamed(source, target, removal);
@@ -141,7 +141,7 @@ export class Folders {
   }
 
   /** Calls `remove`, which unlinks or replaces the entry `place`. Returns the data needed to undo the removal. */
-  #removing(place: Name | undefined, remove: () => void): Removal | undefined {
+  #removeWithUndo(place: Name | undefined, remove: () => void): Removal | undefined {
     const removal = place && this.#durability.names.beforeRemoval(place);
     try {
       remove();

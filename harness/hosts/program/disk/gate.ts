@@ -18,7 +18,7 @@ interface Watch {
 /** Continues a request. `isCancelled` means that the program was killed and the operation must not happen. */
 type Continuation = (isCancelled: boolean) => void;
 
-export class Gate {
+export class OperationGate {
   readonly #watches = new Map<number, Watch>();
   /** The ids of the watches whose moment was reached. All requests wait while this set is not empty. */
   readonly #holders = new Set<number>();

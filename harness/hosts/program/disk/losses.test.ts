@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import type { Losses } from '../../../../nemesis/host.ts';
-import { Files, type Opened } from './files.ts';
+import { Files, type OpenedEntry } from './files.ts';
 import { ROOT } from './inodes.ts';
 import { PAGE } from './pages.ts';
 
@@ -31,7 +31,7 @@ function states(loses: Losses, act: (files: Files) => void): string[] {
     act(files);
     files.lose(loses, seed);
     for (const { value } of opened.mock.results) files.close(value as number);
-    for (const { value } of created.mock.results) files.close((value as Opened).handle);
+    for (const { value } of created.mock.results) files.close((value as OpenedEntry).handle);
     const pages = (name: string): string =>
       readFileSync(join(root, name), 'latin1')
         .replaceAll('\0', '_')

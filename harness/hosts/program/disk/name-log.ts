@@ -123,22 +123,29 @@ export class NameLog {
   }
 
   created(place: Name): void {
-    this.#add(`create ${this.#shown(place)}`, [place.folder], undefined, () => this.#removeTree(place));
+    this.#add(`create ${this.#relativePath(place)}`, [place.folder], undefined, () =>
+      this.#removeTree(place),
+    );
   }
 
   removed(place: Name, removal: Removal | undefined): void {
     if (removal === undefined) this.clear();
-    else this.#add(`remove ${this.#shown(place)}`, [place.folder], removal, () => removal.restore());
+    else this.#add(`remove ${this.#relativePath(place)}`, [place.folder], removal, () => removal.restore());
   }
 
   renamed(from: Name, to: Name, replaced: Removal | undefined): void {
-    this.#add(`rename ${this.#shown(from)} to ${this.#shown(to)}`, [from.folder, to.folder], replaced, () => {
-      const { inode } = this.#inodes.named(to.folder, to.name);
-      renameSync(this.#path(to), this.#path(from));
-      this.#inodes.unname(inode, to.folder, to.name, false);
-      inode.names.push(from);
-      replaced?.restore();
-    });
+    this.#add(
+      `rename ${this.#relativePath(from)} to ${this.#relativePath(to)}`,
+      [from.folder, to.folder],
+      replaced,
+      () => {
+        const { inode } = this.#inodes.named(to.folder, to.name);
+        renameSync(this.#path(to), this.#path(from));
+        this.#inodes.unname(inode, to.folder, to.name, false);
+        inode.names.push(from);
+        replaced?.restore();
+      },
+    );
   }
 
   /** Call when a sync of a folder or everything is requested, and call the result if the sync succeeds. */
@@ -218,7 +225,7 @@ export class NameLog {
     return this.#inodes.pathOf(folder, name);
   }
 
-  #shown(place: Name): string {
+  #relativePath(place: Name): string {
     return this.#inodes.relative(this.#path(place));
   }
 }

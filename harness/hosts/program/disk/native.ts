@@ -13,21 +13,21 @@ interface Calls {
   errno(): number;
 }
 
-let loaded: Calls | null | undefined;
+let nativeCalls: Calls | null | undefined;
 
 function calls(): Calls | null {
-  if (loaded !== undefined) return loaded;
+  if (nativeCalls !== undefined) return nativeCalls;
   try {
-    if (process.platform !== 'linux') return (loaded = null);
+    if (process.platform !== 'linux') return (nativeCalls = null);
     const koffi = createRequire(import.meta.url)('koffi') as typeof Koffi;
     const libc = koffi.load(null);
-    return (loaded = {
+    return (nativeCalls = {
       lseek: libc.func('long lseek(int, long, int)'),
       linkat: libc.func('int linkat(int, const char *, int, const char *, int)'),
       errno: () => koffi.errno(),
     });
   } catch {
-    return (loaded = null);
+    return (nativeCalls = null);
   }
 }
 

@@ -1,7 +1,7 @@
 /** Translates FUSE requests into the file operations that moments refer to. */
 import type { FileOperation } from '../../../../nemesis/moments/moment.ts';
 import type { Files } from './files.ts';
-import { OP, SET, type Request } from './protocol.ts';
+import { OPCODES, SETATTR_FLAGS, type Request } from './protocol.ts';
 import { IOCTL_SYNC_ALL } from './sync-filter.ts';
 
 /** Flag of a write that the kernel sends for a mapped page. No thread of the program waits for such a write. */
@@ -19,31 +19,31 @@ export function operationOf({ op, node, body }: Request, files: Files): FileOper
     return source && to !== undefined ? { ...source, to } : undefined;
   };
   switch (op) {
-    case OP.create:
-    case OP.mknod:
+    case OPCODES.create:
+    case OPCODES.mknod:
       return on('create', body.text(16));
-    case OP.mkdir:
-    case OP.link:
+    case OPCODES.mkdir:
+    case OPCODES.link:
       return on('create', body.text(8));
-    case OP.symlink:
+    case OPCODES.symlink:
       return on('create', body.text(0));
-    case OP.write:
+    case OPCODES.write:
       return (body.u32(20) & WRITE_BACK) === 0 ? on('write') : undefined;
-    case OP.fallocate:
+    case OPCODES.fallocate:
       return on('write');
-    case OP.setattr:
-      return (body.u32(0) & SET.size) === 0 ? undefined : on('write');
-    case OP.fsync:
-    case OP.fsyncdir:
+    case OPCODES.setattr:
+      return (body.u32(0) & SETATTR_FLAGS.size) === 0 ? undefined : on('write');
+    case OPCODES.fsync:
+    case OPCODES.fsyncdir:
       return on('sync');
-    case OP.ioctl:
+    case OPCODES.ioctl:
       return body.u32(12) === IOCTL_SYNC_ALL ? on('sync') : undefined;
-    case OP.rename:
+    case OPCODES.rename:
       return rename(8);
-    case OP.rename2:
+    case OPCODES.rename2:
       return rename(16);
-    case OP.unlink:
-    case OP.rmdir:
+    case OPCODES.unlink:
+    case OPCODES.rmdir:
       return on('remove', body.text(0));
     default:
       return undefined;

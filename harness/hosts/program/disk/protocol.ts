@@ -4,7 +4,7 @@ import type { BigIntStats, Dirent, StatsFsBase } from 'node:fs';
 import { failure } from './errno.ts';
 
 /** Request opcodes. Any other request gets ENOSYS, and the kernel manages without it. */
-export const OP = {
+export const OPCODES = {
   lookup: 1,
   forget: 2,
   getattr: 3,
@@ -39,7 +39,7 @@ export const OP = {
 } as const;
 
 /** Flags that mark the valid fields of a `setattr` request. */
-export const SET = {
+export const SETATTR_FLAGS = {
   mode: 1,
   uid: 2,
   gid: 4,
@@ -54,7 +54,7 @@ export const SET = {
 const MAX_WRITE = 1 << 20;
 /** Maximum request size in bytes. */
 export const REQUEST_SIZE = MAX_WRITE + 65_536;
-const HEADER = 40;
+const HEADER_SIZE = 40;
 const REPLY_HEADER = 16;
 
 export interface Request {
@@ -75,7 +75,7 @@ export function readRequest(message: Buffer): Request {
     node: Number(message.readBigUInt64LE(16)),
     uid: message.readUInt32LE(24),
     gid: message.readUInt32LE(28),
-    body: new Body(message.subarray(HEADER)),
+    body: new Body(message.subarray(HEADER_SIZE)),
   };
 }
 
@@ -216,10 +216,10 @@ export interface DirectoryEntry {
   readonly type: number;
 }
 
-export const DIRECTORY = 4;
+export const DIRECTORY_TYPE = 4;
 
 export function typeOf(entry: Dirent): number {
   if (entry.isFile()) return 8;
-  if (entry.isDirectory()) return DIRECTORY;
+  if (entry.isDirectory()) return DIRECTORY_TYPE;
   return entry.isSymbolicLink() ? 10 : 0;
 }

@@ -3,14 +3,14 @@ import { constants, statfsSync } from 'node:fs';
 import { SystemError, errnoOf, failure } from './errno.ts';
 import type { Changes, Files } from './files.ts';
 import type { Entry } from './folders.ts';
-import type { Gate } from './gate.ts';
+import type { OperationGate } from './gate.ts';
 import type { Health } from './health.ts';
 import { canLinkOpenFiles } from './native.ts';
 import { operationOf } from './operations.ts';
 import {
   Body,
-  OP,
-  SET,
+  OPCODES,
+  SETATTR_FLAGS,
   attributesReply,
   direntsReply,
   entryReply,
@@ -25,7 +25,7 @@ import {
 import { IOCTL_FILTERED, IOCTL_SYNC_ALL } from './sync-filter.ts';
 
 type Answer = Uint8Array | undefined;
-type Succeed = (answer?: Answer) => void;
+type SuccessCallback = (answer?: Answer) => void;
 type Fail = (error: unknown) => void;
 type Send = (message: Uint8Array[]) => void;
 
@@ -36,12 +36,12 @@ const NO_REPLACE = 1;
 /** A `fuse_ioctl_out` with result 0. */
 const IOCTL_DONE = new Uint8Array(16);
 /** Mask of the access mode in open flags. */
-const ACCESS = constants.O_WRONLY | constants.O_RDWR;
+const ACCESS_MODE_MASK = constants.O_WRONLY | constants.O_RDWR;
 
 export class Requests {
   readonly #files: Files;
   readonly #health: Health;
-  readonly #gate: Gate;
+  readonly #gate: OperationGate;
   readonly #root: string;
   readonly #send: Send;
   /** Snapshots of the folders being listed, by handle. */
@@ -50,7 +50,7 @@ export class Requests {
   /** Whether the running program's `sync` and `syncfs` calls reach the disk (`sync-filter.ts`). */
   seesSyncfs = false;
 
-  constructor(parts: { files: Files; health: Health; gate: Gate; root: string; send: Send }) {
+  constructor(parts: { files: Files; health: Health; gate: OperationGate; root: string; send: Send }) {
     this.#files = parts.files;
     this.#health = parts.health;
     this.#gate = parts.gate;
@@ -61,13 +61,13 @@ export class Requests {
   answer(request: Request): void {
     const { op, unique, node, body } = request;
     // These requests have no reply.
-    if (op === OP.forget) return this.#files.forget(node);
-    if (op === OP.batchForget) return this.#forgetAll(request);
-    if (op === OP.interrupt) return;
-    const send: Succeed = (answer) => this.#send(reply(unique, 0, answer));
+    if (op === OPCODES.forget) return this.#files.forget(node);
+    if (op === OPCODES.batchForget) return this.#forgetAll(request);
+    if (op === OPCODES.interrupt) return;
+    const send: SuccessCallback = (answer) => this.#send(reply(unique, 0, answer));
     const fail: Fail = (error) => this.#send(reply(unique, errnoOf(error)));
     try {
-      if (op !== OP.release && op !== OP.releasedir && op !== OP.init) this.#health.check();
+      if (op !== OPCODES.release && op !== OPCODES.releasedir && op !== OPCODES.init) this.#health.check();
       const operation = operationOf(request, this.#files);
       if (operation === undefined) return this.#execute(request, send, fail);
       // The request may outlive the buffer that it was read into.
@@ -84,7 +84,7 @@ export class Requests {
   }
 
   /** Calls either `succeed` or `fail`, which for a slow sync happens later. */
-  #execute(request: Request, succeed: Succeed, fail: Fail): void {
+  #execute(request: Request, succeed: SuccessCallback, fail: Fail): void {
     const { op, node, body } = request;
     const files = this.#files;
     const sync = (isSynced: boolean, commit: () => void, answer?: Answer): void => {
@@ -95,9 +95,9 @@ export class Requests {
       this.#health.sync(isSynced, done, fail);
     };
     try {
-      if (op === OP.fsync) sync(files.isSynced(body.u64(0)), files.sync(body.u64(0)));
-      else if (op === OP.fsyncdir) sync(true, files.syncFolder(node));
-      else if (op === OP.ioctl && body.u32(12) === IOCTL_SYNC_ALL)
+      if (op === OPCODES.fsync) sync(files.isSynced(body.u64(0)), files.sync(body.u64(0)));
+      else if (op === OPCODES.fsyncdir) sync(true, files.syncFolder(node));
+      else if (op === OPCODES.ioctl && body.u32(12) === IOCTL_SYNC_ALL)
         sync(files.isSynced(), files.syncAll(), IOCTL_DONE);
       else succeed(this.#do(request));
     } catch (error) {
@@ -110,74 +110,74 @@ export class Requests {
     const disk = this.#files;
     const { folders } = disk;
     const owner = { uid, gid };
-    if (GROWING.has(op)) this.#health.grow();
+    if (SPACE_CONSUMING_OPCODES.has(op)) this.#health.grow();
     switch (op) {
-      case OP.init:
+      case OPCODES.init:
         return initReply(body);
-      case OP.lookup:
+      case OPCODES.lookup:
         return entry(folders.lookup(node, body.text(0)));
-      case OP.getattr:
+      case OPCODES.getattr:
         return attributesReply(node, disk.stat(node));
-      case OP.setattr:
+      case OPCODES.setattr:
         disk.change(node, changesOf(request));
         return attributesReply(node, disk.stat(node));
-      case OP.readlink:
+      case OPCODES.readlink:
         return Buffer.from(folders.readlink(node));
-      case OP.symlink: {
+      case OPCODES.symlink: {
         const [name, target] = body.texts(0);
         return entry(folders.symlink(node, name, target, owner));
       }
-      case OP.mknod:
+      case OPCODES.mknod:
         return entry(folders.mknod(node, body.text(16), body.u32(0), owner));
-      case OP.mkdir:
+      case OPCODES.mkdir:
         return entry(folders.mkdir(node, body.text(8), body.u32(0) & 0o7777, owner));
-      case OP.unlink:
+      case OPCODES.unlink:
         return void folders.unlink(node, body.text(0));
-      case OP.rmdir:
+      case OPCODES.rmdir:
         return void folders.rmdir(node, body.text(0));
-      case OP.rename:
+      case OPCODES.rename:
         return this.#rename(request, 8, 0);
-      case OP.rename2:
+      case OPCODES.rename2:
         return this.#rename(request, 16, body.u32(8));
-      case OP.link:
+      case OPCODES.link:
         return entry(folders.link(body.u64(0), node, body.text(8)));
-      case OP.open:
-        return openReply(disk.open(node, (body.u32(0) & ACCESS) !== constants.O_RDONLY));
-      case OP.create: {
+      case OPCODES.open:
+        return openReply(disk.open(node, (body.u32(0) & ACCESS_MODE_MASK) !== constants.O_RDONLY));
+      case OPCODES.create: {
         const isNew = (body.u32(0) & constants.O_EXCL) !== 0;
         const made = disk.create(node, body.text(16), body.u32(4) & 0o7777, isNew, owner);
         return Buffer.concat([entry(made), openReply(made.handle)]);
       }
-      case OP.tmpfile: {
+      case OPCODES.tmpfile: {
         if (!canLinkOpenFiles()) failure('ENOSYS');
         const made = disk.createUnnamed(node, body.u32(4) & 0o7777, owner);
         return Buffer.concat([entry(made), openReply(made.handle)]);
       }
-      case OP.read:
+      case OPCODES.read:
         return disk.read(body.u64(0), body.u64(8), body.u32(16));
-      case OP.write:
+      case OPCODES.write:
         return this.#write(request);
-      case OP.release:
+      case OPCODES.release:
         return void disk.close(body.u64(0));
-      case OP.fallocate:
+      case OPCODES.fallocate:
         return void this.#allocate(request);
-      case OP.statfs:
+      case OPCODES.statfs:
         return statfsReply(statfsSync(this.#root, { bigint: true }), this.#health.isFull);
-      case OP.opendir:
+      case OPCODES.opendir:
         return openReply(this.#nextFolder++);
-      case OP.readdir: {
+      case OPCODES.readdir: {
         const [handle, offset] = [body.u64(0), body.u64(8)];
         if (offset === 0) this.#folders.set(handle, folders.list(node));
         return direntsReply(this.#folders.get(handle) ?? [], offset, body.u32(16));
       }
-      case OP.releasedir:
+      case OPCODES.releasedir:
         this.#folders.delete(body.u64(0));
         return undefined;
-      case OP.ioctl:
+      case OPCODES.ioctl:
         if (body.u32(12) !== IOCTL_FILTERED) failure('ENOTTY');
         this.seesSyncfs = true;
         return IOCTL_DONE;
-      case OP.destroy:
+      case OPCODES.destroy:
         return undefined;
       default:
         return failure('ENOSYS');
@@ -210,15 +210,15 @@ export class Requests {
 }
 
 /** Operations that need space and fail on a full disk. */
-const GROWING: ReadonlySet<number> = new Set([
-  OP.write,
-  OP.create,
-  OP.tmpfile,
-  OP.mknod,
-  OP.mkdir,
-  OP.symlink,
-  OP.link,
-  OP.fallocate,
+const SPACE_CONSUMING_OPCODES: ReadonlySet<number> = new Set([
+  OPCODES.write,
+  OPCODES.create,
+  OPCODES.tmpfile,
+  OPCODES.mknod,
+  OPCODES.mkdir,
+  OPCODES.symlink,
+  OPCODES.link,
+  OPCODES.fallocate,
 ]);
 
 function entry({ id, stat }: Entry): Buffer {
@@ -231,11 +231,11 @@ function changesOf({ body }: Request): Changes {
   const has = (field: number): boolean => (fields & field) !== 0;
   const time = (at: number, nanoseconds: number): number => body.u64(at) + body.u32(nanoseconds) / 1e9;
   return {
-    mode: has(SET.mode) ? body.u32(68) & 0o7777 : undefined,
-    uid: has(SET.uid) ? body.u32(76) : undefined,
-    gid: has(SET.gid) ? body.u32(80) : undefined,
-    size: has(SET.size) ? body.u64(16) : undefined,
-    atime: has(SET.atimeNow) ? now : has(SET.atime) ? time(32, 56) : undefined,
-    mtime: has(SET.mtimeNow) ? now : has(SET.mtime) ? time(40, 60) : undefined,
+    mode: has(SETATTR_FLAGS.mode) ? body.u32(68) & 0o7777 : undefined,
+    uid: has(SETATTR_FLAGS.uid) ? body.u32(76) : undefined,
+    gid: has(SETATTR_FLAGS.gid) ? body.u32(80) : undefined,
+    size: has(SETATTR_FLAGS.size) ? body.u64(16) : undefined,
+    atime: has(SETATTR_FLAGS.atimeNow) ? now : has(SETATTR_FLAGS.atime) ? time(32, 56) : undefined,
+    mtime: has(SETATTR_FLAGS.mtimeNow) ? now : has(SETATTR_FLAGS.mtime) ? time(40, 60) : undefined,
   };
 }

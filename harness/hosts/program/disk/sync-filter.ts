@@ -20,7 +20,7 @@ const SYSCALLS: { readonly [arch: string]: readonly number[] } = {
 };
 
 /** Structures and constants are those of <linux/seccomp.h> and <linux/filter.h>. */
-const WRAPPER = String.raw`
+const WRAPPER_SCRIPT = String.raw`
   delete $ENV{PERL_BADLANG};
   my ($folder, $arch, $seccomp, $sync, $syncfs) = splice(@ARGV, 0, 5);
   my $unfiltered = 0x666c7466; # as the unused second argument, lets the listener's own syncfs through
@@ -75,5 +75,5 @@ const WRAPPER = String.raw`
 export function syncFilter(folder: string, perl: string | undefined): readonly string[] {
   const syscalls = SYSCALLS[process.arch];
   if (syscalls === undefined || perl === undefined) return [];
-  return ['env', 'PERL_BADLANG=0', perl, '-e', WRAPPER, '--', folder, ...syscalls.map(String)];
+  return ['env', 'PERL_BADLANG=0', perl, '-e', WRAPPER_SCRIPT, '--', folder, ...syscalls.map(String)];
 }

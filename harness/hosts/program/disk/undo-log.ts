@@ -99,7 +99,7 @@ export class UndoLog {
     const limit = this.#close();
     const { size } = fstatSync(file);
     return () => {
-      const epoch = merged(this.#epochs.filter(({ number }) => number < limit));
+      const epoch = mergeEpochs(this.#epochs.filter(({ number }) => number < limit));
       if (epoch === undefined) return;
       for (const page of epoch.pages.keys()) {
         if (!touches(page, range)) continue;
@@ -124,7 +124,7 @@ export class UndoLog {
       lost.toReversed().flatMap(({ pages, change }) => [...pages, ...(change?.removed ?? [])]),
     );
     const sizeAtCut = lost[0]?.sizeBefore ?? fstatSync(file).size;
-    const epoch = merged(epochs);
+    const epoch = mergeEpochs(epochs);
     if (epoch === undefined) return restore(file, restored, sizeAtCut);
 
     const firstLateAppend = epoch.appends.find(({ position }) => position > cut);
@@ -162,7 +162,7 @@ export class UndoLog {
       const previous = epochs.at(-1);
       const isCommitted = epoch.change !== undefined && epoch.change.position < journal.committed;
       if (isCommitted) epoch.change.removed.clear();
-      if (isCommitted && previous?.isClosed === false) merged([previous, epoch]);
+      if (isCommitted && previous?.isClosed === false) mergeEpochs([previous, epoch]);
       else epochs.push(epoch);
     }
     this.#epochs = epochs;
@@ -195,7 +195,7 @@ export class UndoLog {
 const durableSize = ({ newSize, sizeBefore }: Epoch): number => newSize ?? sizeBefore;
 
 /** Joins epochs into the first one. All their changes count as durable. */
-function merged([first, ...rest]: readonly Epoch[]): Epoch | undefined {
+function mergeEpochs([first, ...rest]: readonly Epoch[]): Epoch | undefined {
   if (first === undefined) return undefined;
   for (const { newSize, erased, pages, appends, isClosed } of rest) {
     for (const range of erased) erase(first.pages, range);

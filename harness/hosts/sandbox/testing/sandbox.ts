@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import { childrenOf } from '../../os/testing/proc.ts';
 
 const isRoot = process.getuid?.() === 0;
-const UNSHARE = [
+const UNSHARE_FLAGS = [
   ...(isRoot ? [] : ['--user', '--map-current-user', '--keep-caps']),
   '--net',
   '--mount',
@@ -26,7 +26,7 @@ export class TestSandbox {
   }
 
   static async open(): Promise<TestSandbox> {
-    const init = spawn('unshare', [...UNSHARE, 'sh', '-c', 'echo ready; exec cat'], {
+    const init = spawn('unshare', [...UNSHARE_FLAGS, 'sh', '-c', 'echo ready; exec cat'], {
       stdio: ['pipe', 'pipe', 'inherit'],
     });
     await new Promise((resolve) => init.stdout.once('data', resolve));
@@ -51,5 +51,5 @@ export class TestSandbox {
 
 /** Returns whether a script succeeds in such namespaces. Tests use this to check for optional features. */
 export function worksInSandbox(script: string): boolean {
-  return spawnSync('unshare', [...UNSHARE, 'sh', '-ec', script], { stdio: 'ignore' }).status === 0;
+  return spawnSync('unshare', [...UNSHARE_FLAGS, 'sh', '-ec', script], { stdio: 'ignore' }).status === 0;
 }

@@ -1,7 +1,7 @@
 /** The tables, settings, transaction control and maintenance of MySQL and MariaDB with InnoDB, from their manuals. */
 import { form, type Catalogue, type Form } from '../catalogue.ts';
-import { INSERTS, RANGES, READS, SELECTS, writes } from './steps.ts';
-import { STORE, STORE_SCHEMA } from './store.ts';
+import { INSERT_FORMS, RANGE_FORMS, READS, SELECT_FORMS, writes } from './steps.ts';
+import { STORE_STATEMENTS, STORE_SCHEMA } from './store.ts';
 
 /** `lists` holds a list or a register in `val`; `sk` repeats `id`. `members` holds the rows that predicates select. */
 function tables(name: string, suffix = '', columns = ''): Form {
@@ -22,7 +22,7 @@ export const catalogue: Catalogue = {
   schema: STORE_SCHEMA,
   session: ['set session transaction isolation level {isolation}'],
   maintenanceSession: ['set session lock_wait_timeout = 2'],
-  store: STORE,
+  store: STORE_STATEMENTS,
   prepared: { list: 'xa recover', rollback: `xa rollback '{txn}'` },
   scripts: {
     reset: ['drop database if exists faultline_script', 'create database faultline_script'],
@@ -82,8 +82,8 @@ export const catalogue: Catalogue = {
     r: READS,
     append: writes(`concat(val, ',{value}')`),
     w: writes(`'{value}'`),
-    insert: INSERTS,
-    select: SELECTS,
-    range: RANGES,
+    insert: INSERT_FORMS,
+    select: SELECT_FORMS,
+    range: RANGE_FORMS,
   },
 };

@@ -1,30 +1,41 @@
 /** The ways to read and write a row in MySQL and MariaDB. */
 import { form, type Form } from '../catalogue.ts';
 
-const FROM = 'select val from lists{table}';
-const BY_ID = `${FROM} where id = {key}`;
-const BY_SK = `${FROM} where sk = {key}`;
+const SELECT_VALUE = 'select val from lists{table}';
+const SELECT_BY_ID = `${SELECT_VALUE} where id = {key}`;
+const SELECT_BY_SECONDARY_KEY = `${SELECT_VALUE} where sk = {key}`;
 
-const SECONDARY = { schema: ['create index by_sk on lists{table} (sk)'] };
-const LOCKS = { needsPrimary: true };
+const SECONDARY_INDEX = { schema: ['create index by_sk on lists{table} (sk)'] };
+const NEEDS_PRIMARY = { needsPrimary: true };
 
 export const READS = [
-  form('primary-key', BY_ID),
-  form('secondary-key', BY_SK, SECONDARY),
-  form('scan', `${FROM} where id + 0 = {key}`),
-  form('key-range', `${FROM} where id > {key} - 1 and id < {key} + 1`),
-  form('backward-scan', `${FROM} where sk > {key} - 1 and sk < {key} + 1 order by sk desc`, SECONDARY),
-  form('key-list', `${FROM} where id in ({key}, 2000000000)`),
-  form('either-key', `${FROM} where id = {key} or sk = {key}`, SECONDARY),
+  form('primary-key', SELECT_BY_ID),
+  form('secondary-key', SELECT_BY_SECONDARY_KEY, SECONDARY_INDEX),
+  form('scan', `${SELECT_VALUE} where id + 0 = {key}`),
+  form('key-range', `${SELECT_VALUE} where id > {key} - 1 and id < {key} + 1`),
+  form(
+    'backward-scan',
+    `${SELECT_VALUE} where sk > {key} - 1 and sk < {key} + 1 order by sk desc`,
+    SECONDARY_INDEX,
+  ),
+  form('key-list', `${SELECT_VALUE} where id in ({key}, 2000000000)`),
+  form('either-key', `${SELECT_VALUE} where id = {key} or sk = {key}`, SECONDARY_INDEX),
   form('join', 'select b.val from lists{table} a join lists{table} b on b.id = a.sk where a.id = {key}'),
-  form('subquery', `${FROM} where id in (select id from lists{table} where sk = {key})`, SECONDARY),
+  form(
+    'subquery',
+    `${SELECT_VALUE} where id in (select id from lists{table} where sk = {key})`,
+    SECONDARY_INDEX,
+  ),
   form('prepared', ['set @k = {key}', 'execute read{table} using @k'], {
-    session: [`prepare read{table} from '${FROM} where id = ?'`],
+    session: [`prepare read{table} from '${SELECT_VALUE} where id = ?'`],
   }),
-  form('for-update', `${BY_ID} for update`, LOCKS),
-  form('for-share', `${BY_SK} lock in share mode`, { ...SECONDARY, ...LOCKS }),
-  form('nowait', `${BY_ID} for update nowait`, LOCKS),
-  form('read-in-savepoint', ['savepoint r', BY_ID, 'release savepoint r']),
+  form('for-update', `${SELECT_BY_ID} for update`, NEEDS_PRIMARY),
+  form('for-share', `${SELECT_BY_SECONDARY_KEY} lock in share mode`, {
+    ...SECONDARY_INDEX,
+    ...NEEDS_PRIMARY,
+  }),
+  form('nowait', `${SELECT_BY_ID} for update nowait`, NEEDS_PRIMARY),
+  form('read-in-savepoint', ['savepoint r', SELECT_BY_ID, 'release savepoint r']),
 ];
 
 /** `next` is the SQL for the new value of `val`. */
@@ -44,7 +55,7 @@ export function writes(next: string): readonly Form[] {
       'insert-select',
       `insert into lists{table} (id, sk, val) select {key}, {key}, '{value}' on duplicate key update val = ${next}`,
     ),
-    form('update-by-secondary-key', [`${set} where sk = {key}`, upsert], SECONDARY),
+    form('update-by-secondary-key', [`${set} where sk = {key}`, upsert], SECONDARY_INDEX),
     form('update-by-scan', [`${set} where id + 0 = {key}`, upsert]),
     form('update-join', [
       `update lists{table} join (select {key} as k) s on id = s.k set val = ${next}`,
@@ -53,8 +64,8 @@ export function writes(next: string): readonly Form[] {
     form('update-indexed-column', `${upsert}, writes = writes + 1`, {
       schema: ['create index by_writes on lists{table} (writes)'],
     }),
-    form('lock-then-update', [{ always: `${BY_ID} for update` }, update, upsert]),
-    form('upgrade-lock', [{ always: `${BY_ID} lock in share mode` }, update, upsert]),
+    form('lock-then-update', [{ always: `${SELECT_BY_ID} for update` }, update, upsert]),
+    form('upgrade-lock', [{ always: `${SELECT_BY_ID} lock in share mode` }, update, upsert]),
     // At read uncommitted, other transactions may read the rolled-back value, or miss the row between its deletion and
     // its insertion.
     form(
@@ -80,27 +91,27 @@ export function writes(next: string): readonly Form[] {
   ];
 }
 
-const MEMBER = 'into members{table} (grp, id)';
-const GROUP = 'select id from members{table} where grp = {key}';
-const BY_GROUP = { schema: ['create index by_group on members{table} (grp, id)'] };
+const INTO_MEMBERS = 'into members{table} (grp, id)';
+const SELECT_GROUP = 'select id from members{table} where grp = {key}';
+const GROUP_INDEX = { schema: ['create index by_group on members{table} (grp, id)'] };
 
-export const INSERTS = [
-  form('insert', `insert ${MEMBER} values ({key}, {value})`),
-  form('replace-row', `replace ${MEMBER} values ({key}, {value})`),
-  form('insert-in-savepoint', { savepoint: `insert ignore ${MEMBER} values ({key}, {value})` }),
+export const INSERT_FORMS = [
+  form('insert', `insert ${INTO_MEMBERS} values ({key}, {value})`),
+  form('replace-row', `replace ${INTO_MEMBERS} values ({key}, {value})`),
+  form('insert-in-savepoint', { savepoint: `insert ignore ${INTO_MEMBERS} values ({key}, {value})` }),
   form('move-into-group', [
-    { always: `insert ${MEMBER} values ({key} + 1000000000, {value})` },
+    { always: `insert ${INTO_MEMBERS} values ({key} + 1000000000, {value})` },
     'update members{table} set grp = {key} where grp = {key} + 1000000000 and id = {value}',
   ]),
 ];
 
-export const SELECTS = [
-  form('select-by-index', GROUP, BY_GROUP),
+export const SELECT_FORMS = [
+  form('select-by-index', SELECT_GROUP, GROUP_INDEX),
   form('select-by-scan', 'select id from members{table} where grp + 0 = {key}'),
-  form('select-for-share', `${GROUP} lock in share mode`, { ...BY_GROUP, ...LOCKS }),
+  form('select-for-share', `${SELECT_GROUP} lock in share mode`, { ...GROUP_INDEX, ...NEEDS_PRIMARY }),
 ];
 
-export const RANGES = [
-  form('range-by-index', `${GROUP} and id between {low} and {high}`, BY_GROUP),
-  form('range-backward', `${GROUP} and id >= {low} and id <= {high} order by id desc`, BY_GROUP),
+export const RANGE_FORMS = [
+  form('range-by-index', `${SELECT_GROUP} and id between {low} and {high}`, GROUP_INDEX),
+  form('range-backward', `${SELECT_GROUP} and id >= {low} and id <= {high} order by id desc`, GROUP_INDEX),
 ];

@@ -13,9 +13,9 @@ export const STORE_SCHEMA = [
 /** The operations whose statements need RETURNING, which only MariaDB has. */
 export const NEED_RETURNING = ['enqueue', 'dequeue', 'generate'];
 
-const ADD = 'on duplicate key update v = v + values(v)';
+const ADD_ON_CONFLICT = 'on duplicate key update v = v + values(v)';
 
-export const STORE: StoreStatements = {
+export const STORE_STATEMENTS: StoreStatements = {
   get: 'select v from kv where k = $1',
   put: 'insert into kv values ($1, $2) on duplicate key update v = values(v)',
   cas: 'update kv set v = $3 where k = $1 and v = $2',
@@ -29,8 +29,8 @@ export const STORE: StoreStatements = {
   acquire: 'insert ignore into locks values ($1, $2)',
   release: 'delete from locks where k = $1 and v = $2',
   generate: 'insert into ids values () returning v',
-  count: `insert into sums values ($1, $2) ${ADD}`,
+  count: `insert into sums values ($1, $2) ${ADD_ON_CONFLICT}`,
   sum: 'select v from sums where k = $1',
-  transfer: `insert into sums values ($1, $2), ($3, $4) ${ADD}`,
+  transfer: `insert into sums values ($1, $2), ($3, $4) ${ADD_ON_CONFLICT}`,
   accounts: 'select k, v from sums',
 };

@@ -1,8 +1,8 @@
 /** PostgreSQL's tables, settings and transaction control, from the manual's reference of SQL commands. */
 import { form, type Catalogue, type Form } from '../catalogue.ts';
-import { MAINTENANCE } from './maintenance.ts';
-import { INSERTS, RANGES, READS, SELECTS, writes } from './steps.ts';
-import { STORE, STORE_SCHEMA } from './store.ts';
+import { MAINTENANCE_FORMS } from './maintenance.ts';
+import { INSERT_FORMS, RANGE_FORMS, READS, SELECT_FORMS, writes } from './steps.ts';
+import { STORE_STATEMENTS, STORE_SCHEMA } from './store.ts';
 
 /** `lists` holds a list or a register in `val`; `sk` repeats `id`. `members` holds the rows that predicates select. */
 function tables(name: string, { columns = '', suffix = '', then = [] as readonly string[] } = {}): Form {
@@ -72,7 +72,7 @@ const TABLES = [
   }),
 ];
 
-const setting = (name: string, ...assignments: readonly string[]): Form =>
+const settingForm = (name: string, ...assignments: readonly string[]): Form =>
   form(
     name,
     assignments.map((assignment) => `set ${assignment}`),
@@ -85,23 +85,23 @@ const CHEAP_WORKERS = [
 ];
 
 /** The planner ignores indexes on small tables, so settings that are not about scans also discourage sequential ones. */
-const INDEXED = 'enable_seqscan = off';
+const PREFER_INDEXES = 'enable_seqscan = off';
 
-const SETTINGS = [
+const SETTING_FORMS = [
   form('default-settings', []),
-  setting('no-seq-scans', INDEXED),
-  setting('bitmap-scans', INDEXED, 'enable_indexscan = off'),
-  setting('index-scans', INDEXED, 'enable_bitmapscan = off'),
-  setting('seq-scans', 'enable_indexscan = off', 'enable_bitmapscan = off'),
-  setting('no-nested-loops', 'enable_nestloop = off'),
-  setting('merge-joins', 'enable_nestloop = off', 'enable_hashjoin = off'),
-  setting('no-pruning', INDEXED, 'enable_partition_pruning = off'),
-  setting('parallel-scans', ...CHEAP_WORKERS, 'min_parallel_index_scan_size = 0'),
-  setting('generic-plans', INDEXED, 'plan_cache_mode = force_generic_plan'),
-  setting('little-memory', INDEXED, `work_mem = '64kB'`),
-  setting('group-commit', INDEXED, 'commit_delay = 2000', 'commit_siblings = 1'),
-  setting('lock-timeout', INDEXED, `lock_timeout = '30ms'`),
-  setting('wal-compression', 'wal_compression = on'),
+  settingForm('no-seq-scans', PREFER_INDEXES),
+  settingForm('bitmap-scans', PREFER_INDEXES, 'enable_indexscan = off'),
+  settingForm('index-scans', PREFER_INDEXES, 'enable_bitmapscan = off'),
+  settingForm('seq-scans', 'enable_indexscan = off', 'enable_bitmapscan = off'),
+  settingForm('no-nested-loops', 'enable_nestloop = off'),
+  settingForm('merge-joins', 'enable_nestloop = off', 'enable_hashjoin = off'),
+  settingForm('no-pruning', PREFER_INDEXES, 'enable_partition_pruning = off'),
+  settingForm('parallel-scans', ...CHEAP_WORKERS, 'min_parallel_index_scan_size = 0'),
+  settingForm('generic-plans', PREFER_INDEXES, 'plan_cache_mode = force_generic_plan'),
+  settingForm('little-memory', PREFER_INDEXES, `work_mem = '64kB'`),
+  settingForm('group-commit', PREFER_INDEXES, 'commit_delay = 2000', 'commit_siblings = 1'),
+  settingForm('lock-timeout', PREFER_INDEXES, `lock_timeout = '30ms'`),
+  settingForm('wal-compression', 'wal_compression = on'),
 ];
 
 const BEGIN = 'begin isolation level {isolation}';
@@ -110,7 +110,7 @@ export const catalogue: Catalogue = {
   schema: [...STORE_SCHEMA, 'create table owners (id int primary key)', 'insert into owners values (0)'],
   session: [],
   maintenanceSession: [`set lock_timeout = '2s'`],
-  store: STORE,
+  store: STORE_STATEMENTS,
   prepared: { list: 'select gid from pg_prepared_xacts', rollback: `rollback prepared '{txn}'` },
   scripts: {
     reset: ['drop schema if exists faultline_script cascade', 'create schema faultline_script'],
@@ -119,8 +119,8 @@ export const catalogue: Catalogue = {
   },
   forms: {
     table: TABLES,
-    setting: SETTINGS,
-    maintenance: MAINTENANCE,
+    setting: SETTING_FORMS,
+    maintenance: MAINTENANCE_FORMS,
     begin: [
       form('begin', BEGIN),
       form('read-only', `${BEGIN} read only`, { only: 'reads' }),
@@ -152,8 +152,8 @@ export const catalogue: Catalogue = {
     r: READS,
     append: writes('append', (old) => `${old} || ',' || `),
     w: writes('write', () => ''),
-    insert: INSERTS,
-    select: SELECTS,
-    range: RANGES,
+    insert: INSERT_FORMS,
+    select: SELECT_FORMS,
+    range: RANGE_FORMS,
   },
 };

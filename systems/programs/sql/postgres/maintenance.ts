@@ -20,7 +20,7 @@ for i in select indexrelid from pg_index, pg_class t where indisvalid and t.reln
 begin perform bt_index_check(i, true); exception when data_corrupted or index_corrupted then raise; when others then end;
 end loop; end $$`.replaceAll('\n', ' ');
 
-export const MAINTENANCE = [
+export const MAINTENANCE_FORMS = [
   form('vacuum', ['vacuum lists{table}', 'vacuum members{table}']),
   form('vacuum-freeze', ['vacuum freeze lists{table}', 'vacuum freeze members{table}']),
   form('vacuum-full', ['vacuum full lists{table}', 'vacuum full members{table}']),

@@ -1,9 +1,9 @@
 /** The ways to read and write a row in PostgreSQL. */
 import { form, type Form } from '../catalogue.ts';
 
-const FROM = 'select val from lists{table}';
-const BY_ID = `${FROM} where id = {key}`;
-const BY_SK = `${FROM} where sk = {key}`;
+const SELECT_VALUE = 'select val from lists{table}';
+const SELECT_BY_ID = `${SELECT_VALUE} where id = {key}`;
+const SELECT_BY_SECONDARY_KEY = `${SELECT_VALUE} where sk = {key}`;
 
 const index = (
   name: string,
@@ -12,96 +12,118 @@ const index = (
 ): { readonly schema: readonly string[] } => ({
   schema: [`create index if not exists ${table}{table}_${name} on ${table}{table} ${definition}`],
 });
-const SECONDARY = index('sk', '(sk)');
-const LOCKS = { needsPrimary: true };
+const SECONDARY_INDEX = index('sk', '(sk)');
+const NEEDS_PRIMARY = { needsPrimary: true };
 
 export const READS = [
-  form('primary-key', BY_ID),
-  form('secondary-key', BY_SK, SECONDARY),
-  form('scan', `${FROM} where id + 0 = {key}`),
-  form('key-range', `${FROM} where id > {key} - 1 and id < {key} + 1`),
-  form('backward-scan', `${FROM} where sk between {key} and {key} order by sk desc`, SECONDARY),
-  form('key-array', `${FROM} where id = any (array[{key}, 2000000000])`),
-  form('either-key', `${FROM} where id = {key} or sk = {key}`, SECONDARY),
-  form('row-address', `${FROM} where id = {key} and ctid = (select ctid from lists{table} where id = {key})`),
+  form('primary-key', SELECT_BY_ID),
+  form('secondary-key', SELECT_BY_SECONDARY_KEY, SECONDARY_INDEX),
+  form('scan', `${SELECT_VALUE} where id + 0 = {key}`),
+  form('key-range', `${SELECT_VALUE} where id > {key} - 1 and id < {key} + 1`),
+  form('backward-scan', `${SELECT_VALUE} where sk between {key} and {key} order by sk desc`, SECONDARY_INDEX),
+  form('key-array', `${SELECT_VALUE} where id = any (array[{key}, 2000000000])`),
+  form('either-key', `${SELECT_VALUE} where id = {key} or sk = {key}`, SECONDARY_INDEX),
+  form(
+    'row-address',
+    `${SELECT_VALUE} where id = {key} and ctid = (select ctid from lists{table} where id = {key})`,
+  ),
   form('join', 'select b.val from lists{table} a join lists{table} b on b.id = a.sk where a.id = {key}'),
-  form('semi-join', `${FROM} where id in (select sk from lists{table} where sk = {key})`),
+  form('semi-join', `${SELECT_VALUE} where id in (select sk from lists{table} where sk = {key})`),
   form(
     'row-comparison',
-    `${FROM} where (sk, id) >= ({key}, {key}) and (sk, id) <= ({key}, {key})`,
+    `${SELECT_VALUE} where (sk, id) >= ({key}, {key}) and (sk, id) <= ({key}, {key})`,
     index('pair', '(sk, id)'),
   ),
-  form('second-column', `${FROM} where sk + 4 = {key} + 4`, index('second', '((id % 2), (sk + 4))')),
+  form('second-column', `${SELECT_VALUE} where sk + 4 = {key} + 4`, index('second', '((id % 2), (sk + 4))')),
   form('aggregate', `select string_agg(val, ',') from lists{table} where sk = {key}`),
-  form('sample', `${FROM} tablesample bernoulli (100) where id = {key}`),
-  form('cursor', [`declare c cursor for ${BY_ID}`, 'fetch all from c', 'close c']),
+  form('sample', `${SELECT_VALUE} tablesample bernoulli (100) where id = {key}`),
+  form('cursor', [`declare c cursor for ${SELECT_BY_ID}`, 'fetch all from c', 'close c']),
   form('prepared', 'execute read{table}({key})', {
-    session: [`prepare read{table}(int) as ${FROM} where sk = $1`],
+    session: [`prepare read{table}(int) as ${SELECT_VALUE} where sk = $1`],
   }),
   form('function', 'select read{table}({key})', {
     schema: [
-      `create function read{table}(k int) returns setof text language plpgsql as 'begin return query ${FROM} where id = k; end'`,
+      `create function read{table}(k int) returns setof text language plpgsql as 'begin return query ${SELECT_VALUE} where id = k; end'`,
     ],
   }),
-  form('index-only', `${FROM} where sk + 1 = {key} + 1 and sk = {key}`, index('covering', '(sk, val)')),
-  form('included-column', BY_SK, index('including', '(sk) include (val)')),
-  form('partial-index', `${BY_SK} and val is not null`, index('partial', '(sk) where val is not null')),
-  form('hash-index', `${FROM} where sk + 2 = {key} + 2`, index('hash', 'using hash ((sk + 2))')),
-  form('gin-index', `${FROM} where array[sk] @> array[{key}]`, index('gin', 'using gin ((array[sk]))')),
+  form(
+    'index-only',
+    `${SELECT_VALUE} where sk + 1 = {key} + 1 and sk = {key}`,
+    index('covering', '(sk, val)'),
+  ),
+  form('included-column', SELECT_BY_SECONDARY_KEY, index('including', '(sk) include (val)')),
+  form(
+    'partial-index',
+    `${SELECT_BY_SECONDARY_KEY} and val is not null`,
+    index('partial', '(sk) where val is not null'),
+  ),
+  form('hash-index', `${SELECT_VALUE} where sk + 2 = {key} + 2`, index('hash', 'using hash ((sk + 2))')),
+  form(
+    'gin-index',
+    `${SELECT_VALUE} where array[sk] @> array[{key}]`,
+    index('gin', 'using gin ((array[sk]))'),
+  ),
   form(
     'gin-direct-index',
-    `${FROM} where array[id] @> array[{key}]`,
+    `${SELECT_VALUE} where array[id] @> array[{key}]`,
     index('gin_direct', 'using gin ((array[id])) with (fastupdate = off)'),
   ),
   form(
     'gist-index',
-    `${FROM} where point(sk, 0) ~= point({key}, 0)`,
+    `${SELECT_VALUE} where point(sk, 0) ~= point({key}, 0)`,
     index('gist', 'using gist (point(sk, 0))'),
   ),
   form(
     'spgist-index',
-    `${FROM} where point(0, sk) ~= point(0, {key})`,
+    `${SELECT_VALUE} where point(0, sk) ~= point(0, {key})`,
     index('spgist', 'using spgist (point(0, sk))'),
   ),
   form(
     'brin-index',
-    `${FROM} where sk + 3 = {key} + 3`,
+    `${SELECT_VALUE} where sk + 3 = {key} + 3`,
     index('brin', 'using brin ((sk + 3)) with (pages_per_range = 1)'),
   ),
-  form('for-update', `${BY_ID} for update`, LOCKS),
-  form('for-no-key-update', `${BY_SK} for no key update`, { ...SECONDARY, ...LOCKS }),
-  form('for-share', `${BY_ID} for share`, LOCKS),
-  form('for-key-share', `${BY_ID} for key share`, LOCKS),
-  form('nowait', `${BY_ID} for share nowait`, LOCKS),
-  form('released-lock', ['savepoint r', `${BY_ID} for share`, 'rollback to savepoint r'], LOCKS),
+  form('for-update', `${SELECT_BY_ID} for update`, NEEDS_PRIMARY),
+  form('for-no-key-update', `${SELECT_BY_SECONDARY_KEY} for no key update`, {
+    ...SECONDARY_INDEX,
+    ...NEEDS_PRIMARY,
+  }),
+  form('for-share', `${SELECT_BY_ID} for share`, NEEDS_PRIMARY),
+  form('for-key-share', `${SELECT_BY_ID} for key share`, NEEDS_PRIMARY),
+  form('nowait', `${SELECT_BY_ID} for share nowait`, NEEDS_PRIMARY),
+  form(
+    'released-lock',
+    ['savepoint r', `${SELECT_BY_ID} for share`, 'rollback to savepoint r'],
+    NEEDS_PRIMARY,
+  ),
   form(
     'lock-after-undone-write',
     [
-      `${BY_ID} for update`,
+      `${SELECT_BY_ID} for update`,
       'savepoint r',
       `update lists{table} set val = '-1' where id = {key}`,
       'rollback to savepoint r',
-      `${BY_ID} for update`,
+      `${SELECT_BY_ID} for update`,
     ],
-    LOCKS,
+    NEEDS_PRIMARY,
   ),
   form(
     'locked-join',
     'select b.val from lists{table} a join lists{table} b on b.id = a.sk where a.id = {key} for update of b',
-    LOCKS,
+    NEEDS_PRIMARY,
   ),
   form(
     'first-row',
     `select val from (select * from lists{table} where sk >= {key} order by sk limit 1) s where sk = {key}`,
-    SECONDARY,
+    SECONDARY_INDEX,
   ),
   // `count(*)` can be answered from an index alone. Joining on it turns a wrong count into a missing or repeated row.
   form(
     'counted',
-    `${FROM}, generate_series(1, (select count(*) from lists{table} where sk = {key})) where id = {key}`,
-    SECONDARY,
+    `${SELECT_VALUE}, generate_series(1, (select count(*) from lists{table} where sk = {key})) where id = {key}`,
+    SECONDARY_INDEX,
   ),
-  form('read-in-savepoint', ['savepoint r', BY_ID, 'release savepoint r']),
+  form('read-in-savepoint', ['savepoint r', SELECT_BY_ID, 'release savepoint r']),
 ];
 
 /** `prefix(old)` is the SQL that precedes the new value: a concatenation for an append, nothing for a register. */
@@ -127,7 +149,7 @@ export function writes(verb: string, prefix: (old: string) => string): readonly 
     form('update-or-insert', [update, insert]),
     form('savepoint-insert', [update, { savepoint: insert }, update]),
     form('insert-first', [{ savepoint: insert }, update]),
-    form('update-by-secondary-key', [updateBySk, upsert], SECONDARY),
+    form('update-by-secondary-key', [updateBySk, upsert], SECONDARY_INDEX),
     form('update-by-scan', [`update lists{table} t ${set} where id + 0 = {key}`, upsert]),
     form('update-from', [
       `update lists{table} t ${set} from (values ({key})) s (k) where t.id = s.k`,
@@ -145,8 +167,8 @@ export function writes(verb: string, prefix: (old: string) => string): readonly 
     form('update-if-same-version', unlessChanged('xmin')),
     form('update-if-same-value', unlessChanged('val')),
     form('update-indexed-column', `${upsert}, writes = t.writes + 1`, index('writes', '(writes)')),
-    form('lock-then-update', [{ always: `${BY_ID} for update` }, update, upsert]),
-    form('upgrade-lock', [{ always: `${BY_ID} for key share` }, update, upsert]),
+    form('lock-then-update', [{ always: `${SELECT_BY_ID} for update` }, update, upsert]),
+    form('upgrade-lock', [{ always: `${SELECT_BY_ID} for key share` }, update, upsert]),
     form('writable-cte', [`with u as (${update} returning id) select id from u`, upsert]),
     form(
       'merge',
@@ -204,27 +226,29 @@ export function writes(verb: string, prefix: (old: string) => string): readonly 
   ];
 }
 
-const MEMBER = 'insert into members{table} (grp, id)';
-const GROUP = 'select id from members{table} where grp = {key}';
-const BY_GROUP = index('grp', '(grp, id)', 'members');
+const INSERT_MEMBER = 'insert into members{table} (grp, id)';
+const SELECT_GROUP = 'select id from members{table} where grp = {key}';
+const GROUP_INDEX = index('grp', '(grp, id)', 'members');
 
-export const INSERTS = [
-  form('insert', `${MEMBER} values ({key}, {value})`),
-  form('insert-select', `${MEMBER} select {key}, {value}`),
-  form('insert-in-savepoint', { savepoint: `${MEMBER} values ({key}, {value}) on conflict do nothing` }),
+export const INSERT_FORMS = [
+  form('insert', `${INSERT_MEMBER} values ({key}, {value})`),
+  form('insert-select', `${INSERT_MEMBER} select {key}, {value}`),
+  form('insert-in-savepoint', {
+    savepoint: `${INSERT_MEMBER} values ({key}, {value}) on conflict do nothing`,
+  }),
   form('copy', `copy members{table} (grp, id) from program 'echo {key},{value}' (format csv)`, {
     weight: 0.3,
   }),
   form('move-into-group', [
-    { always: `${MEMBER} values ({key} + 1000000000, {value})` },
+    { always: `${INSERT_MEMBER} values ({key} + 1000000000, {value})` },
     'update members{table} set grp = {key} where grp = {key} + 1000000000 and id = {value}',
   ]),
 ];
 
-export const SELECTS = [
-  form('select-by-index', GROUP, BY_GROUP),
+export const SELECT_FORMS = [
+  form('select-by-index', SELECT_GROUP, GROUP_INDEX),
   form('select-by-scan', 'select id from members{table} where grp + 0 = {key}'),
-  form('select-for-share', `${GROUP} for share`, { ...BY_GROUP, ...LOCKS }),
+  form('select-for-share', `${SELECT_GROUP} for share`, { ...GROUP_INDEX, ...NEEDS_PRIMARY }),
   form(
     'select-by-hash',
     'select id from members{table} where grp + 2 = {key} + 2',
@@ -242,9 +266,9 @@ export const SELECTS = [
   ),
 ];
 
-export const RANGES = [
-  form('range-by-index', `${GROUP} and id between {low} and {high}`, BY_GROUP),
-  form('range-backward', `${GROUP} and id >= {low} and id <= {high} order by id desc`, BY_GROUP),
+export const RANGE_FORMS = [
+  form('range-by-index', `${SELECT_GROUP} and id between {low} and {high}`, GROUP_INDEX),
+  form('range-backward', `${SELECT_GROUP} and id >= {low} and id <= {high} order by id desc`, GROUP_INDEX),
   form(
     'range-by-gist',
     'select id from members{table} where point(grp, id) <@ box(point({key}, {low}), point({key}, {high}))',

@@ -10,9 +10,9 @@ export const STORE_SCHEMA = [
   'create sequence ids',
 ];
 
-const ADD = 'on conflict (k) do update set v = sums.v + excluded.v';
+const ADD_ON_CONFLICT = 'on conflict (k) do update set v = sums.v + excluded.v';
 
-export const STORE: StoreStatements = {
+export const STORE_STATEMENTS: StoreStatements = {
   get: 'select v from kv where k = $1',
   put: 'insert into kv values ($1, $2) on conflict (k) do update set v = excluded.v',
   cas: 'update kv set v = $3 where k = $1 and v = $2',
@@ -27,8 +27,8 @@ export const STORE: StoreStatements = {
   acquire: `insert into locks values ($1, $2) on conflict do nothing returning nextval('ids') as v`,
   release: 'delete from locks where k = $1 and v = $2',
   generate: `select nextval('ids') as v`,
-  count: `insert into sums values ($1, $2) ${ADD}`,
+  count: `insert into sums values ($1, $2) ${ADD_ON_CONFLICT}`,
   sum: 'select v from sums where k = $1',
-  transfer: `insert into sums values ($1, $2), ($3, $4) ${ADD}`,
+  transfer: `insert into sums values ($1, $2), ($3, $4) ${ADD_ON_CONFLICT}`,
   accounts: 'select k, v from sums',
 };

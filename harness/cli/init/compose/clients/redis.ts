@@ -17,7 +17,7 @@ import {
   type ClientChoice,
 } from './choice.ts';
 
-const FAILOVER =
+const FAILOVER_NOTE =
   'Redis replicates asynchronously, so a failover can lose acknowledged writes; the run reports that as a violation';
 
 /** Bitnami's images of Redis and Valkey have the same variables, with different prefixes. */
@@ -38,7 +38,7 @@ export const redisClient: Chooser = (members, all) => {
       name: 'redis-cluster',
       title: 'Redis Cluster',
       edits: [...base.edits, formingEdit(isFormed, 'creates the cluster', 'redis-cli --cluster create')],
-      notes: [FAILOVER],
+      notes: [FAILOVER_NOTE],
     };
   }
   if (sentinels.length > 0) return sentinelClient(servers, sentinels);
@@ -66,7 +66,7 @@ function sentinelClient(servers: readonly Service[], sentinels: readonly Service
       group === undefined &&
         "check `options.group`: the client needs the master's name in the Sentinels' configuration",
     ],
-    notes: [FAILOVER],
+    notes: [FAILOVER_NOTE],
   };
 }
 

@@ -20,7 +20,7 @@ import { moduleClient } from './module.ts';
 
 /** The most nodes among which the built-in clients of PostgreSQL and MySQL search for the primary. */
 const MAX_SERVERS = 5;
-const FAILOVER =
+const FAILOVER_NOTE =
   'with asynchronous replication, a failover can lose acknowledged writes; the run reports that as a violation';
 
 const unknownPassword = (user: string): string =>
@@ -73,12 +73,12 @@ export const postgresClient: Chooser = (members) => {
     isEnabled(primary, 'ALLOW_EMPTY_PASSWORD');
   const isUnknown = password === undefined && !isOpen;
   return {
-    ...searching('postgres', to),
-    ...(manager && { title: `PostgreSQL with ${manager}`, notes: [FAILOVER] }),
+    ...primarySearchClient('postgres', to),
+    ...(manager && { title: `PostgreSQL with ${manager}`, notes: [FAILOVER_NOTE] }),
     isSingle: manager === undefined,
     // In Bitnami's image, a user other than `postgres` may create tables only in its own database.
     client: {
-      ...searching('postgres', to).client,
+      ...primarySearchClient('postgres', to).client,
       port: ports.port,
       database: owner && firstSetting(primary, 'POSTGRESQL_DATABASE', 'POSTGRES_DB'),
     },
@@ -110,7 +110,7 @@ export const mysqlClient: Chooser = (members, all) => {
   const { login, guess: loginGuess } = mysqlLogin(primary);
   const base = isGalera
     ? { name: 'galera', title: 'Galera Cluster', to, options: { syncWait: true } }
-    : searching('mysql', to);
+    : primarySearchClient('mysql', to);
   return {
     ...base,
     ...(isGroup && { title: 'MySQL Group Replication' }),
@@ -162,7 +162,7 @@ function isMysqlReplica(service: Service): boolean {
 }
 
 /** Returns a client that searches `to` for the primary. */
-function searching(dialect: 'postgres' | 'mysql', to: readonly Service[]): ClientChoice {
+function primarySearchClient(dialect: 'postgres' | 'mysql', to: readonly Service[]): ClientChoice {
   const size = sizeOf({ services: to });
   return size > MAX_SERVERS
     ? { to, client: { sql: dialect, readsOn: 'primary' } }

@@ -8,7 +8,7 @@ import type { DataLoss, Losses } from '../../../../../nemesis/host.ts';
 import type { FileOperation } from '../../../../../nemesis/moments/moment.ts';
 import { errnoOf } from '../../../program/disk/errno.ts';
 import { Files } from '../../../program/disk/files.ts';
-import { Gate } from '../../../program/disk/gate.ts';
+import { OperationGate } from '../../../program/disk/gate.ts';
 import { Health } from '../../../program/disk/health.ts';
 import { ROOT } from '../../../program/disk/inodes.ts';
 import { dataLoss } from '../../../program/disk/losses.ts';
@@ -43,7 +43,7 @@ export class TracedDisk {
   readonly device: number;
   readonly files: Files;
   readonly health: Health;
-  readonly gate: Gate;
+  readonly gate: OperationGate;
   readonly mapped: MappedFiles;
   readonly #threads: Threads;
 
@@ -52,7 +52,7 @@ export class TracedDisk {
     this.device = lstatSync(folder).dev;
     this.files = new Files(folder, { logsNames });
     this.health = new Health(syncLatency, time);
-    this.gate = new Gate(time);
+    this.gate = new OperationGate(time);
     this.mapped = new MappedFiles(this.files);
     this.#threads = threads;
   }
