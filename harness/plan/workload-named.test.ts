@@ -42,7 +42,7 @@ test('a workload module generates the operations, and its model checks them', as
   const found = wrong.checks.find(({ checker }) => checker === 'linearizable');
   expect(found).toMatchObject({
     verdict: 'invalid',
-    summary: expect.stringMatching(/explains pop → \d+ /) as string,
+    summary: expect.stringMatching(/no valid order allows pop → \d+ /) as string,
   });
 });
 
