@@ -47,6 +47,11 @@ describe('a conclusive run', () => {
       { okOps: 1, faults: 0, marks: ['snapshot-installed', 'leader'] },
       OK + REACHED,
     ],
+    [
+      'a generated delay that met no message, beside a fault that took effect',
+      { okOps: 1, faults: 1, lanes: 'some' },
+      OK + FAULT + FAULT.replaceAll('pause', 'delay').replace('true', 'false'),
+    ],
     ['traffic, and a fault that took effect', { okOps: 1, faults: 1 }, OK + FAULT],
     ['a skipped fault after one that took effect', { okOps: 1, faults: 1 }, OK + FAULT + SKIPPED],
     [

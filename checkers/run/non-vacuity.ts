@@ -181,10 +181,12 @@ export class NonVacuity implements Checker {
 
   /**
    * Returns whether a randomly generated fault without effect leaves the run conclusive. An action may fail because
-   * another fault made its node unavailable, and a program may need more than the time limit to shut down.
+   * another fault made its node unavailable, a program may need more than the time limit to shut down, and a short
+   * delay may meet no message.
    */
   #isExcused(fault: Fault): boolean {
     if (this.#require.lanes !== 'some' || fault.observed !== false) return false;
+    if (fault.name === 'delay') return true;
     if (fault.name !== 'do') return killedByShutdown(fault).length > 0;
     if (this.#log.faults.some(({ lane, observed }) => lane === fault.lane && observed === true)) return true;
     const overlaps = ({ from, until = Infinity }: Fault): boolean =>

@@ -32,7 +32,8 @@ export async function survey(
     throw new UnexplorableError('--moments needs a program; this system has marks instead');
   const fresh = freshCandidate(space, written.seed);
   const isVaried = Object.keys(written.explore ?? {}).some((field) => field !== 'coverage');
-  const traced = { ...(isVaried ? fresh.plan : written), traceFiles: true };
+  // Generated startup faults would only disturb the copy from which every run starts.
+  const traced = { ...(isVaried ? fresh.plan : written), startup: written.startup, traceFiles: true };
   if (traced.schedule !== undefined)
     throw new UnexplorableError('--moments needs `nemesis` instead of `schedule`');
   const problem = space.whyInvalid?.(interrupted(traced, { when: 'before', operation: 'sync' }, loses));
