@@ -20,7 +20,7 @@ const drift: NemesisEntry = {
 };
 const stopOf = (scene: Scene, index = 0) => scene.of('ok', 'clock.stop')[index]!.value;
 
-test('a bump is observed and ends', async () => {
+test('a clock bump is observed and then healed', async () => {
   const scene = new Scene(3000, 3);
   await scene.run([bump(-250)]);
   expect(scene.transcript().slice(0, 4)).toEqual([
@@ -32,7 +32,7 @@ test('a bump is observed and ends', async () => {
   scene.expectHealed();
 });
 
-test('a drift is measured at its end', async () => {
+test('a clock drift is measured when it ends', async () => {
   const scene = new Scene(3000);
   await scene.run([drift]);
   expect(field(scene.of('ok', 'clock.start')[0]!.value, 'about')).toBe('drift n1 −10 %');
@@ -51,7 +51,7 @@ test('a drift is observed on a node that is slow to apply it', async () => {
   expect(stopOf(scene)).toMatchObject({ observed: true });
 });
 
-test('a strobe jumps to and fro, and is seen ahead in the end', async () => {
+test('a clock strobe alternates between offsets, and the clock is observed ahead at its end', async () => {
   const scene = new Scene(3000);
   await scene.run([
     { fault: 'clock', target: { node: 'n1' }, mode: 'strobe', offset: fixed(40), period: 300, timing },
@@ -68,7 +68,7 @@ test('a strobe jumps to and fro, and is seen ahead in the end', async () => {
   scene.expectHealed();
 });
 
-test('lanes add up, and the end of one leaves what another has gained', async () => {
+test("clock faults of several lanes add up, and healing one keeps the other's offset", async () => {
   const scene = new Scene(4000);
   await scene.run([
     { ...drift, timing: clockTiming(9999, 2000, 1000) },
@@ -86,7 +86,7 @@ test('lanes add up, and the end of one leaves what another has gained', async ()
   scene.expectHealed();
 });
 
-test('offsets are sampled per node and are never zero', async () => {
+test('clock offsets are sampled per node and are never zero', async () => {
   const scene = new Scene(1000 * 60);
   const happened = await scene.run([
     bump(0, { target: 'all', offset: { min: -1, max: 1 }, timing: clockTiming(100, 10) }),
@@ -98,7 +98,7 @@ test('offsets are sampled per node and are never zero', async () => {
 });
 
 describe('a wrong clock reading is detected', () => {
-  test('it stays right', async () => {
+  test('a clock fault is not observed if the clock stays correct', async () => {
     const scene = new Scene(3000);
     scene.host.incorruptible = true;
     await scene.run([bump(500), { ...drift, target: { node: 'n2' } }]);
@@ -106,7 +106,7 @@ describe('a wrong clock reading is detected', () => {
     expect(stopOf(scene, 1)).toMatchObject({ observed: false, evidence: { skewed: { n2: 0 } } });
   });
 
-  test('it stays wrong', async () => {
+  test('a clock fault that cannot be healed is recorded with an unknown outcome', async () => {
     const scene = new Scene(3000);
     scene.host.failing.set('skew n1', 0);
     const end = scene.clock.sleep(1500).then(() => scene.host.failing.set('skew', 1));
@@ -116,7 +116,7 @@ describe('a wrong clock reading is detected', () => {
     scene.expectHealed(); // the final heal undoes the skew after all
   });
 
-  test('it can’t be read', async () => {
+  test('a clock fault is not observed if the clock cannot be read', async () => {
     const scene = new Scene(3000);
     scene.host.failing.set('clock-error', 9);
     await scene.run([bump(500)]);
@@ -124,7 +124,7 @@ describe('a wrong clock reading is detected', () => {
     scene.expectHealed();
   });
 
-  test('a node that is down throughout shows no effect', async () => {
+  test('a clock fault has no effect on a node that is down throughout', async () => {
     const scene = new Scene(4000);
     await scene.run([bump(500), crashOf('n1', clockTiming(9999, 2000, 500))]);
     expect(stopOf(scene)).toMatchObject({ observed: false, idle: true, evidence: { skewed: { n1: null } } });

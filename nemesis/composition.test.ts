@@ -10,7 +10,7 @@ test('delays add up, and probabilities combine as independent events', () => {
   expect(combined).toEqual({ delay: 15, jitter: 3, loss: 0.6, duplicate: 0.3 });
 });
 
-test('omits fields that no shape sets', () => {
+test('a combined link shape omits fields that no shape sets', () => {
   expect(combineShapes([{ delay: 1, jitter: 0, loss: 0 }])).toEqual({ delay: 1, jitter: 0 });
 });
 

@@ -15,8 +15,8 @@ test.each([
   ['one link', 'n1>n2', 'n1 ↛ n2', ['n1']],
   ['both ways', 'n1>n2 n2>n1', 'n1 | n2', ['n1']],
   ['one of three', 'n1>n2 n2>n1 n3>n2 n2>n3', 'n2 | n1 n3', ['n2']],
-  ['what one says is not heard', 'n2>n1 n2>n3', 'n2 ↛ n1 n3', ['n2']],
-  ['one does not hear', 'n1>n2 n3>n2', 'n1 n3 ↛ n2', ['n2']],
+  ["only a node's outgoing links", 'n2>n1 n2>n3', 'n2 ↛ n1 n3', ['n2']],
+  ["only a node's incoming links", 'n1>n2 n3>n2', 'n1 n3 ↛ n2', ['n2']],
   ['clients', 'clients>n1 n1>clients', 'n1 | clients', ['n1']],
   ['a node and clients', 'n1>n2 n2>n1 n1>clients clients>n1', 'n1 | n2 clients', ['n1']],
   ['half of one way', 'n1>n3 n2>n3 n3>n1', 'n1 | n3, n2 ↛ n3', []],
@@ -28,9 +28,11 @@ test.each([
     'n1 ↛ n2, n2 ↛ n3, n3 ↛ n4, n4 ↛ n5, n5 ↛ n6, n6 ↛ n7, and 1 more',
     [],
   ],
-])('%s', (_, cut, about, isolated) => expect(describeCut(links(cut))).toEqual({ about, isolated }));
+])('a set of cut links is described in words: %s', (_, cut, about, isolated) =>
+  expect(describeCut(links(cut))).toEqual({ about, isolated }),
+);
 
-test('what a shape isolates is isolated, whatever the order of its links', () => {
+test('an isolated node is described as isolated, whatever the order of the cut links', () => {
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
   for (const shape of SHAPES.filter((name) => shapes[name].sided)) {
     for (const direction of DIRECTIONS) {

@@ -4,7 +4,7 @@ import { clockTiming, crashOf, diskOf, pauseOf, Scene } from './testing/scene.ts
 const timing = clockTiming(9999, 1000, 1000);
 const stopOf = (scene: Scene) => scene.of('ok', 'disk.stop')[0]!.value;
 
-test('a slow disk is seen by its counters', async () => {
+test('a slow disk is observed through its counters', async () => {
   const scene = new Scene(3000, 3);
   await scene.run([diskOf('n1', 'slow', timing)]);
   expect(scene.transcript().slice(0, 4)).toEqual([
@@ -35,7 +35,7 @@ test('a node that halts on a failing disk is restarted on the healthy disk', asy
   scene.expectHealed();
 });
 
-test('a node that keeps running is not restarted', async () => {
+test('a node that keeps running through a disk fault is not restarted', async () => {
   const scene = new Scene(3000, 3);
   scene.host.careless = true;
   await scene.run([diskOf('n1', 'full', timing)]);
@@ -47,7 +47,7 @@ test('a node that keeps running is not restarted', async () => {
   scene.expectHealed();
 });
 
-test('where the node did not use its disk the fault shows nothing', async () => {
+test('a disk fault is not observed if the node did not use its disk', async () => {
   const scene = new Scene(3000);
   scene.host.quiet = true;
   await scene.run([diskOf('n1', 'slow', timing)]);
@@ -64,7 +64,7 @@ test('a disk fault without effect is detected', async () => {
 });
 
 describe('together with other lanes', () => {
-  test('slow and failing at once: the disk fails, and both faults count as observed', async () => {
+  test('a disk that is both slow and failing fails, and both faults count as observed', async () => {
     const scene = new Scene(5000);
     scene.host.careless = true;
     await scene.run([
@@ -78,7 +78,7 @@ describe('together with other lanes', () => {
     scene.expectHealed();
   });
 
-  test('a crash that ends while the disk still fails: the node halts again, and restarts when the disk is healthy', async () => {
+  test('a node whose crash ends while its disk fails halts again, and restarts when the disk is healthy', async () => {
     const scene = new Scene(5000);
     scene.host.quiet = true; // keep the node from using its disk, so that it is still up when it is crashed
     void scene.clock.sleep(1200).then(() => (scene.host.quiet = false));

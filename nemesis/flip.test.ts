@@ -4,7 +4,7 @@ import { clockTiming, crashOf, diskOf, field, flipOf, Scene } from './testing/sc
 
 const timing = clockTiming(9999, 500, 1000);
 
-test('a bit is flipped while the node is down; the node that notices stays down, and all is healed', async () => {
+test('a bit is flipped while the node is down, a node that notices stays down, and everything else is healed', async () => {
   const scene = new Scene(3000, 3);
   await scene.run([flipOf({ node: 'n2' }, timing)]);
   expect(scene.host.log).toEqual(['1001 crash n2', '1002 flip n2']);
@@ -27,7 +27,7 @@ async function happenedOf(like: Scene): Promise<{ where: number }> {
   return effect;
 }
 
-test('a node that does not notice keeps serving', async () => {
+test('a node that does not notice a flipped bit keeps serving', async () => {
   const scene = new Scene(3000);
   scene.host.careless = true;
   await scene.run([flipOf({ node: 'n2' }, timing)]);
@@ -38,7 +38,7 @@ test('a node that does not notice keeps serving', async () => {
   scene.expectHealed();
 });
 
-test('at most a minority of nodes is affected, across a run and all lanes', async () => {
+test('bit flips affect at most a minority of nodes, across a run and all lanes', async () => {
   const scene = new Scene(20_000, 5);
   await scene.run([
     flipOf('one', clockTiming(900, 100)),
@@ -58,13 +58,13 @@ test('at most a minority of nodes is affected, across a run and all lanes', asyn
   scene.expectHealed();
 });
 
-test('of two nodes none can be lost', async () => {
+test('no bit is flipped in a cluster of two nodes', async () => {
   const scene = new Scene(3000, 2);
   await scene.run([flipOf('one', timing)]);
   expect(scene.of('ok', 'flip.start')[0]!.value).toEqual({ skipped: 'no minority of 2 nodes' });
 });
 
-test('an empty disk has no effect, and does not count against the minority', async () => {
+test('a flip on an empty disk has no effect, and does not count against the minority', async () => {
   const scene = new Scene(3000);
   scene.host.empty.add('n2');
   await scene.run([flipOf({ node: 'n2' }, timing)]);
@@ -77,7 +77,7 @@ test('an empty disk has no effect, and does not count against the minority', asy
   scene.expectHealed();
 });
 
-test('a lost node stays down whatever else is done to it', async () => {
+test('a node lost to a flipped bit stays down, whatever other faults do to it', async () => {
   const scene = new Scene(8000);
   await scene.run([
     flipOf({ node: 'n2' }, timing),

@@ -23,7 +23,7 @@ function heard(node: string, nodes: readonly string[], { links }: Grudge): strin
 const seeds = fc.integer();
 const counts = fc.integer({ min: 3, max: 11 });
 
-test('every shape cuts links that exist, each once, and the same seed cuts the same', () => {
+test('every partition shape cuts existing links once each, and the same seed cuts the same links', () => {
   fc.assert(
     fc.property(
       seeds,
@@ -50,7 +50,7 @@ test('every shape cuts links that exist, each once, and the same seed cuts the s
   );
 });
 
-test('with a direction only what enters, or only what leaves, the isolated side is cut', () => {
+test('a partition with a direction cuts only the links into, or only those out of, the isolated side', () => {
   fc.assert(
     fc.property(
       seeds,
@@ -69,7 +69,7 @@ test('with a direction only what enters, or only what leaves, the isolated side 
 });
 
 describe('majorities-ring', () => {
-  test('each node hears a majority, no two the same one, and none hears all', () => {
+  test('in a majorities ring, each node reaches a different majority, and none reaches all', () => {
     fc.assert(
       fc.property(seeds, counts, (seed, count) => {
         const nodes = named(count);
@@ -85,7 +85,7 @@ describe('majorities-ring', () => {
     );
   });
 
-  test('of five: each hears its two neighbours, and what is cut is cut both ways', () => {
+  test('in a ring of five, each node reaches its two neighbours, and cuts are two-way', () => {
     const cut = draw('majorities-ring', 5)!;
     const links = new Set(cut.links.map(linkText));
     expect(links.size).toBe(10);
@@ -93,14 +93,14 @@ describe('majorities-ring', () => {
     for (const node of named(5)) expect(heard(node, named(5), cut).length).toBe(3);
   });
 
-  test('of three: one-way around', () => {
+  test('in a ring of three, the links are cut one way around', () => {
     const cut = draw('majorities-ring', 3)!;
     expect(cut.links.length).toBe(3);
     for (const node of named(3)) expect(heard(node, named(3), cut).length).toBe(2);
   });
 });
 
-test('bridge: one node hears all others, which hear only their half and it', () => {
+test('in a bridge, one node reaches all others, which reach only their half and the bridge', () => {
   fc.assert(
     fc.property(seeds, counts, (seed, count) => {
       const nodes = named(count);
@@ -120,7 +120,7 @@ test.each<[PartitionShape, (count: number) => number]>([
   ['random-halves', (count) => Math.floor(count / 2)],
   ['majority-minority', minorityOf],
   ['minority-third', (count) => Math.floor((count - 1) / 3)],
-])('%s: the isolated side has its size, and nothing crosses', (shape, size) => {
+])('the shape %s isolates a side of the expected size, and no link crosses the cut', (shape, size) => {
   fc.assert(
     fc.property(seeds, fc.integer({ min: 4, max: 11 }), (seed, count) => {
       const nodes = named(count);
@@ -134,14 +134,14 @@ test.each<[PartitionShape, (count: number) => number]>([
   );
 });
 
-test('a majority and its minority are all nodes; fewer than a third is less than a third', () => {
+test('the sizes of a majority and its minority add up to all nodes', () => {
   for (let count = 3; count < 20; count++) {
     expect(majorityOf(count) + minorityOf(count)).toBe(count);
     expect(minorityOf(count)).toBeLessThan(majorityOf(count));
   }
 });
 
-test('every node gets its turn', () => {
+test('every node is isolated by some seed', () => {
   const alone = new Set<string>();
   for (let seed = 0; seed < 50; seed++) {
     for (const node of draw('majority-minority', 5, { seed })!.isolated) alone.add(node);
@@ -156,11 +156,11 @@ test.each<[PartitionShape, Direction, string]>([
   ['isolate-leader', 'both', 'n2 | n1 n3'],
   ['clients', 'both', 'n2 | clients'],
   ['clients', 'in', 'clients ↛ n2'],
-])('%s %s in words: %s', (shape, direction, about) => {
+])('the partition shape %s in the direction %s is described as: %s', (shape, direction, about) => {
   expect(draw(shape, 3, { direction, isolated: ['n2'] })?.about).toBe(about);
 });
 
-test('isolating no node or all of them is no partition', () => {
+test('isolating no node or all nodes cuts no link', () => {
   expect(draw('one', 3, { isolated: [] })).toBeUndefined();
   expect(draw('one', 3, { isolated: named(3) })).toBeUndefined();
   expect(draw('clients', 3, { isolated: [] })).toBeUndefined();

@@ -30,7 +30,7 @@ const link = (text: string): Link => {
 const links = (text: string): Link[] => text.split(' ').map(link);
 
 test(
-  'a link is healed when the last lane that cuts it lets go',
+  'a link is healed when the last lane that cuts it ends its fault',
   within(async ({ host, holds }) => {
     const first = await holds.cut(links('n1→n2 n2→n1'), 'stall');
     const second = await holds.cut(links('n1→n2 n1→n3'), 'stall');
@@ -48,7 +48,7 @@ test(
 );
 
 test(
-  'the mode is that of the lane that cut first, then that of the next, without a gap',
+  'a link has the cut mode of the first lane, and then that of the next, without a gap',
   within(async ({ host, holds }) => {
     const first = await holds.cut(links('n1→n2'), 'stall');
     const second = await holds.cut(links('n1→n2'), 'reset');
@@ -62,7 +62,7 @@ test(
 );
 
 test(
-  'delays add up, and come apart again',
+  'overlapping delays add up, and are removed independently',
   within(async ({ host, holds }) => {
     const first = await holds.shape(links('n1→n2 n1→n3'), { delay: 10, jitter: 0 });
     const second = await holds.shape(links('n1→n2'), { delay: 5, jitter: 3 });
@@ -82,7 +82,7 @@ test.each<{ name: string; steps: string; states: string }>([
   { name: 'pause of a crashed node, crash ends first', steps: '+C +P -C -P', states: 'down down paused up' },
   { name: 'pause of a crashed node, pause ends first', steps: '+C +P -P -C', states: 'down down down up' },
   { name: 'one after the other', steps: '+P -P +C -C', states: 'paused up down up' },
-])('$name: $states', ({ steps, states }) =>
+])('overlapping node faults ($name) give the states $states', ({ steps, states }) =>
   within(async ({ host, holds }) => {
     const held = new Map<string, Release>();
     const seen: string[] = [];
@@ -99,7 +99,7 @@ test.each<{ name: string; steps: string; states: string }>([
 );
 
 test(
-  'simultaneous lanes do not interleave',
+  'host calls of simultaneous lanes do not interleave',
   within(async ({ host, holds }) => {
     const [pause, crash] = await Promise.all([
       holds.keep(['n1', 'n2'], 'paused'),
@@ -112,7 +112,7 @@ test(
 );
 
 test(
-  'what failed half-way is undone, and nothing of it is held',
+  'a fault that fails midway is undone, and leaves nothing active',
   within(async ({ host, holds }) => {
     host.failing.set('crash n2', 1);
     await expect(holds.keep(['n1', 'n2'], 'down')).rejects.toThrow('crash refused');
@@ -131,7 +131,7 @@ test(
 );
 
 test(
-  'what could not be undone is remembered, and undone in the end',
+  'a change that could not be undone is remembered and undone at the end',
   within(async ({ host, holds }) => {
     const crash = await holds.keep(['n1'], 'down');
     const cut = await holds.cut(links('n2→n3'), 'stall');
@@ -146,7 +146,7 @@ test(
 );
 
 test(
-  'releasing all retries, then reports what is left',
+  'the final heal retries, and then reports what remains',
   within(async ({ host, holds }) => {
     await holds.keep(['n1'], 'paused');
     await holds.cut(links('n2→n3'), 'stall');

@@ -93,7 +93,7 @@ const ailment: fc.Arbitrary<NemesisEntry> = fc.oneof(
 );
 const entries = fc.array(fc.oneof(entry, ailment), { maxLength: 5 });
 
-test('any set of lanes takes effect, composes and ends healed', async () => {
+test('any set of lanes takes effect, composes correctly and ends healed', async () => {
   await fc.assert(
     fc.asyncProperty(entries, fc.integer(), async (entries, seed) => {
       const scene = new Scene(3000);

@@ -5,7 +5,7 @@ import type { NemesisRecord } from './lane.ts';
 import { parseSchedule } from './recorded.ts';
 import { clockTiming, crashOf, cut, field, fixed, halves, pauseOf, Scene } from './testing/scene.ts';
 
-test('records a run in the history', async () => {
+test('the nemesis records its faults in the history', async () => {
   const scene = new Scene(4000, 3);
   const happened = await scene.run([
     cut(clockTiming(1000, 500, 1000), { target: 'leader', direction: 'out' }),
@@ -37,7 +37,7 @@ test('records a run in the history', async () => {
   ]);
 });
 
-test('two partitions overlap: each link is healed when neither cuts it', async () => {
+test('with two overlapping partitions, each link is healed when neither cuts it', async () => {
   const scene = new Scene(5000);
   const watched = (async () => {
     const seen: string[][] = [];
@@ -60,7 +60,7 @@ test('two partitions overlap: each link is healed when neither cuts it', async (
   scene.expectHealed();
 });
 
-test('a delay is on during the whole run, and over at its end', async () => {
+test('a delay with `always` is active for the whole run, and healed at its end', async () => {
   const scene = new Scene(3000);
   await scene.run([{ fault: 'delay', links: 'clients', delay: 5, jitter: 5, timing: { kind: 'always' } }]);
   expect(scene.of('ok', 'delay.start')[0]).toMatchObject({
@@ -74,7 +74,7 @@ test('a delay is on during the whole run, and over at its end', async () => {
   scene.expectHealed();
 });
 
-test('a crash for no time at all restarts at once', async () => {
+test('a crash with a duration of zero restarts the node at once', async () => {
   const scene = new Scene(2000);
   await scene.run([crashOf('n3', clockTiming(1000, 0, 1000))]);
   expect(scene.host.log).toEqual(['1001 crash n3', '1002 restart n3']);
@@ -111,7 +111,7 @@ describe('a fault that waits for a mark', () => {
     timing: { kind: 'mark', mark: 'voted', every: fixed(1000), for: fixed(200) },
   };
 
-  test('hits the node that reached it, then ignores the mark for a while', async () => {
+  test('a fault on a mark hits the node that reached it, and then ignores the mark for a while', async () => {
     const scene = new Scene(6000);
     for (const [at, node] of [
       [500, 'n4'],
@@ -126,7 +126,7 @@ describe('a fault that waits for a mark', () => {
     scene.expectHealed();
   });
 
-  test('is skipped, and says so, when no node reaches it', async () => {
+  test('a fault on a mark is skipped with a reason if no node reaches the mark', async () => {
     const scene = new Scene(3000);
     await scene.run([onMark]);
     expect(scene.of('ok', 'crash.start')[0]).toMatchObject({
@@ -155,7 +155,7 @@ test('a fault without a target is skipped, with the reason', async () => {
 });
 
 describe('a fault that did not take effect is detected', () => {
-  test('bytes cross a cut link', async () => {
+  test('a partition is not observed if bytes cross a cut link', async () => {
     const scene = new Scene(3000);
     scene.host.leaky = true;
     await scene.run([cut(clockTiming(9999, 1000, 1000), { shape: 'link' })]);
@@ -164,7 +164,7 @@ describe('a fault that did not take effect is detected', () => {
     scene.expectHealed();
   });
 
-  test('a paused node answers', async () => {
+  test('a pause is not observed if the paused node answers', async () => {
     const scene = new Scene(3000);
     scene.host.undead = true;
     await scene.run([pauseOf('n1', clockTiming(9999, 1000, 1000))]);
@@ -175,7 +175,7 @@ describe('a fault that did not take effect is detected', () => {
     scene.expectHealed();
   });
 
-  test('counters can’t be read', async () => {
+  test('a partition is not observed if the link counters cannot be read', async () => {
     const scene = new Scene(3000);
     scene.host.failing.set('counters ', 99);
     await scene.run([halves(clockTiming(9999, 1000, 1000))]);
@@ -188,7 +188,7 @@ describe('a fault that did not take effect is detected', () => {
 });
 
 describe('a host that fails', () => {
-  test('a start that fails is recorded, undone and tried again next time', async () => {
+  test('a fault whose start fails is recorded, undone and tried again next time', async () => {
     const scene = new Scene(6000);
     scene.host.failing.set('crash n2', 1);
     await scene.run([{ fault: 'crash', target: 'all', timing: clockTiming(2000, 500) }]);
@@ -198,7 +198,7 @@ describe('a host that fails', () => {
     scene.expectHealed();
   });
 
-  test('a failed stop is recorded and retried at the end', async () => {
+  test('a failed heal is recorded and retried at the end', async () => {
     const scene = new Scene(3000);
     scene.host.failing.set('restart n1', 2);
     await scene.run([crashOf('n1', clockTiming(9999, 500, 1000))]);
@@ -208,7 +208,7 @@ describe('a host that fails', () => {
     scene.expectHealed();
   });
 
-  test('what can’t be healed at all is reported', async () => {
+  test('a fault that cannot be healed is reported', async () => {
     const scene = new Scene(3000);
     scene.host.failing.set('heal', 99);
     const happened = await scene.run([
@@ -236,7 +236,7 @@ describe('a host that fails', () => {
     expect(scene.clock.now()).toBeLessThan(200_000);
   });
 
-  test('a history that can’t be written ends the run, healed', async () => {
+  test('a history write error ends the run, and all faults are healed', async () => {
     const scene = new Scene(30_000);
     const full = (entry: NemesisRecord): void => {
       if (entry.f === 'pause.stop') throw new Error('disk full');
@@ -253,7 +253,7 @@ describe('a host that fails', () => {
   });
 });
 
-test('the same seed, the same faults; another seed, others', async () => {
+test('the same seed gives the same faults, and another seed different ones', async () => {
   const all = [
     halves({ kind: 'clock', every: { min: 100, max: 900 }, for: fixed(50), after: undefined }),
     { fault: 'crash', target: 'minority', timing: clockTiming(1000, 100) } as const,
@@ -267,7 +267,7 @@ test('the same seed, the same faults; another seed, others', async () => {
   expect(await run(7)).not.toEqual(await run(8));
 });
 
-test('changing one entry leaves the faults of the others as they were', async () => {
+test('changing one nemesis entry leaves the faults of the others unchanged', async () => {
   const laneZero = async (other: NemesisEntry): Promise<unknown> => {
     const happened = await new Scene().run([
       halves({ kind: 'clock', every: { min: 500, max: 900 }, for: fixed(100), after: undefined }),
@@ -298,7 +298,7 @@ test.each([
   expect(parseSchedule(text)).toEqual({ problem: expect.stringMatching(problem) as string });
 });
 
-test('a schedule that names nodes this run does not have fails as recorded', async () => {
+test('a replayed fault on a node that this run lacks is recorded as failed', async () => {
   const scene = new Scene(1000);
   const effect = { fault: 'crash', about: 'n9', nodes: ['n9'] } as const;
   await scene.replay([{ lane: 3, at: 10, until: 20, effect }]);

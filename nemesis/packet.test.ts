@@ -12,7 +12,7 @@ const losing = (more: object = {}): NemesisEntry => ({
   ...more,
 });
 
-test('messages are hit while it is on, and no longer', async () => {
+test('a packet fault affects messages only while it is active', async () => {
   const scene = new Scene(3000, 3);
   await scene.run([losing()]);
   expect(scene.transcript().slice(0, 4)).toEqual([
@@ -25,7 +25,7 @@ test('messages are hit while it is on, and no longer', async () => {
   scene.expectHealed();
 });
 
-test('delays and losses of several lanes are on the same links', async () => {
+test('delays and losses of several lanes combine on the same links', async () => {
   const scene = new Scene(4000, 2);
   await scene.run([
     losing({ loss: 0.5, reorder: 0, timing: clockTiming(9999, 2000, 1000) }),
@@ -43,7 +43,7 @@ test('delays and losses of several lanes are on the same links', async () => {
   scene.expectHealed();
 });
 
-test('where no message was hit it shows nothing', async () => {
+test('a packet fault is not observed if it affected no message', async () => {
   const scene = new Scene(3000);
   scene.host.incorruptible = true;
   await scene.run([losing()]);
@@ -54,7 +54,7 @@ test('where no message was hit it shows nothing', async () => {
   });
 });
 
-test('where the host gives no counters it was not observed', async () => {
+test('a packet fault is not observed if the host has no counters', async () => {
   const scene = new Scene(3000);
   scene.host.failing.set('counters', 9);
   await scene.run([losing()]);

@@ -8,7 +8,7 @@ test.each<[string, (now: number) => LinkCounters, object]>([
   ['traffic only before it is observed', () => ({ offered: 9, delivered: 9 }), { observed: true }],
   ['traffic only during it is observed', (now) => ({ offered: now, delivered: 0 }), { observed: true }],
   ['traffic through it is not observed', (now) => ({ offered: now, delivered: now }), { observed: false }],
-])('a cut with %s', async (_name, counters, outcome) => {
+])('a partition with %s', async (_name, counters, outcome) => {
   const scene = new Scene(3000, 3);
   scene.host.counters = async (links) => links.map(() => counters(scene.clock.now()));
   await scene.run([cut(clockTiming(9999, 1000, 1000))]);

@@ -10,7 +10,7 @@ function plan(timing: Exclude<Timing, { kind: 'mark' | 'moment' }>, time: number
   return [...slots(timing, time, stream(seed, 0, 'times'))];
 }
 
-test('fixed intervals, from start to start; what would outlast the run is not started', () => {
+test('fixed intervals are measured from start to start, and a fault that would outlast the run is not started', () => {
   expect(plan({ kind: 'clock', every: fixed(5000), for: fixed(2000), after: undefined }, 16_000)).toEqual([
     { at: 5000, until: 7000 },
     { at: 10_000, until: 12_000 },
@@ -20,14 +20,14 @@ test('fixed intervals, from start to start; what would outlast the run is not st
   ).toEqual([0, 5000]);
 });
 
-test('the first is cut short rather than left out', () => {
+test('the first fault is shortened to fit the run instead of being omitted', () => {
   expect(plan({ kind: 'clock', every: fixed(5000), for: fixed(9000), after: undefined }, 8000)).toEqual([
     { at: 5000, until: 8000 },
   ]);
   expect(plan({ kind: 'clock', every: fixed(5000), for: fixed(1), after: 8000 }, 8000)).toEqual([]);
 });
 
-test('always is the whole run', () => {
+test('the timing `always` covers the whole run', () => {
   expect(plan({ kind: 'always' }, 8000)).toEqual([{ at: 0, until: 8000 }]);
 });
 
@@ -37,11 +37,11 @@ test('a fault that lasts longer than its interval delays the next', () => {
   ).toEqual([10, 40, 70]);
 });
 
-test('an interval of zero terminates', () => {
+test('a schedule with an interval of zero is finite', () => {
   expect(plan({ kind: 'clock', every: fixed(0), for: fixed(0), after: undefined }, 50).length).toBe(50);
 });
 
-test('random intervals: seeded, in bounds, apart, and all over by the end', () => {
+test('random intervals are seeded, within bounds, disjoint, and over by the end of the run', () => {
   const span = fc
     .tuple(fc.integer({ min: 1, max: 3000 }), fc.integer({ min: 0, max: 3000 }))
     .map(([min, more]) => ({ min, max: min + more }));

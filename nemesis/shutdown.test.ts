@@ -15,7 +15,7 @@ test('a node is shut down, stays down and is restarted', async () => {
   scene.expectHealed();
 });
 
-test('one that has to be killed was not shut down', async () => {
+test('a node that has to be killed does not count as shut down', async () => {
   const scene = new Scene(3000, 3);
   scene.host.stubborn = true;
   await scene.run([shutdownOf('n1', timing)]);
@@ -23,7 +23,7 @@ test('one that has to be killed was not shut down', async () => {
   scene.expectHealed();
 });
 
-test('a paused one is asked too, and paused again when it is back', async () => {
+test('a paused node is also shut down, and is paused again after its restart', async () => {
   const scene = new Scene(5000, 3);
   await scene.run([pauseOf('n1', clockTiming(9999, 3000, 500)), shutdownOf('n1', timing)]);
   expect(scene.host.log.map((line) => line.replace(/^\d+ /, ''))).toEqual([

@@ -21,7 +21,7 @@ function scene(count = 5): {
   return { clock, host, resolve };
 }
 
-test('sets have their sizes, in the nodes’ order, the same for the same seed', async () => {
+test('target sets have the expected sizes, keep the order of the nodes, and repeat for a seed', async () => {
   await fc.assert(
     fc.asyncProperty(fc.integer(), fc.integer({ min: 3, max: 9 }), async (seed, count) => {
       const { host, resolve } = scene(count);
@@ -43,14 +43,14 @@ test('sets have their sizes, in the nodes’ order, the same for the same seed',
   );
 });
 
-test('the leader of the highest term, though a paused one says nothing', async () => {
+test('the target `leader` is the leader of the highest term, even if a paused node does not respond', async () => {
   const { host, resolve } = scene();
   host.leader = 'n3';
   expect(await resolve('leader')).toEqual({ nodes: ['n3'] });
   expect(await resolve('followers')).toEqual({ nodes: ['n1', 'n2', 'n4', 'n5'] });
 });
 
-test('a role: a uniformly chosen node that has it in the latest term', async () => {
+test('a role target is a uniformly chosen node with that role in the latest term', async () => {
   const { host, resolve } = scene(6);
   const roles: Record<string, readonly [role: string, term: number]> = {
     n1: ['arbiter', 9],
@@ -76,7 +76,7 @@ test('a role: a uniformly chosen node that has it in the latest term', async () 
   expect(Math.min(...spares.values())).toBeGreaterThan(60);
 });
 
-test('of two leaders, picks the one with the later term', async () => {
+test('of two leaders, the one with the later term is targeted', async () => {
   const { host, resolve } = scene(3);
   const old = { role: 'leader', leader: 'n1', logEnd: 0, commit: 0, applied: 0 };
   host.status = async (node) => ({
@@ -87,7 +87,7 @@ test('of two leaders, picks the one with the later term', async () => {
   expect(await resolve('leader')).toEqual({ nodes: ['n3'] });
 });
 
-test('waits for an election, but not for ever', async () => {
+test('a leader target waits for an election, up to a timeout', async () => {
   const { clock, host, resolve } = scene();
   host.leader = undefined;
   expect(await resolve('leader')).toEqual({ skipped: 'no node leads' });
@@ -97,7 +97,7 @@ test('waits for an election, but not for ever', async () => {
   expect(await resolve('leader')).toEqual({ nodes: ['n2'] });
 });
 
-test('a named node, the trigger, and their absence', async () => {
+test('a named node and the trigger are resolved as targets, and skipped if absent', async () => {
   const { resolve } = scene();
   expect(await resolve({ node: 'n4' })).toEqual({ nodes: ['n4'] });
   expect(await resolve({ node: 'n9' })).toEqual({ skipped: 'no node n9' });
@@ -106,7 +106,7 @@ test('a named node, the trigger, and their absence', async () => {
   expect(await scene(2).resolve('minority')).toEqual({ skipped: 'no minority among 2 nodes' });
 });
 
-test('finds a role that only a slow node reports, and names nodes that never answer', async () => {
+test('a role that only a slow node reports is found, and nodes that never answer are named', async () => {
   const { clock, host, resolve } = scene(2);
   host.status = async (node, timeout = 0) => {
     const isAnswered = node === 'n1' && clock.now() + timeout >= 3000;

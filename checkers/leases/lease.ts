@@ -1,5 +1,5 @@
 /**
- * Checks locks that expire. `docs/reference/watch-and-lease.md` has the operations and the rules.
+ * Checks locks that expire. `docs/reference/checks.md` has the operations and the rules.
  *
  * `details`: `BreachDetails` if the verdict is invalid.
  */

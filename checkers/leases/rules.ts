@@ -1,4 +1,4 @@
-/** The rules that the leases of one lock must satisfy. `docs/reference/watch-and-lease.md` lists them. */
+/** The rules that the leases of one lock must satisfy. `docs/reference/checks.md` lists them. */
 import type { Breach } from '../breaches.ts';
 import { seconds } from '../wording.ts';
 import { guaranteedUntil, type Lease } from './leases.ts';

@@ -231,17 +231,17 @@ describe('a fault without effect', () => {
   const FAILED = fault('do', 6, '{"observed":false,"evidence":{"errors":{"n1":"timeout"}}}');
   const drawn = { okOps: 1, faults: 2, lanes: 'some' } as const;
 
-  test('is a warning if it is a drawn shutdown that ended with a kill', () => {
+  test('a generated shutdown that ended with a kill causes only a warning', () => {
     const { verdict, warnings } = judge(new NonVacuity(drawn), ops(OK + FAULT + KILLED));
     expect(verdict).toBe('valid');
     expect(warnings).toEqual([expect.stringContaining('n1 did not exit in time and had to be killed')]);
   });
 
-  test('makes the run unknown if the plan itself asks for the shutdown', () => {
+  test('a shutdown without effect makes the run unknown if the plan itself asks for it', () => {
     expect(check({ okOps: 1, faults: 2 }, OK + FAULT + KILLED).verdict).toBe('unknown');
   });
 
-  test('makes the run unknown if it is a drawn action that never succeeded', () => {
+  test('a generated action that never succeeded makes the run unknown', () => {
     expect(check(drawn, OK + FAULT + FAILED).lacks).toEqual([
       expect.stringMatching(/take effect: n1: timeout$/),
     ]);

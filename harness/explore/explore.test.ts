@@ -57,7 +57,7 @@ function setting(
   return { plans, options };
 }
 
-test('every seed once, each with its own variation', async () => {
+test('explore runs every seed once, each with its own variation', async () => {
   const { plans, options } = setting(() => judged());
   const { tally, failures } = await explore(space, options);
   expect(plans.map(({ seed }) => seed).sort((a, b) => a - b)).toEqual(
@@ -84,7 +84,7 @@ test('seeds wrap around at the end of their range', async () => {
   expect(plans.map(({ seed }) => seed)).toEqual([2 ** 32 - 2, 2 ** 32 - 1, 0, 1]);
 });
 
-describe('what failed', () => {
+describe('failures', () => {
   test('the first failing seed ends the campaign, whichever finished first, and later seeds are cancelled', async () => {
     const open: (() => void)[] = [];
     const stale = invalid('not linearizable on key "k1": nothing explains get k1 → "4" (op 7)');
@@ -104,7 +104,7 @@ describe('what failed', () => {
     ]);
   });
 
-  test('with keepGoing all are collected, in groups by checker and kind, the largest first', async () => {
+  test('with keepGoing, all failures are collected and grouped by checker and kind, largest group first', async () => {
     const answers: Record<number, SeedOutcome> = {
       101: invalid('n3 halted by itself at 3.2 s: disk is full', 'nodes'),
       104: invalid('not linearizable on key "k1": nothing explains get k1 → "4" (op 7), and 2 more keys'),
@@ -125,7 +125,7 @@ describe('what failed', () => {
     ]);
   });
 
-  test('a seed that hung is kept and does not end it; one that crashed does', async () => {
+  test('a hung seed is recorded and the campaign continues, but a crashed seed ends it', async () => {
     const hung = setting(({ seed }) => (seed === 100 ? { kind: 'hung', limit: 1 } : judged()));
     const after = await explore(space, hung.options);
     expect(after.tally).toMatchObject({ seeds: 50, hung: 1, valid: 49 });
@@ -216,7 +216,7 @@ describe('steering', () => {
     expect(steered.slice(0, AHEAD)).toEqual(unsteered.slice(0, AHEAD));
   });
 
-  test('counts marks by hits and by seeds, including declared marks that were never reached', async () => {
+  test('marks are counted by hits and by seeds, including declared marks that were never reached', async () => {
     const { options } = setting(marked);
     const { coverage } = await explore(space, options);
     expect(coverage.marks[0]).toEqual({ mark: 'never', about: 'is never reached', hits: 0, seeds: 0 });

@@ -28,7 +28,7 @@ const answering = (ran: number[]) => ({
   },
 });
 
-test('reuses recorded outcomes and runs only the remaining seeds', async () => {
+test('a resumed campaign reuses recorded outcomes and runs only the remaining seeds', async () => {
   const ran: number[] = [];
   const first = Journal.begin(run, head).recording(answering(ran));
   for (const seed of [1, 2]) await first.run(plan(seed), signal);
@@ -60,7 +60,7 @@ test('a journal of several chunks, out of order and with a gap, answers each see
   expect(Journal.unfinished(parent)!.size).toBe(7);
 });
 
-test('resumes an interrupted campaign, but not a finished one', () => {
+test('an interrupted campaign is resumed, but a finished one is not', () => {
   Journal.begin(run, head);
   writeFileSync(join(run, 'report.json'), '{"interrupted":true}');
   expect(Journal.unfinished(parent)).toBeDefined();

@@ -32,7 +32,7 @@ test('overlapping faults count as a pair, and consecutive ones do not', () => {
 describe('values and faults', () => {
   const missing = (): Meetings => new Meetings(spaceOf(plan, catalogue));
 
-  test('each is counted by seeds, and a sampled value counts as covered', () => {
+  test('each value and fault is counted by seeds, and a sampled value counts as covered', () => {
     const meetings = missing();
     const space = spaceOf(plan, catalogue);
     for (let seed = 0; seed < 200; seed++)
@@ -44,7 +44,7 @@ describe('values and faults', () => {
     expect([...seeds].filter(([name, count]) => !/crash|pause|disk/.test(name) && count === 0)).toEqual([]);
   });
 
-  test('the suggested options give exactly that value', () => {
+  test('the options suggested for an uncovered value select exactly that value', () => {
     for (const { name, kind, reach } of missing().all) {
       if (kind !== 'value') continue;
       const set = reach.replace(/^--set /, '').replace(/^'(.*)'$/, '$1');
@@ -61,7 +61,7 @@ describe('values and faults', () => {
   });
 });
 
-test('searches for a way to reach a mark, first with an option and then with an added fault', async () => {
+test('the search for an unreached mark first changes an option and then adds a fault', async () => {
   const runner = {
     run: ({ system, nemesis }: Plan) =>
       Promise.resolve({

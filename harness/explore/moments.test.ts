@@ -5,7 +5,7 @@ import { planFrom, SMALL } from './fixtures/plans.ts';
 import { interrupted, momentsIn } from './moments.ts';
 import { sequencesIn } from './observed.ts';
 
-test('each kind of operation is tried, and a common one again after a rare one', () => {
+test('each kind of file operation is tried as a moment, and a common one again after a rare one', () => {
   const snapshot = (number: number): string[] => [
     'sync log',
     'sync log',

@@ -30,7 +30,9 @@ describe('read', () => {
       },
       { index: 3, of: 4 },
     ],
-  ])('%s with %j', (text, env, shard) => expect(readShard(text, env)).toEqual(shard));
+  ])('the shard argument %s is parsed in the environment %j', (text, env, shard) =>
+    expect(readShard(text, env)).toEqual(shard),
+  );
 
   test.each([
     ['3', {}, /expected a shard such as 3\/8/],
@@ -62,7 +64,7 @@ describe('read', () => {
       { ...SLURM, SLURM_ARRAY_TASK_ID: '5', SLURM_ARRAY_TASK_COUNT: '4' },
       /this Slurm array have gaps; specify the shard of task 5/,
     ],
-  ])('refused: %s with %j', (text, env, said) =>
+  ])('the shard argument %s is rejected in the environment %j', (text, env, said) =>
     expect(readShard(text, env)).toEqual({ problem: expect.stringMatching(said) as string }),
   );
 });

@@ -72,7 +72,7 @@ function run(space: Space, answer: (plan: Plan) => SeedOutcome, more: Partial<Ex
 }
 
 describe('defaults', () => {
-  test('a plan without faults gets those of a durable server, at a low rate', () => {
+  test('a plan without faults gets the default faults of a durable server, at a low rate', () => {
     const plans = plansOf(swarm(''));
     expect(faultsOf(plans)).toEqual(expect.arrayContaining(['crash', 'partition', 'pause', 'power-loss']));
     expect(plans.every(({ workload: { rate } }) => rate >= 10 && rate <= 50)).toBe(true);
@@ -198,7 +198,7 @@ describe('findings', () => {
   });
 });
 
-test('a seed that its host cannot run is run on the fallback, and at once if the first three could not run', async () => {
+test('a seed that its host cannot run is run on the fallback host, at once if the first three could not run', async () => {
   const hosts: string[] = [];
   const undecided = [{ checker: 'netns', kind: 'unsupported', summary: 'unsupported' }];
   const runSeed = withFallback(

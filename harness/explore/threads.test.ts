@@ -23,7 +23,7 @@ const start = (options: { limit?: number; threads?: number } = {}): void => {
 const never = new AbortController().signal;
 const run = (seed: number, signal = never): Promise<SeedOutcome> => threads.run({ ...plan, seed }, signal);
 
-test('returns an outcome unchanged', async () => {
+test("a worker thread returns a seed's outcome unchanged", async () => {
   start();
   expect(await run(5)).toMatchObject({ kind: 'judged', verdict: 'invalid', marks: { seen: 1 } });
 });
@@ -65,7 +65,7 @@ test('the time limit of a seed does not run while it waits for a thread', { tags
   expect(outcomes.map(({ kind }) => kind)).toEqual(['hung', 'judged', 'judged']);
 });
 
-test('closing aborts the seed that runs and those that wait', async () => {
+test('closing the threads aborts the running seed and the waiting ones', async () => {
   start({ threads: 1 });
   const first = run(6);
   const others = [run(3), run(7)];
@@ -92,4 +92,5 @@ test('an abort terminates threads in an endless loop', { tags: ['deep'] }, async
   expect(getActiveResourcesInfo().filter((name) => name.includes('Worker'))).toEqual([]);
 });
 
-test('the built worker exists', () => expect(fileURLToPath(worker)).toMatch(/dist.*odd-worker\.js$/));
+test("the build contains the worker thread's entry point", () =>
+  expect(fileURLToPath(worker)).toMatch(/dist.*odd-worker\.js$/));

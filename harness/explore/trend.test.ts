@@ -28,7 +28,7 @@ function add(
   return addToTrend(file, report as unknown as ExplorationReport, new Date(0), shard);
 }
 
-test('each campaign adds a line, and is compared with the one before', () => {
+test('each campaign adds a line to the trend file, and is compared with the previous one', () => {
   expect(add({ crash: 0, disk: 1 })).toMatchObject({ before: undefined, gained: [], lost: [] });
   expect(add({ crash: 1, disk: 0 })).toMatchObject({ gained: ['crash'], lost: ['disk'] });
   expect(readTrend(file).map(({ never }) => never)).toEqual([
@@ -69,7 +69,7 @@ test.each([
   [Buffer.from('\n{"date":"20'), /:2 is not a trend record/],
   [Buffer.from('<<<<<<< HEAD\n'), /:1 has a merge conflict/],
   [Buffer.from('\ufeff{}\n', 'utf16le'), /is not UTF-8/],
-])('any other file is refused with the cause, and left as it was (%#)', (bytes, cause) => {
+])('an invalid trend file is rejected with the cause, and left unchanged (%#)', (bytes, cause) => {
   writeFileSync(file, bytes);
   expect(() => add({})).toThrow(cause);
   expect(readFileSync(file)).toEqual(bytes);

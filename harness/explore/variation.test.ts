@@ -62,7 +62,7 @@ describe.each(Object.entries(BASES))('%s', (_, text) => {
     );
   });
 
-  test('so is every mutation, and every mutation of a mutation', () => {
+  test('every mutation, also of another mutation, is a plan that can be saved, read again and run', () => {
     fc.assert(
       fc.property(seeds, seeds, seeds, (parent, child, grandchild) => {
         const one = mutate(space, drawVariation(space, parent), child);
@@ -92,7 +92,7 @@ const distinct = <T>(values: readonly T[]): number =>
   new Set(values.map((value) => JSON.stringify(value))).size;
 
 describe('what varies', () => {
-  test('within ranges and lists, ends included, and nothing else', () => {
+  test('variations stay within the given ranges and lists, ends included, and change nothing else', () => {
     const all = drawn(BASES.everything);
     const within = (values: readonly number[], min: number, max: number): void => {
       expect(Math.min(...values)).toBeGreaterThanOrEqual(min);
@@ -133,7 +133,7 @@ describe('what varies', () => {
     expect(all.some(({ ops }) => 'put' in ops)).toBe(false);
   });
 
-  test('samples log-uniformly: 1 to 100 is as likely as 100 to 10,000', () => {
+  test('ranges are sampled log-uniformly, so 1 to 100 is as likely as 100 to 10,000', () => {
     const rates = drawn(`${SMALL}explore: { rate: { min: 1/s, max: 10000/s } }\n`, 2000).map(
       ({ rate }) => rate,
     );
@@ -142,7 +142,7 @@ describe('what varies', () => {
     expect(Math.abs(below - 1000)).toBeLessThan(160);
   });
 
-  test('by default varies sizes, clients, rate, keys, faults and functions, but nothing that could fail a correct system', () => {
+  test('by default, sizes, clients, rate, keys, faults and functions vary, but nothing that could fail a correct system', () => {
     const all = drawn(SMALL);
     expect(new Set(all.map(({ nodes }) => nodes))).toEqual(new Set([3, 4, 5]));
     for (const part of ['clients', 'rate', 'keys', 'opTimeout', 'ops', 'nemesis'] as const)
@@ -163,7 +163,7 @@ describe('what varies', () => {
     }
   });
 
-  test("the plan's own faults stay as they are", () => {
+  test("a variation keeps the plan's own faults unchanged", () => {
     const own = planFrom(BASES['its own faults']).nemesis;
     for (const { nemesis } of drawn(BASES['its own faults'], 50)) expect(nemesis).toEqual(own);
   });
@@ -194,7 +194,7 @@ describe('the required number of operations', () => {
   };
   const text = `${SMALL}require: { okOps: 400 }\n`; // the plan invokes 2000 operations
 
-  test('is proportional to the invoked operations, and at most the value in the plan', () => {
+  test("the required number of operations is proportional to the invoked ones, and at most the plan's value", () => {
     expect(okOps(text, 200, 10_000)).toBe(400);
     expect(okOps(text, 50, 10_000)).toBe(100);
     expect(okOps(text, 50, 5_000)).toBe(50);
@@ -204,7 +204,7 @@ describe('the required number of operations', () => {
 });
 
 describe('a mutation', () => {
-  test('keeps most of its parent', () => {
+  test("a mutation keeps most of its parent's settings", () => {
     const space = spaceOf(planFrom(BASES.everything), catalogue);
     for (let seed = 0; seed < 100; seed++) {
       const parent = drawVariation(space, seed);

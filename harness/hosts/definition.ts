@@ -51,18 +51,18 @@ export interface HostDefinition {
 
 export type SystemKind = 'modules' | 'programs' | 'maelstrom' | 'running';
 
-/** How a run starts. `runner/run.ts` has one driver for each value of `driver`. */
+/** How a run starts. `runner/run.ts` has one executor for each `kind`. */
 export type HostStart =
   /** The simulator runs the nodes in the harness's thread. */
-  | { readonly driver: 'simulation' }
-  /** The Maelstrom driver starts the nodes and routes their messages. */
-  | { readonly driver: 'maelstrom' }
+  | { readonly kind: 'simulation' }
+  /** The Maelstrom executor starts the nodes and routes their messages. */
+  | { readonly kind: 'maelstrom' }
   /** The experiment runs in the harness's process, in real time. */
-  | { readonly driver: 'direct'; host(options: HostOptions): Promise<Host> }
+  | { readonly kind: 'direct'; host(options: HostOptions): Promise<Host> }
   | SandboxStart;
 
 /** The experiment runs in a child process, the sandbox. `backend` or `attach` is called there. */
-export type SandboxStart = { readonly driver: 'sandbox' } & (
+export type SandboxStart = { readonly kind: 'sandbox' } & (
   | {
       /** Called in the harness. Returns the command that runs `argv`, the sandbox process; see `sandbox/enter.ts`. */
       launch(argv: readonly string[], run: SandboxRun): Promise<SandboxLaunch>;

@@ -24,6 +24,6 @@ export function executionOf({ host, network }: ExecutionFields): Execution {
   const ordersMessages = network?.lockstep === true;
   const definition = ordersMessages ? hosts.lockstep : hosts[host];
   const { isVirtual, isDeterministic, start } = definition;
-  const cost = start.driver === 'simulation' ? 'thread' : 'processes';
+  const cost = start.kind === 'simulation' ? 'thread' : 'processes';
   return { isVirtual, isDeterministic, start, isTraced: definition === hosts.lockstep, ordersMessages, cost };
 }

@@ -40,5 +40,5 @@ export function isVirtual(name: string | undefined): boolean {
 
 /** Returns whether the host is the simulator, which runs nodes without processes. */
 export function isSimulator(name: string | undefined): boolean {
-  return hostNamed(name)?.start.driver === 'simulation';
+  return hostNamed(name)?.start.kind === 'simulation';
 }

@@ -50,7 +50,7 @@ function listOf(value: Json): Json {
   return unwrapTag(value, '#set') ?? value;
 }
 
-/** Older tests read a list of balances. SQL drivers return decimals, and null for a missing row. */
+/** Older tests read a list of balances. SQL client libraries return decimals, and null for a missing row. */
 function balancesOf(value: Json): Json {
   const entries = isList(value) ? [...value.entries()] : entriesOf(value);
   if (entries === undefined) return value;

@@ -171,7 +171,7 @@ describe('the consensus invariants', () => {
         printed('n3', 'follower', 3, 9, { of: 0 }),
       ],
     ],
-  ])('allow %s', async (_, system, steps) => {
+  ])('the consensus invariants allow %s', async (_, system, steps) => {
     expect(kindsIn(await check(system, steps))).toBe('valid');
   });
 
@@ -239,7 +239,7 @@ describe('the consensus invariants', () => {
         printed('n1', 'follower', 3, 5, { hash: 'b' }),
       ],
     ],
-  ])('report %s if %s', async (kind, _, system, steps) => {
+  ])('the consensus invariants report %s if %s', async (kind, _, system, steps) => {
     expect(kindsIn(await check(system, steps))).toBe(kind);
   });
 
@@ -258,11 +258,11 @@ describe('the consensus invariants', () => {
       { ...polled, invariants: { 'one-leader-a-term': true } },
       { checks: ['linearizable'] },
     ],
-  ])('with %s, are checked: %s', (_, isChecked, system, rest) => {
+  ])('with %s, the checked consensus invariants are: %s', (_, isChecked, system, rest) => {
     expect(planOf(system, rest).checks.includes('invariants')).toBe(isChecked);
   });
 
-  test('warn, and stay valid, if the statuses give them nothing to compare', async () => {
+  test('the consensus invariants warn and stay valid if the statuses have nothing to compare', async () => {
     expect(await check(kinds, [['a1', { role: 'follower', commit: 1 }]])).toMatchObject({
       verdict: 'valid',
       summary: 'commit-never-decreases: held in 1 status samples from 1 node',
@@ -274,7 +274,7 @@ describe('the consensus invariants', () => {
     });
   });
 
-  test('are explained by the two observations', async () => {
+  test('a violated consensus invariant is explained by the two observations', async () => {
     const result = await check({ status: { ...POLLED, ...PRINTED } }, [
       ...twice(said('n1', 'leader', 2)),
       printed('n2', 'leader', 2),
@@ -326,25 +326,28 @@ describe('a declared rule', () => {
     [{ module: './rules.mjs' }, [x('n1', 2), restart, x('n1', 1)], 'valid'],
     [{ module: 'rules.mjs' }, [x('n1', 2), x('n1', 1)], 'on n1, x fell'],
     [{ module: './rules.mjs' }, [x('n1', 0)], 'has a bug: TypeError: the function returned false'],
-  ])('%j gives the result that its statuses call for (%#)', async (rule, steps, expected) => {
-    const { verdict, summary } = await check(withRule(rule), steps);
-    expect(verdict === 'valid' ? verdict : summary).toContain(expected);
-  });
+  ])(
+    'the declared rule %j gives the expected result for its statuses (%#)',
+    async (rule, steps, expected) => {
+      const { verdict, summary } = await check(withRule(rule), steps);
+      expect(verdict === 'valid' ? verdict : summary).toContain(expected);
+    },
+  );
 
-  test('can be an invariant of a JavaScript system, which reads the response as its facts', async () => {
+  test('a declared rule can be an invariant of a JavaScript system, which receives the response as its facts', async () => {
     const steps = [7, 8].map((hash, at) =>
       printed(`n${at + 1}`, 'follower', 1, 1, { committed: [[16, 1, hash]] }),
     );
     expect(kindsIn(await check(withRule({ module: 'raft-kv' }, 'logs-match'), steps))).toBe('logs-match');
   });
 
-  test('that its module lacks is refused with the names that the module has', async () => {
+  test('a rule that its module does not export is rejected with the names that it does export', async () => {
     await expect(check(withRule({ module: './rules.mjs' }, 'other'), [])).rejects.toThrow(
       /no function `other`.*it has myRule/,
     );
   });
 
-  test('is not loaded from a module for a recorded run', async () => {
+  test("a rule's module is not loaded when a recorded run is checked", async () => {
     const loaded = await programInvariants(
       planOf(withRule({ module: './absent.mjs' })),
       (module) => `without ${module}`,
@@ -352,7 +355,7 @@ describe('a declared rule', () => {
     expect(loaded?.missing).toBe('without ./absent.mjs');
   });
 
-  test('survives in the plan of a run folder', () => {
+  test('a declared rule is preserved in the plan of a run folder', () => {
     const plan = planOf({
       ...withRule({ unique: 'x', when: { role: 'leader' } }),
       replicaGroups: [['n1', 'n2']],
@@ -369,7 +372,7 @@ describe('a declared rule', () => {
     [{ status: { log: '(' } }, 'invalid regular expression'],
     [{ status: POLLED, replicaGroups: [['n1'], ['n1']] }, '`n1` is listed twice'],
     [{ status: POLLED, replicaGroups: [['n9']] }, 'unknown node or kind'],
-  ])('with a mistake is refused (%#)', (system, message) => {
+  ])('an invalid declared rule is rejected (%#)', (system, message) => {
     const result = resolved(system);
     expect('problems' in result && JSON.stringify(result.problems)).toContain(message);
   });

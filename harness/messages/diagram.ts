@@ -1,5 +1,5 @@
 /**
- * Renders an operation's message trace as a text sequence diagram, with a lane per participant and a line per message.
+ * Renders an operation's message trace as a text sequence diagram, with a lifeline per participant and a line per message.
  */
 import { identity } from '../../checkers/identity.ts';
 import { isObject } from '../../history/json.ts';
@@ -17,7 +17,7 @@ export interface DrawnLine {
 
 const MAX_LINES = 40;
 const TIME_WIDTH = 10;
-/** Minimum width for the message text. Lanes are omitted if they would leave less. */
+/** Minimum width for the message text. Lifelines are omitted if they would leave less. */
 const MIN_TEXT_WIDTH = 32;
 /** Transit times below this are not shown, in ms. */
 const MIN_SHOWN_TRANSIT_MS = 5;
@@ -26,11 +26,11 @@ export function drawTrace(way: MessageTrace, width: number): readonly DrawnLine[
   const { hops, isSure, missing } = way;
   const first = hops[0]!.sent;
   const shown = hops.slice(0, MAX_LINES);
-  const lanes = new Lanes(shown, width - TIME_WIDTH - MIN_TEXT_WIDTH);
-  const room = width - TIME_WIDTH - lanes.width - 4;
+  const lifelines = new Lifelines(shown, width - TIME_WIDTH - MIN_TEXT_WIDTH);
+  const room = width - TIME_WIDTH - lifelines.width - 4;
   const lines = shown.map((hop): DrawnLine => {
     const time = milliseconds((hop.sent - first) / 1e6).padStart(TIME_WIDTH);
-    const text = `${time}  ${lanes.arrow(hop)}  ${messageLabel(hop, way.words, room)}`;
+    const text = `${time}  ${lifelines.arrow(hop)}  ${messageLabel(hop, way.words, room)}`;
     return { text: text.trimEnd(), kind: hop.fate === 'ok' ? 'message' : 'lost' };
   });
   const more = hops.length - shown.length;
@@ -42,41 +42,41 @@ export function drawTrace(way: MessageTrace, width: number): readonly DrawnLine[
       : ['The response may depend on these messages; some may be unrelated.']),
   ];
   return [
-    { text: `${' '.repeat(TIME_WIDTH)}  ${lanes.head}`.trimEnd(), kind: 'head' },
+    { text: `${' '.repeat(TIME_WIDTH)}  ${lifelines.head}`.trimEnd(), kind: 'head' },
     ...lines,
     ...notes.map((text): DrawnLine => ({ text: `${' '.repeat(TIME_WIDTH)}  ${text}`, kind: 'note' })),
   ];
 }
 
-class Lanes {
+class Lifelines {
   readonly width: number;
   readonly #names: readonly string[];
-  /** Width of one lane, or undefined if there is no room for lanes. */
-  readonly #lane: number | undefined;
+  /** Width of one lifeline, or undefined if there is no room for lifelines. */
+  readonly #lifeline: number | undefined;
 
   constructor(hops: readonly TracedMessage[], room: number) {
     const names = new Set(hops.flatMap(({ message }) => [nameOf(message.src), nameOf(message.dest)]));
     this.#names = [...names].sort((a, b) => rank(a) - rank(b) || a.localeCompare(b, 'en', { numeric: true }));
     const longest = Math.max(...this.#names.map((name) => name.length));
-    const lane = Math.max(5, longest + 2);
-    const isRoom = lane * this.#names.length <= room;
-    this.#lane = isRoom ? lane : undefined;
-    this.width = isRoom ? lane * this.#names.length : 2 * longest + 4;
+    const lifeline = Math.max(5, longest + 2);
+    const isRoom = lifeline * this.#names.length <= room;
+    this.#lifeline = isRoom ? lifeline : undefined;
+    this.width = isRoom ? lifeline * this.#names.length : 2 * longest + 4;
   }
 
   get head(): string {
-    const lane = this.#lane;
-    if (lane === undefined) return '';
+    const lifeline = this.#lifeline;
+    if (lifeline === undefined) return '';
     return this.#names
-      .map((name) => `${' '.repeat(Math.ceil((lane - name.length) / 2))}${name}`.padEnd(lane))
+      .map((name) => `${' '.repeat(Math.ceil((lifeline - name.length) / 2))}${name}`.padEnd(lifeline))
       .join('');
   }
 
   arrow({ fate, message }: TracedMessage): string {
     const [src, dest] = [nameOf(message.src), nameOf(message.dest)];
-    const lane = this.#lane;
-    if (lane === undefined) return `${src} ${fate === 'ok' ? '─▶' : '─✗'} ${dest}`.padEnd(this.width);
-    const at = (name: string): number => this.#names.indexOf(name) * lane + Math.ceil(lane / 2);
+    const lifeline = this.#lifeline;
+    if (lifeline === undefined) return `${src} ${fate === 'ok' ? '─▶' : '─✗'} ${dest}`.padEnd(this.width);
+    const at = (name: string): number => this.#names.indexOf(name) * lifeline + Math.ceil(lifeline / 2);
     const cells = Array.from({ length: this.width }, () => ' ');
     for (const name of this.#names) cells[at(name)] = '│';
     const [from, to] = [at(src), at(dest)];

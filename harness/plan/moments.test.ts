@@ -73,7 +73,7 @@ test.each([
   ],
   ['startup: { preparing: [{ fault: partition, target: n9, after: 0s }] }', 'n9'],
   ['explore: { actions: [defrg] }', 'did you mean `defrag`'],
-])('%s is refused', (fields, message) => {
+])('the fault timing %s is rejected', (fields, message) => {
   expect(JSON.stringify(resolve(fields))).toMatch(new RegExp(`"problems".*${message}`));
 });
 

@@ -107,7 +107,7 @@ export const planSchema = fields({
     .enum(HOSTS)
     .optional()
     .describe(
-      'Where the nodes run. Defaults to `process` for JavaScript systems, `stdio` for Maelstrom nodes, and `netns` for other programs (`proxies` if namespaces are unavailable).',
+      'Where the nodes run. Defaults to `process` for JavaScript systems, `stdio` for Maelstrom nodes, and `netns` for other programs (`proxies` if the machine has neither namespaces nor a container engine).',
     ),
   sim: simSchema,
   network: networkSchema,

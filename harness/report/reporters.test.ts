@@ -139,13 +139,13 @@ test('only expected verdicts pass; skipped runs and allowed unknowns do not fail
 });
 
 describe('JUnit', () => {
-  test('every kind of outcome, by the schema', async () => {
+  test('the JUnit report of every kind of outcome satisfies the schema', async () => {
     const xml = junitXml(all, STARTED);
     expect(await problemsOf(xml)).toEqual([]);
     expect(xml).toMatchSnapshot();
   });
 
-  test('the schema refuses what is not JUnit', async () => {
+  test('the JUnit schema rejects an invalid report', async () => {
     const xml = junitXml(all, STARTED);
     expect(await problemsOf(xml.replace('errors="2"', 'errors="two"'))).not.toEqual([]);
     expect(await problemsOf(xml.replace('<failure', '<fault').replace('</failure>', '</fault>'))).not.toEqual(
@@ -153,7 +153,7 @@ describe('JUnit', () => {
     );
   });
 
-  test('names and texts are escaped', { tags: ['deep'] }, async () => {
+  test('names and texts are escaped in the JUnit report', { tags: ['deep'] }, async () => {
     await fc.assert(
       fc.asyncProperty(fc.string({ unit: 'binary' }), async (wild) => {
         const text = `${wild}</failure><script>\u001b[31m\u0000]]>&"'\ud800`;
@@ -171,11 +171,11 @@ describe('JUnit', () => {
 });
 
 describe('GitHub', () => {
-  test('an annotation for each that is red', () => {
+  test('each failing run gets a GitHub annotation', () => {
     expect(annotations(all)).toMatchSnapshot();
   });
 
-  test('nothing in a plan’s name or an answer is a command or markup', () => {
+  test("a plan's name or a response cannot inject a workflow command or markup", () => {
     const wild = '::error::x\n::set-output name=a::b%0A,title=y <b>|`\u001b[31m';
     const runs = [run({ plan: wild, file: wild, verdict: undefined, failure: wild })];
     const [line, ...more] = annotations(runs);
@@ -188,7 +188,7 @@ describe('GitHub', () => {
     expect(summary.split('\n').filter((row) => row.startsWith('|'))).toHaveLength(3);
   });
 
-  test('at most as many annotations as are shown, and the rest counted', () => {
+  test('annotations are limited to the number that GitHub shows, and the rest are counted', () => {
     const lines = annotations(Array.from({ length: 12 }, () => violated));
     expect(lines).toHaveLength(10);
     expect(lines.at(-1)).toBe('::error::3 more test cases failed; see the log and the summary');
@@ -200,7 +200,7 @@ describe('GitHub', () => {
     expect(summary).toMatch(/\n\d+ more test cases failed; see the log\.\n$/);
   });
 
-  test('a summary of all', () => {
+  test('the step summary lists every run', () => {
     expect(stepSummary(all)).toMatchSnapshot();
   });
 });

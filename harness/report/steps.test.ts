@@ -24,7 +24,7 @@ const ops = (
   return { index, time: index * 1e6, process, type, f, ...(value !== undefined && { value }) };
 });
 
-test('an order from the beginning: each state, and for each remaining operation why it can’t come next', async () => {
+test('an order lists each state from the start, and why each remaining operation cannot come next', async () => {
   const judgement = new Judgement({
     workload: { model: model! },
     checks: ['linearizable'],

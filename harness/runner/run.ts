@@ -33,7 +33,7 @@ export interface RunOutcome {
 
 /** Returns the execution phase of a run, which is loaded lazily. */
 async function executorOf(start: HostStart): Promise<Running> {
-  switch (start.driver) {
+  switch (start.kind) {
     case 'simulation':
       return (await import('./simulated-run.ts')).onSimulation;
     case 'maelstrom':
@@ -136,8 +136,8 @@ export async function recordPlan(plan: Plan, options: RunOptions): Promise<Recor
   recordProject(plan, folder.path);
   const nodes = nodeNames(plan);
   options.onEvent({ kind: 'started', plan, nodes, folder: folder.path });
-  const driver = await executorOf(hosts[plan.host].start);
-  const running = plan.fromCopy === true ? (await import('./from-copy.ts')).fromCopy(driver) : driver;
+  const executor = await executorOf(hosts[plan.host].start);
+  const running = plan.fromCopy === true ? (await import('./from-copy.ts')).fromCopy(executor) : executor;
   const programs: ProgramVersion[] = [];
   const onEvent: RunOptions['onEvent'] = (event) => {
     if (event.kind === 'programs') programs.push(...event.programs);

@@ -12,7 +12,7 @@ import { seedOf } from './seeds.ts';
 /** Returns how the plan's sandbox starts. */
 export function sandboxStartOf(plan: Plan): SandboxStart {
   const { start } = executionOf(plan);
-  if (start.driver !== 'sandbox') throw new Error(`host ${plan.host} has no sandbox`);
+  if (start.kind !== 'sandbox') throw new Error(`host ${plan.host} has no sandbox`);
   return start;
 }
 

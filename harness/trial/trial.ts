@@ -1,4 +1,4 @@
-/** One way to run a plan and get its result. `explore`, `shrink` and the queue run plans only through this interface. */
+/** Runs a plan on any host and returns its result. Searches use this interface; code that needs a lasting run folder calls `runPlan`. */
 import type { RecordedFault } from '../../nemesis/index.ts';
 import type { Op } from '../../history/op.ts';
 import type { CoverageOptions, RunCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';

@@ -21,7 +21,7 @@ test.each([
   ['snap/tmp4711', 'snap/tmp#'],
   ['db.tmp.123', 'db.tmp.#'],
   ['cafe/db', 'cafe/db'],
-])('%s is masked as %s, which matches it as a pattern', (path, masked) => {
+])('the file name %s is masked as %s, which matches it as a pattern', (path, masked) => {
   expect(maskNumbers(path)).toBe(masked);
   expect(filePattern(masked)(path)).toBe(true);
 });
@@ -35,11 +35,11 @@ test.each([
   ['base/#/#', 'base/5/PG_VERSION', false],
   ['./a+b.?', 'a+b.c', true],
   ['.', 'a', false],
-])('pattern %s on %s: %s', (pattern, path, expected) => {
+])('the file pattern %s matches %s: %s', (pattern, path, expected) => {
   expect(filePattern(pattern)(path)).toBe(expected);
 });
 
-test('a moment comes once, at the nth matching operation', () => {
+test('a moment is reached once, at the nth matching operation', () => {
   const operations = ['sync a.wal', 'write a.wal', 'sync db', 'sync b.wal', 'sync b.wal'];
   expect(hits({ operation: 'sync', file: '*.wal', nth: 2 }, operations)).toEqual([3]);
   expect(hits({ operation: 'sync', file: '*.wal', nth: 4 }, operations)).toEqual([]);

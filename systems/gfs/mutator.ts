@@ -9,7 +9,7 @@ import { extendObject } from '../../history/extended.ts';
 import type { NodeId } from '../contract.ts';
 import type { Locator } from './locator.ts';
 import type { Operation } from './operation.ts';
-import { Lane, Push, type Target } from './pushing.ts';
+import { PushLimiter, Push, type Target } from './pushing.ts';
 import { DATA_IN_FRAME, frameRecord } from './record-frames.ts';
 import { MAX_ORDERED, MAX_PIECE } from './requests.ts';
 import type { Settings } from './settings.ts';
@@ -66,7 +66,7 @@ export class Mutator {
 
   write(operation: Operation, file: File, from: number, data: Uint8Array): void {
     const all = this.#split(from, data);
-    const lane = new Lane();
+    const limiter = new PushLimiter();
     const next = (which: number): void => {
       const first = all[which];
       if (first === undefined) return operation.finish({ type: 'ok' });
@@ -79,7 +79,7 @@ export class Mutator {
       const behind = all.slice(after, after + PUSHED_AHEAD).filter((part) => part.index === index);
       this.#pushAndOrder(
         operation,
-        lane,
+        limiter,
         file,
         { f: 'write', index, parts, behind, isTight: false, attempt: 0 },
         () => {
@@ -98,7 +98,7 @@ export class Mutator {
       return operation.refuse('record-too-large');
     const part: MutationData = { index: -1, offset: 0, data: frameRecord(data), seq: this.#nextSeq() };
     const order: Order = { f: 'append', index: -1, parts: [part], behind: [], isTight: false, attempt: 0 };
-    this.#pushAndOrder(operation, new Lane(), file, order, (offset, node) => {
+    this.#pushAndOrder(operation, new PushLimiter(), file, order, (offset, node) => {
       const value = order.index * chunkSize + offset + DATA_IN_FRAME;
       operation.finish({ type: 'ok', value, node });
     });
@@ -120,14 +120,15 @@ export class Mutator {
   /** Pushes the data and asks the primary to order it, retrying until the request succeeds or the operation ends. */
   #pushAndOrder(
     operation: Operation,
-    lane: Lane,
+    limiter: PushLimiter,
     file: File,
     order: Order,
     then: (offset: number, node: NodeId) => void,
   ): void {
     const { f, parts, behind } = order;
     const { seq } = parts.at(-1) ?? parts[0];
-    const again = (): void => operation.again(() => this.#pushAndOrder(operation, lane, file, order, then));
+    const again = (): void =>
+      operation.again(() => this.#pushAndOrder(operation, limiter, file, order, then));
     const wanted = extendObject(file, { index: order.index, isForWriting: true });
     this.#locator.locate(operation, wanted, ({ index, handle, version, primary, replicas }) => {
       if (handle === null || primary === null) return again();
@@ -135,9 +136,9 @@ export class Mutator {
       const target = { handle, version, primary, replicas };
       const { isTight } = order;
       const pushes = (isTight ? [parts[0]] : parts).map((part) =>
-        this.#pushFor(operation, lane, part, target),
+        this.#pushFor(operation, limiter, part, target),
       );
-      if (!isTight) for (const part of behind) part.push = this.#pushFor(operation, lane, part, target);
+      if (!isTight) for (const part of behind) part.push = this.#pushFor(operation, limiter, part, target);
       // Forget the pushes so that a retry sends the data again.
       for (const part of parts) delete part.push;
       afterAllPushes(pushes, () => {
@@ -151,7 +152,7 @@ export class Mutator {
             if (first === undefined) return then(Number(response.ok), primary);
             operation.doubt = true;
             order.parts = [first, ...rest];
-            return this.#pushAndOrder(operation, lane, file, order, then);
+            return this.#pushAndOrder(operation, limiter, file, order, then);
           }
           const refused = response !== undefined && 'refused' in response ? response.refused : undefined;
           if (refused === 'bad-request') return operation.refuse(refused, primary);
@@ -168,9 +169,21 @@ export class Mutator {
   }
 
   /** Returns the part's existing push if it has the same target, or starts a new push. */
-  #pushFor(operation: Operation, lane: Lane, { seq, data, push }: MutationData, target: Target): Push {
+  #pushFor(
+    operation: Operation,
+    limiter: PushLimiter,
+    { seq, data, push }: MutationData,
+    target: Target,
+  ): Push {
     if (push?.isTo(target) === true) return push;
-    return new Push(operation, lane, target, `${this.#id}-${seq}`, data, this.#settings.attemptTimeout / 2);
+    return new Push(
+      operation,
+      limiter,
+      target,
+      `${this.#id}-${seq}`,
+      data,
+      this.#settings.attemptTimeout / 2,
+    );
   }
 }
 

@@ -19,7 +19,7 @@ export interface Target {
 }
 
 /** Limits the in-flight pieces of one operation. Further pieces wait in FIFO order. */
-export class Lane {
+export class PushLimiter {
   #free = MAX_PIECES_IN_FLIGHT;
   readonly #waiting: (() => void)[] = [];
 
@@ -49,7 +49,7 @@ export class Push {
   /** `requestTimeout` is the request timeout for each piece, in ms. */
   constructor(
     operation: Operation,
-    lane: Lane,
+    limiter: PushLimiter,
     target: Target,
     id: string,
     data: Uint8Array,
@@ -62,9 +62,9 @@ export class Push {
     for (let offset = 0; offset === 0 || offset < data.length; offset += PIECE_BYTES) {
       const bytes = data.subarray(offset, offset + PIECE_BYTES);
       const body = { f: 'push', id, offset, size: data.length, chain, bytes };
-      lane.enter(() =>
+      limiter.enter(() =>
         operation.ask(primary, body, { matters: false, requestTimeout }, () => {
-          lane.leave();
+          limiter.leave();
           // Ignore failures here. The primary detects unresponsive replicas.
           if (--this.#missing === 0) this.#then?.();
         }),

@@ -11,7 +11,7 @@ import type { LogSource } from '../../runner/events.ts';
 import { runPlan } from '../../runner/run.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
-import { runInParallel } from './lanes.ts';
+import { runInParallel } from './parallel.ts';
 import { overridesOf, overrideWords, type OverrideOptions } from '../options/overrides.ts';
 import { printableLine } from '../../words/printable.ts';
 import { filesOfPlans, loadPlans, type LoadedPlan } from '../shared/plans.ts';

@@ -64,25 +64,25 @@ describe('the results server', () => {
     rmSync(folder, { recursive: true });
   });
 
-  test('says so if there are no runs', () => expect(emptyList).toContain('No runs yet'));
+  test('the results server reports that there are no runs', () => expect(emptyList).toContain('No runs yet'));
 
-  test('lists each campaign and run with its result, finding and host', () => {
+  test('the results server lists each campaign and run with its result, finding and host', () => {
     expect(list).toMatch(
       /a&amp;b.explored-.*not finished.*badge unknown.*panic: &lt;nil&gt; map.*"Host">sim</s,
     );
   });
 
-  test("links to a campaign's page, which links back to the list", async () => {
+  test("the list links to a campaign's page, which links back to the list", async () => {
     expect(await page(linkIn(list, '/campaigns/[^"]+'))).toMatch(/href="\/">All results.*Never reached/s);
   });
 
-  test("links to a run's page, which shows a node's exit first", async () => {
+  test("the list links to a run's page, which shows a node's exit first", async () => {
     expect(await runPage()).toMatch(
       /href="\/">All results.*<h2>Checks.*panic: &lt;nil&gt; map.*linearizable/s,
     );
   });
 
-  test("offers a run's text files as plain text, and its other files as downloads", async () => {
+  test("a run's text files are served as plain text, and its other files as downloads", async () => {
     const html = await runPage();
     const log = await fetch(origin + linkIn(html, '[^"]+n9/node.log'));
     expect([log.headers.get('content-type'), await log.text()]).toEqual([
@@ -94,7 +94,7 @@ describe('the results server', () => {
     expect([data.headers.get('content-type'), await data.text()]).toEqual(['application/octet-stream', '\0']);
   });
 
-  test('serves no file that is outside the runs and campaigns', async () => {
+  test('no file outside the runs and campaigns is served', async () => {
     const files = linkIn(await runPage(), '[^"]+plan.yaml').replace('plan.yaml', '');
     for (const path of [
       '/runs/..%2Fsmall.yaml',
@@ -106,7 +106,7 @@ describe('the results server', () => {
       expect([path, (await fetch(origin + path)).status]).toEqual([path, 404]);
   });
 
-  test('refuses a request for another host name', async () => {
+  test('the results server rejects a request for another host name', async () => {
     const [response] = (await once(get(origin, { headers: { host: 'other.test' } }), 'response')) as [
       IncomingMessage,
     ];

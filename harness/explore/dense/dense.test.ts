@@ -40,7 +40,7 @@ const momentsOf = (some: readonly Plan[]): string =>
     entriesOf(some).flatMap(({ timing }) => (timing.kind === 'moment' ? timing.moment.operation : [])),
   );
 
-test('seeds range from one fault to more than one a second, and all end calmly', () => {
+test('generated seeds range from one fault to more than one a second, and all end with a fault-free period', () => {
   const counts = plans.map(
     ({ nemesis }) =>
       nemesis.flatMap(({ timing }) => (timing.kind === 'clock' ? [...slots(timing, 15_000, stream(1))] : []))

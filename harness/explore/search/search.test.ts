@@ -88,7 +88,7 @@ describe('at-file-operation', () => {
     observed: { ...SNAPSHOT.observed, wasMomentHit: isRepetition(plan) },
   });
 
-  test('repeats a parent with a power loss at each sequence, once if the run reaches it', () => {
+  test('the at-file-operation mutator repeats a parent with a power loss at each sequence, once if the run reaches it', () => {
     const plans = searched('', 30, isHit);
     const children = plans.filter(isRepetition);
     expect(children).toHaveLength(3);
@@ -110,18 +110,18 @@ describe('at-file-operation', () => {
     });
   });
 
-  test('does not cut the power of a system that need not survive it', () => {
+  test('no power loss is generated for a system that need not survive it', () => {
     expect(searched('explore: { faults: [crash] }', 20, isHit).filter(isRepetition)).toEqual([]);
   });
 
-  test('does not build on a seed that fell back to real time, unless all seeds do', () => {
+  test('a seed that fell back to real time is not mutated, unless all seeds fell back', () => {
     const fallback = { host: 'netns', why: 'unsupported' } as const;
     const parents = searched('', 20, (plan) => ({ ...isHit(plan), ...(plan.seed > 0 && { fallback }) }));
     expect(new Set(parents.flatMap(({ seeds }) => seeds.network ?? []))).toEqual(new Set([0]));
     expect(searched('', 20, (plan) => ({ ...isHit(plan), fallback })).some(isRepetition)).toBe(true);
   });
 
-  test('begins only after each variant has had a seed', () => {
+  test('mutation at file operations begins only after each variant has had a seed', () => {
     const variants = Object.fromEntries([1, 2, 3, 4, 5, 6].map((n) => [`v${n}`, { time: `${n}s` }]));
     const plans = searched(`explore: { variants: { a: ${JSON.stringify(variants)} } }`, 6, isHit);
     expect(new Set(plans.map(({ time }) => time)).size).toBe(6);
@@ -156,7 +156,7 @@ describe('with coverage', DEEP, () => {
   let plans: Plan[];
   beforeAll(() => void (plans = searched('', 60, covered)));
 
-  test("holds and power losses are aimed at the program's rare functions", () => {
+  test("with coverage, holds and power losses are aimed at the program's rare functions", () => {
     expect(aimsOf(plans)).toEqual(
       new Set(['hold at loadSnapshot after seed 3', 'power-loss at loadSnapshot after seed 3']),
     );
@@ -168,7 +168,7 @@ describe('with coverage', DEEP, () => {
     );
   });
 
-  test('a branch keeps its parent up to the new block', () => {
+  test('a branched seed repeats its parent up to the newly covered block', () => {
     const child = plans.find(({ branches }) => branches !== undefined)!;
     expect(child).toMatchObject({ seeds: { faults: 3 }, branches: [{ at: 4000, seed: child.seed }] });
     expect(child.nemesis).toEqual(plans[3]!.nemesis);

@@ -11,7 +11,7 @@ export const attached: HostDefinition = {
   isDeterministic: false,
   diagnose: async () => ({ state: 'ok', found: 'a system that is already running needs only `system.at`' }),
   start: {
-    driver: 'sandbox',
+    kind: 'sandbox',
     async launch(argv) {
       const { withoutNamespaces: beside, sandboxEnvironment } = await import('../sandbox/enter.ts');
       // Secrets, proxies and the settings of tools such as `kubectl` all come from the user's environment.

@@ -9,7 +9,7 @@ import { trace as run } from './testing/trace.ts';
 const { available } = await lockstepAvailability();
 
 describe.runIf(available)('a command in lockstep', () => {
-  test('waits in virtual time for timers, signals, streams, locks and children', async () => {
+  test('a traced command waits in virtual time for timers, signals, streams, locks and children', async () => {
     const { output, end } = await run(['perl', join(import.meta.dirname, 'fixtures', 'calls.pl')]);
     expect(output.trimEnd().split('\n')).toEqual([
       '4 timerfd 3',
@@ -27,7 +27,7 @@ describe.runIf(available)('a command in lockstep', () => {
     expect(existsSync('/tmp/faultline-calls-lock'), 'new files in /tmp are private').toBe(false);
   });
 
-  test('sees the same machine, random bytes and order of processes for a seed, and others for another', async () => {
+  test('a traced command sees the same machine, random bytes and process order for one seed, and different ones for another', async () => {
     const script = `
       date -u; od -N8 -x /dev/urandom; mktemp; stat -c '%y %d' $(mktemp); stat -f -c %f /
       cat /proc/sys/kernel/random/uuid /proc/loadavg /proc/stat /proc/meminfo /proc/self/stat /proc/self/status
@@ -43,14 +43,14 @@ describe.runIf(available)('a command in lockstep', () => {
     expect(otherLines!.at(-1), 'order').not.toBe(lines!.at(-1));
   });
 
-  test('opens relative paths from its working directory', async () => {
+  test('a traced command opens relative paths from its working directory', async () => {
     const script =
       'mkdir -p /dev/shm/paths/a/b && cd /dev/shm/paths/a/b && echo up >../../stat && cat ../../stat';
     const { output } = await run(['sh', '-c', `${script}; cd /proc && cat loadavg`]);
     expect(output).toBe('up\n0.00 0.00 0.00 1/100 100\n');
   });
 
-  test('that writes other bytes differs from that step on', async () => {
+  test('a traced command that writes different bytes diverges at that step', async () => {
     const [one, other] = await Promise.all(
       ['x', 'y'].map((word) => run(['sh', '-c', `echo same; echo ${word}; echo same`])),
     );
@@ -61,7 +61,7 @@ describe.runIf(available)('a command in lockstep', () => {
   });
 
   test(
-    'repeats the order of threads, and ends a loop that watches the clock',
+    'a seed repeats the order of threads, and a loop that polls the clock terminates',
     { tags: ['deep'] },
     async () => {
       const script = `
@@ -77,7 +77,7 @@ describe.runIf(available)('a command in lockstep', () => {
     },
   );
 
-  test('lets a thread give way that spins until another has run', { tags: ['deep'] }, async () => {
+  test('a thread that spins on another thread is preempted', { tags: ['deep'] }, async () => {
     const script = `
       const { Worker } = require('node:worker_threads');
       const flags = new Int32Array(new SharedArrayBuffer(8));
@@ -100,7 +100,7 @@ describe.runIf(available)('a command in lockstep', () => {
       { kind: 'unsupported', reason: 'the command (perl, thread 100) made the system call sysfs' },
     ],
     ['1 while 1', { kind: 'unsupported', reason: expect.stringContaining('(perl, thread 100) spins') }],
-  ] as const)('is ended with its reason: %s', async ([script, end]) => {
+  ] as const)('the program `%s` is ended with the reason why it cannot continue', async ([script, end]) => {
     expect((await run(['perl', '-e', script], { timeout: 60_000, spinLimit: 0.3 })).end).toEqual(end);
   });
 });

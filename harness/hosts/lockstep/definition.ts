@@ -12,7 +12,7 @@ export const lockstep: HostDefinition = {
   available: async (needs) => (await import('./support.ts')).lockstepAvailability(needs),
   diagnose: async () => (await import('./support.ts')).diagnose(),
   start: {
-    driver: 'sandbox',
+    kind: 'sandbox',
     spawn: async (argv, run, env) => (await import('./launch.ts')).startDriver(argv, run, env),
     endRun: async () => (await import('./requests.ts')).request('endRun'),
     async backend({ nodes, identities, visiblePaths }) {

@@ -35,7 +35,7 @@ test('a replay has the recorded names and sizes, although variables are missing,
   expect(sizesOf(replayed)).toEqual(sizesOf(env));
 });
 
-test("a replay with this machine's variables has no stand-ins, and can itself be replayed", () => {
+test("a replay with this machine's variables needs no placeholders, and can itself be replayed", () => {
   const recorded = tracedEnvironment(IN_CI).record;
   const { env, record } = tracedEnvironment(ON_LAPTOP, { recorded, usesOwnVariables: true });
   expect(env['JOB']).toBe('a longer value');

@@ -6,7 +6,7 @@ import { trace } from './testing/trace.ts';
 const { available } = await lockstepAvailability();
 
 describe.runIf(available)('a command in lockstep', () => {
-  test('sees the same number of processors through every interface', async () => {
+  test('a traced command sees the same number of processors through every interface', async () => {
     const script = `
       nproc; getconf _NPROCESSORS_ONLN; getconf _NPROCESSORS_CONF
       grep -c ^processor /proc/cpuinfo; grep -c '^cpu[0-9]' /proc/stat; ls -d /sys/devices/system/cpu/cpu[0-9]* | wc -l
@@ -16,7 +16,7 @@ describe.runIf(available)('a command in lockstep', () => {
     expect(cpus).toBe(5);
   });
 
-  test('passes its affinity on to its children, and cannot select a processor that does not exist', async () => {
+  test('a traced command passes its affinity to its children, and cannot select a processor that does not exist', async () => {
     const script = `
       taskset -c 1,3 sh -c 'nproc; grep allowed_list /proc/self/status | head -1'
       taskset -c 2 cut -d ' ' -f 39 /proc/self/stat; taskset -c 4 true 2>/dev/null || echo refused`;
@@ -24,7 +24,7 @@ describe.runIf(available)('a command in lockstep', () => {
     expect(output).toBe('2\nCpus_allowed_list:\t1,3\n2\nrefused\n');
   });
 
-  test('sees a number of processors that depends on the seed', async () => {
+  test('the number of processors that a traced command sees depends on the seed', async () => {
     const seen = new Set<string>();
     for (let seed = 1; seed <= 8 && seen.size < 2; seed++) {
       const { output, cpus } = await trace(['nproc'], { seed });
@@ -34,7 +34,7 @@ describe.runIf(available)('a command in lockstep', () => {
     expect(seen.size).toBe(2);
   });
 
-  test('lets time pass while it polls in a loop without a timeout', async () => {
+  test('virtual time passes while a command polls in a loop without a timeout', async () => {
     const script = `use IO::Poll; pipe IN, OUT; unless (fork) { select undef, undef, undef, 0.05; syswrite OUT, 1; exit }
       $poll = IO::Poll->new; $poll->mask(\\*IN => POLLIN); 1 until $poll->poll(0)`;
     const { end, virtualMs } = await trace(['perl', '-e', script]);

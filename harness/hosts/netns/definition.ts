@@ -27,7 +27,7 @@ export const netns: HostDefinition = {
     (await import('../containers/place.ts')).placeAvailability(needs),
   diagnose: async () => (await import('./diagnose.ts')).diagnose(),
   start: {
-    driver: 'sandbox',
+    kind: 'sandbox',
     launch: async (argv) => ({ argv: (await import('../sandbox/enter.ts')).intoSandbox(argv) }),
     async backend({ nodes, identities, visiblePaths, faults }) {
       const { Namespaces } = await import('./namespaces.ts');

@@ -8,7 +8,7 @@ export const processes: HostDefinition = {
   isVirtual: false,
   isDeterministic: false,
   start: {
-    driver: 'direct',
+    kind: 'direct',
     host: async (options) => (await import('./index.ts')).startProcessHost(options),
   },
 };

@@ -12,7 +12,7 @@ export const proxies: HostDefinition = {
   isDeterministic: false,
   available: async () => (await import('../sandbox/support.ts')).linuxAvailability(),
   start: {
-    driver: 'sandbox',
+    kind: 'sandbox',
     launch: async (argv) => ({ argv: (await import('../sandbox/enter.ts')).withoutNamespaces(argv) }),
     async backend({ nodes, seeds }, { ports, onForeignConnection }) {
       const { Proxies } = await import('./proxies.ts');

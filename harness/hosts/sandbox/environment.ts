@@ -3,7 +3,7 @@
 /** Proxy settings, with which nodes would connect to each other through a proxy that the sandbox cannot reach. */
 const PROXY_VARIABLE = /^((https?|all|ftp|grpc|socks|no)_proxy|NODE_USE_ENV_PROXY|NOTIFY_SOCKET)$/i;
 
-/** Addresses, folders and credentials that the shipped systems and their drivers read. */
+/** Addresses, folders and credentials that the shipped systems and their client libraries read. */
 const VENDOR_VARIABLES = [
   /^ETCD_(\w+_URLS|\w+_DIR|\w*CERT\w*|\w*KEY_FILE|CONFIG_FILE|DISCOVERY\w*|INITIAL_\w+|NAME|PROXY\w*)$/,
   /^PG[A-Z_]+$/,

@@ -7,5 +7,5 @@ export const sim: HostDefinition = {
   cutModes: ['stall', 'reset', 'discard'],
   isVirtual: true,
   isDeterministic: true,
-  start: { driver: 'simulation' },
+  start: { kind: 'simulation' },
 };

@@ -23,7 +23,7 @@ export const ssh: HostDefinition = {
       : { state: 'ok', found: `plans with \`system.machines\` use ${path}; no machine was contacted` };
   },
   start: {
-    driver: 'sandbox',
+    kind: 'sandbox',
     async launch(argv) {
       const { withoutNamespaces: beside, sandboxEnvironment } = await import('../sandbox/enter.ts');
       // The SSH agent and proxy commands depend on the user's whole environment.

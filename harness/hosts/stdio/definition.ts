@@ -8,5 +8,5 @@ export const stdio: HostDefinition = {
   // These flags describe ordinary runs. `execution.ts` replaces them for a plan with `network.lockstep`.
   isVirtual: false,
   isDeterministic: false,
-  start: { driver: 'maelstrom' },
+  start: { kind: 'maelstrom' },
 };

@@ -31,7 +31,7 @@ describe.runIf(hasBrowser)("a run's page", () => {
     return openUrl(pathToFileURL(join(folder, 'report.html')).href, options);
   }
 
-  test('shows markup in run data as text, and fits a phone in dark mode', async () => {
+  test('the run page shows markup in run data as text, and fits a phone in dark mode', async () => {
     const page = await open(runExample(MARKUP), PHONE);
     await page.locator('#timeline .bar').first().press('Enter');
     await page.locator('#rate').press('Home');
@@ -40,7 +40,7 @@ describe.runIf(hasBrowser)("a run's page", () => {
     expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(15, 18, 22)');
   });
 
-  test('steps through each order of the counterexample by buttons and by keys', async () => {
+  test('the run page steps through each order of the counterexample by buttons and by keys', async () => {
     const page = await open();
     const state = page.locator('#state');
     expect(await state.textContent()).toBe('After op 50: second, the state is two');
@@ -57,7 +57,7 @@ describe.runIf(hasBrowser)("a run's page", () => {
     expect(await state.textContent()).toBe('After op 40: first plain, the state is one');
   });
 
-  test("names the counterexample's nodes, even if a bar is too short for its label", async () => {
+  test("the run page names the counterexample's nodes, even if a bar is too short for its label", async () => {
     const page = await open();
     const labels = ['1. n2: first plain', '2. second', '✗ n1: third'];
     const width = async (): Promise<number> =>
@@ -71,13 +71,13 @@ describe.runIf(hasBrowser)("a run's page", () => {
     expect(await page.locator('#timeline .bar text').allTextContents()).toEqual(labels);
   });
 
-  test('labels a fault in the counterexample, the history and the charts', async () => {
+  test('the run page labels a fault in the counterexample, the history and the charts', async () => {
     const page = await open();
     for (const id of ['timeline', 'operations', 'rate', 'why-chart'])
       expect(await page.locator(`#${id} .fault text`).textContent(), id).toBe('partition plain');
   });
 
-  test('opens the history on the whole proof, away from the edges and with labels', async () => {
+  test('the history view opens on the whole proof, with margins and labels', async () => {
     const page = await open();
     const frame = (await page.locator('#operations').boundingBox())!;
     expect(await page.locator('#operations .involved text').allTextContents()).toEqual([
@@ -92,7 +92,7 @@ describe.runIf(hasBrowser)("a run's page", () => {
     }
   });
 
-  test('zooms, drags, resets and filters the history', async () => {
+  test('the history view can be zoomed, dragged, reset and filtered', async () => {
     const page = await open();
     const bars = page.locator('#operations .bar');
     const initial = await bars.count();
@@ -113,7 +113,7 @@ describe.runIf(hasBrowser)("a run's page", () => {
     expect(await page.locator('#operations .involved').count()).toBe(1);
   });
 
-  test('shows the logs of all nodes during a selected operation, within the window', async () => {
+  test('the run page shows the logs of all nodes during a selected operation, within the window', async () => {
     const page = await open();
     const during = page.locator('#log-lines .during > :last-child');
     expect(await page.locator('#logs-title').textContent()).toMatch(
@@ -132,7 +132,7 @@ describe.runIf(hasBrowser)("a run's page", () => {
     expect(await page.locator('#logs.pinned').count()).toBe(0);
   });
 
-  test("shows a chart's values by pointer and by keys, and its logs on Enter", async () => {
+  test('a chart shows its values on hover and by keys, and its logs on Enter', async () => {
     const page = await open();
     const readout = page.locator('#rate .readout');
     await page.locator('#rate').press('End');
@@ -155,7 +155,7 @@ describe.runIf(hasBrowser)("a run's page", () => {
       .toMatch(/^0\.000 s: p50 1, p99 9 ms/);
   });
 
-  test('charts the result of why with its counts, and redraws it when the theme changes', async () => {
+  test('the run page charts the result of `why` with its counts, and redraws it when the theme changes', async () => {
     const page = await open();
     expect(await page.locator('#cause').textContent()).toMatch(
       /between 0\.100 s and 0\.200 s.*3 of 10.*10 of 10.*necessary12 of 120 of 9/s,
@@ -169,7 +169,7 @@ describe.runIf(hasBrowser)("a run's page", () => {
     await expect.poll(() => hasColour(page, '#why-chart', 'invalid')).toBe(true);
   });
 
-  test('draws a run with a single bucket, and omits the sections without content', async () => {
+  test('the run page draws a run with a single bucket, and omits empty sections', async () => {
     const series = { width: 12.5, end: 3, buckets: [{ ok: 3, fail: 0, info: 0, p50: 2, p99: 3 }] };
     const page = await open({ series, faults: [], logs: null, why: undefined, counterexample: null });
     expect(await hasColour(page, '#rate', 'valid')).toBe(true);

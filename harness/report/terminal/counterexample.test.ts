@@ -5,7 +5,7 @@ import { modelNamed } from '../../../checkers/linearizable/models.ts';
 import { historyOf } from '../../explain/testing/explained.ts';
 import { counterexampleLines } from './counterexample.ts';
 
-test('shows only a few of many similar operations', async () => {
+test('the counterexample shows only a few of many similar operations', async () => {
   const checker = new Linearizable(modelNamed('counter', {})!);
   const lines = [...Array.from({ length: 20 }, () => ['0 inc', '0 ok']).flat(), '1 read', '1 ok 19'];
   for (const op of historyOf(lines)) checker.push(op);

@@ -22,7 +22,7 @@ function verdict(node: string | null): RunVerdict {
   return { host: 'stdio', started: STARTED, checks } as unknown as RunVerdict;
 }
 
-test('shows only the log of the node around its wrong answer', () => {
+test("a wrong answer is shown with only that node's log around it", () => {
   const log = [900, 1010, 1050, 1200].map((ms) =>
     JSON.stringify({ time: Date.parse(STARTED) + ms, event: `at ${ms}\u001b[2J` }),
   );

@@ -66,16 +66,19 @@ test.each([
   ['violation', '1', 80, 24],
   ['violation', '1', 120, 40],
   ['valid', '2', 80, 24],
-])('%s, last read %s, at %i×%i', async (name, last, columns, rows) => {
-  // The printed command depends on whether `faultline` is on the PATH.
-  vi.stubEnv('PATH', '');
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const run = await verdictOf(`${name}-${columns}`, last);
-  const screen = screenOf(verdictLines(run, RUN, { room: { columns, rows } }), columns, rows);
-  expect(
-    screen.some((line) => /^(IN)?VALID, /.test(line)),
-    screen.join('\n'),
-  ).toBe(true);
-  expect(screen.at(-1)).toMatch(/^to reproduce: {2}npx faultline replay /);
-  await expect(`${screen.join('\n')}\n`).toMatchFileSnapshot(`__screens__/${name}-${columns}x${rows}.txt`);
-});
+])(
+  'the verdict screen "%s" with the last read %s matches its snapshot at %i×%i',
+  async (name, last, columns, rows) => {
+    // The printed command depends on whether `faultline` is on the PATH.
+    vi.stubEnv('PATH', '');
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const run = await verdictOf(`${name}-${columns}`, last);
+    const screen = screenOf(verdictLines(run, RUN, { room: { columns, rows } }), columns, rows);
+    expect(
+      screen.some((line) => /^(IN)?VALID, /.test(line)),
+      screen.join('\n'),
+    ).toBe(true);
+    expect(screen.at(-1)).toMatch(/^to reproduce: {2}npx faultline replay /);
+    await expect(`${screen.join('\n')}\n`).toMatchFileSnapshot(`__screens__/${name}-${columns}x${rows}.txt`);
+  },
+);

@@ -14,17 +14,17 @@ import {
   type Document,
   type MongoClient,
   type MongoError,
-} from './driver.ts';
+} from './library.ts';
 import { DUPLICATE_KEY, outcomeOf } from './outcomes.ts';
 
 /** `documents` has one document for each key, and `members` one for each row of a group. */
 export const COLLECTIONS = ['documents', 'members'];
 
 export interface MongoOptions {
-  /** The driver options `readConcern` and `writeConcern`. An option is omitted to use the server's default. */
+  /** The client library options `readConcern` and `writeConcern`. An option is omitted to use the server's default. */
   readonly concerns: Document;
   readonly retries: boolean;
-  /** Milliseconds after which the driver gives up on a request; 0 for never. */
+  /** Milliseconds after which the client library gives up on a request; 0 for never. */
   readonly socketTimeout: number;
 }
 
@@ -35,7 +35,7 @@ export class MongoAdapter implements Adapter {
   readonly #options: MongoOptions;
   readonly #database: string;
   readonly #connections: Connections<NodeId, MongoClient>;
-  /** The number of requests that ended with an error, including those that the driver then repeated. */
+  /** The number of requests that ended with an error, including those that the client library then repeated. */
   #failedRequests = 0;
 
   constructor(env: ProgramEnv, options: MongoOptions) {
@@ -82,7 +82,7 @@ export class MongoAdapter implements Adapter {
     const steps = async (): Promise<Json> => {
       const results: Json[] = [];
       for (const step of value as unknown as readonly Step[]) {
-        attempt.connected(); // throws after the deadline, which also ends the driver's retries
+        attempt.connected(); // throws after the deadline, which also ends the client library's retries
         results.push([step[0], step[1], await perform(client.db(this.#database), step, { session })]);
       }
       attempt.sending();

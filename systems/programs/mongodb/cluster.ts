@@ -4,7 +4,7 @@ import type { NodeId, OptionValues } from '../../contract.ts';
 import type { NodesByKind, ProgramEnv } from '../../program.ts';
 import { errorText } from '../kit/outcome.ts';
 import { COLLECTIONS } from './client.ts';
-import { command, databaseOf, PORT, type Document, type MongoError } from './driver.ts';
+import { command, databaseOf, PORT, type Document, type MongoError } from './library.ts';
 
 /** How long each command is repeated while the servers start and elect primaries, ms. */
 const FORMING_TIMEOUT = 120_000;

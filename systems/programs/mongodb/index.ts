@@ -5,7 +5,7 @@ import { clientOf } from '../kit/client.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { MongoAdapter } from './client.ts';
 import { CONFIG_SET, createCollections, formCluster, replicaSets } from './cluster.ts';
-import { command, driver, PORT } from './driver.ts';
+import { command, loadLibrary, PORT } from './library.ts';
 
 /** How long to look for the primary of a running replica set, in ms. */
 const PRIMARY_TIMEOUT = 10_000;
@@ -47,12 +47,13 @@ export const system: ProgramSystem = {
       values: ['default', 'one', 'journaled', 'majority'],
     },
     retries: {
-      about: 'the driver retries writes, reads and whole transactions, as it does in most applications',
+      about:
+        'the client library retries writes, reads and whole transactions, as it does in most applications',
       kind: 'flag',
       default: false,
     },
     socketTimeout: {
-      about: 'how long the driver waits for an answer before it fails or retries; 0: without a limit',
+      about: 'how long the client library waits for an answer before it fails or retries; 0: without a limit',
       kind: 'duration',
       default: 0,
       min: 0,
@@ -74,7 +75,7 @@ export const system: ProgramSystem = {
       Number(options['socketTimeout']) >= opTimeout && 'clients give up earlier, at `workload.opTimeout`',
   }),
   async prepare() {
-    driver();
+    loadLibrary();
   },
   program: {
     needs: [{ name: 'mongod', version: ['--version'] }],

@@ -1,6 +1,6 @@
-/** Classifies the errors of MongoDB's driver. README.md gives the sources. */
+/** Classifies the errors of MongoDB's client library. README.md gives the sources. */
 import { shortLine, type Outcome } from '../kit/outcome.ts';
-import type { MongoError } from './driver.ts';
+import type { MongoError } from './library.ts';
 
 const NOT_WRITABLE_PRIMARY = 10_107;
 /** The node is not the primary, or is stepping or shutting down. */

@@ -11,7 +11,7 @@ import { Connections } from '../kit/connections.ts';
 import type { Outcome } from '../kit/outcome.ts';
 import { decodeElement } from '../kit/store.ts';
 import { connected, end } from './connection.ts';
-import type { AmqpChannel, AmqpConnection } from './driver.ts';
+import type { AmqpChannel, AmqpConnection } from './library.ts';
 
 /** How long a broker may keep unacknowledged messages for a broken connection, ms. */
 const REQUEUE_DELAY = 8000;

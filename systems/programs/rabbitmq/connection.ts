@@ -1,7 +1,7 @@
 /** Connections to one broker. */
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
-import { amqp, type AmqpConnection } from './driver.ts';
+import { amqp, type AmqpConnection } from './library.ts';
 
 export const AMQP_PORT = 5672;
 export const TLS_PORT = 5671;

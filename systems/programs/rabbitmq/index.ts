@@ -9,7 +9,7 @@ import { clientOf } from '../kit/client.ts';
 import { isAtLeast } from '../kit/version.ts';
 import { RabbitAdapter } from './client.ts';
 import { AMQP_PORT, connected, end, TLS_PORT } from './connection.ts';
-import { amqp } from './driver.ts';
+import { amqp } from './library.ts';
 
 /** Directory of the real executables. Those in PATH are wrappers that switch user and directory. */
 const BINARY_FOLDERS = ['/usr/lib/rabbitmq/bin'];

@@ -38,9 +38,9 @@ export interface Dialect {
   readonly levels: readonly string[];
   readonly defaultLevel: string;
   readonly catalogue: Catalogue;
-  /** Throws an error with installation instructions if the driver is missing. */
+  /** Throws an error with installation instructions if the client library is missing. */
   load(): void;
-  /** Rejects after `timeout` ms. `isolation` is a hint for drivers that can set the level while connecting. */
+  /** Rejects after `timeout` ms. `isolation` is a hint for client libraries that can set the level while connecting. */
   connect(address: Address, login: Login, timeout: number, isolation?: string): Promise<Connection>;
   /** Turns off the server's own repetition of statements, which would invalidate `noEffect`. */
   forbidRetries?(connection: Connection): Promise<void>;

@@ -10,7 +10,7 @@ const HELLO_REPLY = {
   isWritablePrimary: true,
   minWireVersion: 0,
   maxWireVersion: 17,
-  // The driver retries writes only on a replica set with sessions.
+  // The client library retries writes only on a replica set with sessions.
   setName: 'rs',
   logicalSessionTimeoutMinutes: 30,
   maxBsonObjectSize: 2 ** 24,
@@ -25,7 +25,7 @@ export function mongoAnswer(document: object, operation = OP_MSG): Buffer {
   return Buffer.concat([header, body]);
 }
 
-/** Answers the driver's handshakes and heartbeats, and passes reads and writes to `answer`. */
+/** Answers the client library's handshakes and heartbeats, and passes reads and writes to `answer`. */
 export function mongoServer(answer: (socket: Socket) => void): Promise<Mock> {
   return mockServer((text, socket, _, bytes) => {
     if (bytes.readInt32LE(12) === OP_QUERY) socket.write(mongoAnswer(HELLO_REPLY, OP_REPLY));

@@ -1,4 +1,4 @@
-/** Loads optional drivers, which users install in their own project. */
+/** Loads optional client libraries, which users install in their own project. */
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 
@@ -14,6 +14,6 @@ export function fromProject(
   try {
     return load(createRequire(join(process.cwd(), 'package.json')));
   } catch {
-    throw new Error(`clients of ${whose} need its driver: npm install ${name}`);
+    throw new Error(`clients of ${whose} need its client library: npm install ${name}`);
   }
 }

@@ -19,11 +19,11 @@ const MAX_RIVALS = 8;
 
 export interface Layout {
   readonly count: number;
-  /** Id, class and lane of each operation. A lane is a slot that no concurrent operation shares. */
+  /** Id, class and slot of each operation. A slot is a number that no concurrent operation shares. */
   readonly ids: readonly number[];
   readonly classOf: Int32Array;
-  readonly laneOf: Int32Array;
-  readonly lanes: number;
+  readonly slotOf: Int32Array;
+  readonly slots: number;
   /**
    * For each operation, its substitutes: concurrent operations of the same class that return earlier. The search tries
    * only the earliest.
@@ -62,28 +62,28 @@ export function layOut<S, I, O>(
   const count = known.length;
   const returns = Int32Array.from(known.keys()).sort((a, b) => known[a]!.return - known[b]!.return || a - b);
   const classOf = new Int32Array(count);
-  const laneOf = new Int32Array(count);
+  const slotOf = new Int32Array(count);
   const called = new Int32Array(count);
   const open = new PendingOperations(known);
   const rivals = known.map((): number[] => []);
   const free: number[] = [];
-  let lanes = 0;
+  let slots = 0;
   let next = 0;
   returns.forEach((back, k) => {
     // Intervals are closed: at equal times, a call comes before a return.
     for (; next < count && known[next]!.call <= known[back]!.return; next++) {
       budget.tick();
       classOf[next] = steps.classOf(known[next]!);
-      laneOf[next] = free.pop() ?? lanes++;
+      slotOf[next] = free.pop() ?? slots++;
       open.add(next, classOf[next]!, rivals);
     }
     called[k] = next;
     open.delete(back, classOf[back]!);
-    free.push(laneOf[back]!);
+    free.push(slotOf[back]!);
   });
   const ids = known.map(({ id }) => id);
   const unknown = lostOf(byCall, known, returns, steps, budget);
-  return { count, ids, classOf, laneOf, lanes, rivals, returns, called, ...unknown };
+  return { count, ids, classOf, slotOf, slots, rivals, returns, called, ...unknown };
 }
 
 /** The pending operations of known outcome, grouped by class (equal input and output). */

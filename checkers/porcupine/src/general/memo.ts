@@ -1,7 +1,7 @@
 /**
  * The set of visited configurations. A configuration at the k-th return is (k, state, done, spent), where `spent` is
  * the set of operations of unknown outcome that took effect. Every operation that returned earlier is linearized, no
- * operation called later is, and `done` is a bit set of the linearized known operations in between, indexed by lane (a
+ * operation called later is, and `done` is a bit set of the linearized known operations in between, indexed by slot (a
  * slot that no two concurrent operations share). So `done` needs one bit per concurrently open operation, regardless of
  * the history's length.
  *

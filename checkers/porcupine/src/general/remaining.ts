@@ -8,7 +8,7 @@ export class RemainingOperations {
   /** Index in `returns` of the first remaining return, or the number of returns if none remains. */
   k = 0;
   /**
-   * The linearized operations that return after the k-th return, as a bit set indexed by each operation's lane
+   * The linearized operations that return after the k-th return, as a bit set indexed by each operation's slot
    * (`layout.ts`).
    */
   readonly done: Int32Array;
@@ -19,9 +19,9 @@ export class RemainingOperations {
   readonly #layout: Layout;
 
   constructor(layout: Layout) {
-    const { count, lanes } = layout;
+    const { count, slots } = layout;
     this.#layout = layout;
-    this.done = new Int32Array(Math.ceil(lanes / 32));
+    this.done = new Int32Array(Math.ceil(slots / 32));
     this.#next = new Int32Array(count + 1);
     this.#previous = new Int32Array(count + 1);
     for (let i = 0; i < count; i++) {
@@ -53,29 +53,29 @@ export class RemainingOperations {
   }
 
   lift(operation: number): void {
-    const { returns, laneOf, count } = this.#layout;
+    const { returns, slotOf, count } = this.#layout;
     this.#next[this.#previous[operation]!] = this.#next[operation]!;
     this.#previous[this.#next[operation]!] = this.#previous[operation]!;
     this.#isDone[operation] = 1;
     if (returns[this.k] !== operation) {
-      this.#flip(laneOf[operation]!);
+      this.#flip(slotOf[operation]!);
       return;
     }
     for (this.k++; this.k < count && this.#isDone[returns[this.k]!] === 1; this.k++)
-      this.#flip(laneOf[returns[this.k]!]!);
+      this.#flip(slotOf[returns[this.k]!]!);
   }
 
   /** Undoes the last `lift`. `k` is the value that `this.k` had before that lift. */
   putBack(operation: number, k: number): void {
-    const { returns, laneOf } = this.#layout;
-    if (this.k === k) this.#flip(laneOf[operation]!);
-    else while (--this.k > k) this.#flip(laneOf[returns[this.k]!]!);
+    const { returns, slotOf } = this.#layout;
+    if (this.k === k) this.#flip(slotOf[operation]!);
+    else while (--this.k > k) this.#flip(slotOf[returns[this.k]!]!);
     this.#isDone[operation] = 0;
     this.#previous[this.#next[operation]!] = operation;
     this.#next[this.#previous[operation]!] = operation;
   }
 
-  #flip(lane: number): void {
-    this.done[lane >> 5]! ^= 1 << (lane & 31);
+  #flip(slot: number): void {
+    this.done[slot >> 5]! ^= 1 << (slot & 31);
   }
 }

@@ -96,8 +96,8 @@ export class Search<S, I, O> {
     this.#used = new Int32Array(layout.groups.length);
     this.#since = Int32Array.from(layout.groups, ({ members }) => layout.lost[members[0]!]!.since);
     this.#tries = new Float64Array(layout.groups.length);
-    this.#candidates = new Int32Array(layout.lanes);
-    this.#ranks = new Int32Array(layout.lanes);
+    this.#candidates = new Int32Array(layout.slots);
+    this.#ranks = new Int32Array(layout.slots);
     if (layout.count > 0) this.#collect();
   }
 

@@ -23,7 +23,7 @@ import { NO_STATE } from './classes.ts';
 import { ATTEMPT, CAS, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Problem } from './compile.ts';
 import { Lookahead } from './foresight.ts';
-import { has, lowest } from './lanes.ts';
+import { has, lowest } from './slots.ts';
 import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE, type Position } from './position.ts';
 
 const NONE = -1;
@@ -70,7 +70,7 @@ export class Branches {
 
   constructor(position: Position) {
     const { problem } = position;
-    const { classes, classOf, laneOf, lanes, horizon, states } = problem;
+    const { classes, classOf, slotOf, slots, horizon, states } = problem;
     this.#position = position;
     this.#problem = problem;
     this.#updates = classes.kind.includes(UPDATE);
@@ -82,7 +82,7 @@ export class Branches {
     this.#writers = new Int32Array(states.size).fill(NONE);
     this.#attemptsTo = new Chains(states.size, classes.size);
     this.#attemptsFrom = new Chains(states.size, classes.size);
-    this.choices = new Int32Array(2 + lanes + classes.size);
+    this.choices = new Int32Array(2 + slots + classes.size);
     this.#ranks = new Int32Array(this.choices.length);
     this.#unknown = [...problem.seen.keys()];
     for (const of of this.#unknown) {
@@ -93,7 +93,7 @@ export class Branches {
     let knownAttempts = false;
     if (classes.kind.includes(ATTEMPT)) {
       for (let i = 0; i < classOf.length && !knownAttempts; i++)
-        knownAttempts = laneOf[i]! >= 0 && classes.kind[classOf[i]!] === ATTEMPT;
+        knownAttempts = slotOf[i]! >= 0 && classes.kind[classOf[i]!] === ATTEMPT;
     }
     this.#knownAttempts = knownAttempts;
     // Iterate backward, so that each linked list, which starts with the class added last, is in ascending order.
@@ -129,18 +129,18 @@ export class Branches {
 
   #gather(): void {
     const position = this.#position;
-    const { classes, classOf, laneOf } = this.#problem;
+    const { classes, classOf, slotOf } = this.#problem;
     const operation = position.deadline;
     const of = classOf[operation]!;
     const kind = classes.kind[of]!;
-    const lane = laneOf[operation]!;
-    const hidden = has(position.either, lane);
-    const result = has(position.pure, lane) ? NO_STATE : position.resultOf(CHOICE_TAKE);
+    const slot = slotOf[operation]!;
+    const hidden = has(position.either, slot);
+    const result = has(position.pure, slot) ? NO_STATE : position.resultOf(CHOICE_TAKE);
     if (hidden && !this.#passOrTake(kind, result)) return;
     if (!hidden && result !== NO_STATE) this.#add(CHOICE_TAKE, PRIORITY_OWN);
     this.#aim(kind);
     if (!this.#any && !this.#updates && this.#targetCount === 0) return;
-    this.#addLanes(lane);
+    this.#addSlots(slot);
     if (this.#any || this.#updates) this.#addAnyUnknown(kind);
     else this.#addUnknownProducers();
   }
@@ -264,30 +264,30 @@ export class Branches {
     return (last >= event && horizon.firstOf(state) < event) || (deadlineKind === UPDATE && last > event);
   }
 
-  #addLanes(deadlineLane: number): void {
+  #addSlots(deadlineSlot: number): void {
     const { classes, classOf } = this.#problem;
     const position = this.#position;
     const deadlineKind = classes.kind[classOf[position.deadline]!]!;
     for (let w = 0; w < position.words; w++) {
       const open = (position.total[w]! | position.partial[w]!) & ~position.done[w]!;
       for (let left = open; left !== 0; left &= left - 1) {
-        const lane = lowest(w, left);
-        if (lane === deadlineLane) continue;
-        const kind = classes.kind[classOf[position.occupant[lane]!]!];
-        const result = position.resultOf(FIRST_SLOT_CHOICE + lane);
+        const slot = lowest(w, left);
+        if (slot === deadlineSlot) continue;
+        const kind = classes.kind[classOf[position.occupant[slot]!]!];
+        const result = position.resultOf(FIRST_SLOT_CHOICE + slot);
         if (result === NO_STATE) continue;
         if (result === position.state) {
-          if (kind === WRITE && this.#hidesForMore(lane, deadlineLane))
-            this.#add(FIRST_SLOT_CHOICE + lane, this.#rankOf(result));
-        } else if (kind === CAS) this.#add(FIRST_SLOT_CHOICE + lane, PRIORITY_NOW);
+          if (kind === WRITE && this.#hidesForMore(slot, deadlineSlot))
+            this.#add(FIRST_SLOT_CHOICE + slot, this.#rankOf(result));
+        } else if (kind === CAS) this.#add(FIRST_SLOT_CHOICE + slot, PRIORITY_NOW);
         else if (this.#useful(result, deadlineKind))
-          this.#add(FIRST_SLOT_CHOICE + lane, this.#rankOf(result));
+          this.#add(FIRST_SLOT_CHOICE + slot, this.#rankOf(result));
       }
     }
   }
 
   #addAnyUnknown(deadlineKind: number): void {
-    const { classes, lanes, opaque, seen } = this.#problem;
+    const { classes, slots, opaque, seen } = this.#problem;
     const { event, state, called, used } = this.#position;
     let deadWrite = false;
     let deadUpdate = false;
@@ -295,7 +295,7 @@ export class Branches {
     for (const of of this.#unknown) {
       const kind = classes.kind[of]!;
       if (called[of] === used[of] || (kind === ATTEMPT && classes.from[of] !== state)) continue;
-      const choice = FIRST_SLOT_CHOICE + lanes + of;
+      const choice = FIRST_SLOT_CHOICE + slots + of;
       if (kind === WRITE && classes.to[of] === state) {
         if (this.#hidesForMore(-1, -1)) this.#add(choice, this.#rankOf(state));
         continue;
@@ -320,19 +320,19 @@ export class Branches {
    * there may be thousands of other such operations.
    */
   #addUnknownProducers(): void {
-    const { classes, lanes } = this.#problem;
+    const { classes, slots } = this.#problem;
     const { state } = this.#position;
     for (let i = 0; i < this.#targetCount; i++) {
       const target = this.#targets[i]!;
       const writer = this.#writers[target]!;
       if (writer >= 0 && this.#isThere(writer) && (target !== state || this.#hidesForMore(-1, -1)))
-        this.#add(FIRST_SLOT_CHOICE + lanes + writer, this.#rankOf(target));
+        this.#add(FIRST_SLOT_CHOICE + slots + writer, this.#rankOf(target));
     }
     const attempts = this.#attemptsFrom;
     for (let of = attempts.first(state); of >= 0; of = attempts.next(of)) {
       const to = classes.to[of]!;
       if (to !== state && this.#targeted[to] === this.#round && this.#isThere(of))
-        this.#add(FIRST_SLOT_CHOICE + lanes + of, this.#rankOf(to));
+        this.#add(FIRST_SLOT_CHOICE + slots + of, this.#rankOf(to));
     }
   }
 
@@ -346,16 +346,16 @@ export class Branches {
    * operations can be linearized just before it and be overwritten. That helps only if there are such operations and an
    * operation that depends on the state, such as a compare-and-set or an append, can follow.
    */
-  #hidesForMore(lane: number, deadlineLane: number): boolean {
+  #hidesForMore(slot: number, deadlineSlot: number): boolean {
     const position = this.#position;
-    const { classes, classOf, opaque, laneOf } = this.#problem;
-    const except = deadlineLane < 0 ? laneOf[position.deadline]! : deadlineLane;
+    const { classes, classOf, opaque, slotOf } = this.#problem;
+    const except = deadlineSlot < 0 ? slotOf[position.deadline]! : deadlineSlot;
     let more = false;
     for (let w = 0; w < position.words && !more; w++) {
       const open = position.total[w]! & ~position.done[w]! & ~position.either[w]!;
       for (let left = open; left !== 0 && !more; left &= left - 1) {
         const other = lowest(w, left);
-        more = other !== lane && other !== except;
+        more = other !== slot && other !== except;
       }
     }
     if (!more || opaque || this.#updates) return more;

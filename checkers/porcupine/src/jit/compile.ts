@@ -34,9 +34,9 @@ export interface Problem {
    */
   readonly events: Int32Array;
   readonly classOf: Int32Array;
-  /** The lane of each operation of known outcome: a slot number that no concurrent operation shares. */
-  readonly laneOf: Int32Array;
-  readonly lanes: number;
+  /** The slot of each operation of known outcome: a number that no concurrent operation shares. */
+  readonly slotOf: Int32Array;
+  readonly slots: number;
   /** The event position of each operation's return. */
   readonly returnedAt: Int32Array;
   readonly classes: Pick<

@@ -55,7 +55,7 @@ export class StateDemand {
       source[to[of]!] = 1;
       // Skip writes of unknown outcome if the history has no append-like operations: `Foresight` counts those writes
       // itself.
-      if (kind[of] === WRITE && !horizon.updates && operations.laneOf[i]! < 0) continue;
+      if (kind[of] === WRITE && !horizon.updates && operations.slotOf[i]! < 0) continue;
       direct[to[of]!] = Math.max(direct[to[of]!]!, operations.returnedAt[i]!);
       this.#supplier[to[of]!] = combineSuppliers(this.#supplier[to[of]!]!, i);
     }

@@ -5,7 +5,7 @@
  */
 import { CAS, READ, UPDATE, WRITE } from '../kinds.ts';
 import type { Problem } from './compile.ts';
-import { lowest } from './lanes.ts';
+import { lowest } from './slots.ts';
 import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE, type Position } from './position.ts';
 
 const NONE = -1;
@@ -20,12 +20,12 @@ export class Lookahead {
   constructor(position: Position) {
     this.#position = position;
     this.#problem = position.problem;
-    const { classes, classOf, laneOf, states } = this.#problem;
+    const { classes, classOf, slotOf, states } = this.#problem;
     this.#writers = new Int32Array(states.size).fill(NONE);
     this.#writes = new Int32Array(states.size);
     for (let operation = 0; operation < classOf.length; operation++) {
       const of = classOf[operation]!;
-      if (laneOf[operation]! >= 0 || classes.kind[of] !== WRITE) continue;
+      if (slotOf[operation]! >= 0 || classes.kind[of] !== WRITE) continue;
       const to = classes.to[of]!;
       // All writes of the same state belong to one class.
       this.#writers[to] = of;
@@ -44,14 +44,14 @@ export class Lookahead {
 
   /** Returns false if lookahead shows that the choice leads to a dead end. */
   permits(choice: number): boolean {
-    const { opaque, classes, classOf, laneOf, lanes } = this.#problem;
+    const { opaque, classes, classOf, slotOf, slots } = this.#problem;
     if (opaque) return true;
     const position = this.#position;
-    if (choice >= FIRST_SLOT_CHOICE + lanes)
-      return this.#mayLeave(choice, classes.kind[choice - FIRST_SLOT_CHOICE - lanes]!, -1);
-    const lane = choice < FIRST_SLOT_CHOICE ? laneOf[position.deadline]! : choice - FIRST_SLOT_CHOICE;
-    const of = classOf[position.occupant[lane]!]!;
-    if (choice !== CHOICE_PASS) return this.#mayLeave(choice, classes.kind[of]!, lane);
+    if (choice >= FIRST_SLOT_CHOICE + slots)
+      return this.#mayLeave(choice, classes.kind[choice - FIRST_SLOT_CHOICE - slots]!, -1);
+    const slot = choice < FIRST_SLOT_CHOICE ? slotOf[position.deadline]! : choice - FIRST_SLOT_CHOICE;
+    const of = classOf[position.occupant[slot]!]!;
+    if (choice !== CHOICE_PASS) return this.#mayLeave(choice, classes.kind[of]!, slot);
     return classes.kind[of] !== WRITE || this.#mayPass(classes.to[of]!);
   }
 
@@ -84,7 +84,7 @@ export class Lookahead {
     return false;
   }
 
-  #mayLeave(choice: number, kind: number, lane: number): boolean {
+  #mayLeave(choice: number, kind: number, slot: number): boolean {
     const { demand, horizon } = this.#problem;
     const { state, event } = this.#position;
     // Count the returning operation as a possible producer of the state, unless this choice linearizes it. With appends
@@ -97,7 +97,7 @@ export class Lookahead {
     // An append-like operation is harmless if the same future operation also needs its result. Calls have unique
     // positions, so equal positions identify the same operation.
     if (due > event && !(kind === UPDATE && demand.dueUntil(result) === due)) return false;
-    return !this.#isAwaited(state, lane);
+    return !this.#isAwaited(state, slot);
   }
 
   /**
@@ -114,12 +114,12 @@ export class Lookahead {
 
   /** Returns whether no operation that returns after `event` can lead to the state again. */
   #isLastTime(state: number, event: number): boolean {
-    const { demand, laneOf } = this.#problem;
+    const { demand, slotOf } = this.#problem;
     if (!demand.isExhausted(state, event)) {
       const supplier = demand.supplierOf(state);
-      const lane = supplier < 0 ? -1 : laneOf[supplier]!;
+      const slot = supplier < 0 ? -1 : slotOf[supplier]!;
       const { occupant, done } = this.#position;
-      if (lane < 0 || occupant[lane] !== supplier || (done[lane >> 5]! & (1 << (lane & 31))) === 0)
+      if (slot < 0 || occupant[slot] !== supplier || (done[slot >> 5]! & (1 << (slot & 31))) === 0)
         return false;
     }
     return !this.#isWrittenAgain(state);
@@ -138,9 +138,9 @@ export class Lookahead {
     for (let w = 0; w < position.words; w++) {
       const undone = (position.pure[w]! | position.partial[w]!) & ~position.done[w]! & ~position.either[w]!;
       for (let left = undone; left !== 0; left &= left - 1) {
-        const lane = lowest(w, left);
-        const of = classOf[position.occupant[lane]!]!;
-        if (lane === except || classes.from[of] !== state) continue;
+        const slot = lowest(w, left);
+        const of = classOf[position.occupant[slot]!]!;
+        if (slot === except || classes.from[of] !== state) continue;
         if (classes.kind[of] === READ || classes.kind[of] === CAS) return true;
       }
     }

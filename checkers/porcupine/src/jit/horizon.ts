@@ -25,8 +25,8 @@ const NO_PARENT = -1;
 export interface ObservedOperations {
   readonly count: number;
   readonly classOf: Int32Array;
-  /** The lane (concurrency slot) of each operation; negative for an operation of unknown outcome. */
-  readonly laneOf: Int32Array;
+  /** The slot of each operation; negative for an operation of unknown outcome. */
+  readonly slotOf: Int32Array;
   readonly calledAt: Int32Array;
   readonly returnedAt: Int32Array;
 }

@@ -9,7 +9,7 @@ import { sortByTime } from '../by-time.ts';
 /** The return position of an operation that never returns. */
 export const NEVER_RETURNS = 2 ** 31 - 1;
 
-const NO_LANE = -1;
+const NO_SLOT = -1;
 
 export interface Columns {
   /** The index of each operation in the input. */
@@ -25,7 +25,7 @@ export interface Layout extends ObservedOperations {
    * The calls and returns in time order, encoded as `operation * 2` for a call and `operation * 2 + 1` for a return.
    */
   readonly events: Int32Array;
-  readonly lanes: number;
+  readonly slots: number;
 }
 
 /** Sorts the operations by call time, omitting those that a negative `classOf` entry marks as dropped. */
@@ -76,11 +76,11 @@ export function layOut({ classOf, call, return: end }: Columns): Layout {
   const returns = returningPositions(end);
   sortByTime(returns, end);
   const events = new Int32Array(count + returns.length);
-  const laneOf = new Int32Array(count).fill(NO_LANE);
+  const slotOf = new Int32Array(count).fill(NO_SLOT);
   const calledAt = new Int32Array(count);
   const returnedAt = new Int32Array(count).fill(NEVER_RETURNS);
   const free: number[] = [];
-  let lanes = 0;
+  let slots = 0;
   let called = 0;
   let returned = 0;
   for (let e = 0; e < events.length; e++) {
@@ -88,16 +88,16 @@ export function layOut({ classOf, call, return: end }: Columns): Layout {
     if (called < count && (returned === returns.length || call[called]! <= end[returns[returned]!]!)) {
       events[e] = called * 2;
       calledAt[called] = e;
-      if (end[called] !== Infinity) laneOf[called] = free.pop() ?? lanes++;
+      if (end[called] !== Infinity) slotOf[called] = free.pop() ?? slots++;
       called++;
     } else {
       const back = returns[returned++]!;
       events[e] = back * 2 + 1;
       returnedAt[back] = e;
-      free.push(laneOf[back]!);
+      free.push(slotOf[back]!);
     }
   }
-  return { events, classOf, laneOf, lanes, count, calledAt, returnedAt };
+  return { events, classOf, slotOf, slots, count, calledAt, returnedAt };
 }
 
 /** Positions of the operations that return. */

@@ -19,15 +19,15 @@ import { NO_STATE } from './classes.ts';
 import { ATTEMPT, CAS, OPAQUE, UPDATE, WRITE } from '../kinds.ts';
 import type { Problem } from './compile.ts';
 import { NOTHING_SPENT, SpentTable } from './spent.ts';
-import { lowest } from './lanes.ts';
+import { lowest } from './slots.ts';
 
 /** Choice: the returning operation counts as already linearized. */
 export const CHOICE_PASS = 0;
 /** Choice: the returning operation is linearized now. */
 export const CHOICE_TAKE = 1;
 /**
- * The first choice number that linearizes another operation before the returning one: `LANE + lane` for the pending
- * operation in that lane (concurrency slot), and `LANE + lanes + class` for an operation of unknown outcome.
+ * The first choice number that linearizes another operation before the returning one: `FIRST_SLOT_CHOICE + slot` for the pending
+ * operation in that slot, and `FIRST_SLOT_CHOICE + slots + class` for an operation of unknown outcome.
  */
 export const FIRST_SLOT_CHOICE = 2;
 
@@ -42,7 +42,7 @@ export class Position {
   readonly pure: Int32Array;
   readonly total: Int32Array;
   readonly partial: Int32Array;
-  /** The pending operation in each lane (concurrency slot). */
+  /** The pending operation in each slot. */
   readonly occupant: Int32Array;
   /** For each group of interchangeable operations of unknown outcome, how many were called and how many linearized. */
   readonly called: Int32Array;
@@ -53,13 +53,13 @@ export class Position {
   constructor(problem: Problem) {
     this.problem = problem;
     this.state = problem.initial;
-    this.words = Math.ceil(problem.lanes / 32);
+    this.words = Math.ceil(problem.slots / 32);
     this.done = new Int32Array(this.words);
     this.either = new Int32Array(this.words);
     this.pure = new Int32Array(this.words);
     this.total = new Int32Array(this.words);
     this.partial = new Int32Array(this.words);
-    this.occupant = new Int32Array(problem.lanes).fill(-1);
+    this.occupant = new Int32Array(problem.slots).fill(-1);
     this.called = new Int32Array(problem.classes.size);
     this.used = new Int32Array(problem.classes.size);
   }
@@ -71,46 +71,46 @@ export class Position {
 
   /** Advances to the next return of an operation that is not linearized. Returns false at the end of the history. */
   advance(): boolean {
-    const { events, classOf, laneOf } = this.problem;
+    const { events, classOf, slotOf } = this.problem;
     for (; this.event < events.length; this.event++) {
       const event = events[this.event]!;
       const operation = event >> 1;
-      const lane = laneOf[operation]!;
+      const slot = slotOf[operation]!;
       if ((event & 1) === 0) {
-        if (lane < 0) this.called[classOf[operation]!]!++;
-        else this.#call(operation, lane);
+        if (slot < 0) this.called[classOf[operation]!]!++;
+        else this.#call(operation, slot);
       } else {
-        if ((this.done[lane >> 5]! & (1 << (lane & 31))) === 0) return true;
-        this.#vacate(lane);
+        if ((this.done[slot >> 5]! & (1 << (slot & 31))) === 0) return true;
+        this.#vacate(slot);
       }
     }
     return false;
   }
 
   apply(choice: number): void {
-    const { classOf, laneOf, lanes } = this.problem;
+    const { classOf, slotOf, slots } = this.problem;
     const operation = this.deadline;
-    const lane = laneOf[operation]!;
+    const slot = slotOf[operation]!;
     if (choice === CHOICE_PASS || choice === CHOICE_TAKE) {
-      this.#vacate(lane);
+      this.#vacate(slot);
       this.event++;
       if (choice === CHOICE_TAKE) this.#linearize(classOf[operation]!, -1);
       return;
     }
     // Another operation goes first, so the returning operation can no longer count as already linearized. It will be
     // the last operation linearized at this event.
-    const word = lane >> 5;
-    this.either[word] = this.either[word]! & ~(1 << (lane & 31));
-    if (choice < FIRST_SLOT_CHOICE + lanes) {
+    const word = slot >> 5;
+    this.either[word] = this.either[word]! & ~(1 << (slot & 31));
+    if (choice < FIRST_SLOT_CHOICE + slots) {
       const other = choice - FIRST_SLOT_CHOICE;
       this.done[other >> 5]! |= 1 << (other & 31);
       this.either[other >> 5]! &= ~(1 << (other & 31));
-      this.#linearize(classOf[this.occupant[other]!]!, lane);
+      this.#linearize(classOf[this.occupant[other]!]!, slot);
     } else {
-      const of = choice - FIRST_SLOT_CHOICE - lanes;
+      const of = choice - FIRST_SLOT_CHOICE - slots;
       this.spent = this.spentTable.spend(this.spent, of);
       this.used[of]!++;
-      this.#linearize(of, lane);
+      this.#linearize(of, slot);
     }
   }
 
@@ -119,37 +119,37 @@ export class Position {
    * number yet.
    */
   resultOf(choice: number): number {
-    const { classes, classOf, lanes } = this.problem;
+    const { classes, classOf, slots } = this.problem;
     if (choice === CHOICE_PASS) return this.state;
     if (choice === CHOICE_TAKE) return classes.peek(this.state, classOf[this.deadline]!);
-    if (choice < FIRST_SLOT_CHOICE + lanes)
+    if (choice < FIRST_SLOT_CHOICE + slots)
       return classes.peek(this.state, classOf[this.occupant[choice - FIRST_SLOT_CHOICE]!]!);
-    return classes.peek(this.state, choice - FIRST_SLOT_CHOICE - lanes);
+    return classes.peek(this.state, choice - FIRST_SLOT_CHOICE - slots);
   }
 
   /** When backtracking, releases the unknown-outcome operation that a choice used. The caller restores the rest. */
   takeBack(choice: number): void {
-    const of = choice - FIRST_SLOT_CHOICE - this.problem.lanes;
+    const of = choice - FIRST_SLOT_CHOICE - this.problem.slots;
     if (of >= 0) this.used[of]!--;
   }
 
   /** Rewinds to an earlier event. The caller restores the configuration. */
   rewind(event: number): void {
-    const { events, classOf, laneOf } = this.problem;
+    const { events, classOf, slotOf } = this.problem;
     while (this.event > event) {
       const undone = events[--this.event]!;
       const operation = undone >> 1;
-      const lane = laneOf[operation]!;
-      if ((undone & 1) === 1) this.#occupy(operation, lane);
-      else if (lane < 0) this.called[classOf[operation]!]!--;
-      else this.#vacate(lane);
+      const slot = slotOf[operation]!;
+      if ((undone & 1) === 1) this.#occupy(operation, slot);
+      else if (slot < 0) this.called[classOf[operation]!]!--;
+      else this.#vacate(slot);
     }
   }
 
-  #call(operation: number, lane: number): void {
-    this.#occupy(operation, lane);
-    const word = lane >> 5;
-    const bit = 1 << (lane & 31);
+  #call(operation: number, slot: number): void {
+    this.#occupy(operation, slot);
+    const word = slot >> 5;
+    const bit = 1 << (slot & 31);
     const { classes, classOf } = this.problem;
     const result = classes.peek(this.state, classOf[operation]!);
     if ((this.pure[word]! & bit) !== 0) {
@@ -157,10 +157,10 @@ export class Position {
     } else if (result === this.state) this.either[word]! |= bit;
   }
 
-  #linearize(of: number, deadlineLane: number): void {
+  #linearize(of: number, deadlineSlot: number): void {
     const { classes } = this.problem;
     this.state = classes.result(this.state, of);
-    if (classes.kind[of] === WRITE) this.#hide(deadlineLane);
+    if (classes.kind[of] === WRITE) this.#hide(deadlineSlot);
     for (let w = 0; w < this.words; w++) {
       for (let left = this.pure[w]! & ~this.done[w]!; left !== 0; left &= left - 1) {
         if (this.#here(w, left) !== NO_STATE) this.done[w]! |= left & -left;
@@ -172,32 +172,32 @@ export class Position {
     }
   }
 
-  /** Returns the state after the pending operation selected by the lowest set bit of `lanes`, without applying it. */
-  #here(word: number, lanes: number): number {
-    const lane = lowest(word, lanes);
+  /** Returns the state after the pending operation selected by the lowest set bit of `slots`, without applying it. */
+  #here(word: number, slots: number): number {
+    const slot = lowest(word, slots);
     const { classes, classOf } = this.problem;
-    return classes.peek(this.state, classOf[this.occupant[lane]!]!);
+    return classes.peek(this.state, classOf[this.occupant[slot]!]!);
   }
 
-  #hide(deadlineLane: number): void {
+  #hide(deadlineSlot: number): void {
     for (let w = 0; w < this.words; w++)
-      this.either[w]! |= this.total[w]! & ~this.done[w]! & ~bitOf(w, deadlineLane);
+      this.either[w]! |= this.total[w]! & ~this.done[w]! & ~bitOf(w, deadlineSlot);
   }
 
-  #occupy(operation: number, lane: number): void {
-    this.occupant[lane] = operation;
-    this.#lanesOf(operation)[lane >> 5]! |= 1 << (lane & 31);
+  #occupy(operation: number, slot: number): void {
+    this.occupant[slot] = operation;
+    this.#slotsOf(operation)[slot >> 5]! |= 1 << (slot & 31);
   }
 
-  #vacate(lane: number): void {
-    const word = lane >> 5;
-    const others = ~(1 << (lane & 31));
-    this.#lanesOf(this.occupant[lane]!)[word]! &= others;
+  #vacate(slot: number): void {
+    const word = slot >> 5;
+    const others = ~(1 << (slot & 31));
+    this.#slotsOf(this.occupant[slot]!)[word]! &= others;
     this.done[word]! &= others;
     this.either[word]! &= others;
   }
 
-  #lanesOf(operation: number): Int32Array {
+  #slotsOf(operation: number): Int32Array {
     switch (this.problem.classes.kind[this.problem.classOf[operation]!]) {
       case WRITE:
       case ATTEMPT:
@@ -212,6 +212,6 @@ export class Position {
   }
 }
 
-function bitOf(word: number, lane: number): number {
-  return lane >> 5 === word ? 1 << (lane & 31) : 0;
+function bitOf(word: number, slot: number): number {
+  return slot >> 5 === word ? 1 << (slot & 31) : 0;
 }

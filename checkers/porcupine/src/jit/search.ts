@@ -103,7 +103,7 @@ export class Search {
   }
 
   #go(choice: number): void {
-    const of = choice - FIRST_SLOT_CHOICE - this.#problem.lanes;
+    const of = choice - FIRST_SLOT_CHOICE - this.#problem.slots;
     if (of >= 0) this.tries[of]!++;
     this.#choices.push(choice);
     this.#position.apply(choice);

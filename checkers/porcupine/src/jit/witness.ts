@@ -9,7 +9,7 @@ import { ATTEMPT, NOOP, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Problem } from './compile.ts';
 import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE } from './position.ts';
 import type { Choices } from './search.ts';
-import { has, lowest } from './lanes.ts';
+import { has, lowest } from './slots.ts';
 
 export interface Linearization {
   /** Positions of the operations, in linearization order. */
@@ -36,10 +36,10 @@ class Walk {
   #tail = HEAD_NODE;
   #placed = 0;
   /**
-   * The pending operations that may still need a place in the linearization, as a bit set of lanes (concurrency slots).
+   * The pending operations that may still need a place in the linearization, as a bit set of slots.
    */
   readonly #open: Int32Array;
-  readonly #byLane: Int32Array;
+  readonly #bySlot: Int32Array;
   /**
    * For each pending operation, by concurrency slot: the list node after which (or before which) the operation may have
    * run, or `NONE`.
@@ -54,29 +54,29 @@ class Walk {
   readonly #unusedBefore: Int32Array;
 
   constructor(problem: Problem) {
-    const { lanes, classOf, classes, initial } = problem;
+    const { slots, classOf, classes, initial } = problem;
     this.#problem = problem;
     this.#state = initial;
     this.#next = new Int32Array(classOf.length + 1).fill(NONE);
     this.#previous = new Int32Array(classOf.length + 1).fill(NONE);
-    this.#open = new Int32Array(Math.ceil(lanes / 32));
-    this.#byLane = new Int32Array(lanes).fill(NONE);
-    this.#behind = new Int32Array(lanes).fill(NONE);
-    this.#before = new Int32Array(lanes).fill(NONE);
+    this.#open = new Int32Array(Math.ceil(slots / 32));
+    this.#bySlot = new Int32Array(slots).fill(NONE);
+    this.#behind = new Int32Array(slots).fill(NONE);
+    this.#before = new Int32Array(slots).fill(NONE);
     this.#unused = new Int32Array(classes.size).fill(NONE);
     this.#unusedBefore = new Int32Array(classOf.length).fill(NONE);
   }
 
   follow(choices: Choices): Linearization {
-    const { events, laneOf } = this.#problem;
+    const { events, slotOf } = this.#problem;
     let made = 0;
     for (let e = 0; e < events.length; e++) {
       const operation = events[e]! >> 1;
       if ((events[e]! & 1) === 0) this.#call(operation);
       else {
-        const lane = laneOf[operation]!;
-        while (this.#isOpen(lane) && made < choices.length) this.#make(choices[made++]!, operation);
-        if (this.#isOpen(lane)) break;
+        const slot = slotOf[operation]!;
+        while (this.#isOpen(slot) && made < choices.length) this.#make(choices[made++]!, operation);
+        if (this.#isOpen(slot)) break;
       }
     }
     const order = new Int32Array(this.#placed);
@@ -85,63 +85,63 @@ class Walk {
     return { order, state: this.#state };
   }
 
-  #isOpen(lane: number): boolean {
-    return has(this.#open, lane);
+  #isOpen(slot: number): boolean {
+    return has(this.#open, slot);
   }
 
   #call(operation: number): void {
-    const { laneOf, classOf } = this.#problem;
-    const lane = laneOf[operation]!;
-    if (lane < 0) {
+    const { slotOf, classOf } = this.#problem;
+    const slot = slotOf[operation]!;
+    if (slot < 0) {
       const of = classOf[operation]!;
       this.#unusedBefore[operation] = this.#unused[of]!;
       this.#unused[of] = operation;
       return;
     }
-    this.#byLane[lane] = operation;
-    this.#open[lane >> 5]! |= 1 << (lane & 31);
-    this.#settle(lane);
+    this.#bySlot[slot] = operation;
+    this.#open[slot >> 5]! |= 1 << (slot & 31);
+    this.#settle(slot);
   }
 
   #make(choice: number, deadline: number): void {
-    const { classOf, laneOf, lanes } = this.#problem;
-    const lane = laneOf[deadline]!;
+    const { classOf, slotOf, slots } = this.#problem;
+    const slot = slotOf[deadline]!;
     if (choice === CHOICE_PASS) {
       this.#insert(
         deadline,
-        this.#behind[lane]! >= 0 ? this.#behind[lane]! : this.#previous[this.#before[lane]!]!,
+        this.#behind[slot]! >= 0 ? this.#behind[slot]! : this.#previous[this.#before[slot]!]!,
       );
-      this.#close(lane);
+      this.#close(slot);
     } else if (choice === CHOICE_TAKE) {
-      this.#close(lane);
+      this.#close(slot);
       this.#linearize(deadline, classOf[deadline]!, NONE);
     } else {
-      this.#forget(lane);
-      if (choice < FIRST_SLOT_CHOICE + lanes) {
+      this.#forget(slot);
+      if (choice < FIRST_SLOT_CHOICE + slots) {
         const other = choice - FIRST_SLOT_CHOICE;
         this.#close(other);
-        this.#linearize(this.#byLane[other]!, classOf[this.#byLane[other]!]!, lane);
+        this.#linearize(this.#bySlot[other]!, classOf[this.#bySlot[other]!]!, slot);
       } else {
-        const of = choice - FIRST_SLOT_CHOICE - lanes;
+        const of = choice - FIRST_SLOT_CHOICE - slots;
         const operation = this.#unused[of]!;
         this.#unused[of] = this.#unusedBefore[operation]!;
-        this.#linearize(operation, of, lane);
+        this.#linearize(operation, of, slot);
       }
     }
   }
 
-  #linearize(operation: number, of: number, deadlineLane: number): void {
+  #linearize(operation: number, of: number, deadlineSlot: number): void {
     const { classes, classOf } = this.#problem;
     this.#insert(operation, this.#tail);
     this.#state = classes.result(this.#state, of);
     const hides = classes.kind[of] === WRITE;
     for (let w = 0; w < this.#open.length; w++) {
       for (let left = this.#open[w]!; left !== 0; left &= left - 1) {
-        const lane = lowest(w, left);
-        if (hides && lane !== deadlineLane && !this.#mayHaveRun(lane)) {
-          if (isTotal(classes.kind[classOf[this.#byLane[lane]!]!]!)) this.#before[lane] = operation + 1;
+        const slot = lowest(w, left);
+        if (hides && slot !== deadlineSlot && !this.#mayHaveRun(slot)) {
+          if (isTotal(classes.kind[classOf[this.#bySlot[slot]!]!]!)) this.#before[slot] = operation + 1;
         }
-        this.#settle(lane);
+        this.#settle(slot);
       }
     }
   }
@@ -150,30 +150,30 @@ class Walk {
    * Checks a pending operation against the current state. A read-only operation is linearized if it is legal. Any other
    * operation is recorded as possibly having run here if it would leave the state unchanged.
    */
-  #settle(lane: number): void {
+  #settle(slot: number): void {
     const { classes, classOf } = this.#problem;
-    const operation = this.#byLane[lane]!;
+    const operation = this.#bySlot[slot]!;
     const of = classOf[operation]!;
     const result = classes.peek(this.#state, of);
     if (isPure(classes.kind[of]!)) {
       if (result === NO_STATE) return;
       this.#insert(operation, this.#tail);
-      this.#close(lane);
-    } else if (result === this.#state && !this.#mayHaveRun(lane)) this.#behind[lane] = this.#tail;
+      this.#close(slot);
+    } else if (result === this.#state && !this.#mayHaveRun(slot)) this.#behind[slot] = this.#tail;
   }
 
-  #mayHaveRun(lane: number): boolean {
-    return this.#behind[lane]! >= 0 || this.#before[lane]! >= 0;
+  #mayHaveRun(slot: number): boolean {
+    return this.#behind[slot]! >= 0 || this.#before[slot]! >= 0;
   }
 
-  #forget(lane: number): void {
-    this.#behind[lane] = NONE;
-    this.#before[lane] = NONE;
+  #forget(slot: number): void {
+    this.#behind[slot] = NONE;
+    this.#before[slot] = NONE;
   }
 
-  #close(lane: number): void {
-    this.#open[lane >> 5]! &= ~(1 << (lane & 31));
-    this.#forget(lane);
+  #close(slot: number): void {
+    this.#open[slot >> 5]! &= ~(1 << (slot & 31));
+    this.#forget(slot);
   }
 
   #insert(operation: number, behind: number): void {

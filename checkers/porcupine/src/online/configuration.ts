@@ -25,7 +25,7 @@ export interface Visit<S> {
 
 /** Immutable, because configurations are shared between points in time. */
 export class Configuration<S> {
-  readonly lanes: readonly number[];
+  readonly slots: readonly number[];
   /**
    * The operations of unknown outcome that took effect, as a sorted list with one entry per operation. Each entry is
    * the operation's class: the group of operations with the same effect.
@@ -35,8 +35,8 @@ export class Configuration<S> {
   /** True if lookahead (`Outlook`) shows that no remaining operation observes the state. */
   readonly isDead: boolean;
 
-  constructor(lanes: readonly number[], spent: readonly UnknownClass<S>[], path: Visit<S>, isDead = false) {
-    this.lanes = lanes;
+  constructor(slots: readonly number[], spent: readonly UnknownClass<S>[], path: Visit<S>, isDead = false) {
+    this.slots = slots;
     this.spent = spent;
     this.path = path;
     this.isDead = isDead;
@@ -46,15 +46,15 @@ export class Configuration<S> {
     return this.path.state;
   }
 
-  withLane(lane: number, mark: number): Configuration<S> {
-    if ((this.lanes[lane] ?? PENDING) === mark) return this;
-    const lanes = padWithPending(this.lanes, lane + 1);
-    lanes[lane] = mark;
-    return new Configuration(lanes, this.spent, this.path, this.isDead);
+  withSlot(slot: number, mark: number): Configuration<S> {
+    if ((this.slots[slot] ?? PENDING) === mark) return this;
+    const slots = padWithPending(this.slots, slot + 1);
+    slots[slot] = mark;
+    return new Configuration(slots, this.spent, this.path, this.isDead);
   }
 
   withDeath(isDead: boolean): Configuration<S> {
-    return isDead === this.isDead ? this : new Configuration(this.lanes, this.spent, this.path, isDead);
+    return isDead === this.isDead ? this : new Configuration(this.slots, this.spent, this.path, isDead);
   }
 
   /** Returns whether the configuration was in a state matching `test` at or after event `since`. */
@@ -67,9 +67,9 @@ export class Configuration<S> {
   }
 }
 
-/** Returns a copy of `lanes`, padded with `PENDING` to at least `length`. */
-export function padWithPending(lanes: readonly number[], length: number): number[] {
-  const copy = lanes.slice();
+/** Returns a copy of `slots`, padded with `PENDING` to at least `length`. */
+export function padWithPending(slots: readonly number[], length: number): number[] {
+  const copy = slots.slice();
   while (copy.length < length) copy.push(PENDING);
   return copy;
 }

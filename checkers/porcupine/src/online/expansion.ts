@@ -93,16 +93,16 @@ export class Expansion<S, I> {
    * step limit stopped the search.
    */
   #enter(from: Configuration<S>): boolean {
-    const { lane, action } = this.#deadline;
-    const mark = from.lanes[lane] ?? PENDING;
-    if (mark === DONE) return this.#take(from.withLane(lane, PENDING));
+    const { slot, action } = this.#deadline;
+    const mark = from.slots[slot] ?? PENDING;
+    if (mark === DONE) return this.#take(from.withSlot(slot, PENDING));
     const next = action!.isPure ? undefined : action!.result(from.state);
     if (next) {
-      const taken = this.#linearize(from, action!, next, lane, undefined);
-      if (this.#take(taken.withLane(lane, PENDING))) return true;
+      const taken = this.#linearize(from, action!, next, slot, undefined);
+      if (this.#take(taken.withSlot(slot, PENDING))) return true;
     }
     if (mark === EITHER && (action!.kind !== WRITE || next !== from.state)) {
-      if (this.#take(from.withLane(lane, PENDING))) return true;
+      if (this.#take(from.withSlot(slot, PENDING))) return true;
     }
     this.#aim(from);
     if (!this.#any && !this.#anyLive && this.#targetStates.size === 0) return false;
@@ -112,18 +112,18 @@ export class Expansion<S, I> {
     this.#entered.push(from);
     // The candidates are linearized before the returning operation, so that operation can no longer count as already
     // linearized.
-    const before = mark === EITHER ? from.withLane(lane, PENDING) : from;
+    const before = mark === EITHER ? from.withSlot(slot, PENDING) : from;
     return this.#candidates(before).some((candidate) => this.#enter(candidate));
   }
 
   #candidates(from: Configuration<S>): Configuration<S>[] {
     const found: Configuration<S>[] = [];
-    this.#open.forEach((operation, lane) => {
+    this.#open.forEach((operation, slot) => {
       if (!operation?.action || operation.action.isPure || operation === this.#deadline) return;
-      if (from.lanes[lane] === DONE) return;
+      if (from.slots[slot] === DONE) return;
       const next = operation.action.result(from.state);
-      if (!next || !this.#helps(from, operation.action, next, lane)) return;
-      found.push(this.#linearize(from, operation.action, next, lane, undefined));
+      if (!next || !this.#helps(from, operation.action, next, slot)) return;
+      found.push(this.#linearize(from, operation.action, next, slot, undefined));
     });
     for (const one of this.#unknownCandidates()) {
       if (found.length > this.#remainingSteps) {
@@ -162,19 +162,19 @@ export class Expansion<S, I> {
     found.push(this.#linearize(from, one.action, next, -1, one));
   }
 
-  #helps(from: Configuration<S>, { kind }: Action<S>, next: State<S>, lane: number): boolean {
+  #helps(from: Configuration<S>, { kind }: Action<S>, next: State<S>, slot: number): boolean {
     // An operation that leaves the state unchanged can already count as linearized. Applying it helps only if it is a
     // write, because other pending operations can then be placed just before the write and be overwritten.
-    if (next === from.state && (kind !== WRITE || !this.#wouldHide(from, lane))) return false;
+    if (next === from.state && (kind !== WRITE || !this.#wouldHide(from, slot))) return false;
     if (this.#any || kind === CAS || this.#targetStates.has(next)) return true;
-    if (this.#anyLive && !this.#isDead(next, from.lanes)) return true;
+    if (this.#anyLive && !this.#isDead(next, from.slots)) return true;
     return this.#origins?.has(this.#states.bucketOf(next.value)) === true;
   }
 
-  #wouldHide({ lanes }: Configuration<S>, lane: number): boolean {
+  #wouldHide({ slots }: Configuration<S>, slot: number): boolean {
     return this.#open.some((operation, other) => {
-      if (!operation?.action || other === lane || operation === this.#deadline) return false;
-      return (lanes[other] ?? PENDING) === PENDING && this.#hides(operation, operation.action);
+      if (!operation?.action || other === slot || operation === this.#deadline) return false;
+      return (slots[other] ?? PENDING) === PENDING && this.#hides(operation, operation.action);
     });
   }
 
@@ -182,32 +182,32 @@ export class Expansion<S, I> {
     from: Configuration<S>,
     action: Action<S>,
     state: State<S>,
-    lane: number,
+    slot: number,
     unknown: UnknownClass<S> | undefined,
   ): Configuration<S> {
-    const lanes = padWithPending(from.lanes, this.#open.length);
-    if (lane >= 0) lanes[lane] = DONE;
+    const slots = padWithPending(from.slots, this.#open.length);
+    if (slot >= 0) slots[slot] = DONE;
     const hides = action.kind === WRITE;
-    for (let other = 0; other < lanes.length; other++) {
-      if (lanes[other] !== PENDING) continue;
+    for (let other = 0; other < slots.length; other++) {
+      if (slots[other] !== PENDING) continue;
       const operation = this.#open[other];
       const waiting = operation?.action;
       if (!waiting) continue;
       if (waiting.isPure) {
-        if (waiting.result(state)) lanes[other] = DONE;
+        if (waiting.result(state)) slots[other] = DONE;
       } else if (hides && operation !== this.#deadline && this.#hides(operation, waiting)) {
-        lanes[other] = EITHER;
-      } else if (waiting.result(state) === state) lanes[other] = EITHER;
+        slots[other] = EITHER;
+      } else if (waiting.result(state) === state) slots[other] = EITHER;
     }
     const { at } = this.#moment;
     const path = state === from.state ? from.path : { state, at, previous: from.path };
     const spent = unknown ? spend(from.spent, unknown) : from.spent;
-    return new Configuration(lanes, spent, path, this.#isDead(state, lanes));
+    return new Configuration(slots, spent, path, this.#isDead(state, slots));
   }
 
-  #isDead(state: State<S>, lanes: readonly number[]): boolean {
+  #isDead(state: State<S>, slots: readonly number[]): boolean {
     const { outlook, at } = this.#moment;
-    return outlook?.isDead(state, lanes, at, at) === true;
+    return outlook?.isDead(state, slots, at, at) === true;
   }
 
   /**
@@ -219,16 +219,16 @@ export class Expansion<S, I> {
     return action.isTotal && (action.kind !== ATTEMPT || status !== 'open');
   }
 
-  #aim({ lanes, state }: Configuration<S>): void {
+  #aim({ slots, state }: Configuration<S>): void {
     const wanted = this.#targetStates;
     wanted.clear();
     this.#any = false;
     this.#anyLive = false;
     let updates = this.#unknown.hasOthers;
-    for (let lane = 0; lane < this.#open.length; lane++) {
-      const operation = this.#open[lane];
+    for (let slot = 0; slot < this.#open.length; slot++) {
+      const operation = this.#open[slot];
       const action = operation?.action;
-      if (!action || (lanes[lane] ?? PENDING) === DONE) continue;
+      if (!action || (slots[slot] ?? PENDING) === DONE) continue;
       const isDeadline = operation === this.#deadline;
       switch (action.kind) {
         case READ:

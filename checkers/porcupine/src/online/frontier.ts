@@ -57,7 +57,7 @@ export class Frontier<S, I> {
     return (
       writer !== undefined &&
       spendsNoMore(a.spent, b.spent, writer) &&
-      coversLanes(this.#moment, a, b, ALLOW_NO_EXTRA)
+      coversSlots(this.#moment, a, b, ALLOW_NO_EXTRA)
     );
   }
 }
@@ -80,28 +80,28 @@ export function isAtLeast<S, I>(
   b: Configuration<S>,
 ): boolean {
   if (!spendsNoMore(a.spent, b.spent)) return false;
-  if (!b.isDead) return a.state === b.state && coversLanes(moment, a, b, ALLOW_NO_EXTRA);
+  if (!b.isDead) return a.state === b.state && coversSlots(moment, a, b, ALLOW_NO_EXTRA);
   const free = moment.outlook?.isAsGoodAsDead(a.state, moment.at)
     ? ALLOW_EXTRA_TOTAL
     : ALLOW_EXTRA_UNOBSERVED;
   if (free === ALLOW_EXTRA_UNOBSERVED && !a.isDead) return false;
-  return coversLanes(moment, a, b, free);
+  return coversSlots(moment, a, b, free);
 }
 
-function coversLanes<S, I>(
+function coversSlots<S, I>(
   { open, outlook, at, since }: ComparisonContext<S, I>,
   a: Configuration<S>,
   b: Configuration<S>,
   free: number,
 ): boolean {
-  for (let lane = 0; lane < open.length; lane++) {
-    const mark = a.lanes[lane] ?? PENDING;
-    if (mark === (b.lanes[lane] ?? PENDING) || mark === EITHER) continue;
-    const operation = open[lane];
+  for (let slot = 0; slot < open.length; slot++) {
+    const mark = a.slots[slot] ?? PENDING;
+    if (mark === (b.slots[slot] ?? PENDING) || mark === EITHER) continue;
+    const operation = open[slot];
     const action = operation?.action;
     if (!action) return false;
     if (mark === DONE) {
-      if (action.isPure || outlook?.isBetterDone(operation, a.lanes, at, since)) continue;
+      if (action.isPure || outlook?.isBetterDone(operation, a.slots, at, since)) continue;
     } else if (free === ALLOW_EXTRA_TOTAL ? action.isTotal : free > 0 && keepsStateUnobserved(action.kind))
       continue;
     return false;

@@ -66,8 +66,8 @@ export class KeyChecker<S, I, O> {
   readonly #unknown = new UnknownOperations<S>();
   readonly #recent = new RecentEvents<S, I>();
   readonly #passage: EventSearch<S, I>;
-  readonly #freeLanes: number[] = [];
-  #lanes = 0;
+  readonly #freeSlots: number[] = [];
+  #slots = 0;
   #base: readonly Configuration<S>[];
   #front: readonly Configuration<S>[];
   #explained = 0;
@@ -114,9 +114,9 @@ export class KeyChecker<S, I, O> {
   }
 
   call(id: number, input: I): OnlineOperation<S, I> {
-    const lane = this.#freeLanes.pop() ?? this.#lanes++;
+    const slot = this.#freeSlots.pop() ?? this.#slots++;
     const asked = this.#ended ? undefined : actionOf(this.#model, this.#states, input, undefined);
-    const operation = new OnlineOperation<S, I>(id, input, lane, this.#recent.end, asked, this.#front);
+    const operation = new OnlineOperation<S, I>(id, input, slot, this.#recent.end, asked, this.#front);
     if (!this.#ended) this.#append({ kind: 'call', operation });
     return operation;
   }
@@ -127,7 +127,7 @@ export class KeyChecker<S, I, O> {
       this.#tooLate(operation);
       return;
     }
-    this.#freeLanes.push(operation.lane);
+    this.#freeSlots.push(operation.slot);
     operation.status = 'returned';
     operation.action = actionOf(this.#model, this.#states, operation.input, { output });
     this.#front = this.#passage.resolve(this.#front, operation);
@@ -138,7 +138,7 @@ export class KeyChecker<S, I, O> {
   /** Marks an operation's outcome as permanently unknown. */
   giveUp(operation: OnlineOperation<S, I>): void {
     if (this.#ended || operation.status === 'unknown') return;
-    this.#freeLanes.push(operation.lane);
+    this.#freeSlots.push(operation.slot);
     operation.status = 'unknown';
     const { action, input, id } = operation;
     if (action) operation.unknown = this.#unknown.classOf(action, () => String(this.#keys.of(input)), id);
@@ -152,10 +152,10 @@ export class KeyChecker<S, I, O> {
       this.#tooLate(operation);
       return;
     }
-    this.#freeLanes.push(operation.lane);
+    this.#freeSlots.push(operation.slot);
     operation.status = 'failed';
     this.#recent.remove(operation);
-    this.#front = this.#passage.without(this.#front, operation.lane);
+    this.#front = this.#passage.without(this.#front, operation.slot);
     this.#append({ kind: 'fail', operation });
   }
 
@@ -178,8 +178,8 @@ export class KeyChecker<S, I, O> {
       recent.rewind(operation.call);
       let from = operation.before;
       for (const open of recent.open) if (open) from = this.#passage.resolve(from, open);
-      for (let lane = 0; lane < this.#lanes; lane++)
-        if (!recent.open[lane]) from = this.#passage.without(from, lane);
+      for (let slot = 0; slot < this.#slots; slot++)
+        if (!recent.open[slot]) from = this.#passage.without(from, slot);
       this.#front = this.#passage.run(from, recent.end, NARROW_SEARCH);
       recent.unwind();
       if (this.#front.length > 0) return;
@@ -350,7 +350,7 @@ function cut<S>(path: Visit<S>, before: number): void {
  * some operation in `settled` did not take effect there.
  */
 function withoutSettled<S>(
-  { lanes, spent, path }: Configuration<S>,
+  { slots, spent, path }: Configuration<S>,
   settled: ReadonlyMap<UnknownClass<S>, number>,
 ): Configuration<S> | undefined {
   const left = new Map(settled);
@@ -360,5 +360,5 @@ function withoutSettled<S>(
     return count === 0;
   });
   for (const count of left.values()) if (count > 0) return undefined;
-  return new Configuration(lanes, rest, path);
+  return new Configuration(slots, rest, path);
 }

@@ -16,7 +16,7 @@ export class OnlineOperation<S, I> {
   readonly id: number;
   readonly input: I;
   /** A slot number that no other pending operation on the same key shares. */
-  readonly lane: number;
+  readonly slot: number;
   /** Position of the call among the key's events. */
   readonly call: number;
   status: Status = 'open';
@@ -37,14 +37,14 @@ export class OnlineOperation<S, I> {
   constructor(
     id: number,
     input: I,
-    lane: number,
+    slot: number,
     call: number,
     asked: Action<S> | undefined,
     before: readonly Configuration<S>[],
   ) {
     this.id = id;
     this.input = input;
-    this.lane = lane;
+    this.slot = slot;
     this.call = call;
     this.asked = asked;
     this.action = asked;

@@ -27,15 +27,15 @@ import type { UnknownClass, UnknownOperations } from './unknown.ts';
 /** An operation that observes a state, and the interval during which the operation is pending. */
 interface Observer {
   /**
-   * The observer's lane (concurrency slot), by which a configuration records whether the observer took effect.
-   * `NO_LANE` in histories with operations such as append, which have too many observers to track.
+   * The observer's slot, by which a configuration records whether the observer took effect.
+   * `NO_SLOT` in histories with operations such as append, which have too many observers to track.
    */
-  readonly lane: number;
+  readonly slot: number;
   readonly call: number;
   readonly end: number;
 }
 
-const NO_LANE = -1;
+const NO_SLOT = -1;
 
 export class Lookahead<S, I> {
   /** The outlook is valid for events before this position. */
@@ -109,16 +109,16 @@ export class Lookahead<S, I> {
       const found: State<S>[] = [];
       for (const origin of model.lineage!(state.value)) {
         const one = states.intern(origin);
-        if (observers.get(one)?.some((other) => other.lane === NO_LANE && other.end >= end)) break;
+        if (observers.get(one)?.some((other) => other.slot === NO_SLOT && other.end >= end)) break;
         found.push(one);
       }
       return found;
     };
-    for (const action of lasting) note(action, { lane: NO_LANE, call: -1, end: Infinity });
+    for (const action of lasting) note(action, { slot: NO_SLOT, call: -1, end: Infinity });
     known.sort((a, b) => lastMoment(b) - lastMoment(a));
     for (const operation of known) {
-      const { action, lane, call } = operation;
-      note(action!, { lane: grows ? NO_LANE : lane, call, end: lastMoment(operation) });
+      const { action, slot, call } = operation;
+      note(action!, { slot: grows ? NO_SLOT : slot, call, end: lastMoment(operation) });
     }
     const shown = (): ReadonlySet<UnknownClass<S>> => {
       const seen = new Set(actions.flatMap(({ from }) => from ?? []));
@@ -133,14 +133,14 @@ export class Lookahead<S, I> {
   }
 
   /**
-   * Returns whether no operation can observe the state at or after event `since`. Operations that `lanes` marks as
+   * Returns whether no operation can observe the state at or after event `since`. Operations that `slots` marks as
    * linearized do not count.
    */
-  isDead(state: State<S>, lanes: readonly number[], at: number, since: number): boolean {
+  isDead(state: State<S>, slots: readonly number[], at: number, since: number): boolean {
     if (at >= this.limit) return false;
     const observers = this.#observers.get(state);
     return !observers?.some(
-      ({ lane, call, end }) => end >= since && !(lane !== NO_LANE && call < at && lanes[lane] === DONE),
+      ({ slot, call, end }) => end >= since && !(slot !== NO_SLOT && call < at && slots[slot] === DONE),
     );
   }
 
@@ -162,12 +162,12 @@ export class Lookahead<S, I> {
    */
   isBetterDone(
     { action, status, end }: OnlineOperation<S, I>,
-    lanes: readonly number[],
+    slots: readonly number[],
     at: number,
     since: number,
   ): boolean {
     if (action?.kind !== WRITE || status !== 'returned' || end >= this.limit) return false;
-    return this.#lastReject < at && this.isDead(action.to!, lanes, at, since);
+    return this.#lastReject < at && this.isDead(action.to!, slots, at, since);
   }
 
   #isRejected(state: State<S>, at: number): boolean {

@@ -94,13 +94,13 @@ export class EventSearch<S, I> {
 
   #call(
     from: readonly Configuration<S>[],
-    { lane, action }: OnlineOperation<S, I>,
+    { slot, action }: OnlineOperation<S, I>,
   ): readonly Configuration<S>[] {
     if (!action) return from;
     return map(from, (configuration) => {
       const next = action.result(configuration.state);
-      if (action.isPure) return next ? configuration.withLane(lane, DONE) : configuration;
-      return next === configuration.state ? configuration.withLane(lane, EITHER) : configuration;
+      if (action.isPure) return next ? configuration.withSlot(slot, DONE) : configuration;
+      return next === configuration.state ? configuration.withSlot(slot, EITHER) : configuration;
     });
   }
 
@@ -109,21 +109,21 @@ export class EventSearch<S, I> {
     operation: OnlineOperation<S, I>,
     extent: SearchLimits,
   ): readonly Configuration<S>[] {
-    const { lane } = operation;
+    const { slot } = operation;
     const { width, exact } = extent;
     const { at, open } = this.#recent;
     const outlook = exact ? this.#outlook : undefined;
     const after = new Frontier({ open, outlook, at, since: at + 1 }, this.#unknown);
     const take = (configuration: Configuration<S>): boolean => {
-      const { state, lanes } = configuration;
+      const { state, slots } = configuration;
       if (exact) this.#effort -= after.size >> COMPARED_PER_STEP;
-      after.add(outlook ? configuration.withDeath(outlook.isDead(state, lanes, at, at + 1)) : configuration);
+      after.add(outlook ? configuration.withDeath(outlook.isDead(state, slots, at, at + 1)) : configuration);
       return after.size >= width;
     };
     const late: Configuration<S>[] = [];
     for (const configuration of from) {
-      if (configuration.lanes[lane] !== DONE) late.push(configuration);
-      else take(configuration.withLane(lane, PENDING));
+      if (configuration.slots[slot] !== DONE) late.push(configuration);
+      else take(configuration.withSlot(slot, PENDING));
     }
     // An inexact search stops here if some configurations have already linearized the returning read-only operation.
     if (!exact && after.size > 0 && operation.action!.isPure) return after.configurations;
@@ -142,14 +142,14 @@ export class EventSearch<S, I> {
 
   #giveUp(
     from: readonly Configuration<S>[],
-    { lane, unknown }: OnlineOperation<S, I>,
+    { slot, unknown }: OnlineOperation<S, I>,
   ): readonly Configuration<S>[] {
     const { at, open } = this.#recent;
     const after = new Frontier({ open, outlook: undefined, at, since: at + 1 }, this.#unknown);
     for (const configuration of from) {
-      const rest = configuration.withLane(lane, PENDING);
-      const isSpent = configuration.lanes[lane] === DONE;
-      after.add(isSpent ? new Configuration(rest.lanes, spend(rest.spent, unknown!), rest.path) : rest);
+      const rest = configuration.withSlot(slot, PENDING);
+      const isSpent = configuration.slots[slot] === DONE;
+      after.add(isSpent ? new Configuration(rest.slots, spend(rest.spent, unknown!), rest.path) : rest);
     }
     return after.configurations;
   }
@@ -159,22 +159,22 @@ export class EventSearch<S, I> {
    * only the configurations that certainly remain possible.
    */
   resolve(from: readonly Configuration<S>[], operation: OnlineOperation<S, I>): readonly Configuration<S>[] {
-    const { lane, asked, action, call } = operation;
+    const { slot, asked, action, call } = operation;
     if (!action || (asked && isSame(asked, action))) return from;
     const resolved: Configuration<S>[] = [];
     for (const configuration of from) {
-      const mark = resolvedMark(configuration, lane, call, asked, action);
-      if (mark !== undefined) resolved.push(configuration.withLane(lane, mark));
+      const mark = resolvedMark(configuration, slot, call, asked, action);
+      if (mark !== undefined) resolved.push(configuration.withSlot(slot, mark));
     }
     return resolved;
   }
 
   /**
-   * Returns the configurations in which the failed operation in slot `lane` did not take effect, and frees that slot.
+   * Returns the configurations in which the failed operation in slot `slot` did not take effect, and frees that slot.
    */
-  without(from: readonly Configuration<S>[], lane: number): readonly Configuration<S>[] {
-    const kept = from.filter(({ lanes }) => lanes[lane] !== DONE);
-    return map(kept, (configuration) => configuration.withLane(lane, PENDING));
+  without(from: readonly Configuration<S>[], slot: number): readonly Configuration<S>[] {
+    const kept = from.filter(({ slots }) => slots[slot] !== DONE);
+    return map(kept, (configuration) => configuration.withSlot(slot, PENDING));
   }
 }
 
@@ -184,12 +184,12 @@ function isSame<S>(a: Action<S>, b: Action<S>): boolean {
 
 function resolvedMark<S>(
   configuration: Configuration<S>,
-  lane: number,
+  slot: number,
   call: number,
   asked: Action<S> | undefined,
   action: Action<S>,
 ): number | undefined {
-  const mark = configuration.lanes[lane] ?? PENDING;
+  const mark = configuration.slots[slot] ?? PENDING;
   if (asked?.from === action.from && action.kind === CAS) return mark === DONE ? DONE : PENDING;
   if (mark === DONE) return undefined;
   if (!action.isPure) return PENDING;

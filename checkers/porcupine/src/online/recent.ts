@@ -6,7 +6,7 @@
 import type { OnlineEvent, OnlineOperation } from './operation.ts';
 
 export class RecentEvents<S, I> {
-  /** The operations that are pending at the cursor, indexed by lane (concurrency slot). */
+  /** The operations that are pending at the cursor, indexed by slot. */
   readonly open: (OnlineOperation<S, I> | undefined)[] = [];
   #events: OnlineEvent<S, I>[] = [];
   /** Positions of the first retained event and of the next event at the cursor. */
@@ -42,8 +42,8 @@ export class RecentEvents<S, I> {
     const { kind, operation } = this.next;
     this.#at++;
     if (operation.status === 'failed') return;
-    if (kind === 'call') this.open[operation.lane] = operation;
-    else this.open[operation.lane] = undefined;
+    if (kind === 'call') this.open[operation.slot] = operation;
+    else this.open[operation.slot] = undefined;
     if (kind === 'unknown' && operation.unknown) operation.unknown.called++;
   }
 
@@ -53,8 +53,8 @@ export class RecentEvents<S, I> {
       this.#at--;
       const { kind, operation } = this.next;
       if (operation.status === 'failed') continue;
-      if (kind === 'call') this.open[operation.lane] = undefined;
-      else this.open[operation.lane] = operation;
+      if (kind === 'call') this.open[operation.slot] = undefined;
+      else this.open[operation.slot] = operation;
       if (kind === 'unknown' && operation.unknown) operation.unknown.called--;
     }
   }
@@ -66,7 +66,7 @@ export class RecentEvents<S, I> {
 
   /** Removes a pending operation that never took effect. The cursor must be at the end. */
   remove(operation: OnlineOperation<S, I>): void {
-    this.open[operation.lane] = undefined;
+    this.open[operation.slot] = undefined;
   }
 
   /** Discards the events before position `before`. */

@@ -32,7 +32,7 @@ export function summaryOf(design: Design, { plan, module, files, notes }: Writte
         ? []
         : [`edit the client module ${module}: no built-in client speaks this protocol`]),
       ...design.edits,
-      ...(client.driver === undefined ? [] : [`install the driver: npm install ${client.driver}`]),
+      ...(client.library === undefined ? [] : [`install the client library: npm install ${client.library}`]),
     ],
     notes: [...design.notes, ...notes],
   };

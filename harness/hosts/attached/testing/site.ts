@@ -25,7 +25,7 @@ export class Site {
 
   constructor() {
     onTestFinished(() => rmSync(this.folder, { recursive: true, force: true, maxRetries: 5 }));
-    // The SQL drivers are loaded from the user's project.
+    // The SQL client libraries are loaded from the user's project.
     symlinkSync(
       fileURLToPath(new URL('../../../../node_modules', import.meta.url)),
       join(this.folder, 'node_modules'),

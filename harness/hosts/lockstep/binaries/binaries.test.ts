@@ -69,7 +69,7 @@ test("a package of Go's standard library counts as own code only in its own test
 });
 
 describe.runIf(canCompile)('the sites of a binary', () => {
-  test('leave out functions that contain data or cannot be decoded', async () => {
+  test('the sites of a binary omit functions that contain data or cannot be decoded', async () => {
     const folder = await built();
     const bodies = {
       plain: 'movq (%rdi), %rax; ret',
@@ -90,7 +90,7 @@ describe.runIf(canCompile)('the sites of a binary', () => {
     expect(Object.keys(bodies).filter((name) => sitesIn(binary, path, name).length > 0)).toEqual(['plain']);
   });
 
-  test('are cached by content, and found again if the entry is damaged or the file changes', async () => {
+  test('sites are cached by content, and recomputed if the entry is damaged or the file changes', async () => {
     const folder = await built(LIBRARY, 'cc -O2 -shared -fPIC -DFIXED -o fixed.so counter.c');
     const [path, cache] = [join(folder, 'counter.so'), join(folder, 'cache')];
     const binaries = new Binaries(cache);
@@ -106,7 +106,7 @@ describe.runIf(canCompile)('the sites of a binary', () => {
     expect(binaries.load(path)!.sites).not.toEqual(first.sites);
   });
 
-  test('are not looked for in a truncated file or a script', async () => {
+  test('a truncated file or a script has no sites', async () => {
     const folder = await built(LIBRARY);
     truncateSync(join(folder, 'counter.so'), 2000);
     const binaries = new Binaries(join(folder, 'cache'));
@@ -120,7 +120,7 @@ describe.runIf(canCompile)('the sites of a binary', () => {
     ['-g', { function: 'increment', file: expect.stringMatching(/counter\.c$/), line: 6 }],
     ['', { function: 'increment' }],
     ['-s -fvisibility=hidden', {}],
-  ])('are named as exactly as the flags "%s" allow', async (flags, location) => {
+  ])('sites are named as precisely as the compiler flags "%s" allow', async (flags, location) => {
     const folder = await built(`${LIBRARY} ${flags}`);
     const path = join(folder, 'counter.so');
     const { id, sites } = new Binaries(join(folder, 'cache')).load(path)!;
@@ -130,7 +130,7 @@ describe.runIf(canCompile)('the sites of a binary', () => {
   });
 
   test.runIf(isInstalled('go')).for(['', '-buildmode=pie', '-ldflags=-linkmode=external'])(
-    'are named in a stripped Go program that is built with "%s"',
+    'sites are named in a stripped Go program that is built with "%s"',
     { tags: ['deep'] },
     async (flags) => {
       const folder = await built(
@@ -157,12 +157,15 @@ describe.runIf(canCompile && isInstalled('objdump'))(
       ['AVX-512', () => library('libmvec.so.1')],
       ['C++', () => library('libstdc++.so.6')],
       ['Go', () => isInstalled('go') && `${execaSync('go', ['env', 'GOTOOLDIR']).stdout}/link`],
-    ] as const)('on %s', async ([kind, pathOf], { skip }) => {
-      const path = pathOf() || skip('go is not on the PATH');
-      const { functions, refused, instructions, evex, differences } = await compareWithObjdump(path);
-      expect(differences).toEqual([]);
-      expect(refused).toBeLessThan(functions / 100);
-      expect(kind === 'AVX-512' ? evex : instructions / 100).toBeGreaterThan(1000);
-    });
+    ] as const)(
+      'the decoder finds the same instructions as objdump in %s',
+      async ([kind, pathOf], { skip }) => {
+        const path = pathOf() || skip('go is not on the PATH');
+        const { functions, refused, instructions, evex, differences } = await compareWithObjdump(path);
+        expect(differences).toEqual([]);
+        expect(refused).toBeLessThan(functions / 100);
+        expect(kind === 'AVX-512' ? evex : instructions / 100).toBeGreaterThan(1000);
+      },
+    );
   },
 );

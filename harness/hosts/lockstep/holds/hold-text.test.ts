@@ -23,7 +23,7 @@ test('a hold is named by its line, or else by its function or its address', () =
   ]);
 });
 
-test('a failure is said to need its holds, and a long one, only if they were shrunk completely', () => {
+test('the report says that a failure needs its holds, or a long hold, only if shrinking completed', () => {
   const long = [{ ...held, lasted: 30 }];
   expect(holdLines(long, true).join('\n')).toMatch(
     /^The failure needs 1 hold:.*It needs a long hold \(30 ms\)/s,

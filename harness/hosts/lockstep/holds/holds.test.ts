@@ -25,7 +25,7 @@ describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
       'dlopen',
       'cc -O2 -s -pthread -o workers workers.c -ldl && cc -O2 -s -shared -fPIC -o libcounter.so counter.c',
     ],
-  ])('expose a lost update between %s, and their list repeats the run (%s)', (mode, command) =>
+  ])('holds expose a lost update between %s, and their list repeats the run (%s)', (mode, command) =>
     withWarmTracer(async () => {
       const cwd = await built(command);
       const run = (seed: number, holds?: object) => trace(['./workers', mode], { cwd, seed, holds });
@@ -43,7 +43,7 @@ describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
   );
 
   test.each(['mutex', 'spin-lock', 'timeout', 'signals'])(
-    'leave the correct program "%s" working, repeat from their list, and stay within the limits',
+    'holds do not break the correct program "%s", repeat from their list, and stay within the limits',
     (name) =>
       withWarmTracer(async () => {
         const cwd = await built('cc -O2 -pthread -o correct correct.c');
@@ -61,7 +61,7 @@ describe.runIf(canRun)('holds', { tags: ['deep'] }, () => {
       }),
   );
 
-  test('do not change a run in which breakpoints are set but no thread is held', () =>
+  test('breakpoints do not change a run in which no thread is held', () =>
     withWarmTracer(async () => {
       const cwd = await built('cc -O2 -pthread -o correct correct.c');
       for (const seed of SEEDS.slice(0, 10)) {

@@ -1,4 +1,4 @@
-/** The protocol of MySQL and MariaDB through the driver `mysql2`, which users install in their project. */
+/** The protocol of MySQL and MariaDB through the client library `mysql2`, which users install in their project. */
 import { connect as connectTo, type Socket } from 'node:net';
 import type { Address } from '../../../program.ts';
 import { fromProject } from '../../wire/project-module.ts';
@@ -78,7 +78,7 @@ async function connect(
   const { tls } = address;
   let socket: Socket | undefined;
   const connection = await mysql2().createConnection({
-    // The driver does not pass an IP address to TLS. Node.js then checks the certificate against the socket's `_host`.
+    // The client library does not pass an IP address to TLS. Node.js then checks the certificate against the socket's `_host`.
     stream: () =>
       (socket = Object.assign(connectTo({ ...address, noDelay: true }), tls && { _host: address.host })),
     user,
@@ -100,14 +100,14 @@ async function connect(
   }
   return {
     async query(text, values) {
-      // The driver's placeholders are positional.
+      // The client library's placeholders are positional.
       const placed = values && [...text.matchAll(/\$(\d)/g)].map(([, number]) => values[Number(number) - 1]);
       const [answer] = await connection.query(placed ? text.replaceAll(/\$\d/g, '?') : text, placed);
       return 'affectedRows' in answer
         ? { count: answer.affectedRows }
         : { rows: answer, count: answer.length };
     },
-    // The driver's own `destroy` would leave a pending query unsettled.
+    // The client library's own `destroy` would leave a pending query unsettled.
     close: () => void socket?.destroy(new Error('connection closed')),
     onClose: (listener) => connection.on('error', listener),
     isWaiting: `select 1 from information_schema.innodb_trx where trx_state = 'LOCK WAIT' and trx_mysql_thread_id = ${connection.threadId}`,

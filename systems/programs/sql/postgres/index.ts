@@ -1,4 +1,4 @@
-/** PostgreSQL's protocol through the driver `pg`, which users install in their project. */
+/** PostgreSQL's protocol through the client library `pg`, which users install in their project. */
 import type { EventEmitter } from 'node:events';
 import { Socket } from 'node:net';
 import type { Address } from '../../../program.ts';
@@ -89,10 +89,10 @@ async function connect(
   timeout: number,
   isolation = 'read committed',
 ): Promise<Connection> {
-  // The driver takes every setting that is left out from a PG* variable or from ~/.pgpass.
+  // The client library takes every setting that is left out from a PG* variable or from ~/.pgpass.
   const client = new (pg().Client)({
     stream: () => socketTo(address),
-    // The driver uses the host only as the name that the server's certificate must have.
+    // The client library uses the host only as the name that the server's certificate must have.
     host: address.tls?.servername ?? address.host,
     port: address.port,
     user,
@@ -131,7 +131,7 @@ async function connect(
 
 /**
  * Returns a handler that rethrows a query's error with the severity `ERROR` if the session survived it. The server
- * translates severities (`lc_messages`), and the driver drops the untranslated field.
+ * translates severities (`lc_messages`), and the client library drops the untranslated field.
  */
 function untranslatingErrors(connection: EventEmitter): (error: PgError) => Promise<never> {
   let survives = Promise.resolve(false);
@@ -149,7 +149,7 @@ function untranslatingErrors(connection: EventEmitter): (error: PgError) => Prom
   };
 }
 
-/** The driver has no option for the local address, so the socket is bound to the whole address. */
+/** The client library has no option for the local address, so the socket is bound to the whole address. */
 function socketTo(address: Address): Socket {
   const socket = new Socket();
   const connectTo = socket.connect.bind(socket);

@@ -20,7 +20,7 @@ export interface ClientChoice {
   readonly login?: Login | undefined;
   readonly workload?: 'queue';
   /** The npm package that the client needs. */
-  readonly driver?: string;
+  readonly library?: string;
   /** Choices that may be wrong. Each names the field to check. */
   readonly guesses?: readonly Remark[];
   /** What must be changed before the plan can work. */

@@ -91,7 +91,7 @@ const mongodbClient: Chooser = (members, all) => {
     // Weaker concerns allow stale reads and lost writes.
     ...(set !== undefined && { options: { readConcern: 'linearizable', writeConcern: 'majority' } }),
     login: owner && { user: user ?? 'root', password: referenceTo(owner, ...passwords) },
-    driver: 'mongodb@6',
+    library: 'mongodb@6',
     guesses: [
       guess,
       routers.length === 0 && set === undefined && alone.guess,
@@ -134,7 +134,7 @@ const rabbitmqClient: Chooser = (members, all) => {
     client: { port },
     login: password === undefined ? undefined : { user, password },
     workload: 'queue',
-    driver: 'amqplib',
+    library: 'amqplib',
     guesses: [
       guess,
       sizeOf({ services: members }) > 1 &&

@@ -83,7 +83,7 @@ export const postgresClient: Chooser = (members) => {
       database: owner && firstSetting(primary, 'POSTGRESQL_DATABASE', 'POSTGRES_DB'),
     },
     login: { user, password: isUnknown ? '${DB_PASSWORD}' : password },
-    driver: 'pg',
+    library: 'pg',
     guesses: [manager === undefined && guess, ports.guess, isUnknown && unknownPassword(user)],
   };
 };
@@ -121,7 +121,7 @@ export const mysqlClient: Chooser = (members, all) => {
       database: firstSetting(primary, 'MYSQL_DATABASE', 'MARIADB_DATABASE'),
     },
     login,
-    driver: 'mysql2',
+    library: 'mysql2',
     guesses: [to !== members && guess, ports.guess, loginGuess],
     edits: [isGroup && formingEdit(isStarted, 'starts the group', 'START GROUP_REPLICATION')],
   };
@@ -182,7 +182,7 @@ export const cockroachClient: Chooser = (members, all) => {
     to: members,
     client: { sql: 'postgres', port: port ?? 26_257, database: 'defaultdb', isolation: 'serializable' },
     login: { user: 'root' },
-    driver: 'pg',
+    library: 'pg',
     guesses: [guess],
     edits: [
       isSecure &&
@@ -205,7 +205,7 @@ export const yugabyteClient: Chooser = (members) => {
       user: firstSetting(to[0]!, 'YSQL_USER') ?? 'yugabyte',
       password: referenceTo(to[0]!, 'YSQL_PASSWORD'),
     },
-    driver: 'pg',
+    library: 'pg',
     guesses: [guess],
   };
 };
@@ -219,5 +219,5 @@ export const tidbClient: Chooser = (members) => {
   // Without TiDB's SQL layer, clients speak TiKV's own protocol.
   if (to.length === 0) return { ...moduleClient(members, undefined), title: 'TiKV' };
   const { port, guess } = portsFor(to, 4000, 'P', 'port');
-  return { to, client: { sql: 'mysql', port: port ?? 4000 }, driver: 'mysql2', guesses: [guess] };
+  return { to, client: { sql: 'mysql', port: port ?? 4000 }, library: 'mysql2', guesses: [guess] };
 };

@@ -79,7 +79,7 @@ describe.runIf(available)('a traced program behaves as on Linux, and repeats', {
   };
 
   describe.for(['root', 'an ordinary user'])('as %s', (user) => {
-    test.for(names)('in the calls of %s.ts', async (name, { skip }) => {
+    test.for(names)('traced and native output are equal for the calls of %s.ts', async (name, { skip }) => {
       const switches = isRoot && user !== 'root';
       skip(!works('cc', '--version'), 'needs cc');
       skip(user === 'root' && !isRoot, 'needs root');
@@ -103,14 +103,14 @@ describe.runIf(available)('a traced program behaves as on Linux, and repeats', {
     ['make', { build: ['make', '--version'], run: ['sh', 'runtimes/rebuild.sh'] }],
     ['AddressSanitizer and UndefinedBehaviorSanitizer', sanitized('address,undefined')],
     ['ThreadSanitizer', sanitized('thread')],
-  ])('with %s', async ([, program], { skip }) => {
+  ])('a program that uses %s behaves as on Linux when traced', async ([, program], { skip }) => {
     const [tool] = program.build ?? program.run;
     skip(!works('sh', '-c', 'command -v "$0"', tool!), `needs ${tool}`);
     await expectSameBehavior(program);
   });
 
   test.for(['-shared-libgcc', '-static'])(
-    'with std::random_device, linked with %s',
+    'a program that uses std::random_device repeats when linked with %s',
     async (flag, { skip }) => {
       skip(!works('c++', '--version'), 'needs c++');
       skip(

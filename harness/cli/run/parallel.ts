@@ -16,13 +16,13 @@ export async function runInParallel<Outcome>(
 ): Promise<readonly Outcome[]> {
   const outcomes: Outcome[] = [];
   let next = 0;
-  const lane = async (): Promise<void> => {
+  const worker = async (): Promise<void> => {
     for (let at = next++; at < turns.length; at = next++) {
       const turn = turns[at]!;
       const why = refusal(turn);
       outcomes[at] = why === undefined ? await run(turn) : notRun(turn, why);
     }
   };
-  await Promise.all(Array.from({ length: Math.min(jobs, turns.length) }, lane));
+  await Promise.all(Array.from({ length: Math.min(jobs, turns.length) }, worker));
   return outcomes;
 }

@@ -1,7 +1,7 @@
-/** Loads the AMQP driver `amqplib` from the user's project. It is not bundled with this package. */
+/** Loads the AMQP client library `amqplib` from the user's project. It is not bundled with this package. */
 import { fromProject } from '../wire/project-module.ts';
 
-/** The subset of the driver's connection API that the client uses. The driver never reconnects automatically. */
+/** The subset of the client library's connection API that the client uses. The client library never reconnects automatically. */
 export interface AmqpConnection {
   createConfirmChannel(): Promise<AmqpChannel>;
   on(event: 'error' | 'close', listen: () => void): void;
@@ -27,7 +27,7 @@ interface Amqp {
   connect(where: Settings, socket: Settings): Promise<AmqpConnection>;
 }
 
-/** Returns the driver. Throws an error with installation instructions if it is missing. */
+/** Returns the client library. Throws an error with installation instructions if it is missing. */
 export function amqp(): Amqp {
   return fromProject('amqplib', 'RabbitMQ', (require) => require('amqplib')) as Amqp;
 }

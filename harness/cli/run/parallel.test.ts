@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { planFrom, SMALL } from '../../explore/fixtures/plans.ts';
-import { runInParallel } from './lanes.ts';
+import { runInParallel } from './parallel.ts';
 import { turnsOf } from './turns.ts';
 
 const turns = turnsOf([{ file: 'p.yaml', plan: planFrom(SMALL) }], 4);

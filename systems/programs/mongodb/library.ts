@@ -1,4 +1,4 @@
-/** Loads the driver `mongodb` from the user's project, and opens direct connections to one server. */
+/** Loads the client library `mongodb` from the user's project, and opens direct connections to one server. */
 import type { NodeId } from '../../contract.ts';
 import type { ProgramEnv } from '../../program.ts';
 import { fromProject } from '../wire/project-module.ts';
@@ -50,30 +50,33 @@ export interface MongoClient {
   on(event: 'commandFailed', listener: () => void): void;
 }
 
-interface Driver {
+interface MongoLibrary {
   readonly MongoClient: new (url: string, options: Document) => MongoClient;
 }
 
-/** Throws an error with installation instructions if the driver is missing. */
-export function driver(): Driver {
-  return fromProject('mongodb@6', 'MongoDB', (require) => require('mongodb')) as Driver;
+/** Throws an error with installation instructions if the client library is missing. */
+export function loadLibrary(): MongoLibrary {
+  return fromProject('mongodb@6', 'MongoDB', (require) => require('mongodb')) as MongoLibrary;
 }
 
 /** Connects to a node with a new `MongoClient`. A client cannot be reused if its first connection attempt failed. */
 export async function connect(env: ProgramEnv, node: NodeId, options: Document): Promise<MongoClient> {
   const { host, port, localAddress, tls, login } = env.reach(node, PORT);
-  const client = new (driver().MongoClient)(`mongodb://${host.includes(':') ? `[${host}]` : host}:${port}`, {
-    directConnection: true,
-    retryWrites: false,
-    retryReads: false,
-    serverMonitoringMode: 'poll',
-    serverSelectionTimeoutMS: 1000,
-    connectTimeoutMS: 3000,
-    ...(localAddress !== undefined && { localAddress }),
-    ...(tls && { tls: true, ...tls }),
-    ...(login && { auth: { username: login.user, password: login.password } }),
-    ...options,
-  });
+  const client = new (loadLibrary().MongoClient)(
+    `mongodb://${host.includes(':') ? `[${host}]` : host}:${port}`,
+    {
+      directConnection: true,
+      retryWrites: false,
+      retryReads: false,
+      serverMonitoringMode: 'poll',
+      serverSelectionTimeoutMS: 1000,
+      connectTimeoutMS: 3000,
+      ...(localAddress !== undefined && { localAddress }),
+      ...(tls && { tls: true, ...tls }),
+      ...(login && { auth: { username: login.user, password: login.password } }),
+      ...options,
+    },
+  );
   try {
     await client.connect();
     return client;
