@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { cases, type Case } from './check/cases.ts';
 import { Files } from './check/files.ts';
-import { measure, type Measured } from './check/measure.ts';
+import { measure, type CaseMeasurement } from './check/measure.ts';
 import { byDistance, lineOf, HEADER_ROW } from './check/table.ts';
 
 interface BenchOptions {
@@ -67,7 +67,7 @@ async function bench(options: BenchOptions): Promise<void> {
     times: options.quick ? 1 : Math.ceil(options.times),
     peer: options.peer,
   };
-  const results: Measured[] = [];
+  const results: CaseMeasurement[] = [];
   if (!options.json) console.log(HEADER_ROW);
   for (const chosen of cases.filter((one) => isWanted(one, options))) {
     const measured = await measure(chosen, means);

@@ -14,7 +14,7 @@ import {
   type Catalogue,
 } from '../harness/plan/index.ts';
 import { simulate } from '../harness/runner/run-in-memory.ts';
-import { sizeOf, type Failing, type Size } from '../harness/shrink/failing.ts';
+import { sizeOf, type FailingRun, type Size } from '../harness/shrink/failing.ts';
 import { shrinkRun } from '../harness/shrink/shrink.ts';
 import { findingsOf } from '../harness/judge/findings.ts';
 import { violationText } from '../harness/shrink/violation.ts';
@@ -92,7 +92,7 @@ async function measureBug(bug: string, file: string, catalogue: Catalogue, budge
   return { bug, cells: cells.map(String), size };
 }
 
-async function firstFailing(file: string, catalogue: Catalogue): Promise<Failing | undefined> {
+async function firstFailing(file: string, catalogue: Catalogue): Promise<FailingRun | undefined> {
   for (let seed = 1; seed <= SEEDS; seed++) {
     const loaded = loadPlan(file, { host: 'sim', seed }, catalogue);
     if ('problems' in loaded) throw new Error(formatProblems(loaded.problems));

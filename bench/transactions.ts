@@ -13,7 +13,7 @@ import { simulate, type TrafficSettings } from '../checkers/transactions/testing
 import { Transactions } from '../checkers/transactions/transactions.ts';
 import type { Json, Op } from '../history/op.ts';
 import { runCheckCommand } from './check/check-command.ts';
-import { forgetPeak, memoryOf } from './check/proc.ts';
+import { resetPeakMemory, memoryOf } from './check/proc.ts';
 import { longFork, snapshotHistory, type Workload } from './check/snapshot-store.ts';
 import { writeHistory } from './check/write-history.ts';
 
@@ -87,7 +87,7 @@ function measure(file: string): Figures {
   const text = readFileSync(file);
   const rounds = Array.from({ length: ROUNDS }, (): Figures => {
     globalThis.gc?.();
-    forgetPeak();
+    resetPeakMemory();
     const before = memoryOf('self', 'VmRSS') ?? 0;
     const checker = new Transactions();
     let seconds = 0;

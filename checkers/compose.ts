@@ -15,7 +15,7 @@ const UNINTERRUPTIBLE_CHECKERS = ['linearizable', 'sequential', 'draws'];
 
 export class CheckerSet {
   readonly #watch: LimitWatch | undefined;
-  #exceeded: OutOfBudget | undefined;
+  #exceededBudget: OutOfBudget | undefined;
   #ops = 0;
   readonly #checkers: readonly (readonly [name: string, checker: Checker])[];
   /** The checkers that have not thrown. `push` is looked up once, because a lookup on many classes is slow. */
@@ -32,12 +32,12 @@ export class CheckerSet {
 
   /** Whether a limit was reached, so that further ops are ignored. */
   get isStopped(): boolean {
-    return this.#exceeded !== undefined;
+    return this.#exceededBudget !== undefined;
   }
 
   push(op: Op): void {
-    if (++this.#ops % OPS_PER_LIMIT_CHECK === 0) this.#exceeded ??= this.#watch?.exceeded();
-    if (this.#exceeded !== undefined) return;
+    if (++this.#ops % OPS_PER_LIMIT_CHECK === 0) this.#exceededBudget ??= this.#watch?.exceeded();
+    if (this.#exceededBudget !== undefined) return;
     const running = this.#running;
     for (let at = 0; at < running.length; at++) {
       const { name, checker, push } = running[at]!;
@@ -75,7 +75,7 @@ export class CheckerSet {
   }
 
   async #resultOf(name: string, checker: Checker): Promise<CheckResult> {
-    if (this.#exceeded !== undefined) return overLimit(name, this.#exceeded);
+    if (this.#exceededBudget !== undefined) return overLimit(name, this.#exceededBudget);
     if (this.#failures.has(name)) return crashResult(name, this.#failures.get(name));
     try {
       const result = await (this.#watch === undefined || UNINTERRUPTIBLE_CHECKERS.includes(name)

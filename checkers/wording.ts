@@ -6,12 +6,12 @@ export function seconds(ns: number): string {
 }
 
 /** `a, b and c`. With more than `limit` items: `a, b, c and 7 more`. `total` counts items that are not passed, too. */
-export function joined(items: readonly string[], limit = Infinity, total = items.length): string {
+export function joinWithAnd(items: readonly string[], limit = Infinity, total = items.length): string {
   const first = items.slice(0, limit);
   const all = total > first.length ? [...first, `${total - first.length} more`] : first;
   return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`;
 }
 
-export function times(count: number): string {
+export function formatTimes(count: number): string {
   return count === 1 ? 'once' : count === 2 ? 'twice' : `${count} times`;
 }

@@ -11,7 +11,7 @@ export class StreamChannel extends EventEmitter {
   readonly #output: Writable;
   #chunks: Buffer[] = [];
   #length = 0;
-  #needed = HEADER_SIZE;
+  #neededBytes = HEADER_SIZE;
 
   constructor(input: Readable, output: Writable) {
     super();
@@ -31,14 +31,14 @@ export class StreamChannel extends EventEmitter {
   #receive(chunk: Buffer): void {
     this.#chunks.push(chunk);
     this.#length += chunk.length;
-    if (this.#length < this.#needed) return;
+    if (this.#length < this.#neededBytes) return;
     let bytes = Buffer.concat(this.#chunks);
     const messages: unknown[] = [];
     for (;;) {
-      this.#needed = HEADER_SIZE + (bytes.length < HEADER_SIZE ? 0 : bytes.readUInt32BE());
-      if (bytes.length < this.#needed) break;
-      messages.push(deserialize(bytes.subarray(HEADER_SIZE, this.#needed)));
-      bytes = bytes.subarray(this.#needed);
+      this.#neededBytes = HEADER_SIZE + (bytes.length < HEADER_SIZE ? 0 : bytes.readUInt32BE());
+      if (bytes.length < this.#neededBytes) break;
+      messages.push(deserialize(bytes.subarray(HEADER_SIZE, this.#neededBytes)));
+      bytes = bytes.subarray(this.#neededBytes);
     }
     [this.#chunks, this.#length] = [[bytes], bytes.length];
     for (const message of messages) this.emit('message', message);

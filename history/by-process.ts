@@ -6,10 +6,10 @@ const MAX_ARRAY_PROCESS = 1 << 20;
 
 export class ByProcess<T> {
   readonly #row: (T | undefined)[] = [];
-  readonly #others = new Map<ProcessId, T>();
+  readonly #otherProcesses = new Map<ProcessId, T>();
 
   get(process: ProcessId): T | undefined {
-    return hasPlace(process) ? this.#row[process] : this.#others.get(process);
+    return hasPlace(process) ? this.#row[process] : this.#otherProcesses.get(process);
   }
 
   /** Setting undefined deletes the entry. */
@@ -18,14 +18,14 @@ export class ByProcess<T> {
       // Fill gaps, because sparse arrays are slow.
       while (this.#row.length < process) this.#row.push(undefined);
       this.#row[process] = value;
-    } else if (value === undefined) this.#others.delete(process);
-    else this.#others.set(process, value);
+    } else if (value === undefined) this.#otherProcesses.delete(process);
+    else this.#otherProcesses.set(process, value);
   }
 
   /** Yields the values of the array by process number, then the others in insertion order. */
   *values(): Generator<T> {
     for (const value of this.#row) if (value !== undefined) yield value;
-    yield* this.#others.values();
+    yield* this.#otherProcesses.values();
   }
 }
 

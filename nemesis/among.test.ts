@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Scene } from './testing/scene.ts';
+import { NemesisFixture } from './testing/scene.ts';
 
 const timing = {
   kind: 'clock',
@@ -9,7 +9,7 @@ const timing = {
 } as const;
 
 test('a partition among some nodes cuts only the links between them', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   const cut = { fault: 'partition', shape: 'one', direction: 'both', mode: 'stall', timing } as const;
   await scene.run([{ ...cut, among: ['n4', 'n2'] }]);
   const links = scene
@@ -19,7 +19,7 @@ test('a partition among some nodes cuts only the links between them', async () =
 });
 
 test('a target is chosen among the named nodes only', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   await scene.run([{ fault: 'pause', target: 'majority', among: ['n1', 'n3', 'n5'], timing }]);
   const targets = scene
     .of('ok', 'pause.start')

@@ -6,11 +6,11 @@ import type { Clock } from './clock.ts';
 import type { NemesisHost } from './host.ts';
 
 /** Timeout in ms, far longer than any successful change, including a node's recovery from a long log. */
-const LIMIT = 30_000;
+const CHANGE_TIMEOUT_MS = 30_000;
 /** Abort reason. Without a reason, `abort()` allocates an error with a stack trace. */
 const OVER = 'over';
 
-export function bounded(host: NemesisHost, clock: Clock): NemesisHost {
+export function withChangeTimeouts(host: NemesisHost, clock: Clock): NemesisHost {
   const within = async <T>(what: string, change: Promise<T>): Promise<T> => {
     // Skip the timer if the change settles immediately, as it does in a simulation.
     let isSettled = false;
@@ -19,8 +19,8 @@ export function bounded(host: NemesisHost, clock: Clock): NemesisHost {
     await undefined;
     if (isSettled) return change;
     const over = new AbortController();
-    const late = clock.sleepUntil(clock.now() + LIMIT, over.signal).then((): never => {
-      throw new Error(`${what} was not done within ${LIMIT / 1000} s`);
+    const late = clock.sleepUntil(clock.now() + CHANGE_TIMEOUT_MS, over.signal).then((): never => {
+      throw new Error(`${what} was not done within ${CHANGE_TIMEOUT_MS / 1000} s`);
     });
     try {
       return await Promise.race([change, late]);

@@ -15,7 +15,7 @@ export class Branching {
   /** In order of time. */
   readonly branches: readonly Branch[];
   readonly #now: () => number;
-  #passed = 0;
+  #passedBranches = 0;
 
   constructor(branches: readonly Branch[], now: () => number) {
     [this.branches, this.#now] = [branches, now];
@@ -23,9 +23,12 @@ export class Branching {
 
   /** The number of branches whose time has come. */
   get passed(): number {
-    while (this.#passed < this.branches.length && this.branches[this.#passed]!.at <= this.#now())
-      this.#passed++;
-    return this.#passed;
+    while (
+      this.#passedBranches < this.branches.length &&
+      this.branches[this.#passedBranches]!.at <= this.#now()
+    )
+      this.#passedBranches++;
+    return this.#passedBranches;
   }
 
   /** The time until the next branch in ms, or Infinity. */

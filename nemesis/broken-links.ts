@@ -10,7 +10,10 @@ export interface BrokenLink {
 }
 
 /** Wraps `host` to call `tell` with all broken links after each successful cut, heal or shape. */
-export function tellingLinks(host: NemesisHost, tell: (links: readonly BrokenLink[]) => void): NemesisHost {
+export function reportBrokenLinks(
+  host: NemesisHost,
+  tell: (links: readonly BrokenLink[]) => void,
+): NemesisHost {
   const broken = new Map<string, BrokenLink>();
   const change = (links: readonly Link[], of: (before: BrokenLink) => BrokenLink): void => {
     for (const link of links) {

@@ -1,13 +1,13 @@
 import type { NemesisEntry } from './faults.ts';
 import { describe, expect, test } from 'vitest';
-import { clockTiming, crashOf, field, fixed, Scene } from './testing/scene.ts';
+import { clockTiming, crashOf, field, fixedSpan, NemesisFixture } from './testing/scene.ts';
 
 const timing = clockTiming(9999, 1000, 1000);
 const bump = (ms: number, more: object = {}): NemesisEntry => ({
   fault: 'clock',
   target: { node: 'n1' },
   mode: 'bump',
-  offset: fixed(ms),
+  offset: fixedSpan(ms),
   timing,
   ...more,
 });
@@ -15,13 +15,13 @@ const drift: NemesisEntry = {
   fault: 'clock',
   target: { node: 'n1' },
   mode: 'drift',
-  drift: fixed(-0.1),
+  drift: fixedSpan(-0.1),
   timing,
 };
-const stopOf = (scene: Scene, index = 0) => scene.of('ok', 'clock.stop')[index]!.value;
+const stopOf = (scene: NemesisFixture, index = 0) => scene.of('ok', 'clock.stop')[index]!.value;
 
 test('a clock bump is observed and then healed', async () => {
-  const scene = new Scene(3000, 3);
+  const scene = new NemesisFixture(3000, 3);
   await scene.run([bump(-250)]);
   expect(scene.transcript().slice(0, 4)).toEqual([
     '1000 nemesis-0 invoke clock.start {"target":"n1","mode":"bump","offset":-250,"for":1000}',
@@ -33,7 +33,7 @@ test('a clock bump is observed and then healed', async () => {
 });
 
 test('a clock drift is measured when it ends', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   await scene.run([drift]);
   expect(field(scene.of('ok', 'clock.start')[0]!.value, 'about')).toBe('drift n1 −10 %');
   expect(stopOf(scene)).toEqual({ observed: true, evidence: { skewed: { n1: -100 }, after: { n1: 0 } } });
@@ -41,7 +41,7 @@ test('a clock drift is measured when it ends', async () => {
 });
 
 test('a drift is observed on a node that is slow to apply it', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   const skew = scene.host.skew.bind(scene.host);
   scene.host.skew = async (...given) => {
     await scene.clock.sleepUntil(scene.clock.now() + 100, new AbortController().signal);
@@ -52,9 +52,9 @@ test('a drift is observed on a node that is slow to apply it', async () => {
 });
 
 test('a clock strobe alternates between offsets, and the clock is observed ahead at its end', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   await scene.run([
-    { fault: 'clock', target: { node: 'n1' }, mode: 'strobe', offset: fixed(40), period: 300, timing },
+    { fault: 'clock', target: { node: 'n1' }, mode: 'strobe', offset: fixedSpan(40), period: 300, timing },
   ]);
   expect(scene.host.log).toEqual([
     '1001 skew n1 {"offset":40,"rate":1}',
@@ -69,7 +69,7 @@ test('a clock strobe alternates between offsets, and the clock is observed ahead
 });
 
 test("clock faults of several lanes add up, and healing one keeps the other's offset", async () => {
-  const scene = new Scene(4000);
+  const scene = new NemesisFixture(4000);
   await scene.run([
     { ...drift, timing: clockTiming(9999, 2000, 1000) },
     bump(1000, { timing: clockTiming(9999, 500, 1500) }),
@@ -87,7 +87,7 @@ test("clock faults of several lanes add up, and healing one keeps the other's of
 });
 
 test('clock offsets are sampled per node and are never zero', async () => {
-  const scene = new Scene(1000 * 60);
+  const scene = new NemesisFixture(1000 * 60);
   const happened = await scene.run([
     bump(0, { target: 'all', offset: { min: -1, max: 1 }, timing: clockTiming(100, 10) }),
   ]);
@@ -99,7 +99,7 @@ test('clock offsets are sampled per node and are never zero', async () => {
 
 describe('a wrong clock reading is detected', () => {
   test('a clock fault is not observed if the clock stays correct', async () => {
-    const scene = new Scene(3000);
+    const scene = new NemesisFixture(3000);
     scene.host.incorruptible = true;
     await scene.run([bump(500), { ...drift, target: { node: 'n2' } }]);
     expect(stopOf(scene, 0)).toMatchObject({ observed: false, evidence: { skewed: { n1: 0 } } });
@@ -107,7 +107,7 @@ describe('a wrong clock reading is detected', () => {
   });
 
   test('a clock fault that cannot be healed is recorded with an unknown outcome', async () => {
-    const scene = new Scene(3000);
+    const scene = new NemesisFixture(3000);
     scene.host.failing.set('skew n1', 0);
     const end = scene.clock.sleep(1500).then(() => scene.host.failing.set('skew', 1));
     await scene.run([bump(500)]);
@@ -117,7 +117,7 @@ describe('a wrong clock reading is detected', () => {
   });
 
   test('a clock fault is not observed if the clock cannot be read', async () => {
-    const scene = new Scene(3000);
+    const scene = new NemesisFixture(3000);
     scene.host.failing.set('clock-error', 9);
     await scene.run([bump(500)]);
     expect(stopOf(scene)).toMatchObject({ observed: false, evidence: { error: 'clock-error refused' } });
@@ -125,7 +125,7 @@ describe('a wrong clock reading is detected', () => {
   });
 
   test('a clock fault has no effect on a node that is down throughout', async () => {
-    const scene = new Scene(4000);
+    const scene = new NemesisFixture(4000);
     await scene.run([bump(500), crashOf('n1', clockTiming(9999, 2000, 500))]);
     expect(stopOf(scene)).toMatchObject({ observed: false, idle: true, evidence: { skewed: { n1: null } } });
     scene.expectHealed();

@@ -16,12 +16,12 @@ import { hittable, targetText } from './node-fault.ts';
 import { lengthOf, type Random } from './random.ts';
 
 /** Defaults for the mode-specific parameters of an entry. */
-export const CLOCK_DEFAULTS = { offset: span(500), drift: span(0.02), period: 200 } as const;
+export const CLOCK_DEFAULTS = { offset: fixedSpan(500), drift: fixedSpan(0.02), period: 200 } as const;
 /** Tolerance of a clock reading: an absolute part in ms plus a fraction of the requested skew. */
 const TOLERANCE = { ms: 1, share: 0.1 } as const;
 
 /** Smallest detectable clock error, in ms. */
-const LEAST = 1;
+const MIN_DETECTABLE_MS = 1;
 
 export interface ClocksEntry {
   readonly fault: 'clock';
@@ -121,8 +121,8 @@ export const clock: Fault<ClockEntry, z.infer<typeof effect>> = {
     const delay = options.clock.now() - requested;
     const slackOf = (node: NodeId): number => delay * Math.abs(skews[node]!.rate - 1);
     const first = await readings(nodes, options);
-    let last: readonly Reading[] = [];
-    let after: readonly Reading[] = [];
+    let last: readonly ClockReading[] = [];
+    let after: readonly ClockReading[] = [];
     return {
       targets: nodes,
       async stop() {
@@ -139,15 +139,15 @@ export const clock: Fault<ClockEntry, z.infer<typeof effect>> = {
         const wrong = all.filter((reading) => !isRight(reading, slackOf(reading.node)));
         const problem = all.find((reading) => reading.problem !== undefined)?.problem;
         const evidence = {
-          skewed: shown(last),
-          after: shown(after),
+          skewed: readingsAsJson(last),
+          after: readingsAsJson(after),
           ...(period > 0 && { jumps: strobe.jumps }),
           ...(wrong.length > 0 && {
             wrong: wrong.map(({ node, error, wanted }) => ({ node, error: error ?? null, wanted })),
           }),
           ...(problem !== undefined && { error: problem }),
         };
-        const telling = [...first, ...last].filter(tells);
+        const telling = [...first, ...last].filter(isDetectable);
         if (telling.length === 0 && wrong.length === 0 && problem === undefined) {
           return { observed: false, idle: true, evidence };
         }
@@ -163,7 +163,7 @@ class Strobe {
   readonly #hold: () => Promise<Release>;
   readonly #period: number;
   readonly #clock: Clock;
-  readonly #over = new AbortController();
+  readonly #stopController = new AbortController();
   #release: Release | undefined;
   #jumping: Promise<void> = Promise.resolve();
   #failure: unknown;
@@ -177,7 +177,7 @@ class Strobe {
   }
 
   async start(): Promise<void> {
-    await this.#take();
+    await this.#applySkew();
     if (this.#period > 0)
       this.#jumping = this.#jump().catch((error: unknown) => void (this.#failure = error));
   }
@@ -185,32 +185,32 @@ class Strobe {
   /** Stops jumping and leaves the clocks skewed. */
   async settle(): Promise<void> {
     // Pass a reason, or `abort()` allocates a stack trace.
-    if (this.#period > 0) this.#over.abort('over');
+    if (this.#period > 0) this.#stopController.abort('over');
     await this.#jumping;
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.#release === undefined) await this.#take();
+    if (this.#release === undefined) await this.#applySkew();
   }
 
   async stop(): Promise<void> {
-    await this.#let();
+    await this.#releaseSkew();
   }
 
   async #jump(): Promise<void> {
-    const { signal } = this.#over;
+    const { signal } = this.#stopController;
     for (;;) {
       await this.#clock.sleepUntil(this.#clock.now() + this.#period, signal);
       if (signal.aborted) return;
-      if (this.#release === undefined) await this.#take();
-      else await this.#let();
+      if (this.#release === undefined) await this.#applySkew();
+      else await this.#releaseSkew();
     }
   }
 
-  async #take(): Promise<void> {
+  async #applySkew(): Promise<void> {
     this.#release = await this.#hold();
     this.jumps++;
   }
 
-  async #let(): Promise<void> {
+  async #releaseSkew(): Promise<void> {
     await this.#release?.();
     this.#release = undefined;
     this.jumps++;
@@ -218,7 +218,7 @@ class Strobe {
 }
 
 /** A node's measured (`error`) and expected (`wanted`) clock error, in ms ahead of the true time. */
-interface Reading {
+interface ClockReading {
   readonly node: NodeId;
   /** Undefined if the node did not respond. */
   readonly error: number | undefined;
@@ -227,8 +227,8 @@ interface Reading {
   readonly wanted: number;
 }
 
-function readings(nodes: readonly NodeId[], { host, holds }: StartOptions): Promise<readonly Reading[]> {
-  const read = async (node: NodeId): Promise<Reading> => {
+function readings(nodes: readonly NodeId[], { host, holds }: StartOptions): Promise<readonly ClockReading[]> {
+  const read = async (node: NodeId): Promise<ClockReading> => {
     const before = holds.clockError(node);
     try {
       const error = host.state(node) === 'up' ? await host.clockError?.(node) : undefined;
@@ -248,7 +248,7 @@ function nearest(error: number | undefined, [before, after]: readonly [number, n
 }
 
 /** Returns whether the reading is missing or within the tolerance, plus `slack` ms, of the expected error. */
-function isRight({ error, wanted }: Reading, slack: number): boolean {
+function isRight({ error, wanted }: ClockReading, slack: number): boolean {
   const tolerance = TOLERANCE.ms + Math.abs(wanted) * TOLERANCE.share + slack;
   return error === undefined || Math.abs(error - wanted) <= tolerance;
 }
@@ -257,16 +257,16 @@ function isRight({ error, wanted }: Reading, slack: number): boolean {
  * Returns whether the node responded and its expected error is large enough to detect. Lanes can cancel each other out,
  * and a drift starts small.
  */
-function tells({ error, wanted }: Reading): boolean {
-  return error !== undefined && Math.abs(wanted) >= LEAST;
+function isDetectable({ error, wanted }: ClockReading): boolean {
+  return error !== undefined && Math.abs(wanted) >= MIN_DETECTABLE_MS;
 }
 
 /** Returns whether the reading differs from the expected error by less than half of that error. */
-function isShown({ error = 0, wanted }: Reading): boolean {
+function isShown({ error = 0, wanted }: ClockReading): boolean {
   return Math.abs(error - wanted) < Math.abs(wanted) / 2;
 }
 
-function shown(readings: readonly Reading[]): { readonly [node: NodeId]: Json } {
+function readingsAsJson(readings: readonly ClockReading[]): { readonly [node: NodeId]: Json } {
   return Object.fromEntries(
     readings.map(({ node, error }) => [node, error === undefined ? null : Math.round(error * 1000) / 1000]),
   );
@@ -292,7 +292,7 @@ function spanJson({ min, max }: Span): Json {
   return min === max ? min : { min, max };
 }
 
-function span(value: number): Span {
+function fixedSpan(value: number): Span {
   return { min: value, max: value };
 }
 

@@ -2,7 +2,7 @@
 import type { DiskFault, Shape, Skew } from './host.ts';
 
 /** Minimum clock rate, so that a clock never stops. */
-const SLOWEST = 0.01;
+const MIN_CLOCK_RATE = 0.01;
 
 /** Adds the delays and combines the per-message probabilities as independent events. */
 export function combineShapes(shapes: readonly Shape[]): Shape {
@@ -34,7 +34,7 @@ export function errorAt({ offset, rate, since }: SkewSince, now: number): number
 export function combineSkews(skews: readonly SkewSince[], now: number): SkewSince {
   return {
     offset: skews.reduce((sum, skew) => sum + errorAt(skew, now), 0),
-    rate: Math.max(SLOWEST, 1 + skews.reduce((sum, { rate }) => sum + (rate - 1), 0)),
+    rate: Math.max(MIN_CLOCK_RATE, 1 + skews.reduce((sum, { rate }) => sum + (rate - 1), 0)),
     since: now,
   };
 }

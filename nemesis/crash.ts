@@ -11,7 +11,7 @@ import type { Target, Timing } from './entry.ts';
 import { effectFields, type Active, type Fault, type StartOptions } from './fault.ts';
 import type { End } from './holds.ts';
 import type { DataLoss } from './host.ts';
-import { bringBack, hittable, statesOf, targetText, type Back } from './node-fault.ts';
+import { restartNodes, hittable, statesOf, targetText, type RestartResult } from './node-fault.ts';
 
 /** SIGKILL, and a restart when `for` is over; `for: 0` restarts at once. */
 export interface CrashEntry {
@@ -67,11 +67,11 @@ export async function keepDown(
   const killed = statesOf(host, nodes);
   // A node that halted because of another fault counts as killed.
   const halted = nodes.filter((node) => killed[node] === 'halted' && holds.mayHalt(node));
-  let back: Back | undefined;
+  let back: RestartResult | undefined;
   return {
     targets: nodes,
     async stop() {
-      back = await bringBack(nodes, release, { host, holds });
+      back = await restartNodes(nodes, release, { host, holds });
     },
     observe() {
       const { after = {}, held = [] } = back ?? {};

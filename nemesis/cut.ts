@@ -7,7 +7,7 @@ import type { Direction } from './entry.ts';
 import { cutText } from './grudge.ts';
 import { CLIENTS, type Endpoint, type Link } from './host.ts';
 
-interface Sides {
+interface PartitionSides {
   readonly near: readonly Endpoint[];
   readonly far: readonly Endpoint[];
   /** The direction of the cut, relative to the side `near`. */
@@ -15,7 +15,7 @@ interface Sides {
 }
 
 /** Maximum number of cuts listed individually. */
-const MAX_TOLD = 6;
+const MAX_LISTED_CUTS = 6;
 
 /**
  * Describes a cut. `isolated` is the side without the clients, or else the smaller side. The list is empty if the cut
@@ -34,16 +34,16 @@ export function describeCut(links: readonly Link[]): {
 }
 
 /** Returns two sets of endpoints if the cut is exactly all links between them, in one or both directions. */
-function sidesOf(links: readonly Link[]): Sides | undefined {
+function sidesOf(links: readonly Link[]): PartitionSides | undefined {
   const first = links[0];
   if (first === undefined) return undefined;
   const tos = (start: Endpoint): Endpoint[] =>
-    once(
+    uniqueEndpoints(
       links.filter(({ from }) => from === start),
       'to',
     );
   const froms = (end: Endpoint): Endpoint[] =>
-    once(
+    uniqueEndpoints(
       links.filter(({ to }) => to === end),
       'from',
     );
@@ -68,14 +68,14 @@ function linkByLink(links: readonly Link[]): string {
     const isFirst = links.find((link) => isSame(link, from, to))!.from === from;
     return isFirst ? [cutText([from], [to], 'both')] : [];
   });
-  const rest = told.length > MAX_TOLD ? `, and ${told.length - MAX_TOLD} more` : '';
-  return told.slice(0, MAX_TOLD).join(', ') + rest;
+  const rest = told.length > MAX_LISTED_CUTS ? `, and ${told.length - MAX_LISTED_CUTS} more` : '';
+  return told.slice(0, MAX_LISTED_CUTS).join(', ') + rest;
 }
 
 function isSame({ from, to }: Link, one: Endpoint, other: Endpoint): boolean {
   return (from === one && to === other) || (from === other && to === one);
 }
 
-function once(links: readonly Link[], end: 'from' | 'to'): Endpoint[] {
+function uniqueEndpoints(links: readonly Link[], end: 'from' | 'to'): Endpoint[] {
   return [...new Set(links.map((link) => link[end]))];
 }

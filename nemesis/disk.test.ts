@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { clockTiming, crashOf, diskOf, pauseOf, Scene } from './testing/scene.ts';
+import { clockTiming, crashOf, diskOf, pauseOf, NemesisFixture } from './testing/scene.ts';
 
 const timing = clockTiming(9999, 1000, 1000);
-const stopOf = (scene: Scene) => scene.of('ok', 'disk.stop')[0]!.value;
+const stopOf = (scene: NemesisFixture) => scene.of('ok', 'disk.stop')[0]!.value;
 
 test('a slow disk is observed through its counters', async () => {
-  const scene = new Scene(3000, 3);
+  const scene = new NemesisFixture(3000, 3);
   await scene.run([diskOf('n1', 'slow', timing)]);
   expect(scene.transcript().slice(0, 4)).toEqual([
     '1000 nemesis-0 invoke disk.start {"target":"n1","trouble":"slow","delay":50,"for":1000}',
@@ -17,7 +17,7 @@ test('a slow disk is observed through its counters', async () => {
 });
 
 test('a node that halts on a failing disk is restarted on the healthy disk', async () => {
-  const scene = new Scene(3000, 3);
+  const scene = new NemesisFixture(3000, 3);
   const seen = scene.clock.sleep(1500).then(() => scene.host.state('n1'));
   await scene.run([diskOf('n1', 'fail', timing)]);
   expect(await seen).toBe('halted');
@@ -36,7 +36,7 @@ test('a node that halts on a failing disk is restarted on the healthy disk', asy
 });
 
 test('a node that keeps running through a disk fault is not restarted', async () => {
-  const scene = new Scene(3000, 3);
+  const scene = new NemesisFixture(3000, 3);
   scene.host.careless = true;
   await scene.run([diskOf('n1', 'full', timing)]);
   expect(scene.host.log).toEqual(['1001 trouble n1 full', '2002 trouble n1 none']);
@@ -48,7 +48,7 @@ test('a node that keeps running through a disk fault is not restarted', async ()
 });
 
 test('a disk fault is not observed if the node did not use its disk', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   scene.host.quiet = true;
   await scene.run([diskOf('n1', 'slow', timing)]);
   expect(stopOf(scene)).toMatchObject({ observed: false, idle: true });
@@ -56,7 +56,7 @@ test('a disk fault is not observed if the node did not use its disk', async () =
 });
 
 test('a disk fault without effect is detected', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   scene.host.incorruptible = true;
   await scene.run([diskOf('n1', 'fail', timing)]);
   expect(stopOf(scene)).toMatchObject({ observed: false, evidence: { disks: { n1: { failed: 0 } } } });
@@ -65,7 +65,7 @@ test('a disk fault without effect is detected', async () => {
 
 describe('together with other lanes', () => {
   test('a disk that is both slow and failing fails, and both faults count as observed', async () => {
-    const scene = new Scene(5000);
+    const scene = new NemesisFixture(5000);
     scene.host.careless = true;
     await scene.run([
       diskOf('n1', 'fail', clockTiming(9999, 3000, 500)),
@@ -79,7 +79,7 @@ describe('together with other lanes', () => {
   });
 
   test('a node whose crash ends while its disk fails halts again, and restarts when the disk is healthy', async () => {
-    const scene = new Scene(5000);
+    const scene = new NemesisFixture(5000);
     scene.host.quiet = true; // keep the node from using its disk, so that it is still up when it is crashed
     void scene.clock.sleep(1200).then(() => (scene.host.quiet = false));
     await scene.run([
@@ -101,7 +101,7 @@ describe('together with other lanes', () => {
   });
 
   test('a halted node counts as paused or crashed', async () => {
-    const scene = new Scene(5000);
+    const scene = new NemesisFixture(5000);
     await scene.run([
       diskOf('n1', 'fail', clockTiming(9999, 1000, 1000)),
       crashOf('n1', clockTiming(9999, 3000, 1000)), // the target is chosen before the disk fails
@@ -112,7 +112,7 @@ describe('together with other lanes', () => {
   });
 
   test('a crashed node stays down after the disk recovers, until the crash ends', async () => {
-    const scene = new Scene(5000);
+    const scene = new NemesisFixture(5000);
     const seen = scene.clock.sleep(2500).then(() => scene.host.state('n1'));
     await scene.run([
       crashOf('n1', clockTiming(9999, 3000, 500)),
@@ -124,7 +124,7 @@ describe('together with other lanes', () => {
 });
 
 test('a node that had exited unexpectedly is not restarted', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   scene.host.halt('n1');
   await scene.run([{ fault: 'disk', target: 'all', trouble: 'fail', timing }, diskOf('n1', 'slow', timing)]);
   expect(scene.of('ok', 'disk.start').map(({ value }) => value)).toContainEqual({ skipped: 'n1 is halted' });
@@ -132,7 +132,7 @@ test('a node that had exited unexpectedly is not restarted', async () => {
 });
 
 test('a failed restart is retried at the end', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   scene.host.failing.set('restart n1', 2);
   await scene.run([diskOf('n1', 'fail', timing)]);
   expect(scene.of('info', 'disk.stop')).toMatchObject([{ error: 'restart refused' }]);
@@ -140,7 +140,7 @@ test('a failed restart is retried at the end', async () => {
 });
 
 test('a disk that cannot be healed keeps its node down, and this is reported', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   void scene.clock.sleep(1500).then(() => scene.host.failing.set('trouble', 99));
   await scene.run([diskOf('n1', 'fail', timing)]);
   expect(scene.records.at(-1)).toMatchObject({ f: 'heal', type: 'info', error: 'trouble refused' });

@@ -103,7 +103,7 @@ export const disk: Fault<SlowDiskEntry | FailingDiskEntry, z.infer<typeof effect
         if (before === undefined || begun === undefined || after === undefined) {
           return { observed: false, evidence: { error: blind ?? 'the counters were not read' } };
         }
-        const shown = nodes.map((node) => grown(before[node]!, begun[node]!, after![node]!));
+        const shown = nodes.map((node) => counterIncrease(before[node]!, begun[node]!, after![node]!));
         // A sync that another lane made fail cannot also have been slowed.
         const isSlow = trouble.kind === 'slow';
         const asked = shown.filter(({ syncs, failed }) => syncs > (isSlow ? failed : 0));
@@ -130,7 +130,7 @@ async function countersOf(host: NemesisHost, nodes: readonly NodeId[]): Promise<
 /**
  * Returns the number of slowed and failed syncs since the counters `before`, and the number of all syncs since `begun`.
  */
-function grown(before: DiskCounters, begun: DiskCounters, after: DiskCounters): DiskCounters {
+function counterIncrease(before: DiskCounters, begun: DiskCounters, after: DiskCounters): DiskCounters {
   const slowed = after.slowed - before.slowed;
   const failed = after.failed - before.failed;
   return { syncs: Math.max(after.syncs - begun.syncs, slowed + failed), slowed, failed };

@@ -31,7 +31,7 @@ const effect = z
   })
   .readonly();
 
-export const doing: Fault<DoEntry, z.infer<typeof effect>> = {
+export const doFault: Fault<DoEntry, z.infer<typeof effect>> = {
   name: 'do',
   about: 'run an action of the system, such as promoting a standby or adding a member',
   parameters: [

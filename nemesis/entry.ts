@@ -61,7 +61,7 @@ export const DIRECTIONS = ['both', 'in', 'out'] as const;
 export type Direction = (typeof DIRECTIONS)[number];
 
 /** The values of `CutMode`, for parsers. */
-export const MODES = ['stall', 'reset', 'discard'] as const satisfies readonly CutMode[];
+export const CUT_MODES = ['stall', 'reset', 'discard'] as const satisfies readonly CutMode[];
 
 /** Named targets. `trigger` is the node that reached the fault's mark or moment. */
 export const NAMED_TARGETS = [
@@ -91,4 +91,4 @@ export type ClockMode = (typeof CLOCK_MODES)[number];
 export const LOSSES = ['unsynced', 'torn', 'names', 'pages', 'folders'] as const satisfies readonly Losses[];
 
 /** The kinds of `DiskFault`, for parsers. */
-export const TROUBLES = ['slow', 'fail', 'full'] as const satisfies readonly DiskFault['kind'][];
+export const DISK_FAULT_KINDS = ['slow', 'fail', 'full'] as const satisfies readonly DiskFault['kind'][];

@@ -36,7 +36,7 @@ export const effectFields = {
 };
 
 /** The result of `aim`: the effect to apply, or the reason why the fault is skipped. */
-export type Aimed<E extends AnyEffect> = { readonly effect: E } | { readonly skipped: string };
+export type AimResult<E extends AnyEffect> = { readonly effect: E } | { readonly skipped: string };
 
 export interface AimOptions extends TargetOptions {
   readonly holds: Holds;
@@ -105,7 +105,7 @@ export interface Fault<Entry extends AnyEntry, Effect extends AnyEffect> {
   readonly effect: z.core.$ZodTypeDiscriminable & z.ZodType<Effect>;
   /** Returns an entry's parameters, without the timing, for the history. */
   recorded(entry: Entry): { readonly [name: string]: Json };
-  aim(entry: Entry, options: AimOptions): Promise<Aimed<Effect>>;
+  aim(entry: Entry, options: AimOptions): Promise<AimResult<Effect>>;
   /** Resolves when the fault is active. On rejection, partial changes have been undone. */
   start(effect: Effect, options: StartOptions): Promise<Active>;
 }

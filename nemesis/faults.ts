@@ -9,8 +9,8 @@ import { clock } from './clock-fault.ts';
 import { crash } from './crash.ts';
 import { delay } from './delay.ts';
 import { disk } from './disk.ts';
-import { doing } from './do.ts';
-import type { Active, Aimed, AimOptions, Fault, StartOptions } from './fault.ts';
+import { doFault } from './do.ts';
+import type { Active, AimResult, AimOptions, Fault, StartOptions } from './fault.ts';
 import { flip } from './flip.ts';
 import { hold } from './hold.ts';
 import { packet } from './packet.ts';
@@ -34,7 +34,7 @@ const catalogue = {
   clock,
   disk,
   flip,
-  do: doing,
+  do: doFault,
   quiet,
   stall,
   hold,
@@ -53,7 +53,7 @@ function faultOf<N extends FaultName>(name: N): Fault<EntryOf<N>, EffectOf<N>> {
   return faults[name];
 }
 
-export function aim(entry: NemesisEntry, options: AimOptions): Promise<Aimed<Effect>> {
+export function aim(entry: NemesisEntry, options: AimOptions): Promise<AimResult<Effect>> {
   return faultOf(entry.fault).aim(entry, { ...options, host: limitedTo(options.host, entry.among) });
 }
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { parseSchedule } from './recorded.ts';
-import { clockTiming, crashOf, diskOf, field, flipOf, Scene } from './testing/scene.ts';
+import { clockTiming, crashOf, diskOf, field, flipOf, NemesisFixture } from './testing/scene.ts';
 
 const timing = clockTiming(9999, 500, 1000);
 
 test('a bit is flipped while the node is down, a node that notices stays down, and everything else is healed', async () => {
-  const scene = new Scene(3000, 3);
+  const scene = new NemesisFixture(3000, 3);
   await scene.run([flipOf({ node: 'n2' }, timing)]);
   expect(scene.host.log).toEqual(['1001 crash n2', '1002 flip n2']);
   expect(scene.host.state('n2')).toBe('halted');
@@ -20,15 +20,17 @@ test('a bit is flipped while the node is down, a node that notices stays down, a
 });
 
 /** Returns the bit flip that the same seed produces in a separate run. */
-async function happenedOf(like: Scene): Promise<{ where: number }> {
-  const happened = await new Scene(like.time, like.host.nodes.length).run([flipOf({ node: 'n2' }, timing)]);
+async function happenedOf(like: NemesisFixture): Promise<{ where: number }> {
+  const happened = await new NemesisFixture(like.time, like.host.nodes.length).run([
+    flipOf({ node: 'n2' }, timing),
+  ]);
   const { effect } = happened[0]!;
   if (effect.fault !== 'flip') throw new Error('no flip');
   return effect;
 }
 
 test('a node that does not notice a flipped bit keeps serving', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   scene.host.careless = true;
   await scene.run([flipOf({ node: 'n2' }, timing)]);
   expect(scene.of('ok', 'flip.stop')[0]!.value).toMatchObject({
@@ -39,7 +41,7 @@ test('a node that does not notice a flipped bit keeps serving', async () => {
 });
 
 test('bit flips affect at most a minority of nodes, across a run and all lanes', async () => {
-  const scene = new Scene(20_000, 5);
+  const scene = new NemesisFixture(20_000, 5);
   await scene.run([
     flipOf('one', clockTiming(900, 100)),
     flipOf('minority', clockTiming(900, 100)),
@@ -59,13 +61,13 @@ test('bit flips affect at most a minority of nodes, across a run and all lanes',
 });
 
 test('no bit is flipped in a cluster of two nodes', async () => {
-  const scene = new Scene(3000, 2);
+  const scene = new NemesisFixture(3000, 2);
   await scene.run([flipOf('one', timing)]);
   expect(scene.of('ok', 'flip.start')[0]!.value).toEqual({ skipped: 'no minority of 2 nodes' });
 });
 
 test('a flip on an empty disk has no effect, and does not count against the minority', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   scene.host.empty.add('n2');
   await scene.run([flipOf({ node: 'n2' }, timing)]);
   expect(scene.of('ok', 'flip.start')[0]!.value).toMatchObject({ mayHalt: [] });
@@ -78,7 +80,7 @@ test('a flip on an empty disk has no effect, and does not count against the mino
 });
 
 test('a node lost to a flipped bit stays down, whatever other faults do to it', async () => {
-  const scene = new Scene(8000);
+  const scene = new NemesisFixture(8000);
   await scene.run([
     flipOf({ node: 'n2' }, timing),
     crashOf('n2', clockTiming(9999, 1500, 500)),
@@ -92,7 +94,7 @@ test('a node lost to a flipped bit stays down, whatever other faults do to it', 
 });
 
 test('a flip that fails midway is undone, except for the flipped bits', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   scene.host.failing.set('flip n2', 1).set('flip n1', 1);
   await scene.run([flipOf('minority', timing)], 3);
   if (scene.of('info', 'flip.start').length === 0) expect(scene.host.log.join()).not.toMatch(/flip n[12]/);
@@ -101,13 +103,14 @@ test('a flip that fails midway is undone, except for the flipped bits', async ()
 });
 
 test('a replay flips the same bits', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   const happened = await scene.run([flipOf('minority', timing)], 5);
   const parsed = parseSchedule(JSON.stringify(happened));
   if ('problem' in parsed) throw new Error(parsed.problem);
-  const again = new Scene(3000);
+  const again = new NemesisFixture(3000);
   await again.replay(parsed.schedule);
-  const places = (of: Scene) => field(field(of.of('ok', 'flip.stop')[0]!.value, 'evidence'), 'places');
+  const places = (of: NemesisFixture) =>
+    field(field(of.of('ok', 'flip.stop')[0]!.value, 'evidence'), 'places');
   expect(places(again)).toEqual(places(scene));
   expect(Object.keys(places(scene) as object)).toHaveLength(2);
 });

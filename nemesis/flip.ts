@@ -16,7 +16,7 @@ import { hittable, statesOf, targetText } from './node-fault.ts';
 import { undo } from './shared-holds.ts';
 
 /** Number of possible values of `where`, chosen so that JSON represents each value exactly. */
-const PLACES = 2 ** 30;
+const POSITION_RESOLUTION = 2 ** 30;
 
 /** Kills a node with SIGKILL, flips a bit on its disk and restarts the node after `for`. */
 export interface FlipEntry {
@@ -60,7 +60,7 @@ export const flip: Fault<FlipEntry, z.infer<typeof effect>> = {
             : `${before} already had a bit flipped; adding ${hit.nodes.join(', ')} would exceed a minority`,
       };
     }
-    const where = random.int(PLACES) / PLACES;
+    const where = random.int(POSITION_RESOLUTION) / POSITION_RESOLUTION;
     return { effect: { fault: 'flip', about: nodes.join(' '), nodes, where } };
   },
 

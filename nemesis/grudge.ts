@@ -100,15 +100,15 @@ export function grudge(shape: PartitionShape, options: GrudgeOptions): Grudge | 
 
     // [n4 ─ n2] | n1 ─ n3 ─ n5
     case 'random-halves':
-      return isolate(some(nodes, Math.floor(nodes.length / 2), random), nodes, direction);
+      return isolate(pickNodes(nodes, Math.floor(nodes.length / 2), random), nodes, direction);
 
     // [n4 ─ n2] | n1 ─ n3 ─ n5     with 4 nodes: [n3] | n1 ─ n2 ─ n4
     case 'majority-minority':
-      return isolate(some(nodes, minorityOf(nodes.length), random), nodes, direction);
+      return isolate(pickNodes(nodes, minorityOf(nodes.length), random), nodes, direction);
 
     // [n4] | n1 ─ n2 ─ n3 ─ n5     with 7 nodes, two are isolated
     case 'minority-third':
-      return isolate(some(nodes, Math.floor((nodes.length - 1) / 3), random), nodes, direction);
+      return isolate(pickNodes(nodes, Math.floor((nodes.length - 1) / 3), random), nodes, direction);
 
     case 'majorities-ring':
       return ring(shuffled(nodes, random));
@@ -119,9 +119,9 @@ export function grudge(shape: PartitionShape, options: GrudgeOptions): Grudge | 
     // clients | [n1] ─ n2 ─ n3
     case 'clients': {
       if (options.isolated.length === 0) return undefined;
-      const side = ordered(options.isolated, nodes);
+      const side = inNodeOrder(options.isolated, nodes);
       return {
-        links: between(side, [CLIENTS], direction),
+        links: linksBetween(side, [CLIENTS], direction),
         isolated: side,
         about: cutText(side, [CLIENTS], direction),
       };
@@ -146,8 +146,8 @@ export function majorityOf(count: number): number {
 }
 
 /** Returns `count` random nodes, in the order of `nodes`. */
-export function some(nodes: readonly NodeId[], count: number, random: Random): NodeId[] {
-  return ordered(shuffled(nodes, random).slice(0, count), nodes);
+export function pickNodes(nodes: readonly NodeId[], count: number, random: Random): NodeId[] {
+  return inNodeOrder(shuffled(nodes, random).slice(0, count), nodes);
 }
 
 export function linkText({ from, to }: Link): string {
@@ -159,11 +159,11 @@ function isolate(
   nodes: readonly NodeId[],
   direction: Direction,
 ): Grudge | undefined {
-  const side = ordered(isolated, nodes);
+  const side = inNodeOrder(isolated, nodes);
   const rest = nodes.filter((node) => !side.includes(node));
   if (side.length === 0 || rest.length === 0) return undefined;
   return {
-    links: between(side, rest, direction),
+    links: linksBetween(side, rest, direction),
     isolated: side,
     about: cutText(side, rest, direction),
   };
@@ -176,11 +176,11 @@ function isolate(
  */
 function bridge(nodes: readonly NodeId[], order: readonly NodeId[], direction: Direction): Grudge {
   const half = Math.floor((order.length - 1) / 2);
-  const left = ordered(order.slice(0, half), nodes);
+  const left = inNodeOrder(order.slice(0, half), nodes);
   const middle = order[half]!;
-  const right = ordered(order.slice(half + 1), nodes);
+  const right = inNodeOrder(order.slice(half + 1), nodes);
   return {
-    links: between(left, right, direction),
+    links: linksBetween(left, right, direction),
     isolated: left,
     about: `${cutText(left, right, direction)}, ${middle} hears both`,
   };
@@ -215,7 +215,7 @@ function ring(order: readonly NodeId[]): Grudge {
 }
 
 /** The links between a side and the rest, in the direction given as seen from the side. */
-function between(side: readonly Endpoint[], rest: readonly Endpoint[], direction: Direction): Link[] {
+function linksBetween(side: readonly Endpoint[], rest: readonly Endpoint[], direction: Direction): Link[] {
   const links: Link[] = [];
   for (const near of side) {
     for (const far of rest) {
@@ -234,6 +234,6 @@ export function cutText(side: readonly Endpoint[], rest: readonly Endpoint[], di
 }
 
 /** Returns the members of `nodes` that are in `some`, in the order of `nodes`. */
-function ordered(some: readonly NodeId[], nodes: readonly NodeId[]): NodeId[] {
+function inNodeOrder(some: readonly NodeId[], nodes: readonly NodeId[]): NodeId[] {
   return nodes.filter((node) => some.includes(node));
 }

@@ -4,16 +4,16 @@ import { linkText } from './grudge.ts';
 import type { ManualFaults } from './hand.ts';
 import { runNemesis, runSchedule } from './nemesis.ts';
 import { parseSchedule } from './recorded.ts';
-import { clockTiming, crashOf, cut, pauseOf, Scene } from './testing/scene.ts';
+import { clockTiming, crashOf, cut, pauseOf, NemesisFixture } from './testing/scene.ts';
 
 const always = { kind: 'always' } as const;
 
 /** Runs the nemesis while a user starts and heals manual faults at the given times, in ms. */
 async function withHand(
-  scene: Scene,
+  scene: NemesisFixture,
   steps: readonly (readonly [at: number, step: (hand: ManualFaults) => void])[],
   entries = [crashOf('n3', clockTiming(9999, 500, 300))],
-): ReturnType<Scene['run']> {
+): ReturnType<NemesisFixture['run']> {
   let hand: ManualFaults | undefined;
   const done = (async () => {
     for (const [at, step] of steps) {
@@ -27,7 +27,7 @@ async function withHand(
 }
 
 test('a manual fault is recorded, observed and healed like any other, in its own lane', async () => {
-  const scene = new Scene(4000, 3);
+  const scene = new NemesisFixture(4000, 3);
   const happened = await withHand(scene, [
     [1000, (hand) => expect(hand.start(pauseOf('n2', always))).toBe(true)],
     [1500, (hand) => expect(hand.start(pauseOf('n1', always))).toBe(false)],
@@ -56,7 +56,7 @@ test('a manual fault is recorded, observed and healed like any other, in its own
   const text = JSON.stringify(happened);
   const parsed = parseSchedule(text);
   if ('problem' in parsed) throw new Error(parsed.problem);
-  const again = new Scene(4000, 3);
+  const again = new NemesisFixture(4000, 3);
   const offered: ManualFaults[] = [];
   const replayed = await again.clock.run(
     runSchedule({ ...again.setting, schedule: parsed.schedule, onHand: (hand) => offered.push(hand) }),
@@ -72,7 +72,7 @@ test('a manual fault is recorded, observed and healed like any other, in its own
 });
 
 test('a fault that is healed while it looks for a leader never starts', async () => {
-  const scene = new Scene(6000, 3);
+  const scene = new NemesisFixture(6000, 3);
   scene.host.leader = undefined;
   const leader = cut(always, { shape: 'isolate-leader' });
   await withHand(scene, [
@@ -88,14 +88,14 @@ test('a fault that is healed while it looks for a leader never starts', async ()
 });
 
 test('healing without a manual fault changes nothing', async () => {
-  const scene = new Scene(2000, 3);
+  const scene = new NemesisFixture(2000, 3);
   await withHand(scene, [[1000, (hand) => hand.heal()]]);
   expect(scene.transcript().some((line) => line.includes('nemesis-hand'))).toBe(false);
   scene.expectHealed();
 });
 
 test('`onLinks` is told which links are broken at each change, from the first to the last', async () => {
-  const scene = new Scene(3000, 3);
+  const scene = new NemesisFixture(3000, 3);
   const told: (readonly BrokenLink[])[] = [];
   const entries = [
     cut(clockTiming(9999, 1000, 1000), { target: { node: 'n1' }, direction: 'out' }),

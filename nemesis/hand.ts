@@ -23,13 +23,13 @@ export interface ManualFault {
 /** Passes manual faults to their lane, one at a time. */
 export class ManualFaultQueue implements ManualFaults {
   #current: (ManualFault & { readonly heal: AbortController }) | undefined;
-  #arrived: () => void = () => {};
+  #onArrival: () => void = () => {};
 
   start(entry: NemesisEntry): boolean {
     if (this.#current !== undefined) return false;
     const heal = new AbortController();
     this.#current = { entry, heal, healed: heal.signal };
-    this.#arrived();
+    this.#onArrival();
     return true;
   }
 
@@ -41,11 +41,11 @@ export class ManualFaultQueue implements ManualFaults {
   async next(signal: AbortSignal): Promise<ManualFault | undefined> {
     if (this.#current === undefined && !signal.aborted) {
       await new Promise<void>((resolve) => {
-        this.#arrived = () => {
-          signal.removeEventListener('abort', this.#arrived);
+        this.#onArrival = () => {
+          signal.removeEventListener('abort', this.#onArrival);
           resolve();
         };
-        signal.addEventListener('abort', this.#arrived);
+        signal.addEventListener('abort', this.#onArrival);
       });
     }
     return signal.aborted ? undefined : this.#current;

@@ -27,7 +27,7 @@ export type { Release };
 export { errorText };
 
 /** The state that all holds on a node together require. */
-export type Wanted = 'up' | 'paused' | 'down';
+export type RequiredState = 'up' | 'paused' | 'down';
 
 /** A function that stops a node, such as a crash or a graceful shutdown. */
 export type End = (node: NodeId) => Promise<unknown>;
@@ -48,18 +48,18 @@ export class Holds {
   readonly #cuts: SharedHolds<Link, CutMode>;
   readonly #shapes: SharedHolds<Link, Shape>;
   readonly #skews: SharedHolds<NodeId, SkewSince>;
-  readonly #troubles: SharedHolds<NodeId, DiskFault>;
+  readonly #diskFaults: SharedHolds<NodeId, DiskFault>;
   readonly #nodes = new Set<NodeHold>();
   /** Nodes that a fault paused or crashed and that are not restored yet. Excludes nodes that ended by themselves. */
-  readonly #touched = new Set<NodeId>();
+  readonly #touchedNodes = new Set<NodeId>();
   /** Number of unreleased `fail` or `full` holds on each node's disk. */
-  readonly #failing = new Map<NodeId, number>();
+  readonly #failingCounts = new Map<NodeId, number>();
   /** Nodes that had not ended when their disk began to fail. If such a node halts, the nemesis must restart it. */
-  readonly #excused = new Set<NodeId>();
+  readonly #excusedNodes = new Set<NodeId>();
   readonly #corrupted = new Set<NodeId>();
   readonly #damaged = new Set<NodeId>();
   /** Nodes whose restart is waiting for them to become ready. */
-  readonly #restarting = new Set<NodeId>();
+  readonly #restartingNodes = new Set<NodeId>();
   /** Nodes that are suspended at a fault's trigger point (a moment). */
   readonly atMoment = new Set<NodeId>();
   /** The latest operation on each node, used to serialize operations. */
@@ -84,14 +84,14 @@ export class Holds {
     this.#skews = new SharedHolds<NodeId, SkewSince>({
       key: (node) => node,
       combine: (skews) => combineSkews(skews, clock.now()),
-      put: (nodes, { offset, rate }) => each(nodes, (node) => this.#setSkew(node, { offset, rate })),
-      clear: (nodes) => each(nodes, (node) => this.#setSkew(node, null)),
+      put: (nodes, { offset, rate }) => forEachNode(nodes, (node) => this.#setSkew(node, { offset, rate })),
+      clear: (nodes) => forEachNode(nodes, (node) => this.#setSkew(node, null)),
     });
-    this.#troubles = new SharedHolds<NodeId, DiskFault>({
+    this.#diskFaults = new SharedHolds<NodeId, DiskFault>({
       key: (node) => node,
       combine: combineDiskFaults,
-      put: (nodes, trouble) => each(nodes, (node) => this.#setTrouble(node, trouble)),
-      clear: (nodes) => each(nodes, (node) => this.#setTrouble(node, null)),
+      put: (nodes, trouble) => forEachNode(nodes, (node) => this.#setDiskFault(node, trouble)),
+      clear: (nodes) => forEachNode(nodes, (node) => this.#setDiskFault(node, null)),
     });
   }
 
@@ -125,20 +125,21 @@ export class Holds {
   }
 
   async trouble(nodes: readonly NodeId[], trouble: DiskFault): Promise<Release> {
-    if (trouble.kind === 'slow') return this.#troubles.hold(nodes, trouble);
+    if (trouble.kind === 'slow') return this.#diskFaults.hold(nodes, trouble);
     for (const node of nodes) {
-      this.#failing.set(node, (this.#failing.get(node) ?? 0) + 1);
-      if (!isEnded(this.#host, node)) this.#excused.add(node);
+      this.#failingCounts.set(node, (this.#failingCounts.get(node) ?? 0) + 1);
+      if (!isEnded(this.#host, node)) this.#excusedNodes.add(node);
     }
     let well = false;
     const recover: Release = () => {
-      for (const node of well ? [] : nodes) this.#failing.set(node, (this.#failing.get(node) ?? 1) - 1);
+      for (const node of well ? [] : nodes)
+        this.#failingCounts.set(node, (this.#failingCounts.get(node) ?? 1) - 1);
       well = true;
       return this.#settle(nodes);
     };
     let release: Release;
     try {
-      release = await this.#troubles.hold(nodes, trouble);
+      release = await this.#diskFaults.hold(nodes, trouble);
     } catch (error) {
       await undo(recover, error);
       throw error;
@@ -164,10 +165,10 @@ export class Holds {
     // A node that is suspended at a moment during its restart can never become ready, so stop the node without waiting
     // for the restart.
     const stuck = nodes.filter(
-      (node) => wanted === 'down' && this.atMoment.has(node) && this.#restarting.has(node),
+      (node) => wanted === 'down' && this.atMoment.has(node) && this.#restartingNodes.has(node),
     );
     try {
-      if (stuck.length > 0) await each(stuck, async (node) => void (await end(node)));
+      if (stuck.length > 0) await forEachNode(stuck, async (node) => void (await end(node)));
       await this.#settle(nodes);
     } catch (error) {
       await undo(release, error);
@@ -177,8 +178,8 @@ export class Holds {
   }
 
   /** Returns the state that the faults of all lanes currently require of a node. */
-  wanted(node: NodeId): Wanted {
-    let wanted: Wanted = 'up';
+  wanted(node: NodeId): RequiredState {
+    let wanted: RequiredState = 'up';
     for (const hold of this.#nodes) {
       if (!hold.nodes.includes(node)) continue;
       if (hold.wanted === 'down') return 'down';
@@ -217,7 +218,7 @@ export class Holds {
 
   /** Returns whether a fault currently allows the node to halt. */
   mayHalt(node: NodeId): boolean {
-    return this.#damaged.has(node) || (this.#failing.get(node) ?? 0) > 0;
+    return this.#damaged.has(node) || (this.#failingCounts.get(node) ?? 0) > 0;
   }
 
   /** Undoes the faults of all lanes. Resolves with the errors of any steps that failed. Never rejects. */
@@ -228,10 +229,10 @@ export class Holds {
       () => this.#shapes.releaseAll(),
       () => this.#skews.releaseAll(),
       async () => {
-        await this.#troubles.releaseAll();
-        this.#failing.clear();
+        await this.#diskFaults.releaseAll();
+        this.#failingCounts.clear();
       },
-      () => this.#settle([...new Set([...this.#touched, ...this.#excused])]),
+      () => this.#settle([...new Set([...this.#touchedNodes, ...this.#excusedNodes])]),
     ];
     let errors: string[] = [];
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -250,8 +251,8 @@ export class Holds {
 
   /** Brings the nodes to their required states concurrently. Rejects only after all nodes were tried. */
   #settle(nodes: readonly NodeId[]): Promise<void> {
-    return each(nodes, (node) => {
-      const turn = (this.#last.get(node) ?? Promise.resolve()).then(() => this.#bring(node));
+    return forEachNode(nodes, (node) => {
+      const turn = (this.#last.get(node) ?? Promise.resolve()).then(() => this.#reconcile(node));
       this.#last.set(
         node,
         turn.catch(() => undefined),
@@ -260,7 +261,7 @@ export class Holds {
     });
   }
 
-  async #bring(node: NodeId): Promise<void> {
+  async #reconcile(node: NodeId): Promise<void> {
     try {
       await this.#change(node);
     } catch (error) {
@@ -274,38 +275,38 @@ export class Holds {
     const wanted = this.wanted(node);
     const state = host.state(node);
     if (state === 'halted' && this.mayHalt(node)) return;
-    const isOurs = state === 'halted' && this.#excused.has(node);
+    const isOurs = state === 'halted' && this.#excusedNodes.has(node);
     if ((state === 'halted' && !isOurs) || state === 'exited') {
-      this.#touched.delete(node);
-      this.#excused.delete(node);
+      this.#touchedNodes.delete(node);
+      this.#excusedNodes.delete(node);
       if (wanted !== 'up') throw new Error(`${node} has exited unexpectedly (${state})`);
       return;
     }
-    if (!isOurs && !this.mayHalt(node)) this.#excused.delete(node);
+    if (!isOurs && !this.mayHalt(node)) this.#excusedNodes.delete(node);
     if (wanted === 'down') {
-      this.#touched.add(node);
+      this.#touchedNodes.add(node);
       const hold = [...this.#nodes].find(({ nodes, wanted }) => wanted === 'down' && nodes.includes(node));
       if (state !== 'down' && state !== 'halted') await hold?.end(node);
       return;
     }
-    if (isOurs || (state === 'down' && this.#touched.has(node))) {
-      this.#restarting.add(node);
+    if (isOurs || (state === 'down' && this.#touchedNodes.has(node))) {
+      this.#restartingNodes.add(node);
       try {
         await host.restart(node);
       } finally {
-        this.#restarting.delete(node);
+        this.#restartingNodes.delete(node);
       }
     }
-    if (isOurs) this.#excused.delete(node);
+    if (isOurs) this.#excusedNodes.delete(node);
     // Another lane stopped the node at a moment during the restart.
     if (this.wanted(node) === 'down' && host.state(node) === 'down') return;
     if (wanted === 'paused') {
-      this.#touched.add(node);
+      this.#touchedNodes.add(node);
       if (state !== 'paused') await host.pause(node);
       return;
     }
-    if (state === 'paused' && this.#touched.has(node)) await host.resume(node);
-    this.#touched.delete(node);
+    if (state === 'paused' && this.#touchedNodes.has(node)) await host.resume(node);
+    this.#touchedNodes.delete(node);
   }
 
   async #setSkew(node: NodeId, skew: Skew | null): Promise<void> {
@@ -313,7 +314,7 @@ export class Holds {
     await this.#host.skew(node, skew);
   }
 
-  async #setTrouble(node: NodeId, trouble: DiskFault | null): Promise<void> {
+  async #setDiskFault(node: NodeId, trouble: DiskFault | null): Promise<void> {
     if (this.#host.trouble === undefined) throw new Error('this host does not support disk faults');
     await this.#host.trouble(node, trouble);
   }
@@ -325,7 +326,7 @@ function isEnded(host: NemesisHost, node: NodeId): boolean {
 }
 
 /** Calls `make` for all nodes concurrently. Waits for all calls, then rejects with every error if any failed. */
-async function each(nodes: readonly NodeId[], make: (node: NodeId) => Promise<void>): Promise<void> {
+async function forEachNode(nodes: readonly NodeId[], make: (node: NodeId) => Promise<void>): Promise<void> {
   const failures = (await Promise.allSettled(nodes.map(make))).filter((each) => each.status === 'rejected');
   if (failures.length === 0) return;
   throw new Error(failures.map(({ reason }) => errorText(reason)).join('; '), { cause: failures[0]!.reason });

@@ -118,7 +118,7 @@ export interface NemesisHost {
    * Returns when an active fault took effect on all of these nodes or links. Only for a host that needs time to confirm
    * a change, and so resolves it late.
    */
-  onsetOf?(fault: string, parts: readonly (NodeId | Link)[]): Onset | undefined;
+  onsetOf?(fault: string, parts: readonly (NodeId | Link)[]): PastPoint | undefined;
   /** Undoes `cut` for these links; one that is not cut stays as it is. */
   heal(links: readonly Link[]): Promise<void>;
   /** Shapes these links. `null` removes the shaping. */
@@ -132,7 +132,7 @@ export interface NemesisHost {
   /** Kills a node if it runs, and undoes what its disk had not made durable. `seed` chooses what survives. */
   powerLoss?(node: NodeId, loses: Losses, seed: number): Promise<DataLoss>;
   /** Shuts a node down gracefully, or kills it on timeout. Resolves when the node has exited. No writes are lost. */
-  shutdown?(node: NodeId): Promise<Ending>;
+  shutdown?(node: NodeId): Promise<ShutdownResult>;
   /** Selects the release in the folder `to` for the node's next start. Returns the old and new versions. */
   upgrade?(node: NodeId, to: string): { readonly from: string; readonly to: string };
   /** Returns whether `upgrade` has selected this release for the node before. */
@@ -178,7 +178,7 @@ export interface NemesisHost {
 }
 
 /** A past point of the run. */
-export interface Onset {
+export interface PastPoint {
   /** The index of the first op that was recorded after that point, and the history's time in ns. */
   readonly position: { readonly index: number; readonly time: number };
   /** How long ago, in ms. */
@@ -189,7 +189,7 @@ export interface Onset {
 export class NothingToDo extends Error {}
 
 /** Result of a graceful shutdown. */
-export interface Ending {
+export interface ShutdownResult {
   /** Description, such as `it exited with code 0`. */
   readonly how: string;
   /** Whether the node was killed because it did not exit in time. */

@@ -12,7 +12,7 @@ import { aim, faults, parametersOf, start, type Effect, type NemesisEntry } from
 import { linkText } from './grudge.ts';
 import { errorText, type Holds } from './holds.ts';
 import { pointText, type HeldNode, type Moment } from './moments/moment.ts';
-import { neverCame, releasingIfSilent, waitFor, type MomentSources } from './moments/waiting.ts';
+import { unreachedMomentText, releasingIfSilent, waitFor, type MomentSources } from './moments/waiting.ts';
 import { lengthOf, randomOf, subSeed, type Random } from './random.ts';
 import type { LaneName, RecordedFault } from './recorded.ts';
 import { slots } from './schedule.ts';
@@ -43,7 +43,7 @@ interface LaneContext extends MomentSources {
 }
 
 /** A node that has reached the fault's trigger point (a moment, such as a particular file operation). */
-interface Reached {
+interface ReachedMoment {
   readonly moment: Moment;
   readonly held: HeldNode;
   /**
@@ -60,7 +60,7 @@ interface Injection {
   /** The number of earlier faults of the lane. */
   readonly count: number;
   readonly trigger?: NodeId;
-  readonly reached?: Reached;
+  readonly reached?: ReachedMoment;
   /** Ends the fault early. */
   readonly healed?: AbortSignal;
 }
@@ -94,17 +94,17 @@ export class Lane {
       const f = `${effect.fault}.start`;
       if (moment === undefined) {
         this.#record('invoke', f, { replay: effect.about, until });
-        await this.#during(effect, () => until);
+        await this.#runFault(effect, () => until);
         continue;
       }
       const held = await waitFor(moment, this.#context, this.#signal, faults[effect.fault].prolongsWait);
       if (held === undefined)
-        return this.#skip(f, { replay: effect.about }, await neverCame(moment, this.#context));
+        return this.#skip(f, { replay: effect.about }, await unreachedMomentText(moment, this.#context));
       if (!this.#allowsFaults) return held.release();
       const reached = { moment, held, since: at };
       try {
         this.#record('invoke', f, { replay: effect.about, trigger: held.node, moment: reachedText(reached) });
-        await this.#during(effect, (now) => now + until - at, { reached });
+        await this.#runFault(effect, (now) => now + until - at, { reached });
       } finally {
         await held.release();
       }
@@ -142,7 +142,7 @@ export class Lane {
     if ('skipped' in target) this.#record('ok', f, { skipped: target.skipped });
     else if (this.#signal.aborted) this.#record('ok', f, { skipped: 'the run was over' });
     else if (healed?.aborted) this.#record('ok', f, { skipped: 'it was healed before it was on' });
-    else await this.#during(target.effect, (now) => now + duration, injection);
+    else await this.#runFault(target.effect, (now) => now + duration, injection);
   }
 
   async #followSlots(entry: NemesisEntry, planned: ReturnType<typeof slots>, seed: number): Promise<void> {
@@ -172,7 +172,7 @@ export class Lane {
     let count = 0;
     do {
       const since = after > 0 ? undefined : clock.now();
-      let reached: Reached | undefined;
+      let reached: ReachedMoment | undefined;
       let trigger: NodeId | undefined;
       if (timing.kind === 'mark') trigger = await host.reached(timing.mark, this.#signal);
       else {
@@ -208,12 +208,12 @@ export class Lane {
     const reason =
       timing.kind === 'mark'
         ? `no node reached ${timing.mark}`
-        : await neverCame(timing.moment, this.#context);
+        : await unreachedMomentText(timing.moment, this.#context);
     this.#skip(`${entry.fault}.start`, parametersOf(entry), reason);
   }
 
   /** Starts and stops a fault whose invocation is already recorded. `until` maps the start time to the end time. */
-  async #during(
+  async #runFault(
     effect: Effect,
     until: (now: number) => number,
     { healed, reached }: Pick<Injection, 'healed' | 'reached'> = {},
@@ -309,6 +309,6 @@ export class Lane {
 }
 
 /** Formats the exact operation: `before sync wal/0.wal on n1`. */
-function reachedText({ moment, held: { node, at } }: Reached): string {
+function reachedText({ moment, held: { node, at } }: ReachedMoment): string {
   return `${pointText(moment, at)} on ${node}`;
 }

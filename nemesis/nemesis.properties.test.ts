@@ -7,7 +7,7 @@ import type { NemesisEntry } from './faults.ts';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseSchedule } from './recorded.ts';
-import { field, Scene } from './testing/scene.ts';
+import { field, NemesisFixture } from './testing/scene.ts';
 import { draws } from '../testing/same-draws.ts';
 
 const timing = fc.oneof(
@@ -96,7 +96,7 @@ const entries = fc.array(fc.oneof(entry, ailment), { maxLength: 5 });
 test('any set of lanes takes effect, composes correctly and ends healed', async () => {
   await fc.assert(
     fc.asyncProperty(entries, fc.integer(), async (entries, seed) => {
-      const scene = new Scene(3000);
+      const scene = new NemesisFixture(3000);
       const happened = await scene.run(entries, seed);
       scene.expectHealed();
       expect(scene.records.filter(({ type }) => type === 'info')).toEqual([]);
@@ -115,7 +115,7 @@ test('any set of lanes takes effect, composes correctly and ends healed', async 
 test('after an abort at any time, everything is healed promptly', async () => {
   await fc.assert(
     fc.asyncProperty(entries, fc.integer(), fc.integer({ min: 0, max: 3000 }), async (entries, seed, at) => {
-      const scene = new Scene(3000);
+      const scene = new NemesisFixture(3000);
       const over = new AbortController();
       void scene.clock.sleepUntil(at, over.signal).then(() => scene.abort.abort());
       await scene.run(entries, seed);
@@ -152,7 +152,7 @@ test('with intermittent host failures, each is recorded and everything ends heal
       fc.integer(),
       fc.array(change, { maxLength: 3 }),
       async (entries, seed, changes) => {
-        const scene = new Scene(3000);
+        const scene = new NemesisFixture(3000);
         for (const name of changes) scene.host.failing.set(name, (scene.host.failing.get(name) ?? 0) + 1);
         const asked = new Map(scene.host.failing);
         await scene.run(entries, seed);
@@ -173,11 +173,11 @@ test('with intermittent host failures, each is recorded and everything ends heal
 test('a recorded schedule replays with the same nodes, links and times, also from its file', async () => {
   await fc.assert(
     fc.asyncProperty(entries, fc.integer(), async (entries, seed) => {
-      const happened = await new Scene(3000).run(entries, seed);
+      const happened = await new NemesisFixture(3000).run(entries, seed);
       const parsed = parseSchedule(JSON.stringify(happened));
       if ('problem' in parsed) throw new Error(parsed.problem);
       expect(parsed.schedule).toEqual(happened);
-      const scene = new Scene(3000);
+      const scene = new NemesisFixture(3000);
       const again = await scene.replay(parsed.schedule);
       scene.expectHealed();
       expect(again.length).toBe(happened.length);

@@ -3,10 +3,19 @@ import { describe, expect, test } from 'vitest';
 import { runNemesis } from './nemesis.ts';
 import type { NemesisRecord } from './lane.ts';
 import { parseSchedule } from './recorded.ts';
-import { clockTiming, crashOf, cut, field, fixed, halves, pauseOf, Scene } from './testing/scene.ts';
+import {
+  clockTiming,
+  crashOf,
+  cut,
+  field,
+  fixedSpan,
+  halves,
+  pauseOf,
+  NemesisFixture,
+} from './testing/scene.ts';
 
 test('the nemesis records its faults in the history', async () => {
-  const scene = new Scene(4000, 3);
+  const scene = new NemesisFixture(4000, 3);
   const happened = await scene.run([
     cut(clockTiming(1000, 500, 1000), { target: 'leader', direction: 'out' }),
     pauseOf('n2', clockTiming(9999, 1000, 1200)),
@@ -38,7 +47,7 @@ test('the nemesis records its faults in the history', async () => {
 });
 
 test('with two overlapping partitions, each link is healed when neither cuts it', async () => {
-  const scene = new Scene(5000);
+  const scene = new NemesisFixture(5000);
   const watched = (async () => {
     const seen: string[][] = [];
     for (const at of [1500, 2500, 3500]) {
@@ -61,7 +70,7 @@ test('with two overlapping partitions, each link is healed when neither cuts it'
 });
 
 test('a delay with `always` is active for the whole run, and healed at its end', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   await scene.run([{ fault: 'delay', links: 'clients', delay: 5, jitter: 5, timing: { kind: 'always' } }]);
   expect(scene.of('ok', 'delay.start')[0]).toMatchObject({
     at: 1,
@@ -75,7 +84,7 @@ test('a delay with `always` is active for the whole run, and healed at its end',
 });
 
 test('a crash with a duration of zero restarts the node at once', async () => {
-  const scene = new Scene(2000);
+  const scene = new NemesisFixture(2000);
   await scene.run([crashOf('n3', clockTiming(1000, 0, 1000))]);
   expect(scene.host.log).toEqual(['1001 crash n3', '1002 restart n3']);
   expect(scene.of('ok', 'crash.stop')[0]!.value).toEqual({
@@ -89,10 +98,10 @@ test('many lanes do not leak listeners', async () => {
   const warnings: string[] = [];
   const hear = (warning: Error): void => void warnings.push(warning.message);
   process.on('warning', hear);
-  const scene = new Scene(2000);
+  const scene = new NemesisFixture(2000);
   const marked: NemesisEntry = {
     ...cut(clockTiming(0, 0)),
-    timing: { kind: 'mark', mark: 'm', every: fixed(0), for: fixed(1) },
+    timing: { kind: 'mark', mark: 'm', every: fixedSpan(0), for: fixedSpan(1) },
   };
   await scene.run(
     Array.from({ length: 60 }, (_, index) =>
@@ -108,11 +117,11 @@ describe('a fault that waits for a mark', () => {
   const onMark: NemesisEntry = {
     fault: 'crash',
     target: 'trigger',
-    timing: { kind: 'mark', mark: 'voted', every: fixed(1000), for: fixed(200) },
+    timing: { kind: 'mark', mark: 'voted', every: fixedSpan(1000), for: fixedSpan(200) },
   };
 
   test('a fault on a mark hits the node that reached it, and then ignores the mark for a while', async () => {
-    const scene = new Scene(6000);
+    const scene = new NemesisFixture(6000);
     for (const [at, node] of [
       [500, 'n4'],
       [1000, 'n1'], // ignored: too soon after the previous fault
@@ -127,7 +136,7 @@ describe('a fault that waits for a mark', () => {
   });
 
   test('a fault on a mark is skipped with a reason if no node reaches the mark', async () => {
-    const scene = new Scene(3000);
+    const scene = new NemesisFixture(3000);
     await scene.run([onMark]);
     expect(scene.of('ok', 'crash.start')[0]).toMatchObject({
       at: 3000,
@@ -139,7 +148,7 @@ describe('a fault that waits for a mark', () => {
 });
 
 test('a fault without a target is skipped, with the reason', async () => {
-  const scene = new Scene(6000, 3);
+  const scene = new NemesisFixture(6000, 3);
   scene.host.leader = undefined;
   scene.host.halt('n3');
   await scene.run([
@@ -156,7 +165,7 @@ test('a fault without a target is skipped, with the reason', async () => {
 
 describe('a fault that did not take effect is detected', () => {
   test('a partition is not observed if bytes cross a cut link', async () => {
-    const scene = new Scene(3000);
+    const scene = new NemesisFixture(3000);
     scene.host.leaky = true;
     await scene.run([cut(clockTiming(9999, 1000, 1000), { shape: 'link' })]);
     const { value } = scene.of('ok', 'partition.stop')[0]!;
@@ -165,7 +174,7 @@ describe('a fault that did not take effect is detected', () => {
   });
 
   test('a pause is not observed if the paused node answers', async () => {
-    const scene = new Scene(3000);
+    const scene = new NemesisFixture(3000);
     scene.host.undead = true;
     await scene.run([pauseOf('n1', clockTiming(9999, 1000, 1000))]);
     expect(scene.of('ok', 'pause.stop')[0]!.value).toMatchObject({
@@ -176,7 +185,7 @@ describe('a fault that did not take effect is detected', () => {
   });
 
   test('a partition is not observed if the link counters cannot be read', async () => {
-    const scene = new Scene(3000);
+    const scene = new NemesisFixture(3000);
     scene.host.failing.set('counters ', 99);
     await scene.run([halves(clockTiming(9999, 1000, 1000))]);
     expect(scene.of('ok', 'partition.stop')[0]!.value).toEqual({
@@ -189,7 +198,7 @@ describe('a fault that did not take effect is detected', () => {
 
 describe('a host that fails', () => {
   test('a fault whose start fails is recorded, undone and tried again next time', async () => {
-    const scene = new Scene(6000);
+    const scene = new NemesisFixture(6000);
     scene.host.failing.set('crash n2', 1);
     await scene.run([{ fault: 'crash', target: 'all', timing: clockTiming(2000, 500) }]);
     expect(scene.of('info', 'crash.start')).toMatchObject([{ at: 2002, error: 'crash refused' }]);
@@ -199,7 +208,7 @@ describe('a host that fails', () => {
   });
 
   test('a failed heal is recorded and retried at the end', async () => {
-    const scene = new Scene(3000);
+    const scene = new NemesisFixture(3000);
     scene.host.failing.set('restart n1', 2);
     await scene.run([crashOf('n1', clockTiming(9999, 500, 1000))]);
     expect(scene.of('info', 'crash.stop')).toMatchObject([
@@ -209,7 +218,7 @@ describe('a host that fails', () => {
   });
 
   test('a fault that cannot be healed is reported', async () => {
-    const scene = new Scene(3000);
+    const scene = new NemesisFixture(3000);
     scene.host.failing.set('heal', 99);
     const happened = await scene.run([
       halves(clockTiming(9999, 500, 1000)),
@@ -227,7 +236,7 @@ describe('a host that fails', () => {
   });
 
   test('a host that never answers does not keep the run from ending', async () => {
-    const scene = new Scene(3000);
+    const scene = new NemesisFixture(3000);
     scene.host.hanging.add('restart');
     await scene.run([crashOf('n1', clockTiming(9999, 500, 1000)), halves(clockTiming(9999, 500, 1000))]);
     expect(scene.of('info', 'crash.stop')[0]!.error).toBe('restarting n1 was not done within 30 s');
@@ -237,7 +246,7 @@ describe('a host that fails', () => {
   });
 
   test('a history write error ends the run, and all faults are healed', async () => {
-    const scene = new Scene(30_000);
+    const scene = new NemesisFixture(30_000);
     const full = (entry: NemesisRecord): void => {
       if (entry.f === 'pause.stop') throw new Error('disk full');
     };
@@ -255,11 +264,11 @@ describe('a host that fails', () => {
 
 test('the same seed gives the same faults, and another seed different ones', async () => {
   const all = [
-    halves({ kind: 'clock', every: { min: 100, max: 900 }, for: fixed(50), after: undefined }),
+    halves({ kind: 'clock', every: { min: 100, max: 900 }, for: fixedSpan(50), after: undefined }),
     { fault: 'crash', target: 'minority', timing: clockTiming(1000, 100) } as const,
   ];
   const run = async (seed: number): Promise<string[]> => {
-    const scene = new Scene();
+    const scene = new NemesisFixture();
     await scene.run(all, seed);
     return scene.transcript();
   };
@@ -269,8 +278,8 @@ test('the same seed gives the same faults, and another seed different ones', asy
 
 test('changing one nemesis entry leaves the faults of the others unchanged', async () => {
   const laneZero = async (other: NemesisEntry): Promise<unknown> => {
-    const happened = await new Scene().run([
-      halves({ kind: 'clock', every: { min: 500, max: 900 }, for: fixed(100), after: undefined }),
+    const happened = await new NemesisFixture().run([
+      halves({ kind: 'clock', every: { min: 500, max: 900 }, for: fixedSpan(100), after: undefined }),
       other,
     ]);
     return happened.filter(({ lane }) => lane === 0).map(({ effect }) => effect);
@@ -299,7 +308,7 @@ test.each([
 });
 
 test('a replayed fault on a node that this run lacks is recorded as failed', async () => {
-  const scene = new Scene(1000);
+  const scene = new NemesisFixture(1000);
   const effect = { fault: 'crash', about: 'n9', nodes: ['n9'] } as const;
   await scene.replay([{ lane: 3, at: 10, until: 20, effect }]);
   expect(scene.records.filter(({ type }) => type === 'info')).toMatchObject([

@@ -17,9 +17,9 @@
  * However the run ends, the process `nemesis` records `heal`: `ok` with `{settled: true}`, or `info` with the
  * errors of the changes that could not be undone.
  */
-import { bounded } from './bounded.ts';
+import { withChangeTimeouts } from './bounded.ts';
 import type { Branching } from './branching.ts';
-import { tellingLinks, type BrokenLink } from './broken-links.ts';
+import { reportBrokenLinks, type BrokenLink } from './broken-links.ts';
 import type { Clients } from './clients.ts';
 import type { Clock } from './clock.ts';
 import type { NemesisEntry } from './faults.ts';
@@ -118,14 +118,14 @@ class Nemesis {
   readonly signal: AbortSignal;
   readonly faults: RecordedFault[] = [];
   readonly #actions = new Occurrences();
-  readonly #over = new AbortController();
+  readonly #stopController = new AbortController();
 
   constructor(setting: Setting) {
     this.setting = setting;
-    const host = bounded(setting.host, setting.clock);
-    this.host = setting.onLinks ? tellingLinks(host, setting.onLinks) : host;
+    const host = withChangeTimeouts(setting.host, setting.clock);
+    this.host = setting.onLinks ? reportBrokenLinks(host, setting.onLinks) : host;
     this.holds = new Holds(this.host, setting.clock);
-    this.signal = AbortSignal.any([setting.signal, this.#over.signal]);
+    this.signal = AbortSignal.any([setting.signal, this.#stopController.signal]);
     void setting.clock.sleepUntil(setting.time, this.signal).then(() => this.end());
   }
 
@@ -169,7 +169,7 @@ class Nemesis {
   }
 
   end(): void {
-    this.#over.abort('over');
+    this.#stopController.abort('over');
   }
 
   async heal(): Promise<void> {

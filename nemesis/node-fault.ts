@@ -4,7 +4,7 @@ import type { Target } from './entry.ts';
 import type { StartOptions } from './fault.ts';
 import type { Release } from './holds.ts';
 import type { NemesisHost, NodeState } from './host.ts';
-import { resolveTarget, type Resolved, type TargetOptions } from './targets.ts';
+import { resolveTarget, type ResolvedTarget, type TargetOptions } from './targets.ts';
 
 /**
  * Resolves a target and keeps the nodes whose state is in `states`. Filtering comes after the random choice, so the
@@ -14,7 +14,7 @@ export async function hittable(
   target: Target,
   states: readonly NodeState[],
   options: TargetOptions,
-): Promise<Resolved> {
+): Promise<ResolvedTarget> {
   const drawn = await resolveTarget(target, options);
   if ('skipped' in drawn) return drawn;
   const nodes = drawn.nodes.filter((node) => states.includes(options.host.state(node)));
@@ -35,7 +35,7 @@ export function targetText(target: Target): string {
 }
 
 /** The state of nodes after a fault stopped holding them down. */
-export interface Back {
+export interface RestartResult {
   readonly after: { readonly [node: NodeId]: NodeState };
   /** Nodes that may stay down, because another active fault has stopped them or may make them exit. */
   readonly held: readonly NodeId[];
@@ -44,11 +44,11 @@ export interface Back {
 }
 
 /** Releases nodes that were held down, so that they restart. */
-export async function bringBack(
+export async function restartNodes(
   nodes: readonly NodeId[],
   release: Release,
   { host, holds }: Pick<StartOptions, 'host' | 'holds'>,
-): Promise<Back> {
+): Promise<RestartResult> {
   const isHeld = (node: NodeId): boolean => holds.wanted(node) === 'down';
   const released = release();
   // Check both before and after the wait, because another fault may release its hold in between.

@@ -1,6 +1,6 @@
 import type { NemesisEntry } from './faults.ts';
 import { expect, test } from 'vitest';
-import { clockTiming, Scene } from './testing/scene.ts';
+import { clockTiming, NemesisFixture } from './testing/scene.ts';
 
 const losing = (more: object = {}): NemesisEntry => ({
   fault: 'packet',
@@ -13,7 +13,7 @@ const losing = (more: object = {}): NemesisEntry => ({
 });
 
 test('a packet fault affects messages only while it is active', async () => {
-  const scene = new Scene(3000, 3);
+  const scene = new NemesisFixture(3000, 3);
   await scene.run([losing()]);
   expect(scene.transcript().slice(0, 4)).toEqual([
     '1000 nemesis-0 invoke packet.start {"links":"nodes","loss":0.05,"duplicate":0,"reorder":0.1,"for":1000}',
@@ -26,7 +26,7 @@ test('a packet fault affects messages only while it is active', async () => {
 });
 
 test('delays and losses of several lanes combine on the same links', async () => {
-  const scene = new Scene(4000, 2);
+  const scene = new NemesisFixture(4000, 2);
   await scene.run([
     losing({ loss: 0.5, reorder: 0, timing: clockTiming(9999, 2000, 1000) }),
     losing({ loss: 0.5, reorder: 0, timing: clockTiming(9999, 2000, 1500) }),
@@ -44,7 +44,7 @@ test('delays and losses of several lanes combine on the same links', async () =>
 });
 
 test('a packet fault is not observed if it affected no message', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   scene.host.incorruptible = true;
   await scene.run([losing()]);
   expect(scene.of('ok', 'packet.stop')[0]!.value).toMatchObject({
@@ -55,7 +55,7 @@ test('a packet fault is not observed if it affected no message', async () => {
 });
 
 test('a packet fault is not observed if the host has no counters', async () => {
-  const scene = new Scene(3000);
+  const scene = new NemesisFixture(3000);
   scene.host.failing.set('counters', 9);
   await scene.run([losing()]);
   expect(scene.of('ok', 'packet.stop')[0]!.value).toEqual({

@@ -95,12 +95,12 @@ export function percent(share: number): string {
   return `${Number((share * 100).toPrecision(3))} %`;
 }
 
-interface Sum {
+interface PacketCounts {
   readonly offered: number;
   readonly mangled: number;
 }
 
-function sum(counters: readonly LinkCounters[]): Sum {
+function sum(counters: readonly LinkCounters[]): PacketCounts {
   return {
     offered: counters.reduce((total, { offered }) => total + offered, 0),
     mangled: counters.reduce((total, { mangled = 0 }) => total + mangled, 0),

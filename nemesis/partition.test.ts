@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { LinkCounters } from './host.ts';
-import { clockTiming, cut, Scene } from './testing/scene.ts';
+import { clockTiming, cut, NemesisFixture } from './testing/scene.ts';
 
 /** The cut is active from 1 s to 2 s. */
 test.each<[string, (now: number) => LinkCounters, object]>([
@@ -9,7 +9,7 @@ test.each<[string, (now: number) => LinkCounters, object]>([
   ['traffic only during it is observed', (now) => ({ offered: now, delivered: 0 }), { observed: true }],
   ['traffic through it is not observed', (now) => ({ offered: now, delivered: now }), { observed: false }],
 ])('a partition with %s', async (_name, counters, outcome) => {
-  const scene = new Scene(3000, 3);
+  const scene = new NemesisFixture(3000, 3);
   scene.host.counters = async (links) => links.map(() => counters(scene.clock.now()));
   await scene.run([cut(clockTiming(9999, 1000, 1000))]);
   expect(scene.of('ok', 'partition.stop')[0]?.value).toEqual({ ...outcome, evidence: expect.anything() });

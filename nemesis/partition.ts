@@ -6,7 +6,7 @@
  * the cut and were offered nothing during it, because the traffic may take another path.
  */
 import { z } from 'zod';
-import { MODES, type Direction, type PartitionShape, type Target, type Timing } from './entry.ts';
+import { CUT_MODES, type Direction, type PartitionShape, type Target, type Timing } from './entry.ts';
 import { effectFields, type Fault, type Observation } from './fault.ts';
 import { grudge, linkText, shapes } from './grudge.ts';
 import type { CutMode, Link, LinkCounters } from './host.ts';
@@ -32,7 +32,7 @@ const effect = z
     links,
     /** The isolated side, or empty if there is none. */
     isolated: z.array(z.string()).readonly(),
-    mode: z.enum(MODES),
+    mode: z.enum(CUT_MODES),
   })
   .readonly();
 

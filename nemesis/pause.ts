@@ -10,7 +10,7 @@ import { effectFields, type Fault } from './fault.ts';
 import { hittable, statesOf, targetText } from './node-fault.ts';
 
 /** Maximum timeout of the status probe, in ms. A short fault uses 80% of its duration instead. */
-const SILENCE = 300;
+const MAX_PROBE_TIMEOUT_MS = 300;
 
 export interface PauseEntry {
   readonly fault: 'pause';
@@ -41,7 +41,7 @@ export const pause: Fault<PauseEntry, z.infer<typeof effect>> = {
     const release = await holds.keep(nodes, 'paused');
     const states = statesOf(host, nodes);
     const halted = nodes.filter((node) => states[node] === 'halted' && holds.mayHalt(node));
-    const limit = Math.min(SILENCE, Math.max(1, duration * 0.8));
+    const limit = Math.min(MAX_PROBE_TIMEOUT_MS, Math.max(1, duration * 0.8));
     // Probe in the background, so that the fault is not prolonged. A probe that rejects is not evidence of a pause.
     const probes = Promise.all(
       nodes.map((node) => host.status(node, limit).catch((error: unknown) => ({ error: String(error) }))),

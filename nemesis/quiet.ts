@@ -15,7 +15,7 @@ export interface QuietEntry {
 
 const effect = z.strictObject({ fault: z.literal('quiet'), about: effectFields.about }).readonly();
 
-export const QUIET: z.infer<typeof effect> = { fault: 'quiet', about: 'no new operations' };
+export const QUIET_EFFECT: z.infer<typeof effect> = { fault: 'quiet', about: 'no new operations' };
 
 export const quiet: Fault<QuietEntry, z.infer<typeof effect>> = {
   name: 'quiet',
@@ -26,7 +26,7 @@ export const quiet: Fault<QuietEntry, z.infer<typeof effect>> = {
   hitsNoNodes: true,
   effect,
   recorded: () => ({}),
-  aim: async () => ({ effect: QUIET }),
+  aim: async () => ({ effect: QUIET_EFFECT }),
   start: async (_, { clients }) => holdClients(clients, allClients(clients), false),
 };
 

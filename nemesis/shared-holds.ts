@@ -15,30 +15,30 @@ export interface SharedEffect<Thing, Value> {
 /** Releases a hold. Safe to retry after a failure. */
 export type Release = () => Promise<void>;
 
-interface Held<Thing, Value> {
+interface HeldValue<Thing, Value> {
   readonly things: ReadonlyMap<string, Thing>;
   readonly value: Value;
 }
 
-interface Put<Value> {
+interface AppliedValue<Value> {
   readonly value: Value;
   readonly text: string;
 }
 
-interface Done<Thing, Value> {
+interface CompletedChange<Thing, Value> {
   readonly thing: Thing;
   /** The value last applied, or undefined while a change is in progress or after a change failed. */
-  put: Put<Value> | undefined;
+  put: AppliedValue<Value> | undefined;
 }
 
 export class SharedHolds<Thing, Value> {
   readonly #effect: SharedEffect<Thing, Value>;
-  readonly #holds = new Set<Held<Thing, Value>>();
+  readonly #holds = new Set<HeldValue<Thing, Value>>();
   /**
    * All resources that may have been changed. An entry is added before the host is asked to make a change and removed
    * only after the host has undone it, so a partially failed change is still undone later.
    */
-  readonly #done = new Map<string, Done<Thing, Value>>();
+  readonly #changes = new Map<string, CompletedChange<Thing, Value>>();
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(effect: SharedEffect<Thing, Value>) {
@@ -48,7 +48,10 @@ export class SharedHolds<Thing, Value> {
   /** Acquires a hold and resolves when it has taken effect. On failure, the hold is released and undone. */
   async hold(things: readonly Thing[], value: Value): Promise<Release> {
     const { key } = this.#effect;
-    const held: Held<Thing, Value> = { things: new Map(things.map((thing) => [key(thing), thing])), value };
+    const held: HeldValue<Thing, Value> = {
+      things: new Map(things.map((thing) => [key(thing), thing])),
+      value,
+    };
     this.#holds.add(held);
     const release: Release = () => {
       this.#holds.delete(held);
@@ -74,13 +77,13 @@ export class SharedHolds<Thing, Value> {
    * Returns the value last applied to a resource, or undefined if the resource is unchanged or its state is unknown.
    */
   putTo(thing: Thing): Value | undefined {
-    return this.#done.get(this.#effect.key(thing))?.put?.value;
+    return this.#changes.get(this.#effect.key(thing))?.put?.value;
   }
 
   /** Drops every hold and undoes whatever may have been done. */
   async releaseAll(): Promise<void> {
     this.#holds.clear();
-    await this.#settle(new Map([...this.#done].map(([key, { thing }]) => [key, thing])));
+    await this.#settle(new Map([...this.#changes].map(([key, { thing }]) => [key, thing])));
   }
 
   /** Applies the combined holds to these resources. Calls are serialized, so that two faults never interleave. */
@@ -93,13 +96,13 @@ export class SharedHolds<Thing, Value> {
   async #apply(things: ReadonlyMap<string, Thing>): Promise<void> {
     const puts = new Map<
       string,
-      { readonly put: Put<Value>; readonly group: Map<string, Done<Thing, Value>> }
+      { readonly put: AppliedValue<Value>; readonly group: Map<string, CompletedChange<Thing, Value>> }
     >();
-    const clears = new Map<string, Done<Thing, Value>>();
+    const clears = new Map<string, CompletedChange<Thing, Value>>();
     // Cache the last combination, because most resources have the same holders.
-    let last: { readonly values: readonly Value[]; readonly put: Put<Value> } | undefined;
+    let last: { readonly values: readonly Value[]; readonly put: AppliedValue<Value> } | undefined;
     for (const [key, thing] of things) {
-      const done = this.#done.get(key);
+      const done = this.#changes.get(key);
       const values: Value[] = [];
       for (const held of this.#holds) if (held.things.has(key)) values.push(held.value);
       if (values.length === 0) {
@@ -120,20 +123,20 @@ export class SharedHolds<Thing, Value> {
     for (const { put, group } of puts.values()) {
       for (const [key, done] of group) {
         done.put = undefined;
-        this.#done.set(key, done);
+        this.#changes.set(key, done);
       }
-      await this.#effect.put(thingsOf(group), put.value);
+      await this.#effect.put(heldItems(group), put.value);
       for (const done of group.values()) done.put = put;
     }
     if (clears.size > 0) {
       for (const done of clears.values()) done.put = undefined;
-      await this.#effect.clear(thingsOf(clears));
-      for (const key of clears.keys()) this.#done.delete(key);
+      await this.#effect.clear(heldItems(clears));
+      for (const key of clears.keys()) this.#changes.delete(key);
     }
   }
 }
 
-function thingsOf<Thing>(group: ReadonlyMap<string, { readonly thing: Thing }>): readonly Thing[] {
+function heldItems<Thing>(group: ReadonlyMap<string, { readonly thing: Thing }>): readonly Thing[] {
   return Array.from(group.values(), ({ thing }) => thing);
 }
 

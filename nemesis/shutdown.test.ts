@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { clockTiming, crashOf, pauseOf, Scene, shutdownOf } from './testing/scene.ts';
+import { clockTiming, crashOf, pauseOf, NemesisFixture, shutdownOf } from './testing/scene.ts';
 
 const timing = clockTiming(9999, 1000, 1000);
-const stopOf = (scene: Scene) => scene.of('ok', 'shutdown.stop')[0]!.value;
+const stopOf = (scene: NemesisFixture) => scene.of('ok', 'shutdown.stop')[0]!.value;
 
 test('a node is shut down, stays down and is restarted', async () => {
-  const scene = new Scene(3000, 3);
+  const scene = new NemesisFixture(3000, 3);
   await scene.run([shutdownOf('n1', timing)]);
   expect(scene.host.log).toEqual(['1001 shutdown n1', '2002 restart n1']);
   expect(stopOf(scene)).toEqual({
@@ -16,7 +16,7 @@ test('a node is shut down, stays down and is restarted', async () => {
 });
 
 test('a node that has to be killed does not count as shut down', async () => {
-  const scene = new Scene(3000, 3);
+  const scene = new NemesisFixture(3000, 3);
   scene.host.stubborn = true;
   await scene.run([shutdownOf('n1', timing)]);
   expect(stopOf(scene)).toMatchObject({ observed: false, evidence: { killed: ['n1'] } });
@@ -24,7 +24,7 @@ test('a node that has to be killed does not count as shut down', async () => {
 });
 
 test('a paused node is also shut down, and is paused again after its restart', async () => {
-  const scene = new Scene(5000, 3);
+  const scene = new NemesisFixture(5000, 3);
   await scene.run([pauseOf('n1', clockTiming(9999, 3000, 500)), shutdownOf('n1', timing)]);
   expect(scene.host.log.map((line) => line.replace(/^\d+ /, ''))).toEqual([
     'pause n1',
@@ -38,7 +38,7 @@ test('a paused node is also shut down, and is paused again after its restart', a
 });
 
 test('a simultaneous crash leaves nothing to shut down', async () => {
-  const scene = new Scene(3000, 3);
+  const scene = new NemesisFixture(3000, 3);
   await scene.run([crashOf('n1', timing), shutdownOf('n1', timing)]);
   expect(scene.host.log).toEqual(['1001 crash n1', '2002 restart n1']);
   expect(stopOf(scene)).toMatchObject({ observed: false, idle: true });

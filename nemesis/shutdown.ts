@@ -8,7 +8,7 @@ import { z } from 'zod';
 import type { NodeId } from '../systems/contract.ts';
 import type { Target, Timing } from './entry.ts';
 import { effectFields, type Fault } from './fault.ts';
-import { bringBack, hittable, targetText, type Back } from './node-fault.ts';
+import { restartNodes, hittable, targetText, type RestartResult } from './node-fault.ts';
 
 /** The timing's `for` is how long the nodes stay down. */
 export interface ShutdownEntry {
@@ -46,11 +46,11 @@ export const shutdown: Fault<ShutdownEntry, z.infer<typeof effect>> = {
       ended[node] = how;
       if (isKilled) killed.push(node);
     });
-    let back: Back | undefined;
+    let back: RestartResult | undefined;
     return {
       targets: nodes,
       async stop() {
-        back = await bringBack(nodes, release, { host, holds });
+        back = await restartNodes(nodes, release, { host, holds });
       },
       observe() {
         // Another fault may already have brought the remaining nodes down.

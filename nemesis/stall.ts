@@ -7,7 +7,7 @@
 import { z } from 'zod';
 import type { Timing } from './entry.ts';
 import { effectFields, type Fault } from './fault.ts';
-import { some } from './grudge.ts';
+import { pickNodes } from './grudge.ts';
 import { allClients, holdClients } from './quiet.ts';
 
 export interface StallEntry {
@@ -44,7 +44,7 @@ export const stall: Fault<StallEntry, z.infer<typeof effect>> = {
     const all = allClients(clients);
     if (target === 'all') return { effect: stallOf(all) };
     const count = target === 'one' ? 1 : 1 + random.int(all.length);
-    return { effect: stallOf(some(all.map(String), count, random).map(Number)) };
+    return { effect: stallOf(pickNodes(all.map(String), count, random).map(Number)) };
   },
 
   start: async (effect, { clients }) => holdClients(clients, effect.clients, true),

@@ -2,19 +2,19 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Target } from './entry.ts';
 import { stream } from './random.ts';
-import { resolveTarget, type Resolved } from './targets.ts';
+import { resolveTarget, type ResolvedTarget } from './targets.ts';
 import { MemoryHost } from './testing/memory-host.ts';
 import { VirtualClock } from './testing/virtual-clock.ts';
 
 function scene(count = 5): {
   clock: VirtualClock;
   host: MemoryHost;
-  resolve: (target: Target, seed?: number, trigger?: string) => Promise<Resolved>;
+  resolve: (target: Target, seed?: number, trigger?: string) => Promise<ResolvedTarget>;
 } {
   const clock = new VirtualClock();
   const host = new MemoryHost(clock, count);
   const { signal } = new AbortController();
-  const resolve = (target: Target, seed = 1, trigger?: string): Promise<Resolved> =>
+  const resolve = (target: Target, seed = 1, trigger?: string): Promise<ResolvedTarget> =>
     clock.run(
       resolveTarget(target, { host, clock, signal, trigger, random: stream(seed), leaderRole: 'leader' }),
     );

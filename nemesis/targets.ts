@@ -7,7 +7,7 @@ import type { NodeId, ProgramStatus } from '../systems/contract.ts';
 import { nodeOf } from './among.ts';
 import type { Clock } from './clock.ts';
 import type { NamedTarget, Target } from './entry.ts';
-import { majorityOf, minorityOf, some } from './grudge.ts';
+import { majorityOf, minorityOf, pickNodes } from './grudge.ts';
 import type { NemesisHost } from './host.ts';
 import type { Random } from './random.ts';
 
@@ -32,7 +32,7 @@ const SEARCH_INTERVAL = 100;
 /** The timeout of one status request, in ms. A host may reuse a pending request for the next round. */
 const STATUS_TIMEOUT = 300;
 /** Resolution of random fractions. */
-const GRID = 2 ** 30;
+const RANDOM_RESOLUTION = 2 ** 30;
 
 export interface TargetOptions {
   readonly host: NemesisHost;
@@ -46,31 +46,33 @@ export interface TargetOptions {
 }
 
 /** A non-empty list of nodes in the host's order, or the reason that no node matches. */
-export type Resolved = { readonly nodes: readonly NodeId[] } | { readonly skipped: string };
+export type ResolvedTarget = { readonly nodes: readonly NodeId[] } | { readonly skipped: string };
 
-export async function resolveTarget(target: Target, options: TargetOptions): Promise<Resolved> {
+export async function resolveTarget(target: Target, options: TargetOptions): Promise<ResolvedTarget> {
   const { nodes } = options.host;
   const { random, trigger } = options;
   if (typeof target === 'object' && 'role' in target) {
     const members = nodes.includes(target.role) ? [target.role] : options.host.groups?.get(target.role);
     if (members === undefined) return inRole(target.role, options);
     const candidates = members.filter((member) => nodes.includes(member) || nodes.includes(nodeOf(member)));
-    return candidates.length > 0 ? { nodes: some(candidates, 1, random) } : { skipped: `no ${target.role}` };
+    return candidates.length > 0
+      ? { nodes: pickNodes(candidates, 1, random) }
+      : { skipped: `no ${target.role}` };
   }
   if (typeof target === 'object') {
     return nodes.includes(target.node) ? { nodes: [target.node] } : { skipped: `no node ${target.node}` };
   }
   switch (target) {
     case 'one':
-      return orNone(some(nodes, 1, random), target, options);
+      return orNone(pickNodes(nodes, 1, random), target, options);
     case 'minority':
-      return orNone(some(nodes, minorityOf(nodes.length), random), target, options);
+      return orNone(pickNodes(nodes, minorityOf(nodes.length), random), target, options);
     case 'majority':
-      return orNone(some(nodes, majorityOf(nodes.length), random), target, options);
+      return orNone(pickNodes(nodes, majorityOf(nodes.length), random), target, options);
     case 'all':
       return orNone(nodes, target, options);
     case 'random':
-      return orNone(some(nodes, 1 + random.int(nodes.length), random), target, options);
+      return orNone(pickNodes(nodes, 1 + random.int(nodes.length), random), target, options);
     case 'trigger':
       if (trigger === undefined) return { skipped: 'no node reached a mark' };
       return orNone(
@@ -82,7 +84,7 @@ export async function resolveTarget(target: Target, options: TargetOptions): Pro
     case 'followers': {
       const search = await findLeader(options);
       const [leader] = search.found;
-      if (leader === undefined) return skipped('no node leads', search);
+      if (leader === undefined) return skippedTarget('no node leads', search);
       if (target === 'leader') return { nodes: [leader] };
       return orNone(
         nodes.filter((node) => node !== leader),
@@ -93,25 +95,25 @@ export async function resolveTarget(target: Target, options: TargetOptions): Pro
   }
 }
 
-function orNone(chosen: readonly NodeId[], target: NamedTarget, { host }: TargetOptions): Resolved {
+function orNone(chosen: readonly NodeId[], target: NamedTarget, { host }: TargetOptions): ResolvedTarget {
   return chosen.length > 0
     ? { nodes: chosen }
     : { skipped: `no ${target} among ${host.nodes.length} node${host.nodes.length === 1 ? '' : 's'}` };
 }
 
 /** Picks a random node among those with this role and the highest term. */
-async function inRole(role: string, options: TargetOptions): Promise<Resolved> {
+async function inRole(role: string, options: TargetOptions): Promise<ResolvedTarget> {
   const { random } = options;
   // Always consume one random value, so that later values depend on the seed and not on timing.
-  const place = random.int(GRID) / GRID;
-  const search = await lookFor((_, status) => status.role === role, options);
+  const place = random.int(RANDOM_RESOLUTION) / RANDOM_RESOLUTION;
+  const search = await findNodeByStatus((_, status) => status.role === role, options);
   const { found } = search;
-  if (found.length === 0) return skipped(`no node is ${role}`, search);
+  if (found.length === 0) return skippedTarget(`no node is ${role}`, search);
   return { nodes: [found[Math.floor(place * found.length)]!] };
 }
 
 async function findLeader(options: TargetOptions): Promise<Search> {
-  return await lookFor((node, status) => leads(node, status, options.leaderRole), options);
+  return await findNodeByStatus((node, status) => isLeader(node, status, options.leaderRole), options);
 }
 
 interface Search {
@@ -125,7 +127,7 @@ interface Search {
  * Asks all running nodes for their status until one matches. Only the highest term counts, because a leader that was
  * cut off does not know that it was replaced.
  */
-async function lookFor(
+async function findNodeByStatus(
   matches: (node: NodeId, status: ProgramStatus) => boolean,
   { host, clock, signal }: TargetOptions,
 ): Promise<Search> {
@@ -157,11 +159,11 @@ async function lookFor(
   }
 }
 
-function skipped(reason: string, { silent }: Search): Resolved {
+function skippedTarget(reason: string, { silent }: Search): ResolvedTarget {
   if (silent.length === 0) return { skipped: reason };
   return { skipped: `${reason} among those that answered; ${silent.join(', ')} reported no status in time` };
 }
 
-function leads(node: NodeId, { role, leader }: ProgramStatus, leaderRole: string): boolean {
+function isLeader(node: NodeId, { role, leader }: ProgramStatus, leaderRole: string): boolean {
   return role === leaderRole || leader === node;
 }

@@ -3,20 +3,20 @@ import { expect, test } from 'vitest';
 import type { Timing } from './entry.ts';
 import type { NemesisEntry } from './faults.ts';
 import type { Moment } from './moments/moment.ts';
-import { clockTiming, field, fixed, pauseOf, Scene } from './testing/scene.ts';
+import { clockTiming, field, fixedSpan, pauseOf, NemesisFixture } from './testing/scene.ts';
 
 const at = (moment: Moment, more: { readonly until?: number } = {}): Timing => ({
   kind: 'moment',
   moment,
-  every: fixed(100_000),
-  for: fixed(1000),
+  every: fixedSpan(100_000),
+  for: fixedSpan(1000),
   ...more,
 });
 const pausing = (timing: Timing): NemesisEntry => ({ fault: 'pause', target: 'trigger', timing });
 
 /** Returns a scene in which n3 takes over from n1 at 2 s. */
-function withElection(): Scene {
-  const scene = new Scene(5000, 3);
+function withElection(): NemesisFixture {
+  const scene = new NemesisFixture(5000, 3);
   void scene.clock.sleepUntil(2000, scene.abort.signal).then(() => (scene.host.leader = 'n3'));
   return scene;
 }
@@ -25,7 +25,7 @@ test.each<[string, Timing]>([
   ['periodic', { ...clockTiming(1000, 500), until: 3600 }],
   ['constant', { kind: 'always', until: 3600 }],
 ])('a %s fault is not active after `until`', async (_, timing) => {
-  const scene = new Scene();
+  const scene = new NemesisFixture();
   const last = (await scene.run([pauseOf('n1', timing)])).at(-1)!;
   expect(last.until).toBeGreaterThanOrEqual(3500);
   expect(last.until).toBeLessThanOrEqual(3600);
@@ -52,7 +52,7 @@ test.each([
 });
 
 test('a fault during an action hits the node of the action before the action has ended', async () => {
-  const scene = new Scene(5000, 3);
+  const scene = new NemesisFixture(5000, 3);
   const act = (): Promise<null> => scene.clock.sleepUntil(1500, scene.abort.signal).then(() => null);
   Object.assign(scene.host, { act });
   const action: NemesisEntry = {

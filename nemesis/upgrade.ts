@@ -8,7 +8,7 @@ import { z } from 'zod';
 import type { Json, NodeId } from '../systems/contract.ts';
 import type { Target, Timing } from './entry.ts';
 import { effectFields, type Fault } from './fault.ts';
-import { bringBack, hittable, targetText, type Back } from './node-fault.ts';
+import { restartNodes, hittable, targetText, type RestartResult } from './node-fault.ts';
 
 /** The timing's `for` is how long each node stays down. */
 export interface UpgradeEntry {
@@ -55,11 +55,11 @@ export const upgrade: Fault<UpgradeEntry, z.infer<typeof effect>> = {
     const release = await holds.keep(nodes, 'down', async (node) => {
       if ((await shutdown.call(host, node)).isKilled) killed.push(node);
     });
-    let back: Back | undefined;
+    let back: RestartResult | undefined;
     return {
       targets: nodes,
       async stop() {
-        back = await bringBack(nodes, release, { host, holds });
+        back = await restartNodes(nodes, release, { host, holds });
       },
       observe: () => ({
         observed: nodes.every((node) => back?.isBack(node) === true),

@@ -13,7 +13,7 @@ const RESUBMIT_PERCENT = 20;
 const RANDOM_RESOLUTION = 2 ** 30;
 const SYLLABLES = ['ka', 'ro', 'mi', 'ten', 'sul', 'vel'];
 
-interface AskedFor {
+interface SubmittedJob {
   readonly f: string;
   readonly key: string;
   readonly spec: Json;
@@ -22,7 +22,7 @@ interface AskedFor {
 class JobGenerator implements Generator {
   readonly #options: WorkloadOptions;
   readonly #random: Random;
-  readonly #jobs: AskedFor[] = [];
+  readonly #jobs: SubmittedJob[] = [];
 
   constructor(options: WorkloadOptions, random: Random) {
     this.#options = options;
@@ -95,7 +95,7 @@ class JobGenerator implements Generator {
   }
 }
 
-function sequential({ key, spec }: AskedFor): Invocation {
+function sequential({ key, spec }: SubmittedJob): Invocation {
   return { f: 'sequential', key, value: spec };
 }
 

@@ -152,7 +152,9 @@ class OwnGenerator implements Generator {
   completed({ f, key, value }: Invocation, { type, value: answer }: Completion): void {
     const object = this.#objects.find((other) => other.key === key);
     if (object === undefined) return;
-    const isGone = this.#isPut(f) ? type === 'fail' : this.#gives(f) && type === 'ok' && answer !== null;
+    const isGone = this.#isPut(f)
+      ? type === 'fail'
+      : this.#returnsValue(f) && type === 'ok' && answer !== null;
     if (isGone) object.held--;
     if (type !== 'ok' || value === undefined) return;
     object.last =
@@ -163,7 +165,7 @@ class OwnGenerator implements Generator {
   final(): readonly Invocation[] {
     return this.#objects.flatMap((object) =>
       this.#reads.flatMap((f) =>
-        Array.from({ length: this.#gives(f) ? Math.max(0, object.held) + 1 : 1 }, () => ({
+        Array.from({ length: this.#returnsValue(f) ? Math.max(0, object.held) + 1 : 1 }, () => ({
           f,
           ...keyField(object),
         })),
@@ -171,7 +173,7 @@ class OwnGenerator implements Generator {
     );
   }
 
-  #gives(f: string): boolean {
+  #returnsValue(f: string): boolean {
     return signatureOf(this.#definition.model, f).answers.endsWith('or empty');
   }
 

@@ -34,24 +34,24 @@ class SetGenerator implements Generator {
   readonly #weights: Weights;
   readonly #random: Random;
   /** The sets that currently receive additions. */
-  readonly #growing: { key: string; added: number }[];
+  readonly #activeSets: { key: string; added: number }[];
   #sets: number;
 
   constructor({ keys, ops }: WorkloadOptions, random: Random) {
     this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
     this.#random = random;
-    this.#growing = Array.from({ length: keys }, (_, index) => ({ key: keyName(index + 1), added: 0 }));
+    this.#activeSets = Array.from({ length: keys }, (_, index) => ({ key: keyName(index + 1), added: 0 }));
     this.#sets = keys;
   }
 
   next(): Invocation {
     const f = this.#weights.draw(this.#random);
-    const at = this.#random.int(this.#growing.length);
-    const set = this.#growing[at]!;
+    const at = this.#random.int(this.#activeSets.length);
+    const set = this.#activeSets[at]!;
     const { key } = set;
     if (f === 'read') return { f, key };
     const value = ++set.added;
-    if (value === ELEMENTS_PER_SET) this.#growing[at] = { key: keyName(++this.#sets), added: 0 };
+    if (value === ELEMENTS_PER_SET) this.#activeSets[at] = { key: keyName(++this.#sets), added: 0 };
     return { f, key, value };
   }
 

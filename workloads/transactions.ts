@@ -50,28 +50,28 @@ class TransactionGenerator implements Generator {
   readonly #write: 'append' | 'w';
   readonly #random: Random;
   /** The active keys and their write counts. */
-  readonly #hot: { key: string; written: number }[];
+  readonly #activeKeys: { key: string; written: number }[];
   #keys: number;
   readonly #maxSteps: number;
-  readonly #full: number;
+  readonly #writesPerKey: number;
 
   constructor(write: 'append' | 'w', options: WorkloadOptions, random: Random) {
     const { keys, txnLength = DEFAULT_MAX_STEPS, writesPerKey = DEFAULT_WRITES_PER_KEY } = options;
     this.#maxSteps = txnLength;
-    this.#full = writesPerKey;
+    this.#writesPerKey = writesPerKey;
     this.#write = write;
     this.#random = random;
     this.#keys = keys;
-    this.#hot = Array.from({ length: keys }, (_, index) => ({ key: keyName(index + 1), written: 0 }));
+    this.#activeKeys = Array.from({ length: keys }, (_, index) => ({ key: keyName(index + 1), written: 0 }));
   }
 
   next(): Invocation {
     const steps = Array.from({ length: 1 + this.#random.int(this.#maxSteps) }, (): Json => {
-      const at = this.#random.int(this.#hot.length);
-      const { key } = this.#hot[at]!;
+      const at = this.#random.int(this.#activeKeys.length);
+      const { key } = this.#activeKeys[at]!;
       if (this.#random.int(2) === 0) return ['r', key, null];
-      const written = ++this.#hot[at]!.written;
-      if (written === this.#full) this.#hot[at] = { key: keyName(++this.#keys), written: 0 };
+      const written = ++this.#activeKeys[at]!.written;
+      if (written === this.#writesPerKey) this.#activeKeys[at] = { key: keyName(++this.#keys), written: 0 };
       return [this.#write, key, written];
     });
     return { f: 'txn', value: steps };

@@ -10,10 +10,10 @@ interface AgendaEntry<T> {
 
 export class Agenda<T> {
   readonly #heap: AgendaEntry<T>[] = [];
-  #planned = 0;
+  #scheduledCount = 0;
 
   add(at: number, what: T): void {
-    const entry = { at, order: this.#planned++, what };
+    const entry = { at, order: this.#scheduledCount++, what };
     let hole = this.#heap.push(entry) - 1;
     while (hole > 0) {
       const parent = (hole - 1) >> 1;

@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
-import { childrenCpuMs, familyOf, memoryOf } from './proc.ts';
+import { childrenCpuMs, processTreeOf, memoryOf } from './proc.ts';
 import type { Round } from './round.ts';
 
 const CLI_PATH = fileURLToPath(new URL('../../harness/cli/main.js', import.meta.url));
@@ -31,7 +31,7 @@ async function timeCommand(program: string, args: readonly string[], output?: Bu
   process.once('exit', stop);
   let peakBytes = 0;
   const look = setInterval(() => {
-    const family = familyOf(child.pid!);
+    const family = processTreeOf(child.pid!);
     peakBytes = Math.max(
       peakBytes,
       family.reduce((sum, pid) => sum + (memoryOf(pid, 'VmHWM') ?? 0), 0),

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { perform } from './contest.ts';
+import { runContestant } from './contest.ts';
 
 const LIMITS = { seconds: 0.2, bytes: 1e9 };
 const LOADED = { event: 'loaded', operations: 3, ms: 1 };
@@ -21,7 +21,7 @@ function program(lines: readonly object[], code = ''): readonly [string, ...stri
 
 describe('a benchmarked program', () => {
   test('the result that a program reports is accepted', async () => {
-    const performed = await perform(program([LOADED, CHECKED]), LIMITS);
+    const performed = await runContestant(program([LOADED, CHECKED]), LIMITS);
     expect(performed).toMatchObject({ loaded: LOADED, rounds: [CHECKED], end: { kind: 'finished' } });
   });
 
@@ -29,14 +29,17 @@ describe('a benchmarked program', () => {
     'a program whose check takes too long is stopped, and keeps its earlier results',
     { tags: ['deep'] },
     async () => {
-      const performed = await perform(program([LOADED, CHECKED], 'setInterval(() => {}, 1000)'), LIMITS);
+      const performed = await runContestant(
+        program([LOADED, CHECKED], 'setInterval(() => {}, 1000)'),
+        LIMITS,
+      );
       expect(performed).toMatchObject({ rounds: [CHECKED], end: { kind: 'timeout', seconds: 0.2 } });
     },
   );
 
   test('a program that exceeds the memory limit is stopped', async () => {
     const grow = 'const all = []; setInterval(() => all.push(Buffer.alloc(2e7, 1)), 5)';
-    const performed = await perform(program([LOADED], grow), { seconds: 60, bytes: 3e8 });
+    const performed = await runContestant(program([LOADED], grow), { seconds: 60, bytes: 3e8 });
     expect(performed.end).toEqual({ kind: 'memory', bytes: 3e8 });
     expect(performed.peakBytes).toBeGreaterThan(3e8);
   });
@@ -44,7 +47,7 @@ describe('a benchmarked program', () => {
   test('a program without a verdict counts as unfinished, with the reason', async () => {
     const unknown = { ...CHECKED, verdict: 'unknown' };
     const ends = [unknown, { ...unknown, reason: 'no memory' }].map(async (round) => {
-      return (await perform(program([LOADED, round]), LIMITS)).end;
+      return (await runContestant(program([LOADED, round]), LIMITS)).end;
     });
     expect(await Promise.all(ends)).toEqual([
       { kind: 'timeout', seconds: 0.2 },
@@ -53,11 +56,11 @@ describe('a benchmarked program', () => {
   });
 
   test('a program that exits with an error counts as failed, with the error line', async () => {
-    const { end } = await perform(program([LOADED], 'throw new TypeError("no such thing")'), LIMITS);
+    const { end } = await runContestant(program([LOADED], 'throw new TypeError("no such thing")'), LIMITS);
     expect(end).toEqual({ kind: 'failed', message: 'ended with 1: TypeError: no such thing' });
   });
 
   test('a program that does not exist counts as failed', async () => {
-    expect((await perform(['/no/such/program'], LIMITS)).end.kind).toBe('failed');
+    expect((await runContestant(['/no/such/program'], LIMITS)).end.kind).toBe('failed');
   });
 });

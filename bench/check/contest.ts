@@ -35,7 +35,7 @@ const LOAD_SECONDS = 120;
 const GRACE_SECONDS = 3;
 const POLL_INTERVAL_MS = 50;
 
-export async function perform(
+export async function runContestant(
   command: readonly [string, ...string[]],
   limits: Limits,
 ): Promise<ContestResult> {
@@ -62,7 +62,9 @@ export async function perform(
   child.stderr.on('data', (text) => (errors = `${errors}${String(text)}`.slice(-2000)));
   const ended = new Promise<string | undefined>((resolve) => {
     child.on('error', (error) => resolve(error.message));
-    child.on('close', (code) => resolve(code === 0 ? undefined : `ended with ${code}: ${problemIn(errors)}`));
+    child.on('close', (code) =>
+      resolve(code === 0 ? undefined : `ended with ${code}: ${findProblem(errors)}`),
+    );
   });
   for await (const text of createInterface({ input: child.stdout })) {
     deadline = performance.now() + (limits.seconds + GRACE_SECONDS) * 1000;
@@ -88,7 +90,7 @@ function endOfUnknownVerdict({ reason }: Round, { seconds }: Limits): End {
 }
 
 /** Returns the line that names the error, or else the last line. */
-function problemIn(errors: string): string {
+function findProblem(errors: string): string {
   const lines = errors.trim().split('\n');
   return lines.find((line) => /^\w*(Error|panic|fatal)/.test(line)) ?? lines.at(-1)!;
 }

@@ -9,11 +9,11 @@ import {
   type ShareCase,
 } from './cases.ts';
 import { runCheckCommand, runPeer } from './check-command.ts';
-import { perform, type End, type Limits, type ContestResult } from './contest.ts';
+import { runContestant, type End, type Limits, type ContestResult } from './contest.ts';
 import type { Files } from './files.ts';
 import type { Round } from './round.ts';
 
-export interface Measured {
+export interface CaseMeasurement {
   readonly name: string;
   readonly goals: Goals;
   /** The algorithm that the case forces, if any. */
@@ -79,7 +79,7 @@ const MODELS: Readonly<Record<File['model'], readonly string[]>> = {
 };
 const OUR_CHECKER_PATH = fileURLToPath(new URL('./ours.js', import.meta.url));
 
-export async function measure(one: Case, means: MeasureOptions): Promise<Measured> {
+export async function measure(one: Case, means: MeasureOptions): Promise<CaseMeasurement> {
   switch (one.kind) {
     case 'check':
       return means.files.with(one.file, (path) => measureCheck(one, path, means));
@@ -90,13 +90,13 @@ export async function measure(one: Case, means: MeasureOptions): Promise<Measure
   }
 }
 
-async function measureCheck(one: CheckCase, path: string, means: MeasureOptions): Promise<Measured> {
+async function measureCheck(one: CheckCase, path: string, means: MeasureOptions): Promise<CaseMeasurement> {
   const { name, goals, algorithm, file } = one;
-  const ours = await figures((rounds) => oursOn(one, path, rounds, means.limits.seconds), means);
+  const ours = await figures((rounds) => ourCommandFor(one, path, rounds, means.limits.seconds), means);
   return { name, goals, algorithm, ours, ...findWrongVerdict(file, [ours]) };
 }
 
-function oursOn(
+function ourCommandFor(
   { file, algorithm, online, plain }: Pick<CheckCase, 'file' | 'algorithm' | 'online' | 'plain'>,
   path: string,
   rounds: number,
@@ -115,7 +115,7 @@ async function figures(
 ): Promise<Figures> {
   const performances: ContestResult[] = [];
   for (let i = 1; i <= times; i++) {
-    const performed = await perform(command(i === 1 ? times : 0), limits);
+    const performed = await runContestant(command(i === 1 ? times : 0), limits);
     performances.push(performed);
     const slowest = Math.max(...performed.rounds.map(({ ms, cpuMs }) => Math.min(ms, cpuMs)));
     if (performed.end.kind !== 'finished' || slowest > REPEAT_BELOW_MS) break;
@@ -166,13 +166,13 @@ export function median(values: readonly number[]): number {
 async function measureShare(
   { name, goals, files, seconds }: ShareCase,
   means: MeasureOptions,
-): Promise<Measured> {
+): Promise<CaseMeasurement> {
   const limits = { ...means.limits, seconds };
   let count = 0;
   let ours: Figures = { end: { kind: 'finished' } };
   for (const file of files) {
     const once = { ...means, limits, times: 1 };
-    const command = (path: string): Command => oursOn({ file }, path, 0, seconds);
+    const command = (path: string): Command => ourCommandFor({ file }, path, 0, seconds);
     ours = await means.files.with(file, (path) => figures(() => command(path), once));
     if (ours.verdict !== undefined) count++;
     if (ours.verdict === 'invalid') return { name, goals, ours, ...findWrongVerdict(file, [ours]) };
@@ -180,7 +180,11 @@ async function measureShare(
   return { name, goals, ours: { end: { kind: 'finished' } }, decided: { count, of: files.length } };
 }
 
-async function measureCommand(one: CommandCase, path: string, means: MeasureOptions): Promise<Measured> {
+async function measureCommand(
+  one: CommandCase,
+  path: string,
+  means: MeasureOptions,
+): Promise<CaseMeasurement> {
   const { name, goals, file } = one;
   const [runs, peerRuns]: [Round[], Round[]] = [[], []];
   for (let i = 0; i < means.times; i++) {
@@ -204,7 +208,7 @@ function commandFigures(runs: readonly Round[]): Figures {
 }
 
 /** Verifies the verdicts. The simulated store is correct, so a history is invalid exactly if it has a stale read. */
-function findWrongVerdict({ stale }: File, all: readonly Figures[]): Pick<Measured, 'wrong'> {
+function findWrongVerdict({ stale }: File, all: readonly Figures[]): Pick<CaseMeasurement, 'wrong'> {
   const right = stale === undefined ? 'valid' : 'invalid';
   const other = all.find(({ verdict }) => verdict !== undefined && verdict !== right);
   const failed = all.find(({ end }) => end.kind === 'failed')?.end;

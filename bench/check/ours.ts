@@ -17,7 +17,7 @@ import { z } from 'zod';
 import { OperationPairing } from '../../checkers/linearizable/operations.ts';
 import { readHistory } from '../../history/reader.ts';
 import { eventsOf, findOnlineChecker, pushAll } from './online.ts';
-import { forgetPeak, memoryOf } from './proc.ts';
+import { resetPeakMemory, memoryOf } from './proc.ts';
 import type { Line, Round } from './round.ts';
 
 const Options = z.object({
@@ -115,7 +115,7 @@ function loadOnlineCheck(model: Model, file: string): LoadedCase | undefined {
 function round(phase: Round['phase'], subject: TimedFunction): Round {
   // Collect garbage only before the cold round: a full collection discards compiled code, so no round would be warm.
   if (phase === 'cold') collectGarbage();
-  forgetPeak();
+  resetPeakMemory();
   const { rss, heapTotal, heapUsed } = process.memoryUsage();
   // Exclude free heap pages left from reading the file, since a check that fills them still needs that memory.
   const baseBytes = rss - (heapTotal - heapUsed);

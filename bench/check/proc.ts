@@ -14,17 +14,17 @@ export function memoryOf(pid: number | 'self', field: Field): number | undefined
 }
 
 /** Returns the pids of a process and its descendants. A command may work in a child process to get more memory. */
-export function familyOf(pid: number): readonly number[] {
+export function processTreeOf(pid: number): readonly number[] {
   try {
     const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').split(' ').filter(Boolean);
-    return [pid, ...children.flatMap((child) => familyOf(Number(child)))];
+    return [pid, ...children.flatMap((child) => processTreeOf(Number(child)))];
   } catch {
     return [pid];
   }
 }
 
 /** Resets this process's peak memory. If that fails, the next peak is too high, never too low. */
-export function forgetPeak(): void {
+export function resetPeakMemory(): void {
   try {
     writeFileSync('/proc/self/clear_refs', '5');
   } catch {

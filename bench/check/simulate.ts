@@ -28,7 +28,7 @@ export interface TrafficSettings {
 
 /** Nanoseconds in a unit of virtual time. */
 const NS_PER_TIME_UNIT = 100_000;
-const GIVE_UP = 20;
+const CLIENT_TIMEOUT = 20;
 const CLIENT_PAUSE = 0.5;
 const SLOW_OPERATIONS = { share: 0.05, factor: 4 };
 /** Fraction of timed-out operations that take effect much later, and their delay factor. */
@@ -85,7 +85,7 @@ export function* simulate(
         agenda.add(at + draw.real() * latency, { kind: 'apply', open });
         agenda.add(at + latency, { kind: 'complete', open });
       } else {
-        agenda.add(at + GIVE_UP, { kind: 'give-up', open });
+        agenda.add(at + CLIENT_TIMEOUT, { kind: 'give-up', open });
         if (draw.real() < 0.5) continue;
         const late = draw.real() < LATE_OPERATIONS.share ? LATE_OPERATIONS.factor : 1;
         agenda.add(at + draw.real() * latency * 3 * late, { kind: 'apply', open });
@@ -129,7 +129,7 @@ class RandomChoices {
   readonly #limits: readonly number[];
   /** The `kv` workload stores strings, and `register` stores numbers. */
   readonly #isText: boolean;
-  #fresh = 0;
+  #freshValueCounter = 0;
 
   constructor(traffic: TrafficSettings) {
     this.#generator = xoroshiro128plus(traffic.seed);
@@ -175,7 +175,7 @@ class RandomChoices {
 
   #value(): Json {
     const { values } = this.#traffic;
-    const number = values === 'unique' ? ++this.#fresh : this.int(values);
+    const number = values === 'unique' ? ++this.#freshValueCounter : this.int(values);
     return this.#isText ? String(number) : number;
   }
 }

@@ -1,27 +1,27 @@
 import { expect, test } from 'vitest';
-import type { Figure, Measured } from './measure.ts';
+import type { Figure, CaseMeasurement } from './measure.ts';
 import { byDistance, lineOf } from './table.ts';
 
 const took = (ms: number, cpuMs = ms): Figure => ({ ms, cpuMs, addedBytes: 50e6, peakBytes: 90e6 });
 
-const fast: Measured = {
+const fast: CaseMeasurement = {
   name: 'fast',
   goals: { seconds: 0.02 },
   ours: { end: { kind: 'finished' }, verdict: 'valid', warm: took(80, 40), cold: took(120) },
   peer: { end: { kind: 'finished' }, verdict: 'valid', warm: took(200), cold: took(300) },
   times: 5,
 };
-const slow: Measured = {
+const slow: CaseMeasurement = {
   name: 'slow',
   goals: { seconds: 0.5, counterexample: 10 },
   ours: { end: { kind: 'timeout', seconds: 20 }, peakBytes: 3e9 },
 };
-const absent: Measured = {
+const absent: CaseMeasurement = {
   name: 'absent',
   goals: { seconds: 2 },
   ours: { end: { kind: 'unavailable', needs: 'a model queue' } },
 };
-const few: Measured = {
+const few: CaseMeasurement = {
   name: 'few',
   goals: { decided: 1 },
   ours: { end: { kind: 'finished' } },

@@ -1,11 +1,11 @@
 /** Formats the benchmark results: the table, and the list of missed goals. */
-import { timeOf, type Figure, type Figures, type Measured } from './measure.ts';
+import { timeOf, type Figure, type Figures, type CaseMeasurement } from './measure.ts';
 
 const COLUMNS = [74, 10, 10, 10, 18, 14, 10, 10] as const;
 
 export const HEADER_ROW = columns('case', 'warm', 'cold', 'memory', 'notes', 'peer', 'memory', 'peer/ours');
 
-export function lineOf(measured: Measured): string {
+export function lineOf(measured: CaseMeasurement): string {
   const { name, ours, peer, times, decided, wrong } = measured;
   const line = columns(
     name,
@@ -23,7 +23,7 @@ export function lineOf(measured: Measured): string {
 }
 
 /** Lists the cases that miss a goal, worst first. */
-export function byDistance(all: readonly Measured[]): readonly string[] {
+export function byDistance(all: readonly CaseMeasurement[]): readonly string[] {
   const missed = all
     .flatMap((measured) => distances(measured).map((distance) => ({ name: measured.name, ...distance })))
     .filter(({ distance }) => distance > 1)
@@ -48,7 +48,7 @@ interface Distance {
   readonly distance: number;
 }
 
-function distances({ goals, ours, decided }: Measured): readonly Distance[] {
+function distances({ goals, ours, decided }: CaseMeasurement): readonly Distance[] {
   if (ours.end.kind === 'unavailable') return [];
   const figure = ours.warm ?? ours.cold;
   const all: (readonly [string, number | undefined, number | undefined])[] = [

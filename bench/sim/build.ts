@@ -6,11 +6,11 @@ import { formatProblems, loadCatalogue, nemesisEntry, type Plan } from '../../ha
 import { resolvePlan } from '../../harness/plan/resolve.ts';
 import { simulate } from '../../harness/runner/run-in-memory.ts';
 
-const ours = { formatProblems, loadCatalogue, nemesisEntry, resolvePlan, simulate };
-type Build = typeof ours;
+const OUR_BUILD = { formatProblems, loadCatalogue, nemesisEntry, resolvePlan, simulate };
+type Build = typeof OUR_BUILD;
 
 /** The options with which `explore` simulates a seed. */
-const AS_EXPLORED = { watched: false, explained: false, measured: false };
+const EXPLORE_OPTIONS = { watched: false, explained: false, measured: false };
 
 /** Names of the module that exports `simulate` in different releases. */
 const SIMULATE_MODULE_NAMES = ['run-in-memory', 'simulate'];
@@ -40,12 +40,12 @@ export async function buildIn(folder: string): Promise<Build> {
 /** Returns a runner that simulates seeds of `seconds` virtual seconds, as `explore` does. */
 export async function seedsOf(
   seconds: number,
-  build: Build = ours,
+  build: Build = OUR_BUILD,
 ): Promise<{ readonly families: number; run(seed: number): ReturnType<Build['simulate']> }> {
   const plan = await planOf(seconds, build);
   return {
     families: plan.nemesis.length,
-    run: (seed) => build.simulate({ ...plan, seed }, AS_EXPLORED),
+    run: (seed) => build.simulate({ ...plan, seed }, EXPLORE_OPTIONS),
   };
 }
 

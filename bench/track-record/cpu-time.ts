@@ -16,7 +16,7 @@ interface Process {
 export class CpuTime {
   readonly #root: number;
   /** The last reading of every process that was seen, in ticks. */
-  readonly #own = new Map<string, number>();
+  readonly #ticksByProcess = new Map<string, number>();
   #ticks = 0;
 
   constructor(root: number) {
@@ -31,8 +31,8 @@ export class CpuTime {
     const all = readdirSync('/proc').flatMap((name) => (/^\d+$/.test(name) ? processAt(name) : []));
     const tree = all.filter(({ pid }) => pid === this.#root);
     for (const { pid } of tree) tree.push(...all.filter(({ parent }) => parent === pid));
-    for (const { key, own } of tree) this.#own.set(key, own);
-    const seen = [...this.#own.values()].reduce((sum, ticks) => sum + ticks, 0);
+    for (const { key, own } of tree) this.#ticksByProcess.set(key, own);
+    const seen = [...this.#ticksByProcess.values()].reduce((sum, ticks) => sum + ticks, 0);
     const counted = tree.reduce((sum, { own, reaped }) => sum + own + reaped, 0);
     this.#ticks = Math.max(this.#ticks, seen, counted);
     return this.#ticks / TICKS_PER_SECOND;

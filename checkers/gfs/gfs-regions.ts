@@ -96,8 +96,8 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   /** The acknowledgements, in time order. */
   readonly #acknowledged: Acknowledgement[] = [];
   /** Keyed by the number of settled (long acknowledged) writes, then by the observed write. */
-  readonly #sights = new Map<number, Map<Write, ObservedRead>>();
-  readonly #bad: BadRead[] = [];
+  readonly #observedReads = new Map<number, Map<Write, ObservedRead>>();
+  readonly #badReads: BadRead[] = [];
   #reads = 0;
   #bounded = 0;
 
@@ -121,7 +121,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     write.ended = completion.index;
     if (completion.type === 'fail') {
       write.failed = true;
-      this.#bad.push(...write.seen);
+      this.#badReads.push(...write.seen);
       return;
     }
     const before = this.#acknowledged.at(-1)?.latest;
@@ -130,8 +130,8 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   }
 
   finish(): Judgement<RegionDetails> {
-    this.#bad.push(...this.#inconsistent());
-    const bad = this.#bad.sort((a, b) => a.read - b.read);
+    this.#badReads.push(...this.#inconsistent());
+    const bad = this.#badReads.sort((a, b) => a.read - b.read);
     const details: RegionDetails = {
       writes: this.#writes.size,
       acknowledged: this.#acknowledged.length,
@@ -164,21 +164,21 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
     const { index: read } = invocation;
     const bad = { read, value, node, write: null, after: floor?.invoked ?? null };
     if (value === null) {
-      if (floor) this.#bad.push({ ...bad, why: 'lost' });
+      if (floor) this.#badReads.push({ ...bad, why: 'lost' });
       return;
     }
     const write = this.#writes.get(identity(value));
     if (!write) {
-      this.#bad.push({ ...bad, why: 'nowhere', after: null });
+      this.#badReads.push({ ...bad, why: 'nowhere', after: null });
       return;
     }
     const seen = { ...bad, write: write.invoked };
-    if (write.failed) this.#bad.push({ ...seen, why: 'failed', after: null });
-    else if (floor && write.ended < floor.invoked) this.#bad.push({ ...seen, why: 'lost' });
+    if (write.failed) this.#badReads.push({ ...seen, why: 'failed', after: null });
+    else if (floor && write.ended < floor.invoked) this.#badReads.push({ ...seen, why: 'lost' });
     else {
       if (write.ended === Infinity) write.seen.push({ ...seen, why: 'failed', after: null });
-      const sights = this.#sights.get(settled) ?? new Map<Write, ObservedRead>();
-      this.#sights.set(settled, sights);
+      const sights = this.#observedReads.get(settled) ?? new Map<Write, ObservedRead>();
+      this.#observedReads.set(settled, sights);
       if (!sights.has(write)) sights.set(write, { seen, ended: completion.index });
     }
   }
@@ -187,7 +187,7 @@ class RegionJudge implements ObjectJudge<RegionDetails> {
   #inconsistent(): BadRead[] {
     const succeeded = [...this.#writes.values()].filter(({ ended, failed }) => ended < Infinity && !failed);
     const begunBy = (index: number): number => succeeded.filter(({ invoked }) => invoked < index).length;
-    return [...this.#sights].flatMap(([settled, sights]) => {
+    return [...this.#observedReads].flatMap(([settled, sights]) => {
       if (sights.size < 2) return [];
       const [first, ...others] = [...sights]
         .filter(

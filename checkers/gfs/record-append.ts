@@ -81,7 +81,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
   /** The acknowledged appends, in order of acknowledgement. */
   readonly #acknowledged: AcknowledgedAppend[] = [];
   readonly #byOffset = new Map<number, Append>();
-  readonly #bad: BadRecord[] = [];
+  readonly #badRecords: BadRecord[] = [];
   #reads = 0;
   #duplicates = 0;
 
@@ -101,7 +101,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
   }
 
   finish(): Judgement<RecordDetails> {
-    const bad = this.#bad.sort((a, b) => a.read - b.read);
+    const bad = this.#badRecords.sort((a, b) => a.read - b.read);
     const details: RecordDetails = {
       appended: this.#appends.size,
       acknowledged: this.#acknowledged.length,
@@ -128,7 +128,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     append.open = false;
     if (completion.type === 'fail') {
       append.failed = true;
-      this.#bad.push(...append.seen);
+      this.#badRecords.push(...append.seen);
       return;
     }
     const { value: offset, time } = completion;
@@ -136,7 +136,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
     const other = this.#byOffset.get(offset);
     if (other) {
       const { invoked, record } = append;
-      this.#bad.push({ why: 'twice', record, offset, append: invoked, read: other.invoked });
+      this.#badRecords.push({ why: 'twice', record, offset, append: invoked, read: other.invoked });
     }
     this.#byOffset.set(offset, append);
     this.#acknowledged.push({ append, name, offset, time });
@@ -152,10 +152,10 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
       const name = identity(record);
       const append = this.#appends.get(name);
       const bad = { record, offset, append: append?.invoked ?? null, read };
-      if (!append) this.#bad.push({ ...bad, why: 'nowhere' });
-      else if (append.failed) this.#bad.push({ ...bad, why: 'failed' });
+      if (!append) this.#badRecords.push({ ...bad, why: 'nowhere' });
+      else if (append.failed) this.#badRecords.push({ ...bad, why: 'failed' });
       else if (append.open) append.seen.push({ ...bad, why: 'failed' });
-      if (offset <= end) this.#bad.push({ ...bad, why: 'order' });
+      if (offset <= end) this.#badRecords.push({ ...bad, why: 'order' });
       end = offset;
       at.set(offset, name);
     }
@@ -164,7 +164,7 @@ class RecordJudge implements ObjectJudge<RecordDetails> {
       if (acknowledged > time - MAX_STALENESS_NS) break;
       if (at.get(offset) === name) continue;
       const { record, invoked } = append;
-      this.#bad.push({ why: 'lost', record, offset, append: invoked, read });
+      this.#badRecords.push({ why: 'lost', record, offset, append: invoked, read });
     }
   }
 }

@@ -29,11 +29,15 @@ export interface InvariantState {
 }
 
 export class Breaches {
-  readonly #watched: { -readonly [K in keyof InvariantState]: InvariantState[K] }[];
+  readonly #invariantStates: { -readonly [K in keyof InvariantState]: InvariantState[K] }[];
   readonly #answers = new Map<string, number>();
 
   constructor(invariants: readonly MakeInvariant[]) {
-    this.#watched = invariants.map((make) => ({ invariant: make(), breach: undefined, bug: undefined }));
+    this.#invariantStates = invariants.map((make) => ({
+      invariant: make(),
+      breach: undefined,
+      bug: undefined,
+    }));
   }
 
   /** The number of status responses per node; 0 for a node that was queried but never responded. */
@@ -42,7 +46,7 @@ export class Breaches {
   }
 
   get all(): readonly InvariantState[] {
-    return this.#watched;
+    return this.#invariantStates;
   }
 
   /** Takes the next op of the history and returns any new violations. */
@@ -56,7 +60,7 @@ export class Breaches {
     this.#answers.set(node, (this.#answers.get(node) ?? 0) + (status === undefined ? 0 : 1));
     freeze(status?.facts);
     const found: Breach[] = [];
-    for (const watched of this.#watched) {
+    for (const watched of this.#invariantStates) {
       if (watched.breach !== undefined || watched.bug !== undefined) continue;
       const { invariant } = watched;
       try {

@@ -46,14 +46,14 @@ export type InvariantsDetails = {
 };
 
 export class Invariants implements Checker {
-  readonly #of: SystemInvariants | undefined;
+  readonly #systemInvariants: SystemInvariants | undefined;
   readonly #breaches: Breaches;
   readonly #pairing = new Pairing();
   #malformed: string | undefined;
 
   /** `of` holds the system's name and invariants, and is undefined if the system is unknown. */
   constructor(of: SystemInvariants | undefined) {
-    this.#of = of;
+    this.#systemInvariants = of;
     this.#breaches = new Breaches(of?.invariants ?? []);
   }
 
@@ -73,7 +73,7 @@ export class Invariants implements Checker {
     if (this.#malformed !== undefined) return this.#result('unknown', this.#malformed, null);
     const { all, answers } = this.#breaches;
     const details: InvariantsDetails = {
-      system: this.#of?.system ?? null,
+      system: this.#systemInvariants?.system ?? null,
       answers: Object.fromEntries(answers),
       invariants: all.map(({ invariant: { name, about, compared }, breach, bug }) => ({
         name,
@@ -86,7 +86,7 @@ export class Invariants implements Checker {
     const breaches = all.flatMap(({ breach }) => breach ?? []).sort((a, b) => a.index - b.index);
     const anomalies = breaches.map((breach) => ({ kind: breach.invariant, summary: brokenText([breach]) }));
     if (breaches.length > 0) return { ...this.#result('invalid', brokenText(breaches), details), anomalies };
-    const lack = this.#lack();
+    const lack = this.#whyInconclusive();
     if (lack !== undefined) return this.#result('unknown', lack, details);
     const samples = [...answers.values()].reduce((sum, n) => sum + n, 0);
     const untested = this.#untestedInvariants();
@@ -98,7 +98,7 @@ export class Invariants implements Checker {
         : 'nothing to check';
     const warnings = [
       ...[...untested].map(([name, { why }]) => `${name} was not checked: ${why}`),
-      ...(this.#of?.warnings ?? []),
+      ...(this.#systemInvariants?.warnings ?? []),
     ];
     return { ...this.#result('valid', summary, details), ...(warnings.length > 0 && { warnings }) };
   }
@@ -115,15 +115,15 @@ export class Invariants implements Checker {
   }
 
   /** Returns the reason why the check is inconclusive, if any. */
-  #lack(): string | undefined {
+  #whyInconclusive(): string | undefined {
     const { all, answers } = this.#breaches;
     const faulty = all.find(({ bug }) => bug !== undefined);
     if (faulty !== undefined) return `the invariant ${faulty.invariant.name} has a bug: ${faulty.bug}`;
-    if (this.#of?.missing !== undefined) return this.#of.missing;
+    if (this.#systemInvariants?.missing !== undefined) return this.#systemInvariants.missing;
     if (all.length === 0) {
-      return this.#of === undefined
+      return this.#systemInvariants === undefined
         ? 'the history does not name its system'
-        : `${this.#of.system} has no invariants`;
+        : `${this.#systemInvariants.system} has no invariants`;
     }
     if (all.every(({ invariant }) => invariant instanceof InGroups)) {
       const asked = [...this.#untestedInvariants()].find(([, { isDefault }]) => !isDefault);

@@ -48,7 +48,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
   readonly #expected = new Map<string, Result>();
   /** The index of the first invocation of a run, followed by the counts of refused runs and of all runs. */
   #firstRun = Infinity;
-  #refused = 0;
+  #refusedCount = 0;
   #runs = 0;
 
   invoked({ f, index, value }: Op): void {
@@ -60,7 +60,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
 
   completed(invocation: Op, completion: Op): void {
     const { f } = invocation;
-    if (completion.type === 'fail' && f !== 'output' && f !== 'sequential') this.#refused++;
+    if (completion.type === 'fail' && f !== 'output' && f !== 'sequential') this.#refusedCount++;
     if (completion.type !== 'ok') return;
     const { value } = completion;
     const result = f === 'output' && value === null ? null : parseResult(value);
@@ -77,7 +77,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     const byKind = {
       'phantom output': this.#fromNowhere(),
       'lost output': this.#findLostOutputs(),
-      'wrong output': this.#wrong(),
+      'wrong output': this.#findWrongResults(),
     };
     const violations = Object.values(byKind).flat();
     const results = this.#responses.filter(({ result }) => result !== null);
@@ -109,7 +109,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
 
   /** Finds outputs of a job that was not yet submitted, or whose submissions all definitely failed. */
   #fromNowhere(): MapReduceDetails['violations'] {
-    const isRefused = this.#refused === this.#runs;
+    const isRefused = this.#refusedCount === this.#runs;
     return this.#responses.flatMap(({ by, result, completed }) => {
       if (by === 'run' || result === null || (completed > this.#firstRun && !isRefused)) return [];
       const what =
@@ -130,7 +130,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
     });
   }
 
-  #wrong(): MapReduceDetails['violations'] {
+  #findWrongResults(): MapReduceDetails['violations'] {
     const [expected] = [...this.#submittedJobs.keys()].map((asked) => this.#expected.get(asked));
     if (expected === undefined || this.#submittedJobs.size > 1) return [];
     // Report outputs first, because they include the text and give a better message.

@@ -39,7 +39,7 @@ export class Draws implements Checker {
   readonly #history: Op[] = [];
   readonly #keys = new Map<string, Key>();
   /** Maps a token's identity to the completion of the draw that returned the token. */
-  readonly #drawn = new Map<string | number, Op>();
+  readonly #drawByToken = new Map<string | number, Op>();
   /** Maps a draw's invocation index to its token, if a result reveals the token. */
   readonly #tokens = new Map<number, Json>();
   /** Maps a draw's completion index to its invocation index. */
@@ -71,7 +71,7 @@ export class Draws implements Checker {
   async finish(): Promise<CheckResult> {
     if (this.#unreadable !== undefined) return result('unknown', this.#unreadable);
     if (this.#history.length === 0) return result('unknown', 'no operation to check');
-    for (const open of this.#pairing.open()) if (open.f === 'draw') this.#of(open).unknown.push(open);
+    for (const open of this.#pairing.open()) if (open.f === 'draw') this.#stateOfKey(open).unknown.push(open);
     for (const [name, key] of this.#keys) this.#attribute(name, key);
     if (this.#violation !== undefined) return result('invalid', this.#violation);
     const registers = new Linearizable(register(), this.#options);
@@ -80,7 +80,7 @@ export class Draws implements Checker {
       if (written !== undefined) registers.push(written);
     }
     const { verdict, summary, details } = await registers.finish();
-    const tokens = counted(this.#drawn.size, 'token');
+    const tokens = counted(this.#drawByToken.size, 'token');
     return { checker: 'draws', verdict, summary: `${tokens} drawn; ${summary}`, details };
   }
 
@@ -89,24 +89,24 @@ export class Draws implements Checker {
     if (invocation.f === 'draw') this.#invocations.set(completion.index, invocation.index);
     if (invocation.f === 'read') {
       if (type !== 'ok' || value === null) return;
-      const { shown } = this.#of(invocation);
+      const { shown } = this.#stateOfKey(invocation);
       if (!shown.has(identity(value))) shown.set(identity(value), completion);
-    } else if (type === 'info') this.#of(invocation).unknown.push(invocation);
+    } else if (type === 'info') this.#stateOfKey(invocation).unknown.push(invocation);
     else if (type === 'ok') {
       if (value === null) {
         this.#unreadable = `op ${completion.index} (line ${completion.index + 1} of the history), draw: expected a token`;
         return;
       }
       this.#tokens.set(invocation.index, value);
-      const before = this.#drawn.get(identity(value));
-      if (before === undefined) this.#drawn.set(identity(value), completion);
+      const before = this.#drawByToken.get(identity(value));
+      if (before === undefined) this.#drawByToken.set(identity(value), completion);
       else {
         this.#violation ??= `${formatValue(value)} was drawn twice (ops ${before.index}, ${completion.index})`;
       }
     }
   }
 
-  #of({ key = '' }: Op): Key {
+  #stateOfKey({ key = '' }: Op): Key {
     let found = this.#keys.get(key);
     if (!found) this.#keys.set(key, (found = { unknown: [], shown: new Map() }));
     return found;
@@ -118,7 +118,7 @@ export class Draws implements Checker {
     let next = 0;
     // Maps keep the order in which tokens were first shown.
     for (const [token, read] of shown) {
-      const draw = this.#drawn.get(token);
+      const draw = this.#drawByToken.get(token);
       if (draw !== undefined) {
         if ((draw.key ?? '') !== name)
           this.#fromElsewhere(read, `was drawn for another key (op ${draw.index})`);

@@ -14,7 +14,7 @@ import { isList } from '../../history/json.ts';
 import type { Op } from '../../history/op.ts';
 import { counted } from '../listed.ts';
 import { hasUndone, lossesIn } from '../run/data-losses.ts';
-import { FaultLog, wasOn, type Fault } from '../run/faults.ts';
+import { FaultLog, wasActive, type Fault } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { SetObservations, type Acknowledgement, type NodeName } from './set-observations.ts';
 import type { Loss, SetOptions } from './set.ts';
@@ -50,7 +50,7 @@ class DurableAfter implements Checker {
   readonly #log = new FaultLog();
   readonly #observations = new SetObservations();
   /** By add: a node that is not known to hold the set, if only the crash of such a node explains the loss. */
-  readonly #doubtful = new Map<number, NodeName>();
+  readonly #unprovenHolders = new Map<number, NodeName>();
 
   constructor(durableAfter: number, create: (mayBeLost: (loss: Loss) => boolean) => Checker) {
     this.#limit = durableAfter * 1e6;
@@ -64,11 +64,11 @@ class DurableAfter implements Checker {
   }
 
   async finish(): Promise<CheckResult> {
-    this.#doubtful.clear();
+    this.#unprovenHolders.clear();
     const result = await this.#checker.finish();
-    if (result.verdict !== 'valid' || this.#doubtful.size === 0) return result;
-    const nodes = [...new Set(this.#doubtful.values())].join(', ');
-    const summary = `\`durableAfter\` excuses ${counted(this.#doubtful.size, 'lost element')} only if ${nodes} held the set, which no operation shows; aim crashes at the nodes that answer clients, or use \`power-loss\``;
+    if (result.verdict !== 'valid' || this.#unprovenHolders.size === 0) return result;
+    const nodes = [...new Set(this.#unprovenHolders.values())].join(', ');
+    const summary = `\`durableAfter\` excuses ${counted(this.#unprovenHolders.size, 'lost element')} only if ${nodes} held the set, which no operation shows; aim crashes at the nodes that answer clients, or use \`power-loss\``;
     return { ...result, verdict: 'unknown', summary };
   }
 
@@ -86,7 +86,7 @@ class DurableAfter implements Checker {
       .map((add) => crashes.flatMap((crash) => this.#suspects(crash, add)));
     if (explanations.some((suspects) => suspects.length === 0)) return false;
     const doubtful = explanations.find((suspects) => !suspects.some(({ isHolder }) => isHolder));
-    if (doubtful !== undefined) this.#doubtful.set(loss.added, doubtful[0]!.node);
+    if (doubtful !== undefined) this.#unprovenHolders.set(loss.added, doubtful[0]!.node);
     return true;
   }
 
@@ -111,7 +111,12 @@ class DurableAfter implements Checker {
     for (const fault of this.#log.faults) {
       if (fault.from >= end) break;
       const isHit = nodesOf(fault).some((one) => one === node || one === undefined || node === undefined);
-      if (!isHit || !SYNC_BLOCKING_FAULTS.includes(fault.name) || !wasOn(fault) || fault.observed === false)
+      if (
+        !isHit ||
+        !SYNC_BLOCKING_FAULTS.includes(fault.name) ||
+        !wasActive(fault) ||
+        fault.observed === false
+      )
         continue;
       const until = Math.min(fault.until ?? end, end);
       hindered += Math.max(0, until - Math.max(fault.from, countedUntil));

@@ -23,8 +23,8 @@ export function echo(): Objects {
 }
 
 class EchoJudge implements ObjectJudge<EchoDetails> {
-  readonly #wrong: { readonly invocation: Op; readonly completion: Op }[] = [];
-  #answered = 0;
+  readonly #wrongResponses: { readonly invocation: Op; readonly completion: Op }[] = [];
+  #answeredCount = 0;
 
   invoked(): void {
     // Only completions are checked.
@@ -32,29 +32,29 @@ class EchoJudge implements ObjectJudge<EchoDetails> {
 
   completed(invocation: Op, completion: Op): void {
     if (completion.type !== 'ok') return;
-    this.#answered++;
+    this.#answeredCount++;
     if (identity(invocation.value ?? null) !== identity(completion.value ?? null))
-      this.#wrong.push({ invocation, completion });
+      this.#wrongResponses.push({ invocation, completion });
   }
 
   finish(): Judgement<EchoDetails> {
-    const wrong = listed(this.#wrong, ({ invocation, completion }) => ({
+    const wrong = listed(this.#wrongResponses, ({ invocation, completion }) => ({
       index: completion.index,
       node: completion.node ?? null,
       said: invocation.value ?? null,
       answered: completion.value ?? null,
     }));
-    const details = { answered: this.#answered, wrong };
+    const details = { answered: this.#answeredCount, wrong };
     const [first] = wrong.first;
     if (first !== undefined) {
       const { index, node, said, answered } = first;
-      const summary = `${wrong.count} of ${counted(this.#answered, 'answer')} did not match the request: ${node ?? 'a node'} answered ${formatValue(said)} with ${formatValue(answered)} (op ${index})`;
+      const summary = `${wrong.count} of ${counted(this.#answeredCount, 'answer')} did not match the request: ${node ?? 'a node'} answered ${formatValue(said)} with ${formatValue(answered)} (op ${index})`;
       return { verdict: 'invalid', summary, details };
     }
-    if (this.#answered === 0) return { verdict: 'unknown', summary: 'no request was answered', details };
+    if (this.#answeredCount === 0) return { verdict: 'unknown', summary: 'no request was answered', details };
     return {
       verdict: 'valid',
-      summary: `${counted(this.#answered, 'answer')}, each equal to its request`,
+      summary: `${counted(this.#answeredCount, 'answer')}, each equal to its request`,
       details,
     };
   }

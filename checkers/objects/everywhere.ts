@@ -41,7 +41,7 @@ export type EverywhereDetails = {
 
 export class ConvergenceChecker implements Checker {
   readonly #set = setFull();
-  readonly #adding = new Map<ProcessId, Json>();
+  readonly #pendingAdds = new Map<ProcessId, Json>();
   readonly #knownElements = new Map<number | string, LostElement>();
   /** The elements in each node's final read. */
   readonly #last = new Map<string, ReadonlySet<number | string>>();
@@ -107,12 +107,12 @@ export class ConvergenceChecker implements Checker {
       return result(found.stable === 0 ? 'unknown' : 'valid', stabilitySummary(found));
     }
     if (this.#knownElements.size === 0) return result('unknown', 'nothing was added');
-    return result('valid', arrivedText(this.#knownElements.size, nodes.length, found.stableLatency) + note);
+    return result('valid', convergedText(this.#knownElements.size, nodes.length, found.stableLatency) + note);
   }
 
   #add({ process, type, value, index, time, node }: Op): void {
-    if (type === 'invoke') this.#adding.set(process, value ?? null);
-    const element = this.#adding.get(process);
+    if (type === 'invoke') this.#pendingAdds.set(process, value ?? null);
+    const element = this.#pendingAdds.get(process);
     if (type !== 'ok' || element === undefined) return;
     this.#knownElements.set(identity(element), {
       element,
@@ -146,7 +146,7 @@ function lostText(lost: readonly LostElement[], known: number): string {
   return `${lost.length} of ${counted(known, 'element')} lost: ${formatValue(element)} never reached ${missing.join(', ')}${lost.length > 1 ? ', …' : ''}`;
 }
 
-function arrivedText(known: number, nodes: number, latency: Quantiles | null): string {
+function convergedText(known: number, nodes: number, latency: Quantiles | null): string {
   const how =
     latency === null ? '' : `; propagation took ${ms(latency.p50)} (median), at most ${ms(latency.max)}`;
   return `${counted(known, 'element')} reached ${nodes === 1 ? 'the only node' : `all ${nodes} nodes`}${how}`;

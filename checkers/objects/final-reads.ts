@@ -5,7 +5,7 @@
  * `history.txt` have no mark, so there they are inferred from the last read of each process.
  */
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
-import { isOurs } from '../run/faults.ts';
+import { isFaultlineFault } from '../run/faults.ts';
 
 export interface FinalRead {
   /** The node that answered, or the process if the history does not name nodes. */
@@ -47,7 +47,7 @@ export class FinalReads {
   push(op: Op): void {
     this.#hasTimes ||= op.time > 0;
     if (!isClientOp(op)) {
-      this.#isRun ||= isOurs(op);
+      this.#isRun ||= isFaultlineFault(op);
       this.#hasRunnerMark ||= op.process === 'runner' && op.f === 'final-reads';
       this.#quietSince = op.time;
       return;

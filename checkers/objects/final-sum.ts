@@ -21,7 +21,7 @@ export type FinalSumDetails = {
 };
 
 export class FinalSum implements Checker {
-  readonly #adding = new Map<ProcessId, number>();
+  readonly #pendingAdds = new Map<ProcessId, number>();
   readonly #sums = new PossibleSums();
   readonly #finalReads = new FinalReads();
   /** Why the history cannot be checked. */
@@ -40,7 +40,7 @@ export class FinalSum implements Checker {
 
   finish(): CheckResult {
     // An addition that never completed may have taken effect.
-    for (const delta of this.#adding.values()) this.#sums.add(delta, 'info');
+    for (const delta of this.#pendingAdds.values()) this.#sums.add(delta, 'info');
     const { sure: sum, least, greatest } = this.#sums;
     const { reads, isSettled, isComplete, note } = this.#finalReads.finish();
     const last = new Map<string, FinalSumDetails['nodes'][string]>();
@@ -73,12 +73,12 @@ export class FinalSum implements Checker {
 
   #add({ process, type, value, index }: Op): void {
     if (type === 'invoke') {
-      if (typeof value === 'number' && Number.isSafeInteger(value)) this.#adding.set(process, value);
+      if (typeof value === 'number' && Number.isSafeInteger(value)) this.#pendingAdds.set(process, value);
       else this.#malformed ??= `op ${index}, add: expected an integer`;
       return;
     }
-    const delta = this.#adding.get(process);
-    this.#adding.delete(process);
+    const delta = this.#pendingAdds.get(process);
+    this.#pendingAdds.delete(process);
     if (delta !== undefined) this.#sums.add(delta, type);
   }
 }

@@ -21,7 +21,7 @@ export class KnownLog {
   fullRead: { readonly began: number; readonly index: number } | undefined;
   readonly #messages = new Map<number | string, LogMessage>();
   readonly #byOffset = new Map<bigint, LogMessage>();
-  #sorted: readonly bigint[] | undefined;
+  #sortedOffsets: readonly bigint[] | undefined;
 
   get messages(): Iterable<LogMessage> {
     return this.#messages.values();
@@ -41,14 +41,14 @@ export class KnownLog {
     const held = this.#byOffset.get(offset);
     if (held !== undefined) return held;
     this.#byOffset.set(offset, message);
-    this.#sorted = undefined;
+    this.#sortedOffsets = undefined;
     return message;
   }
 
   /** Records that the poll `index` skipped the offsets in [`from`, `until`), and returns the first that has a message. */
   skip(from: bigint, until: bigint, index: number): bigint | undefined {
     if (from >= until) return undefined;
-    const sorted = (this.#sorted ??= [...this.#byOffset.keys()].sort((a, b) => (a < b ? -1 : 1)));
+    const sorted = (this.#sortedOffsets ??= [...this.#byOffset.keys()].sort((a, b) => (a < b ? -1 : 1)));
     const skipped = sorted.slice(lowerBound(sorted, from), lowerBound(sorted, until));
     for (const offset of skipped) this.#byOffset.get(offset)!.skippedBy ??= index;
     return skipped[0];

@@ -111,7 +111,7 @@ export class Objects implements Checker {
     if (!this.#functions.has(invocation.f)) {
       throw new MalformedOpError(invocation, `expected ${this.#kind.functions.join(', ')}`);
     }
-    const object = this.#of(invocation.key ?? '');
+    const object = this.#checkForKey(invocation.key ?? '');
     if (object.malformed) return;
     try {
       if (paired.kind === 'invoked') object.judge.invoked(invocation);
@@ -122,7 +122,7 @@ export class Objects implements Checker {
     }
   }
 
-  #of(key: string): ObjectCheck {
+  #checkForKey(key: string): ObjectCheck {
     let object = this.#objects.get(key);
     if (!object) this.#objects.set(key, (object = { judge: this.#kind.judge(), malformed: undefined }));
     return object;

@@ -5,40 +5,40 @@ import type { OpType } from '../../history/op.ts';
 const MAX_DISTINCT_SUMS = 100_000;
 
 export class PossibleSums {
-  #sure = 0;
+  #certainSum = 0;
   /** The subset sums of the adds of unknown outcome. */
-  #doubtful: ReadonlySet<number> = new Set([0]);
+  #uncertainSums: ReadonlySet<number> = new Set([0]);
   #range = { least: 0, greatest: 0 };
   #isExact = true;
 
   /** Pass `info` as the `outcome` of an add that never completed. */
   add(delta: number, outcome: OpType): void {
-    if (outcome === 'ok') this.#sure += delta;
+    if (outcome === 'ok') this.#certainSum += delta;
     if (outcome !== 'info' || delta === 0) return;
     const { least, greatest } = this.#range;
     this.#range = { least: least + Math.min(0, delta), greatest: greatest + Math.max(0, delta) };
     if (this.#isExact) {
-      this.#doubtful = new Set([...this.#doubtful].flatMap((sum) => [sum, sum + delta]));
-      this.#isExact = this.#doubtful.size <= MAX_DISTINCT_SUMS;
+      this.#uncertainSums = new Set([...this.#uncertainSums].flatMap((sum) => [sum, sum + delta]));
+      this.#isExact = this.#uncertainSums.size <= MAX_DISTINCT_SUMS;
     }
   }
 
   has(sum: number): boolean {
-    const doubt = sum - this.#sure;
-    if (this.#isExact) return this.#doubtful.has(doubt);
+    const doubt = sum - this.#certainSum;
+    if (this.#isExact) return this.#uncertainSums.has(doubt);
     return Number.isInteger(sum) && doubt >= this.#range.least && doubt <= this.#range.greatest;
   }
 
   /** The sum of the acknowledged adds. */
   get sure(): number {
-    return this.#sure;
+    return this.#certainSum;
   }
 
   get least(): number {
-    return this.#sure + this.#range.least;
+    return this.#certainSum + this.#range.least;
   }
 
   get greatest(): number {
-    return this.#sure + this.#range.greatest;
+    return this.#certainSum + this.#range.greatest;
   }
 }

@@ -28,7 +28,13 @@ import { counted, listed, type TruncatedList } from '../listed.ts';
 import { Objects, type Judgement, type ObjectJudge } from './objects.ts';
 import { quantiles, type Quantiles } from './quantiles.ts';
 import { contentOf, Element, Elements, type Provenance } from './set-elements.ts';
-import { describeOrder, SetOrder, type Interval, type HasLevel, type OrderViolation } from './set-order.ts';
+import {
+  describeOrder,
+  SetOrder,
+  type OrderInterval,
+  type HasLevel,
+  type OrderViolation,
+} from './set-order.ts';
 import { outcomeOf, timeline, type OpPosition, type Outcome, type Timeline } from './set-timeline.ts';
 import { SET_FUNCTIONS, type SetOptions } from './set.ts';
 
@@ -255,7 +261,7 @@ function provenanceOf({ element }: ElementOutcome): Provenance | undefined {
  * Yields the add intervals for the order check. Skips elements whose adds all failed, and elements that were neither
  * acknowledged nor seen.
  */
-function* mayBeAdds(judged: readonly ElementOutcome[]): Generator<readonly [HasLevel, Interval]> {
+function* mayBeAdds(judged: readonly ElementOutcome[]): Generator<readonly [HasLevel, OrderInterval]> {
   for (const { element } of judged) {
     const [invoked, completed] = [element.mayBeFrom, element.mustBeFrom];
     if (invoked === Infinity || (completed === Infinity && element.line.firstSeen === undefined)) continue;

@@ -17,12 +17,12 @@
 import type { Op } from '../../history/op.ts';
 
 /** An operation: indices of its invocation and completion (Infinity: it may take effect later). */
-export interface Interval {
+export interface OrderInterval {
   readonly invoked: number;
   readonly completed: number;
 }
 
-interface OrderedInterval extends Interval {
+interface OrderedInterval extends OrderInterval {
   readonly place: number;
 }
 
@@ -78,7 +78,7 @@ export class SetOrder {
   }
 
   /** `adds` has the interval in which each element may have been added, excluding failed adds. */
-  violation(adds: Iterable<readonly [HasLevel, Interval]>): OrderViolation | undefined {
+  violation(adds: Iterable<readonly [HasLevel, OrderInterval]>): OrderViolation | undefined {
     if (this.#violation) return this.#violation;
     const placed = [...this.#reads];
     for (const [{ level }, interval] of adds) {

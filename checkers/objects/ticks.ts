@@ -43,11 +43,11 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
   #latest: Answer | undefined;
   readonly #floors = new Map<number, Answer | undefined>();
   readonly #backwards: TimeReversal[] = [];
-  #attempted = 0;
+  #attemptCount = 0;
   #acknowledged = 0;
 
   invoked({ index }: Op): void {
-    this.#attempted++;
+    this.#attemptCount++;
     this.#floors.set(index, this.#latest);
   }
 
@@ -66,7 +66,7 @@ class TicksJudge implements ObjectJudge<TicksDetails> {
 
   finish(): Judgement<TicksDetails> {
     const details: TicksDetails = {
-      attempted: this.#attempted,
+      attempted: this.#attemptCount,
       acknowledged: this.#acknowledged,
       backwards: listed(this.#backwards, (pair) => pair),
     };

@@ -145,17 +145,17 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
 
   #tallyForEnqueue(invocation: Op): Tally {
     if (invocation.value === undefined) throw new MalformedOpError(invocation, 'expected an element');
-    return this.#of(invocation.value);
+    return this.#tallyFor(invocation.value);
   }
 
   #cameOut(element: Json): void {
-    const tally = this.#of(element);
+    const tally = this.#tallyFor(element);
     tally.out++;
     if (tally.attempted === 0) tally.unexpected++;
     tally.ahead = Math.max(tally.ahead, tally.out - tally.attempted);
   }
 
-  #of(element: Json): Tally {
+  #tallyFor(element: Json): Tally {
     const id = identity(element);
     let tally = this.#tallies.get(id);
     if (!tally) {

@@ -20,20 +20,20 @@ export type UniqueIdsDetails = {
     readonly id: Json;
     readonly times: number;
     /** The first few operations that returned the id. */
-    readonly to: readonly Receipt[];
+    readonly to: readonly IdResponse[];
   }>;
   /** The lowest and highest id, if all ids are numbers or all are strings (compared by code unit). */
   readonly range: readonly [Json, Json] | null;
 };
 
-export type Receipt = {
+export type IdResponse = {
   /** Index of the completion. */
   readonly index: number;
   readonly process: ProcessId;
   readonly node: string | null;
 };
 
-const MAX_RECEIPTS = 8;
+const MAX_RESPONSES = 8;
 
 export function uniqueIds(): Objects {
   return new Objects({
@@ -46,19 +46,19 @@ export function uniqueIds(): Objects {
 interface Duplicate {
   readonly id: Json;
   times: number;
-  readonly to: Receipt[];
+  readonly to: IdResponse[];
 }
 
 class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
   /** Maps each id to its first recipient. */
-  readonly #first = new Map<number | string, Receipt>();
+  readonly #first = new Map<number | string, IdResponse>();
   readonly #duplicates = new Map<number | string, Duplicate>();
   readonly #range = new Range();
-  #attempted = 0;
+  #attemptCount = 0;
   #acknowledged = 0;
 
   invoked(): void {
-    this.#attempted++;
+    this.#attemptCount++;
   }
 
   completed(_invocation: Op, completion: Op): void {
@@ -77,13 +77,13 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
     let duplicate = this.#duplicates.get(name);
     if (!duplicate) this.#duplicates.set(name, (duplicate = { id, times: 1, to: [first] }));
     duplicate.times++;
-    if (duplicate.to.length < MAX_RECEIPTS) duplicate.to.push(receipt);
+    if (duplicate.to.length < MAX_RESPONSES) duplicate.to.push(receipt);
   }
 
   finish(): Judgement<UniqueIdsDetails> {
     const duplicates = [...this.#duplicates.values()].sort((a, b) => b.times - a.times);
     const details: UniqueIdsDetails = {
-      attempted: this.#attempted,
+      attempted: this.#attemptCount,
       acknowledged: this.#acknowledged,
       duplicated: listed(duplicates, ({ id, times, to }) => ({ id, times, to })),
       range: this.#range.ends,
@@ -102,10 +102,10 @@ class UniqueIdsJudge implements ObjectJudge<UniqueIdsDetails> {
 /** Tracks the lowest and highest id, as long as the ids are comparable. */
 class Range {
   #ends: readonly [number, number] | readonly [string, string] | undefined;
-  #mixed = false;
+  #hasMixedTypes = false;
 
   get ends(): readonly [Json, Json] | null {
-    return this.#mixed ? null : (this.#ends ?? null);
+    return this.#hasMixedTypes ? null : (this.#ends ?? null);
   }
 
   add(id: Json): void {
@@ -114,7 +114,7 @@ class Range {
       this.#ends = ends ? [Math.min(ends[0], id), Math.max(ends[1], id)] : [id, id];
     } else if (typeof id === 'string' && (!ends || !areNumbers(ends))) {
       this.#ends = ends ? [id < ends[0] ? id : ends[0], id > ends[1] ? id : ends[1]] : [id, id];
-    } else this.#mixed = true;
+    } else this.#hasMixedTypes = true;
   }
 }
 

@@ -21,33 +21,33 @@ export type AnswersDetails = {
 };
 
 export class Answers implements Checker {
-  readonly #wrong: Op[] = [];
-  readonly #never = new Map<string, string | undefined>();
-  readonly #succeeded = new Set<string>();
-  #answered = 0;
+  readonly #wrongAnswers: Op[] = [];
+  readonly #neverSucceeded = new Map<string, string | undefined>();
+  readonly #succeededFunctions = new Set<string>();
+  #answeredCount = 0;
 
   push(op: Op): void {
     if (!isClientOp(op)) return;
     if (op.type === 'invoke') {
-      if (!this.#never.has(op.f)) this.#never.set(op.f, undefined);
+      if (!this.#neverSucceeded.has(op.f)) this.#neverSucceeded.set(op.f, undefined);
     } else if (op.type === 'ok') {
-      this.#answered++;
-      this.#succeeded.add(op.f);
+      this.#answeredCount++;
+      this.#succeededFunctions.add(op.f);
     } else {
-      this.#never.set(op.f, op.error);
-      if (op.error?.startsWith(WRONG_ANSWER) === true) this.#wrong.push(op);
+      this.#neverSucceeded.set(op.f, op.error);
+      if (op.error?.startsWith(WRONG_ANSWER) === true) this.#wrongAnswers.push(op);
     }
   }
 
   finish(): CheckResult {
-    const never = [...this.#never].filter(([f]) => !this.#succeeded.has(f));
-    const wrong = listed(this.#wrong, ({ index, node, error = '' }) => ({
+    const never = [...this.#neverSucceeded].filter(([f]) => !this.#succeededFunctions.has(f));
+    const wrong = listed(this.#wrongAnswers, ({ index, node, error = '' }) => ({
       index,
       node: node ?? null,
       what: error.slice(WRONG_ANSWER.length),
     }));
     const details: AnswersDetails = {
-      answered: this.#answered,
+      answered: this.#answeredCount,
       wrong,
       never: Object.fromEntries(never.map(([f, error]) => [f, error ?? 'no answer'])),
     };
@@ -67,7 +67,7 @@ export class Answers implements Checker {
       const [f, error = 'no answer'] = untested;
       return result('unknown', `no \`${f}\` ever succeeded; last error: ${error}`);
     }
-    if (this.#answered === 0) return result('unknown', 'no request was sent');
-    return result('valid', `${this.#answered} responses, all well-formed`);
+    if (this.#answeredCount === 0) return result('unknown', 'no request was sent');
+    return result('valid', `${this.#answeredCount} responses, all well-formed`);
   }
 }

@@ -9,7 +9,7 @@
 import { ByProcess } from '../../history/by-process.ts';
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
 import { ByFunction } from '../by-function.ts';
-import { FaultLog, startOf, wasOn, type Fault } from './faults.ts';
+import { FaultLog, startOf, wasActive, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 
@@ -59,7 +59,7 @@ const noCounts = (): Counts => ({ ok: 0, fail: 0, info: 0 });
 export class Availability implements Checker {
   readonly #log = new FaultLog();
   readonly #pauses = new WorkloadPauses();
-  readonly #on = new Set<Fault>();
+  readonly #activeFaults = new Set<Fault>();
   readonly #segments: Segment[] = [];
   #current: Segment | undefined;
   /** Indices of open invocations. */
@@ -77,7 +77,7 @@ export class Availability implements Checker {
   }
 
   finish(): CheckResult {
-    const faults = this.#log.faults.filter(wasOn);
+    const faults = this.#log.faults.filter(wasActive);
     const served = (filter: (segment: Segment) => boolean): PeriodOutcomes =>
       sum(this.#segments.filter(filter), this.#pauses);
     const details: AvailabilityDetails = {
@@ -87,8 +87,8 @@ export class Availability implements Checker {
           served((segment) => segment.faults.has(fault)),
         ),
       ),
-      inside: served((segment) => [...segment.faults].some(wasOn)),
-      outside: served((segment) => ![...segment.faults].some(wasOn)),
+      inside: served((segment) => [...segment.faults].some(wasActive)),
+      outside: served((segment) => ![...segment.faults].some(wasActive)),
     };
     const others = [...this.#log.unrecognized];
     const note = others.length === 0 ? '' : `; not counted as faults: ${others.join(', ')}`;
@@ -100,10 +100,10 @@ export class Availability implements Checker {
     const fault = this.#log.push(op);
     if (!fault) return false;
     const over = fault.until !== undefined || fault.outcome === 'skipped' || fault.outcome === 'failed';
-    if (over === !this.#on.has(fault)) return false;
-    if (over) this.#on.delete(fault);
+    if (over === !this.#activeFaults.has(fault)) return false;
+    if (over) this.#activeFaults.delete(fault);
     else {
-      this.#on.add(fault);
+      this.#activeFaults.add(fault);
       this.#waiting.add(fault);
     }
     return true;
@@ -136,7 +136,7 @@ export class Availability implements Checker {
 
   #cut(time: number): Segment {
     const segment = {
-      faults: new Set(this.#on),
+      faults: new Set(this.#activeFaults),
       from: time,
       until: time,
       functions: new ByFunction(noCounts),

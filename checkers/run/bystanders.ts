@@ -3,7 +3,7 @@ import { isList } from '../../history/json.ts';
 import type { Fault } from './faults.ts';
 
 /** Returns whether a fault may have affected one of the `needed` nodes. A fault on all links has no targets. */
-export function reaches({ targets }: Fault, needed: readonly string[]): boolean {
+export function mayAffect({ targets }: Fault, needed: readonly string[]): boolean {
   const hit = nodesOf(targets);
   return hit.length === 0 || hit.some((node) => needed.includes(node));
 }
@@ -12,7 +12,7 @@ export function reaches({ targets }: Fault, needed: readonly string[]): boolean 
 export function bystanderWarnings(faults: readonly Fault[], needed: readonly string[]): readonly string[] {
   return [...new Set(faults.map(({ name }) => name))].flatMap((name) => {
     const alike = faults.filter((fault) => fault.name === name);
-    if (alike.some((fault) => reaches(fault, needed))) return [];
+    if (alike.some((fault) => mayAffect(fault, needed))) return [];
     const hit = [...new Set(alike.flatMap(({ targets }) => nodesOf(targets)))].join(', ');
     return `no ${name} reached a node that clients depend on (${needed.join(', ')}), only ${hit}; set the fault's \`target\``;
   });

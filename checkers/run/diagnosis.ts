@@ -1,7 +1,7 @@
 /** Says what the statuses and logs of the nodes show, for a run in which operations never succeeded. */
 import type { Op } from '../../history/op.ts';
 import { sampleOf } from '../invariants/samples.ts';
-import { joined } from '../wording.ts';
+import { joinWithAnd } from '../wording.ts';
 import { NODE_LOG, shownLine, type LogLines } from './log-lines.ts';
 import { templateOf } from './log-template.ts';
 
@@ -48,7 +48,7 @@ export class Diagnosis {
     if (!nodes.some(([, { hasReported }]) => hasReported)) return [];
     const groups = [...new Set(nodes.map(([, { last }]) => last))].map((text) => {
       const names = nodes.filter(([, { last }]) => last === text).map(([node]) => node);
-      return `${joined(names)} ${shownLine(text)}`;
+      return `${joinWithAnd(names)} ${shownLine(text)}`;
     });
     return [`last statuses: ${groups.join('; ')}${this.#conclusion()}`];
   }

@@ -1,6 +1,6 @@
 /** Decides whether a node's exit is a crash of the program, and names the crash. */
 import { crashReportsIn } from './crash-reports.ts';
-import { wasOn, type Fault } from './faults.ts';
+import { wasActive, type Fault } from './faults.ts';
 import { kindOfQuote } from './log-template.ts';
 
 /** The prefix of the kind of every crash. */
@@ -51,7 +51,7 @@ function allowsExit(fault: Fault, node: string): boolean {
   if (name !== 'clock' && name !== 'upgrade') return false;
   return (
     outcome === 'starting' ||
-    ((wasOn(fault) || outcome === 'failed') && (!Array.isArray(targets) || targets.includes(node)))
+    ((wasActive(fault) || outcome === 'failed') && (!Array.isArray(targets) || targets.includes(node)))
   );
 }
 

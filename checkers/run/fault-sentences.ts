@@ -6,9 +6,9 @@
  */
 import { isList, memberOf } from '../../history/json.ts';
 import { counted } from '../listed.ts';
-import { joined, seconds } from '../wording.ts';
+import { joinWithAnd, seconds } from '../wording.ts';
 import { lossesIn } from './data-losses.ts';
-import { wasOn, type Fault, type Moment } from './faults.ts';
+import { wasActive, type Fault, type OpPosition } from './faults.ts';
 
 /** The part of a history that a proof covers. Positions are op indices. */
 export interface ProofSpan {
@@ -27,7 +27,7 @@ export interface ProofSpan {
   readonly isLoss?: boolean;
 }
 
-type StartedFault = Fault & { readonly started: Moment };
+type StartedFault = Fault & { readonly started: OpPosition };
 
 const MAX_FAULTS = 3;
 /** Faults that end a node's process. */
@@ -79,7 +79,7 @@ export function stopBetween(
   node: string | undefined,
   from: number,
   until: number,
-): Moment | undefined {
+): OpPosition | undefined {
   return faults
     .filter(hasStarted)
     .find(
@@ -99,7 +99,7 @@ export function stopKindOf({ name, evidence }: Fault): (typeof STOP_KINDS)[numbe
 
 function hasStarted(fault: Fault): fault is StartedFault {
   const failedAction = fault.name === 'do' && fault.observed === false;
-  return wasOn(fault) && fault.started !== undefined && !fault.idle && !failedAction;
+  return wasActive(fault) && fault.started !== undefined && !fault.idle && !failedAction;
 }
 
 function overlaps(fault: StartedFault, { from, completed, answeredBy }: ProofSpan): boolean {
@@ -125,7 +125,7 @@ function describe(fault: StartedFault, all: readonly StartedFault[], span: Proof
   }
   const isOne = targets.length === 1;
   const who =
-    isOne && targets[0] === span.answeredBy ? `${targets[0]}, which gave this answer,` : joined(targets);
+    isOne && targets[0] === span.answeredBy ? `${targets[0]}, which gave this answer,` : joinWithAnd(targets);
   if (STOP_FAULTS.includes(name)) {
     const how = { shutdown: 'had been shut down', crash: 'had been killed', 'power-loss': 'had lost power' }[
       stopKindOf(fault)!
@@ -173,7 +173,7 @@ function formatPeriod({ started, stopping }: StartedFault): string {
 }
 
 /** Formats the time of an op, or its index if the history has no timestamps. */
-function formatTime({ index, time }: Moment): string {
+function formatTime({ index, time }: OpPosition): string {
   return time === 0 ? `op ${index}` : seconds(time);
 }
 

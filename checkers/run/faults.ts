@@ -9,7 +9,7 @@ import type { Json, Op } from '../../history/op.ts';
 import { JepsenNemesis } from './jepsen-faults.ts';
 
 /** An op's position in the history: its index, and its time in nanoseconds. */
-export interface Moment {
+export interface OpPosition {
   readonly index: number;
   readonly time: number;
 }
@@ -24,9 +24,9 @@ export interface Fault {
   readonly index: number;
   readonly from: number;
   /** The start's completion, or the earlier point (`since`) at which the host saw the fault take effect. */
-  started?: Moment;
+  started?: OpPosition;
   /** The stop's invocation. */
-  stopping?: Moment;
+  stopping?: OpPosition;
   /** The nemesis's short description, such as `n1 | n2 n3`. */
   about?: string;
   /** Time of the stop's completion. */
@@ -148,7 +148,7 @@ export function startOf({ started, from }: Fault): number {
 }
 
 /** Returns whether Faultline's harness wrote the op. */
-export function isOurs({ process }: Op): boolean {
+export function isFaultlineFault({ process }: Op): boolean {
   return (
     process === 'host' || process === 'runner' || (typeof process === 'string' && LANE_PATTERN.test(process))
   );
@@ -163,7 +163,7 @@ export function isForeign({ lane }: Fault): boolean {
 }
 
 /** Returns whether the fault was ever active. */
-export function wasOn({ outcome }: Fault): boolean {
+export function wasActive({ outcome }: Fault): boolean {
   return outcome === 'on' || outcome === 'stopped';
 }
 

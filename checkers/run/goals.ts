@@ -27,26 +27,26 @@ export type GoalsDetails = {
 
 export class GoalsMet implements Checker {
   readonly #goals: Goals;
-  readonly #everywhere: ConvergenceChecker | undefined;
+  readonly #convergence: ConvergenceChecker | undefined;
   #traffic: Json | undefined;
   #isFinal = false;
   #operations = 0;
   #completed = 0;
-  #succeeded = 0;
+  #successCount = 0;
 
   constructor(goals: Goals) {
     this.#goals = goals;
-    this.#everywhere = goals.stable && new ConvergenceChecker();
+    this.#convergence = goals.stable && new ConvergenceChecker();
   }
 
   push(op: Op): void {
-    this.#everywhere?.push(op);
+    this.#convergence?.push(op);
     if (op.process === 'runner' && op.f === 'final-reads') this.#isFinal = true;
     if (op.process === 'host' && op.f === 'traffic') this.#traffic = op.value;
     if (!isClientOp(op) || this.#isFinal) return;
     if (op.type === 'invoke') this.#operations++;
     else this.#completed++;
-    if (op.type === 'ok') this.#succeeded++;
+    if (op.type === 'ok') this.#successCount++;
   }
 
   finish(): CheckResult {
@@ -55,13 +55,13 @@ export class GoalsMet implements Checker {
     const types = Object.fromEntries(
       Object.entries(traffic?.types ?? {}).map(([type, count]) => [type, each(count)]),
     );
-    const reached = this.#everywhere?.finish().details as EverywhereDetails | null | undefined;
+    const reached = this.#convergence?.finish().details as EverywhereDetails | null | undefined;
     const found = {
       messagesPerOp: traffic ? each(traffic.messages) : null,
       types,
       stable: reached?.latency ?? null,
       // Operations that an early end cut off have neither succeeded nor failed.
-      availability: this.#completed === 0 ? null : this.#succeeded / this.#completed,
+      availability: this.#completed === 0 ? null : this.#successCount / this.#completed,
     };
     const { messagesPerOp, stable, availability } = this.#goals;
     const lines = [

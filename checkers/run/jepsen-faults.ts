@@ -47,10 +47,10 @@ export class JepsenNemesis {
   /** Actions that may be faults, but whose beginning and end are not known. */
   readonly unrecognized = new Set<string>();
   /** The number of active instances of each fault. Only `membership` exceeds 1: it counts the nodes that have left. */
-  readonly #on = new Map<string, number>();
+  readonly #activeCounts = new Map<string, number>();
   #hasKills = false;
   /** The action in progress. `isRecorded` is false if it neither starts nor stops a fault. */
-  #doing: { readonly f: string; readonly step: Step; readonly isRecorded: boolean } | undefined;
+  #currentAction: { readonly f: string; readonly step: Step; readonly isRecorded: boolean } | undefined;
 
   /**
    * Converts an op of Jepsen's nemesis to Faultline's format, with one nemesis process per kind of fault. Returns
@@ -58,9 +58,9 @@ export class JepsenNemesis {
    */
   read(op: Op): Op | undefined {
     if (op.process !== PROCESS) return undefined;
-    if (this.#doing?.f === op.f && op.type !== 'invoke') {
-      const { step, isRecorded } = this.#doing;
-      this.#doing = undefined;
+    if (this.#currentAction?.f === op.f && op.type !== 'invoke') {
+      const { step, isRecorded } = this.#currentAction;
+      this.#currentAction = undefined;
       const hasFailed = op.error !== undefined || op.type === 'fail';
       if (!hasFailed) this.#count(step);
       // A fault whose stop failed is still active.
@@ -72,14 +72,14 @@ export class JepsenNemesis {
       if (!NON_FAULT_ACTIONS.test(op.f)) this.unrecognized.add(op.f);
       return undefined;
     }
-    const isRecorded = (this.#on.get(step[0]) ?? 0) === (step[1] === 'start' ? 0 : 1);
-    this.#doing = { f: op.f, step, isRecorded };
+    const isRecorded = (this.#activeCounts.get(step[0]) ?? 0) === (step[1] === 'start' ? 0 : 1);
+    this.#currentAction = { f: op.f, step, isRecorded };
     return isRecorded ? toFaultOp(op, step, 'invoke') : undefined;
   }
 
   #count([fault, way]: Step): void {
-    const before = fault === 'membership' ? (this.#on.get(fault) ?? 0) : 0;
-    this.#on.set(fault, way === 'start' ? before + 1 : Math.max(0, before - 1));
+    const before = fault === 'membership' ? (this.#activeCounts.get(fault) ?? 0) : 0;
+    this.#activeCounts.set(fault, way === 'start' ? before + 1 : Math.max(0, before - 1));
   }
 
   #stepOf(name: string): Step | undefined {
@@ -89,7 +89,7 @@ export class JepsenNemesis {
       .toLowerCase();
     // `start` restarts killed nodes or, in older tests, starts an unnamed fault.
     if (f === 'start') return this.#hasKills ? ['crash', 'stop'] : [UNNAMED, 'start'];
-    const active = [...this.#on].filter(([, count]) => count > 0);
+    const active = [...this.#activeCounts].filter(([, count]) => count > 0);
     if (STOP_ANY.test(f) && active.length === 1) return [active[0]![0], 'stop'];
     if (f === 'stop') return [UNNAMED, 'stop'];
     const isNode = /^(?:start|stop)-(?:node|server|process|db)(?:e?s)?$/.test(f);

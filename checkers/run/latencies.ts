@@ -9,7 +9,7 @@ const PRECISION_BITS = 10;
 const POWERS_OF_TWO = Array.from({ length: 54 }, (_, power) => 2 ** power);
 
 export class Latencies {
-  /** Indexed by `placeOf`. */
+  /** Indexed by `bucketOf`. */
   #counts = new Uint32Array(0);
   #count = 0;
   #max = 0;
@@ -18,7 +18,7 @@ export class Latencies {
 
   /** `time` must be a positive integer. */
   add(time: number): void {
-    const place = placeOf(time);
+    const place = bucketOf(time);
     if (place >= this.#counts.length) this.#reach(place);
     this.#counts[place]!++;
     this.#count++;
@@ -29,7 +29,7 @@ export class Latencies {
   merge(other: Latencies): void {
     const counts = other.#counts;
     if (counts.length > this.#counts.length) this.#reach(counts.length - 1);
-    const last = placeOf(other.#max);
+    const last = bucketOf(other.#max);
     for (let place = other.#first; place <= last; place++) this.#counts[place]! += counts[place]!;
     this.#count += other.#count;
     this.#first = Math.min(this.#first, other.#first);
@@ -38,7 +38,7 @@ export class Latencies {
 
   /** The upper bound of the highest non-empty bucket. */
   get max(): number {
-    return this.#count === 0 ? 0 : greatestIn(placeOf(this.#max));
+    return this.#count === 0 ? 0 : bucketMaximum(bucketOf(this.#max));
   }
 
   /** Returns the latency at each percentile. `shares` must be percentages in ascending order. */
@@ -48,7 +48,7 @@ export class Latencies {
     return shares.map((share) => {
       const wanted = Math.max(1, Math.floor((share / 100) * this.#count + 0.5));
       while (next < this.#counts.length && reached < wanted) reached += this.#counts[next++]!;
-      return next === 0 ? 0 : greatestIn(next - 1);
+      return next === 0 ? 0 : bucketMaximum(next - 1);
     });
   }
 
@@ -60,14 +60,14 @@ export class Latencies {
 }
 
 /** Returns the bucket index of a latency. The index increases with the latency. */
-function placeOf(time: number): number {
+function bucketOf(time: number): number {
   if (time < 2 * STEPS) return time;
   const high = Math.floor(time / 2 ** 31);
   const power = (high === 0 ? 31 - Math.clz32(time) : 62 - Math.clz32(high)) - PRECISION_BITS;
   return power * STEPS + Math.floor(time / POWERS_OF_TWO[power]!);
 }
 
-function greatestIn(place: number): number {
+function bucketMaximum(place: number): number {
   if (place < 2 * STEPS) return place;
   const power = Math.floor(place / STEPS) - 1;
   const step = place - power * STEPS;

@@ -3,14 +3,14 @@ import type { Op } from '../../history/op.ts';
 import { ErrorCounts } from './function-outcomes.ts';
 
 export class NodeUse {
-  readonly #served = new Set<string>();
+  readonly #servingNodes = new Set<string>();
   readonly #errors = new Map<string, ErrorCounts>();
 
   /** Records a client op. Must not be called with other ops. */
   push({ type, node, error }: Op): void {
-    if (node === undefined || type === 'invoke' || this.#served.has(node)) return;
+    if (node === undefined || type === 'invoke' || this.#servingNodes.has(node)) return;
     if (type === 'ok') {
-      this.#served.add(node);
+      this.#servingNodes.add(node);
       return;
     }
     if (!this.#errors.has(node)) this.#errors.set(node, new ErrorCounts());
@@ -19,9 +19,9 @@ export class NodeUse {
 
   warnings(nodes: readonly string[]): readonly string[] {
     if (nodes.length < 2) return [];
-    if (this.#served.size === 0)
+    if (this.#servingNodes.size === 0)
       return ['the client does not report which node answered, so some nodes may never have been asked'];
-    const unserved = nodes.filter((node) => !this.#served.has(node));
+    const unserved = nodes.filter((node) => !this.#servingNodes.has(node));
     const unused = unserved.filter((node) => !this.#errors.has(node));
     const failing = unserved.filter((node) => this.#errors.has(node));
     const error = failing[0] && this.#errors.get(failing[0])!.mostCommon()?.error;

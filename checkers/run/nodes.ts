@@ -13,7 +13,7 @@ import { firstOfEachKind, type Anomaly } from '../anomalies.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { lossesOf, summarizeLosses, type TimedLoss } from './data-losses.ts';
 import { CRASH_PREFIX, EXTERNAL_CAUSE, isCrash, kindOfCrash } from './exits.ts';
-import { FaultLog, isOurs, type Fault } from './faults.ts';
+import { FaultLog, isFaultlineFault, type Fault } from './faults.ts';
 import type { LogLines } from './log-lines.ts';
 import { kindOfQuote } from './log-template.ts';
 import { loggedCrashesIn, type LoggedCrash } from './logged-crashes.ts';
@@ -73,7 +73,7 @@ export class Nodes implements Checker {
       return this.#restarts.push(op, undefined);
     }
     this.#restarts.push(op, this.#faults.push(op));
-    this.#isOurs ||= isOurs(op);
+    this.#isOurs ||= isFaultlineFault(op);
     this.#isAttached ||= op.process === 'host' && op.f === 'attached';
     if (op.process !== 'host' || (op.f !== 'node.halted' && op.f !== 'node.exited')) return;
     const { faults } = this.#faults;

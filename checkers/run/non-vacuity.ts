@@ -13,14 +13,14 @@
  * `details`: `NonVacuityDetails`.
  */
 import { isClientOp, MISMATCH, type Op } from '../../history/op.ts';
-import { bystanderWarnings, reaches } from './bystanders.ts';
+import { bystanderWarnings, mayAffect } from './bystanders.ts';
 import { Diagnosis } from './diagnosis.ts';
-import { FaultLog, isForeign, startOf, wasOn, type Fault } from './faults.ts';
+import { FaultLog, isForeign, startOf, wasActive, type Fault } from './faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-outcomes.ts';
 import type { LogLines } from './log-lines.ts';
 import { NodeUse } from './node-use.ts';
-import { killedByShutdown, neverOnText, otherMomentsText, withoutEffectText } from './too-little.ts';
+import { killedByShutdown, whyNeverActive, otherMomentsText, withoutEffectText } from './too-little.ts';
 import { machineIn, neverSucceededText, trafficText, type Machine } from './traffic-text.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 
@@ -74,20 +74,20 @@ export class NonVacuity implements Checker {
   readonly #diagnosis = new Diagnosis();
   readonly #log = new FaultLog();
   readonly #pauses = new WorkloadPauses();
-  readonly #reached = new Set<string>();
+  readonly #reachedMarks = new Set<string>();
   readonly #functions = new FunctionOutcomes();
   readonly #nodes = new NodeUse();
   /** Errors before the final reads, without compare-and-set mismatches. */
   readonly #errors = new ErrorCounts();
   /** The nodes that clients depend on, if the run has others. */
-  #needed: readonly string[] | undefined;
+  #neededNodes: readonly string[] | undefined;
   #okOps = 0;
   #okFinalReads = 0;
   #endedEarly: number | undefined;
   #last = 0;
   /** Times of the first and the last client operation before the final reads. */
   #first: number | undefined;
-  #until = 0;
+  #endTime = 0;
   #isFinal = false;
   #hasLostNode = false;
   #machine: Machine | undefined;
@@ -111,7 +111,7 @@ export class NonVacuity implements Checker {
       if (this.#require.workload) this.#functions.push(op);
       if (this.#require.workload?.nodes) this.#nodes.push(op);
       this.#first ??= op.time;
-      if (!this.#isFinal) this.#until = op.time;
+      if (!this.#isFinal) this.#endTime = op.time;
     } else {
       this.#log.push(op);
       this.#pauses.push(op);
@@ -122,28 +122,28 @@ export class NonVacuity implements Checker {
         this.#hasLostNode = true;
       if (op.process === 'host' && op.f === 'lost') this.#lostControl = op.error ?? 'lost control of a node';
       if (op.process === 'host' && op.f === 'needed' && Array.isArray(op.value))
-        this.#needed = op.value.map(String);
+        this.#neededNodes = op.value.map(String);
       if (op.process === 'host' && op.f === 'machine') this.#machine = machineIn(op);
       if (op.process === 'host' && op.f === 'strangers' && typeof op.value === 'number')
         this.#foreignConnections = op.value;
       if (op.process === 'host' && op.f === 'reached' && typeof op.value === 'string')
-        this.#reached.add(op.value);
+        this.#reachedMarks.add(op.value);
     }
   }
 
   finish(): CheckResult {
     const { faults } = this.#log;
-    const on = faults.filter((fault) => wasOn(fault) && !fault.idle && !this.#isExcused(fault));
+    const on = faults.filter((fault) => wasActive(fault) && !fault.idle && !this.#isExcused(fault));
     const observed = on.filter((fault) => fault.observed === true);
-    const needed = this.#needed;
+    const needed = this.#neededNodes;
     const failed = this.#functions.neverSucceeded();
     const untested = failed.filter((f) => !this.#isHarmless(f, on));
     const lacks = [
       ...(this.#lostControl === undefined ? [] : [this.#lostControl]),
       ...this.#traffic(untested),
       ...this.#idleLanes(on),
-      ...faults.filter((fault) => !this.#isExcused(fault)).flatMap(unproven),
-      ...this.#missing(),
+      ...faults.filter((fault) => !this.#isExcused(fault)).flatMap(missingEffectProblems),
+      ...this.#missingMarks(),
     ];
     const hasFailedAlways =
       this.#okOps === this.#okFinalReads ||
@@ -157,7 +157,7 @@ export class NonVacuity implements Checker {
         skipped: faults.filter(({ outcome }) => outcome === 'skipped').length,
         idle: faults.filter(({ idle }) => idle).length,
         failed: faults.filter(({ outcome }) => outcome === 'failed').length,
-        ...(needed && { relevant: on.filter((fault) => reaches(fault, needed)).length }),
+        ...(needed && { relevant: on.filter((fault) => mayAffect(fault, needed)).length }),
       },
       lacks,
       ...(diagnosis.length > 0 && { diagnosis }),
@@ -169,7 +169,9 @@ export class NonVacuity implements Checker {
         : `${this.#okOps} ok ops${faultsText(on, observed.length)}${this.#interventions()}`;
     const warnings = [
       ...diagnosis,
-      ...faults.filter((fault) => fault.name === 'shutdown' && this.#isExcused(fault)).flatMap(unproven),
+      ...faults
+        .filter((fault) => fault.name === 'shutdown' && this.#isExcused(fault))
+        .flatMap(missingEffectProblems),
       ...(needed ? bystanderWarnings(on, needed) : []),
       ...(lacks.length > 0 ? faults.flatMap(otherMomentsText) : []),
       ...failed.filter((f) => !untested.includes(f)).map(neverSucceededText),
@@ -191,7 +193,7 @@ export class NonVacuity implements Checker {
     if (this.#log.faults.some(({ lane, observed }) => lane === fault.lane && observed === true)) return true;
     const overlaps = ({ from, until = Infinity }: Fault): boolean =>
       from <= fault.until! && until >= fault.from;
-    return this.#log.faults.some((other) => other.name !== 'do' && wasOn(other) && overlaps(other));
+    return this.#log.faults.some((other) => other.name !== 'do' && wasActive(other) && overlaps(other));
   }
 
   /**
@@ -232,7 +234,7 @@ export class NonVacuity implements Checker {
       ok,
       finalReads: this.#okFinalReads,
       needed,
-      nanoseconds: this.#until - (this.#first ?? 0),
+      nanoseconds: this.#endTime - (this.#first ?? 0),
       planned: workload?.operations ?? Infinity,
       errors: this.#errors,
       isStopped,
@@ -245,8 +247,8 @@ export class NonVacuity implements Checker {
     return lacks.map((lack, i) => (i === 0 && (functions.length > 0 || ok === 0) ? `${lack}${hint}` : lack));
   }
 
-  #missing(): string[] {
-    const missing = (this.#require.marks ?? []).filter((mark) => !this.#reached.has(mark));
+  #missingMarks(): string[] {
+    const missing = (this.#require.marks ?? []).filter((mark) => !this.#reachedMarks.has(mark));
     return missing.map((mark) => `no node reached the required mark ${mark}`);
   }
 
@@ -265,7 +267,7 @@ export class NonVacuity implements Checker {
   }
 
   #whyNot(fault: Fault): string {
-    return this.#wasPaused(fault) ? 'the workload was paused for the whole fault' : neverOnText(fault);
+    return this.#wasPaused(fault) ? 'the workload was paused for the whole fault' : whyNeverActive(fault);
   }
 
   /** Whether the workload was paused for the whole duration of the fault. */
@@ -282,7 +284,7 @@ function faultsText(on: readonly Fault[], observed: number): string {
   return `, ${count} ${count === 1 ? 'fault' : 'faults'} ${how}`;
 }
 
-function unproven(fault: Fault): string[] {
+function missingEffectProblems(fault: Fault): string[] {
   if (isForeign(fault)) return [];
   const { name, lane, outcome, observed, idle, problem } = fault;
   const which = `${name} of ${lane} at ${(startOf(fault) / 1e9).toFixed(1)} s`;

@@ -41,7 +41,7 @@ export class Recovery implements Checker {
   readonly #isViolationExpected: boolean;
   readonly #unreadable: Pick<Unreadable, 'keys'> | undefined;
   #isServing = false;
-  #since: number | undefined;
+  #startTime: number | undefined;
   #lastOk: number | undefined;
   /** Whether each final read succeeded, keyed by function, key and requested node. */
   readonly #reads = new Map<string, { readonly key: string; answered: boolean }>();
@@ -64,8 +64,8 @@ export class Recovery implements Checker {
     if (op.process === 'runner' && op.f === 'final-write') this.#write = op;
     this.#faults.push(op);
     if (op.process === 'runner' && op.f === 'stuck') this.#stuck = op;
-    if (op.process === 'runner' && op.f === 'final-reads') this.#since = op.time;
-    if (this.#since === undefined || typeof op.process !== 'number') return;
+    if (op.process === 'runner' && op.f === 'final-reads') this.#startTime = op.time;
+    if (this.#startTime === undefined || typeof op.process !== 'number') return;
     if (op.type === 'invoke') {
       const key = op.key ?? keysOf(op);
       const name = `${op.f} ${key} ${op.node ?? ''}`;
@@ -84,7 +84,9 @@ export class Recovery implements Checker {
   finish(): CheckResult {
     const unanswered = [...this.#reads.values()].filter(({ answered }) => !answered).map(({ key }) => key);
     const seconds =
-      this.#since === undefined || this.#lastOk === undefined ? null : (this.#lastOk - this.#since) / 1e9;
+      this.#startTime === undefined || this.#lastOk === undefined
+        ? null
+        : (this.#lastOk - this.#startTime) / 1e9;
     const within = fieldOf(this.#stuck?.value, 'within');
     const details: RecoveryDetails = {
       finalReads: this.#reads.size,
@@ -99,7 +101,7 @@ export class Recovery implements Checker {
       summary,
       details,
     });
-    if (this.#since === undefined) return result('unknown', 'the run ended before its final reads');
+    if (this.#startTime === undefined) return result('unknown', 'the run ended before its final reads');
     const writeFailure = this.#writeFailure();
     const limit = `within ${Number(within) / 1000} s of virtual time after all faults were healed`;
     if (this.#stuck !== undefined && writeFailure !== undefined) {

@@ -5,7 +5,7 @@
 import { memberOf } from '../../history/json.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import { EXTERNAL_CAUSE } from './exits.ts';
-import { wasOn, type Fault } from './faults.ts';
+import { wasActive, type Fault } from './faults.ts';
 
 export type FailedRestart = {
   /** The fault that brought the node down. */
@@ -62,7 +62,7 @@ export class Restarts {
 }
 
 function mayExplain(other: Fault, node: string, restart: Restart): boolean {
-  if (!wasOn(other) && other.outcome !== 'starting') return false;
+  if (!wasActive(other) && other.outcome !== 'starting') return false;
   const isHit = other.outcome === 'starting' || targetsOf(other).includes(node);
   if (other.name === 'flip') return isHit;
   if (other === restart.fault) return false;

@@ -50,19 +50,19 @@ export class Stats implements Checker {
   readonly #pauses = new WorkloadPauses();
   #first: number | undefined;
   #last = 0;
-  #invoked = 0;
+  #invokedCount = 0;
   #load: StatsDetails['load'];
 
   push(op: Op): void {
     if (!isClientOp(op)) {
       this.#pauses.push(op);
       if (op.process === 'runner' && op.f === 'final-reads')
-        this.#load = { operations: this.#invoked, seconds: this.#secondsUntil(op.time) };
+        this.#load = { operations: this.#invokedCount, seconds: this.#secondsUntil(op.time) };
       return;
     }
     if (op.type === 'invoke') {
       this.#first ??= op.time;
-      this.#invoked++;
+      this.#invokedCount++;
       this.#open.set(op.process, op);
       this.#functions.of(op.f).invoked++;
       return;

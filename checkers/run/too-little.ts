@@ -2,13 +2,13 @@
 import type { Json } from '../../history/op.ts';
 import type { Fault } from './faults.ts';
 
-const NEVER_CAME = /^(the moment .* never came); (.*)$/;
+const MOMENT_NOT_REACHED = /^(the moment .* never came); (.*)$/;
 
 /** Explains why a lane's fault was never active, and what to change. */
-export function neverOnText({ idle, name, problem }: Fault): string {
+export function whyNeverActive({ idle, name, problem }: Fault): string {
   if (idle) return `the fault had nothing to affect${idleFaultDetail(name)}`;
   if (problem === undefined) return 'the fault did not start';
-  const missed = NEVER_CAME.exec(problem);
+  const missed = MOMENT_NOT_REACHED.exec(problem);
   if (missed !== null) return missed[1]!;
   if (/leader/.test(problem)) {
     return `${problem}; raise \`after\`, or use \`target: random\``;
@@ -25,7 +25,7 @@ export function neverOnText({ idle, name, problem }: Fault): string {
  * did occur.
  */
 export function otherMomentsText({ lane, problem = '' }: Fault): string[] {
-  const others = NEVER_CAME.exec(problem)?.[2];
+  const others = MOMENT_NOT_REACHED.exec(problem)?.[2];
   return others === undefined ? [] : [`while ${lane} waited, ${others}`];
 }
 

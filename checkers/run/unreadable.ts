@@ -53,7 +53,7 @@ export class Unreadable implements Checker {
   readonly #deleted = new Map<string, number>();
   readonly #workingFunctions = new Set<string>();
   /** The nodes that have completed an operation since the heal. */
-  readonly #answering = new Set<string | undefined>();
+  readonly #answeringNodes = new Set<string | undefined>();
   readonly #reads = new Map<string, FinalRead>();
   #isHealed = false;
   #isInconclusive = false;
@@ -106,7 +106,7 @@ export class Unreadable implements Checker {
     this.#faults.push(op);
     if (op.process === 'runner' && op.f === 'final-reads') this.#isHealed = true;
     if (op.process === 'runner' && op.f === 'final-write' && memberOf(op.value, 'outcome') === 'ok')
-      this.#answering.add(op.node);
+      this.#answeringNodes.add(op.node);
     if (op.process === 'runner' && op.f === 'interrupted') this.#isInconclusive = true;
     if (op.process === 'host' && ['node.exited', 'node.halted', 'lost'].includes(op.f))
       this.#isInconclusive = true;
@@ -124,7 +124,7 @@ export class Unreadable implements Checker {
 
   #afterHeal(invocation: Op, completion: Op): void {
     const { f, node = '' } = invocation;
-    if (completion.type === 'ok') this.#answering.add(completion.node);
+    if (completion.type === 'ok') this.#answeringNodes.add(completion.node);
     if (!isFinalRead(invocation)) return;
     const keys = keysOf(invocation, false);
     const name = JSON.stringify([f, keys, node]);
@@ -151,8 +151,8 @@ export class Unreadable implements Checker {
 
   #isAnswering(node: string | undefined): boolean {
     return node === undefined
-      ? this.#answering.size > 0
-      : this.#answering.has(node) || this.#answering.has(undefined);
+      ? this.#answeringNodes.size > 0
+      : this.#answeringNodes.has(node) || this.#answeringNodes.has(undefined);
   }
 }
 

@@ -93,7 +93,7 @@ class Search {
   readonly #order: Step[] = [];
   #known: number;
   #longest: readonly Step[] = [];
-  #at: Pick<Configuration, 'positions' | 'states'>;
+  #current: Pick<Configuration, 'positions' | 'states'>;
 
   constructor(
     model: Model,
@@ -111,7 +111,7 @@ class Search {
     this.#objects = Array.from({ length: objects }, () => new StateDemand());
     for (const step of this.#processes.flat()) this.#objects[step.operation.object]!.add(step);
     this.#known = this.#processes.flat().filter(({ isKnown }) => isKnown).length;
-    this.#at = {
+    this.#current = {
       positions: this.#processes.map(() => 0),
       states: Array.from({ length: objects }, () => this.#initial),
     };
@@ -121,7 +121,7 @@ class Search {
     const impossible = this.#impossible();
     if (impossible) return { ...this.#stuck('inexplicable'), impossible };
     const stack: Configuration[] = [];
-    const { positions, states } = this.#at;
+    const { positions, states } = this.#current;
     let entered = this.#enter(positions, states);
     for (let steps = 0; ; steps++) {
       if (entered !== undefined) {
@@ -142,7 +142,7 @@ class Search {
         this.#giveBack(stack.at(-1)?.taken ?? 0);
         continue;
       }
-      entered = this.#try(top, step);
+      entered = this.#tryStep(top, step);
       if (entered === undefined) this.#giveBack(top.taken);
     }
   }
@@ -152,7 +152,7 @@ class Search {
     return steps.find(({ operation, needs }) => this.#objects[operation.object]!.misses(needs))?.operation;
   }
 
-  #try(from: Configuration, step: Step): Configuration | undefined {
+  #tryStep(from: Configuration, step: Step): Configuration | undefined {
     const { object } = step.operation;
     const before = from.states[object]!;
     const after = this.#stateAfter(before, step);
@@ -187,7 +187,7 @@ class Search {
     this.#visited.add(name);
     if (this.#order.length > this.#longest.length) {
       this.#longest = [...this.#order];
-      this.#at = { positions, states };
+      this.#current = { positions, states };
     }
     next.sort((a, b) => completion(a) - completion(b) || a.operation.call - b.operation.call);
     return { positions, states, taken: this.#order.length, next, tried: 0 };
@@ -231,7 +231,7 @@ class Search {
       isKnown: operation.return !== Infinity,
       isPure,
       needs: this.#requiredState(effect),
-      makes: isPure ? NONE : this.#makes(effect),
+      makes: isPure ? NONE : this.#producedState(effect),
       kind: effect?.kind,
     };
   }
@@ -241,7 +241,7 @@ class Search {
     return effect?.kind === 'cas' ? this.#states.number(effect.from) : NONE;
   }
 
-  #makes(effect: Effect<unknown> | undefined): number {
+  #producedState(effect: Effect<unknown> | undefined): number {
     if (effect?.kind === 'write') return this.#states.number(effect.state);
     return effect?.kind === 'cas' || effect?.kind === 'attempt' ? this.#states.number(effect.to) : ANY_STATE;
   }
@@ -257,7 +257,7 @@ class Search {
   #stuck<Kind extends 'inexplicable' | 'undecided'>(
     kind: Kind,
   ): FurthestPoint & { kind: Kind; configurations: number } {
-    const { positions, states } = this.#at;
+    const { positions, states } = this.#current;
     const heads = this.#processes.map((steps, process) => steps[positions[process]!]);
     return {
       kind,
@@ -271,10 +271,10 @@ class Search {
 
 /** Counts, for one object, the remaining operations that need or produce each state. */
 class StateDemand {
-  readonly #needed = new Map<number, number>();
-  readonly #makers = new Map<number, number>();
+  readonly #neededCounts = new Map<number, number>();
+  readonly #producerCounts = new Map<number, number>();
   /** The number of operations that depend on more than one state. */
-  #subtle = 0;
+  #multiStateCount = 0;
 
   add(step: Step): void {
     this.#count(step, 1);
@@ -286,19 +286,19 @@ class StateDemand {
 
   /** Whether an operation still needs this state although no remaining operation produces it. */
   misses(state: number): boolean {
-    const makers = (this.#makers.get(state) ?? 0) + (this.#makers.get(ANY_STATE) ?? 0);
-    return (this.#needed.get(state) ?? 0) > 0 && makers === 0;
+    const makers = (this.#producerCounts.get(state) ?? 0) + (this.#producerCounts.get(ANY_STATE) ?? 0);
+    return (this.#neededCounts.get(state) ?? 0) > 0 && makers === 0;
   }
 
   /** Whether no remaining operation can distinguish the two states. */
   ignores(a: number, b: number): boolean {
-    return this.#subtle === 0 && !this.#needed.get(a) && !this.#needed.get(b);
+    return this.#multiStateCount === 0 && !this.#neededCounts.get(a) && !this.#neededCounts.get(b);
   }
 
   #count({ isKnown, needs, makes, kind }: Step, by: 1 | -1): void {
-    if (!isPlain(kind)) this.#subtle += by;
-    if (needs !== NONE && isKnown) this.#needed.set(needs, (this.#needed.get(needs) ?? 0) + by);
-    if (makes !== NONE) this.#makers.set(makes, (this.#makers.get(makes) ?? 0) + by);
+    if (!isPlain(kind)) this.#multiStateCount += by;
+    if (needs !== NONE && isKnown) this.#neededCounts.set(needs, (this.#neededCounts.get(needs) ?? 0) + by);
+    if (makes !== NONE) this.#producerCounts.set(makes, (this.#producerCounts.get(makes) ?? 0) + by);
   }
 }
 

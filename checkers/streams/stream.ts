@@ -27,9 +27,9 @@ export class Stream {
   excusedGaps = 0;
   readonly #name: string;
   readonly #store: Store;
-  readonly #from: number;
+  readonly #startPosition: number;
   /** The op that last set `next`, with a description for error messages. */
-  #since: { readonly op: number; readonly what: string };
+  #lastAdvance: { readonly op: number; readonly what: string };
   /** True after a poll of unknown outcome, which may have consumed items without returning them. */
   #mayHaveMissed = false;
 
@@ -37,8 +37,8 @@ export class Stream {
     this.#name = name;
     this.next = from;
     this.#store = store;
-    this.#from = from;
-    this.#since = { op: open, what: `was opened from position ${from}` };
+    this.#startPosition = from;
+    this.#lastAdvance = { op: open, what: `was opened from position ${from}` };
   }
 
   pollLost(): void {
@@ -66,7 +66,7 @@ export class Stream {
     const mayRepeat = this.#store.delivery === 'at-least-once';
     if (position < this.next && mayRepeat) return void (this.repeats += events.length);
     if (position < this.next) {
-      const kind = this.next === this.#from ? 'event before the start' : 'event out of order';
+      const kind = this.next === this.#startPosition ? 'event before the start' : 'event out of order';
       return this.#breach(kind, `received ${got}`, poll);
     }
     this.#advance(events, position, got, poll);
@@ -98,7 +98,7 @@ export class Stream {
     const next = positionAfter(item, this.next);
     if (next === this.next) return;
     this.next = next;
-    this.#since = { op: poll, what: `received ${got}` };
+    this.#lastAdvance = { op: poll, what: `received ${got}` };
     this.#mayHaveMissed = false;
   }
 
@@ -113,7 +113,7 @@ export class Stream {
   }
 
   #breach(kind: string, what: string, poll: number, rest = '', ...others: readonly number[]): void {
-    const since = this.#since;
+    const since = this.#lastAdvance;
     this.#store.onBreach({
       kind,
       what: `stream ${this.#name} ${since.what} in op ${since.op}, and then ${what} in op ${poll}${rest}`,

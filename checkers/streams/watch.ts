@@ -10,7 +10,7 @@ import { resultForBreaches, type Breach } from '../breaches.ts';
 import { counted } from '../listed.ts';
 import { MalformedOpError } from '../objects/objects.ts';
 import { Pairing } from '../pairing.ts';
-import { FaultLog, wasOn } from '../run/faults.ts';
+import { FaultLog, wasActive } from '../run/faults.ts';
 import type { Checker, CheckResult } from '../types.ts';
 import { Changes } from './changes.ts';
 import { itemsOf, positionOf, type StreamItem } from './items.ts';
@@ -84,7 +84,7 @@ export class Watch implements Checker {
       return result('unknown', `stream ${behind[0]} had not received position ${last} by the end of the run`);
     if (this.#finalReads < Infinity && ![...final.values()].some(({ next }) => next > last))
       return result('unknown', `no stream had received position ${last} by the end of the run`);
-    const faults = this.#faults.faults.filter(wasOn);
+    const faults = this.#faults.faults.filter(wasActive);
     if (
       faults.length > 0 &&
       !faults.some(({ index }) => spans.some(([from, until]) => from < index && index < until))

@@ -55,7 +55,7 @@ export class Durability implements Checker {
   readonly #appends: Pick<LostAppend, 'key' | 'element' | 'op'>[] = [];
   readonly #final = new Map<string, FinalReads>();
   /** Reads that begin after this op are final. */
-  #since = -1;
+  #finalReadsAfter = -1;
   #isMarked = false;
   #isRun = false;
   #isInterrupted = false;
@@ -75,7 +75,7 @@ export class Durability implements Checker {
         this.#appends.push({ key: keyOf(step), element: step[2] ?? null, op: began });
       if (appends.length > 0) this.#restart(op.index, false);
     }
-    if (began > this.#since) for (const step of reads) this.#read(step, began);
+    if (began > this.#finalReadsAfter) for (const step of reads) this.#read(step, began);
   }
 
   finish(): CheckResult {
@@ -115,7 +115,7 @@ export class Durability implements Checker {
   }
 
   #restart(index: number, isMarked: boolean): void {
-    this.#since = index;
+    this.#finalReadsAfter = index;
     this.#isMarked = isMarked;
     this.#final.clear();
   }

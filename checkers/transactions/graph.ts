@@ -14,7 +14,7 @@ export const TIME_EDGE = 32; // the source completed before the target began
 
 export class Graph {
   nodes: number;
-  readonly #from: Integers;
+  readonly #sources: Integers;
   readonly #to: Integers;
   readonly #kinds: Integers;
   /** By edge: the element that causes the dependency, or -1. */
@@ -29,27 +29,27 @@ export class Graph {
   /** `edges` is the expected number of edges. */
   constructor(nodes: number, edges?: number) {
     this.nodes = nodes;
-    this.#from = new Integers(edges);
+    this.#sources = new Integers(edges);
     this.#to = new Integers(edges);
     this.#kinds = new Integers(edges);
     this.#elements = new Integers(edges);
   }
 
   get edges(): number {
-    return this.#from.length;
+    return this.#sources.length;
   }
 
   copy(): Graph {
-    const copy = new Graph(this.nodes, this.#from.length);
-    for (let edge = 0; edge < this.#from.length; edge++) {
-      copy.add(this.#from.at(edge), this.#to.at(edge), this.#kinds.at(edge), this.#elements.at(edge));
+    const copy = new Graph(this.nodes, this.#sources.length);
+    for (let edge = 0; edge < this.#sources.length; edge++) {
+      copy.add(this.#sources.at(edge), this.#to.at(edge), this.#kinds.at(edge), this.#elements.at(edge));
     }
     return copy;
   }
 
   add(from: number, to: number, kind: number, element = -1): void {
     if (from === to) return;
-    this.#from.push(from);
+    this.#sources.push(from);
     this.#to.push(to);
     this.#kinds.push(kind);
     this.#elements.push(element);
@@ -60,15 +60,15 @@ export class Graph {
   rows(): Int32Array {
     if (this.#first !== undefined) return this.#first;
     const first = new Int32Array(this.nodes + 1);
-    const edges = this.#from.length;
-    for (let edge = 0; edge < edges; edge++) first[this.#from.at(edge) + 1]!++;
+    const edges = this.#sources.length;
+    for (let edge = 0; edge < edges; edge++) first[this.#sources.at(edge) + 1]!++;
     for (let node = 0; node < this.nodes; node++) first[node + 1]! += first[node]!;
     const next = first.slice();
     this.#order = undefined;
     this.#targets = new Int32Array(edges);
     this.#kindsByPlace = new Uint8Array(edges);
     for (let edge = 0; edge < edges; edge++) {
-      const place = next[this.#from.at(edge)]!++;
+      const place = next[this.#sources.at(edge)]!++;
       this.#targets[place] = this.#to.at(edge);
       this.#kindsByPlace[place] = this.#kinds.at(edge);
     }
@@ -84,8 +84,8 @@ export class Graph {
 
   #edgesBySource(): Int32Array {
     const next = this.rows().slice();
-    const order = new Int32Array(this.#from.length);
-    for (let edge = 0; edge < order.length; edge++) order[next[this.#from.at(edge)]!++] = edge;
+    const order = new Int32Array(this.#sources.length);
+    for (let edge = 0; edge < order.length; edge++) order[next[this.#sources.at(edge)]!++] = edge;
     return order;
   }
 

@@ -106,7 +106,7 @@ export class Recording {
         this.stepValues.push(UNANSWERED);
         continue;
       }
-      this.#on(f === 'append' ? 'lists' : 'registers', op);
+      this.#recordObjectType(f === 'append' ? 'lists' : 'registers', op);
       if (f === 'append') this.#prefixOf(key);
       const first = this.#element(key, step[2] ?? null);
       if (f === 'write' && step[2] === null && this.keys[key]!.initialValue === null) {
@@ -197,7 +197,8 @@ export class Recording {
   #read(reader: number, key: number, value: Json, op: number): number {
     const { name, initialValue } = this.keys[key]!;
     const sample = value ?? initialValue;
-    if (sample !== null && this.#holds === undefined) this.#on(isList(sample) ? 'lists' : 'registers', op);
+    if (sample !== null && this.#holds === undefined)
+      this.#recordObjectType(isList(sample) ? 'lists' : 'registers', op);
     if (sample === null) this.reads.push(0);
     else if (this.isOfRegisters) this.reads.push(1 + this.#element(key, value));
     else if (value === null || isList(value))
@@ -251,7 +252,7 @@ export class Recording {
    * Records whether the history is on lists or registers. The first step that shows the data type fixes it for the
    * whole history.
    */
-  #on(what: 'lists' | 'registers', op: number): void {
+  #recordObjectType(what: 'lists' | 'registers', op: number): void {
     this.#holds ??= what;
     if (this.#holds !== what) {
       throw new MalformedTransactionError(

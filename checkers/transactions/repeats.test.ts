@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Json, Op } from '../../history/op.ts';
 import { draws } from '../../testing/same-draws.ts';
 import { CheckerSet } from '../compose.ts';
-import { compared, differenceIn } from './testing/compare.ts';
+import { compareWithBruteForce, differenceIn } from './testing/compare.ts';
 import { randomTransactions } from './testing/random-transactions.ts';
 import { simulate } from './testing/store.ts';
 import { Transactions } from './transactions.ts';
@@ -27,7 +27,7 @@ test.each(['lists', 'registers'] as const)(
     const counts = { holds: 0, broken: 0, undecided: 0 };
     for (let seed = 1; seed <= draws(10_000); seed++) {
       const ops = withRepeats(seed, on);
-      const found = compared(ops, on, { x: on === 'lists' ? [0] : 0 });
+      const found = compareWithBruteForce(ops, on, { x: on === 'lists' ? [0] : 0 });
       expect(differenceIn(ops, found), `seed ${seed}`).toBeUndefined();
       for (const one of found) counts[one.found]++;
     }
@@ -46,7 +46,7 @@ test('writes of null agree with brute force', { tags: ['drawn'] }, () => {
         value: steps.map(([f, key, value]) => [f, key, Number(value) % 2 === 0 ? null : value]),
       };
     });
-    const all = compared(ops, 'registers', seed % 2 === 0 ? {} : { x: 1 });
+    const all = compareWithBruteForce(ops, 'registers', seed % 2 === 0 ? {} : { x: 1 });
     expect(differenceIn(ops, all), `seed ${seed}`).toBeUndefined();
     for (const one of all) found.add(one.found);
     expect(all).not.toEqual([]);

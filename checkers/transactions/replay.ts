@@ -43,11 +43,11 @@ class Replay {
   readonly #readers: Int32Array;
   readonly #waiting: Int32Array;
   /** By step: its requirement and the state that it refers to. */
-  readonly #asks: Uint8Array;
+  readonly #stepRequirements: Uint8Array;
   readonly #states: Int32Array;
   /** By transaction: its current step, how many completions precede it, and the next transaction in its wait list. */
   readonly #steps: Int32Array;
-  readonly #after: Int32Array;
+  readonly #requiredStates: Int32Array;
   readonly #next: Int32Array;
   readonly #isDone: Uint8Array;
   /** By n: the head of the list of transactions that wait for the first n completed transactions to run. */
@@ -79,10 +79,10 @@ class Replay {
     this.#now = this.#empty.slice();
     this.#readers = new Int32Array(states);
     this.#waiting = new Int32Array(states).fill(-1);
-    this.#asks = new Uint8Array(stepKeys.length);
+    this.#stepRequirements = new Uint8Array(stepKeys.length);
     this.#states = new Int32Array(stepKeys.length);
     this.#steps = new Int32Array(length);
-    this.#after = new Int32Array(length);
+    this.#requiredStates = new Int32Array(length);
     this.#next = new Int32Array(length);
     this.#isDone = new Uint8Array(length);
     this.#ready = new Int32Array(length);
@@ -97,7 +97,7 @@ class Replay {
     for (let one = 0; one < length; one++) {
       const begin = begins.at(one);
       while (ended < finished.length && ends.at(finished.at(ended)) < begin) ended++;
-      this.#after[one] = ended;
+      this.#requiredStates[one] = ended;
     }
   }
 
@@ -162,7 +162,7 @@ class Replay {
         this.#states[step] = state;
         if (!isFirst || read[key] === one) continue;
         read[key] = one;
-        this.#asks[step] = READ;
+        this.#stepRequirements[step] = READ;
         this.#readers[state]!++;
         continue;
       }
@@ -170,7 +170,7 @@ class Replay {
       // Unread appends follow all appends that were read.
       this.#states[step] = state < 0 ? -1 - (this.#empty[key]! + keys[key]!.spine.length) : state;
       if (isFirst && appended[key] !== -2 - one)
-        this.#asks[step] = read[key] === one ? APPEND_TO_READ : APPEND;
+        this.#stepRequirements[step] = read[key] === one ? APPEND_TO_READ : APPEND;
       appended[key] = state < 0 ? -2 - one : one;
     }
   }
@@ -184,9 +184,9 @@ class Replay {
   #proceed(): boolean {
     while (this.#readyCount > 0) {
       const one = this.#ready[--this.#readyCount]!;
-      if (this.#after[one]! > this.#ended) {
-        this.#next[one] = this.#waitingForTime[this.#after[one]!]!;
-        this.#waitingForTime[this.#after[one]!] = one;
+      if (this.#requiredStates[one]! > this.#ended) {
+        this.#next[one] = this.#waitingForTime[this.#requiredStates[one]!]!;
+        this.#waitingForTime[this.#requiredStates[one]!] = one;
         continue;
       }
       const state = this.#awaitedState(one);
@@ -205,7 +205,7 @@ class Replay {
     for (let step = this.#steps[one]!; ; step++) {
       const key = stepKeys.at(step);
       if (key < 0) return -1;
-      const asks = this.#asks[step]!;
+      const asks = this.#stepRequirements[step]!;
       if (asks === NO_CONDITION) continue;
       const state = this.#states[step]! < 0 ? -1 - this.#states[step]! : this.#states[step]!;
       if (this.#now[key]! > state) return TOO_LATE;
@@ -232,7 +232,8 @@ class Replay {
       if (stepValues.at(step) >= 0) {
         this.#now[key] = state + 1;
         this.#wake(this.#waiting, state + 1);
-      } else if (this.#asks[step] === READ && --this.#readers[state]! <= 1) this.#wake(this.#waiting, state);
+      } else if (this.#stepRequirements[step] === READ && --this.#readers[state]! <= 1)
+        this.#wake(this.#waiting, state);
     }
     this.#isDone[one] = 1;
     this.#remaining--;

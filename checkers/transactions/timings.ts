@@ -13,14 +13,14 @@ export type Timing = {
 export class Timings {
   /** Op indices of the invocations, ascending. */
   readonly #begins = new Integers();
-  readonly #invoked: number[] = [];
+  readonly #invocationTimes: number[] = [];
   /** NaN until the transaction completes. */
   readonly #completed: number[] = [];
   readonly #nodes: (string | undefined)[] = [];
 
   invoked({ index, time, node }: Op): void {
     this.#begins.push(index);
-    this.#invoked.push(time);
+    this.#invocationTimes.push(time);
     this.#completed.push(NaN);
     this.#nodes.push(node);
   }
@@ -37,7 +37,7 @@ export class Timings {
     const completed = this.#completed[row]!;
     return {
       node: this.#nodes[row] ?? null,
-      invoked: this.#invoked[row]!,
+      invoked: this.#invocationTimes[row]!,
       completed: Number.isNaN(completed) ? null : completed,
     };
   }

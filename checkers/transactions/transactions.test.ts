@@ -3,7 +3,7 @@ import type { Json, Op, OpType } from '../../history/op.ts';
 import { draws } from '../../testing/same-draws.ts';
 import { type Level, LEVELS, strongest, weakest } from './levels.ts';
 import { Transactions, type TransactionsDetails } from './transactions.ts';
-import { compared, differenceIn } from './testing/compare.ts';
+import { compareWithBruteForce, differenceIn } from './testing/compare.ts';
 import { randomTransactions } from './testing/random-transactions.ts';
 
 /** Parses steps: `r x 1 2` reads [1, 2] from x, `r x` reads an empty list, and `a x 3` appends 3. */
@@ -235,7 +235,7 @@ test(
     const seen = new Map<string, number>();
     for (let seed = 1; seed <= HISTORIES; seed++) {
       const ops = randomTransactions(seed);
-      const found = compared(ops, 'lists');
+      const found = compareWithBruteForce(ops, 'lists');
       expect(differenceIn(ops, found), `seed ${seed}`).toBeUndefined();
       for (const { level, holds } of found) {
         seen.set(`${level} ${holds}`, (seen.get(`${level} ${holds}`) ?? 0) + 1);

@@ -57,7 +57,7 @@ export class Transactions implements Checker {
   readonly #open = new Map<Op['process'], number>();
   /** A malformed history takes precedence over unsupported transactions. */
   #malformed: string | undefined;
-  #unfit: string | undefined;
+  #whyUnsupported: string | undefined;
 
   constructor(level: RequestedLevel = DEFAULT_LEVEL, options: TransactionOptions = {}) {
     this.#level = level;
@@ -70,10 +70,10 @@ export class Transactions implements Checker {
     try {
       const paired = this.#pairing.push(op);
       if (paired === undefined) this.#note(op);
-      else if (this.#unfit === undefined) this.#accept(paired);
+      else if (this.#whyUnsupported === undefined) this.#accept(paired);
     } catch (error) {
       if (error instanceof MalformedHistoryError) this.#malformed = `malformed history: ${error.message}`;
-      else if (error instanceof MalformedTransactionError) this.#unfit = error.message;
+      else if (error instanceof MalformedTransactionError) this.#whyUnsupported = error.message;
       else throw error;
     }
   }
@@ -81,7 +81,7 @@ export class Transactions implements Checker {
   /** Checks the history so far. More ops may be pushed afterwards. */
   finish(): CheckResult {
     if (this.#predicates !== undefined) this.#expand(this.#predicates);
-    const problem = this.#malformed ?? this.#unfit;
+    const problem = this.#malformed ?? this.#whyUnsupported;
     for (const one of problem === undefined ? this.#open.values() : [])
       this.#recording.miss(one, -1, UNKNOWN);
     if (problem !== undefined) return this.#result('unknown', problem, null);
@@ -156,10 +156,11 @@ export class Transactions implements Checker {
     this.#timings = new Timings();
     this.#open.clear();
     try {
-      if (this.#unfit === undefined) for (const paired of predicates.expanded()) this.#record(paired);
+      if (this.#whyUnsupported === undefined)
+        for (const paired of predicates.expanded()) this.#record(paired);
     } catch (error) {
       if (!(error instanceof MalformedTransactionError)) throw error;
-      this.#unfit = error.message;
+      this.#whyUnsupported = error.message;
     }
   }
 

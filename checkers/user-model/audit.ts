@@ -32,8 +32,8 @@ class Audit implements Checker {
   readonly #reader: OperationReader;
   readonly #pairing = new Pairing();
   readonly #samples: Sample[] = [];
-  readonly #sampled = new Map<string, number>();
-  readonly #missing: MissingRejections | undefined;
+  readonly #sampleCounts = new Map<string, number>();
+  readonly #missingRejections: MissingRejections | undefined;
   #error: ModelError | undefined;
   #isMalformed = false;
 
@@ -43,8 +43,8 @@ class Audit implements Checker {
     this.#checker = checker;
     this.#reader = new OperationReader(model);
     try {
-      this.#missing = new MissingRejections(model.init());
-      model.onStep = this.#missing.observe;
+      this.#missingRejections = new MissingRejections(model.init());
+      model.onStep = this.#missingRejections.observe;
     } catch {
       // The search calls `init` again, and reports the exception.
     }
@@ -90,7 +90,7 @@ class Audit implements Checker {
         `${subject} never rejects a result: it returned ${substitute}; return ILLEGAL (import { ILLEGAL } from 'faultline') to reject one`,
       );
     }
-    const missing = this.#missing?.found;
+    const missing = this.#missingRejections?.found;
     if (missing !== undefined)
       return this.#unknown(
         `${subject} returned ${missing}; return the next state, or ILLEGAL (import { ILLEGAL } from 'faultline') to reject a result`,
@@ -103,11 +103,11 @@ class Audit implements Checker {
   #sample(op: Op): void {
     const paired = this.#pairing.push(op);
     if (paired?.kind !== 'completed') return;
-    const count = this.#sampled.get(op.f) ?? 0;
+    const count = this.#sampleCounts.get(op.f) ?? 0;
     if (count >= SAMPLE_SIZE) return;
     const outcome = this.#reader.outcomeOf(paired.invocation, paired.completion);
     if (outcome.kind !== 'known') return;
-    this.#sampled.set(op.f, count + 1);
+    this.#sampleCounts.set(op.f, count + 1);
     this.#samples.push({ input: this.#reader.inputOf(paired.invocation), output: outcome.output });
   }
 

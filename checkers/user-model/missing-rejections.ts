@@ -7,9 +7,9 @@ import { describeOperation } from './user-model.ts';
 export class MissingRejections {
   readonly #initial: unknown;
   /** The functions for which `step` has returned `ILLEGAL`. */
-  readonly #rejecting = new Set<string>();
+  readonly #rejectingFunctions = new Set<string>();
   /** By function: the first doubtful result, with its operation. */
-  readonly #doubtful = new Map<string, string>();
+  readonly #doubtfulResults = new Map<string, string>();
   #withoutState: string | undefined;
 
   constructor(initial: unknown) {
@@ -17,7 +17,7 @@ export class MissingRejections {
   }
 
   readonly observe = (state: unknown, input: Input, output: Output | undefined, next: unknown): void => {
-    if (next === ILLEGAL) return void this.#rejecting.add(input.f);
+    if (next === ILLEGAL) return void this.#rejectingFunctions.add(input.f);
     if (output === undefined || next === state || (next !== undefined && next !== false && next !== null))
       return;
     const describe = (): string => `${inspect(next)} for ${describeOperation(input, output)}`;
@@ -26,12 +26,14 @@ export class MissingRejections {
     // Otherwise the value may be a state: one that was written or read, or an emptied object.
     const isEmptied = next !== undefined && next === this.#initial;
     const mayBeState = isEmptied || (next !== undefined && (next === input.value || next === output.value));
-    if (!mayBeState && output.value !== undefined && !this.#doubtful.has(input.f))
-      this.#doubtful.set(input.f, describe());
+    if (!mayBeState && output.value !== undefined && !this.#doubtfulResults.has(input.f))
+      this.#doubtfulResults.set(input.f, describe());
   };
 
   /** Describes a result of `step` that should have been `ILLEGAL`. */
   get found(): string | undefined {
-    return this.#withoutState ?? [...this.#doubtful].find(([f]) => !this.#rejecting.has(f))?.[1];
+    return (
+      this.#withoutState ?? [...this.#doubtfulResults].find(([f]) => !this.#rejectingFunctions.has(f))?.[1]
+    );
   }
 }

@@ -23,7 +23,7 @@ import { judgePrepared } from '../judge/judged.ts';
 import { describeInterpretation } from '../judge/interpretation-text.ts';
 import type { FailedCas, Interpretation, NilReads } from '../judge/interpretation.ts';
 import { interpretationOf } from '../judge/interpret.ts';
-import { otherChoice, RECHECK_TIMEOUT_MS, type OtherChoice } from '../judge/other-choice.ts';
+import { suggestRecheck, RECHECK_TIMEOUT_MS, type RecheckSuggestion } from '../judge/other-choice.ts';
 import { HistoryProfiler } from '../judge/history-profile.ts';
 import { Translator } from '../interpret/translator.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
@@ -38,7 +38,7 @@ import {
   choice,
   isPlainObject,
   positive,
-  TEXT,
+  STRING_RULE,
   type OptionRules,
 } from './options.ts';
 
@@ -75,15 +75,18 @@ export interface Judged {
 export const LIMIT_RULES = { timeout: positive('milliseconds'), memory: positive('bytes') };
 const RULES: OptionRules<LinearizableOptions> = {
   ...LIMIT_RULES,
-  key: TEXT,
+  key: STRING_RULE,
   init: ANY_VALUE_RULE,
   nilReads: choice(['initial', 'unknown'] satisfies NilReads[]),
   failedCas: choice(['mismatch', 'observed', 'dropped'] satisfies FailedCas[]),
   map: {
     expected: `an object such as { add: 'publish' }`,
-    accepts: (value) => isPlainObject(value) && Object.values(value).every(TEXT.accepts),
+    accepts: (value) => isPlainObject(value) && Object.values(value).every(STRING_RULE.accepts),
   },
-  keepIn: { expected: 'a folder or false', accepts: (value) => value === false || TEXT.accepts(value) },
+  keepIn: {
+    expected: 'a folder or false',
+    accepts: (value) => value === false || STRING_RULE.accepts(value),
+  },
 };
 
 const TIMEOUT_MS = 120_000;
@@ -96,7 +99,7 @@ interface CheckOutcome {
   readonly operations: number;
   /** A description of how the history was interpreted, such as `register from null, one object`. */
   readonly about: string;
-  readonly otherChoice?: OtherChoice | undefined;
+  readonly otherChoice?: RecheckSuggestion | undefined;
 }
 
 /**
@@ -171,7 +174,7 @@ async function checkOps(
   const checkRequest = toCheckRequest(model, options);
   const found = await judged(checkRequest, true);
   const { verdict, checks } = found;
-  const other = await otherChoice(
+  const other = await suggestRecheck(
     found.meaning,
     { verdict, checks: checks as RunVerdict['checks'] },
     async (userOptions) => {

@@ -10,7 +10,10 @@ export interface OptionRule {
 export type OptionRules<Options> = { readonly [Name in keyof Options]-?: OptionRule };
 
 export const ANY_VALUE_RULE: OptionRule = { expected: 'any value', accepts: () => true };
-export const TEXT: OptionRule = { expected: 'a string', accepts: (value) => typeof value === 'string' };
+export const STRING_RULE: OptionRule = {
+  expected: 'a string',
+  accepts: (value) => typeof value === 'string',
+};
 
 export function positive(unit: string): OptionRule {
   return {

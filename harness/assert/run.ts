@@ -8,7 +8,7 @@ import { formatProblems, loadCatalogue, loadPlan, resolvePlan, type Overrides } 
 import { runPlan as runResolved, type RunOutcome } from '../runner/run.ts';
 import type { RunEvent } from '../runner/events.ts';
 import { Failed } from './failed.ts';
-import { checkOptions, isPlainObject, TEXT, type OptionRule, type OptionRules } from './options.ts';
+import { checkOptions, isPlainObject, STRING_RULE, type OptionRule, type OptionRules } from './options.ts';
 
 /** The fields of a plan, as in its YAML (docs/reference/plan.md). Paths are relative to the working directory. */
 export type PlanFields = { readonly [field: string]: unknown };
@@ -31,13 +31,13 @@ const SCALAR_RULE: OptionRule = {
 const RULES: OptionRules<RunPlanOptions> = {
   set: {
     expected: `a list such as ['system.nodes=1'], or an object such as { 'system.nodes': 1 }`,
-    accepts: (value) => (Array.isArray(value) ? value.every(TEXT.accepts) : isPlainObject(value)),
+    accepts: (value) => (Array.isArray(value) ? value.every(STRING_RULE.accepts) : isPlainObject(value)),
   },
   seed: SCALAR_RULE,
   time: SCALAR_RULE,
-  host: TEXT,
-  bin: TEXT,
-  out: TEXT,
+  host: STRING_RULE,
+  bin: STRING_RULE,
+  out: STRING_RULE,
   signal: {
     expected: 'an AbortSignal',
     accepts: (value) => typeof (value as AbortSignal | null)?.aborted === 'boolean',

@@ -6,7 +6,7 @@ import type { ExplorationReport } from '../explore/report.ts';
 import { chart, code, link, longTable, narrowColumn, note, ratio } from '../report/html/components.ts';
 import type { Section } from '../report/html/document.ts';
 import type { Links } from '../report/html/links.ts';
-import { joined, markup, type Content } from '../report/html/markup.ts';
+import { joinContent, markup, type Content } from '../report/html/markup.ts';
 import type { GrowthChart } from '../report/page/data.ts';
 import { isSafeFile } from '../store/run-files.ts';
 import { count, elided, plural } from '../words/text.ts';
@@ -59,7 +59,7 @@ export function codeSection(
     ],
     binaries.some(({ hasLines }) => !hasLines) &&
       note('Without debug information, a function that ran only inlined counts as not entered.'),
-    files.length > 0 && note(['Complete data: ', joined(files, ', ')]),
+    files.length > 0 && note(['Complete data: ', joinContent(files, ', ')]),
   ];
   return { id: 'code', title: 'Code coverage', label: 'Code', body };
 }
@@ -72,7 +72,7 @@ function neverEntered({
   const others = functions - enteredFunctions - names.length;
   const rest = names.length === 0 ? `${count(others)} without a name` : ` and ${count(others)} more`;
   return [
-    joined(
+    joinContent(
       names.map((name) => code(elided(name, MAX_NAME))),
       ', ',
     ),

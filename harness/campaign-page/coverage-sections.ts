@@ -19,7 +19,7 @@ import { count, plural } from '../words/text.ts';
 const MAX_ROWS = 12;
 
 /** The lines of the chart, each with the kinds of trait that it counts. */
-const LINES = {
+const CHART_LINES = {
   marks: ['mark'],
   'faults and overlaps': ['fault', 'overlap', 'action'],
   settings: ['setting', 'operation', 'statement'],
@@ -34,7 +34,7 @@ export function growthOf({ traits, tally }: ExplorationReport): GrowthChart | un
     seeds: Math.min(seeds, tally.seeds),
   }));
   const seeds = [...new Set([0, tally.seeds, ...events.map((event) => event.seeds)])].sort((a, b) => a - b);
-  const lines = Object.entries(LINES).flatMap(([name, kinds]) => {
+  const lines = Object.entries(CHART_LINES).flatMap(([name, kinds]) => {
     const own = events.filter(({ kind }) => kinds.includes(kind));
     const values = seeds.map((until) => own.filter((event) => event.seeds <= until).length);
     return own.length === 0 ? [] : { name, values };

@@ -8,7 +8,7 @@ import { cut } from '../report/counterexample.ts';
 import { block, callout, code, command, copyable, folded, link, note } from '../report/html/components.ts';
 import { badge, type Section } from '../report/html/document.ts';
 import type { Links } from '../report/html/links.ts';
-import { joined, markup, type Content } from '../report/html/markup.ts';
+import { joinContent, markup, type Content } from '../report/html/markup.ts';
 import { whyContent } from '../report/html/why-section.ts';
 import { headingOf, proofsIn } from '../report/proofs.ts';
 import { stacksOf } from '../report/stacks.ts';
@@ -42,7 +42,7 @@ export function findingSection(finding: CampaignFinding, campaign: StoredCampaig
     ...(page ? [link(page, `Open the run of seed ${example.verdict.seed}`)] : []),
   ];
   const body = [
-    markup`<p>${badge(status)} ${joined(facts, ' · ')}</p>`,
+    markup`<p>${badge(status)} ${joinContent(facts, ' · ')}</p>`,
     explanation(finding, example),
     stacks.length > 0 && folded('The stacks of this run', block(stacks)),
     markup`<h3>What its seeds share</h3>`,
@@ -129,5 +129,5 @@ export function seedList(
     const file = locate(campaign, plan);
     return link(file && links.file(file), seed);
   });
-  return markup`<p>${joined(seeds, ', ')}${total > seeds.length && ` and ${count(total - seeds.length)} more`}</p>`;
+  return markup`<p>${joinContent(seeds, ', ')}${total > seeds.length && ` and ${count(total - seeds.length)} more`}</p>`;
 }

@@ -11,7 +11,7 @@ import {
   table,
 } from '../report/html/components.ts';
 import { badge, type Section } from '../report/html/document.ts';
-import { joined, markup, type Content } from '../report/html/markup.ts';
+import { joinContent, markup, type Content } from '../report/html/markup.ts';
 import { comparisonHtml } from './comparison-html.ts';
 import { necessaryFactors, type CampaignFinding, type CauseGroup } from './findings.ts';
 
@@ -56,7 +56,7 @@ export function overviewSection(
 
 function causesOf(finding: CampaignFinding): Content {
   const causes = [...new Set(necessaryFactors(finding).map(({ id }) => id))];
-  if (causes.length > 0) return joined(causes.map(code), ', ');
+  if (causes.length > 0) return joinContent(causes.map(code), ', ');
   return markup`<span class="soft">${finding.why === undefined ? 'not examined' : 'none found'}</span>`;
 }
 

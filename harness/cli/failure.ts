@@ -18,7 +18,17 @@ export interface Failure {
 }
 
 const NO_SPACE = ['ENOSPC', 'EDQUOT'];
-const NO_PLACE = ['EACCES', 'EROFS', 'EPERM', 'ENOENT', 'ENOTDIR', 'EISDIR', 'ENXIO', 'EIO', 'ESTALE'];
+const UNWRITABLE_CODES = [
+  'EACCES',
+  'EROFS',
+  'EPERM',
+  'ENOENT',
+  'ENOTDIR',
+  'EISDIR',
+  'ENXIO',
+  'EIO',
+  'ESTALE',
+];
 const NO_HANDLES = ['EMFILE', 'ENFILE'];
 /** A file descriptor limit below this is lower than any operating system's default. */
 const LOW_FILE_LIMIT = 256;
@@ -70,7 +80,7 @@ function explainError(error: unknown): string {
   if (syscall === 'uv_cwd')
     return 'the working directory no longer exists; change to another one and try again';
   if (syscall === undefined || path === undefined) return describeUnexpected(error);
-  if (NO_PLACE.includes(code)) {
+  if (UNWRITABLE_CODES.includes(code)) {
     return `cannot use a file or folder: ${said}; choose another path (--out for run folders)`;
   }
   return describeUnexpected(error);

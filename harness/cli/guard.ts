@@ -5,7 +5,7 @@
 import { EXIT } from './exit-codes.ts';
 import { failureOf } from './failure.ts';
 import { onMemoryExhausted } from './memory.ts';
-import { complain, onUnwritten, stderr } from './output.ts';
+import { printError, onWriteError, stderr } from './output.ts';
 
 /** Runs `command`, which sets `process.exitCode` itself when it completes normally. */
 export function runGuarded(command: () => Promise<void>): void {
@@ -27,9 +27,9 @@ export function runGuarded(command: () => Promise<void>): void {
   onMemoryExhausted(failAtOnce);
 
   // If stdout fails, let the run finish and write verdict.json, but exit with an error.
-  onUnwritten(({ message }) => {
+  onWriteError(({ message }) => {
     unwritten = true;
-    complain(`cannot write the output: ${message}; free some space or redirect it, and try again`);
+    printError(`cannot write the output: ${message}; free some space or redirect it, and try again`);
   });
   process.on('beforeExit', () => {
     if (!isOver) fail(new Error('the command exited before it finished: the event loop is empty'));

@@ -30,7 +30,7 @@ export interface Output {
 }
 
 /** Calls `listener` on the first write error on stdout. A closed pipe (`| head`) is not an error. */
-export function onUnwritten(listener: (error: Error) => void): void {
+export function onWriteError(listener: (error: Error) => void): void {
   let isTold = false;
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE' || isTold) return;
@@ -44,12 +44,12 @@ export const stdout = outputTo(process.stdout);
 export const stderr = outputTo(process.stderr);
 
 /** Returns the stream for human-readable output: stderr if stdout is reserved for JSON. */
-export function besideJson(json: boolean | undefined): Output {
+export function humanOutput(json: boolean | undefined): Output {
   return json === true ? stderr : stdout;
 }
 
 /** Prints a one-line error message to stderr. */
-export function complain(problem: string): void {
+export function printError(problem: string): void {
   stderr.line(`faultline: ${printableLine(problem)}`);
 }
 

@@ -3,9 +3,9 @@ import { composeProgram } from '../compose/config.ts';
 import { findEngine } from '../hosts/containers/engine.ts';
 import { tryContainer } from '../hosts/containers/outer-container.ts';
 import { sandboxPlace } from '../hosts/containers/place.ts';
-import type { Finding } from './finding.ts';
+import type { Diagnostic } from './finding.ts';
 
-export async function containers(): Promise<readonly Finding[]> {
+export async function containers(): Promise<readonly Diagnostic[]> {
   const engine = await findEngine();
   const name = 'engine';
   if ('why' in engine)
@@ -14,7 +14,7 @@ export async function containers(): Promise<readonly Finding[]> {
   return [{ name, state: 'ok', found }, compose(), await sandbox()];
 }
 
-function compose(): Finding {
+function compose(): Diagnostic {
   const name = 'compose';
   try {
     return { name, state: 'ok', found: `\`${composeProgram().join(' ')}\` reads compose files` };
@@ -24,7 +24,7 @@ function compose(): Finding {
   }
 }
 
-async function sandbox(): Promise<Finding> {
+async function sandbox(): Promise<Diagnostic> {
   const name = 'sandbox';
   const place = await sandboxPlace({ hasImages: true });
   if (place.kind === 'namespaces')

@@ -1,5 +1,5 @@
 /** One result of the machine diagnostics, printed as a line with an optional hint. */
-export interface Finding {
+export interface Diagnostic {
   /** Name of the item that was checked. */
   readonly name: string;
   /** `poor`: works, but worse than it could. `missing`: does not work. `note`: for information only. */
@@ -13,19 +13,19 @@ export interface Finding {
 }
 
 /** Checks one item or a few related items. Problems should be reported as findings, not by rejecting. */
-export type DiagnosticCheck = () => Promise<readonly Finding[]>;
+export type DiagnosticCheck = () => Promise<readonly Diagnostic[]>;
 
 export interface Section {
   readonly title: string;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly Diagnostic[];
 }
 
 /** Runs a check and converts a thrown error to a finding, which is `missing` if `needed` and otherwise `poor`. */
-export async function looked(
+export async function runDiagnostic(
   name: string,
   look: DiagnosticCheck,
   needed: boolean,
-): Promise<readonly Finding[]> {
+): Promise<readonly Diagnostic[]> {
   try {
     return await look();
   } catch (error) {

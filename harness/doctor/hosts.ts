@@ -8,7 +8,7 @@ import type { SystemKind } from '../hosts/definition.ts';
 import { HOSTS, hosts as definitions, runsPrograms, type HostName } from '../hosts/registry.ts';
 import { loadCatalogue, resolvePlan } from '../plan/index.ts';
 import { runPlan } from '../runner/run.ts';
-import type { Finding } from './finding.ts';
+import type { Diagnostic } from './finding.ts';
 
 /** Trial plan that takes two seconds on real processes. */
 const TRIAL_PLAN = `
@@ -63,13 +63,13 @@ const PLANS: Partial<Record<SystemKind, string>> = {
   maelstrom: MAELSTROM_PLAN,
 };
 
-export async function hosts(): Promise<readonly Finding[]> {
-  const findings: Finding[] = [];
+export async function hosts(): Promise<readonly Diagnostic[]> {
+  const findings: Diagnostic[] = [];
   for (const name of HOSTS) findings.push({ name: `host ${name}`, ...(await examine(name)) });
   return findings;
 }
 
-async function examine(name: HostName): Promise<Omit<Finding, 'name'>> {
+async function examine(name: HostName): Promise<Omit<Diagnostic, 'name'>> {
   const { diagnose, available, faults } = definitions[name];
   if (diagnose !== undefined) return diagnose();
   const availability = await available?.();
@@ -77,7 +77,7 @@ async function examine(name: HostName): Promise<Omit<Finding, 'name'>> {
   return tryHost(name, faults);
 }
 
-async function tryHost(host: HostName, faults: readonly string[]): Promise<Omit<Finding, 'name'>> {
+async function tryHost(host: HostName, faults: readonly string[]): Promise<Omit<Diagnostic, 'name'>> {
   const out = mkdtempSync(join(tmpdir(), 'faultline-doctor-'));
   const hint = `run a plan with --host ${host} to see the failure, and check its run folder`;
   const isForPrograms = runsPrograms(host);

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { availableParallelism, cpus, freemem, loadavg, totalmem } from 'node:os';
 import { execa } from 'execa';
-import type { Finding } from './finding.ts';
+import type { Diagnostic } from './finding.ts';
 
 const MIN_NODE_VERSION = [20, 19] as const;
 /** First Node.js version that strips types, so that a system can be written in TypeScript. */
@@ -15,11 +15,11 @@ const MIN_OPEN_FILES = 1024;
 /** Clock sources that can be read without a system call. */
 const FAST_CLOCKS = ['tsc', 'kvm-clock', 'arch_sys_counter', 'hyperv_clocksource_tsc_page'];
 
-export async function machine(): Promise<readonly Finding[]> {
+export async function machine(): Promise<readonly Diagnostic[]> {
   return [node(), processors(), memory(), clock(), await openFiles(), proc()];
 }
 
-function node(): Finding {
+function node(): Diagnostic {
   const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
   const since = ([a, b]: readonly [number, number]): boolean => major > a || (major === a && minor >= b);
   if (!since(MIN_NODE_VERSION)) {
@@ -38,7 +38,7 @@ function node(): Finding {
   return { name: 'Node', state: 'ok', found: `${process.versions.node}; ${types}` };
 }
 
-function processors(): Finding {
+function processors(): Diagnostic {
   const quota = cpuQuota();
   const [minute = 0] = loadavg();
   const usable = Math.min(availableParallelism(), quota ?? Infinity);
@@ -69,7 +69,7 @@ function cpuQuota(): number | undefined {
   return Number.isFinite(share) && share > 0 ? share : undefined;
 }
 
-function memory(): Finding {
+function memory(): Diagnostic {
   const limit = Number(
     read('/sys/fs/cgroup/memory.max') ?? read('/sys/fs/cgroup/memory/memory.limit_in_bytes'),
   );
@@ -85,7 +85,7 @@ function gib(bytes: number): string {
   return `${(bytes / GIB).toFixed(1)} GiB`;
 }
 
-function clock(): Finding {
+function clock(): Diagnostic {
   const times = Array.from({ length: 2000 }, () => process.hrtime.bigint());
   const steps = times.slice(1).map((time, at) => Number(time - times[at]!));
   const step = Math.min(...steps.filter((one) => one > 0), Infinity);
@@ -110,7 +110,7 @@ function clock(): Finding {
   return { name: 'clock', state: 'ok', found };
 }
 
-async function openFiles(): Promise<Finding> {
+async function openFiles(): Promise<Diagnostic> {
   const name = 'open files';
   const limit = read('/proc/self/limits')?.match(/^Max open files\s+(\w+)/m)?.[1] ?? (await shellLimit());
   if (limit === undefined) return { name, state: 'note', found: 'the limit is not known' };
@@ -128,7 +128,7 @@ async function shellLimit(): Promise<string | undefined> {
   return typeof stdout === 'string' && stdout !== '' ? stdout.trim() : undefined;
 }
 
-function proc(): Finding {
+function proc(): Diagnostic {
   const name = '/proc';
   if (existsSync('/proc/self/stat'))
     return { name, state: 'ok', found: 'available, used to confirm that a paused process is stopped' };

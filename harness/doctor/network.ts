@@ -3,18 +3,18 @@ import { execa } from 'execa';
 import { accessSync, constants, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { delimiter, join } from 'node:path';
-import type { Finding } from './finding.ts';
+import type { Diagnostic } from './finding.ts';
 
 /** Tools used for kernel-level network faults. */
 const NETWORK_TOOLS = ['ip', 'nft', 'tc'];
 const MIN_PORTS = 5000;
 
-export async function network(): Promise<readonly Finding[]> {
+export async function network(): Promise<readonly Diagnostic[]> {
   return [await loopback(), ports(), await namespaces()];
 }
 
 /** Checks that every node can get its own loopback address, even with several harnesses on the machine. */
-async function loopback(): Promise<Finding> {
+async function loopback(): Promise<Diagnostic> {
   const name = 'loopback addresses';
   const refused = await listen('127.0.0.1');
   if (refused !== undefined) {
@@ -37,7 +37,7 @@ function listen(host: string): Promise<string | undefined> {
   });
 }
 
-function ports(): Finding {
+function ports(): Diagnostic {
   const name = 'ports';
   try {
     const [low = 0, high = 0] = readFileSync('/proc/sys/net/ipv4/ip_local_port_range', 'utf8')
@@ -57,7 +57,7 @@ function ports(): Finding {
 }
 
 /** Checks the prerequisites of the `netns` host. The host itself is tested in `hosts.ts`. */
-async function namespaces(): Promise<Finding> {
+async function namespaces(): Promise<Diagnostic> {
   const name = 'network namespaces';
   if (process.platform !== 'linux')
     return { name, state: 'note', found: 'only on Linux; host netns needs them' };

@@ -10,7 +10,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import type { Finding } from './finding.ts';
+import type { Diagnostic } from './finding.ts';
 
 const SYNC_SAMPLES = 20;
 const TEST_BLOCK = Buffer.alloc(4096, 1);
@@ -20,7 +20,7 @@ const MIN_FREE_SPACE = 2 ** 30;
 const MEMORY_FILE_SYSTEMS = [0x01021994, 0x858458f6];
 
 /** Checks the directory `out`, or its nearest existing ancestor if `out` does not exist yet. */
-export async function results(out: string): Promise<readonly Finding[]> {
+export async function results(out: string): Promise<readonly Diagnostic[]> {
   const folder = nearestExistingFolder(resolve(out));
   const name = 'results';
   let scratch: string;
@@ -43,7 +43,7 @@ function nearestExistingFolder(folder: string): string {
   return existsSync(folder) || dirname(folder) === folder ? folder : nearestExistingFolder(dirname(folder));
 }
 
-function space(folder: string): Finding {
+function space(folder: string): Diagnostic {
   const { bavail, bsize } = statfsSync(folder);
   const free = bavail * bsize;
   const found = `writable; ${(free / 2 ** 30).toFixed(1)} GiB free`;
@@ -56,7 +56,7 @@ function space(folder: string): Finding {
   };
 }
 
-function checkSyncLatency(scratch: string): Finding {
+function checkSyncLatency(scratch: string): Diagnostic {
   const name = 'fsync';
   const fd = openSync(join(scratch, 'sync'), 'a');
   const times: number[] = [];

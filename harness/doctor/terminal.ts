@@ -1,10 +1,10 @@
 /** Checks the terminal's capabilities. None is required, because the output falls back to plain lines. */
-import type { Finding } from './finding.ts';
+import type { Diagnostic } from './finding.ts';
 
 /** Minimum terminal size for the dashboard. */
 const MIN_TERMINAL_SIZE = { columns: 80, rows: 24 };
 
-export async function terminal(): Promise<readonly Finding[]> {
+export async function terminal(): Promise<readonly Diagnostic[]> {
   const { stdout, env } = process;
   const name = 'terminal';
   if (!stdout.isTTY) return [{ name, state: 'note', found: 'none; output is plain text' }, unicode()];
@@ -22,7 +22,7 @@ export async function terminal(): Promise<readonly Finding[]> {
   return [{ name, state: small ? 'poor' : 'ok', found, ...(small && { hint }) }, unicode()];
 }
 
-function unicode(): Finding {
+function unicode(): Diagnostic {
   const locale = process.env['LC_ALL'] || process.env['LC_CTYPE'] || process.env['LANG'] || '';
   if (process.platform === 'win32' || process.platform === 'darwin' || /utf-?8/i.test(locale)) {
     return { name: 'characters', state: 'ok', found: locale === '' ? 'Unicode' : locale };

@@ -19,7 +19,7 @@ export interface ObjectContext {
  * Input of an explanation: the operation `last` with the impossible result, and all `acts` on its object, including
  * `last`.
  */
-export interface Subject {
+export interface ViolationInput {
   readonly last: ObservedOperation;
   readonly acts: readonly ObservedOperation[];
   readonly about: ObjectContext;

@@ -25,7 +25,7 @@ export interface ObservedOperation {
   readonly isInProof?: boolean;
 }
 
-export function actOf({ invocation, completion }: KeyOperation): ObservedOperation {
+export function observedOperationOf({ invocation, completion }: KeyOperation): ObservedOperation {
   const outcome =
     completion === undefined || completion.type === 'info'
       ? 'unknown'
@@ -56,7 +56,7 @@ export function isBefore(a: ObservedOperation, b: ObservedOperation): boolean {
 }
 
 /** Returns whether the operation took effect, may have done so, or still may. */
-export function mayCount({ outcome }: ObservedOperation): boolean {
+export function mayTakeEffect({ outcome }: ObservedOperation): boolean {
   return outcome === 'ok' || outcome === 'unknown';
 }
 
@@ -66,13 +66,13 @@ export function endOf(acts: readonly ObservedOperation[]): number {
 }
 
 /** Returns whether any other of `acts` could take effect between the start of `from` and the end of `until`. */
-export function isUnderWay(
+export function isInProgress(
   acts: readonly ObservedOperation[],
   from: ObservedOperation,
   until: ObservedOperation,
 ): boolean {
   return acts.some(
-    (act) => act !== from && act !== until && mayCount(act) && act.end >= from.op && act.op <= until.end,
+    (act) => act !== from && act !== until && mayTakeEffect(act) && act.end >= from.op && act.op <= until.end,
   );
 }
 

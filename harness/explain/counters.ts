@@ -1,11 +1,11 @@
 /** Explains why a counter cannot have had the value that was read. */
 import type { Json } from '../../history/op.ts';
-import type { Subject } from './about.ts';
-import { isBefore, mayCount, type ObservedOperation } from './act.ts';
+import type { ViolationInput } from './about.ts';
+import { isBefore, mayTakeEffect, type ObservedOperation } from './act.ts';
 import { describeProcess, type ViolationText } from './say.ts';
 import { kindOf } from './value.ts';
 
-export function explainCounter({ last, acts, about }: Subject): ViolationText | undefined {
+export function explainCounter({ last, acts, about }: ViolationInput): ViolationText | undefined {
   const read = last.result;
   if (last.f !== 'read') return wrongResult({ last, acts, about });
   if (typeof read !== 'number') {
@@ -21,7 +21,7 @@ export function explainCounter({ last, acts, about }: Subject): ViolationText | 
     };
   }
   const initial = typeof about.initial === 'number' ? about.initial : 0;
-  const changes = acts.filter((act) => amountOf(act) !== 0 && mayCount(act) && act.op < last.end);
+  const changes = acts.filter((act) => amountOf(act) !== 0 && mayTakeEffect(act) && act.op < last.end);
   const over = changes.filter((act) => isBefore(act, last));
   const open = changes.filter((act) => !isBefore(act, last));
   const sure = initial + sum(over);
@@ -32,10 +32,10 @@ export function explainCounter({ last, acts, about }: Subject): ViolationText | 
 }
 
 /** Detects an update that returned a value that the counter cannot have had, either before or after the update. */
-function wrongResult({ last, acts, about }: Subject): ViolationText | undefined {
+function wrongResult({ last, acts, about }: ViolationInput): ViolationText | undefined {
   const { result } = last;
   if (typeof result !== 'number') return undefined;
-  const changes = acts.filter((act) => act !== last && mayCount(act) && act.op < last.end);
+  const changes = acts.filter((act) => act !== last && mayTakeEffect(act) && act.op < last.end);
   const open = changes.filter((act) => !isBefore(act, last));
   const sure = (typeof about.initial === 'number' ? about.initial : 0) + sum(changes) - sum(open);
   const [low, high] = [sure + sum(open.filter(isDown)), sure + sum(open.filter((act) => !isDown(act)))];

@@ -1,7 +1,7 @@
 /** Explains violations of the model `etcd` that follow from the revisions in the responses. */
 import type { EtcdEntry, EtcdRange, EtcdRequest, EtcdResponse } from '../../history/etcd.ts';
 import { describeExchange } from '../../checkers/linearizable/etcd/describe.ts';
-import type { Subject } from './about.ts';
+import type { ViolationInput } from './about.ts';
 import { isBefore, latest, type ObservedOperation } from './act.ts';
 import { describeProcess, type ViolationText } from './say.ts';
 
@@ -13,7 +13,7 @@ export function etcdResult(act: ObservedOperation, at: string): string {
   return `process ${act.process} got ${describeExchange(requestOf(act), act.result as EtcdResponse)}${at}`;
 }
 
-export function explainEtcd({ last, acts }: Subject): ViolationText | undefined {
+export function explainEtcd({ last, acts }: ViolationInput): ViolationText | undefined {
   const revision = responseOf(last)?.revision;
   if (revision === undefined) return undefined;
   const ahead = latest(

@@ -28,13 +28,13 @@ export class Excerpt {
   /** The values that the counterexample's operations observed. */
   readonly #values: readonly Json[];
   readonly #around: number;
-  readonly #others: Op[] = [];
+  readonly #otherOps: Op[] = [];
   readonly #open = new Map<ProcessId, RetainedOperation>();
-  readonly #required: RetainedOperation[] = [];
+  readonly #requiredOperations: RetainedOperation[] = [];
   #writers: RetainedOperation[] = [];
   #unknown: RetainedOperation[] = [];
   #recent: RetainedOperation[] = [];
-  #after = 0;
+  #countAfter = 0;
   #elsewhere = 0;
 
   constructor(key: string, { operations, blocked }: CounterexampleDetails, around: number) {
@@ -59,7 +59,7 @@ export class Excerpt {
 
   push(op: Op): void {
     if (!isClientOp(op)) {
-      if (op.f !== 'node.status' || Math.abs(op.time - this.#time) <= STATUS_AGE) this.#others.push(op);
+      if (op.f !== 'node.status' || Math.abs(op.time - this.#time) <= STATUS_AGE) this.#otherOps.push(op);
     } else if (op.type !== 'invoke') {
       const kept = this.#open.get(op.process);
       if (kept === undefined) return;
@@ -68,16 +68,16 @@ export class Excerpt {
     } else if ((op.key ?? '') === this.#key) this.#onInvocation(op);
     else if (this.#elsewhere < EARLIER_OPERATIONS && this.#values.includes(writtenBy(op) ?? NaN)) {
       this.#elsewhere++;
-      this.#others.push(op);
+      this.#otherOps.push(op);
     }
   }
 
   /** The selected ops, in history order. */
   ops(): readonly Op[] {
-    return [this.#required, this.#writers, this.#unknown, this.#recent]
+    return [this.#requiredOperations, this.#writers, this.#unknown, this.#recent]
       .flat()
       .flatMap(({ invocation, completion }) => (completion ? [invocation, completion] : [invocation]))
-      .concat(this.#others)
+      .concat(this.#otherOps)
       .sort((a, b) => a.index - b.index);
   }
 
@@ -85,11 +85,11 @@ export class Excerpt {
     const kept = { invocation };
     if (invocation.index < this.#blocked) {
       if (this.#recent.length >= 2 * this.#around) this.#thinOut();
-    } else if (this.#after++ >= this.#around) {
+    } else if (this.#countAfter++ >= this.#around) {
       // Far from the violation, keep only possible writers. Keeping some reads but not others could hide a read that
       // contradicts the explanation.
-      if (!this.#mayHaveWritten(invocation) || this.#required.length >= EARLIER_OPERATIONS) return;
-      this.#required.push(kept);
+      if (!this.#mayHaveWritten(invocation) || this.#requiredOperations.length >= EARLIER_OPERATIONS) return;
+      this.#requiredOperations.push(kept);
       this.#open.set(invocation.process, kept);
       return;
     }
@@ -99,7 +99,7 @@ export class Excerpt {
 
   #thinOut(): void {
     for (const kept of this.#recent.splice(0, this.#around)) {
-      if (this.#members.has(kept.invocation.index)) this.#required.push(kept);
+      if (this.#members.has(kept.invocation.index)) this.#requiredOperations.push(kept);
       else if (this.#mayHaveWritten(kept.invocation)) this.#writers.push(kept);
       else if ((kept.completion?.type ?? 'info') === 'info') this.#unknown.push(kept);
     }

@@ -1,7 +1,7 @@
 /** Maps each model to its explanations and to a description of the violating operation's result. */
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import type { Subject } from './about.ts';
+import type { ViolationInput } from './about.ts';
 import type { ObservedOperation } from './act.ts';
 import { explainCounter } from './counters.ts';
 import { explainEtcd, etcdResult } from './etcd.ts';
@@ -14,24 +14,24 @@ import { completedAt, type ViolationText } from './say.ts';
 import { explainSet } from './sets.ts';
 import { explainText } from './texts.ts';
 import { explainTransaction } from './transactions.ts';
-import { shown } from './value.ts';
+import { displayValue } from './value.ts';
 import { seenBy, versionsOf } from './versions.ts';
 
 interface Family {
   /** Describes the result, such as `read 7 from n2`. `at` is the phrase that gives the node and time. */
   did(last: ObservedOperation, at: string): string | undefined;
   /** Returns the first explanation that applies, or undefined. */
-  find(subject: Subject): ViolationText | undefined;
+  find(subject: ViolationInput): ViolationText | undefined;
 }
 
 const register: Family = {
   did(last, at) {
     if (last.outcome === 'mismatch')
-      return `the compare-and-set of process ${last.process} failed${at}, so it did not find ${shown(expectedBy(last))}`;
+      return `the compare-and-set of process ${last.process} failed${at}, so it did not find ${displayValue(expectedBy(last))}`;
     const saw = seenBy(last);
     if (saw === undefined) return undefined;
-    if (last.f !== 'cas') return `process ${last.process} read ${shown(saw)}${at}`;
-    return `the compare-and-set of process ${last.process} succeeded${at}, so it found ${shown(saw)}`;
+    if (last.f !== 'cas') return `process ${last.process} read ${displayValue(saw)}${at}`;
+    return `the compare-and-set of process ${last.process} succeeded${at}, so it found ${displayValue(saw)}`;
   },
   find(subject) {
     const { last, acts, about } = subject;
@@ -46,23 +46,23 @@ const register: Family = {
 };
 
 const text: Family = {
-  did: ({ process, result }, at) => `process ${process} read ${shown(result ?? '')}${at}`,
+  did: ({ process, result }, at) => `process ${process} read ${displayValue(result ?? '')}${at}`,
   find: (subject) => explainText(typeof subject.last.result === 'string' ? subject.last.result : '', subject),
 };
 
 const transactions: Family = {
   did: ({ process, f, result }, at) =>
     f === 'txn'
-      ? `process ${process}'s transaction returned ${shown(result)}${at}`
-      : `process ${process} read ${shown(result)}${at}`,
+      ? `process ${process}'s transaction returned ${displayValue(result)}${at}`
+      : `process ${process} read ${displayValue(result)}${at}`,
   find: (subject) => explainTransaction(subject, (register) => memberOf(subject.about.initial, register)),
 };
 
 const set: Family = {
   did({ process, f, value, result }, at) {
     if (f === 'contains')
-      return `process ${process} was told${at} that the set ${result === true ? 'has' : 'lacks'} ${shown(value)}`;
-    return `process ${process} read ${isList(result) && result.length > 0 ? shown(result) : 'an empty set'}${at}`;
+      return `process ${process} was told${at} that the set ${result === true ? 'has' : 'lacks'} ${displayValue(value)}`;
+    return `process ${process} read ${isList(result) && result.length > 0 ? displayValue(result) : 'an empty set'}${at}`;
   },
   find: explainSet,
 };
@@ -70,20 +70,20 @@ const set: Family = {
 const log: Family = {
   did({ process, f, value, result }, at) {
     if (f === 'append')
-      return `process ${process} appended ${shown(value)} and got offset ${shown(result)}${at}`;
+      return `process ${process} appended ${displayValue(value)} and got offset ${displayValue(result)}${at}`;
     const from = typeof value === 'number' && value > 0 ? ` from offset ${value} on` : '';
-    return `process ${process} read ${isList(result) && result.length > 0 ? shown(result) : 'no entry'}${from}${at}`;
+    return `process ${process} read ${isList(result) && result.length > 0 ? displayValue(result) : 'no entry'}${from}${at}`;
   },
   find: explainLog,
 };
 
 const counter: Family = {
-  did: ({ process, result }, at) => `process ${process} read ${shown(result)}${at}`,
+  did: ({ process, result }, at) => `process ${process} read ${displayValue(result)}${at}`,
   find: explainCounter,
 };
 
 const ids: Family = {
-  did: ({ process, result }, at) => `process ${process} was given the id ${shown(result)}${at}`,
+  did: ({ process, result }, at) => `process ${process} was given the id ${displayValue(result)}${at}`,
   find: explainDuplicateId,
 };
 
@@ -92,7 +92,7 @@ function queue(name: string, order: Order): Family {
     did: ({ process, f, result }, at) =>
       result === null
         ? `process ${process} found the ${name} empty${at}`
-        : `process ${process} ${f === 'pop' ? 'popped' : 'dequeued'} ${shown(result)}${at}`,
+        : `process ${process} ${f === 'pop' ? 'popped' : 'dequeued'} ${displayValue(result)}${at}`,
     find: (subject) => explainQueue(subject, order),
   };
 }

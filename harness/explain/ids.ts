@@ -1,9 +1,9 @@
 /** Explains a duplicate id from an id generator. */
-import type { Subject } from './about.ts';
+import type { ViolationInput } from './about.ts';
 import { describeProcess, type ViolationText } from './say.ts';
-import { isSame, shown } from './value.ts';
+import { isSame, displayValue } from './value.ts';
 
-export function explainDuplicateId({ last, acts }: Subject): ViolationText | undefined {
+export function explainDuplicateId({ last, acts }: ViolationInput): ViolationText | undefined {
   const other = acts.find(
     (act) =>
       act !== last &&
@@ -15,6 +15,6 @@ export function explainDuplicateId({ last, acts }: Subject): ViolationText | und
   if (other === undefined) return undefined;
   return {
     pattern: 'duplicate id',
-    sentences: [`${shown(last.result)} was also returned to ${describeProcess(other)}.`],
+    sentences: [`${displayValue(last.result)} was also returned to ${describeProcess(other)}.`],
   };
 }

@@ -3,7 +3,7 @@ import type { Anomaly } from '../../checkers/anomalies.ts';
 import type { LinearizableDetails } from '../../checkers/linearizable/linearizable.ts';
 import { isList } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { shown } from './value.ts';
+import { displayValue } from './value.ts';
 
 const MODELS = ['register', 'cas-register', 'kv', 'string-append'];
 const READS = ['get', 'read'];
@@ -39,9 +39,9 @@ export function impossibleReads(
       times.set(word, (times.get(word) ?? 0) + 1);
       if (initial.includes(word)) continue;
       const [kind, why] = verdictOn(writes.get(word), times.get(word)!, appends.length > 0) ?? [];
-      const place = key === '' ? 'a read' : `a read of key ${shown(key)}`;
+      const place = key === '' ? 'a read' : `a read of key ${displayValue(key)}`;
       if (kind !== undefined && !found.has(kind))
-        found.set(kind, { kind, summary: `${place} returned ${shown(word)}${why} (op ${index})` });
+        found.set(kind, { kind, summary: `${place} returned ${displayValue(word)}${why} (op ${index})` });
     }
   }
   return [...found.values()];

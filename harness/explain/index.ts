@@ -10,8 +10,8 @@ import { explanationOf } from '../../checkers/transactions/explain.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { readMeant, type TranslatedReadOptions } from '../interpret/read-meant.ts';
-import { actOf, type ObservedOperation } from './act.ts';
+import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/read-meant.ts';
+import { observedOperationOf, type ObservedOperation } from './act.ts';
 import { CheckExplainer } from './checks/index.ts';
 import { Excerpt } from './excerpt.ts';
 import { explainFailedRestart } from './failed-restart.ts';
@@ -21,8 +21,8 @@ import { familyOf, formatNodeAndTime } from './families.ts';
 import { periodOf, powerLossSentences, WHOLE_RUN, type Period } from './power-losses.ts';
 import type { ViolationText } from './say.ts';
 import { ViolationContext } from './scene.ts';
-import { surroundingsOf } from './surroundings.ts';
-import { shown } from './value.ts';
+import { faultContextOf } from './surroundings.ts';
+import { displayValue } from './value.ts';
 
 export interface Explanation {
   /**
@@ -48,7 +48,7 @@ const WITHOUT_KEYS = 'multi-register';
 
 /** Explains a linearizability violation in a second pass over the history. */
 export class Explainer {
-  readonly #scene: ViolationContext;
+  readonly #violationContext: ViolationContext;
   readonly #details: LinearizableDetails;
   readonly #key: KeyDetails;
   readonly #options: ExplainOptions;
@@ -56,7 +56,7 @@ export class Explainer {
   private constructor(details: LinearizableDetails, key: KeyDetails, options: ExplainOptions) {
     this.#details = details;
     this.#key = key;
-    this.#scene = new ViolationContext(objectOf(key, details));
+    this.#violationContext = new ViolationContext(objectOf(key, details));
     this.#options = options;
   }
 
@@ -81,14 +81,16 @@ export class Explainer {
   }
 
   push(op: Op): void {
-    this.#scene.push(op);
+    this.#violationContext.push(op);
   }
 
   finish(): Explanation {
     const { blocked, operations } = this.#key.counterexample!;
-    const scene = this.#scene;
+    const scene = this.#violationContext;
     const proof = new Set(operations.map(({ invoke }) => invoke));
-    const acts = scene.happenings.map(actOf).map((act) => ({ ...act, isInProof: proof.has(act.op) }));
+    const acts = scene.happenings
+      .map(observedOperationOf)
+      .map((act) => ({ ...act, isInProof: proof.has(act.op) }));
     const last = acts.find(({ op }) => op === blocked)!;
     const family = familyOf(this.#details.model);
     const at = formatNodeAndTime(last);
@@ -104,8 +106,8 @@ export class Explainer {
     };
     const { pattern, sentences } = family?.find({ last, acts, about }) ?? GENERAL_EXPLANATION;
     const key = objectOf(this.#key, this.#details) ?? '';
-    const where = key === '' ? '' : `key ${shown(key)}: `;
-    const around = surroundingsOf(this.#key.counterexample!, scene, this.#options.leaderRole);
+    const where = key === '' ? '' : `key ${displayValue(key)}: `;
+    const around = faultContextOf(this.#key.counterexample!, scene, this.#options.leaderRole);
     return {
       pattern: around.isSplit ? `split brain: ${pattern}` : pattern,
       sentences: [`${where}${did} (op ${last.op}).`, ...sentences, ...around.sentences],
@@ -163,7 +165,7 @@ async function explainViolation(
   const explainer = Explainer.of(checks, options) ?? LostExplainer.of(checks);
   if (explainer === undefined) return explainCheck(file, check, reading);
   const excerpt = Excerpt.of(checks);
-  await readMeant(file, (op) => (excerpt ?? explainer).push(op), reading);
+  await readTranslatedOps(file, (op) => (excerpt ?? explainer).push(op), reading);
   for (const op of excerpt?.ops() ?? []) explainer.push(op);
   if (explainer instanceof LostExplainer) return explainer.finish(file);
   return { ...explainer.finish(), period: explainer.period };
@@ -181,6 +183,6 @@ async function explainCheck(
   const specific = explainFailedRestart([check]) ?? (await LostUpdates.of([check])?.finish(file));
   if (specific !== undefined) return specific;
   const explainer = new CheckExplainer(check);
-  await readMeant(file, (op) => explainer.push(op), reading);
+  await readTranslatedOps(file, (op) => explainer.push(op), reading);
   return { ...explainer.finish(), period: explainer.period };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { actOf } from './act.ts';
+import { observedOperationOf } from './act.ts';
 import { explainOverlappingValues } from './lifetimes.ts';
 import { ViolationContext } from './scene.ts';
 import { historyOf } from './testing/explained.ts';
@@ -15,7 +15,9 @@ test.each([1, 2])(
     const scene = new ViolationContext('');
     for (const op of historyOf(HISTORY.split('; '))) scene.push(op);
     const proof = [0, read, 3, 6, 9];
-    const acts = scene.happenings.map(actOf).map((act) => ({ ...act, isInProof: proof.includes(act.op) }));
+    const acts = scene.happenings
+      .map(observedOperationOf)
+      .map((act) => ({ ...act, isInProof: proof.includes(act.op) }));
     const { sentences } = explainOverlappingValues({ act: acts.at(-1)!, saw: 60 }, versionsOf(acts, null))!;
     const cited = [...sentences.join(' ').matchAll(/\(op (\d+)\)/g)].map(([, op]) => Number(op));
     expect(cited).toEqual([read, 9, 6, 3]);

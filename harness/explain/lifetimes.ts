@@ -5,9 +5,9 @@
  * invocation precedes that completion, the value is present at some moment between the two.
  */
 import type { Json } from '../../history/op.ts';
-import { mayCount, type ObservedOperation } from './act.ts';
+import { mayTakeEffect, type ObservedOperation } from './act.ts';
 import { describeOperation, type ViolationText } from './say.ts';
-import { isSame, shown, textOf } from './value.ts';
+import { isSame, displayValue, textOf } from './value.ts';
 import { possibleWriters, type ValueObservation, type Versions } from './versions.ts';
 
 /** The operations that bound the interval in which a value was present. */
@@ -53,7 +53,7 @@ function findOverlap(lives: readonly Lifetime[], last: ObservedOperation): Viola
 }
 
 function describeOverlap(all: Lifetime, other: Lifetime): ViolationText {
-  const [value, second] = [shown(all.value), shown(other.value)];
+  const [value, second] = [displayValue(all.value), displayValue(other.value)];
   const isWhole = other.firstOver.end < other.lastBegun.op;
   const when = isWhole
     ? `from the end of ${describeOperation(other.firstOver)} to the beginning of ${describeOperation(other.lastBegun)}`
@@ -83,7 +83,7 @@ function lifetimes(
     by.set(textOf(value), held);
     held.acts.push(act);
   };
-  for (const { act, to } of changes) if (mayCount(act)) add(to, act);
+  for (const { act, to } of changes) if (mayTakeEffect(act)) add(to, act);
   for (const { act, saw } of sights) add(saw, act);
   return [...by.values()].flatMap(({ value, acts }) => {
     if (initial === undefined || isSame(value, initial)) return [];
@@ -96,6 +96,6 @@ function lifetimes(
 
 /** Counts the possible writers of `value`, including `last`, which `possibleWriters` omits but may be a compare-and-set. */
 function writersOf(value: Json, versions: Versions, last: ObservedOperation): number {
-  const own = versions.changes.some(({ act, to }) => act === last && mayCount(act) && isSame(to, value));
+  const own = versions.changes.some(({ act, to }) => act === last && mayTakeEffect(act) && isSame(to, value));
   return possibleWriters(value, versions, last).length + (own ? 1 : 0);
 }

@@ -1,6 +1,6 @@
 /** Explains why a lock or permit cannot have been acquired or released. */
-import type { Subject } from './about.ts';
-import { endOf, isBefore, latest, mayCount, type ObservedOperation } from './act.ts';
+import type { ViolationInput } from './about.ts';
+import { endOf, isBefore, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
 import {
   describeAcknowledgement,
   formatTimes,
@@ -10,7 +10,7 @@ import {
 } from './say.ts';
 
 /** A lock that any process may release. */
-export function explainMutex({ last, acts }: Subject): ViolationText | undefined {
+export function explainMutex({ last, acts }: ViolationInput): ViolationText | undefined {
   const { gains, drops } = movesOf(acts, last);
   const [gained, dropped] = [endOf(gains), endOf(drops)];
   if (last.f === 'acquire') {
@@ -33,7 +33,10 @@ export function explainMutex({ last, acts }: Subject): ViolationText | undefined
 }
 
 /** A lock that only its holder may release. The holder may acquire the lock again only if `isReentrant`. */
-export function explainOwnedMutex({ last, acts }: Subject, isReentrant: boolean): ViolationText | undefined {
+export function explainOwnedMutex(
+  { last, acts }: ViolationInput,
+  isReentrant: boolean,
+): ViolationText | undefined {
   const { gains, drops } = movesOf(acts, last);
   const counts = new Map<ObservedOperation['process'], number>();
   const count = (acts: readonly ObservedOperation[], by: number): void => {
@@ -79,7 +82,7 @@ export function explainOwnedMutex({ last, acts }: Subject, isReentrant: boolean)
 }
 
 /** A lock with increasing fencing tokens. */
-export function explainFencedMutex(subject: Subject): ViolationText | undefined {
+export function explainFencedMutex(subject: ViolationInput): ViolationText | undefined {
   const { last, acts } = subject;
   const found = explainOwnedMutex(subject, false);
   if (found !== undefined || typeof last.result !== 'number') return found;
@@ -101,7 +104,7 @@ export function explainFencedMutex(subject: Subject): ViolationText | undefined 
 }
 
 /** A semaphore with `permits` permits in total. */
-export function explainSemaphore({ last, acts }: Subject, permits: number): ViolationText | undefined {
+export function explainSemaphore({ last, acts }: ViolationInput, permits: number): ViolationText | undefined {
   const { gains, drops } = movesOf(acts, last);
   const [sureOut, mayBack] = [sum(gains.filter((act) => isSure(act, last))), sum(drops)];
   if (last.f === 'acquire') {
@@ -136,7 +139,7 @@ function movesOf(
   acts: readonly ObservedOperation[],
   last: ObservedOperation,
 ): { readonly gains: readonly ObservedOperation[]; readonly drops: readonly ObservedOperation[] } {
-  const others = acts.filter((act) => act !== last && mayCount(act) && act.op < last.end);
+  const others = acts.filter((act) => act !== last && mayTakeEffect(act) && act.op < last.end);
   return {
     gains: others.filter(({ f }) => f === 'acquire'),
     drops: others.filter(({ f }) => f === 'release'),

@@ -1,14 +1,14 @@
 /** Explains why a log cannot have returned an offset or contained the entries that were read. */
 import { isList } from '../../history/json.ts';
-import type { Subject } from './about.ts';
-import { isBefore, latest, mayCount, type ObservedOperation } from './act.ts';
+import type { ViolationInput } from './about.ts';
+import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
 import { describeProcess, type ViolationText } from './say.ts';
 import { explainSequence } from './sequences.ts';
 import { isSame } from './value.ts';
 
-export function explainLog({ last, acts }: Subject): ViolationText | undefined {
+export function explainLog({ last, acts }: ViolationInput): ViolationText | undefined {
   const adders = acts.filter(({ f }) => f === 'append');
-  if (last.f === 'append') return explainOffset(last, adders) ?? beyondRead(last, acts);
+  if (last.f === 'append') return explainOffset(last, adders) ?? explainOffsetAlreadyRead(last, acts);
   return explainSequence({
     last,
     adders,
@@ -34,7 +34,7 @@ function explainOffset(
 ): ViolationText | undefined {
   const offset = offsetOf(last);
   if (offset === undefined) return undefined;
-  const others = adders.filter((act) => act !== last && mayCount(act) && act.op < last.end);
+  const others = adders.filter((act) => act !== last && mayTakeEffect(act) && act.op < last.end);
   const same = others.find((act) => offsetOf(act) === offset);
   if (same !== undefined) {
     return {
@@ -56,7 +56,10 @@ function explainOffset(
   return { pattern: 'wrong offset', sentences: [sentence] };
 }
 
-function beyondRead(last: ObservedOperation, acts: readonly ObservedOperation[]): ViolationText | undefined {
+function explainOffsetAlreadyRead(
+  last: ObservedOperation,
+  acts: readonly ObservedOperation[],
+): ViolationText | undefined {
   const offset = offsetOf(last);
   if (offset === undefined) return undefined;
   const read = latest(

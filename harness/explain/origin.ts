@@ -1,7 +1,7 @@
 /** Explains an element that an answer contains although no operation can have put it there. */
-import { mayCount, type ObservedOperation } from './act.ts';
+import { mayTakeEffect, type ObservedOperation } from './act.ts';
 import { invokedAt, describeFailedWithEffect, describeOperation, type ViolationText } from './say.ts';
-import { shown } from './value.ts';
+import { displayValue } from './value.ts';
 
 interface OriginWording {
   /** The past participle for the operation, such as `added` or `enqueued`. */
@@ -19,10 +19,10 @@ export function impossibleOrigin(
   { verb, noun, never }: OriginWording,
 ): ViolationText | undefined {
   const inTime = attempts.filter(({ op }) => op < last.end);
-  if (inTime.some(mayCount)) return undefined;
-  const [failed, late] = [inTime[0], attempts.find(mayCount)];
+  if (inTime.some(mayTakeEffect)) return undefined;
+  const [failed, late] = [inTime[0], attempts.find(mayTakeEffect)];
   if (failed !== undefined) {
-    const element = shown(failed.value);
+    const element = displayValue(failed.value);
     const lead =
       attempts.length === 1
         ? `The only operation that would have ${verb} ${element}`
@@ -33,7 +33,7 @@ export function impossibleOrigin(
   return {
     pattern: `early ${noun}`,
     sentences: [
-      `${shown(late.value)} was ${verb} only after this operation had completed, by ${describeOperation(late)}${invokedAt(late)}.`,
+      `${displayValue(late.value)} was ${verb} only after this operation had completed, by ${describeOperation(late)}${invokedAt(late)}.`,
     ],
   };
 }

@@ -1,7 +1,7 @@
 /** Explains why a queue or stack cannot have returned an element, or cannot have been empty. */
 import type { Json } from '../../history/op.ts';
-import type { Subject } from './about.ts';
-import { isBefore, latest, mayCount, type ObservedOperation } from './act.ts';
+import type { ViolationInput } from './about.ts';
+import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
 import { impossibleOrigin } from './origin.ts';
 import {
   describeAcknowledgement,
@@ -11,7 +11,7 @@ import {
   describeOperation,
   type ViolationText,
 } from './say.ts';
-import { isSame, listed, shown, textOf } from './value.ts';
+import { isSame, listed, displayValue, textOf } from './value.ts';
 
 export type Order = 'fifo' | 'lifo' | 'least' | 'any';
 
@@ -24,7 +24,7 @@ interface QueueOperations {
   readonly blind: readonly ObservedOperation[];
 }
 
-export function explainQueue({ last, acts }: Subject, order: Order): ViolationText | undefined {
+export function explainQueue({ last, acts }: ViolationInput, order: Order): ViolationText | undefined {
   if (last.f !== 'dequeue' && last.f !== 'pop') return undefined;
   const takers = acts.filter((act) => act.f === last.f && act !== last && act.op < last.end);
   const moves: QueueOperations = {
@@ -34,11 +34,11 @@ export function explainQueue({ last, acts }: Subject, order: Order): ViolationTe
     blind: takers.filter((act) => act.outcome === 'unknown'),
   };
   const element = last.result;
-  if (element === null) return notEmpty(moves);
+  if (element === null) return explainFalselyEmpty(moves);
   return (
     explainImpossibleElement(element, moves) ??
     explainDuplicateRemoval(element, moves) ??
-    (order === 'any' ? undefined : overtaken(element, moves, order))
+    (order === 'any' ? undefined : explainOvertaken(element, moves, order))
   );
 }
 
@@ -47,13 +47,13 @@ const putVerb = ({ f }: ObservedOperation): string => (f === 'pop' ? 'pushed' : 
 function explainImpossibleElement(element: Json, { last, puts }: QueueOperations): ViolationText | undefined {
   const verb = putVerb(last);
   const attempts = puts.filter(({ value }) => isSame(value, element));
-  const values = puts.filter(mayCount).map(({ value }) => value);
+  const values = puts.filter(mayTakeEffect).map(({ value }) => value);
   return impossibleOrigin(attempts, last, {
     verb,
     noun: 'element',
     never: () => ({
       pattern: 'phantom element',
-      sentences: [`${shown(element)} was never ${verb}.`, ...typeHint(element, values)],
+      sentences: [`${displayValue(element)} was never ${verb}.`, ...typeHint(element, values)],
     }),
   });
 }
@@ -64,14 +64,14 @@ function explainDuplicateRemoval(
 ): ViolationText | undefined {
   // Count only removals that ended before `last`: a later removal may have taken a copy that was added later.
   const before = takes.filter((act) => isSame(act.result, element) && act.end < last.end);
-  const own = puts.filter((act) => isSame(act.value, element) && mayCount(act) && act.op < last.end);
+  const own = puts.filter((act) => isSame(act.value, element) && mayTakeEffect(act) && act.op < last.end);
   if (before.length < own.length) return undefined;
   const often = before.length === 1 ? '' : ` ${formatTimes(before.length)}, including`;
   const bound = own.every((act) => act.end < last.end) ? '' : 'at most ';
   return {
     pattern: 'duplicate element',
     sentences: [
-      `${shown(element)} had already been returned${often} to ${describeProcess(latest(before)!)}. It was ${putVerb(last)} ${bound}${formatTimes(own.length)} by then.`,
+      `${displayValue(element)} had already been returned${often} to ${describeProcess(latest(before)!)}. It was ${putVerb(last)} ${bound}${formatTimes(own.length)} by then.`,
     ],
   };
 }
@@ -103,15 +103,15 @@ function certainlyPresentValues(
 }
 
 /** Prefers a value that was never removed, because the operation that added the value is then a complete proof. */
-function clearest(inside: readonly RemainingValue[]): readonly RemainingValue[] {
+function clearestExample(inside: readonly RemainingValue[]): readonly RemainingValue[] {
   const untaken = inside.filter(({ taken }) => taken === 0);
   return untaken.length > 0 ? untaken : inside;
 }
 
-function notEmpty(moves: QueueOperations): ViolationText | undefined {
+function explainFalselyEmpty(moves: QueueOperations): ViolationText | undefined {
   const { last } = moves;
   const inside = certainlyPresentValues(moves);
-  const act = latest(clearest(inside).flatMap(({ puts }) => puts));
+  const act = latest(clearestExample(inside).flatMap(({ puts }) => puts));
   if (act === undefined) return undefined;
   const { value, puts, taken } = inside.find((one) => one.puts.includes(act))!;
   const left =
@@ -121,30 +121,32 @@ function notEmpty(moves: QueueOperations): ViolationText | undefined {
   return {
     pattern: 'wrongly empty',
     sentences: [
-      `The collection was not empty: ${describeOperation(act)} was ${describeAcknowledgement(act, last)}, and ${shown(value)} ${left}.`,
+      `The collection was not empty: ${describeOperation(act)} was ${describeAcknowledgement(act, last)}, and ${displayValue(value)} ${left}.`,
       ...(inside.length > 1 ? [`It held at least ${listed(inside.map((one) => one.value))}.`] : []),
     ],
   };
 }
 
 /** Finds another element that had to be removed first. */
-function overtaken(
+function explainOvertaken(
   element: Json,
   moves: QueueOperations,
   order: Exclude<Order, 'any'>,
 ): ViolationText | undefined {
   const { last } = moves;
-  const own = moves.puts.filter((act) => isSame(act.value, element) && mayCount(act) && act.op < last.end);
+  const own = moves.puts.filter(
+    (act) => isSame(act.value, element) && mayTakeEffect(act) && act.op < last.end,
+  );
   const isAhead = (act: ObservedOperation): boolean => {
     if (isSame(act.value, element)) return false;
     if (order === 'least')
       return typeof act.value === 'number' && typeof element === 'number' && act.value < element;
     return own.every((one) => (order === 'fifo' ? isBefore(act, one) : isBefore(one, act)));
   };
-  const [ahead] = clearest(certainlyPresentValues(moves, isAhead));
+  const [ahead] = clearestExample(certainlyPresentValues(moves, isAhead));
   if (ahead === undefined) return undefined;
   const { puts, taken } = ahead;
-  const [first, other, it] = [puts[0]!, shown(ahead.value), shown(element)];
+  const [first, other, it] = [puts[0]!, displayValue(ahead.value), displayValue(element)];
   const often = `at least ${formatTimes(puts.length)}`;
   const out = `had been removed at most ${formatTimes(taken)}`;
   const why =

@@ -7,7 +7,7 @@
 import { formatValue } from '../../history/notation.ts';
 import type { Json } from '../../history/op.ts';
 import type { ObjectContext } from './about.ts';
-import { endOf, isBefore, isUnderWay, latest, mayCount, type ObservedOperation } from './act.ts';
+import { endOf, isBefore, isInProgress, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
 import { explainOverlappingValues } from './lifetimes.ts';
 import { lostWriteSentence } from './lost-write.ts';
 import {
@@ -19,7 +19,7 @@ import {
   describeOperation,
   type ViolationText,
 } from './say.ts';
-import { isSame, shown, textOf } from './value.ts';
+import { isSame, displayValue, textOf } from './value.ts';
 import { possibleWriters, seenBy, type Change, type ValueObservation, type Versions } from './versions.ts';
 import { shellWord } from '../words/shell-words.ts';
 
@@ -33,7 +33,7 @@ export function explainObservation(
     explainOverwrittenValue(last, versions, about) ??
     explainReappearingValue(last, versions) ??
     explainDoubleReplacement(last, versions) ??
-    disagreement(last, versions) ??
+    explainDisagreement(last, versions) ??
     explainOverlappingValues(last, versions)
   );
 }
@@ -46,23 +46,25 @@ function explainImpossibleValue(
   if (initial === undefined || isSame(saw, initial)) return undefined;
   const attempts = changes.filter(({ to, act }) => isSame(to, saw) && act !== last).map(({ act }) => act);
   // Ignore failed writes that began after `last` completed, because they cannot have written the value.
-  const writers = attempts.filter((act) => act.op < last.end || mayCount(act));
+  const writers = attempts.filter((act) => act.op < last.end || mayTakeEffect(act));
   const inTime = writers.filter(({ op }) => op < last.end);
   if (writers.length === 0) {
     const elsewhere = about.elsewhere(saw);
     const never =
-      saw === null ? 'No operation ever cleared the value' : `No operation ever wrote ${shown(saw)} to it`;
+      saw === null
+        ? 'No operation ever cleared the value'
+        : `No operation ever wrote ${displayValue(saw)} to it`;
     const hints = typeHint(saw, [...changes.map(({ to }) => to), initial]);
     const mayBeFirst =
       !about.isOurs && !changes.some(({ act }) => act.outcome === 'ok' && isBefore(act, last));
     return {
       pattern: 'phantom value',
       sentences: [
-        elsewhere === undefined ? `${never}.` : `${never}; it was written to key ${shown(elsewhere)}.`,
+        elsewhere === undefined ? `${never}.` : `${never}; it was written to key ${displayValue(elsewhere)}.`,
         ...hints,
         ...(mayBeFirst && hints.length === 0 && elsewhere === undefined
           ? [
-              `If its initial value was ${saw === null ? 'null' : shown(saw)}, pass --init ${shellWord(formatValue(saw))}.`,
+              `If its initial value was ${saw === null ? 'null' : displayValue(saw)}, pass --init ${shellWord(formatValue(saw))}.`,
             ]
           : []),
       ],
@@ -73,11 +75,11 @@ function explainImpossibleValue(
     return {
       pattern: 'early value',
       sentences: [
-        `${shown(saw)} was written only after this operation had completed, by ${describeOperation(first!)}${invokedAt(first!)}.`,
+        `${displayValue(saw)} was written only after this operation had completed, by ${describeOperation(first!)}${invokedAt(first!)}.`,
       ],
     };
   }
-  if (inTime.some(mayCount)) return undefined;
+  if (inTime.some(mayTakeEffect)) return undefined;
   const only =
     writers.length === 1
       ? 'The only operation that would have written it'
@@ -110,7 +112,7 @@ function explainOverwrittenValue(
   const isOnly = versions.changes.every(
     ({ act: other, to }) =>
       other === over ||
-      !mayCount(other) ||
+      !mayTakeEffect(other) ||
       isSame(to, saw) ||
       other.op > over.end ||
       other.end < (writer?.op ?? -1),
@@ -119,16 +121,16 @@ function explainOverwrittenValue(
     saw === null
       ? 'A value had already been written by'
       : replacing.length === 0
-        ? `${shown(saw)} had been overwritten before`
-        : `${shown(saw)} had been overwritten${isOnly ? '' : ', at the latest'} by`;
-  const loss = lossOf(over, later, last, versions, about);
+        ? `${displayValue(saw)} had been overwritten before`
+        : `${displayValue(saw)} had been overwritten${isOnly ? '' : ', at the latest'} by`;
+  const loss = lostWriteText(over, later, last, versions, about);
   return {
     pattern: loss === undefined ? 'stale read' : 'lost write',
     sentences: [
       `${how} ${describeOperation(over)}, ${describeAcknowledgement(over, act)}.`,
       ...(writer === undefined || saw === null
         ? []
-        : [`That write began after ${shown(saw)} had been written (op ${writer.op}).`]),
+        : [`That write began after ${displayValue(saw)} had been written (op ${writer.op}).`]),
       ...(loss === undefined ? [] : [loss]),
     ],
   };
@@ -138,7 +140,7 @@ function explainOverwrittenValue(
  * Returns a sentence if the write `over` was lost. The write counts as not lost if any read returns the value of one of
  * the `later` writes.
  */
-function lossOf(
+function lostWriteText(
   over: ObservedOperation,
   later: readonly Change[],
   last: ValueObservation,
@@ -160,7 +162,7 @@ function explainReappearingValue(
 ): ViolationText | undefined {
   const makers = possibleWriters(saw, versions, last).map(({ act }) => act);
   const made = endOf(makers);
-  const begun = beginnings(versions, last);
+  const begun = firstWriteIndices(versions, last);
   let first: ValueObservation | undefined;
   for (const sight of versions.sights) {
     const { act } = sight;
@@ -172,9 +174,9 @@ function explainReappearingValue(
   if (first === undefined) return undefined;
   const changes = versions.changes.map((change) => change.act);
   const others = possibleWriters(first.saw, versions, last);
-  const isQuiet = first.act.f !== 'cas' && !isUnderWay(changes, first.act, last);
-  const [seen, back] = [shown(first.saw), shown(saw)];
-  const when = `${shown(first.saw)} was seen by ${describeProcess(first.act)}, before this operation began.`;
+  const isQuiet = first.act.f !== 'cas' && !isInProgress(changes, first.act, last);
+  const [seen, back] = [displayValue(first.saw), displayValue(saw)];
+  const when = `${displayValue(first.saw)} was seen by ${describeProcess(first.act)}, before this operation began.`;
   if (isQuiet && makers.length === 1 && others.length === 1) {
     return {
       pattern: 'stale read',
@@ -207,11 +209,14 @@ function explainReappearingValue(
 const NO_WRITE = 'No write was in progress between the two reads.';
 
 /** Maps each value except the initial one to its first write's invocation index. Empty if `initial` is unknown. */
-function beginnings({ changes, initial }: Versions, last: ObservedOperation): ReadonlyMap<string, number> {
+function firstWriteIndices(
+  { changes, initial }: Versions,
+  last: ObservedOperation,
+): ReadonlyMap<string, number> {
   const begun = new Map<string, number>();
   for (const { act, to } of changes) {
     const value = textOf(to);
-    if (mayCount(act) && act.op < last.end && !begun.has(value)) begun.set(value, act.op);
+    if (mayTakeEffect(act) && act.op < last.end && !begun.has(value)) begun.set(value, act.op);
   }
   if (initial === undefined) return new Map();
   begun.delete(textOf(initial));
@@ -223,7 +228,7 @@ function explainDoubleReplacement(
   { act: last, saw }: ValueObservation,
   versions: Versions,
 ): ViolationText | undefined {
-  if (!isMadeOnce(saw, versions, last)) return undefined;
+  if (!hasSingleOrigin(saw, versions, last)) return undefined;
   const other = versions.sights.find(
     ({ act, saw: found }) =>
       act !== last &&
@@ -238,14 +243,14 @@ function explainDoubleReplacement(
     return {
       pattern: 'stale read',
       sentences: [
-        `${shown(saw)} was stored only once, and had been replaced by ${describeOperation(other.act)}, ${describeAcknowledgement(other.act, last)}.`,
+        `${displayValue(saw)} was stored only once, and had been replaced by ${describeOperation(other.act)}, ${describeAcknowledgement(other.act, last)}.`,
       ],
     };
   }
   return {
     pattern: 'lost update',
     sentences: [
-      `${shown(saw)} was also found by ${describeOperation(other.act)}. It was stored only once, and the first of the two operations replaced it, so one update is lost.`,
+      `${displayValue(saw)} was also found by ${describeOperation(other.act)}. It was stored only once, and the first of the two operations replaced it, so one update is lost.`,
     ],
   };
 }
@@ -255,18 +260,18 @@ function valueWrittenBy(act: ObservedOperation, { changes }: Versions): Json {
 }
 
 /** Returns whether `value` has exactly one origin: a single write, or the initial state. */
-function isMadeOnce(value: Json, versions: Versions, last: ObservedOperation): boolean {
+function hasSingleOrigin(value: Json, versions: Versions, last: ObservedOperation): boolean {
   if (versions.initial === undefined) return false;
   return possibleWriters(value, versions, last).length === (isSame(value, versions.initial) ? 0 : 1);
 }
 
 /** Detects two values that were observed in both orders. */
-function disagreement({ act: last }: ValueObservation, versions: Versions): ViolationText | undefined {
+function explainDisagreement({ act: last }: ValueObservation, versions: Versions): ViolationText | undefined {
   // Limit the search to recent observations, because all pairs are compared.
   const some = versions.sights
     .filter(({ act }) => act.end <= last.end)
-    .slice(-MAX_SIGHTS)
-    .filter(({ saw }) => isMadeOnce(saw, versions, last));
+    .slice(-MAX_OBSERVATIONS)
+    .filter(({ saw }) => hasSingleOrigin(saw, versions, last));
   for (const first of some) {
     for (const second of some) {
       if (isSame(first.saw, second.saw) || !isBefore(first.act, second.act)) continue;
@@ -278,7 +283,7 @@ function disagreement({ act: last }: ValueObservation, versions: Versions): Viol
   return undefined;
 }
 
-const MAX_SIGHTS = 60;
+const MAX_OBSERVATIONS = 60;
 
 function* pairs(
   sights: readonly ValueObservation[],
@@ -298,7 +303,7 @@ function ordersText(
   other: readonly [ValueObservation, ValueObservation],
 ): string {
   const text = ([a, b]: readonly [ValueObservation, ValueObservation]): string =>
-    `process ${a.act.process} saw ${shown(a.saw)} (op ${a.act.op}) before process ${b.act.process} saw ${shown(b.saw)} (op ${b.act.op})`;
+    `process ${a.act.process} saw ${displayValue(a.saw)} (op ${a.act.op}) before process ${b.act.process} saw ${displayValue(b.saw)} (op ${b.act.op})`;
   return `Two contradictory orders were seen: ${text(one)}, and ${text(other)}. Neither value was written more than once.`;
 }
 
@@ -309,7 +314,7 @@ export function explainMismatch(
   versions: Versions,
 ): ViolationText | undefined {
   const others = versions.changes.filter(
-    ({ to, act }) => !isSame(to, expected) && mayCount(act) && act !== last,
+    ({ to, act }) => !isSame(to, expected) && mayTakeEffect(act) && act !== last,
   );
   const isThere = (from: number): boolean => others.every(({ act }) => act.end < from || act.op > last.end);
   const writers = versions.changes.filter(
@@ -324,7 +329,7 @@ export function explainMismatch(
     return {
       pattern: 'wrong mismatch',
       sentences: [
-        `The value was ${shown(expected)} after ${describeOperation(writer)}, ${describeAcknowledgement(writer, last)}, and no other write was in progress after that.`,
+        `The value was ${displayValue(expected)} after ${describeOperation(writer)}, ${describeAcknowledgement(writer, last)}, and no other write was in progress after that.`,
       ],
     };
   }
@@ -332,7 +337,7 @@ export function explainMismatch(
   return {
     pattern: 'wrong mismatch',
     sentences: [
-      `The value was ${shown(expected)}: that is the initial value, and no other value had been written.`,
+      `The value was ${displayValue(expected)}: that is the initial value, and no other value had been written.`,
     ],
   };
 }

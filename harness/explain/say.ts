@@ -2,7 +2,7 @@
 import type { Json } from '../../history/op.ts';
 import { milliseconds } from '../words/text.ts';
 import type { ObservedOperation } from './act.ts';
-import { isAlike, kindOf, shown } from './value.ts';
+import { isAlike, kindOf, displayValue } from './value.ts';
 
 export interface ViolationText {
   /** The kind of violation, such as `stale read` or `lost write`. */
@@ -29,7 +29,7 @@ export function describeOperation({ process, f, value, op }: ObservedOperation):
   if (f === 'txn') return `process ${process}'s transaction (op ${op})`;
   const did = f === 'cas' ? 'compare-and-set' : f;
   const written = f === 'cas' && Array.isArray(value) ? (value as readonly Json[])[1]! : value;
-  return `process ${process}'s ${did}${written === null ? '' : ` of ${shown(written)}`} (op ${op})`;
+  return `process ${process}'s ${did}${written === null ? '' : ` of ${displayValue(written)}`} (op ${op})`;
 }
 
 /**
@@ -79,6 +79,6 @@ export function typeHint(saw: Json, asked: readonly Json[]): readonly string[] {
   const twin = asked.find((value) => isAlike(value, saw));
   if (twin === undefined) return [];
   return [
-    `${shown(twin)} was written, but it is ${kindOf(twin)}, not ${kindOf(saw)}. If they are meant to be equal, the client must return the type that it wrote.`,
+    `${displayValue(twin)} was written, but it is ${kindOf(twin)}, not ${kindOf(saw)}. If they are meant to be equal, the client must return the type that it wrote.`,
   ];
 }

@@ -3,7 +3,7 @@
  * second pass over the history, which only invalid runs pay for.
  */
 import { memberOf } from '../../history/json.ts';
-import { FaultLog, isOurs, type Fault } from '../../checkers/run/faults.ts';
+import { FaultLog, isFaultlineFault, type Fault } from '../../checkers/run/faults.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { textOf } from './value.ts';
 
@@ -29,9 +29,9 @@ export class ViolationContext {
   readonly #key: string | undefined;
   readonly #open = new Map<ProcessId, KeyOperation>();
   readonly #faults = new FaultLog();
-  readonly #beliefs = new Map<string, ReportedRole[]>();
+  readonly #reportedRoles = new Map<string, ReportedRole[]>();
   /** Maps each value written to other keys to the first such key. */
-  readonly #elsewhere = new Map<string, string>();
+  readonly #otherKeyByValue = new Map<string, string>();
 
   /** `key` is the violated key: '' if ops have no keys, undefined if all keys form one object. */
   constructor(key: string | undefined) {
@@ -39,10 +39,10 @@ export class ViolationContext {
   }
 
   push(op: Op): void {
-    this.isOurs ||= isOurs(op);
+    this.isOurs ||= isFaultlineFault(op);
     if (isClientOp(op)) this.#client(op);
     else if (op.process === 'runner' && op.f === 'final-reads') this.finalReads = op.index;
-    else if (op.process === 'host' && op.f === 'node.status') this.#believe(op);
+    else if (op.process === 'host' && op.f === 'node.status') this.#recordRole(op);
     else this.#faults.push(op);
   }
 
@@ -53,7 +53,7 @@ export class ViolationContext {
   /** Returns each node's latest status at `time`, unless that status is older than `within`. Both are in ns. */
   beliefsAt(time: number, within: number): ReadonlyMap<string, ReportedRole> {
     const last = new Map<string, ReportedRole>();
-    for (const [node, beliefs] of this.#beliefs) {
+    for (const [node, beliefs] of this.#reportedRoles) {
       const belief = beliefs.findLast((one) => one.time <= time);
       if (belief !== undefined && time - belief.time <= within) last.set(node, belief);
     }
@@ -62,7 +62,7 @@ export class ViolationContext {
 
   /** Returns another key to which `value` was written, if any. */
   elsewhere(value: Json): string | undefined {
-    return this.#elsewhere.get(textOf(value));
+    return this.#otherKeyByValue.get(textOf(value));
   }
 
   #client(op: Op): void {
@@ -83,14 +83,14 @@ export class ViolationContext {
     const written = Array.isArray(value) ? (value as readonly Json[])[1] : value;
     if (written === undefined || written === null) return;
     const name = textOf(written);
-    if (!this.#elsewhere.has(name)) this.#elsewhere.set(name, key);
+    if (!this.#otherKeyByValue.has(name)) this.#otherKeyByValue.set(name, key);
   }
 
-  #believe({ node = '', time, value }: Op): void {
+  #recordRole({ node = '', time, value }: Op): void {
     const [role, term] = [memberOf(value, 'role'), memberOf(value, 'term')];
     if (typeof role !== 'string' || typeof term !== 'number') return;
-    const beliefs = this.#beliefs.get(node) ?? [];
+    const beliefs = this.#reportedRoles.get(node) ?? [];
     beliefs.push({ time, role, term });
-    this.#beliefs.set(node, beliefs);
+    this.#reportedRoles.set(node, beliefs);
   }
 }

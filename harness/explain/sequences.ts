@@ -1,6 +1,6 @@
 /** Explains impossible reads of an append-only sequence, such as a log or an appended string. */
 import type { Json } from '../../history/op.ts';
-import { isBefore, latest, mayCount, type ObservedOperation } from './act.ts';
+import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
 import { impossibleOrigin } from './origin.ts';
 import {
   describeAcknowledgement,
@@ -10,7 +10,7 @@ import {
   describeOperation,
   type ViolationText,
 } from './say.ts';
-import { isSame, shown, textOf } from './value.ts';
+import { isSame, displayValue, textOf } from './value.ts';
 
 export interface Sequence {
   /** The elements that a read returned. */
@@ -59,10 +59,10 @@ function explainUnappendedElement(
       never: () => ({
         pattern: 'phantom value',
         sentences: [
-          `No operation ever appended ${shown(piece)} to it.`,
+          `No operation ever appended ${displayValue(piece)} to it.`,
           ...typeHint(
             piece,
-            adders.filter(mayCount).map(({ value }) => value),
+            adders.filter(mayTakeEffect).map(({ value }) => value),
           ),
         ],
       }),
@@ -78,12 +78,12 @@ function explainDuplicateAppend(
 ): ViolationText | undefined {
   const held = new Map<string, number>();
   for (const piece of pieces) held.set(textOf(piece), (held.get(textOf(piece)) ?? 0) + 1);
-  const asked = groupByValue(adders.filter((act) => mayCount(act) && act.op < last.end));
+  const asked = groupByValue(adders.filter((act) => mayTakeEffect(act) && act.op < last.end));
   for (const piece of pieces) {
     const [count, appends] = [held.get(textOf(piece))!, asked.get(textOf(piece)) ?? []];
     if (count <= appends.length) continue;
     const bound = appends.every((act) => act.end < last.end) ? '' : 'at most ';
-    const sentence = `The result contains ${shown(piece)} ${formatTimes(count)}, but it had been appended ${bound}${formatTimes(appends.length)}.`;
+    const sentence = `The result contains ${displayValue(piece)} ${formatTimes(count)}, but it had been appended ${bound}${formatTimes(appends.length)}.`;
     return { pattern: 'duplicate append', sentences: [sentence] };
   }
   return undefined;
@@ -108,7 +108,9 @@ function explainMissingAppend({ pieces, from }: Sequence, growth: AppendHistory)
   if (lost === undefined) return undefined;
   const loss = growth.lossOf?.(lost);
   // If the same value was appended more than once, a later read may show another copy instead of the missing one.
-  const isUnique = adders.every((act) => act === lost || !mayCount(act) || !isSame(act.value, lost.value));
+  const isUnique = adders.every(
+    (act) => act === lost || !mayTakeEffect(act) || !isSame(act.value, lost.value),
+  );
   const isLate =
     isUnique && growth.acts.some((act) => isBefore(last, act) && containsPiece(growth.seen(act), lost.value));
   return missedAppend(lost, last, loss, isLate);
@@ -138,7 +140,7 @@ function containsPiece(seen: Sequence | undefined, piece: Json): boolean {
 /** Returns whether no operation can have replaced the sequence between `act` and the end of the last read. */
 function isKeptSince(act: ObservedOperation, { last, resets }: AppendHistory): boolean {
   return resets.every(
-    (reset) => reset === act || !mayCount(reset) || isBefore(reset, act) || reset.op > last.end,
+    (reset) => reset === act || !mayTakeEffect(reset) || isBefore(reset, act) || reset.op > last.end,
   );
 }
 
@@ -156,7 +158,7 @@ function explainWrongOrder({ pieces }: Sequence, { adders }: AppendHistory): Vio
       return {
         pattern: 'wrong order',
         sentences: [
-          `${shown(newest.value)} precedes ${shown(act.value)}, but was appended after it: ${describeOperation(act)} completed before ${describeOperation(newest)} began.`,
+          `${displayValue(newest.value)} precedes ${displayValue(act.value)}, but was appended after it: ${describeOperation(act)} completed before ${describeOperation(newest)} began.`,
         ],
       };
     }
@@ -168,7 +170,7 @@ function explainWrongOrder({ pieces }: Sequence, { adders }: AppendHistory): Vio
 /** Detects two reads that disagree at a position, or a later read that is shorter than an earlier one. */
 function explainDivergentReads(seen: Sequence, growth: AppendHistory): ViolationText | undefined {
   const { last, acts, resets } = growth;
-  if (resets.some(mayCount)) return undefined;
+  if (resets.some(mayTakeEffect)) return undefined;
   for (const act of acts.toReversed()) {
     const other = act === last || act.op > last.end ? undefined : growth.seen(act);
     if (other === undefined) continue;
@@ -177,7 +179,7 @@ function explainDivergentReads(seen: Sequence, growth: AppendHistory): Violation
     for (let at = start; at < end; at++) {
       const [here, there] = [seen.pieces[at - seen.from]!, other.pieces[at - other.from]!];
       if (isSame(here, there)) continue;
-      const sentence = `At the position where this read has ${shown(here)}, ${describeProcess(act)} read ${shown(there)}. Appends never change earlier content, so both reads cannot be right.`;
+      const sentence = `At the position where this read has ${displayValue(here)}, ${describeProcess(act)} read ${displayValue(there)}. Appends never change earlier content, so both reads cannot be right.`;
       return { pattern: 'disagreement', sentences: [sentence] };
     }
     const isShorter = seen.from + seen.pieces.length < other.from + other.pieces.length;
@@ -186,7 +188,7 @@ function explainDivergentReads(seen: Sequence, growth: AppendHistory): Violation
     return {
       pattern: 'order flip',
       sentences: [
-        `${shown(next)} had already been read by ${describeProcess(act)}, which completed before this read began. Appended content is never removed.`,
+        `${displayValue(next)} had already been read by ${describeProcess(act)}, which completed before this read began. Appended content is never removed.`,
       ],
     };
   }

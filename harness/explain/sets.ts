@@ -1,8 +1,8 @@
 /** Explains why a set cannot have contained, or lacked, an element as a result claims. */
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import type { Subject } from './about.ts';
-import { isBefore, latest, mayCount, type ObservedOperation } from './act.ts';
+import type { ViolationInput } from './about.ts';
+import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
 import { impossibleOrigin } from './origin.ts';
 import {
   describeAcknowledgement,
@@ -12,13 +12,13 @@ import {
   describeOperation,
   type ViolationText,
 } from './say.ts';
-import { isSame, listed, shown, textOf } from './value.ts';
+import { isSame, listed, displayValue, textOf } from './value.ts';
 
-export function explainSet({ last, acts }: Subject): ViolationText | undefined {
+export function explainSet({ last, acts }: ViolationInput): ViolationText | undefined {
   if (last.f === 'contains') {
     return last.result === true
-      ? wronglyHeld([last.value], last, acts)
-      : wronglyMissing(new Set(), last, acts, [last.value]);
+      ? explainUnexpectedElement([last.value], last, acts)
+      : explainMissingElement(new Set(), last, acts, [last.value]);
   }
   if (last.f !== 'read') return undefined;
   const elements = isList(last.result) ? last.result : last.result === null ? [] : undefined;
@@ -27,8 +27,8 @@ export function explainSet({ last, acts }: Subject): ViolationText | undefined {
   const held = new Set(elements.map(textOf));
   return (
     explainDuplicateElement(elements) ??
-    wronglyHeld(elements, last, acts) ??
-    wronglyMissing(held, last, acts) ??
+    explainUnexpectedElement(elements, last, acts) ??
+    explainMissingElement(held, last, acts) ??
     explainIncomparableReads(held, last, acts)
   );
 }
@@ -38,18 +38,18 @@ function explainDuplicateElement(elements: readonly Json[]): ViolationText | und
   for (const element of elements) counts.set(textOf(element), (counts.get(textOf(element)) ?? 0) + 1);
   const twice = elements.find((element) => counts.get(textOf(element))! > 1);
   if (twice === undefined) return undefined;
-  const sentence = `The result contains ${shown(twice)} ${formatTimes(counts.get(textOf(twice))!)}, but a set cannot contain duplicates.`;
+  const sentence = `The result contains ${displayValue(twice)} ${formatTimes(counts.get(textOf(twice))!)}, but a set cannot contain duplicates.`;
   return { pattern: 'duplicate element', sentences: [sentence] };
 }
 
 /** Detects an element that is present but cannot be. */
-function wronglyHeld(
+function explainUnexpectedElement(
   elements: readonly Json[],
   last: ObservedOperation,
   acts: readonly ObservedOperation[],
 ): ViolationText | undefined {
   const byElement = changesOf(acts);
-  const added = acts.filter((act) => act.f === 'add' && mayCount(act)).map(({ value }) => value);
+  const added = acts.filter((act) => act.f === 'add' && mayTakeEffect(act)).map(({ value }) => value);
   for (const element of elements) {
     const { adds = [], removes = [] } = byElement.get(textOf(element)) ?? {};
     const origin = impossibleOrigin(adds, last, {
@@ -57,11 +57,11 @@ function wronglyHeld(
       noun: 'element',
       never: () => ({
         pattern: 'phantom element',
-        sentences: [`${shown(element)} was never added.`, ...typeHint(element, added)],
+        sentences: [`${displayValue(element)} was never added.`, ...typeHint(element, added)],
       }),
     });
     if (origin !== undefined) return origin;
-    const may = adds.filter((act) => act.op < last.end && mayCount(act));
+    const may = adds.filter((act) => act.op < last.end && mayTakeEffect(act));
     const gone = latest(
       removes.filter(
         (act) => act.outcome === 'ok' && isBefore(act, last) && may.every((add) => isBefore(add, act)),
@@ -71,7 +71,7 @@ function wronglyHeld(
       return {
         pattern: 'removed element',
         sentences: [
-          `${shown(element)} had been removed by ${describeOperation(gone)}, ${describeAcknowledgement(gone, last)}, and was not added again in between.`,
+          `${displayValue(element)} had been removed by ${describeOperation(gone)}, ${describeAcknowledgement(gone, last)}, and was not added again in between.`,
         ],
       };
     }
@@ -80,7 +80,7 @@ function wronglyHeld(
 }
 
 /** Detects elements that are missing but must be present. If `asked` is given, only those elements are checked. */
-function wronglyMissing(
+function explainMissingElement(
   held: ReadonlySet<string>,
   last: ObservedOperation,
   acts: readonly ObservedOperation[],
@@ -96,7 +96,7 @@ function wronglyMissing(
         (act) =>
           act.outcome === 'ok' &&
           isBefore(act, last) &&
-          removes.every((remove) => !mayCount(remove) || isBefore(remove, act) || remove.op > last.end),
+          removes.every((remove) => !mayTakeEffect(remove) || isBefore(remove, act) || remove.op > last.end),
       ),
     );
     if (sure !== undefined) missing.push(sure);
@@ -111,17 +111,17 @@ function wronglyMissing(
       (one) =>
         one !== act &&
         one.f === 'add' &&
-        mayCount(one) &&
+        mayTakeEffect(one) &&
         isSame(one.value, act.value) &&
         one.op < (again?.end ?? -1),
     );
     return {
       pattern: again ? 'stale read' : 'lost element',
       sentences: [
-        `${shown(act.value)} had been added by ${describeOperation(act)}, ${describeAcknowledgement(act, last)}, and no operation removed it in between.`,
+        `${displayValue(act.value)} had been added by ${describeOperation(act)}, ${describeAcknowledgement(act, last)}, and no operation removed it in between.`,
         ...others,
         ...(again && !isAddedAgain
-          ? [`A later read has ${shown(act.value)} again, so it was delayed, not lost.`]
+          ? [`A later read has ${displayValue(act.value)} again, so it was delayed, not lost.`]
           : []),
       ],
     };
@@ -144,14 +144,14 @@ function explainVanishedElement(
         !held.has(textOf(element)) &&
         (asked === undefined || asked.some((one) => isSame(one, element))) &&
         (byElement.get(textOf(element))?.removes ?? []).every(
-          (remove) => !mayCount(remove) || isBefore(remove, act) || remove.op > last.end,
+          (remove) => !mayTakeEffect(remove) || isBefore(remove, act) || remove.op > last.end,
         ),
     );
     if (seen === undefined) continue;
     return {
       pattern: 'order flip',
       sentences: [
-        `${shown(seen)} had been seen in the set by ${describeProcess(act)}, and no operation removed it in between.`,
+        `${displayValue(seen)} had been seen in the set by ${describeProcess(act)}, and no operation removed it in between.`,
       ],
     };
   }
@@ -164,7 +164,7 @@ function explainIncomparableReads(
   last: ObservedOperation,
   acts: readonly ObservedOperation[],
 ): ViolationText | undefined {
-  if (acts.some((act) => act.f === 'remove' && mayCount(act))) return undefined;
+  if (acts.some((act) => act.f === 'remove' && mayTakeEffect(act))) return undefined;
   for (const act of acts.toReversed()) {
     if (act === last || act.op > last.end || act.f !== 'read' || act.outcome !== 'ok') continue;
     const theirs = elementsSeenBy(act);
@@ -175,7 +175,7 @@ function explainIncomparableReads(
     return {
       pattern: 'disagreement',
       sentences: [
-        `The result contains ${shown(onlyHere)} without ${shown(onlyThere)}, but ${describeProcess(act)} read ${shown(onlyThere)} without ${shown(onlyHere)}. Nothing was removed, so whichever read came second must have both.`,
+        `The result contains ${displayValue(onlyHere)} without ${displayValue(onlyThere)}, but ${describeProcess(act)} read ${displayValue(onlyThere)} without ${displayValue(onlyHere)}. Nothing was removed, so whichever read came second must have both.`,
       ],
     };
   }

@@ -1,15 +1,15 @@
 /** Explains an impossible read of a string by the last operation that could have changed it, or by an earlier read. */
 import type { Json } from '../../history/op.ts';
-import type { Subject } from './about.ts';
-import { isBefore, latest, mayCount, type ObservedOperation } from './act.ts';
+import type { ViolationInput } from './about.ts';
+import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
 import { describeAcknowledgement, describeProcess, describeOperation, type ViolationText } from './say.ts';
-import { isSame, shown } from './value.ts';
+import { isSame, displayValue } from './value.ts';
 import { seenBy } from './versions.ts';
 
 /** `changes` are all operations that may have changed the string. `resets` are those that replace the whole string. */
 export function explainSettledValue(
   saw: Json,
-  { last, acts }: Subject,
+  { last, acts }: ViolationInput,
   changes: readonly ObservedOperation[],
   resets: readonly ObservedOperation[],
 ): ViolationText | undefined {
@@ -25,7 +25,7 @@ function settledWrites(
   all: readonly ObservedOperation[],
   last: ObservedOperation,
 ): readonly ObservedOperation[] {
-  const some = all.filter((act) => act !== last && mayCount(act) && act.op < last.end);
+  const some = all.filter((act) => act !== last && mayTakeEffect(act) && act.op < last.end);
   return some.filter(
     (act) =>
       act.outcome === 'ok' && isBefore(act, last) && some.every((one) => one === act || isBefore(one, act)),
@@ -43,11 +43,11 @@ function explainByEarlierRead(
     return (
       seen !== undefined &&
       !isSame(seen, saw) &&
-      changes.every((one) => !mayCount(one) || isBefore(one, act) || one.op > last.end)
+      changes.every((one) => !mayTakeEffect(one) || isBefore(one, act) || one.op > last.end)
     );
   });
   if (other === undefined) return undefined;
-  const sentence = `${shown(seenBy(other)!)} had been read by ${describeProcess(other)}, and no operation that could change it was in progress after that.`;
+  const sentence = `${displayValue(seenBy(other)!)} had been read by ${describeProcess(other)}, and no operation that could change it was in progress after that.`;
   return { pattern: 'stale read', sentences: [sentence] };
 }
 
@@ -65,10 +65,10 @@ function explainByLastChange(
   if (isLeft) return undefined;
   const left =
     f === 'append'
-      ? `the value then ended with ${shown(value)}`
+      ? `the value then ended with ${displayValue(value)}`
       : f === 'delete'
         ? 'the key was then absent'
-        : `the value was then ${shown(value)}`;
+        : `the value was then ${displayValue(value)}`;
   return {
     pattern: 'stale read',
     sentences: [
@@ -84,6 +84,6 @@ function explainByLastOverwrite(
 ): ViolationText | undefined {
   if (reset?.f !== 'put' || typeof reset.value !== 'string') return undefined;
   if (typeof saw === 'string' && saw.startsWith(reset.value)) return undefined;
-  const sentence = `The last overwrite was ${describeOperation(reset)}, ${describeAcknowledgement(reset, last)}, so the value must start with ${shown(reset.value)}.`;
+  const sentence = `The last overwrite was ${describeOperation(reset)}, ${describeAcknowledgement(reset, last)}, so the value must start with ${displayValue(reset.value)}.`;
   return { pattern: 'stale read', sentences: [sentence] };
 }

@@ -11,17 +11,17 @@ import { seconds } from './say.ts';
 /** Maximum age of a node status that is still considered current, in ns. */
 const MAX_STATUS_AGE_NS = 1e9;
 
-export interface Surroundings {
+export interface FaultContext {
   readonly sentences: readonly string[];
   /** Whether a node that responded claimed to be leader while another node claimed to lead a later term. */
   readonly isSplit: boolean;
 }
 
-export function surroundingsOf(
+export function faultContextOf(
   { operations, blocked }: CounterexampleDetails,
   scene: ViolationContext,
   leaderRole: string | undefined,
-): Surroundings {
+): FaultContext {
   const last = operations.find(({ invoke }) => invoke === blocked)!;
   const until = last.completed ?? last.invoked;
   const nodes = [...new Set(operations.flatMap(({ node }) => node ?? []))];

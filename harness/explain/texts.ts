@@ -1,16 +1,16 @@
 /** Explains reads of appended strings by splitting them into the pieces that were appended. */
 import type { Json } from '../../history/op.ts';
-import { isBefore, latest, mayCount, type ObservedOperation } from './act.ts';
+import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
 import { lostWriteSentence } from './lost-write.ts';
 import type { ViolationText } from './say.ts';
 import { missedAppend, explainSequence, type Sequence } from './sequences.ts';
 import { explainSettledValue } from './settled.ts';
-import type { Subject } from './about.ts';
-import { shown } from './value.ts';
+import type { ViolationInput } from './about.ts';
+import { displayValue } from './value.ts';
 import { seenBy } from './versions.ts';
 
 /** Explains why the operation `last` cannot have read the string `saw`. */
-export function explainText(saw: string, subject: Subject): ViolationText | undefined {
+export function explainText(saw: string, subject: ViolationInput): ViolationText | undefined {
   const { last, acts, about } = subject;
   const adders = acts.filter(
     ({ f, value }) => (f === 'append' || f === 'put') && typeof value === 'string' && value !== '',
@@ -60,7 +60,7 @@ function findMissingWrite(
         isBefore(act, last) &&
         !saw.includes(act.value as string) &&
         resets.every(
-          (reset) => reset === act || !mayCount(reset) || isBefore(reset, act) || reset.op > last.end,
+          (reset) => reset === act || !mayTakeEffect(reset) || isBefore(reset, act) || reset.op > last.end,
         ),
     ),
   );
@@ -70,8 +70,8 @@ function explainUnwrittenText(saw: string, from: number): ViolationText {
   const [before, after] = [saw.slice(0, from), saw.slice(from)];
   const where =
     before === ''
-      ? `${shown(after)} does not start with any string that was written.`
-      : `${shown(before)} is followed by ${shown(after)}, which does not start with any string that was written.`;
+      ? `${displayValue(after)} does not start with any string that was written.`
+      : `${displayValue(before)} is followed by ${displayValue(after)}, which does not start with any string that was written.`;
   return { pattern: 'phantom value', sentences: [where] };
 }
 

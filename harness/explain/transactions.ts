@@ -3,11 +3,11 @@ import { formatValue } from '../../history/notation.ts';
 import { isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { stepsOf, type Step } from '../../history/steps.ts';
-import type { Subject } from './about.ts';
+import type { ViolationInput } from './about.ts';
 import { endOf, type ObservedOperation } from './act.ts';
 import { explainObservation } from './registers.ts';
 import { describeOperation, type ViolationText } from './say.ts';
-import { isSame, shown } from './value.ts';
+import { isSame, displayValue } from './value.ts';
 import { possibleWriters, type Versions } from './versions.ts';
 
 /** A transaction's accesses, by register. */
@@ -22,13 +22,13 @@ interface Accesses {
 
 /** `initialOf` returns a register's initial value, or undefined if that is unknown. */
 export function explainTransaction(
-  { last, acts, about }: Subject,
+  { last, acts, about }: ViolationInput,
   initialOf: (register: string) => Json | undefined,
 ): ViolationText | undefined {
   const all = new Map(acts.map((act) => [act, accessesOf(act)]));
   const { reads, broken } = all.get(last)!;
   if (broken !== undefined) {
-    const sentence = `The transaction wrote ${shown(broken.wrote)} to ${shown(broken.register)}, and then read ${shown(broken.saw)} from it.`;
+    const sentence = `The transaction wrote ${displayValue(broken.wrote)} to ${displayValue(broken.register)}, and then read ${displayValue(broken.saw)} from it.`;
     return { pattern: 'own write not seen', sentences: [sentence] };
   }
   const versionsOf = (register: string): Versions => ({
@@ -46,7 +46,7 @@ export function explainTransaction(
     const [first, ...rest] = finding.sentences;
     return {
       pattern: finding.pattern,
-      sentences: [`It read ${shown(saw)} from ${shown(register)}. ${first}`, ...rest],
+      sentences: [`It read ${displayValue(saw)} from ${displayValue(register)}. ${first}`, ...rest],
     };
   }
   return explainFracturedRead(last, seen, versionsOf, all);
@@ -72,7 +72,7 @@ function explainFracturedRead(
       return {
         pattern: 'fractured read',
         sentences: [
-          `It saw only part of ${describeOperation(maker!.act)}, which wrote ${shown(saw)} to ${shown(register)} and ${shown(wrote)} to ${shown(other)}: from ${shown(other)} it read an older value (${shown(found)}).`,
+          `It saw only part of ${describeOperation(maker!.act)}, which wrote ${displayValue(saw)} to ${displayValue(register)} and ${displayValue(wrote)} to ${displayValue(other)}: from ${displayValue(other)} it read an older value (${displayValue(found)}).`,
         ],
       };
     }

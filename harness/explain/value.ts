@@ -31,7 +31,7 @@ function untypedText(value: Json): string {
 }
 
 /** Formats a value for a sentence, truncated if long. EDN values that JSON lacks use EDN syntax. */
-export function shown(value: Json): string {
+export function displayValue(value: Json): string {
   if (value === null) return 'nothing';
   const text = formatValue(value);
   return text.length > MAX_VALUE ? `${text.slice(0, MAX_VALUE)}…` : text;
@@ -39,7 +39,7 @@ export function shown(value: Json): string {
 
 /** Formats a list as `2, 3 and 4`. Beyond three values, only the number of the others is given. */
 export function listed(values: readonly Json[]): string {
-  const texts = values.slice(0, 3).map(shown);
+  const texts = values.slice(0, 3).map(displayValue);
   if (values.length > 3) return `${texts.join(', ')} and ${values.length - 3} more`;
   return texts.length < 2 ? texts.join('') : `${texts.slice(0, -1).join(', ')} and ${texts.at(-1)}`;
 }

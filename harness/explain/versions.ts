@@ -1,7 +1,7 @@
 /** The values that operations on a register observed and wrote. */
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import { mayCount, type ObservedOperation } from './act.ts';
+import { mayTakeEffect, type ObservedOperation } from './act.ts';
 import { isSame } from './value.ts';
 
 /** An operation that set, or tried to set, the object to `to`. */
@@ -56,6 +56,6 @@ export function possibleWriters(
   last: ObservedOperation,
 ): readonly Change[] {
   return changes.filter(
-    ({ act, to }) => isSame(to, value) && mayCount(act) && act.op < last.end && act !== last,
+    ({ act, to }) => isSame(to, value) && mayTakeEffect(act) && act.op < last.end && act !== last,
   );
 }

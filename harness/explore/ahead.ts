@@ -1,1 +1,1 @@
-export const AHEAD = 128;
+export const MAX_SEEDS_IN_FLIGHT = 128;

@@ -5,7 +5,7 @@ import { count, plural } from '../words/text.ts';
 import { hasVerdict, USER_CODE } from './failures.ts';
 import type { ExplorationReport } from './report.ts';
 
-export type Decided = Pick<
+export type VerdictFields = Pick<
   ExplorationReport,
   'tally' | 'expect' | 'expectedFindings' | 'maxUnknown' | 'failures' | 'recorded'
 >;
@@ -18,7 +18,7 @@ export interface CampaignResult {
 }
 
 /** A finding takes precedence over an error, which takes precedence over an inconclusive campaign. */
-export function campaignResult(report: Decided): CampaignResult {
+export function campaignResult(report: VerdictFields): CampaignResult {
   const { tally, failures, maxUnknown } = report;
   const byUser = failures.reduce((sum, group) => sum + (group.checker === USER_CODE ? group.count : 0), 0);
   const error: CampaignResult = { status: tally.crashed > byUser ? 'failed' : 'failed in user code' };
@@ -38,7 +38,7 @@ export function campaignResult(report: Decided): CampaignResult {
 }
 
 /** The result of a plan that expects a finding. Undefined if no seed was conclusive. */
-function searchResult(report: Decided): CampaignResult | undefined {
+function searchResult(report: VerdictFields): CampaignResult | undefined {
   const { tally, failures, recorded } = report;
   const findings = failures.filter(({ checker }) => hasVerdict(checker));
   if (fulfils(findings, report))

@@ -19,12 +19,12 @@ export function rarestFirst(a: MarkCoverage, b: MarkCoverage): number {
 const MAX_MARKS = 1000;
 
 export class Coverage {
-  readonly #known: { readonly [mark: string]: string };
+  readonly #declaredMarks: { readonly [mark: string]: string };
   readonly #marks = new Map<string, { hits: number; seeds: number }>();
 
   /** `known` maps the marks that the system declares to their descriptions. */
   constructor(known: { readonly [mark: string]: string }) {
-    this.#known = known;
+    this.#declaredMarks = known;
     for (const mark of Object.keys(known)) this.#marks.set(mark, { hits: 0, seeds: 0 });
   }
 
@@ -49,7 +49,7 @@ export class Coverage {
   /** All declared or reached marks, rarest first. */
   get marks(): readonly MarkCoverage[] {
     return [...this.#marks]
-      .map(([mark, { hits, seeds }]) => ({ mark, about: this.#known[mark], hits, seeds }))
+      .map(([mark, { hits, seeds }]) => ({ mark, about: this.#declaredMarks[mark], hits, seeds }))
       .sort(rarestFirst);
   }
 

@@ -15,7 +15,7 @@ import {
   type FaultDrawContext,
   type DrawnFields,
   type FaultSpace,
-  type Scene,
+  type RunDimensions,
 } from '../faults/drawing.ts';
 import { faultDefinitions } from '../faults/index.ts';
 import { nemesisEntry } from '../plan/index.ts';
@@ -26,7 +26,7 @@ export function drawFaults(
   seed: number,
   lanes: number,
   space: FaultSpace,
-  scene: Scene,
+  scene: RunDimensions,
   families = drawFamilies(space, stream(seed, 'explore', 'families')),
 ): NemesisEntry[] {
   const first = drawCatchUp(seed, lanes, space, scene);
@@ -65,7 +65,7 @@ export function drawCatchUp(
   seed: number,
   lanes: number,
   { families, program }: FaultSpace,
-  { nodes, time }: Scene,
+  { nodes, time }: RunDimensions,
 ): NemesisEntry[] {
   const random = stream(seed, 'explore', 'catch-up');
   const restarts = families.filter(isRestart);
@@ -98,7 +98,7 @@ export function drawCatchUp(
 export function drawLane(
   families: readonly FaultName[],
   space: FaultSpace,
-  scene: Scene,
+  scene: RunDimensions,
   random: Random,
   on?: string,
 ): readonly NemesisEntry[] {
@@ -121,7 +121,7 @@ export function drawLane(
       ? onMark(trigger, least, scene, random)
       : space.program === undefined
         ? byClock(least, scene, random)
-        : seldom(scene, random, isAfterReply);
+        : sparseTiming(scene, random, isAfterReply);
   let parameters = drawParameters(fault, { space, scene, triggered, always, random });
   // Sometimes target all nodes: recovery differs when no running node is left to copy data from.
   if (space.program !== undefined && mayBeInstant === true && !triggered && chance(15, random))
@@ -132,7 +132,7 @@ export function drawLane(
 }
 
 /** Returns whether the scene has enough nodes for the entry's shape and target, and enough time for it to start. */
-export function fits({ timing, ...entry }: NemesisEntry, scene: Scene): boolean {
+export function fitsRun({ timing, ...entry }: NemesisEntry, scene: RunDimensions): boolean {
   const { nodes, time } = scene;
   if (!isPossible(entry.fault, scene)) return false;
   if (entry.fault === 'partition' && shapes[entry.shape].minNodes > nodes) return false;
@@ -142,7 +142,7 @@ export function fits({ timing, ...entry }: NemesisEntry, scene: Scene): boolean 
   return timing.kind !== 'clock' || latestStart(timing) < time;
 }
 
-function isPossible(fault: FaultName, { nodes }: Scene): boolean {
+function isPossible(fault: FaultName, { nodes }: RunDimensions): boolean {
   return nodes >= (faultDefinitions[fault].exploration.leastNodes ?? 1);
 }
 
@@ -154,7 +154,7 @@ function latestStart({ after, every }: Extract<Timing, { kind: 'clock' }>): numb
  * Generates periodic timing, from frequent short faults to rare long ones of at least `least` ms. The first fault
  * always starts within the run.
  */
-function byClock(least: number, { time }: Scene, random: Random): DrawnFields {
+function byClock(least: number, { time }: RunDimensions, random: Random): DrawnFields {
   const rarest = time / 3;
   const every = wholeMagnitude(Math.min(rarest, Math.max(20, time / 40, 2 * least)), rarest, random);
   // Add jitter, so that lanes do not stay synchronized.
@@ -170,7 +170,7 @@ function byClock(least: number, { time }: Scene, random: Random): DrawnFields {
  * Generates timing for a program, which needs seconds to notice a fault and to recover: one to three faults in a run,
  * each short, medium or long.
  */
-function seldom({ time }: Scene, random: Random, isAfterReply: boolean): DrawnFields {
+function sparseTiming({ time }: RunDimensions, random: Random, isAfterReply: boolean): DrawnFields {
   const length = Math.ceil(time * pick([0.02, 0.15, 0.4], random) * magnitude(0.7, 1.3, random));
   const pause = chance(60, random) ? time : wholeMagnitude(time / 4, time / 2, random);
   return {
@@ -186,7 +186,7 @@ function needsRoles({ target, shape }: DrawnFields): boolean {
   return target === 'leader' || target === 'followers' || shape === 'isolate-leader';
 }
 
-function onMark(mark: string, least: number, { time }: Scene, random: Random): DrawnFields {
+function onMark(mark: string, least: number, { time }: RunDimensions, random: Random): DrawnFields {
   return {
     on: mark,
     for: duration(wholeMagnitude(Math.max(5, least), Math.max(10, time / 10, 2 * least), random)),

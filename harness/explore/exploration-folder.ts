@@ -11,7 +11,7 @@ import { stringifyPlan, type Plan } from '../plan/index.ts';
 export class ExplorationFolder {
   readonly #parent: string;
   readonly #name: string;
-  #made: string | undefined;
+  #createdPath: string | undefined;
 
   constructor(out: string, plan: string, first: number, start: Date) {
     const stamp = start
@@ -25,13 +25,13 @@ export class ExplorationFolder {
   /** Opens an existing folder, to resume an exploration. */
   static at(path: string): ExplorationFolder {
     const folder = new ExplorationFolder('', '', 0, new Date());
-    folder.#made = path;
+    folder.#createdPath = path;
     return folder;
   }
 
   /** The path of the exploration's results folder; undefined until that folder is created. */
   get path(): string | undefined {
-    return this.#made;
+    return this.#createdPath;
   }
 
   /** Returns the file's path. Throws file system errors, e.g. on a full disk. */
@@ -45,7 +45,7 @@ export class ExplorationFolder {
 
   /** Creates the folder if necessary and returns its path. Throws file system errors. */
   make(): string {
-    return (this.#made ??= this.#make());
+    return (this.#createdPath ??= this.#make());
   }
 
   #write(name: string, text: (folder: string) => string): string {

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { kindOf } from '../findings/finding.ts';
 import type { Plan } from '../plan/index.ts';
-import { AHEAD } from './ahead.ts';
+import { MAX_SEEDS_IN_FLIGHT } from './ahead.ts';
 import { explore, type ExploreOptions, type SeedRunner } from './explore.ts';
 import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
 import type { JudgedSeed, SeedOutcome } from './outcome.ts';
@@ -192,7 +192,7 @@ describe('steering', () => {
         for (let turns = mix(plan.seed) % 7; turns > 0; turns--) await Promise.resolve();
         return marked(plan);
       },
-      { jobs, steer, seeds: 6 * AHEAD },
+      { jobs, steer, seeds: 6 * MAX_SEEDS_IN_FLIGHT },
     );
     await explore(space, options);
     return plans.sort((a, b) => a.seed - b.seed);
@@ -213,7 +213,7 @@ describe('steering', () => {
       plans.filter((plan) => marked(plan).marks['rare'] !== undefined).length;
     const [steered, unsteered] = [await plansOf(4, true), await plansOf(4, false)];
     expect(rare(steered)).toBeGreaterThan(2 * rare(unsteered));
-    expect(steered.slice(0, AHEAD)).toEqual(unsteered.slice(0, AHEAD));
+    expect(steered.slice(0, MAX_SEEDS_IN_FLIGHT)).toEqual(unsteered.slice(0, MAX_SEEDS_IN_FLIGHT));
   });
 
   test('marks are counted by hits and by seeds, including declared marks that were never reached', async () => {

@@ -6,23 +6,23 @@
  * seed order: seed n is generated from the outcomes of exactly the seeds up to n - `lag`, a distance that keeps the
  * threads busy. After a failure, earlier seeds still run to completion, and only the earliest failing seed is reported.
  */
-import { AHEAD } from './ahead.ts';
-import { WHOLE, type Shard } from './shard.ts';
+import { MAX_SEEDS_IN_FLIGHT } from './ahead.ts';
+import { WHOLE_CAMPAIGN, type Shard } from './shard.ts';
 import { ReachedCode } from '../coverage/reached-code.ts';
 import { isExpected } from '../findings/expectation.ts';
 import type { Finding } from '../findings/finding.ts';
-import type { Known } from '../findings/known.ts';
+import type { KnownSignatures } from '../findings/known.ts';
 import type { Plan } from '../plan/index.ts';
 import { Coverage } from './coverage.ts';
 import { Failures } from './failures.ts';
 import { onFallback } from './fallback.ts';
-import { Meetings } from './met.ts';
-import { without } from './omissions.ts';
+import { VariationCoverage } from './met.ts';
+import { withoutPart } from './omissions.ts';
 import { folderOf, type JudgedSeed, type SeedOutcome } from './outcome.ts';
 import { Search, type MutatorResult } from './search/search.ts';
 import type { Space } from './space.ts';
 import { freshCandidate, type Candidate, type Strategy } from './strategy.ts';
-import { counted, NOTHING, type Tally } from './tally.ts';
+import { addToTally, EMPTY_TALLY, type Tally } from './tally.ts';
 import { TraitCounts } from './traits/trait-counts.ts';
 import { traitsIn } from './traits/traits-of.ts';
 import { triage, type FinishedSeed, type Triage } from './triage.ts';
@@ -56,10 +56,10 @@ export interface ExploreOptions {
   readonly steer: boolean;
   /** Replaces the default steering. */
   readonly strategy?: Strategy;
-  /** Number of seeds that may start before steering has learned from the first of them. Defaults to `AHEAD`. */
+  /** Number of seeds that may start before steering has learned from the first of them. Defaults to `MAX_SEEDS_IN_FLIGHT`. */
   readonly lag?: number;
   /** Signatures of the findings that do not fail the exploration. */
-  readonly known?: Known;
+  readonly known?: KnownSignatures;
   /** Removes a run folder that the results do not refer to. */
   readonly discard?: (folder: string) => void;
   /** Continue after a failure. */
@@ -68,7 +68,7 @@ export interface ExploreOptions {
   /** Marks that the system declares, with their descriptions. */
   readonly marks: { readonly [mark: string]: string };
   /** Called after each finished seed. */
-  readonly onSeed?: (progress: Explored) => void;
+  readonly onSeed?: (progress: ExplorationResult) => void;
   /** Called for each seed that ran on another host than its plan's. */
   readonly onFallback?: (fallback: NonNullable<JudgedSeed['fallback']>) => void;
   /** Called for each seed that ran without its `startup` faults, because its nodes did not become ready with them. */
@@ -80,11 +80,11 @@ export interface ExploreOptions {
 }
 
 /** Intermediate or final results of an exploration. */
-export interface Explored {
+export interface ExplorationResult {
   readonly tally: Tally;
   readonly coverage: Coverage;
   readonly code: ReachedCode;
-  readonly meetings: Meetings;
+  readonly meetings: VariationCoverage;
   /** Covers the seeds that steering has learned from. */
   readonly mutators: readonly MutatorResult[];
   readonly failures: Failures;
@@ -96,44 +96,44 @@ export interface Explored {
 }
 
 /** A failing seed that ends the exploration. */
-interface Ending {
+interface FinalFailure {
   readonly place: number;
   readonly candidate: Candidate;
   readonly outcome: FinishedSeed;
   readonly triaged: Triage;
 }
 
-interface Begun {
+interface StartedSeed {
   readonly candidate: Candidate;
   /** Undefined while the seed is running. */
   outcome: SeedOutcome | undefined;
 }
 
 /** Rejects with `UnexplorableError` if a seed has no valid plan. */
-export async function explore(space: Space, options: ExploreOptions): Promise<Explored> {
+export async function explore(space: Space, options: ExploreOptions): Promise<ExplorationResult> {
   const { runner, first, seeds, duration, jobs, steer, keepGoing, now = () => performance.now() } = options;
-  const { index, of } = options.shard ?? WHOLE;
+  const { index, of } = options.shard ?? WHOLE_CAMPAIGN;
   const coverage = new Coverage(options.marks);
   const code = new ReachedCode();
-  const meetings = new Meetings(space);
+  const meetings = new VariationCoverage(space);
   const failures = new Failures();
   const unknowns = new Failures(MAX_UNKNOWN);
   const known = new Failures(MAX_UNKNOWN);
   const traits = new TraitCounts(await traitsIn(space, meetings), first, of);
-  const { lag = AHEAD, known: signatures = new Set() } = options;
+  const { lag = MAX_SEEDS_IN_FLIGHT, known: signatures = new Set() } = options;
   const search = new Search(space, signatures);
   const strategy = options.strategy ?? search;
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);
   /** Running seeds, keyed by their index among all seeds. */
   const running = new Map<number, AbortController>();
-  const endings: Ending[] = [];
+  const endings: FinalFailure[] = [];
   const deadline = now() + duration;
-  let tally: Tally = NOTHING;
+  let tally: Tally = EMPTY_TALLY;
   /** Index of the next seed among all seeds. */
   let next = index - 1;
   /** Started seeds that steering has not learned from yet, in seed order. */
-  const begun: Begun[] = [];
+  const begun: StartedSeed[] = [];
   let waiting: (() => void)[] = [];
   const wake = (): void => {
     const woken = waiting;
@@ -155,7 +155,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
       const seed = (first + place) % SEEDS;
       next += of;
       const candidate = steer ? strategy.candidateFor(seed) : freshCandidate(space, seed);
-      const entry: Begun = { candidate, outcome: undefined };
+      const entry: StartedSeed = { candidate, outcome: undefined };
       if (steer) begun.push(entry);
       const own = new AbortController();
       running.set(place, own);
@@ -213,7 +213,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
       space: { variants },
     } = candidate;
     const judged = outcome.kind === 'judged' ? outcome : undefined;
-    tally = counted(tally, outcome, triaged.status);
+    tally = addToTally(tally, outcome, triaged.status);
     if (judged !== undefined) {
       if (judged.fallback !== undefined) options.onFallback?.(judged.fallback);
       if (judged.omitted?.part === 'startup') options.onFailedStart?.(plan.seed, judged.omitted.why);
@@ -226,7 +226,7 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
     const add = (groups: Failures, causes: readonly Finding[], saved?: string): boolean =>
       causes.length > 0 && groups.add(causes, { ...seed, plan: saved });
     const hosted = judged?.fallback === undefined ? plan : onFallback(plan, judged.fallback.host);
-    const ran = judged?.omitted === undefined ? hosted : without(hosted, judged.omitted.part);
+    const ran = judged?.omitted === undefined ? hosted : withoutPart(hosted, judged.omitted.part);
     const isFirst = [
       add(failures, triaged.failures, triaged.failures.length > 0 ? options.save(ran) : undefined),
       add(known, triaged.known),
@@ -240,11 +240,11 @@ export async function explore(space: Space, options: ExploreOptions): Promise<Ex
     if (folder !== undefined) options.discard?.(folder);
   }
 
-  function learn({ candidate, outcome }: Begun): void {
+  function learn({ candidate, outcome }: StartedSeed): void {
     if (outcome?.kind === 'judged') strategy.learn(candidate, outcome);
   }
 
-  function results(): Explored {
+  function results(): ExplorationResult {
     return { tally, coverage, code, meetings, mutators: search.results, failures, unknowns, known, traits };
   }
 }

@@ -44,7 +44,7 @@ export class Journal {
   readonly elapsed: number;
   readonly #unread: Iterator<Entry>;
   /** Outcomes read but not yet requested. Lines are in completion order, not seed order. */
-  readonly #ahead = new Map<number, SeedOutcome>();
+  readonly #bufferedOutcomes = new Map<number, SeedOutcome>();
 
   private constructor(folder: string, head: JournalHead, size: number, elapsed: number) {
     this.folder = folder;
@@ -76,7 +76,7 @@ export class Journal {
     const begin = now() - this.elapsed;
     return {
       run: async (plan, signal) => {
-        const known = this.#take(plan.seed);
+        const known = this.#takeOutcome(plan.seed);
         // Yield to the event loop, so that Ctrl-C and Redis are handled while a long journal is replayed.
         if (known !== undefined) return setImmediate(known);
         const outcome = await runner.run(plan, signal);
@@ -87,14 +87,14 @@ export class Journal {
     };
   }
 
-  #take(seed: number): SeedOutcome | undefined {
-    while (!this.#ahead.has(seed)) {
+  #takeOutcome(seed: number): SeedOutcome | undefined {
+    while (!this.#bufferedOutcomes.has(seed)) {
       const next = this.#unread.next();
       if (next.done) return undefined;
-      this.#ahead.set(next.value[0], next.value[1]);
+      this.#bufferedOutcomes.set(next.value[0], next.value[1]);
     }
-    const outcome = this.#ahead.get(seed);
-    this.#ahead.delete(seed);
+    const outcome = this.#bufferedOutcomes.get(seed);
+    this.#bufferedOutcomes.delete(seed);
     return outcome;
   }
 

@@ -1,8 +1,8 @@
 /** Merges the reports of explorations with disjoint seeds. */
 import { rarestFirst, type MarkCoverage } from './coverage.ts';
 import type { FailureGroup } from './failures.ts';
-import type { Met } from './met.ts';
-import type { Reach } from './reach.ts';
+import type { CoveredItem } from './met.ts';
+import type { MarkSearchResult } from './reach.ts';
 import { speedOf, type ExplorationReport } from './report.ts';
 import type { MutatorResult } from './search/search.ts';
 import type { Tally } from './tally.ts';
@@ -53,7 +53,7 @@ function mergedMarks(marks: readonly MarkCoverage[]): readonly MarkCoverage[] {
 function mergedReach(
   reports: readonly ExplorationReport[],
   marks: readonly MarkCoverage[],
-): readonly Reach[] | undefined {
+): readonly MarkSearchResult[] | undefined {
   const bestFirst = reports.flatMap(({ reach }) => reach ?? []).sort((a, b) => b.seeds - a.seeds);
   const reach = marks
     .filter(({ seeds }) => seeds === 0)
@@ -61,8 +61,8 @@ function mergedReach(
   return reach.length > 0 ? reach : undefined;
 }
 
-function mergedMet(all: readonly Met[]): readonly Met[] {
-  const sums = new Map<string, Met>();
+function mergedMet(all: readonly CoveredItem[]): readonly CoveredItem[] {
+  const sums = new Map<string, CoveredItem>();
   for (const met of all) sums.set(met.name, { ...met, seeds: met.seeds + (sums.get(met.name)?.seeds ?? 0) });
   return [...sums.values()].sort((a, b) => a.seeds - b.seeds);
 }

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { RecordedFault } from '../../nemesis/index.ts';
 import { resolvePlan, type Plan } from '../plan/index.ts';
 import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
-import { faultsIn, Meetings } from './met.ts';
+import { faultsIn, VariationCoverage } from './met.ts';
 import { whatReaches } from './reach.ts';
 import { spaceOf } from './space.ts';
 import { drawVariation, planOf } from './variation.ts';
@@ -30,7 +30,7 @@ test('overlapping faults count as a pair, and consecutive ones do not', () => {
 });
 
 describe('values and faults', () => {
-  const missing = (): Meetings => new Meetings(spaceOf(plan, catalogue));
+  const missing = (): VariationCoverage => new VariationCoverage(spaceOf(plan, catalogue));
 
   test('each value and fault is counted by seeds, and a sampled value counts as covered', () => {
     const meetings = missing();

@@ -10,7 +10,7 @@ import { isRange, threeDigits } from '../faults/draw.ts';
 import type { Space } from './space.ts';
 import { shellWord } from '../words/shell-words.ts';
 
-export interface Met {
+export interface CoveredItem {
   readonly kind: 'fault' | 'faults' | 'value';
   /** Display name, such as `crash`, `crash with disk` or `keys 2 to 12`. */
   readonly name: string;
@@ -29,18 +29,18 @@ export function faultsIn(schedule: readonly RecordedFault[]): readonly string[] 
   return [...found].sort();
 }
 
-interface Part {
+interface ValueBucket {
   readonly name: string;
   readonly reach: string;
   readonly has: (plan: Plan, variants: readonly string[]) => boolean;
 }
 
 /** Number of buckets per range. Buckets are equal on a log scale, which matches how values are generated. */
-const PARTS = 3;
+const BUCKETS_PER_RANGE = 3;
 
-export class Meetings {
-  readonly #faults = new Map<string, Omit<Met, 'seeds'> & { seeds: number }>();
-  readonly #values: readonly (Part & { seeds: number })[];
+export class VariationCoverage {
+  readonly #faults = new Map<string, Omit<CoveredItem, 'seeds'> & { seeds: number }>();
+  readonly #values: readonly (ValueBucket & { seeds: number })[];
 
   constructor(space: Space) {
     this.#values = [...partsOf(space), ...variantsOf(space)].map((part) => ({ ...part, seeds: 0 }));
@@ -79,13 +79,18 @@ export class Meetings {
   }
 
   /** All coverage items, rarest first. */
-  get all(): readonly Met[] {
-    const values = this.#values.map(({ name, seeds, reach }): Met => ({ kind: 'value', name, seeds, reach }));
+  get all(): readonly CoveredItem[] {
+    const values = this.#values.map(({ name, seeds, reach }): CoveredItem => ({
+      kind: 'value',
+      name,
+      seeds,
+      reach,
+    }));
     return [...this.#faults.values(), ...values].sort((a, b) => a.seeds - b.seeds);
   }
 }
 
-function variantsOf({ allVariants = [] }: Space): readonly Part[] {
+function variantsOf({ allVariants = [] }: Space): readonly ValueBucket[] {
   return allVariants.map((variant) => ({
     name: `variant ${variant}`,
     reach: `--variant ${shellWord(variant)}`,
@@ -93,21 +98,21 @@ function variantsOf({ allVariants = [] }: Space): readonly Part[] {
   }));
 }
 
-type Show = (value: OptionValue) => string;
+type FormatValue = (value: OptionValue) => string;
 
 interface Field {
   readonly name: string;
   readonly choice: Choice<OptionValue>;
   readonly of: (plan: Plan) => OptionValue | undefined;
-  readonly show?: Show;
+  readonly show?: FormatValue;
   /** Whether generated values are integers. */
   readonly isWhole?: boolean;
 }
 
-function partsOf(space: Space): readonly Part[] {
+function partsOf(space: Space): readonly ValueBucket[] {
   const { durations } = space.base.system;
-  const duration: Show = (ms) => formatDuration(Number(ms));
-  const perSecond: Show = (rate) => formatRate(Number(rate));
+  const duration: FormatValue = (ms) => formatDuration(Number(ms));
+  const perSecond: FormatValue = (rate) => formatRate(Number(rate));
   const fields: readonly Field[] = [
     { name: 'nodes', choice: space.nodes, of: ({ system }) => system.nodes, isWhole: true },
     { name: 'clients', choice: space.clients, of: ({ workload }) => workload.clients, isWhole: true },
@@ -133,7 +138,7 @@ function partsOf(space: Space): readonly Part[] {
   );
 }
 
-function values({ name, of, show = String }: Field, choice: readonly OptionValue[]): readonly Part[] {
+function values({ name, of, show = String }: Field, choice: readonly OptionValue[]): readonly ValueBucket[] {
   const all = [...new Set(choice)];
   if (all.length === 1) return []; // every seed has the same value
   return all.map((value) => ({
@@ -146,12 +151,15 @@ function values({ name, of, show = String }: Field, choice: readonly OptionValue
 function ranges(
   { name, of, show = String, isWhole = false }: Field,
   choice: { readonly min: OptionValue; readonly max: OptionValue },
-): readonly Part[] {
+): readonly ValueBucket[] {
   const [min, max] = [Number(choice.min), Number(choice.max)];
   // For a range from 0, `magnitude` generates nonzero values from `max / 1000` up.
   const least = min > 0 ? min : max / 1000;
   if (!(max > least) || max === Infinity) return [];
-  const between = Array.from({ length: PARTS - 1 }, (_, at) => least * (max / least) ** ((at + 1) / PARTS));
+  const between = Array.from(
+    { length: BUCKETS_PER_RANGE - 1 },
+    (_, at) => least * (max / least) ** ((at + 1) / BUCKETS_PER_RANGE),
+  );
   const bounds = between.map((bound) => (isWhole ? Math.round(bound) : threeDigits(bound)));
   const starts = [min, ...new Set(bounds.filter((bound) => bound > min && bound <= max))];
   return starts.map((from, at) => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { FileTracer } from '../../nemesis/moments/file-trace.ts';
 import { momentText, parseOperation } from '../../nemesis/moments/moment.ts';
 import { planFrom, SMALL } from './fixtures/plans.ts';
-import { interrupted, momentsIn } from './moments.ts';
+import { withPowerLossAt, momentsIn } from './moments.ts';
 import { sequencesIn } from './observed.ts';
 
 test('each kind of file operation is tried as a moment, and a common one again after a rare one', () => {
@@ -37,6 +37,6 @@ test('each kind of file operation is tried as a moment, and a common one again a
 });
 
 test('the fault hits the node that reached the moment', () => {
-  const { nemesis } = interrupted(planFrom(SMALL), { when: 'before', operation: 'sync' }, 'torn');
+  const { nemesis } = withPowerLossAt(planFrom(SMALL), { when: 'before', operation: 'sync' }, 'torn');
   expect(nemesis).toMatchObject([{ fault: 'power-loss', loses: 'torn', target: 'trigger' }]);
 });

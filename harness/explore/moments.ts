@@ -6,13 +6,13 @@ import type { Losses } from '../../nemesis/host.ts';
 import { parseOperation, type Moment } from '../../nemesis/moments/moment.ts';
 import { writtenMoment } from '../faults/moment-fields.ts';
 import { nemesisEntry, type Plan } from '../plan/index.ts';
-import type { Observed } from './observed.ts';
+import type { RunObservations } from './observed.ts';
 import { repetitionOf, type Candidate, type Strategy } from './strategy.ts';
 
-const REPLY: Moment = { when: 'after', operation: 'reply' };
+const AFTER_REPLY: Moment = { when: 'after', operation: 'reply' };
 
 /** Returns the moments at which to inject faults: the most common file operation first, and then the rarest ones. */
-export function momentsIn({ operations, sequences, writes = [] }: Observed): readonly Moment[] {
+export function momentsIn({ operations, sequences, writes = [] }: RunObservations): readonly Moment[] {
   const count = (text: string): number => operations[text] ?? 0;
   const at = (when: Moment['when'], text: string): Moment => ({ when, ...parseOperation(text)! });
   const kinds = Object.keys(operations).sort((a, b) => count(a) - count(b));
@@ -29,7 +29,7 @@ export function momentsIn({ operations, sequences, writes = [] }: Observed): rea
   }
   const plain = kinds.map((text) => [text === kinds.at(-1) ? 0 : count(text), at('before', text)] as const);
   return [
-    REPLY,
+    AFTER_REPLY,
     ...[...plain, ...inContext.values()].sort(([a], [b]) => a - b).map(([, moment]) => moment),
     ...kinds.map((text) => at('after', text)),
     // Inject only after a write: the state just before a write equals the state after the previous operation.
@@ -38,7 +38,7 @@ export function momentsIn({ operations, sequences, writes = [] }: Observed): rea
 }
 
 /** Returns the plan with a power loss at `moment`. With `loses: 'nothing'`, the fault only kills the process. */
-export function interrupted(plan: Plan, moment: Moment, loses: Losses | 'nothing'): Plan {
+export function withPowerLossAt(plan: Plan, moment: Moment, loses: Losses | 'nothing'): Plan {
   const fault = nemesisEntry({
     ...(loses === 'nothing' ? { fault: 'crash' } : { fault: 'power-loss', loses }),
     on: writtenMoment(moment),
@@ -60,7 +60,7 @@ export function momentStrategy(
       if (seed === same) return survey;
       // Seeds wrap around at 2^32.
       const moment = moments[((seed - same) >>> 0) - 1]!;
-      return { ...survey, plan: repetitionOf(interrupted(survey.plan, moment, loses), seed) };
+      return { ...survey, plan: repetitionOf(withPowerLossAt(survey.plan, moment, loses), seed) };
     },
     learn: () => undefined,
   };

@@ -13,12 +13,12 @@ import { RunFolder } from '../store/run-folder.ts';
 import { outputIn } from '../trial/marks.ts';
 import type { TrialRun } from '../trial/trial.ts';
 
-export interface Observed {
+export interface RunObservations {
   /** The distinct log messages (without their variable parts) and changes of role that the run showed. */
   readonly features: readonly string[];
   /** How often each kind of file operation other than a write occurred. */
   readonly operations: { readonly [operation: string]: number };
-  /** The distinct sequences of up to `SEQUENCE` file operations on one node, excluding writes. */
+  /** The distinct sequences of up to `MAX_SEQUENCE_LENGTH` file operations on one node, excluding writes. */
   readonly sequences: readonly (readonly string[])[];
   /** The kinds of write, which `operations` and `sequences` omit. */
   readonly writes?: readonly string[];
@@ -31,7 +31,7 @@ export interface Observed {
 }
 
 /** Maximum sequence length. Shorter sequences cannot distinguish taking a snapshot from installing a received one. */
-const SEQUENCE = 4;
+const MAX_SEQUENCE_LENGTH = 4;
 /** Limits that keep an outcome small. */
 const MAX_SEQUENCES = 300;
 const MAX_TEMPLATES = 300;
@@ -39,7 +39,7 @@ const MAX_LINES = 50_000;
 /** The start of a log line identifies the log statement that printed the line; the rest is mostly data. */
 const TEMPLATE_LENGTH = 60;
 
-export function observedIn(path: string, { history, schedule }: TrialRun): Observed {
+export function observeRun(path: string, { history, schedule }: TrialRun): RunObservations {
   const folder = new RunFolder(path);
   const traces = readFileOperations(folder);
   return {
@@ -77,7 +77,7 @@ function roleChangesIn(history: readonly Op[]): ReadonlySet<string> {
   return changes;
 }
 
-export function sequencesIn(traces: FileTraces): Pick<Observed, 'operations' | 'sequences'> {
+export function sequencesIn(traces: FileTraces): Pick<RunObservations, 'operations' | 'sequences'> {
   const operations: Record<string, number> = {};
   const sequences = new Map<string, readonly string[]>();
   for (const { kinds, sequence } of Object.values(traces)) {
@@ -87,8 +87,8 @@ export function sequencesIn(traces: FileTraces): Pick<Observed, 'operations' | '
     );
     for (const [at, text] of texts.entries()) {
       operations[text] = (operations[text] ?? 0) + 1;
-      const latest = texts.slice(Math.max(0, at + 1 - SEQUENCE), at + 1);
-      if (at + 1 >= SEQUENCE || operations[text] === 1) sequences.set(latest.join('\n'), latest);
+      const latest = texts.slice(Math.max(0, at + 1 - MAX_SEQUENCE_LENGTH), at + 1);
+      if (at + 1 >= MAX_SEQUENCE_LENGTH || operations[text] === 1) sequences.set(latest.join('\n'), latest);
     }
   }
   const rarestFirst = [...sequences.values()].sort(
@@ -98,6 +98,6 @@ export function sequencesIn(traces: FileTraces): Pick<Observed, 'operations' | '
 }
 
 /** Returns the count of the sequence's rarest operation. */
-export function rarityOf(sequence: readonly string[], counts: Observed['operations']): number {
+export function rarityOf(sequence: readonly string[], counts: RunObservations['operations']): number {
   return Math.min(...sequence.map((operation) => counts[operation] ?? 0));
 }

@@ -3,10 +3,10 @@ import type { Plan } from '../plan/index.ts';
 import type { JudgedSeed, SeedOutcome } from './outcome.ts';
 
 type Run = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
-type Part = NonNullable<JudgedSeed['omitted']>['part'];
+type OmittedPart = NonNullable<JudgedSeed['omitted']>['part'];
 
 /** A node may give up on peers that it cannot reach, but must not crash. */
-const CRASH = /\bSIG(SEGV|ABRT|BUS|ILL|FPE)\b|\bpanic(ked at|: )/;
+const CRASH_PATTERN = /\bSIG(SEGV|ABRT|BUS|ILL|FPE)\b|\bpanic(ked at|: )/;
 
 /** `discard` removes what the abandoned run left. */
 export function withOmissions(run: Run, discard: (outcome: SeedOutcome) => void): Run {
@@ -15,7 +15,7 @@ export function withOmissions(run: Run, discard: (outcome: SeedOutcome) => void)
     const part = outcome.kind === 'crashed' ? obstacleIn(plan, outcome.error) : undefined;
     if (outcome.kind !== 'crashed' || part === undefined) return outcome;
     discard(outcome);
-    const again = await run(without(plan, part), signal);
+    const again = await run(withoutPart(plan, part), signal);
     return again.kind === 'judged'
       ? { ...again, omitted: { part, why: outcome.error.split('\n', 1)[0]! } }
       : again;
@@ -23,7 +23,7 @@ export function withOmissions(run: Run, discard: (outcome: SeedOutcome) => void)
 }
 
 /** `functions` also omits `startup`, so that one more run is enough. */
-export function without({ startup: _, ...plan }: Plan, part: Part): Plan {
+export function withoutPart({ startup: _, ...plan }: Plan, part: OmittedPart): Plan {
   if (part === 'startup') return plan;
   const nemesis = plan.nemesis.filter(
     ({ timing }) => timing.kind !== 'moment' || timing.moment.operation !== 'enter',
@@ -31,10 +31,10 @@ export function without({ startup: _, ...plan }: Plan, part: Part): Plan {
   return { ...plan, nemesis };
 }
 
-function obstacleIn({ startup, require }: Plan, error: string): Part | undefined {
+function obstacleIn({ startup, require }: Plan, error: string): OmittedPart | undefined {
   // Only generated faults are optional.
   if (require.faults !== 'some') return undefined;
   // A function that an earlier seed reached may be in a library or a process that a ready node does not have yet.
   if (error.includes('on.enter: ')) return 'functions';
-  return startup !== undefined && !CRASH.test(error) ? 'startup' : undefined;
+  return startup !== undefined && !CRASH_PATTERN.test(error) ? 'startup' : undefined;
 }

@@ -8,7 +8,7 @@ import { failureIn } from '../judge/failed-check.ts';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../trial/trial.ts';
 import { faultsIn } from './met.ts';
-import { observedIn, type Observed } from './observed.ts';
+import { observeRun, type RunObservations } from './observed.ts';
 
 export type SeedOutcome =
   | JudgedSeed
@@ -38,7 +38,7 @@ export interface JudgedSeed {
   readonly events: number;
   /** The folder of a run on processes that was not valid. Such a run is kept, since it is slow or impossible to repeat. */
   readonly folder?: string;
-  readonly observed?: Observed;
+  readonly observed?: RunObservations;
   /** The program's blocks that earlier seeds had not reached, and its functions that fewer than `COMMON_SEEDS` had. */
   readonly code?: RunCoverage;
   /** The host on which the seed ran instead of its plan's host, and the reason. */
@@ -48,14 +48,14 @@ export interface JudgedSeed {
 }
 
 /** Checks that are often unknown only because another is. */
-const SECONDARY = ['non-vacuity', 'recovery'];
+const SECONDARY_CHECKS = ['non-vacuity', 'recovery'];
 
 export function outcomeOf(run: TrialRun): SeedOutcome {
   const { verdict, checks, ops, marks, virtual, events, recording } = run;
   const failure = verdict === 'unknown' ? failureIn(checks) : undefined;
   if (failure !== undefined) return { kind: 'crashed', error: failure.message };
   const rank = ({ checker }: Finding): number =>
-    checker === 'nodes' || checker === 'lockstep' ? -1 : Number(SECONDARY.includes(checker));
+    checker === 'nodes' || checker === 'lockstep' ? -1 : Number(SECONDARY_CHECKS.includes(checker));
   const load = checks.find(({ checker }) => checker === 'non-vacuity')?.details as
     | NonVacuityDetails
     | null
@@ -81,7 +81,7 @@ export function outcomeOf(run: TrialRun): SeedOutcome {
     faults: faultsIn(run.schedule),
     ...(load?.faults.relevant === 0 && load.faults.on > 0 && { hitOnlyBystanders: true }),
     ...(run.code && { code: run.code }),
-    ...(recording && { observed: observedIn(recording.folder, run) }),
+    ...(recording && { observed: observeRun(recording.folder, run) }),
   };
 }
 

@@ -69,7 +69,7 @@ export function seedProcesses({ jobs, limit, fallback, out, reproduce }: Process
   async function runOnce(plan: Plan, signal: AbortSignal): Promise<SeedOutcome> {
     let folder: string | undefined;
     const keep = { out, reproduce, onFolder: (path: string) => void (folder = path) };
-    const outcome = await covering(plan, { signal, keep }).then(outcomeOf).catch(crashed);
+    const outcome = await covering(plan, { signal, keep }).then(outcomeOf).catch(crashOutcome);
     if (outcome.kind !== 'judged' || outcome.verdict !== 'valid')
       return { ...outcome, ...(folder && { folder }) };
     remove(folder);
@@ -81,7 +81,7 @@ function remove(folder: string | undefined): void {
   if (folder !== undefined) rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
 }
 
-function crashed(error: unknown): SeedOutcome {
+function crashOutcome(error: unknown): SeedOutcome {
   const text = userErrorText(error);
   if (text !== undefined) return { kind: 'crashed', error: text, isUsers: true };
   return { kind: 'crashed', error: error instanceof Error ? (error.stack ?? error.message) : String(error) };

@@ -9,9 +9,9 @@ import { canHoldThreads } from '../plan/holds-field.ts';
 import type { Exploration, Plan } from '../plan/index.ts';
 
 /** Operations per second, outside bursts. A higher rate makes a run slower without reaching more states. */
-const RATE = { min: 10, max: 50 };
+const DEFAULT_RATE = { min: 10, max: 50 };
 /** Multiples of the plan's timeout. With a long one, an operation outlasts a fault and still gets its result. */
-const TIMEOUTS = [0.4, 1, 1, 1, 3, 6];
+const TIMEOUT_FACTORS = [0.4, 1, 1, 1, 3, 6];
 /** Faults that a durable, replicated server is expected to survive. */
 const SERVER_FAULTS: readonly FaultName[] = ['partition', 'pause', 'crash', 'power-loss', 'shutdown'];
 /** Faults that it is expected to survive in their mild form (`FaultSpace.program.isMild`). */
@@ -26,8 +26,8 @@ export function programDefaults(plan: Plan, system: SystemEntry, host: HostEntry
   const variesTimeout = isDense(plan) && !dependsOnTime(plan) && (plan.explore?.faults ?? faults).length > 0;
   return {
     nodes: [plan.system.nodes],
-    rate: RATE,
-    opTimeout: variesTimeout ? TIMEOUTS.map((factor) => threeDigits(factor * opTimeout)) : [opTimeout],
+    rate: DEFAULT_RATE,
+    opTimeout: variesTimeout ? TIMEOUT_FACTORS.map((factor) => threeDigits(factor * opTimeout)) : [opTimeout],
     lanes: [1, 2, 3, 4],
     ...(faults.length > 0 && { faults }),
     ...plan.explore,

@@ -10,7 +10,7 @@ import { spaceOf, systemEntryOf } from './space.ts';
 import { freshCandidate } from './strategy.ts';
 import { shellWord } from '../words/shell-words.ts';
 
-export interface Reach {
+export interface MarkSearchResult {
   readonly mark: string;
   /** Options of `faultline explore` that reached the mark. Undefined if no attempt reached it. */
   readonly by?: string | undefined;
@@ -39,8 +39,8 @@ export async function whatReaches(
   marks: readonly string[],
   plan: Plan,
   { runner, signal, catalogue }: ReachOptions,
-): Promise<readonly Reach[]> {
-  const found = new Map<string, Reach>();
+): Promise<readonly MarkSearchResult[]> {
+  const found = new Map<string, MarkSearchResult>();
   const everyFault = (change: Change): Change => ({
     words: [change.words, '--set explore.faults=all --set explore.lanes=5'].filter(Boolean).join(' '),
     plan: { ...change.plan, explore: { ...change.plan.explore, faults: 'all', lanes: [5] } },

@@ -12,7 +12,7 @@ import type { RunOutcome } from '../runner/run.ts';
 import type { RunOptions } from '../runner/running.ts';
 import type { Plan } from '../plan/index.ts';
 import { hasVerdict, type FailureGroup } from './failures.ts';
-import type { Recorded } from './report.ts';
+import type { RecordedFailure } from './report.ts';
 
 /** Maximum number of violation kinds to record, since run folders can be large. */
 const MAX_RECORDED = 5;
@@ -31,8 +31,8 @@ export interface RecordOptions {
 export async function recordFailures(
   groups: readonly FailureGroup[],
   { out, signal, onEvent, planOf, run, reproduce }: RecordOptions,
-): Promise<readonly Recorded[]> {
-  const recorded: Recorded[] = [];
+): Promise<readonly RecordedFailure[]> {
+  const recorded: RecordedFailure[] = [];
   const found = groups.filter(({ checker }) => hasVerdict(checker));
   for (const group of found) {
     const { seed, plan, folder: kept } = group.failures[0]!;

@@ -1,12 +1,12 @@
 /** Presents a campaign to the reporters: one test case for each finding, and one for the seeds as a whole. */
 import { isExpected } from '../findings/expectation.ts';
 import { signatureOf } from '../findings/finding.ts';
-import { storyOf } from '../report/outcome.ts';
+import { failureSummaryOf } from '../report/outcome.ts';
 import {
   findingCase,
   NO_FAILURE,
   type FailureSummary,
-  type Standing,
+  type RunStatus,
   type TestCase,
 } from '../report/test-case.ts';
 import { readVerdict } from '../store/read-verdict.ts';
@@ -46,7 +46,7 @@ function seedsCase(report: ExplorationReport, folder: string | undefined): TestC
   const { plan, file, first, tally, elapsed, failures, unknowns, interrupted } = report;
   const { status, reason } = campaignResult(report);
   const errors = failures.filter(({ checker }) => !hasVerdict(checker));
-  const standing: Standing = status.startsWith('failed')
+  const standing: RunStatus = status.startsWith('failed')
     ? 'failed'
     : interrupted || status === 'unknown'
       ? 'unknown'
@@ -80,7 +80,7 @@ function failureOf(group: FailureGroup, { tally, recorded }: ExplorationReport):
   const read = folder === undefined ? undefined : readVerdict(new RunFolder(folder).verdict);
   const run =
     read !== undefined && 'verdict' in read
-      ? storyOf({ verdict: read.verdict, failure: undefined, folder })
+      ? failureSummaryOf({ verdict: read.verdict, failure: undefined, folder })
       : NO_FAILURE;
   const summary = `${group.checker}: ${group.summary}`;
   return {

@@ -4,16 +4,16 @@ import { codeReportSchema } from '../coverage/code-report.ts';
 import type { ExplorationReport } from './report.ts';
 import { traitReportSchema } from './traits/trait-report.ts';
 
-const whole = z.number().int().min(0);
+const wholeNumber = z.number().int().min(0);
 const groupSchema = z.object({
   checker: z.string(),
   kind: z.string(),
   summary: z.string(),
-  count: whole,
+  count: wholeNumber,
   failures: z
     .array(
       z.object({
-        seed: whole,
+        seed: wholeNumber,
         plan: z.string().optional(),
         folder: z.string().optional(),
         variants: z.array(z.string()).readonly().optional(),
@@ -30,30 +30,32 @@ export const explorationReportSchema = z.object({
   expectedFindings: z.array(z.string()).readonly().optional(),
   maxUnknown: z.number().min(0).max(1).optional(),
   host: z.string(),
-  first: whole,
+  first: wholeNumber,
   steered: z.boolean(),
   interrupted: z.boolean(),
-  jobs: whole,
+  jobs: wholeNumber,
   tally: z.object({
-    seeds: whole,
-    valid: whole,
-    invalid: whole,
-    unknown: whole,
-    crashed: whole,
-    hung: whole,
-    known: whole.optional(),
-    faultless: whole.optional(),
-    offTarget: whole.optional(),
-    ops: whole,
+    seeds: wholeNumber,
+    valid: wholeNumber,
+    invalid: wholeNumber,
+    unknown: wholeNumber,
+    crashed: wholeNumber,
+    hung: wholeNumber,
+    known: wholeNumber.optional(),
+    faultless: wholeNumber.optional(),
+    offTarget: wholeNumber.optional(),
+    ops: wholeNumber,
     virtual: z.number(),
-    events: whole,
+    events: wholeNumber,
   }),
   elapsed: z.number(),
   seedsPerSecond: z.number(),
   virtualPerWall: z.number(),
   peakMemory: z.number(),
   marks: z
-    .array(z.object({ mark: z.string(), about: z.string().optional(), hits: whole, seeds: whole }))
+    .array(
+      z.object({ mark: z.string(), about: z.string().optional(), hits: wholeNumber, seeds: wholeNumber }),
+    )
     .readonly(),
   code: codeReportSchema.optional(),
   met: z
@@ -61,17 +63,17 @@ export const explorationReportSchema = z.object({
       z.object({
         kind: z.enum(['fault', 'faults', 'value']),
         name: z.string(),
-        seeds: whole,
+        seeds: wholeNumber,
         reach: z.string(),
       }),
     )
     .readonly(),
   mutators: z
-    .array(z.object({ name: z.string(), seeds: whole, gain: z.number(), cost: z.number() }))
+    .array(z.object({ name: z.string(), seeds: wholeNumber, gain: z.number(), cost: z.number() }))
     .readonly()
     .optional(),
   reach: z
-    .array(z.object({ mark: z.string(), by: z.string().optional(), seeds: whole, tried: whole }))
+    .array(z.object({ mark: z.string(), by: z.string().optional(), seeds: wholeNumber, tried: wholeNumber }))
     .readonly()
     .optional(),
   unknowns: z.array(groupSchema).readonly(),
@@ -80,7 +82,7 @@ export const explorationReportSchema = z.object({
   recorded: z
     .array(
       z.object({
-        seed: whole,
+        seed: wholeNumber,
         signature: z.string().optional(),
         folder: z.string(),
         verdict: z.enum(['valid', 'invalid', 'unknown']),

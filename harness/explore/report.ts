@@ -3,16 +3,16 @@ import type { CodeReport } from '../coverage/code-report.ts';
 import { MAX_UNKNOWN } from '../findings/gate.ts';
 import type { Plan } from '../plan/index.ts';
 import type { MarkCoverage } from './coverage.ts';
-import type { Explored } from './explore.ts';
+import type { ExplorationResult } from './explore.ts';
 import type { FailureGroup } from './failures.ts';
-import type { Met } from './met.ts';
-import type { Reach } from './reach.ts';
+import type { CoveredItem } from './met.ts';
+import type { MarkSearchResult } from './reach.ts';
 import type { MutatorResult } from './search/search.ts';
 import type { Tally } from './tally.ts';
 import type { TraitReport } from './traits/trait-report.ts';
 
 /** A failing seed with a run folder. A simulated seed is run again to get one. */
-export interface Recorded {
+export interface RecordedFailure {
   readonly seed: number;
   /** The finding for which the seed was recorded. Absent in reports of earlier releases. */
   readonly signature?: string | undefined;
@@ -49,25 +49,25 @@ export interface ExplorationReport {
   /** Which code of a program the seeds reached. Absent if none was recorded. */
   readonly code?: CodeReport | undefined;
   /** Coverage of faults, fault pairs and plan values, rarest first. */
-  readonly met: readonly Met[];
+  readonly met: readonly CoveredItem[];
   /** The seeds of each mutator of the search. Absent without steering, and in reports of earlier releases. */
   readonly mutators?: readonly MutatorResult[] | undefined;
   /** Options that reach the marks that no seed reached. Present only if that search ran. */
-  readonly reach?: readonly Reach[] | undefined;
+  readonly reach?: readonly MarkSearchResult[] | undefined;
   /** Seeds with an `unknown` verdict, grouped by reason. */
   readonly unknowns: readonly FailureGroup[];
   /** New findings, and seeds without a verdict. */
   readonly failures: readonly FailureGroup[];
   /** Findings that `--known` lists or a variant expects. Absent if there are none. */
   readonly known?: readonly FailureGroup[] | undefined;
-  readonly recorded: readonly Recorded[];
+  readonly recorded: readonly RecordedFailure[];
   /** The traits of passing and failing seeds. Absent in reports of earlier releases. */
   readonly traits?: TraitReport | undefined;
   /** The shards that `merge` did not find, such as `3/8`. Absent if there are none. */
   readonly missingShards?: readonly string[] | undefined;
 }
 
-export interface Circumstances extends Pick<
+export interface CampaignMetadata extends Pick<
   ExplorationReport,
   | 'file'
   | 'host'
@@ -85,8 +85,8 @@ export interface Circumstances extends Pick<
 }
 
 export function reportOf(
-  { tally, coverage, meetings, mutators, failures, unknowns, known, traits }: Explored,
-  { plan, elapsed, ...rest }: Circumstances,
+  { tally, coverage, meetings, mutators, failures, unknowns, known, traits }: ExplorationResult,
+  { plan, elapsed, ...rest }: CampaignMetadata,
 ): ExplorationReport {
   return {
     plan: plan.name,

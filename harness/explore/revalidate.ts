@@ -2,12 +2,12 @@
 import { stringifyPlan, type Catalogue, type Plan } from '../plan/index.ts';
 import { resolvePlan } from '../plan/resolve.ts';
 
-type Revalidated =
+type RevalidationResult =
   | { readonly plan: Plan; readonly problem?: undefined }
   | { readonly plan?: undefined; readonly problem: string };
 
 /** Returns the plan as it would be read from its file, or its first error. */
-export function revalidated(plan: Plan, catalogue: Catalogue): Revalidated {
+export function revalidate(plan: Plan, catalogue: Catalogue): RevalidationResult {
   const resolved = resolvePlan(stringifyPlan(plan), 'plan.yaml', {}, catalogue);
   if ('plan' in resolved) return { plan: resolved.plan };
   const { path, message } = resolved.problems[0]!;

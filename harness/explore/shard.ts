@@ -9,7 +9,7 @@ export interface Shard {
   readonly of: number;
 }
 
-export const WHOLE: Shard = { index: 1, of: 1 };
+export const WHOLE_CAMPAIGN: Shard = { index: 1, of: 1 };
 const MAX_SHARDS = 100_000;
 
 /** Returns whether the campaign's item at the zero-based index `place` belongs to the shard. */
@@ -33,10 +33,10 @@ export function readShard(text: string, env: Environment): Read {
   if (index === undefined || (index !== 'auto' && of === undefined))
     return { problem: 'expected a shard such as 3/8, or auto to read it from the CI job' };
   const total = of === undefined ? undefined : Number(of);
-  return index === 'auto' ? ofJob(env, total) : checked(Number(index), total!);
+  return index === 'auto' ? shardFromEnvironment(env, total) : validateShard(Number(index), total!);
 }
 
-function checked(index: number, of: number): Read {
+function validateShard(index: number, of: number): Read {
   if (of < 1 || of > MAX_SHARDS) return { problem: `expected 1 to ${MAX_SHARDS} shards` };
   if (index < 1 || index > of)
     return { problem: `there is no shard ${index} of ${of}; the first is 1/${of}` };
@@ -52,7 +52,7 @@ interface Job {
   readonly of: number | undefined;
 }
 
-function ofJob(env: Environment, total: number | undefined): Read {
+function shardFromEnvironment(env: Environment, total: number | undefined): Read {
   const jobs = [gitlab(env), slurm(env), kubernetes(env)].filter((job) => job !== undefined);
   const wrong = jobs.find((job) => 'problem' in job);
   if (wrong !== undefined) return wrong;
@@ -72,7 +72,7 @@ function ofJob(env: Environment, total: number | undefined): Read {
     return {
       problem: `the job is one of ${job.of} according to ${job.name}, not of ${total}; specify the shard, such as 3/${total}`,
     };
-  return checked(job.index, job.of ?? total!);
+  return validateShard(job.index, job.of ?? total!);
 }
 
 /** GitLab's `parallel` jobs count from 1. A job without `parallel` has only a total of 1. */

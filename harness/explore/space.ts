@@ -16,9 +16,9 @@ import { formatDuration, type Catalogue, type Choice, type Exploration, type Pla
 import { clamp, isRange, threeDigits } from '../faults/draw.ts';
 import type { FaultSpace } from '../faults/drawing.ts';
 import { faultDefinitions } from '../faults/index.ts';
-import { fits } from './draw-faults.ts';
+import { fitsRun } from './draw-faults.ts';
 import { programDefaults, programFaults } from './program-defaults.ts';
-import { revalidated } from './revalidate.ts';
+import { revalidate } from './revalidate.ts';
 
 export interface Space {
   readonly base: Plan;
@@ -58,12 +58,12 @@ export interface Space {
 
 /** Cluster sizes with different majorities, including an even size. */
 const NODES = [3, 4, 5] as const;
-const LANES: Choice<number> = [1, 2, 3, 4, 5];
+const LANE_COUNTS: Choice<number> = [1, 2, 3, 4, 5];
 /** Probabilities of message loss, duplication and reordering. Mostly low, so that the system makes progress. */
-const SHARES = [0, 0, 0.001, 0.01, 0.05] as const;
-/** Weights to choose from for read operations. `WEIGHTS` is for other operations, which may be omitted (weight 0). */
+const MESSAGE_FAULT_RATES = [0, 0, 0.001, 0.01, 0.05] as const;
+/** Weights to choose from for read operations. `FUNCTION_WEIGHTS` is for other operations, which may be omitted (weight 0). */
 const READ_WEIGHTS: Choice<number> = [1, 3, 10];
-const WEIGHTS: Choice<number> = [0, 0, 1, 3, 10];
+const FUNCTION_WEIGHTS: Choice<number> = [0, 0, 1, 3, 10];
 
 /** Thrown if the plan's own faults are impossible in part of the space to explore. */
 export class UnexplorableError extends Error {
@@ -119,30 +119,30 @@ export function spaceOf(given: Plan, catalogue: Catalogue, host: Plan['host'] = 
     counts: Object.entries(system.options).flatMap(([name, { kind }]) => (kind === 'count' ? [name] : [])),
     ops: explore.ops ?? opsOf(plan, system, entryOfPlan(workload, catalogue)),
     sim: {
-      latency: around(plan.sim.latency),
-      fsync: around(plan.sim.fsync),
-      loss: [plan.sim.loss, ...SHARES],
-      duplicate: [plan.sim.duplicate, ...SHARES],
-      reorder: [plan.sim.reorder, ...SHARES],
+      latency: widenSpan(plan.sim.latency),
+      fsync: widenSpan(plan.sim.fsync),
+      loss: [plan.sim.loss, ...MESSAGE_FAULT_RATES],
+      duplicate: [plan.sim.duplicate, ...MESSAGE_FAULT_RATES],
+      reorder: [plan.sim.reorder, ...MESSAGE_FAULT_RATES],
       ...explore.sim,
     },
-    lanes: explore.lanes ?? LANES,
+    lanes: explore.lanes ?? LANE_COUNTS,
     marks: Object.keys(system.marks ?? {}),
     faults,
     ...(isProgram && {
-      sim: unvaried(plan.sim),
-      whyInvalid: (candidate) => revalidated(candidate, catalogue).problem,
+      sim: fixedSimChoices(plan.sim),
+      whyInvalid: (candidate) => revalidate(candidate, catalogue).problem,
     }),
   };
 }
 
 /** The `sim` section has no effect on programs. */
-function unvaried({ latency, fsync, loss, duplicate, reorder }: Plan['sim']): Space['sim'] {
+function fixedSimChoices({ latency, fsync, loss, duplicate, reorder }: Plan['sim']): Space['sim'] {
   return { latency, fsync, loss: [loss], duplicate: [duplicate], reorder: [reorder] };
 }
 
 /** Widens a span to a quarter of its minimum and four times its maximum. */
-function around({ min, max }: Span): Span {
+function widenSpan({ min, max }: Span): Span {
   return { min: threeDigits(min / 4), max: threeDigits(max * 4) };
 }
 
@@ -177,7 +177,7 @@ function checkKept({ nemesis, explore, system, time }: Plan): void {
   const least = (choice: Choice<number> | undefined, own: number): number =>
     choice === undefined ? own : isRange(choice) ? choice.min : Math.min(...choice);
   const scene = { nodes: least(explore?.nodes, system.nodes), time: least(explore?.time, time) };
-  const lane = nemesis.findIndex((entry) => !fits(entry, scene));
+  const lane = nemesis.findIndex((entry) => !fitsRun(entry, scene));
   if (lane < 0) return;
   throw new UnexplorableError(
     `nemesis.${lane} can't happen with ${scene.nodes} nodes in ${formatDuration(scene.time)}, which explore may draw; set explore.faults to draw faults that fit, or narrow explore.nodes and explore.time`,
@@ -187,7 +187,7 @@ function checkKept({ nemesis, explore, system, time }: Plan): void {
 /** Filters cluster sizes to those that support all of the plan's own faults. */
 function sizesFor(plan: Plan, sizes: readonly number[]): readonly number[] {
   const able = sizes.filter((nodes) =>
-    plan.nemesis.every((entry) => fits(entry, { nodes, time: plan.time })),
+    plan.nemesis.every((entry) => fitsRun(entry, { nodes, time: plan.time })),
   );
   return able.length > 0 ? able : [plan.system.nodes];
 }
@@ -209,7 +209,7 @@ function opsOf(
     checks.every((check) => unsupportedFunctions(check, [f]).length === 0);
   const fitting = Object.keys(workload.functions).filter((f) => (ops[f] ?? 0) > 0 || more(f));
   return Object.fromEntries(
-    fitting.map((f) => [f, workload.finalReads.includes(f) ? READ_WEIGHTS : WEIGHTS]),
+    fitting.map((f) => [f, workload.finalReads.includes(f) ? READ_WEIGHTS : FUNCTION_WEIGHTS]),
   );
 }
 

@@ -15,13 +15,13 @@ export interface SwarmOptions {
   /** Reads the plan again with more settings, each as `path=value`. */
   readonly resolve: (settings: readonly string[]) => Resolved;
   /** The choices of `--variant`, by dimension. */
-  readonly pinned?: Pinned;
+  readonly pinned?: PinnedChoices;
   /** The paths that the user set. Choices that would change them are left out. */
   readonly fixed?: readonly string[];
 }
 
-type Pinned = { readonly [dimension: string]: string };
-type Configured = Space | { readonly problem: string };
+type PinnedChoices = { readonly [dimension: string]: string };
+type SpaceOrProblem = Space | { readonly problem: string };
 
 /** Number of configurations to try for a seed. Choices of different dimensions may exclude each other. */
 const ATTEMPTS = 100;
@@ -66,7 +66,7 @@ export function swarmOf(plan: Plan, options: SwarmOptions): Space {
 class Swarm {
   readonly #plan: Plan;
   readonly #options: SwarmOptions;
-  readonly #resolved = new Map<string, Resolved>();
+  readonly #resolvedSpaces = new Map<string, Resolved>();
 
   constructor(plan: Plan, options: SwarmOptions) {
     this.#plan = plan;
@@ -77,7 +77,7 @@ class Swarm {
    * Returns the first valid configuration. With `isFull`, every subset includes all its items, so that validation sees
    * every item.
    */
-  firstValid(seed: number, pinned: Pinned, isFull: boolean): Configured {
+  firstValid(seed: number, pinned: PinnedChoices, isFull: boolean): SpaceOrProblem {
     for (let attempt = 0; ; attempt++) {
       const random = (part: string): Random => stream(seed, 'explore', 'swarm', attempt, part);
       const configured = this.#configure(random, pinned, isFull);
@@ -85,11 +85,11 @@ class Swarm {
     }
   }
 
-  #configure(random: (part: string) => Random, pinned: Pinned, isFull: boolean): Configured {
+  #configure(random: (part: string) => Random, pinned: PinnedChoices, isFull: boolean): SpaceOrProblem {
     const settings: string[] = [];
     const chosen = new Map<string, string>();
     const variants = (): string[] => [...chosen].map((pair) => pair.join('='));
-    const invalid = (why: string): Configured => ({
+    const invalid = (why: string): SpaceOrProblem => ({
       problem: chosen.size === 0 ? why : `with the variants ${variants().join(' ')}: ${why}`,
     });
     let plan = this.#plan;
@@ -105,7 +105,7 @@ class Swarm {
       const overridden = changes.find(([path, value]) => this.#overridesUser(path, value));
       if (overridden !== undefined)
         return invalid(`${overridden[0]} is also given with --set; use --variant instead`);
-      settings.push(...changes.map(([path, value]) => setting(path, value)));
+      settings.push(...changes.map(([path, value]) => formatOverride(path, value)));
       const resolved = this.#resolve(settings);
       if ('problems' in resolved) return invalid(firstProblem(resolved));
       ({ plan } = resolved);
@@ -141,28 +141,31 @@ class Swarm {
       .map(([path, items]) => {
         const source = random?.(`subset ${path}`);
         if (!Array.isArray(items))
-          return setting(path, Object.fromEntries(nonEmpty(Object.entries(items), source)));
+          return formatOverride(path, Object.fromEntries(nonEmpty(Object.entries(items), source)));
         const kept = nonEmpty(items, source);
         // A system option cannot be a list, so its items are joined with commas.
-        return setting(path, path.startsWith('system.options.') ? kept.join(',') : kept);
+        return formatOverride(path, path.startsWith('system.options.') ? kept.join(',') : kept);
       });
     const source = random?.('nemesis');
     const faults = (explore.nemesis ?? []).filter(() => source === undefined || chance(50, source));
-    return [...subsets, ...faults.map((entry, index) => setting(`nemesis.${nemesis.length + index}`, entry))];
+    return [
+      ...subsets,
+      ...faults.map((entry, index) => formatOverride(`nemesis.${nemesis.length + index}`, entry)),
+    ];
   }
 
   /** Returns whether a setting changes a field that the user set. */
   #overridesUser(path: string, value: unknown): boolean {
     if (!this.#options.fixed?.includes(path)) return false;
-    const [before, after] = [this.#resolve([]), this.#resolve([setting(path, value)])];
+    const [before, after] = [this.#resolve([]), this.#resolve([formatOverride(path, value)])];
     return !('plan' in before && 'plan' in after && isDeepStrictEqual(before.plan, after.plan));
   }
 
   #resolve(settings: readonly string[]): Resolved {
     const key = settings.join('\n');
-    if (this.#resolved.size >= MAX_CACHED) this.#resolved.clear();
-    const resolved = this.#resolved.get(key) ?? this.#options.resolve(settings);
-    this.#resolved.set(key, resolved);
+    if (this.#resolvedSpaces.size >= MAX_CACHED) this.#resolvedSpaces.clear();
+    const resolved = this.#resolvedSpaces.get(key) ?? this.#options.resolve(settings);
+    this.#resolvedSpaces.set(key, resolved);
     return resolved;
   }
 }
@@ -177,7 +180,7 @@ function choicesOf(dimension: string, choices: unknown): readonly string[] {
   ]);
 }
 
-function checkPinned(pinned: Pinned, variants: { readonly [dimension: string]: object }): void {
+function checkPinned(pinned: PinnedChoices, variants: { readonly [dimension: string]: object }): void {
   const all = [...new Set(Object.entries(variants).flatMap(([name, choices]) => choicesOf(name, choices)))];
   const wrong = Object.entries(pinned)
     .map((pair) => pair.join('='))
@@ -196,7 +199,7 @@ function nonEmpty<T>(items: readonly T[], random: Random | undefined): readonly 
   return kept.length > 0 ? kept : [pick(items, random)];
 }
 
-function setting(path: string, value: unknown): string {
+function formatOverride(path: string, value: unknown): string {
   return `${path}=${JSON.stringify(value)}`;
 }
 

@@ -21,7 +21,7 @@ export interface Tally {
   readonly events: number;
 }
 
-export const NOTHING: Tally = {
+export const EMPTY_TALLY: Tally = {
   seeds: 0,
   valid: 0,
   invalid: 0,
@@ -33,7 +33,7 @@ export const NOTHING: Tally = {
   events: 0,
 };
 
-export function counted(tally: Tally, outcome: FinishedSeed, status: Triage['status']): Tally {
+export function addToTally(tally: Tally, outcome: FinishedSeed, status: Triage['status']): Tally {
   const next = { ...tally, seeds: tally.seeds + 1, [status]: (tally[status] ?? 0) + 1 };
   if (outcome.kind !== 'judged') return next;
   const { ops, virtual, events, faults, hitOnlyBystanders } = outcome;

@@ -11,7 +11,7 @@ import { threadPool } from '../thread-pool.ts';
 import type { SeedRunner } from './explore.ts';
 import type { SeedOutcome } from './outcome.ts';
 
-const WORKER = builtModule(import.meta.url, 'seed-worker');
+const WORKER_MODULE = builtModule(import.meta.url, 'seed-worker');
 
 /** Memory limit of a simulation thread in bytes, far more than any in-memory run needs. */
 export const THREAD_MEMORY = 2 ** 31;
@@ -31,7 +31,7 @@ export interface Threads extends SeedRunner {
   close(): Promise<void>;
 }
 
-export function seedThreads({ threads, limit, memory, worker = WORKER }: ThreadsOptions): Threads {
+export function seedThreads({ threads, limit, memory, worker = WORKER_MODULE }: ThreadsOptions): Threads {
   tuneCollector(threads);
   const pool = threadPool(worker, threads, memory);
   // Queue seeds here rather than in the pool, so that waiting does not count against their timeout.

@@ -1,7 +1,7 @@
 /** Divides the findings of a seed into new and known ones, and decides how the seed is counted. */
 import { explainsUnknown, isDocumented, type Expectation } from '../findings/expectation.ts';
 import { isListed, type Finding } from '../findings/finding.ts';
-import type { Known } from '../findings/known.ts';
+import type { KnownSignatures } from '../findings/known.ts';
 import { errorOf } from './failures.ts';
 import type { SeedOutcome } from './outcome.ts';
 
@@ -16,7 +16,11 @@ export interface Triage {
 }
 
 /** `variant` is what the seed's variant expects, if anything. */
-export function triage(outcome: FinishedSeed, known: Known, variant: Expectation | undefined): Triage {
+export function triage(
+  outcome: FinishedSeed,
+  known: KnownSignatures,
+  variant: Expectation | undefined,
+): Triage {
   if (outcome.kind !== 'judged') return { status: outcome.kind, failures: [errorOf(outcome)], known: [] };
   const { verdict, findings, undecided } = outcome;
   const isKnown = (finding: Finding): boolean =>

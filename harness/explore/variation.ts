@@ -10,14 +10,14 @@ import type { SimSettings } from '../hosts/sim/settings.ts';
 import { canHoldThreads } from '../plan/holds-field.ts';
 import type { Choice, Plan } from '../plan/index.ts';
 import { choose, clamp, isRange, magnitude, pick, threeDigits } from '../faults/draw.ts';
-import type { Scene } from '../faults/drawing.ts';
+import type { RunDimensions } from '../faults/drawing.ts';
 import type { Burst } from '../plan/plan.ts';
 import type { Startup } from '../plan/startup-field.ts';
 import { drawBurst } from './dense/burst.ts';
 import { endingInTime } from './dense/calm.ts';
 import { drawDenseFaults } from './dense/dense-faults.ts';
 import { drawStartup } from './dense/startup-faults.ts';
-import { drawFaults, drawLane, fits } from './draw-faults.ts';
+import { drawFaults, drawLane, fitsRun } from './draw-faults.ts';
 import type { Space } from './space.ts';
 
 export interface Variation {
@@ -35,7 +35,7 @@ export interface Variation {
   readonly burst?: Burst | undefined;
   readonly startup?: Startup | undefined;
 }
-type Part = keyof Variation;
+type VariationPart = keyof Variation;
 
 /** Limit on the nemesis entries that repeated mutation can accumulate. */
 export const MAX_LANES = 10;
@@ -46,15 +46,15 @@ const WRITES = ['put', 'write', 'append'];
 
 /** Returns the variation that `seed` alone determines. */
 export function drawVariation(space: Space, seed: number): Variation {
-  const nodes = whole(space.nodes, seed, 'nodes');
-  const time = whole(space.time, seed, 'time');
+  const nodes = drawInteger(space.nodes, seed, 'nodes');
+  const time = drawInteger(space.time, seed, 'time');
   const opTimeout = number(space.opTimeout, seed, 'opTimeout');
   const [{ faults }, scene] = [space, { nodes, time, opTimeout }];
   return {
     nodes,
-    clients: whole(space.clients, seed, 'clients'),
+    clients: drawInteger(space.clients, seed, 'clients'),
     rate: number(space.rate, seed, 'rate'),
-    keys: whole(space.keys, seed, 'keys'),
+    keys: drawInteger(space.keys, seed, 'keys'),
     opTimeout,
     time,
     options: drawOptions(space, seed),
@@ -74,15 +74,16 @@ export function mutate(space: Space, parent: Variation, seed: number): Variation
   const fresh = drawVariation(space, seed);
   let child = parent;
   for (let changes = 1 + random.int(3); changes > 0; changes--) {
-    const part = pick(Object.keys(parent) as Part[], random); // the cast is safe: a variation has no other keys
+    const part = pick(Object.keys(parent) as VariationPart[], random); // the cast is safe: a variation has no other keys
     // Replace only some options and faults, so that the child still resembles the parent.
-    if (part === 'options') child = { ...child, options: mixed(child.options, fresh.options, random.int) };
+    if (part === 'options')
+      child = { ...child, options: mixOptions(child.options, fresh.options, random.int) };
     else if (part === 'nemesis')
-      child = { ...child, nemesis: mixedLanes(child.nemesis, fresh.nemesis, random.int) };
+      child = { ...child, nemesis: mixLanes(child.nemesis, fresh.nemesis, random.int) };
     else child = { ...child, [part]: fresh[part] };
   }
   if (child.nodes !== parent.nodes && 'startup' in child) child = { ...child, startup: undefined };
-  return { ...child, nemesis: refitted(space, child, seed).slice(-MAX_LANES) };
+  return { ...child, nemesis: refitNemesis(space, child, seed).slice(-MAX_LANES) };
 }
 
 /** Returns an ordinary plan, which runs the same way outside the exploration. */
@@ -100,7 +101,7 @@ export function planOf(
     Number.isFinite(share) && share < 1
       ? Math.max(1, Math.floor(base.require.okOps * share))
       : base.require.okOps;
-  const extra = extraFaults.filter((entry) => fits(entry, variation));
+  const extra = extraFaults.filter((entry) => fitsRun(entry, variation));
   // Do not require every generated fault to occur: one may wait for a mark that is never reached, or find its target
   // already down.
   const mayMiss =
@@ -135,17 +136,17 @@ function drawOps({ ops }: Space, seed: number): Variation['ops'] {
   );
   const only = drawn.filter(([, weight]) => weight > 0);
   // A workload with only one type of operation cannot show a violation, so add a second type.
-  const missing = drawn.filter(([f, weight]) => weight === 0 && most(ops[f]!) > 0);
+  const missing = drawn.filter(([f, weight]) => weight === 0 && maxOfChoice(ops[f]!) > 0);
   if (only.length > 1 || missing.length === 0) return Object.fromEntries(only);
   const [f] = pick(missing, stream(seed, 'explore', 'ops'));
-  return Object.fromEntries([...only, [f, most(ops[f]!)]]);
+  return Object.fromEntries([...only, [f, maxOfChoice(ops[f]!)]]);
 }
 
 /** A compare-and-set expects a written value, so without a function that writes it could never succeed. */
 function withWrites({ ops }: Space, drawn: Variation['ops']): Variation['ops'] {
   if (!('cas' in drawn) || WRITES.some((f) => f in drawn)) return drawn;
-  const write = WRITES.find((f) => ops[f] !== undefined && most(ops[f]) > 0);
-  return write === undefined ? drawn : { ...drawn, [write]: most(ops[write]!) };
+  const write = WRITES.find((f) => ops[f] !== undefined && maxOfChoice(ops[f]) > 0);
+  return write === undefined ? drawn : { ...drawn, [write]: maxOfChoice(ops[write]!) };
 }
 
 function drawSim({ sim }: Space, seed: number): SimSettings {
@@ -166,32 +167,36 @@ function drawSim({ sim }: Space, seed: number): SimSettings {
   };
 }
 
-function drawNemesis(space: Space, seed: number, scene: Scene): readonly NemesisEntry[] {
+function drawNemesis(space: Space, seed: number, scene: RunDimensions): readonly NemesisEntry[] {
   const { base, faults, lanes } = space;
   if (faults === undefined) return base.nemesis;
   const draw = faults.program?.dense === undefined ? drawFaults : drawDenseFaults;
-  return draw(seed, whole(lanes, seed, 'lanes'), faults, scene);
+  return draw(seed, drawInteger(lanes, seed, 'lanes'), faults, scene);
 }
 
 /** Replaces the entries that no longer fit the variation. */
-function refitted(space: Space, { nemesis, nodes, time }: Variation, seed: number): readonly NemesisEntry[] {
+function refitNemesis(
+  space: Space,
+  { nemesis, nodes, time }: Variation,
+  seed: number,
+): readonly NemesisEntry[] {
   const { faults } = space;
   if (faults === undefined) return nemesis;
   return nemesis.flatMap((entry, lane) =>
-    fits(entry, { nodes, time })
+    fitsRun(entry, { nodes, time })
       ? entry
       : drawLane(faults.families, faults, { nodes, time }, stream(seed, 'explore', 'refit', lane)),
   );
 }
 
-function mixed(parent: OptionValues, fresh: OptionValues, int: (bound: number) => number): OptionValues {
+function mixOptions(parent: OptionValues, fresh: OptionValues, int: (bound: number) => number): OptionValues {
   return Object.fromEntries(
     Object.entries(parent).map(([name, value]) => [name, int(3) === 0 ? fresh[name]! : value]),
   );
 }
 
 /** Replaces one of the parent's entries with a fresh one, adds a fresh one, or removes one. */
-function mixedLanes(
+function mixLanes(
   parent: readonly NemesisEntry[],
   fresh: readonly NemesisEntry[],
   int: (bound: number) => number,
@@ -202,7 +207,7 @@ function mixedLanes(
   return int(4) === 0 && without.length > 0 ? without : [...without, ...added];
 }
 
-function whole(choice: Choice<number>, seed: number, part: string): number {
+function drawInteger(choice: Choice<number>, seed: number, part: string): number {
   return choose(choice, stream(seed, 'explore', part), Math.round);
 }
 
@@ -210,6 +215,6 @@ function number(choice: Choice<number>, seed: number, part: string): number {
   return choose(choice, stream(seed, 'explore', part), threeDigits);
 }
 
-function most(choice: Choice<number>): number {
+function maxOfChoice(choice: Choice<number>): number {
   return isRange(choice) ? choice.max : Math.max(...choice);
 }

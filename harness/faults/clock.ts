@@ -115,7 +115,7 @@ export const clock: FaultDefinition<'clock', z.output<typeof written>, z.output<
     period,
   }),
 
-  describe: (entry) => `clock of ${targetWords(entry.target)} ${wrongness(entry)}`,
+  describe: (entry) => `clock of ${targetWords(entry.target)} ${describeSkew(entry)}`,
   evidence: () => '',
 
   exploration: {
@@ -152,7 +152,7 @@ export const clock: FaultDefinition<'clock', z.output<typeof written>, z.output<
     })),
 };
 
-function wrongness(entry: EntryOf<'clock'>): string {
+function describeSkew(entry: EntryOf<'clock'>): string {
   switch (entry.mode) {
     case 'bump':
       return `off by ${spanWords(entry.offset, milliseconds)}`;

@@ -5,7 +5,7 @@ import { fields } from '../fields/fields.ts';
 import { MANUAL_TIMING, forTargets } from './by-hand.ts';
 import type { Evidence, FaultDefinition } from './definition.ts';
 import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
-import { drawStruck, struck } from './struck.ts';
+import { drawNodeFault, nodeFaultEffect } from './struck.ts';
 import { targetWords } from './words.ts';
 
 const written = fields({
@@ -25,7 +25,7 @@ export function crashEvidence(evidence: Evidence): string {
 }
 
 export const crash: FaultDefinition<'crash', z.output<typeof written>, z.output<typeof scheduled>> = {
-  ...struck,
+  ...nodeFaultEffect,
   written,
   toWritten: ({ timing: _, ...entry }) => entry,
 
@@ -37,7 +37,7 @@ export const crash: FaultDefinition<'crash', z.output<typeof written>, z.output<
   exploration: {
     isAtOnce: true,
     mayBeInstant: true,
-    draw: drawStruck,
+    draw: drawNodeFault,
   },
   byHand: (offer) => [
     {

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { isObject, memberOf } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { SLOW_DISK } from '../../nemesis/disk.ts';
-import { TROUBLES } from '../../nemesis/entry.ts';
+import { DISK_FAULT_KINDS } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { magnitude, pick } from './draw.ts';
 import { duration, fields } from '../fields/fields.ts';
@@ -22,7 +22,7 @@ const DELAY_HELP = `Latency added to each sync on a slow disk. Defaults to ${for
 const written = fields({
   fault: faultField('disk'),
   target: target.prefault(defaults.target).describe(TARGET_HELP),
-  trouble: z.enum(TROUBLES).prefault(defaults.trouble).describe(KINDS),
+  trouble: z.enum(DISK_FAULT_KINDS).prefault(defaults.trouble).describe(KINDS),
   delay: duration({ positive: true }).optional().describe(DELAY_HELP),
   ...timingFields('disk'),
 });
@@ -30,7 +30,7 @@ const written = fields({
 const scheduled = fields({
   ...when('disk'),
   nodes,
-  trouble: z.enum(TROUBLES).describe(KINDS),
+  trouble: z.enum(DISK_FAULT_KINDS).describe(KINDS),
   delay: duration({ positive: true }).optional().describe(DELAY_HELP),
 });
 
@@ -75,7 +75,7 @@ export const disk: FaultDefinition<'disk', z.output<typeof written>, z.output<ty
           trouble: 'slow',
           delay: drawnDuration(magnitude(5, 1500, random)),
         };
-      const trouble = pick(TROUBLES, random);
+      const trouble = pick(DISK_FAULT_KINDS, random);
       const delay = drawnDuration(magnitude(1, Math.min(300, scene.time / 20), random));
       return { target: drawTarget(drawing), trouble, ...(trouble === 'slow' && { delay }) };
     },

@@ -5,7 +5,7 @@ import type { OptionValue } from '../../systems/contract.ts';
 /** A list that is sampled uniformly, or a range that is sampled log-uniformly. */
 export type Choice<T> = readonly T[] | { readonly min: T; readonly max: T };
 
-const GRID = 2 ** 30;
+const RANDOM_RESOLUTION = 2 ** 30;
 
 export function pick<T>(items: readonly T[], random: Random): T {
   return items[random.int(items.length)]!;
@@ -14,7 +14,8 @@ export function pick<T>(items: readonly T[], random: Random): T {
 /** Picks an item with a probability in proportion to its weight. */
 export function pickWeighted<T>(items: readonly T[], weightOf: (item: T) => number, random: Random): T {
   const weights = items.map(weightOf);
-  let left = (weights.reduce((sum, weight) => sum + weight, 0) * random.int(GRID)) / GRID;
+  let left =
+    (weights.reduce((sum, weight) => sum + weight, 0) * random.int(RANDOM_RESOLUTION)) / RANDOM_RESOLUTION;
   return items.find((_, index) => (left -= weights[index]!) < 0) ?? items[0]!;
 }
 
@@ -31,7 +32,7 @@ export function magnitude(min: number, max: number, random: Random): number {
   if (min >= max) return min;
   if (min === 0 && random.int(8) === 0) return 0;
   const least = min > 0 ? min : max / 1000;
-  return least * (max / least) ** (random.int(GRID) / (GRID - 1));
+  return least * (max / least) ** (random.int(RANDOM_RESOLUTION) / (RANDOM_RESOLUTION - 1));
 }
 
 /** Returns a log-uniform integer from `min` to `max`, inclusive. */

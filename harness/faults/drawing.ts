@@ -13,7 +13,7 @@ import { chance, pick, threeDigits } from './draw.ts';
 import { formatDuration } from '../fields/units.ts';
 
 /** The run for which faults are generated. */
-export interface Scene {
+export interface RunDimensions {
   readonly nodes: number;
   /** The run's duration in ms. */
   readonly time: number;
@@ -50,7 +50,7 @@ interface DenseSpace {
 
 export interface FaultDrawContext {
   readonly space: FaultSpace;
-  readonly scene: Scene;
+  readonly scene: RunDimensions;
   /** Whether a mark triggers the fault. */
   readonly triggered: boolean;
   /** Whether the fault is active during the whole run. */
@@ -76,7 +76,7 @@ export function drawLinks({ random }: FaultDrawContext): LinkSet {
 }
 
 /** Returns the longest delay to generate, in ms. */
-export function longestDelay({ time }: Scene): number {
+export function longestDelay({ time }: RunDimensions): number {
   return Math.min(75, time / 32);
 }
 

@@ -5,7 +5,7 @@ import { fields } from '../fields/fields.ts';
 import type { FaultDefinition, ValidationContext } from './definition.ts';
 import { faultField, nodes, timingFields, when } from './fields.ts';
 import { operationIn } from './moment-fields.ts';
-import { struck } from './struck.ts';
+import { nodeFaultEffect } from './struck.ts';
 
 const written = fields({
   fault: faultField('hold'),
@@ -29,7 +29,7 @@ function mistakes(entry: object, { path }: ValidationContext): readonly Diagnost
 }
 
 export const hold: FaultDefinition<'hold', z.output<typeof written>, z.output<typeof scheduled>> = {
-  ...struck,
+  ...nodeFaultEffect,
   written,
   toWritten: ({ fault }) => ({ fault, target: 'trigger' }),
   mistakes,

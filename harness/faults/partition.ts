@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { describeCut } from '../../nemesis/cut.ts';
-import { DIRECTIONS, MODES, SHAPES, type PartitionShape } from '../../nemesis/entry.ts';
+import { DIRECTIONS, CUT_MODES, SHAPES, type PartitionShape } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { shapes } from '../../nemesis/grudge.ts';
 import { chance, pick } from './draw.ts';
@@ -26,7 +26,7 @@ const written = fields({
     .enum(DIRECTIONS)
     .prefault(defaults.direction)
     .describe('The direction to block, as seen from the isolated side.'),
-  mode: z.enum(MODES).prefault(defaults.mode).describe(MODE_HELP),
+  mode: z.enum(CUT_MODES).prefault(defaults.mode).describe(MODE_HELP),
   target: target
     .optional()
     .describe('The nodes to isolate, for the shapes `one` and `clients`. Random by default.'),
@@ -36,7 +36,7 @@ const written = fields({
 const scheduled = fields({
   ...when('partition'),
   links: linksField.describe('The links to cut.'),
-  mode: z.enum(MODES).prefault(defaults.mode).describe(MODE_HELP),
+  mode: z.enum(CUT_MODES).prefault(defaults.mode).describe(MODE_HELP),
 });
 
 /** Shapes that are generated twice as often, because they separate nodes that must agree. */

@@ -4,7 +4,7 @@ import { fields } from '../fields/fields.ts';
 import { MANUAL_TIMING, forTargets } from './by-hand.ts';
 import type { FaultDefinition } from './definition.ts';
 import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
-import { drawStruck, struck } from './struck.ts';
+import { drawNodeFault, nodeFaultEffect } from './struck.ts';
 import { targetWords } from './words.ts';
 
 const written = fields({
@@ -16,7 +16,7 @@ const written = fields({
 const scheduled = fields({ ...when('pause'), nodes });
 
 export const pause: FaultDefinition<'pause', z.output<typeof written>, z.output<typeof scheduled>> = {
-  ...struck,
+  ...nodeFaultEffect,
   written,
   toWritten: ({ timing: _, ...entry }) => entry,
 
@@ -27,7 +27,7 @@ export const pause: FaultDefinition<'pause', z.output<typeof written>, z.output<
 
   exploration: {
     isAtOnce: true,
-    draw: drawStruck,
+    draw: drawNodeFault,
   },
   byHand: (offer) => [
     {

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { QUIET } from '../../nemesis/quiet.ts';
+import { QUIET_EFFECT } from '../../nemesis/quiet.ts';
 import { fields } from '../fields/fields.ts';
 import { ownProperty } from '../fields/diagnostic.ts';
 import type { FaultDefinition } from './definition.ts';
@@ -18,7 +18,7 @@ export const quiet: FaultDefinition<'quiet', z.output<typeof written>, z.output<
       : [],
 
   scheduled,
-  toEffect: () => QUIET,
+  toEffect: () => QUIET_EFFECT,
   toScheduled: ({ fault }) => ({ fault }),
 
   describe: () => 'invoke no operations',

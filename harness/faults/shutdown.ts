@@ -3,7 +3,7 @@ import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
 import type { FaultDefinition } from './definition.ts';
 import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
-import { drawStruck, struck } from './struck.ts';
+import { drawNodeFault, nodeFaultEffect } from './struck.ts';
 import { targetWords } from './words.ts';
 
 const written = fields({
@@ -15,7 +15,7 @@ const written = fields({
 const scheduled = fields({ ...when('shutdown', false), nodes });
 
 export const shutdown: FaultDefinition<'shutdown', z.output<typeof written>, z.output<typeof scheduled>> = {
-  ...struck,
+  ...nodeFaultEffect,
   written,
   toWritten: ({ timing: _, ...entry }) => entry,
 
@@ -25,6 +25,6 @@ export const shutdown: FaultDefinition<'shutdown', z.output<typeof written>, z.o
   evidence: ({ killed }) =>
     Array.isArray(killed) ? ` (${killed.join(' ')} ignored the signal and had to be killed)` : '',
 
-  exploration: { isAtOnce: true, mayBeInstant: true, draw: drawStruck },
+  exploration: { isAtOnce: true, mayBeInstant: true, draw: drawNodeFault },
   byHand: () => [],
 };

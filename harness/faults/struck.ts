@@ -6,7 +6,7 @@ interface NodeFaultEffect<Name> {
   readonly nodes: readonly string[];
 }
 
-export const struck = {
+export const nodeFaultEffect = {
   mistakes: (): [] => [],
   toEntry: <Entry extends { readonly fault: string; readonly target: unknown }, Timing>(
     { fault, target }: Entry,
@@ -16,4 +16,4 @@ export const struck = {
   toScheduled: <Name>({ fault, nodes }: NodeFaultEffect<Name>) => ({ fault, nodes: [...nodes] }),
 };
 
-export const drawStruck = (drawing: FaultDrawContext): DrawnFields => ({ target: drawTarget(drawing) });
+export const drawNodeFault = (drawing: FaultDrawContext): DrawnFields => ({ target: drawTarget(drawing) });

@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { readTextFile, TextEncodingError } from '../text-file.ts';
 import { quotedSignature, signatureOf, type Finding } from './finding.ts';
 
-export type Known = ReadonlySet<string>;
+export type KnownSignatures = ReadonlySet<string>;
 
 const signature = z
   .string()
@@ -19,7 +19,7 @@ const entrySchema = z.union([signature, z.object({ signature }).transform((entry
 /** Matches an entry whose signature has no quotes, which YAML would reject or read as a mapping. */
 const UNQUOTED_ENTRY = /^(\s*(?:-\s+)?signature:\s+|\s*-\s+)(?!signature:|note:)([\w-]+): (.*?)\s*$/gm;
 
-export function readKnown(file: string): { readonly known: Known } | { readonly problem: string } {
+export function readKnown(file: string): { readonly known: KnownSignatures } | { readonly problem: string } {
   let doc: Document;
   try {
     doc = readDocument(file);

@@ -25,11 +25,11 @@ export class KeptFailures {
   }
 
   outputFile(testCase: TestCase): string {
-    return `${this.#stem(testCase)}.log`;
+    return `${this.#basePath(testCase)}.log`;
   }
 
   keep(run: TestRun): void {
-    const stem = this.#stem(run);
+    const stem = this.#basePath(run);
     makeFolder(join(this.#folder, run.test));
     writeFileSync(this.outputFile(run), run.output);
     if (run.findings.length === 0) return;
@@ -58,13 +58,13 @@ export class KeptFailures {
 
   #read(testCase: TestCase): z.infer<typeof recordSchema> | undefined {
     try {
-      return recordSchema.parse(JSON.parse(readFileSync(`${this.#stem(testCase)}.json`, 'utf8')));
+      return recordSchema.parse(JSON.parse(readFileSync(`${this.#basePath(testCase)}.json`, 'utf8')));
     } catch {
       return undefined; // most seeds have no stored failure
     }
   }
 
-  #stem({ test, seed }: TestCase): string {
+  #basePath({ test, seed }: TestCase): string {
     return join(this.#folder, test, `seed-${seed}`);
   }
 }

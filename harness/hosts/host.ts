@@ -12,7 +12,7 @@ import type {
   ProgramStatus,
 } from '../../systems/contract.ts';
 import type { ProgramVersion } from '../../systems/program.ts';
-import type { NemesisHost, NodeState, Onset } from '../../nemesis/host.ts';
+import type { NemesisHost, NodeState, PastPoint } from '../../nemesis/host.ts';
 
 /** `forming` lasts from the start of a program's nodes until they are ready, and `preparing` while `prepare` runs. */
 export const STARTUP_PHASES = ['forming', 'preparing'] as const;
@@ -47,7 +47,7 @@ export interface HostOptions {
    */
   readonly onAttached?: (prefix: string) => void;
   /** Returns the current position in the history. */
-  readonly position?: () => Onset['position'];
+  readonly position?: () => PastPoint['position'];
   /** Called if the host loses control of a node, such as its connection to the node's machine. The run must end. */
   readonly onLost?: (reason: string) => void;
   /** Fires when the run is interrupted; the host then stops waiting for nodes to become ready. */

@@ -41,7 +41,7 @@ export class NodeLifecycle<P extends Incarnation> {
   #changes: Promise<unknown> = Promise.resolve();
   #isStopped = false;
   /** The process that the host is ending. Its exit is expected, even before it has been reported. */
-  #ending: P | undefined;
+  #endingProcess: P | undefined;
 
   constructor(id: NodeId, options: LifecycleOptions) {
     this.#id = id;
@@ -59,7 +59,7 @@ export class NodeLifecycle<P extends Incarnation> {
       case 'stopped':
         return 'paused';
       case 'ended':
-        if (this.#ending === this.#process) return 'down';
+        if (this.#endingProcess === this.#process) return 'down';
         return this.#options.endState?.() ?? 'exited';
       case undefined:
         return this.#state;
@@ -141,7 +141,7 @@ export class NodeLifecycle<P extends Incarnation> {
 
   /** Kills the process, if there is one, and waits for its end. Does not wait for other changes: use it in `change`. */
   async kill(): Promise<void> {
-    const process = (this.#ending = this.#process);
+    const process = (this.#endingProcess = this.#process);
     await process?.kill();
     await process?.gone;
   }
@@ -149,7 +149,7 @@ export class NodeLifecycle<P extends Incarnation> {
   /** Shuts the node down with `end`, which resolves after the process has exited. */
   shutDown<T>(end: (process: P) => Promise<T>): Promise<T> {
     return this.change(async () => {
-      const result = await end((this.#ending = this.running('shut down')));
+      const result = await end((this.#endingProcess = this.running('shut down')));
       this.markDown();
       return result;
     });

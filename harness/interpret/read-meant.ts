@@ -10,7 +10,7 @@ export interface TranslatedReadOptions extends Omit<ReadOptions, 'problemOf'> {
 }
 
 /** Like `readOps`. Also throws `AmbiguousHistoryError` if an invocation lacks an argument and never completes. */
-export async function readMeant(
+export async function readTranslatedOps(
   file: string,
   push: (op: Op) => void,
   { wording, ...reading }: TranslatedReadOptions = {},

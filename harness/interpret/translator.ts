@@ -26,21 +26,21 @@ export interface TranslationSettings {
 }
 
 export class Translator {
-  readonly #wording: TranslationSettings;
-  readonly #give: (op: Op) => void;
+  readonly #settings: TranslationSettings;
+  readonly #emit: (op: Op) => void;
   readonly #isPlain: boolean;
   readonly #names = new KeyNames();
   /** Ops buffered since the first invocation that is waiting for its argument. */
   readonly #bufferedOps: Op[] = [];
   readonly #waiting = new Map<ProcessId, number>();
   /** The function and key of each process's current step, for completions that omit the step. */
-  readonly #doing = new Map<ProcessId, Pick<Op, 'f' | 'key'>>();
+  readonly #currentSteps = new Map<ProcessId, Pick<Op, 'f' | 'key'>>();
   /** Processes that are writing `false`. For them, a `false` result is the written value and not a failure. */
   readonly #writesFalse = new Set<ProcessId>();
 
   constructor(wording: TranslationSettings, give: (op: Op) => void) {
-    this.#wording = wording;
-    this.#give = give;
+    this.#settings = wording;
+    this.#emit = give;
     this.#isPlain = wording.functions === undefined && wording.keys === 'as they are';
   }
 
@@ -78,7 +78,7 @@ export class Translator {
   }
 
   #waitsFor(op: Op): boolean {
-    return needsArgument(op.f) || (this.#wording.keys === 'in values' && op.key === undefined);
+    return needsArgument(op.f) || (this.#settings.keys === 'in values' && op.key === undefined);
   }
 
   #completeLate(at: number, completion: Op): string | undefined {
@@ -99,9 +99,9 @@ export class Translator {
       if (problem !== undefined) return problem;
     }
     const problem =
-      completion.type === 'fail' && value === undefined ? undefined : this.#wording.problemOf?.(whole);
+      completion.type === 'fail' && value === undefined ? undefined : this.#settings.problemOf?.(whole);
     if (problem !== undefined) return problem;
-    this.#bufferedOps[at] = this.#wording.words?.(whole) ?? whole;
+    this.#bufferedOps[at] = this.#settings.words?.(whole) ?? whole;
     this.#waiting.delete(completion.process);
     return undefined;
   }
@@ -110,7 +110,7 @@ export class Translator {
   #unknownArgument({ f, value }: Op): string | undefined {
     if (!needsArgument(f)) return undefined;
     if (value === undefined) return `expected a value for ${f}, but found none`;
-    return this.#wording.hasLateArguments
+    return this.#settings.hasLateArguments
       ? `expected the value of this ${f}, as on the other completions; without it, later operations cannot be checked`
       : undefined;
   }
@@ -130,15 +130,15 @@ export class Translator {
   }
 
   #check(op: Op): string | undefined {
-    const problem = this.#wording.problemOf?.(op);
+    const problem = this.#settings.problemOf?.(op);
     if (problem !== undefined) return problem;
-    this.#pass(this.#wording.words?.(op) ?? op);
+    this.#pass(this.#settings.words?.(op) ?? op);
     return undefined;
   }
 
   #pass(op: Op): void {
     if (this.#bufferedOps.length === 0) {
-      this.#give(op);
+      this.#emit(op);
       return;
     }
     this.#bufferedOps.push(op);
@@ -146,12 +146,12 @@ export class Translator {
   }
 
   #flush(): void {
-    for (const op of this.#bufferedOps.splice(0)) this.#give(op);
+    for (const op of this.#bufferedOps.splice(0)) this.#emit(op);
   }
 
   /** Returns the op with the model's function name and key, or an error message. */
   #translate(read: Op): Op | string {
-    const { functions, keys } = this.#wording;
+    const { functions, keys } = this.#settings;
     const op = keys === 'in steps' ? this.#fromSingleStep(read) : read;
     if (typeof op === 'string') return op;
     const named = { ...op, f: functions?.get(op.f) ?? op.f };
@@ -176,11 +176,11 @@ export class Translator {
   #fromSingleStep({ value, ...op }: Op): Op | string {
     const [step, ...more] = stepsOf(value) ?? [];
     if (step === undefined && op.type !== 'invoke')
-      return extendObject(op, this.#doing.get(op.process) ?? {});
+      return extendObject(op, this.#currentSteps.get(op.process) ?? {});
     if (step === undefined || step.f === 'other' || more.length > 0)
       return `expected a transaction of one read or write, but found ${excerpt(value ?? null)}`;
     const doing = { f: step.f, key: this.#names.of(step.key) };
-    if (op.type === 'invoke') this.#doing.set(op.process, doing);
+    if (op.type === 'invoke') this.#currentSteps.set(op.process, doing);
     const isAsked = op.type === 'invoke' && step.f === 'read';
     return extendObject(op, isAsked ? doing : { value: step.value, ...doing });
   }

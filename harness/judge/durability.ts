@@ -3,7 +3,7 @@ import { Durability } from '../../checkers/transactions/durability.ts';
 import type { TransactionsDetails } from '../../checkers/transactions/transactions.ts';
 import { composeVerdicts } from '../../checkers/types.ts';
 import type { JudgeResult } from './judge.ts';
-import { readMeant, type TranslatedReadOptions } from '../interpret/read-meant.ts';
+import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/read-meant.ts';
 
 /** Reads the history a second time if it has final reads, so that other histories are not slowed down. */
 export async function withDurability(
@@ -16,7 +16,7 @@ export async function withDurability(
     first?.checker === 'transactions' ? (first.details as Partial<TransactionsDetails> | null) : null;
   if (details?.finalReads == null) return judged;
   const checker = new Durability();
-  await readMeant(file, (op) => checker.push(op), reading);
+  await readTranslatedOps(file, (op) => checker.push(op), reading);
   const checks = judged.checks.toSpliced(1, 0, checker.finish() as JudgeResult['checks'][number]);
   return { ...judged, checks, verdict: composeVerdicts(checks.map(({ verdict }) => verdict)) };
 }

@@ -4,7 +4,7 @@ import { kindOfQuote } from '../../checkers/run/log-template.ts';
 import { GENERAL_PATTERNS } from '../explain/checks/cited.ts';
 import { explainsUnknown, fulfils, type Expectation } from '../findings/expectation.ts';
 import { isListed, kindOf, signatureOf, type Finding } from '../findings/finding.ts';
-import type { Known } from '../findings/known.ts';
+import type { KnownSignatures } from '../findings/known.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
 type Check = Pick<RunVerdict['checks'][number], 'checker' | 'verdict' | 'summary' | 'anomalies'>;
@@ -73,7 +73,7 @@ function kindlessNames({ checker, summary }: Check): readonly string[] {
 export function meetsExpectation(
   run: CheckedRun & Pick<RunVerdict, 'verdict'>,
   expectation: Expectation,
-  known: Known = new Set(),
+  known: KnownSignatures = new Set(),
 ): boolean {
   const findings = findingsOf(run);
   const fresh = findings.filter((finding) => !isListed(finding, known));
@@ -85,7 +85,7 @@ export function meetsExpectation(
 /** Returns the findings as `verdict.json` stores them. */
 export function storedFindings(
   run: CheckedRun,
-  known: Known = new Set(),
+  known: KnownSignatures = new Set(),
 ): NonNullable<RunVerdict['findings']> {
   return findingsOf(run).map((finding) => ({
     signature: signatureOf(finding),

@@ -55,12 +55,14 @@ export function historyJudgeOptions(
       key: keys.value.from === 'member' || keys.value.from === 'nowhere' ? keys.value : KEY_MEMBER,
       // A history that Faultline recorded already uses the function names that its checks expect.
       wording:
-        plan !== undefined && meaning.model === undefined ? undefined : wordingOf(meaning, own !== undefined),
+        plan !== undefined && meaning.model === undefined
+          ? undefined
+          : translationSettingsOf(meaning, own !== undefined),
     },
   };
 }
 
-function wordingOf(
+function translationSettingsOf(
   {
     checks,
     model,

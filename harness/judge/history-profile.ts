@@ -1,5 +1,5 @@
 /** Profiles the operations of a history, as input to its interpretation. */
-import { isOurs } from '../../checkers/run/faults.ts';
+import { isFaultlineFault } from '../../checkers/run/faults.ts';
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
 import { asksForArgument, wordFor } from '../interpret/function-names.ts';
@@ -48,11 +48,11 @@ export class HistoryProfiler {
   #hasKeys = false;
   #pairs = true;
   /**
-   * Evidence on whether values contain keys. `#telling`: an invocation looks like `[key nil]` or a keyed cas. `#odd`: a
+   * Evidence on whether values contain keys. `#hasKeyEvidence`: an invocation looks like `[key nil]` or a keyed cas. `#hasCounterEvidence`: a
    * pair appears as a result or as an unneeded argument. `#empty`: an invocation has no value.
    */
-  #telling = false;
-  #odd = false;
+  #hasKeyEvidence = false;
+  #hasCounterEvidence = false;
   #empty = false;
   #transactions: HistoryProfile['transactions'] = 'none';
   #hasAppends = false;
@@ -67,7 +67,7 @@ export class HistoryProfiler {
 
   push(op: Op): void {
     if (!isClientOp(op)) {
-      this.#isFaultlineRun ||= isOurs(op);
+      this.#isFaultlineRun ||= isFaultlineFault(op);
       return;
     }
     this.ops++;
@@ -100,7 +100,7 @@ export class HistoryProfiler {
     const pair = pairOf(value);
     if (pair !== undefined) {
       use.answeredInPairs.add(shapeOf(pair[1]));
-      this.#odd = true;
+      this.#hasCounterEvidence = true;
     } else if (value !== undefined && value !== null) this.#pairs = false;
   }
 
@@ -122,8 +122,8 @@ export class HistoryProfiler {
 
   #keysInValues(): HistoryProfile['keysInValues'] {
     if (!this.#pairs || this.#hasKeys || this.#transactions !== 'none') return 'no';
-    if (this.#telling && !this.#empty) return 'yes';
-    return this.#odd || this.#telling ? 'perhaps' : 'no';
+    if (this.#hasKeyEvidence && !this.#empty) return 'yes';
+    return this.#hasCounterEvidence || this.#hasKeyEvidence ? 'perhaps' : 'no';
   }
 
   #use(f: string): Shapes {
@@ -137,13 +137,13 @@ export class HistoryProfiler {
   #lookForKey({ f, value }: Op): void {
     const pair = pairOf(value);
     const isCas = wordFor(f, ['cas']) !== undefined;
-    if (isCas && keyedCas(value) !== undefined) this.#telling = true;
+    if (isCas && keyedCas(value) !== undefined) this.#hasKeyEvidence = true;
     else if (pair === undefined) {
       if (value === undefined || value === null) this.#empty = true;
       else this.#pairs = false;
     } else if (isCas && !isList(pair[1])) this.#pairs = false;
-    else if (isCas || pair[1] === null) this.#telling = true;
-    else if (!asksForArgument(f)) this.#odd = true;
+    else if (isCas || pair[1] === null) this.#hasKeyEvidence = true;
+    else if (!asksForArgument(f)) this.#hasCounterEvidence = true;
   }
 }
 

@@ -33,7 +33,7 @@ import type { Workload } from '../../workloads/types.ts';
 import { isClientOp, type Op } from '../../history/op.ts';
 import type { FormatName, TornLine } from '../../history/reader.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import { readMeant, type TranslatedReadOptions } from '../interpret/read-meant.ts';
+import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/read-meant.ts';
 
 const PARTITION_WORKER = builtModule(import.meta.url, '../../checkers/linearizable/partition-worker');
 
@@ -116,7 +116,7 @@ export async function judge(file: string, judgeOptions: JudgeOptions): Promise<J
   const judgement = new Judgement(asked);
   const notes = new ReadingNotes();
   let isLong = false;
-  const format = await readMeant(file, (op) => judgement.push(op), {
+  const format = await readTranslatedOps(file, (op) => judgement.push(op), {
     ...asked.reading,
     ...notes.listeners,
     onProgress: (bytes) => {

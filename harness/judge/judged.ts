@@ -7,13 +7,13 @@ import type { Progress } from './check-progress.ts';
 import { withDurability } from './durability.ts';
 import { prepare, type PreparedHistory, type CheckRequest } from './prepare.ts';
 import { judge, type JudgeResult, type JudgeOptions, type Supervisor } from './judge.ts';
-import { otherChoice, RECHECK_TIMEOUT_MS, type OtherChoice } from './other-choice.ts';
+import { suggestRecheck, RECHECK_TIMEOUT_MS, type RecheckSuggestion } from './other-choice.ts';
 
 export interface JudgedHistory {
   readonly prepared: PreparedHistory;
   readonly judged: JudgeResult;
   readonly explanation: Explanation | undefined;
-  readonly otherChoice: OtherChoice | undefined;
+  readonly otherChoice: RecheckSuggestion | undefined;
 }
 
 /** Like `Supervisor`, but also covers the steps after the verdict, such as the explanation. */
@@ -59,7 +59,7 @@ export async function judgePrepared(
       judged.checks as readonly CheckResult[],
       judgeOptions.reading,
     );
-    const other = await otherChoice(prepared.meaning, judged, async (userOptions) => {
+    const other = await suggestRecheck(prepared.meaning, judged, async (userOptions) => {
       supervisor?.onPartial(prepared, judged, [], explanation);
       const again = {
         ...checkRequest,

@@ -7,7 +7,7 @@ import { SEGMENTED_MODELS } from '../../checkers/linearizable/long/supported.ts'
 import { isUserModel } from '../../checkers/user-model/user-model.ts';
 import { LONG_HISTORY_BYTES } from '../../history/long.ts';
 import type { Op } from '../../history/op.ts';
-import { readMeant, type TranslatedReadOptions } from '../interpret/read-meant.ts';
+import { readTranslatedOps, type TranslatedReadOptions } from '../interpret/read-meant.ts';
 
 /** Whether `linearizable` is among the checks and can work in segments with this model. */
 export function canSegment(checks: readonly CheckerName[], model: Model | undefined): boolean {
@@ -27,7 +27,7 @@ export function looksLong(file: string): boolean {
 /** Reads a long history in one or more passes, which share one time limit. */
 export class LongHistory implements LongOptions {
   readonly #file: string;
-  readonly #reading: TranslatedReadOptions;
+  readonly #readOptions: TranslatedReadOptions;
   readonly #timeout: number;
   readonly #grows: boolean;
   readonly #start: number;
@@ -43,7 +43,7 @@ export class LongHistory implements LongOptions {
     deadline?: number,
   ) {
     this.#file = file;
-    this.#reading = reading;
+    this.#readOptions = reading;
     this.#timeout = timeout;
     this.#grows = grows;
     this.#start = deadline === undefined ? performance.now() : deadline - timeout;
@@ -62,14 +62,14 @@ export class LongHistory implements LongOptions {
     push: (op: Op) => void,
     isDone: () => boolean,
     listeners: Pick<TranslatedReadOptions, 'onTorn' | 'onChange'> = {},
-  ): ReturnType<typeof readMeant> => {
+  ): ReturnType<typeof readTranslatedOps> => {
     const before = this.#bytes;
-    return readMeant(this.#file, push, {
-      ...this.#reading,
+    return readTranslatedOps(this.#file, push, {
+      ...this.#readOptions,
       ...listeners,
       onProgress: (bytes) => {
         this.#bytes = before + bytes;
-        return this.#reading.onProgress?.(bytes) ?? (isDone() ? 'stop' : undefined);
+        return this.#readOptions.onProgress?.(bytes) ?? (isDone() ? 'stop' : undefined);
       },
     });
   };

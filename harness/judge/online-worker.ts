@@ -16,7 +16,7 @@ import type {
 } from './online-protocol.ts';
 
 /** The interval between progress messages, in ms. */
-const TELL_EVERY = 200;
+const REPORT_INTERVAL_MS = 200;
 
 if (parentPort === null) throw new Error('the online checker must run in a worker thread');
 const {
@@ -47,7 +47,7 @@ const onAppended = (appended: AppendedRange): void => {
     if (tells) void explain(violation);
     break;
   }
-  if (!tells || (!hasViolation && performance.now() - lastReportTime < TELL_EVERY)) return;
+  if (!tells || (!hasViolation && performance.now() - lastReportTime < REPORT_INTERVAL_MS)) return;
   lastReportTime = performance.now();
   void run.emit('progress', checker.progress());
 };

@@ -10,7 +10,7 @@ import { shellWord } from '../words/shell-words.ts';
 import type { JudgeResult } from './judge.ts';
 import type { Interpretation, UserOptions } from './interpretation.ts';
 
-export interface OtherChoice {
+export interface RecheckSuggestion {
   /** The option as typed on the command line. */
   readonly option: string;
   readonly verdict: Verdict;
@@ -28,11 +28,11 @@ interface Choice {
 export const RECHECK_TIMEOUT_MS = 10_000;
 
 /** `judgeWith` rechecks the history with additional options, within `RECHECK_TIMEOUT_MS`. */
-export async function otherChoice(
+export async function suggestRecheck(
   meaning: Interpretation,
   { verdict, checks }: Pick<JudgeResult, 'verdict' | 'checks'>,
   judgeWith: (checkRequest: Partial<UserOptions>) => Promise<Verdict>,
-): Promise<OtherChoice | undefined> {
+): Promise<RecheckSuggestion | undefined> {
   const found = checks.find(({ checker }) => checker === 'linearizable');
   if (found === undefined || found.verdict === 'unknown') return undefined;
   // The cast is safe: `details` has the type that the checker documents for its result.

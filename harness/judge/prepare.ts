@@ -15,7 +15,7 @@ import type { JudgeOptions } from './judge.ts';
 import { describeInterpretation } from './interpretation-text.ts';
 import type { Interpretation, UserOptions } from './interpretation.ts';
 import { keySourceOf, interpretationOf } from './interpret.ts';
-import { readMeant } from '../interpret/read-meant.ts';
+import { readTranslatedOps } from '../interpret/read-meant.ts';
 import { HeapMonitor } from './heap-monitor.ts';
 import { HistoryProfiler, type HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
@@ -60,7 +60,7 @@ export async function prepare(
 ): Promise<PreparedHistory> {
   const history = historyAt(path);
   const plan = await planBeside(history, checkRequest);
-  const found = await understood(history, plan, checkRequest, whole, progress);
+  const found = await interpretFile(history, plan, checkRequest, whole, progress);
   const { format, meaning } = found;
   const invariants = meaning.checks.includes('invariants') ? await invariantsOf(history, plan) : undefined;
   const about = historyJudgeOptions(meaning, plan, checkRequest.timeout, checkRequest.ownModel, invariants);
@@ -68,7 +68,7 @@ export async function prepare(
     meaning.model?.from === 'plan' || (meaning.model === undefined && meaning.checks.includes('workload'));
   const module = meaning.model?.value ?? plan?.workload.name;
   const asked = needsModule && module !== undefined ? await withoutModules(about, history, module) : about;
-  if (whole) await readMeant(history, () => {}, asked.reading);
+  if (whole) await readTranslatedOps(history, () => {}, asked.reading);
   const { memory, witness, algorithm } = checkRequest;
   const room = new HeapMonitor();
   return {
@@ -120,7 +120,7 @@ interface InterpretedFile {
 }
 
 /** Interprets the history from a sample, and falls back to the whole file if the sample is ambiguous. */
-async function understood(
+async function interpretFile(
   history: string,
   plan: Plan | undefined,
   checkRequest: CheckRequest,
@@ -135,7 +135,7 @@ async function understood(
     if (!(error instanceof AmbiguousHistoryError)) throw error;
     if (isWhole) throw new AmbiguousHistoryError(`${history}: ${error.message}`);
   }
-  return understood(history, plan, checkRequest, true, progress);
+  return interpretFile(history, plan, checkRequest, true, progress);
 }
 
 function hasAnswers({ functions }: HistoryProfile): boolean {

@@ -19,7 +19,7 @@ import { makeFolder } from '../store/make-folder.ts';
 import { agendaOf, BadPlan, type Agenda } from './agenda.ts';
 import { argumentsFrom, BadArguments, HELP, type Arguments, type Section } from './arguments.ts';
 import { correctSeeds } from './correct.ts';
-import { holds, isClean, type CorrectRow, type Matrix, type Row } from './rows.ts';
+import { matrixPasses, isClean, type CorrectRow, type Matrix, type Row } from './rows.ts';
 import { searchForBug, type SearchOptions } from './search.ts';
 import { matrixTable } from './table.ts';
 
@@ -73,7 +73,7 @@ async function main(argv: readonly string[]): Promise<number> {
     say(`${found} of ${rows.bugs.length} found; ${relative(process.cwd(), file)}`);
     if (given.json) process.stdout.write(`${JSON.stringify(matrix, null, 2)}\n`);
     if (signal.aborted) return 130;
-    return holds(matrix) && rows.bugs.length + rows.correct.length > 0 ? 0 : 1;
+    return matrixPasses(matrix) && rows.bugs.length + rows.correct.length > 0 ? 0 : 1;
   } finally {
     await threads.close();
     interrupt.dispose();

@@ -55,7 +55,7 @@ export interface Matrix {
 }
 
 /** Returns whether every bug was found and every correct system passed. */
-export function holds({ bugs, correct }: Pick<Matrix, 'bugs' | 'correct'>): boolean {
+export function matrixPasses({ bugs, correct }: Pick<Matrix, 'bugs' | 'correct'>): boolean {
   return bugs.every(({ found }) => found) && correct.every(isClean);
 }
 

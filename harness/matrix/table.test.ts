@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { holds, type CorrectRow, type Matrix, type Row } from './rows.ts';
+import { matrixPasses, type CorrectRow, type Matrix, type Row } from './rows.ts';
 import { matrixTable } from './table.ts';
 
 const row = (part: Partial<Row>): Row => ({
@@ -83,5 +83,5 @@ test.each<[string, readonly Row[], readonly CorrectRow[], boolean]>([
   ['a seed that crashed', [], [correct({ failed: 1 })], false],
   ['no conclusive seed', [], [correct({ valid: 0, unknown: 2000 })], false],
 ])('the matrix passes only if all bugs are found and correct systems are valid: %s', (_, bugs, clean, is) => {
-  expect(holds({ bugs, correct: clean })).toBe(is);
+  expect(matrixPasses({ bugs, correct: clean })).toBe(is);
 });

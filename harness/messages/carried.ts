@@ -14,7 +14,7 @@ const MESSAGE_ID_FIELDS = ['msg_id', 'in_reply_to'];
 export class PayloadMatcher {
   readonly #elements: ReadonlySet<Id>;
   /** The fields that sometimes hold a value that is not an element of the set. */
-  readonly #others = new Set<string>(MESSAGE_ID_FIELDS);
+  readonly #nonElementFields = new Set<string>(MESSAGE_ID_FIELDS);
 
   constructor(elements: ReadonlySet<Id>) {
     this.#elements = elements;
@@ -23,7 +23,7 @@ export class PayloadMatcher {
   /** Learns which fields hold non-elements. Call this for every message before calling `in`. */
   learn(body: Json): void {
     for (const [member, value] of leaves(body, '')) {
-      if (typeof value === 'number' && !this.#elements.has(value)) this.#others.add(member);
+      if (typeof value === 'number' && !this.#elements.has(value)) this.#nonElementFields.add(member);
     }
   }
 
@@ -31,7 +31,8 @@ export class PayloadMatcher {
   in(body: Json): ReadonlySet<Id> {
     const found = new Set<Id>();
     for (const [member, value] of leaves(body, '')) {
-      if (!this.#others.has(member) && this.#elements.has(identity(value))) found.add(identity(value));
+      if (!this.#nonElementFields.has(member) && this.#elements.has(identity(value)))
+        found.add(identity(value));
     }
     return found;
   }

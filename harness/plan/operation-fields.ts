@@ -10,7 +10,7 @@ import type { Json } from '../../systems/contract.ts';
 import { MAX_CLIENTS, count, duration, fields, text } from '../fields/fields.ts';
 
 /** Key names of keyed workloads: `k1`, `k2`, …. */
-export const KEY = /^k[1-9]\d{0,5}$/;
+export const KEY_PATTERN = /^k[1-9]\d{0,5}$/;
 
 const argument: z.ZodType<Json, Json> = z.json({
   error: 'a JSON value',
@@ -22,7 +22,7 @@ export const operationSchema = fields({
   f: text('the name of an operation').describe("Name of one of the workload's operations."),
   key: z
     .string({ error: 'a key such as k1' })
-    .regex(KEY, { error: 'a key such as k1' })
+    .regex(KEY_PATTERN, { error: 'a key such as k1' })
     .optional()
     .describe('Key to operate on, such as k1. Required if the workload has several keys.'),
   value: argument.optional().describe('Argument of the operation. For a cas, `[expected, new]`.'),

@@ -40,12 +40,12 @@ export function movedTo(data: unknown, from: string, to: string): unknown {
   const moved = resolvingPaths(data, from);
   if (ownProperty(ownProperty(data, 'system'), 'folder') !== undefined) return moved;
   return replaceFields(moved, {
-    system: (system) => anchored(system, absoluteSystem('./', from), ['system']),
+    system: (system) => anchorFilePaths(system, absoluteSystem('./', from), ['system']),
   });
 }
 
 /** Makes the files in commands, the client module and `{folder}` absolute. `path` is that of `value`. */
-function anchored(value: unknown, folder: string, path: readonly string[]): unknown {
+function anchorFilePaths(value: unknown, folder: string, path: readonly string[]): unknown {
   const field = path.join('.');
   if (/^system\.(client\.module|upload\.\*|tls\.(ca|cert|key))$/.test(field) && typeof value === 'string')
     return resolve(folder, value);
@@ -60,10 +60,11 @@ function anchored(value: unknown, folder: string, path: readonly string[]): unkn
   }
   if (typeof value === 'string') return withFolder(value, folder);
   if (path.length > MAX_DEPTH) return value;
-  if (Array.isArray(value)) return value.map((item: unknown) => anchored(item, folder, [...path, '*']));
+  if (Array.isArray(value))
+    return value.map((item: unknown) => anchorFilePaths(item, folder, [...path, '*']));
   if (!isMapping(value)) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, inner]) => [name, anchored(inner, folder, [...path, name])]),
+    Object.entries(value).map(([name, inner]) => [name, anchorFilePaths(inner, folder, [...path, name])]),
   );
 }
 

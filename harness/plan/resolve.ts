@@ -20,7 +20,7 @@ import { stringifyPlan } from './stringify.ts';
 
 const MAX_PROBLEMS = 500;
 /** Text below this length stays within `MAX_CHARS` even after defaults and aliases are expanded. */
-const SURELY_FITS = MAX_CHARS / 128;
+const SAFE_TEXT_LENGTH = MAX_CHARS / 128;
 
 export type Resolved =
   | {
@@ -73,7 +73,7 @@ export function resolvePlan(
   const mistakes = firstOfEach([...shape.mistakes, ...meaning]);
   const problems = [
     ...firstProblems(syntax, inText),
-    ...misfits.map(({ path, ...words }) => ({ ...noPlace(file, path), ...words })),
+    ...misfits.map(({ path, ...words }) => ({ ...withoutLocation(file, path), ...words })),
     ...firstProblems(mistakes, (mistake) => inPlan(mistake, { file, text, doc }, bases.sources, settings)),
   ];
   if (problems.length > 0 || shape.plan === undefined) return { problems: inOrder(problems) };
@@ -83,7 +83,7 @@ export function resolvePlan(
     ? `\`holds\` has no effect on host ${plan.host}, only for programs on ${holdingHost}`
     : undefined;
   const remark = [...given.notes, moved, idle].filter((note) => note !== undefined).join('; ');
-  const length = text.length > SURELY_FITS ? stringifyPlan(plan).length : 0;
+  const length = text.length > SAFE_TEXT_LENGTH ? stringifyPlan(plan).length : 0;
   if (length > MAX_CHARS) {
     const message = `with defaults applied, as saved in the run folder, this plan has ${length} characters; the limit is ${MAX_CHARS}`;
     return { problems: [inText({ start: 0, end: 0, message, hint: 'list fewer operations or faults' })] };
@@ -115,7 +115,7 @@ function inPlan(
     if (inherited)
       return { file: base.file, path: path.join('.'), ...position(base.text, inherited), ...words };
   }
-  return { ...noPlace(file, path), ...words, ...(option !== undefined && { option }) };
+  return { ...withoutLocation(file, path), ...words, ...(option !== undefined && { option }) };
 }
 
 /** Converts at most `MAX_PROBLEMS` errors, because computing source positions is slow. */
@@ -131,7 +131,7 @@ function firstProblems<T>(
   return [...problems, { file, line, column, path: '', message }];
 }
 
-function noPlace(file: string, path: Path) {
+function withoutLocation(file: string, path: Path) {
   return { file, line: undefined, column: undefined, path: path.join('.') };
 }
 

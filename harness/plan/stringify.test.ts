@@ -1,7 +1,7 @@
 /** @module-tag drawn */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LINK_SETS, MODES, NAMED_TARGETS, type Timing } from '../../nemesis/entry.ts';
+import { LINK_SETS, CUT_MODES, NAMED_TARGETS, type Timing } from '../../nemesis/entry.ts';
 import { faults } from '../../nemesis/index.ts';
 import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
@@ -19,7 +19,7 @@ const catalogue: Catalogue = {
   ...small,
   hosts: {
     ...small.hosts,
-    process: { available: true, faults: faults.map(({ name }) => name), modes: MODES },
+    process: { available: true, faults: faults.map(({ name }) => name), modes: CUT_MODES },
   },
 };
 

@@ -7,7 +7,7 @@ import { version } from '../runner/environment.ts';
 import type { RunOutcome } from '../runner/run.ts';
 import { aboutText } from '../store/about-run.ts';
 import { createRunFolder, type RunFolder } from '../store/run-folder.ts';
-import { seeAgain } from '../store/see-again.ts';
+import { followUpCommands } from '../store/see-again.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
 import { unpackFolder } from './packed-folder.ts';
 import { unpackedPlan, type PackedRun } from './wire.ts';
@@ -43,7 +43,7 @@ export function fetchedRun(
     : undefined;
   folder.write(folder.about, aboutText(version(), module));
   folder.write(folder.plan, stringifyPlan(plan, folder.path));
-  const verdict = { ...verdictIn(folder), reproduce: [...seeAgain(folder, reproduce(folder.path))] };
+  const verdict = { ...verdictIn(folder), reproduce: [...followUpCommands(folder, reproduce(folder.path))] };
   folder.write(folder.verdict, `${JSON.stringify(verdict, null, 2)}\n`);
   return { folder: folder.path, verdict, plan };
 }

@@ -19,7 +19,7 @@ export interface WorkerAbilities {
 const MODULE_EXTENSIONS = ['', '.js', '.mjs', '.ts'];
 
 /** Returns why the worker cannot serve the campaign, or undefined if it can. */
-export function whyUnfit(
+export function whyIneligible(
   { faultline, module, host }: CampaignNotice,
   able: WorkerAbilities,
 ): string | undefined {

@@ -7,7 +7,7 @@ import { catalogue, planFrom, SMALL } from '../explore/fixtures/plans.ts';
 import { spaceOf } from '../explore/space.ts';
 import { drawVariation, planOf } from '../explore/variation.ts';
 import type { Plan } from '../plan/index.ts';
-import { fittedPlan, whyUnfit } from './fitness.ts';
+import { fittedPlan, whyIneligible } from './fitness.ts';
 import { digestOf } from './identity.ts';
 import { leftOut, packFolder, unpackFolder } from './packed-folder.ts';
 import { reasonOf } from './redis.ts';
@@ -87,17 +87,17 @@ describe('worker eligibility', () => {
   };
 
   test('a worker rejects a job from a different build, and names both versions', () => {
-    expect(whyUnfit(campaign, able)).toBeUndefined();
-    expect(whyUnfit(campaign, { ...able, faultline: '2 (b)' })).toMatch(/1 \(a\).*2 \(b\)/);
+    expect(whyIneligible(campaign, able)).toBeUndefined();
+    expect(whyIneligible(campaign, { ...able, faultline: '2 (b)' })).toMatch(/1 \(a\).*2 \(b\)/);
   });
 
   test('a user module requires permission and an identical copy', () => {
     const modules = join(folder, 'project');
     const asked = own();
-    expect(whyUnfit(asked, able)).toMatch(/--allow-modules DIR/);
-    expect(whyUnfit(asked, { ...able, modules })).toBeUndefined();
+    expect(whyIneligible(asked, able)).toMatch(/--allow-modules DIR/);
+    expect(whyIneligible(asked, { ...able, modules })).toBeUndefined();
     writeFileSync(join(folder, 'project/system/index.js'), 'export const system = 2;');
-    expect(whyUnfit(asked, { ...able, modules })).toMatch(
+    expect(whyIneligible(asked, { ...able, modules })).toMatch(
       /is \w+ where the campaign was started and \w+ on the worker/,
     );
   });
@@ -119,10 +119,10 @@ describe('worker eligibility', () => {
     const asked: CampaignNotice = { ...campaign, host: 'netns', project: '/srv/app' };
     const system = { ...plan.system, program: '/srv/app/server', bin: '/srv/apple' };
     const program: Plan = { ...plan, host: 'netns', system };
-    expect(whyUnfit(asked, able)).toMatch(/--allow-programs DIR/);
+    expect(whyIneligible(asked, able)).toMatch(/--allow-programs DIR/);
     expect(() => fittedPlan({ ...plan, host: 'netns' }, asked, able)).toThrow(/invalid plan/);
     const allowing = { ...able, programs: '/copy' };
-    expect(whyUnfit(asked, allowing)).toBeUndefined();
+    expect(whyIneligible(asked, allowing)).toBeUndefined();
     expect(fittedPlan(program, asked, allowing).system).toMatchObject({
       program: '/copy/server',
       bin: '/srv/apple',
@@ -135,7 +135,7 @@ describe('worker eligibility', () => {
     symlinkSync(join(folder, 'project/system'), join(folder, 'allowed/system'));
     for (const path of ['../project/system', 'system'])
       expect(
-        whyUnfit(
+        whyIneligible(
           { ...asked, module: { ...asked.module!, path } },
           { ...able, modules: join(folder, 'allowed') },
         ),

@@ -61,10 +61,10 @@ interface WaitingSeed {
 export class QueueClient implements SeedRunner {
   readonly #options: QueueClientOptions;
   readonly #queue: Queue;
-  readonly #board: WorkerRegistry<WorkerNotice>;
+  readonly #workerRegistry: WorkerRegistry<WorkerNotice>;
   readonly #end = new AbortController();
-  readonly #broken = new AbortController();
-  readonly #out = new Map<string, OutstandingJob>();
+  readonly #failureController = new AbortController();
+  readonly #outstandingJobs = new Map<string, OutstandingJob>();
   readonly #refused = new Set<string>();
   readonly #loops: readonly Promise<void>[];
   #waiting: WaitingSeed[] = [];
@@ -83,7 +83,7 @@ export class QueueClient implements SeedRunner {
     });
     this.#queue.on('error', () => undefined); // ignore: the queue's commands reject with the same errors
     server.lost.addEventListener('abort', () => this.#break(server.lost.reason), { once: true });
-    this.#board = new WorkerRegistry(server.client, 'workers');
+    this.#workerRegistry = new WorkerRegistry(server.client, 'workers');
     const notices = new WorkerRegistry<CampaignNotice>(server.client, 'campaigns');
     this.#loops = [
       notices.keep(campaign.id, () => campaign, this.#end.signal),
@@ -94,7 +94,7 @@ export class QueueClient implements SeedRunner {
 
   /** Aborts, with the reason, when the queue becomes unusable. */
   get broken(): AbortSignal {
-    return this.#broken.signal;
+    return this.#failureController.signal;
   }
 
   /** Peak number of worker cores serving the campaign. */
@@ -131,13 +131,13 @@ export class QueueClient implements SeedRunner {
 
   /** Cancels the seeds requested so far, except those that a worker is running or has finished. */
   withdraw(): void {
-    for (const out of this.#out.values()) out.isWithdrawn = out.work.kind === 'seeds';
+    for (const out of this.#outstandingJobs.values()) out.isWithdrawn = out.work.kind === 'seeds';
   }
 
   /** If `isOver`, deletes the queue from Redis. Otherwise keeps it for a resume. */
   async close(isOver: boolean): Promise<void> {
     this.#end.abort();
-    if (this.#broken.signal.aborted) return;
+    if (this.#failureController.signal.aborted) return;
     const { lost } = this.#options.server;
     await unlessAborted(Promise.all(this.#loops), lost);
     if (isOver) await unlessAborted(this.#queue.obliterate({ force: true }), lost).catch(() => undefined);
@@ -155,7 +155,7 @@ export class QueueClient implements SeedRunner {
     // Derive the id from the plans, so that a resumed campaign reuses a job that may already have finished.
     const id = createHash('sha256').update(plans.join()).digest('hex').slice(0, 16);
     const answer = this.#submit(`seeds-${id}`, { kind: 'seeds', plans });
-    const out = this.#out.get(`seeds-${id}`)!;
+    const out = this.#outstandingJobs.get(`seeds-${id}`)!;
     // Withdraw an aborted batch of runs on processes, which would occupy a worker for many seconds and delay shrinking.
     if (trialOf(this.#options.campaign).cost === 'processes')
       batch[0]!.signal.addEventListener('abort', () => (out.isWithdrawn = true), { once: true });
@@ -178,7 +178,7 @@ export class QueueClient implements SeedRunner {
 
   #submit(id: string, work: Work, first = false): Promise<Answer> {
     return new Promise((settle) => {
-      this.#out.set(id, { work, first, settle, asked: performance.now() });
+      this.#outstandingJobs.set(id, { work, first, settle, asked: performance.now() });
       void this.#add(id, work, first);
     });
   }
@@ -204,7 +204,7 @@ export class QueueClient implements SeedRunner {
       try {
         const done = await this.#queue.getRanges(['completed', 'failed'], 0, -1, true);
         // Fetch only the awaited results. After --resume, the seeds of other results may still be requested.
-        const awaited = done.filter((id) => this.#out.has(id));
+        const awaited = done.filter((id) => this.#outstandingJobs.has(id));
         if ((await Promise.all(awaited.map((id) => this.#fetch(id)))).includes(true)) continue;
         await this.#removeWithdrawn();
         await this.#askWhere();
@@ -219,8 +219,8 @@ export class QueueClient implements SeedRunner {
   async #fetch(id: string): Promise<boolean> {
     const job = (await this.#queue.getJob(id)) as Job<Work, Result | null> | undefined;
     if (job?.finishedOn === undefined) return false;
-    const out = this.#out.get(id);
-    this.#out.delete(id);
+    const out = this.#outstandingJobs.get(id);
+    this.#outstandingJobs.delete(id);
     // BullMQ keeps the reason of a failed attempt even when a later one succeeds.
     out?.settle(job.returnvalue ?? new Error(`a worker failed: ${job.failedReason}`));
     // Remove the job only after its result is in the journal, from which a resume reads it.
@@ -234,14 +234,14 @@ export class QueueClient implements SeedRunner {
    * consecutive.
    */
   async #removeWithdrawn(): Promise<void> {
-    for (const [id, out] of [...this.#out].reverse()) {
+    for (const [id, out] of [...this.#outstandingJobs].reverse()) {
       if (!out.isWithdrawn) continue;
       const state = await this.#queue.getJobState(id);
       // Without any live worker, an active job is abandoned: only workers detect stalled jobs.
       const isUnattended = state === 'waiting' || (state === 'active' && this.#workers === 0);
       // `remove` returns 0 if a worker has locked the job in the meantime.
       if (!isUnattended || (await this.#queue.remove(id)) === 0) continue;
-      this.#out.delete(id);
+      this.#outstandingJobs.delete(id);
       out.settle({ kind: 'aborted' });
     }
   }
@@ -249,10 +249,10 @@ export class QueueClient implements SeedRunner {
   /** Resubmits pending jobs that the server has lost. */
   async #askWhere(): Promise<void> {
     const now = performance.now();
-    for (const [id, out] of this.#out) {
+    for (const [id, out] of this.#outstandingJobs) {
       if (now - out.asked < ASK_MS) continue;
       out.asked = now;
-      if ((await this.#queue.getJobState(id)) === 'unknown' && this.#out.has(id))
+      if ((await this.#queue.getJobState(id)) === 'unknown' && this.#outstandingJobs.has(id))
         await this.#add(id, out.work, out.first);
     }
   }
@@ -261,7 +261,7 @@ export class QueueClient implements SeedRunner {
     const { campaign, onRefusal } = this.#options;
     while (!this.#end.signal.aborted) {
       try {
-        const all = [...(await this.#board.read()).values()];
+        const all = [...(await this.#workerRegistry.read()).values()];
         const serving = all.filter(({ serves }) => serves.includes(campaign.id));
         this.#workers = serving.length;
         this.#cores = serving.reduce((sum, { cores }) => sum + cores, 0);
@@ -282,6 +282,8 @@ export class QueueClient implements SeedRunner {
   #break(error: unknown): void {
     if (this.#end.signal.aborted) return;
     const { shown } = this.#options.server;
-    this.#broken.abort(error instanceof QueueUnusable ? error : new QueueUnusable(reasonOf(error, shown)));
+    this.#failureController.abort(
+      error instanceof QueueUnusable ? error : new QueueUnusable(reasonOf(error, shown)),
+    );
   }
 }

@@ -18,7 +18,7 @@ import { nodeNames, type Plan } from '../plan/index.ts';
 import { threadPool } from '../thread-pool.ts';
 import { trialOf } from '../trial/index.ts';
 import { WorkerRegistry, pause } from './worker-registry.ts';
-import { fittedPlan, whyUnfit, type WorkerAbilities } from './fitness.ts';
+import { fittedPlan, whyIneligible, type WorkerAbilities } from './fitness.ts';
 import makeRunFolder, { type FolderTask } from './folder-worker.ts';
 import { packFolder } from './packed-folder.ts';
 import { QueueUnusable, type Server } from './redis.ts';
@@ -92,7 +92,7 @@ export async function work(options: WorkerOptions): Promise<void> {
     const there = await unlessAborted(campaigns.read(), signal).catch(() => undefined);
     for (const [id, campaign] of there ?? []) {
       if (served.has(id) || refuses[id] !== undefined) continue;
-      const why = whyUnfit(campaign, able);
+      const why = whyIneligible(campaign, able);
       if (why === undefined) served.set(id, serve(campaign));
       else refuses[id] = why;
       onEvent(why === undefined ? { kind: 'joined', campaign } : { kind: 'refused', campaign, why });

@@ -5,7 +5,7 @@ import type { Evidence } from './evidence.ts';
 import type { HistoryExcerpt, HistoryOperation } from './page/data.ts';
 
 /** The number of operations to keep on each side of the violation. */
-const RADIUS = 250;
+const CONTEXT_OPERATIONS = 250;
 /** The excerpt also reaches back to the earliest involved operation, if that takes at most this many operations. */
 const MAX_BEFORE = 2000;
 const MAX_INVOLVED = 30;
@@ -24,11 +24,11 @@ export class Excerpt {
   /** The op to center on. If it is undefined, the first operation with one of the values is used. */
   #center: number | undefined;
   readonly #open = new Map<ProcessId, Pair>();
-  readonly #involved: Pair[] = [];
-  #before: Pair[] = [];
-  readonly #after: Pair[] = [];
+  readonly #involvedPairs: Pair[] = [];
+  #pairsBefore: Pair[] = [];
+  readonly #pairsAfter: Pair[] = [];
   #hasTimes = false;
-  /** Whether operations before `#before` or after `#after` were dropped. */
+  /** Whether operations before `#pairsBefore` or after `#pairsAfter` were dropped. */
   #hasEarlier = false;
   #hasLater = false;
 
@@ -41,32 +41,35 @@ export class Excerpt {
   push(op: Op): void {
     if (!isClientOp(op)) return;
     this.#hasTimes ||= op.time > 0;
-    const pair = op.type === 'invoke' ? this.#invoked(op) : this.#completed(op);
+    const pair = op.type === 'invoke' ? this.#onInvocation(op) : this.#onCompletion(op);
     if (pair === undefined || pair.isInvolved) return;
     const isNamed = this.#indexes.has(op.index);
-    if (!isNamed && (this.#involved.length >= MAX_INVOLVED || !this.#hasValue(op))) return;
+    if (!isNamed && (this.#involvedPairs.length >= MAX_INVOLVED || !this.#hasValue(op))) return;
     pair.isInvolved = true;
-    this.#involved.push(pair);
+    this.#involvedPairs.push(pair);
     this.#center ??= op.index;
   }
 
   /** Returns the end of the history if the violation names no operation, and null if there are no operations. */
   finish(): HistoryExcerpt | null {
-    const before = this.#before.slice(-MAX_BEFORE);
+    const before = this.#pairsBefore.slice(-MAX_BEFORE);
     const firstInvolved = before.findIndex(({ isInvolved }) => isInvolved);
-    const start = Math.max(0, (firstInvolved === -1 ? before.length : firstInvolved + 1) - RADIUS);
-    const nearby = [...before.slice(start), ...this.#after];
+    const start = Math.max(
+      0,
+      (firstInvolved === -1 ? before.length : firstInvolved + 1) - CONTEXT_OPERATIONS,
+    );
+    const nearby = [...before.slice(start), ...this.#pairsAfter];
     if (nearby.length === 0) return null;
     const center = this.#center ?? Infinity;
-    const focus = this.#involved.find(
+    const focus = this.#involvedPairs.find(
       (pair) => pair.invocation.index === center || pair.completion?.index === center,
     );
-    const involved = [...this.#involved].sort((a, b) => a.invocation.index - b.invocation.index);
+    const involved = [...this.#involvedPairs].sort((a, b) => a.invocation.index - b.invocation.index);
     const operations = nearby.map((pair) => this.#operationOf(pair));
-    const hasEarlier = this.#hasEarlier || before.length - start < this.#before.length;
+    const hasEarlier = this.#hasEarlier || before.length - start < this.#pairsBefore.length;
     return {
       hasTimes: this.#hasTimes,
-      focus: (focus ?? this.#before.at(-1) ?? nearby[0]!).invocation.index,
+      focus: (focus ?? this.#pairsBefore.at(-1) ?? nearby[0]!).invocation.index,
       operations,
       complete: {
         from: hasEarlier ? operations[0]!.from : null,
@@ -76,20 +79,20 @@ export class Excerpt {
     };
   }
 
-  #invoked(invocation: Op): Pair {
+  #onInvocation(invocation: Op): Pair {
     const pair: Pair = { invocation, isInvolved: false };
     this.#open.set(invocation.process, pair);
     if (invocation.index <= (this.#center ?? Infinity)) {
-      if (this.#before.push(pair) > 2 * MAX_BEFORE) {
-        this.#before = this.#before.slice(-MAX_BEFORE);
+      if (this.#pairsBefore.push(pair) > 2 * MAX_BEFORE) {
+        this.#pairsBefore = this.#pairsBefore.slice(-MAX_BEFORE);
         this.#hasEarlier = true;
       }
-    } else if (this.#after.length < RADIUS) this.#after.push(pair);
+    } else if (this.#pairsAfter.length < CONTEXT_OPERATIONS) this.#pairsAfter.push(pair);
     else this.#hasLater = true;
     return pair;
   }
 
-  #completed(completion: Op): Pair | undefined {
+  #onCompletion(completion: Op): Pair | undefined {
     const pair = this.#open.get(completion.process);
     this.#open.delete(completion.process);
     if (pair !== undefined) pair.completion = completion;
@@ -118,7 +121,7 @@ export class Excerpt {
 
 /** Formats an operation as `put k1 "9" → ok` or `get k1 → "9"`. */
 export function operationText({ f, key, value }: Op, completion: Op | undefined): string {
-  const argument = value === undefined || value === null ? undefined : shortened(value);
+  const argument = value === undefined || value === null ? undefined : truncateValue(value);
   const request = [f, key, argument].filter((part) => part !== undefined).join(' ');
   if (completion === undefined) return `${request} → no response`;
   const { type, error, value: result } = completion;
@@ -126,10 +129,10 @@ export function operationText({ f, key, value }: Op, completion: Op | undefined)
     return `${request} → ${type}${error === undefined ? '' : ` (${error.slice(0, MAX_TEXT)})`}`;
   const isEcho =
     result === undefined || (argument !== undefined && JSON.stringify(result) === JSON.stringify(value));
-  return `${request} → ${isEcho ? 'ok' : shortened(result)}`;
+  return `${request} → ${isEcho ? 'ok' : truncateValue(result)}`;
 }
 
-function shortened(value: Json): string {
+function truncateValue(value: Json): string {
   const text = formatValue(value);
   return text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}…` : text;
 }

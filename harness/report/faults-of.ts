@@ -41,7 +41,8 @@ export function faultsOf(
     .map(({ fault, lane, targets, parameters, from, started, until, ok, fail, info, firstOk }) => {
       const names = Array.isArray(targets) ? targets.map(String) : [];
       const about =
-        descriptions.get(lane, started ?? from) ?? (names.length > 0 ? names.join(' ') : aboutOf(parameters));
+        descriptions.get(lane, started ?? from) ??
+        (names.length > 0 ? names.join(' ') : describeParameters(parameters));
       return {
         name: fault,
         targets: names,
@@ -56,6 +57,6 @@ export function faultsOf(
     });
 }
 
-function aboutOf(parameters: Json): string {
+function describeParameters(parameters: Json): string {
   return parameters === null ? '' : cut(JSON.stringify(parameters));
 }

@@ -3,9 +3,9 @@
  * summary in Markdown.
  */
 import { printable, printableLine } from '../words/printable.ts';
-import { failureLines, isRed, type Standing, type TestCase } from './test-case.ts';
+import { failureLines, isRed, type RunStatus, type TestCase } from './test-case.ts';
 
-const MARKS: { readonly [standing in Standing]: string } = {
+const OUTCOME_SYMBOLS: { readonly [standing in RunStatus]: string } = {
   met: '✅',
   allowed: '❔',
   violated: '❌',
@@ -39,7 +39,7 @@ export function stepSummary(cases: readonly TestCase[]): string {
   const met = done.filter(({ standing }) => standing === 'met').length;
   const rows = cases.map(
     ({ standing, suite, seed = '', headline, ops = '', seconds }) =>
-      `| ${MARKS[standing]} | ${cell(suite)} | ${seed} | ${cell(headline)} | ${ops} | ${seconds.toFixed(1)} s |`,
+      `| ${OUTCOME_SYMBOLS[standing]} | ${cell(suite)} | ${seed} | ${cell(headline)} | ${ops} | ${seconds.toFixed(1)} s |`,
   );
   const head = [
     `### Faultline: ${met} of ${done.length} as expected`,
@@ -48,11 +48,15 @@ export function stepSummary(cases: readonly TestCase[]): string {
     '|---|---|---|---|---|---|',
     ...rows,
   ].join('\n');
-  return within(MAX_SUMMARY_BYTES, head, cases.filter(({ standing }) => isRed(standing)).map(storyText));
+  return fitFailures(
+    MAX_SUMMARY_BYTES,
+    head,
+    cases.filter(({ standing }) => isRed(standing)).map(failureText),
+  );
 }
 
 /** Appends to `head` as many failure descriptions as fit in `bytes`, and a count of those omitted. */
-function within(bytes: number, head: string, stories: readonly string[]): string {
+function fitFailures(bytes: number, head: string, stories: readonly string[]): string {
   const texts = [head];
   let left = bytes - Buffer.byteLength(head);
   for (const [index, story] of stories.entries()) {
@@ -66,21 +70,21 @@ function within(bytes: number, head: string, stories: readonly string[]): string
   return `${texts.join('\n')}\n`;
 }
 
-function storyText({ name, failure }: TestCase): string {
+function failureText({ name, failure }: TestCase): string {
   const { reasons, proof, commands, folder } = failure;
   return [
     '',
     `#### ${cell(name)}`,
     '',
     ...reasons.map((line) => `- ${cell(line)}`),
-    ...(proof.length === 0 ? [] : ['', ...fenced(proof), '']),
+    ...(proof.length === 0 ? [] : ['', ...inCodeFence(proof), '']),
     ...commands.map((command) => `- to reproduce: ${code(command)}`),
     ...(folder === undefined ? [] : [`- everything: ${code(folder)}`]),
   ].join('\n');
 }
 
 /** Wraps lines in a code fence longer than any run of backticks that they contain. */
-function fenced(lines: readonly string[]): readonly string[] {
+function inCodeFence(lines: readonly string[]): readonly string[] {
   const fence = '`'.repeat(Math.max(3, 1 + longestTicks(lines.join('\n'))));
   return [fence, ...lines.map(printableLine), fence];
 }

@@ -4,7 +4,7 @@ import type { Op } from '../../history/op.ts';
 import type { Progress } from '../judge/check-progress.ts';
 import { prepare, type CheckRequest } from '../judge/prepare.ts';
 import { judgePrepared } from '../judge/judged.ts';
-import { readMeant } from '../interpret/read-meant.ts';
+import { readTranslatedOps } from '../interpret/read-meant.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { count } from '../words/text.ts';
@@ -45,7 +45,7 @@ export async function reportOfHistory(
     descriptions.push(op);
     excerpt?.push(op);
   };
-  await readMeant(history, push, judgeOptions.reading);
+  await readTranslatedOps(history, push, judgeOptions.reading);
   const html = runPageHtml({
     kind: 'History',
     title: path,

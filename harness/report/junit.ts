@@ -58,7 +58,7 @@ function counts(cases: readonly TestCase[]): string {
 }
 
 function text(value: string): string {
-  return allowed(value).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+  return sanitizeXml(value).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 }
 
 function attribute(value: string): string {
@@ -66,6 +66,6 @@ function attribute(value: string): string {
 }
 
 /** Replaces what XML cannot represent: most control characters and lone surrogates (XML 1.0, §2.2). */
-function allowed(value: string): string {
+function sanitizeXml(value: string): string {
   return value.replace(/[^\t\n\u0020-\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu, '\ufffd');
 }

@@ -45,12 +45,12 @@ export function* logLines(file: string, epoch: number): Generator<LogLine> {
   for (const chunk of plainChunks(file)) {
     const lines = (rest + decoder.write(chunk)).split('\n');
     rest = lines.pop()!.slice(0, MAX_RECORD);
-    for (const line of lines) yield* parsed(line, epoch);
+    for (const line of lines) yield* parseLogLine(line, epoch);
   }
-  yield* parsed(rest, epoch);
+  yield* parseLogLine(rest, epoch);
 }
 
-function parsed(line: string, epoch: number): LogLine[] {
+function parseLogLine(line: string, epoch: number): LogLine[] {
   if (!line.startsWith('{')) return [];
   let entry: { readonly time?: unknown; readonly event?: unknown; readonly data?: unknown };
   try {

@@ -4,7 +4,7 @@ import type { CheckResult } from '../../checkers/types.ts';
 import type { Explanation } from '../explain/index.ts';
 import { hasOnlyKnown, type RunVerdict } from '../store/verdict.ts';
 import { repeatsProof } from './proofs.ts';
-import { isRed, NO_FAILURE, type FailureSummary, type Standing, type TestCase } from './test-case.ts';
+import { isRed, NO_FAILURE, type FailureSummary, type RunStatus, type TestCase } from './test-case.ts';
 import { proofLines } from './terminal/verdict.ts';
 
 export interface ReportedRun {
@@ -23,7 +23,7 @@ export interface ReportedRun {
   readonly failure: string | undefined;
 }
 
-export function standingOf({ verdict, wasRun, round }: ReportedRun): Standing {
+export function runStatusOf({ verdict, wasRun, round }: ReportedRun): RunStatus {
   if (!wasRun) return round === 0 ? 'not run' : 'left out';
   if (verdict === undefined) return 'failed';
   if (verdict.met) return verdict.verdict === verdict.expect ? 'met' : 'allowed';
@@ -35,13 +35,13 @@ export function headlineOf(run: ReportedRun): string {
   const { verdict, failure } = run;
   if (verdict === undefined) return failure ?? 'no verdict';
   const why = hasOnlyKnown(verdict) ? ', with only known findings' : ', which the plan allows';
-  const allowed = standingOf(run) === 'allowed' ? why : '';
+  const allowed = runStatusOf(run) === 'allowed' ? why : '';
   const said = `${verdict.verdict}, expected ${verdict.expect}${allowed}`;
   const pattern = (verdict.explanation as Explanation | null)?.pattern;
   return pattern === undefined ? said : `${said}: ${pattern}`;
 }
 
-export function storyOf({
+export function failureSummaryOf({
   verdict,
   failure,
   folder,
@@ -66,14 +66,14 @@ export function storyOf({
 
 export function runCase(run: ReportedRun): TestCase {
   const { file, plan, seed, seconds, verdict } = run;
-  const standing = standingOf(run);
+  const standing = runStatusOf(run);
   return {
     file,
     suite: plan,
     name: `${plan}, seed ${seed}`,
     standing,
     headline: headlineOf(run),
-    failure: isRed(standing) ? storyOf(run) : NO_FAILURE,
+    failure: isRed(standing) ? failureSummaryOf(run) : NO_FAILURE,
     seconds,
     seed,
     ops: verdict?.ops,

@@ -10,7 +10,7 @@ import type { TransactionProof } from './page/data.ts';
 export type Proof = TransactionsDetails['broken'][number] & { readonly statements?: readonly string[] };
 
 /** Returns a suffix such as ` · 3 more like it`, or '' if `more` is 0. */
-export function moreLikeIt(more = 0): string {
+export function similarCountSuffix(more = 0): string {
   return more === 0 ? '' : ` · ${count(more)} more like it`;
 }
 
@@ -33,7 +33,7 @@ export function repeatsProof(
 export function drawnProofs(checks: Parameters<typeof proofsIn>[0]): readonly TransactionProof[] {
   return proofsIn(checks).map((proof) => ({
     name: headingOf(proof),
-    level: `${proof.level}${moreLikeIt(proof.more)}`,
+    level: `${proof.level}${similarCountSuffix(proof.more)}`,
     transactions: proof.transactions.map((row) => ({
       process: row.process,
       steps: row.steps,

@@ -3,7 +3,7 @@ import type { EverywhereDetails } from '../../checkers/objects/everywhere.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { invalidKeys } from './counterexample.ts';
 
-const MOST = 6;
+const MAX_RELEVANT_OPS = 6;
 
 /** Returns op indexes by relevance: the blocked operation, the rest of the counterexample, then lost elements. */
 export function relevantOps(checks: RunVerdict['checks']): readonly number[] {
@@ -20,6 +20,6 @@ export function relevantOps(checks: RunVerdict['checks']): readonly number[] {
     ]
       // Accept only integers: these numbers appear in suggested commands, and the verdict file is untrusted.
       .filter(Number.isSafeInteger)
-      .slice(0, MOST)
+      .slice(0, MAX_RELEVANT_OPS)
   );
 }

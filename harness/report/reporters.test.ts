@@ -5,7 +5,7 @@ import { validateXML } from 'xmllint-wasm';
 import type { RunVerdict } from '../store/verdict.ts';
 import * as github from './github.ts';
 import * as junit from './junit.ts';
-import { runCase, standingOf, type ReportedRun } from './outcome.ts';
+import { runCase, runStatusOf, type ReportedRun } from './outcome.ts';
 import { isRed } from './test-case.ts';
 
 const annotations = (runs: readonly ReportedRun[]) => github.annotations(runs.map(runCase));
@@ -126,7 +126,7 @@ const leftOut = { ...notRun, round: 1, seed: 2 };
 const all = [run(), violated, unknown, broken, notRun, leftOut, allowed];
 
 test('only expected verdicts pass; skipped runs and allowed unknowns do not fail', () => {
-  expect(all.map(standingOf)).toEqual([
+  expect(all.map(runStatusOf)).toEqual([
     'met',
     'violated',
     'unknown',
@@ -135,7 +135,7 @@ test('only expected verdicts pass; skipped runs and allowed unknowns do not fail
     'left out',
     'allowed',
   ]);
-  expect(all.map((one) => isRed(standingOf(one)))).toEqual([false, true, true, true, true, false, false]);
+  expect(all.map((one) => isRed(runStatusOf(one)))).toEqual([false, true, true, true, true, false, false]);
 });
 
 describe('JUnit', () => {

@@ -27,12 +27,12 @@ export class Series {
   #buckets: OpenBucket[] = [];
   /** The time of the last completion. */
   #end = 0;
-  readonly #invoked = new Map<ProcessId, number>();
+  readonly #invocationTimes = new Map<ProcessId, number>();
 
   push(op: Op): void {
     if (!isClientOp(op)) return;
     if (op.type === 'invoke') {
-      this.#invoked.set(op.process, op.time);
+      this.#invocationTimes.set(op.process, op.time);
       return;
     }
     const ms = op.time / 1e6;
@@ -40,8 +40,8 @@ export class Series {
     while (ms >= this.#width * MAX_BUCKETS) this.#widen();
     const bucket = this.#bucketAt(Math.floor(ms / this.#width));
     bucket[op.type]++;
-    const invoked = this.#invoked.get(op.process);
-    this.#invoked.delete(op.process);
+    const invoked = this.#invocationTimes.get(op.process);
+    this.#invocationTimes.delete(op.process);
     if (op.type === 'ok' && invoked !== undefined) addSample(bucket, (op.time - invoked) / 1e6);
   }
 

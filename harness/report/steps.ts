@@ -52,7 +52,7 @@ function stepOf(
 ): Step {
   return {
     ...(operation !== undefined && { operation }),
-    state: described(model, state),
+    state: describeState(model, state),
     reachable,
     remaining: left.map((one) => {
       const first = mustComeBefore(one, left);
@@ -95,13 +95,13 @@ function reachableStates(
   model: Model,
 ): readonly Step['reachable'][] {
   const layers: Step['reachable'][] = [];
-  let beginnings: readonly Beginning[] = [{ state: model.init(), left: operations }];
+  let beginnings: readonly OrderPrefix[] = [{ state: model.init(), left: operations }];
   let more = false;
   const isSame = model.equal?.bind(model) ?? Object.is;
   while (beginnings.length > 0) {
-    const states = [...new Set(beginnings.map(({ state }) => described(model, state)))];
+    const states = [...new Set(beginnings.map(({ state }) => describeState(model, state)))];
     layers.push({ states: states.slice(0, MAX_STATES), more: more || states.length > MAX_STATES });
-    const next = new Map<string, Beginning[]>();
+    const next = new Map<string, OrderPrefix[]>();
     let count = 0;
     for (const { state, left } of beginnings) {
       for (const one of left) {
@@ -124,12 +124,12 @@ function reachableStates(
   return layers;
 }
 
-interface Beginning {
+interface OrderPrefix {
   readonly state: unknown;
   readonly left: readonly OperationDetails[];
 }
 
-function described(model: Model, state: unknown): string {
+function describeState(model: Model, state: unknown): string {
   return withoutTags(model.describeState?.(state) ?? String(state));
 }
 

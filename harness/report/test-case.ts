@@ -5,7 +5,7 @@ import { signatureOf, type Finding } from '../findings/finding.ts';
  * Only `met` counts as passed. Two statuses count as neither passed nor failed: `allowed`, for a known finding or an
  * unknown verdict that the plan accepts, and `left out`, for a repetition that was skipped for lack of time.
  */
-export type Standing = 'met' | 'allowed' | 'violated' | 'unknown' | 'failed' | 'not run' | 'left out';
+export type RunStatus = 'met' | 'allowed' | 'violated' | 'unknown' | 'failed' | 'not run' | 'left out';
 
 /** Self-contained description of a failure. */
 export interface FailureSummary {
@@ -23,7 +23,7 @@ export interface TestCase {
   readonly file: string;
   readonly suite: string;
   readonly name: string;
-  readonly standing: Standing;
+  readonly standing: RunStatus;
   /** A one-line result. */
   readonly headline: string;
   readonly failure: FailureSummary;
@@ -35,7 +35,7 @@ export interface TestCase {
 
 export const NO_FAILURE: FailureSummary = { reasons: [], proof: [], commands: [], folder: undefined };
 
-export function isRed(standing: Standing): boolean {
+export function isRed(standing: RunStatus): boolean {
   return standing !== 'met' && standing !== 'allowed' && standing !== 'left out';
 }
 

@@ -8,7 +8,7 @@ type OnlineViolation = Pick<NonNullable<RunVerdict['seen']>, 'checker' | 'index'
  * Adds an `unknown` check result if the full check does not confirm a violation found online. One of the two checkers
  * is then wrong, so nothing is proven.
  */
-export function confirming<T extends Pick<RunVerdict, 'verdict' | 'checks'>>(
+export function withOnlineConfirmation<T extends Pick<RunVerdict, 'verdict' | 'checks'>>(
   seen: OnlineViolation | undefined,
   judged: T,
 ): T {

@@ -32,7 +32,7 @@ import type { Writes } from './final-write.ts';
 import { neededNodes } from './needed-nodes.ts';
 import { GeneratedSource } from './generated-source.ts';
 import { ScriptedSource } from './listed-source.ts';
-import type { Live, RunHandle } from './live.ts';
+import type { LiveControl, RunHandle } from './live.ts';
 import { Load } from './load.ts';
 import { PerSecondStats } from './seconds.ts';
 import { seedOf } from './seeds.ts';
@@ -66,7 +66,7 @@ export interface ExperimentOptions {
   /** Faults recorded in another run, replayed instead of the plan's faults. */
   readonly schedule?: readonly RecordedFault[] | undefined;
   /** For a live observer such as the dashboard: more events, and control of the run. */
-  readonly live?: Live | undefined;
+  readonly live?: LiveControl | undefined;
   /** Called if a client or the workload throws, and must abort `signal`. Without this callback the error propagates. */
   readonly onFailure?: ((error: unknown) => void) | undefined;
 }

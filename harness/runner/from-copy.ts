@@ -12,7 +12,7 @@ import type { Plan } from '../plan/index.ts';
 import { hasImages } from '../programs/container-fields.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { RunFolder } from '../store/run-folder.ts';
-import type { Ending, Running, RunOptions } from './running.ts';
+import type { ExecutionResult, RunExecutor, RunOptions } from './running.ts';
 
 /** Unlikely to be the seed of a run, which would then repeat the random bytes of the preparation. */
 const SEED = 0x9e37_79b9;
@@ -24,14 +24,14 @@ const PREPARED_AT = EPOCH - 60;
 interface Preparation {
   readonly key: string;
   readonly folder: RunFolder;
-  readonly ending: Promise<Ending>;
+  readonly ending: Promise<ExecutionResult>;
   /** The number of runs that use the folder now. */
   users: number;
 }
 
 /** The preparations that are kept for later runs, by key. The one that was used last comes last. */
-const kept = new Map<string, Preparation>();
-process.on('exit', () => kept.forEach(remove));
+const keptPreparations = new Map<string, Preparation>();
+process.on('exit', () => keptPreparations.forEach(remove));
 
 /** Returns why the plan's cluster cannot start from a copy, or undefined if it can. */
 export async function whyNotCopied({ system: settings }: Plan): Promise<string | undefined> {
@@ -43,7 +43,7 @@ export async function whyNotCopied({ system: settings }: Plan): Promise<string |
     : `${system.name} cannot start again after all of its nodes have shut down`;
 }
 
-export function fromCopy(running: Running): Running {
+export function fromCopy(running: RunExecutor): RunExecutor {
   return async (plan, folder, options) => {
     const problem = await whyNotCopied(plan);
     if (problem !== undefined) throw new SetupError(`\`fromCopy\` is not possible: ${problem}`);
@@ -65,7 +65,8 @@ export function fromCopy(running: Running): Running {
       return await running(plan, folder, { ...options, copy });
     } finally {
       if (!isUsable) forget(preparation);
-      if (--preparation.users === 0 && kept.get(preparation.key) !== preparation) remove(preparation);
+      if (--preparation.users === 0 && keptPreparations.get(preparation.key) !== preparation)
+        remove(preparation);
     }
   };
 }
@@ -93,14 +94,14 @@ async function preparationPlan(plan: Plan): Promise<Plan> {
   };
 }
 
-function preparationFor(running: Running, plan: Plan, options: RunOptions): Preparation {
+function preparationFor(running: RunExecutor, plan: Plan, options: RunOptions): Preparation {
   const key = JSON.stringify([resolve(options.out), plan.host, plan.system, options.usesOwnVariables]);
-  const earlier = kept.get(key);
+  const earlier = keptPreparations.get(key);
   const preparation =
     earlier !== undefined && existsSync(earlier.folder.path) ? earlier : prepare(running, plan, key, options);
-  kept.delete(key);
-  kept.set(key, preparation);
-  for (const oldest of [...kept.values()].slice(0, -MAX_KEPT)) {
+  keptPreparations.delete(key);
+  keptPreparations.set(key, preparation);
+  for (const oldest of [...keptPreparations.values()].slice(0, -MAX_KEPT)) {
     forget(oldest);
     if (oldest.users === 0) remove(oldest);
   }
@@ -109,7 +110,7 @@ function preparationFor(running: Running, plan: Plan, options: RunOptions): Prep
 }
 
 function prepare(
-  running: Running,
+  running: RunExecutor,
   plan: Plan,
   key: string,
   { out, signal, onEvent, recording, usesOwnVariables }: RunOptions,
@@ -142,7 +143,7 @@ function setTimes(folder: string): void {
 }
 
 function forget(preparation: Preparation): void {
-  if (kept.get(preparation.key) === preparation) kept.delete(preparation.key);
+  if (keptPreparations.get(preparation.key) === preparation) keptPreparations.delete(preparation.key);
 }
 
 function remove({ folder }: Preparation): void {

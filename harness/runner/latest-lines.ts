@@ -3,8 +3,8 @@ import type { LineFile } from './line-file.ts';
 
 export class LatestLines {
   readonly #limit: number;
-  #older: string[] = [];
-  #newer: string[] = [];
+  #olderLines: string[] = [];
+  #newerLines: string[] = [];
   #size = 0;
 
   constructor(limit: number) {
@@ -12,18 +12,18 @@ export class LatestLines {
   }
 
   push(line: string): void {
-    this.#newer.push(line);
+    this.#newerLines.push(line);
     this.#size += line.length + 1;
     if (this.#size < this.#limit / 2) return;
-    this.#older = this.#newer;
-    this.#newer = [];
+    this.#olderLines = this.#newerLines;
+    this.#newerLines = [];
     this.#size = 0;
   }
 
   /** Writes the buffered lines to `file` and closes the file. */
   write(file: LineFile): void {
-    for (const line of this.#older) file.write(line);
-    for (const line of this.#newer) file.write(line);
+    for (const line of this.#olderLines) file.write(line);
+    for (const line of this.#newerLines) file.write(line);
     file.close();
   }
 }

@@ -13,7 +13,7 @@ export class ScriptedSource implements OperationSource {
   /** Operations not yet invoked, sorted by time. Ties keep the plan's order. */
   readonly #remaining: PlanOperation[];
   readonly #final: readonly Invocation[];
-  readonly #settling: CompletionListener;
+  readonly #completionListener: CompletionListener;
 
   /** `settling` tracks acknowledged operations to decide whether a final read is complete. */
   constructor(
@@ -23,7 +23,7 @@ export class ScriptedSource implements OperationSource {
   ) {
     this.#remaining = [...operations].sort((a, b) => a.at - b.at);
     this.#final = final;
-    this.#settling = settling;
+    this.#completionListener = settling;
   }
 
   next(now: number, idle: readonly IdleClient[]): NextOperation | undefined {
@@ -42,7 +42,8 @@ export class ScriptedSource implements OperationSource {
 
   completed(invocation: Invocation, completion: Completion): void {
     // Results do not affect the listed operations, but they determine when a final read is complete.
-    if (this.#settling.isSettled !== undefined) this.#settling.completed?.(invocation, completion);
+    if (this.#completionListener.isSettled !== undefined)
+      this.#completionListener.completed?.(invocation, completion);
   }
 
   final(): readonly Invocation[] {
@@ -50,6 +51,6 @@ export class ScriptedSource implements OperationSource {
   }
 
   isSettled(invocation: Invocation, completion: Completion): boolean {
-    return this.#settling.isSettled?.(invocation, completion) ?? true;
+    return this.#completionListener.isSettled?.(invocation, completion) ?? true;
   }
 }

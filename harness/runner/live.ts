@@ -16,7 +16,7 @@ export interface RunHandle {
   end(): void;
 }
 
-export interface Live {
+export interface LiveControl {
   /** Called with the control handle once the experiment has started. */
   readonly onHandle: (handle: RunHandle) => void;
   /**

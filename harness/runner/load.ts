@@ -88,7 +88,7 @@ export class Load {
   #suspendedWorkers: Worker[] = [];
   #nextProcess: number;
   #phase: Phase = 'idle';
-  #pumping = false;
+  #isPumping = false;
   /** Cancels the scheduled dispatch of operations. */
   #cancelPump: () => void = () => {};
   /** Cancels the next check for late clients. */
@@ -274,15 +274,15 @@ export class Load {
 
   /** Dispatches due operations to idle workers. Not re-entrant: a synchronous completion only frees its worker. */
   #pump(): void {
-    if (this.#pumping || this.#hasFailed) return;
-    this.#pumping = true;
+    if (this.#isPumping || this.#hasFailed) return;
+    this.#isPumping = true;
     this.#cancelPump();
     try {
       this.#dispatchDue();
     } catch (error) {
       this.#fail(error);
     }
-    this.#pumping = false;
+    this.#isPumping = false;
     if (this.#isQuiet()) this.#onIdle?.();
   }
 

@@ -11,7 +11,7 @@ import { systemOf } from '../programs/system-of.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { HistoryWriter } from '../../history/writer.ts';
 import { hostEntry } from './experiment.ts';
-import type { Ending, RunOptions } from './running.ts';
+import type { ExecutionResult, RunOptions } from './running.ts';
 import { seedOf } from './seeds.ts';
 import {
   virtually,
@@ -72,7 +72,7 @@ export async function recordedInLockstep(
   folder: RunFolder,
   { signal, onEvent, schedule }: RunOptions,
   listeners: StdioListeners,
-): Promise<Ending> {
+): Promise<ExecutionResult> {
   const stop = new AbortController();
   let failure: unknown;
   const fail = (error: unknown): void => {

@@ -20,7 +20,7 @@ import { messageLine } from './message-line.ts';
 import { OnlineRecorder } from './online-recorder.ts';
 import { RealTime } from './real-time.ts';
 import { recordReached } from './reached.ts';
-import type { Ending, RunOptions } from './running.ts';
+import type { ExecutionResult, RunOptions } from './running.ts';
 import { seedOf } from './seeds.ts';
 import { OnlineThread } from '../judge/online-thread.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
@@ -35,7 +35,7 @@ export async function realRun(
   plan: Plan,
   folder: RunFolder,
   options: RunOptions,
-): Promise<Ending> {
+): Promise<ExecutionResult> {
   const { onEvent, schedule, live } = options;
   // `signal` ends the run early, on a user interrupt or a fatal error.
   const stop = new AbortController();

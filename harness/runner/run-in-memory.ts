@@ -11,7 +11,7 @@ import type { RunVerdict } from '../store/verdict.ts';
 import { Judgement } from '../judge/judge.ts';
 import { CHECK_TIMEOUT_MS } from '../judge/limits.ts';
 import { planJudgeOptions } from '../judge/plan-options.ts';
-import { confirming } from './confirm.ts';
+import { withOnlineConfirmation } from './confirm.ts';
 import { simulation } from './simulation.ts';
 
 export interface SimulationResult extends Pick<RunVerdict, 'verdict' | 'ops' | 'checks'> {
@@ -68,7 +68,7 @@ export async function simulate(plan: Plan, options: SimulateOptions = {}): Promi
     measured,
   });
   for (const op of ops) judgement.push(op);
-  const judged = confirming(ending.seen, await judgement.finish());
+  const judged = withOnlineConfirmation(ending.seen, await judgement.finish());
   const checks = await withLinearizableAnomalies(judged.checks, (onOp) => ops.forEach(onOp));
   return { ...judged, checks, history: ops, ...ending };
 }

@@ -14,13 +14,13 @@ import { systemOf } from '../programs/system-of.ts';
 import { nodeNames, runsPrograms, stringifyPlan, workloadNamed, type Plan } from '../plan/index.ts';
 import { aboutText } from '../store/about-run.ts';
 import { createRunFolder, type RunFolder } from '../store/run-folder.ts';
-import { seeAgain } from '../store/see-again.ts';
+import { followUpCommands } from '../store/see-again.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { environment, version } from './environment.ts';
-import { confirming, withUnknown } from './confirm.ts';
+import { withOnlineConfirmation, withUnknown } from './confirm.ts';
 import { dropNeedlessDumps, unwindRun } from './dumps.ts';
 import { recordInputs } from './inputs.ts';
-import type { Ending, Running, RunOptions } from './running.ts';
+import type { ExecutionResult, RunExecutor, RunOptions } from './running.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
 import { REFUSED_CALL } from '../hosts/lockstep/protocol.ts';
 import { recordProject } from './surroundings.ts';
@@ -32,7 +32,7 @@ export interface RunOutcome {
 }
 
 /** Returns the execution phase of a run, which is loaded lazily. */
-async function executorOf(start: HostStart): Promise<Running> {
+async function executorOf(start: HostStart): Promise<RunExecutor> {
   switch (start.kind) {
     case 'simulation':
       return (await import('./simulated-run.ts')).onSimulation;
@@ -64,7 +64,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
   const { judge } = await import('../judge/judge.ts');
   const { planJudgeOptions } = await import('../judge/plan-options.ts');
   const { explainFile } = await import('../explain/index.ts');
-  const { readMeant } = await import('../interpret/read-meant.ts');
+  const { readTranslatedOps: readMeant } = await import('../interpret/read-meant.ts');
   const { withLinearizableAnomalies } = await import('../explain/anomalies.ts');
   const { meetsExpectation, storedFindings } = await import('../judge/findings.ts');
   const system = await systemOf(plan.system);
@@ -78,7 +78,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     format: __,
     changes: ___,
     ...judged
-  } = withUnknown(confirming(seen, checked), 'lockstep', abandoned);
+  } = withUnknown(withOnlineConfirmation(seen, checked), 'lockstep', abandoned);
   const explanation = await explainFile(
     folder.history,
     judged.checks as readonly CheckResult[],
@@ -105,7 +105,7 @@ export async function runPlan(plan: Plan, options: RunOptions): Promise<RunOutco
     seen: seen === undefined ? null : recordedAs(seen),
     explanation: explanation === undefined ? null : { ...explanation, sentences: [...explanation.sentences] },
     environment: environment(programs),
-    reproduce: [...seeAgain(folder, options.reproduce(folder.path))],
+    reproduce: [...followUpCommands(folder, options.reproduce(folder.path))],
   };
   // Delete the nodes' data after a valid run of a program: it is large, and useful only for explaining a failure.
   if (runsPrograms(plan.host) && judged.verdict === 'valid') folder.dropData(nodeNames(plan));
@@ -120,7 +120,7 @@ interface RecordedRun {
   readonly folder: RunFolder;
   readonly started: Date;
   readonly programs: readonly ProgramVersion[];
-  readonly ending: Ending;
+  readonly ending: ExecutionResult;
 }
 
 /** Runs a plan without checking its history. */

@@ -3,11 +3,11 @@ import type { RecordedFault } from '../../nemesis/index.ts';
 import type { ClusterCopy } from '../hosts/program/cluster-copy.ts';
 import type { CoverageOptions } from '../hosts/settings/coverage.ts';
 import type { ToolOptions } from '../hosts/settings/tools.ts';
-import type { Known } from '../findings/known.ts';
+import type { KnownSignatures } from '../findings/known.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import type { LogSource, RunEvent } from './events.ts';
-import type { Live } from './live.ts';
+import type { LiveControl } from './live.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
 import type { SqlTask } from '../sql/task.ts';
 
@@ -27,7 +27,7 @@ export interface RunOptions extends Replaying {
   readonly signal: AbortSignal;
   readonly onEvent: (event: RunEvent) => void;
   /** The signatures of findings that do not fail the run. */
-  readonly known?: Known | undefined;
+  readonly known?: KnownSignatures | undefined;
   /** Faults recorded in another run, replayed instead of the plan's faults. */
   readonly schedule?: readonly RecordedFault[];
   /** Records the code that programs execute, on host `lockstep`. The run stays the same; `readCoverage` has the result. */
@@ -38,7 +38,7 @@ export interface RunOptions extends Replaying {
    * Extra events and run control for a live observer such as the dashboard. Ignored by simulations, which finish too
    * quickly.
    */
-  readonly live?: Live;
+  readonly live?: LiveControl;
   /** Which output of Maelstrom nodes to report as `log` events. */
   readonly log?: readonly LogSource[];
   /** Runs Maelstrom nodes in lockstep without the tracer, to repeat a run that was recorded without the tracer. */
@@ -56,7 +56,7 @@ export interface RunOptions extends Replaying {
 }
 
 /** Result of the execution phase, in addition to the history. */
-export interface Ending {
+export interface ExecutionResult {
   /** The user ended the run early. */
   readonly interrupted: boolean;
   /** The violation that an online check found, if any. */
@@ -68,4 +68,4 @@ export interface Ending {
 }
 
 /** Executes and records a run on one kind of host. */
-export type Running = (plan: Plan, folder: RunFolder, options: RunOptions) => Promise<Ending>;
+export type RunExecutor = (plan: Plan, folder: RunFolder, options: RunOptions) => Promise<ExecutionResult>;

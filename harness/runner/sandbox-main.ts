@@ -13,9 +13,9 @@ import type { HostOptions } from '../hosts/host.ts';
 import { planTopology, type Plan } from '../plan/index.ts';
 import { connect, serializeError } from '../rpc.ts';
 import { RunFolder } from '../store/run-folder.ts';
-import type { Live, RunHandle } from './live.ts';
+import type { LiveControl, RunHandle } from './live.ts';
 import { hosts } from '../hosts/registry.ts';
-import type { Running, RunOptions } from './running.ts';
+import type { RunExecutor, RunOptions } from './running.ts';
 import { realRun } from './process-run.ts';
 import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { sandboxRunOf, sandboxStartOf, upgradesIn } from './sandbox-run-of.ts';
@@ -79,7 +79,7 @@ async function startHost(
   });
 }
 
-const onPrograms: Running = (plan, folder, options) => {
+const onPrograms: RunExecutor = (plan, folder, options) => {
   const run = sandboxRunOf(plan, folder.path, options);
   return realRun((...given) => startHost(...given, run, options), plan, folder, options);
 };
@@ -87,7 +87,7 @@ const onPrograms: Running = (plan, folder, options) => {
 async function execute({ plan, folder, schedule, log, task, copy, isLive, asks }: RunRequest): Promise<void> {
   resetRunState();
   stop = new AbortController();
-  const live: Live = {
+  const live: LiveControl = {
     onHandle: (given) => {
       handle = given;
       void harness.emit('controllable');

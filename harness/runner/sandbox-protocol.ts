@@ -10,7 +10,7 @@ import type { Plan } from '../plan/index.ts';
 import type { SerializedError } from '../rpc.ts';
 import type { LogSource, RunEvent } from './events.ts';
 import type { RunHandle } from './live.ts';
-import type { Ending } from './running.ts';
+import type { ExecutionResult } from './running.ts';
 import type { SqlTask } from '../sql/task.ts';
 
 export interface RunRequest {
@@ -42,7 +42,7 @@ export interface SandboxOwner {
     /** The run is ready to accept commands. */
     controllable(): void;
     /** The sandbox process exits after sending `over` or `failed`. */
-    over(ending: Ending): void;
+    over(ending: ExecutionResult): void;
     failed(error: SerializedError): void;
   };
 }

@@ -19,19 +19,19 @@ import type { RunHandle } from './live.ts';
 import { startContainedSandbox } from './contained-sandbox.ts';
 import { redactLogs } from './redact-logs.ts';
 import { isSandboxReusable } from './reusable-sandbox.ts';
-import type { Ending, Running, RunOptions } from './running.ts';
+import type { ExecutionResult, RunExecutor, RunOptions } from './running.ts';
 import type { SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { startSandbox } from './sandbox-process.ts';
 import { sandboxRunOf, sandboxStartOf } from './sandbox-run-of.ts';
 import { setUpSandbox } from './sandbox-setup.ts';
-import { surround } from './surroundings.ts';
+import { recordSurroundings } from './surroundings.ts';
 
 /** How many characters of the sandbox's output are kept to explain a crash. */
 const OUTPUT_TAIL = 20_000;
 /** Time in ms for the sandbox to exit after an interrupt. Needed if a client module is stuck in an endless loop. */
 const END_TIMEOUT = 15_000;
 
-export const inSandbox: Running = async (plan, folder, options) => {
+export const inSandbox: RunExecutor = async (plan, folder, options) => {
   const { signal, schedule, onEvent } = options;
   // Ignore the dashboard in a deterministic run: its commands arrive in real time, so the run could not be repeated.
   const live = executionOf(plan).isDeterministic ? undefined : options.live;
@@ -43,7 +43,7 @@ export const inSandbox: Running = async (plan, folder, options) => {
   const fields = sandbox.plan.system.described ?? sandbox.plan.system.extension ?? {};
   const redact = redactorOf(fields);
   const output = captureOutput(sandbox, folder.clientLog, () => streamRedactorOf(fields));
-  let ending: Ending | undefined;
+  let ending: ExecutionResult | undefined;
   let failure: SerializedError | undefined;
   const peer: Peer<SandboxApi> = connect<SandboxApi, SandboxOwner>(sandbox.channel, {
     calls: { mayEnd: (violation) => live?.mayEnd?.(violation) ?? true },
@@ -117,7 +117,7 @@ async function start(
   const { container } = setup;
   const isShipped = given.system.described === undefined && !isSystemPath(given.system.name);
   const isTraced = 'spawn' in sandboxStartOf(given);
-  const { plan, env, alias } = surround(
+  const { plan, env, alias } = recordSurroundings(
     { plan: setup.plan, env: withoutRedirections(sandboxEnvironment(), { isShipped }) },
     { folder, isTraced, recording: options.recording, usesOwnVariables: options.usesOwnVariables },
   );

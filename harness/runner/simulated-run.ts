@@ -8,7 +8,7 @@ import type { RunFolder } from '../store/run-folder.ts';
 import { LatestLines } from './latest-lines.ts';
 import { LineFile } from './line-file.ts';
 import { messageLine } from './message-line.ts';
-import type { Running } from './running.ts';
+import type { RunExecutor } from './running.ts';
 import { simulation } from './simulation.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
 
@@ -18,7 +18,7 @@ const MAX_TRACE = 1024 * 1024 * 1024;
 /** Size limit of the message log. The latest messages are kept, because they precede a violation that ends the run. */
 const MAX_MESSAGES = 16 * 1024 * 1024;
 
-export const onSimulation: Running = async (plan, folder, options) => {
+export const onSimulation: RunExecutor = async (plan, folder, options) => {
   const { onEvent, schedule } = options;
   const stop = new AbortController();
   const signal = AbortSignal.any([options.signal, stop.signal]);

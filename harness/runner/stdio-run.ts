@@ -6,14 +6,14 @@ import { LineFile } from './line-file.ts';
 import { recordedInLockstep } from './lockstep-run.ts';
 import { messageLine } from './message-line.ts';
 import { realRun } from './process-run.ts';
-import type { Ending, Running } from './running.ts';
+import type { ExecutionResult, RunExecutor } from './running.ts';
 import { stdioOptions, type StdioListeners } from './stdio-options.ts';
 
 /** The size limit of `messages.jsonl`, in characters. */
 const MAX_MESSAGES = 256 * 1024 * 1024;
 
 /** In lockstep, the nodes run under the tracer if it is available. Otherwise only message delivery is in lockstep. */
-export const onStdio: Running = async (plan, folder, options) => {
+export const onStdio: RunExecutor = async (plan, folder, options) => {
   if (!executionOf(plan).isTraced) return withNodes('real time', plan, folder, options);
   if (options.avoidsTracer === true || !(await lockstepAvailability()).available)
     return withNodes('lockstep messages', plan, folder, options);
@@ -23,12 +23,12 @@ export const onStdio: Running = async (plan, folder, options) => {
 /**
  * Runs Maelstrom nodes under the tracer. Must be called in the process that drives the tracer, where time is virtual.
  */
-export const onTracedStdio: Running = (...run) => withNodes('traced', ...run);
+export const onTracedStdio: RunExecutor = (...run) => withNodes('traced', ...run);
 
 async function withNodes(
   mode: 'real time' | 'lockstep messages' | 'traced',
-  ...[plan, folder, options]: Parameters<Running>
-): Promise<Ending> {
+  ...[plan, folder, options]: Parameters<RunExecutor>
+): Promise<ExecutionResult> {
   let failure: unknown;
   const messages = new LineFile(folder.messages, MAX_MESSAGES, (error) => (failure = error));
   const { log = [], signal } = options;

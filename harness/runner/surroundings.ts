@@ -18,7 +18,7 @@ interface Inputs {
   readonly env: Variables;
 }
 
-interface Place extends Replaying {
+interface RunLocation extends Replaying {
   /** The new run's folder. */
   readonly folder: string;
   /** Whether the programs run under the tracer. */
@@ -33,10 +33,13 @@ export interface CommandSurroundings {
 }
 
 /** Returns the plan and the environment as the sandbox gets them, and where it must show the project. */
-export function surround({ plan, env }: Inputs, place: Place): Inputs & { readonly alias?: FolderAlias } {
+export function recordSurroundings(
+  { plan, env }: Inputs,
+  place: RunLocation,
+): Inputs & { readonly alias?: FolderAlias } {
   const { folder, isTraced, usesOwnVariables } = place;
   const { recorded, project, alias } = placeProject(planFolderOf(plan), place);
-  const shown = moved({ plan, env }, alias);
+  const shown = replaceFolder({ plan, env }, alias);
   // A recording lists its variables, also if it was made before plans could.
   const inherited = recorded?.environment ? shown.env : onlyNamed(shown.env, inheritedBy(plan));
   const environment = isTraced
@@ -52,10 +55,10 @@ export function recordProject(plan: Plan, folder: string): void {
   if (project !== undefined) writeSurroundings(folder, { project });
 }
 
-/** Like `surround`, for the seeds of a command that runs in `cwd`, and whose results are in `folder`. */
+/** Like `recordSurroundings`, for the seeds of a command that runs in `cwd`, and whose results are in `folder`. */
 export function surroundCommand(cwd: string, folder: string, replaying: Replaying): CommandSurroundings {
   const { recorded, project, alias } = placeProject(cwd, { ...replaying, folder, isTraced: true });
-  const { env, record } = tracedEnvironment(moved(sandboxEnvironment(), alias), {
+  const { env, record } = tracedEnvironment(replaceFolder(sandboxEnvironment(), alias), {
     recorded: recorded?.environment,
     usesOwnVariables: replaying.usesOwnVariables,
     isCommand: true,
@@ -79,7 +82,7 @@ export function hasStandIns(recording: string): boolean {
 
 function placeProject(
   inside: string | undefined,
-  { folder, isTraced, recording }: Place,
+  { folder, isTraced, recording }: RunLocation,
 ): Pick<Surroundings, 'project'> & { recorded: Surroundings | undefined; alias: FolderAlias | undefined } {
   const recorded = recording === undefined ? undefined : readSurroundings(recording);
   const root = recorded?.project && locateProject(recorded.project, recording!);
@@ -105,13 +108,13 @@ function canShow(path: string, shownAs: string, folder: string): boolean {
   return !isWithin(shownAs, path) && !needed.some((each) => isWithin(each, shownAs));
 }
 
-function moved<Value>(value: Value, alias: FolderAlias | undefined): Value {
+function replaceFolder<Value>(value: Value, alias: FolderAlias | undefined): Value {
   if (alias === undefined) return value;
   if (typeof value === 'string') return withFolderReplaced(value, alias.path, alias.shownAs) as Value;
-  if (Array.isArray(value)) return value.map((item: unknown) => moved(item, alias)) as Value;
+  if (Array.isArray(value)) return value.map((item: unknown) => replaceFolder(item, alias)) as Value;
   if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype)
     return value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, inner]) => [name, moved(inner, alias)]),
+    Object.entries(value).map(([name, inner]) => [name, replaceFolder(inner, alias)]),
   ) as Value;
 }

@@ -1,6 +1,6 @@
 /** Groups the findings of many runs. The result does not depend on the order in which the runs finish. */
 import { isListed, signatureOf } from '../findings/finding.ts';
-import type { Known } from '../findings/known.ts';
+import type { KnownSignatures } from '../findings/known.ts';
 import type { SeedRun, TestCase } from './engine.ts';
 
 export interface FindingGroup<Run extends SeedRun> {
@@ -13,10 +13,10 @@ export interface FindingGroup<Run extends SeedRun> {
 }
 
 export class FindingGroups<Run extends SeedRun> {
-  readonly #known: Known;
+  readonly #known: KnownSignatures;
   readonly #groups = new Map<string, FindingGroup<Run> & { readonly seeds: number[] }>();
 
-  constructor(known: Known) {
+  constructor(known: KnownSignatures) {
     this.#known = known;
   }
 

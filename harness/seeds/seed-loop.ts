@@ -1,7 +1,7 @@
 /** Runs every test of an engine with every seed, in parallel. */
 import { isListed } from '../findings/finding.ts';
 import type { SeedCounts } from '../findings/gate.ts';
-import type { Known } from '../findings/known.ts';
+import type { KnownSignatures } from '../findings/known.ts';
 import type { Engine, SeedRun, TestCase } from './engine.ts';
 
 /** A run is `failed` if it has a finding that is not known, and `known` if it is conclusive and has only known ones. */
@@ -19,7 +19,7 @@ export interface LoopOptions<Run> {
   readonly seeds: number;
   readonly jobs: number;
   readonly failFast: boolean;
-  readonly known: Known;
+  readonly known: KnownSignatures;
   /** The tolerated share of unknown runs. The loop stops when the remaining runs cannot bring the share below it. */
   readonly maxUnknown: number;
   /** Stops the runs. Unfinished runs are not counted. */
@@ -93,7 +93,7 @@ export function gateCounts({ runs, skipped, failed, unknown }: Readonly<Counts>)
   return { seeds: runs - skipped, invalid: failed, unknown };
 }
 
-function resultOf({ status, findings }: SeedRun, known: Known): Result {
+function resultOf({ status, findings }: SeedRun, known: KnownSignatures): Result {
   if (findings.some((finding) => !isListed(finding, known))) return 'failed';
   if (status === 'unknown' || status === 'skipped') return status;
   if (findings.length > 0) return 'known';

@@ -37,7 +37,7 @@ export interface TracedOptions extends Replaying {
 }
 
 /** The run's folder is removed after this returns, unless it moves the folder. */
-type Use<T> = (run: TracedRun) => T | Promise<T>;
+type RunCallback<T> = (run: TracedRun) => T | Promise<T>;
 
 type Once = (holds: HoldOptions | undefined, isShown: boolean, dumps?: boolean) => Promise<TracedRun>;
 
@@ -49,14 +49,19 @@ export interface TracedRuns {
   readonly notes: HoldNotes;
   readonly surroundings: CommandSurroundings;
   /** Runs a seed. Rejects if `signal` aborts. */
-  run<T>(argv: readonly string[], seed: number, signal: AbortSignal | undefined, use: Use<T>): Promise<T>;
+  run<T>(
+    argv: readonly string[],
+    seed: number,
+    signal: AbortSignal | undefined,
+    use: RunCallback<T>,
+  ): Promise<T>;
   /** Runs a seed once with other holds, and without showing its output. */
   runWith<T>(
     argv: readonly string[],
     seed: number,
     holds: HoldOptions | undefined,
     signal: AbortSignal | undefined,
-    use: Use<T>,
+    use: RunCallback<T>,
     variation?: Variation,
   ): Promise<T>;
   close(): Promise<void>;

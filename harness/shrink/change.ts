@@ -105,7 +105,7 @@ export function withEffect({ at, until, on }: Fault, effect: Effect): Fault {
  * Shifts all times from `from` onward so that `from` becomes `to`. A fault active at `from` gets shorter. Shifted times
  * are clamped to `to`, to guard against rounding errors.
  */
-export function earlier(plan: Plan, from: number, to: number): Plan {
+export function shiftEarlier(plan: Plan, from: number, to: number): Plan {
   const by = from - to;
   return withTimes(plan, (time) => (time >= from ? Math.max(to, nanoseconds(time - by)) : time));
 }
@@ -143,7 +143,7 @@ export function momentsOf({ workload, schedule }: Plan): readonly number[] {
 export function fitsInRun({ time, schedule = [], workload }: Plan): boolean {
   return (
     (workload.operations ?? []).every(({ at }) => at >= 0 && at < time) &&
-    schedule.every((fault) => lasts(fault, time))
+    schedule.every((fault) => hasValidTimes(fault, time))
   );
 }
 
@@ -157,6 +157,6 @@ const INSTANT_FAULTS: readonly Effect['fault'][] = [
   'flip',
 ];
 
-export function lasts({ at, until, effect }: Fault, time: number): boolean {
+export function hasValidTimes({ at, until, effect }: Fault, time: number): boolean {
   return at >= 0 && at < time && until <= time && (until > at || INSTANT_FAULTS.includes(effect.fault));
 }

@@ -1,5 +1,5 @@
 /** Runs a shrunk plan of a program several times in real time, and counts how often the violation occurs. */
-import { revalidated } from '../explore/revalidate.ts';
+import { revalidate } from '../explore/revalidate.ts';
 import { systemEntryOf } from '../explore/space.ts';
 import { usualHost } from '../plan/host-of.ts';
 import type { Catalogue } from '../plan/index.ts';
@@ -24,7 +24,7 @@ export async function confirmInRealTime(
   const host = trialOf(plan).isDeterministic
     ? usualHost(systemEntryOf(plan, catalogue), catalogue.hosts)
     : plan.host;
-  const real = revalidated({ ...plan, host }, catalogue).plan;
+  const real = revalidate({ ...plan, host }, catalogue).plan;
   if (real === undefined || trialOf(real).isDeterministic) return undefined;
   let [runs, shown] = [0, 0];
   while (runs < times && !signal.aborted) {

@@ -6,18 +6,18 @@
 import { isClientOp, type Op } from '../../history/op.ts';
 import { keysOf } from '../plan/fill-in.ts';
 import { nanoseconds, scheduledFault, type Plan, type PlanOperation } from '../plan/index.ts';
-import { KEY } from '../plan/operation-fields.ts';
-import { lasts, type Fault } from './change.ts';
-import type { Failing } from './failing.ts';
+import { KEY_PATTERN } from '../plan/operation-fields.ts';
+import { hasValidTimes, type Fault } from './change.ts';
+import type { FailingRun } from './failing.ts';
 
 export function isExplicit({ schedule, workload }: Plan): boolean {
   return schedule !== undefined && workload.operations !== undefined;
 }
 
-export function explicitPlan({ plan, run }: Failing): Plan {
+export function explicitPlan({ plan, run }: FailingRun): Plan {
   const { clients, keys, operations = invocations(run.history, clients) } = plan.workload;
   // A plan cannot list operations on anything but keys, such as the streams of `watch`. They stay generated.
-  const canBeListed = operations.every(({ key }) => key === undefined || KEY.test(key));
+  const canBeListed = operations.every(({ key }) => key === undefined || KEY_PATTERN.test(key));
   return {
     ...plan,
     // Raise `keys` if necessary, because some workloads add keys during the run.
@@ -27,17 +27,24 @@ export function explicitPlan({ plan, run }: Failing): Plan {
     nemesis: [],
     schedule:
       plan.schedule ??
-      run.schedule.map((fault) => listedFault(fault, plan.time)).filter((fault) => lasts(fault, plan.time)),
+      run.schedule
+        .map((fault) => listedFault(fault, plan.time))
+        .filter((fault) => hasValidTimes(fault, plan.time)),
   };
 }
 
 /** Returns a recorded fault as a plan of the length `time` lists it. */
 export function listedFault({ at, until, on, effect }: Fault, time: number): Fault {
-  return scheduledFault({ at: after(at), until: Math.min(after(until), time), on, effect });
+  return scheduledFault({
+    at: roundUpToNanosecond(at),
+    until: Math.min(roundUpToNanosecond(until), time),
+    on,
+    effect,
+  });
 }
 
 /** Rounds up to a whole nanosecond. Rounding down would move a fault triggered by a mark before its trigger. */
-function after(ms: number): number {
+function roundUpToNanosecond(ms: number): number {
   return Math.ceil(ms * 1e6) / 1e6;
 }
 

@@ -3,19 +3,19 @@ import { isClientOp } from '../../history/op.ts';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../trial/trial.ts';
 
-export interface Failing {
+export interface FailingRun {
   readonly plan: Plan;
   readonly run: TrialRun;
 }
 
 /** Converts a history time to plan time (ms since the load started). Returns undefined if no client ran. */
-export function listedTime({ plan, run }: Failing, time: number): number | undefined {
+export function listedTime({ plan, run }: FailingRun, time: number): number | undefined {
   const first = run.history.find(isClientOp);
   return first && (time - first.time) / 1e6 + (plan.workload.operations?.[0]?.at ?? 0);
 }
 
 /** Runs a candidate, possibly with other network seeds. Returns the plan and its run if it still fails. */
-export type Attempt = (candidate: Plan) => Promise<Failing | undefined>;
+export type Attempt = (candidate: Plan) => Promise<FailingRun | undefined>;
 
 /** One way to make a failing plan smaller. */
 export interface Pass {
@@ -24,7 +24,7 @@ export interface Pass {
   /** Minimum number of extra runs of a candidate that does not fail. */
   readonly retries?: number;
   /** Returns the smallest failing plan found, or `from` if no candidate failed. */
-  shrink(from: Failing, attempt: Attempt): Promise<Failing>;
+  shrink(from: FailingRun, attempt: Attempt): Promise<FailingRun>;
 }
 
 export interface Size {
@@ -39,7 +39,7 @@ export interface Size {
   readonly time: number;
 }
 
-export function sizeOf({ plan, run }: Failing): Size {
+export function sizeOf({ plan, run }: FailingRun): Size {
   const { clients, keys, operations } = plan.workload;
   return {
     nodes: plan.system.nodes,

@@ -4,12 +4,12 @@
  */
 import { rmSync } from 'node:fs';
 import type { TrialOptions } from '../trial/trial.ts';
-import type { Failing } from './failing.ts';
+import type { FailingRun } from './failing.ts';
 
 export class KeptRuns {
   readonly #keep: TrialOptions['keep'];
   readonly #folders = new Set<string>();
-  #held: Failing | undefined;
+  #held: FailingRun | undefined;
 
   constructor(keep: TrialOptions['keep']) {
     this.#keep = keep;
@@ -23,11 +23,11 @@ export class KeptRuns {
       : {};
   }
 
-  hold(failing: Failing): void {
+  hold(failing: FailingRun): void {
     this.#held = failing;
   }
 
-  removeAllBut(failing: Failing | undefined): void {
+  removeAllBut(failing: FailingRun | undefined): void {
     for (const folder of this.#folders) {
       if (folder === failing?.run.recording?.folder) continue;
       rmSync(folder, { recursive: true, force: true, maxRetries: 3 });

@@ -13,7 +13,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../trial/trial.ts';
 import { userErrorText } from '../user-error.ts';
-import { sizeOf, type Failing, type Pass, type Size } from './failing.ts';
+import { sizeOf, type FailingRun, type Pass, type Size } from './failing.ts';
 import { crashesOf } from './violation.ts';
 
 /** Number of extra network seeds per candidate in each stage. */
@@ -42,7 +42,7 @@ export interface SearchOptions {
   /** Number of retries per candidate in each stage. Defaults to the stages of a simulation. */
   readonly stages?: readonly number[];
   /** Called for each candidate that fails. */
-  readonly onFailing?: (failing: Failing) => void;
+  readonly onFailing?: (failing: FailingRun) => void;
   /** Whether there is time for another attempt. */
   readonly goOn: () => boolean;
   readonly signal: AbortSignal;
@@ -50,12 +50,12 @@ export interface SearchOptions {
 }
 
 export interface SearchResult {
-  readonly smallest: Failing;
+  readonly smallest: FailingRun;
   /**
    * The smallest failing plan whose operations are still generated at random rather than listed. Defaults to the
    * starting plan.
    */
-  readonly drawn: Failing;
+  readonly drawn: FailingRun;
   readonly steps: readonly Step[];
   readonly tried: number;
   /** True if no pass could remove more, false if the search was stopped early. */
@@ -63,7 +63,7 @@ export interface SearchResult {
 }
 
 export async function search(
-  start: Failing,
+  start: FailingRun,
   shows: (run: TrialRun) => boolean,
   options: SearchOptions,
 ): Promise<SearchResult> {
@@ -80,7 +80,7 @@ export async function search(
   let running = '';
   const isOver = (): boolean => signal.aborted || !goOn();
 
-  const attempt = async (candidate: Plan, redraws: number): Promise<Failing | undefined> => {
+  const attempt = async (candidate: Plan, redraws: number): Promise<FailingRun | undefined> => {
     const key = digest(candidate);
     for (let draw = missed.get(key) ?? 0; draw <= redraws && !isOver(); draw++) {
       const plan = draw === 0 ? candidate : redrawn(candidate, draw);

@@ -1,13 +1,13 @@
 /** Shrinks a failing plan to the smallest plan that fails in the same way. */
 import { executionOf } from '../hosts/execution.ts';
-import { revalidated } from '../explore/revalidate.ts';
+import { revalidate } from '../explore/revalidate.ts';
 import { systemEntryOf } from '../explore/space.ts';
 import { isExpected } from '../findings/expectation.ts';
 import { signatureOf, type Finding } from '../findings/finding.ts';
 import { findingsOf } from '../judge/findings.ts';
 import { MAX_CHARS, stringifyPlan, type Catalogue, type Plan } from '../plan/index.ts';
 import { trialOf, type Trial, type TrialOptions, type TrialRun } from '../trial/index.ts';
-import type { Failing } from './failing.ts';
+import type { FailingRun } from './failing.ts';
 import { KeptRuns } from './kept-runs.ts';
 import { passesFor } from './passes/index.ts';
 import { search, type SearchResult, type Progress } from './search.ts';
@@ -32,7 +32,7 @@ export interface ShrinkOptions {
 }
 
 export interface Shrunk extends SearchResult {
-  readonly start: Failing;
+  readonly start: FailingRun;
   /** The finding of the smallest plan. */
   readonly violation: Finding;
   /** The signature of the finding that was to be shrunk. It differs from that of `violation` if the finding changed. */
@@ -57,7 +57,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
   const system = systemEntryOf(plan, catalogue);
   const kept = new KeptRuns(options.keep);
   const run = (candidate: Plan): Promise<TrialRun> => trial.run(candidate, { signal, ...kept.next() });
-  let result: Failing | undefined;
+  let result: FailingRun | undefined;
   try {
     const failing = prepareForShrinking(plan, executionOf(plan).ordersMessages);
     const [named] = plan.expectedFindings ?? [];
@@ -111,9 +111,9 @@ async function firstFailure(
     signal,
     isStrict,
   }: { readonly times: number; readonly signal: AbortSignal; readonly isStrict: boolean },
-): Promise<(Failing & { readonly finding: Finding }) | undefined> {
+): Promise<(FailingRun & { readonly finding: Finding }) | undefined> {
   let plan = given;
-  let other: (Failing & { readonly finding: Finding }) | undefined;
+  let other: (FailingRun & { readonly finding: Finding }) | undefined;
   for (let left = times; left > 0; left--) {
     const result = await run(plan);
     if (signal.aborted) return undefined;
@@ -148,7 +148,7 @@ function withExpectedFinding(plan: Plan, finding: Finding, all: readonly Finding
  * such as the nodes that each kind needs.
  */
 function isRunnable(plan: Plan, catalogue: Catalogue): boolean {
-  return revalidated(plan, catalogue).plan?.system.nodes === plan.system.nodes;
+  return revalidate(plan, catalogue).plan?.system.nodes === plan.system.nodes;
 }
 
 /** Maximum time in ms for Maelstrom nodes in lockstep to converge at the end of a run. */

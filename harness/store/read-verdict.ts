@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { z } from 'zod';
 import { whyUnsafe } from './run-files.ts';
 import { RunFolder } from './run-folder.ts';
-import { seeAgain } from './see-again.ts';
+import { followUpCommands } from './see-again.ts';
 import { runVerdictSchema, type RunVerdict } from './verdict.ts';
 
 export type ReadVerdict =
@@ -37,7 +37,10 @@ export function readVerdict(file: string): ReadVerdict {
   if (read.success) {
     const verdict = read.data as RunVerdict;
     return {
-      verdict: { ...verdict, reproduce: [...seeAgain(new RunFolder(dirname(file)), verdict.reproduce)] },
+      verdict: {
+        ...verdict,
+        reproduce: [...followUpCommands(new RunFolder(dirname(file)), verdict.reproduce)],
+      },
     };
   }
   const [issue] = read.error.issues;

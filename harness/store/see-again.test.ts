@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { aboutText } from './about-run.ts';
 import { findRunFolder, RunFolder } from './run-folder.ts';
-import { seeAgain } from './see-again.ts';
+import { followUpCommands } from './see-again.ts';
 
 let out: string;
 beforeEach(() => {
@@ -28,7 +28,7 @@ test('the commands of a moved folder use its new path', () => {
   const now = join(out, 'it is here');
   renameSync(join(out, 'before'), now);
   const written = [`faultline run ${before}/plan.yaml`, `faultline replay ${before} --host process -n 10`];
-  expect(seeAgain(new RunFolder(now), written)).toEqual([
+  expect(followUpCommands(new RunFolder(now), written)).toEqual([
     `faultline run '${shown(now)}/plan.yaml'`,
     `faultline replay '${shown(now)}' --host process -n 10`,
   ]);
@@ -38,14 +38,14 @@ test('suggested commands that cannot work on this machine are omitted', () => {
   const folder = run('run');
   const replay = `faultline replay ${shown(folder.path)}`;
   const written = [replay, 'faultline run plans/that-went-away.yaml --seed 7'];
-  expect(seeAgain(folder, written)).toEqual([replay]);
+  expect(followUpCommands(folder, written)).toEqual([replay]);
   rmSync(folder.schedule); // as if the run had ended before its first fault
-  expect(seeAgain(folder, written)).toEqual([]);
+  expect(followUpCommands(folder, written)).toEqual([]);
 });
 
 test('a run whose system is missing cannot be replayed', () => {
   const replay = (folder: RunFolder): readonly string[] =>
-    seeAgain(folder, [`faultline replay ${shown(folder.path)}`]);
+    followUpCommands(folder, [`faultline replay ${shown(folder.path)}`]);
   expect(replay(run('gone', { fromFolder: '../system', fromProject: './no-system-here' }))).toEqual([]);
   expect(replay(run('moved', { fromFolder: '../system', fromProject: './harness' }))).toHaveLength(1);
 });
@@ -68,11 +68,11 @@ test.each([
   " -n '\u001b[201~'",
 ])('a stored command that ends in %j is not offered', (ending) => {
   const folder = run('run');
-  expect(seeAgain(folder, [`faultline replay ${shown(folder.path)}${ending}`])).toEqual([]);
+  expect(followUpCommands(folder, [`faultline replay ${shown(folder.path)}${ending}`])).toEqual([]);
 });
 
 test('only stored commands with a known subcommand are suggested, and their values stay quoted', () => {
   const folder = run('run');
   const command = `faultline run ${shown(folder.plan)} --set 'name=it'\\''s; $x' --seed 7`;
-  expect(seeAgain(folder, [command, `faultline init ${shown(folder.path)}`])).toEqual([command]);
+  expect(followUpCommands(folder, [command, `faultline init ${shown(folder.path)}`])).toEqual([command]);
 });

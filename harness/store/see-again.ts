@@ -22,7 +22,7 @@ const OPTIONS = new Map([
 ]);
 
 /** Returns the commands in `written`, as stored in `verdict.json`, that work from the current directory. */
-export function seeAgain(run: RunFolder, written: readonly string[]): readonly string[] {
+export function followUpCommands(run: RunFolder, written: readonly string[]): readonly string[] {
   const commands = written.flatMap((command) => parse(command) ?? []);
   // The first `replay` names the run's original folder.
   const before = commands.find(({ verb }) => verb === 'replay')?.path;

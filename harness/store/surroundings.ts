@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { RESTORED } from '../hosts/lockstep/environment.ts';
+import { RESTORED_VARIABLES } from '../hosts/lockstep/environment.ts';
 import { isSafeFile, replaceFile } from './run-files.ts';
 
 const SURROUNDINGS = 'surroundings.json';
@@ -29,7 +29,7 @@ const schema = z.object({
     .object({
       /** The length of each variable's value, in bytes. */
       lengths: z.record(z.string(), z.int().min(0).max(131_072)),
-      values: z.record(z.string().regex(RESTORED), z.string()),
+      values: z.record(z.string().regex(RESTORED_VARIABLES), z.string()),
     })
     .optional(),
 });

@@ -19,26 +19,26 @@ const BEGIN_FRAME = '\x1b[?2026h';
 const END_FRAME = '\x1b[?2026l';
 
 export class Painter {
-  readonly #out: Output;
+  readonly #output: Output;
   #shownLines: readonly string[] = [];
   #isOn = false;
   readonly #onExit = (): void => this.leave();
 
   constructor(out: Output) {
-    this.#out = out;
+    this.#output = out;
   }
 
   enter(): void {
     if (this.#isOn) return;
     this.#isOn = true;
     process.on('exit', this.#onExit);
-    this.#out.write(ENTER_FULL_SCREEN);
+    this.#output.write(ENTER_FULL_SCREEN);
   }
 
   /** Clears the screen so that the next frame is drawn in full, for example after a resize. */
   clear(): void {
     this.#shownLines = [];
-    if (this.#isOn) this.#out.write('\x1b[2J');
+    if (this.#isOn) this.#output.write('\x1b[2J');
   }
 
   /** Draws a frame, which the caller must pad to the terminal's full width and height. */
@@ -49,7 +49,7 @@ export class Painter {
       if (text !== this.#shownLines[row]) changes += `\x1b[${row + 1};1H${text}`;
     }
     this.#shownLines = lines;
-    if (changes !== '') this.#out.write(`${BEGIN_FRAME}${changes}${END_FRAME}`);
+    if (changes !== '') this.#output.write(`${BEGIN_FRAME}${changes}${END_FRAME}`);
   }
 
   leave(): void {
@@ -57,6 +57,6 @@ export class Painter {
     this.#isOn = false;
     process.off('exit', this.#onExit);
     this.#shownLines = [];
-    this.#out.write(LEAVE_FULL_SCREEN);
+    this.#output.write(LEAVE_FULL_SCREEN);
   }
 }

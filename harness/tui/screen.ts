@@ -25,7 +25,7 @@ export class Screen {
   readonly view: View;
   readonly #painter = new Painter(process.stdout);
   readonly #onBroken: (error: unknown) => void;
-  readonly #resized = (): void => {
+  readonly #onResize = (): void => {
     this.#painter.clear();
     this.draw();
   };
@@ -41,7 +41,7 @@ export class Screen {
     this.#painter.enter();
     // Enable raw mode now, so that keys typed before Ink loads are buffered rather than echoed.
     process.stdin.setRawMode(true);
-    process.stdout.on('resize', this.#resized);
+    process.stdout.on('resize', this.#onResize);
     this.draw();
   }
 
@@ -58,7 +58,7 @@ export class Screen {
 
   /** Restores the terminal. Safe to call more than once. */
   close(): void {
-    process.stdout.off('resize', this.#resized);
+    process.stdout.off('resize', this.#onResize);
     process.stdin.setRawMode(false);
     this.#painter.leave();
   }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { FOLLOW_END, scrolled, AT_TOP, topOf, type Scroll } from './scroll.ts';
+import { FOLLOW_END, applyScrollKey, AT_TOP, topOf, type Scroll } from './scroll.ts';
 
 const at = (top: number): Scroll => ({ kind: 'at', top });
 
@@ -24,9 +24,9 @@ test.each<readonly [string, Scroll, Scroll | undefined]>([
   ['down', FOLLOW_END, FOLLOW_END],
   ['x', FOLLOW_END, undefined],
 ])('the key %s scrolls correctly from the position %o', (key, from, to) =>
-  expect(scrolled(from, key, 100, 10)).toEqual(to),
+  expect(applyScrollKey(from, key, 100, 10)).toEqual(to),
 );
 
 test('a list that is shorter than its pane does not scroll', () => {
-  expect(scrolled(AT_TOP, 'up', 3, 10)).toEqual(AT_TOP);
+  expect(applyScrollKey(AT_TOP, 'up', 3, 10)).toEqual(AT_TOP);
 });

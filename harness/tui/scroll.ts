@@ -11,7 +11,12 @@ export function topOf(scroll: Scroll, length: number, height: number): number {
 }
 
 /** Returns the new position, or undefined if `key` is not a scroll key. Scrolling to the end resumes following. */
-export function scrolled(scroll: Scroll, key: string, length: number, height: number): Scroll | undefined {
+export function applyScrollKey(
+  scroll: Scroll,
+  key: string,
+  length: number,
+  height: number,
+): Scroll | undefined {
   const top = topOf(scroll, length, height);
   const page = Math.max(1, height - 1);
   const to: Readonly<Record<string, number>> = {

@@ -2,7 +2,7 @@
 import { signatureOf } from '../findings/finding.ts';
 import type { Why, WhySpan, WhyTimeline } from '../store/why.ts';
 import { milliseconds } from '../words/text.ts';
-import { Curve, Diverged } from './curve.ts';
+import { Curve, DivergedError } from './curve.ts';
 import { spanOf } from './events.ts';
 import { Experiments, type ExperimentOptions } from './experiments.ts';
 import { failingFunctions } from './functions.ts';
@@ -17,7 +17,7 @@ export async function analyze<Case extends Branchable>(
 ): Promise<Why | undefined> {
   const experiments = new Experiments(subject, options);
   const { finding, isDeterministic, end } = subject;
-  const original = isDeterministic ? await replayed(experiments) : recordedFailure(subject);
+  const original = isDeterministic ? await replayFailure(experiments) : recordedFailure(subject);
   if (original === undefined) return undefined;
   const curve = new Curve(experiments, original);
   const search = new TimelineSearch(experiments, curve);
@@ -27,7 +27,7 @@ export async function analyze<Case extends Branchable>(
     try {
       if (isExact) await work();
     } catch (error) {
-      if (!(error instanceof Diverged)) throw error;
+      if (!(error instanceof DivergedError)) throw error;
       isExact = false;
       experiments.notes.add(
         'A run did not repeat its prefix, so nothing can be said about times. Does an input change?',
@@ -72,7 +72,7 @@ export async function analyze<Case extends Branchable>(
 }
 
 /** Returns the recording's failure, with a shorter load if that fails in the same way. */
-async function replayed<Case extends Branchable>(
+async function replayFailure<Case extends Branchable>(
   experiments: Experiments<Case>,
 ): Promise<Failure<Case> | undefined> {
   const { subject, signal } = experiments;

@@ -34,7 +34,7 @@ const CHEAP_STEPS = 3000;
 /** Looking up source lines takes time, and a longer list is not shown. */
 const MAX_LOCATED = 5;
 
-const HOLDS: HoldAccess<CommandCase> = {
+const HOLD_ACCESS: HoldAccess<CommandCase> = {
   listOf: ({ holds }) => holds?.list,
   withList: (of, list) => ({ ...of, holds: { list, locates: list.length <= MAX_LOCATED } }),
 };
@@ -84,7 +84,7 @@ export function commandSubject({ folder, command, summary, finding }: RecordedCo
     end: summary.virtualMs,
     hasStopped: false,
     faultTimes: [],
-    reducers: [holdReducer(HOLDS)],
+    reducers: [holdReducer(HOLD_ACCESS)],
     settings: [],
     replay: (signal) =>
       runs.runWith(argv, seed, recorded.holds && { ...recorded.holds, locates: true }, signal, (run) => {
@@ -94,7 +94,7 @@ export function commandSubject({ folder, command, summary, finding }: RecordedCo
         ({ held } = observation);
         return { case: recorded, observation };
       }),
-    withoutLaterHolds: (failure, at) => withoutLaterHolds(HOLDS, failure, at),
+    withoutLaterHolds: (failure, at) => withoutLaterHolds(HOLD_ACCESS, failure, at),
     run: ({ holds, branches }, { signal, wantsFunctions }) =>
       runs.runWith(argv, seed, holds, signal, observe, {
         branches,

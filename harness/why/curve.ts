@@ -5,13 +5,13 @@
 import { branched } from '../../nemesis/branching.ts';
 import type { WhyPoint } from '../store/why.ts';
 import type { Experiments } from './experiments.ts';
-import { counted, NO_RUNS } from './significance.ts';
+import { addToTally, NO_RUNS } from './significance.ts';
 import type { Branchable, Failure } from './subject.ts';
 
 /** A point is given up when so many more of its runs decided nothing than did. */
 const MAX_UNDECIDED = 4;
 
-export class Diverged extends Error {}
+export class DivergedError extends Error {}
 
 export class Curve<Case extends Branchable> {
   /** Later failures count as passes. */
@@ -33,14 +33,14 @@ export class Curve<Case extends Branchable> {
 
   at(at: number): WhyPoint {
     const failures = this.#failures.get(at) ?? [];
-    return { at, ...failures.reduce((tally, time) => counted(tally, time < this.horizon), NO_RUNS) };
+    return { at, ...failures.reduce((tally, time) => addToTally(tally, time < this.horizon), NO_RUNS) };
   }
 
   isGivenUp(at: number): boolean {
     return (this.#undecided.get(at) ?? 0) >= MAX_UNDECIDED + 2 * this.at(at).runs;
   }
 
-  /** Adds runs to a point until it has `runs`, or `isEnough`. Throws `Diverged` if a run does not keep the prefix. */
+  /** Adds runs to a point until it has `runs`, or `isEnough`. Throws `DivergedError` if a run does not keep the prefix. */
   async sample(at: number, runs: number, isEnough?: (point: WhyPoint) => boolean): Promise<WhyPoint> {
     const experiments = this.#experiments;
     const kept = experiments.subject.withoutLaterHolds(this.#original, at);
@@ -51,7 +51,7 @@ export class Curve<Case extends Branchable> {
         this.#undecided.set(at, (this.#undecided.get(at) ?? 0) + 1);
         continue;
       }
-      if (run.prefixUntil(at) !== this.#original.observation.prefixUntil(at)) throw new Diverged();
+      if (run.prefixUntil(at) !== this.#original.observation.prefixUntil(at)) throw new DivergedError();
       this.#failures.set(at, [
         ...(this.#failures.get(at) ?? []),
         run.outcome === 'failed' ? run.end : Infinity,

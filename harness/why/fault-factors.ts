@@ -5,7 +5,7 @@ import { describeNemesis } from '../faults/describe.ts';
 import { diskPlanOf } from '../hosts/program/disk/disk-plan.ts';
 import { runsPrograms, type Plan } from '../plan/index.ts';
 import { listedFault } from '../shrink/explicit.ts';
-import { lasts, type Fault } from '../shrink/change.ts';
+import { hasValidTimes, type Fault } from '../shrink/change.ts';
 import { milliseconds, moment } from '../words/text.ts';
 import { fewestFactors } from './reducers.ts';
 import type { Factor, Reducer } from './subject.ts';
@@ -53,7 +53,7 @@ export function faultReducer(
     }
     const faults = schedule
       .map((fault) => ({ listed: listedFault(fault, plan.time), at: timeOf(fault) }))
-      .filter(({ listed }) => lasts(listed, plan.time));
+      .filter(({ listed }) => hasValidTimes(listed, plan.time));
     // Without its last disk fault, a plan would get other disks from the start.
     const keepsDisks = runsPrograms(plan.host) && diskPlanOf(plan.nemesis, false).areMounted;
     const listed = { ...plan, nemesis: [], schedule: faults.map((fault) => fault.listed) };

@@ -4,7 +4,7 @@ import { branched } from '../../nemesis/branching.ts';
 import type { RunCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
 import type { WhyFunctions } from '../store/why.ts';
 import type { Experiments } from './experiments.ts';
-import type { Branchable, Entered, Failure } from './subject.ts';
+import type { Branchable, EnteredFunction, Failure } from './subject.ts';
 
 const NEIGHBOURS = { cheap: 20, costly: 6 } as const;
 const ATTEMPTS_PER_NEIGHBOUR = 4;
@@ -19,7 +19,7 @@ export async function failingFunctions<Case extends Branchable>(
   const wanted = subject.isCheap ? NEIGHBOURS.cheap : NEIGHBOURS.costly;
   const failing = experiments.isOver ? undefined : await experiments.run(original.case, true);
   if (failing?.outcome !== 'failed' || failing.functions === undefined) return undefined;
-  const keyOf = ({ file, name }: Entered): string => `${file} ${name}`;
+  const keyOf = ({ file, name }: EnteredFunction): string => `${file} ${name}`;
   let [only, neighbours] = [failing.functions, 0];
   for (
     let nth = 0;
@@ -39,7 +39,7 @@ export async function failingFunctions<Case extends Branchable>(
 }
 
 /** Returns the functions of traced programs: their own first, and then in order of time. */
-export function enteredIn(coverage: RunCoverage | undefined): readonly Entered[] | undefined {
+export function enteredIn(coverage: RunCoverage | undefined): readonly EnteredFunction[] | undefined {
   return coverage
     ?.flatMap(({ path, functions }) => functions.map((each) => ({ ...each, file: basename(path) })))
     .sort((a, b) => Number(b.isOwn) - Number(a.isOwn) || a.time - b.time)

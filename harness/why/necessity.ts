@@ -6,7 +6,7 @@
 import { branched } from '../../nemesis/branching.ts';
 import type { Tally, WhyFactor } from '../store/why.ts';
 import type { Experiments } from './experiments.ts';
-import { counted, failsMoreOften, NO_RUNS } from './significance.ts';
+import { addToTally, failsMoreOften, NO_RUNS } from './significance.ts';
 import type { Attempt, Branchable, Factor, Failure, Observation } from './subject.ts';
 
 /** The runs of a candidate in a reduction, the failures on which "necessary" should rest, and the most pairs of a test. */
@@ -17,7 +17,7 @@ const RUNS = {
 /** If more factors of a kind remain, the reduction was cut short, and tests would not finish either. */
 const MAX_TESTED = 8;
 /** A fault that waits for a moment holds its node for a few ms before it starts. */
-const LEAD = 10;
+const MOMENT_LEAD_MS = 10;
 const ONE_FAILURE: Tally = { runs: 1, failed: 1 };
 
 interface Test<Case> {
@@ -48,7 +48,7 @@ export async function necessaryFactors<Case extends Branchable>(
   }
   const testOf = (factor: Factor<Case>, context: Case): Test<Case> => {
     const { at = 0 } = factor;
-    const times = isDeterministic ? [...new Set([at, Math.max(0, at - LEAD), 0])] : [0];
+    const times = isDeterministic ? [...new Set([at, Math.max(0, at - MOMENT_LEAD_MS), 0])] : [0];
     return { factor, context, times, pairs: 0, with: NO_RUNS, without: NO_RUNS };
   };
   const remaining = tested.map((factor) => testOf(factor, failure.case));
@@ -109,14 +109,14 @@ function addPair<Case>(
 ): void {
   const at = test.times[0]!;
   test.pairs++;
-  if (without?.outcome === 'failed') test.without = counted(test.without, true);
+  if (without?.outcome === 'failed') test.without = addToTally(test.without, true);
   if (withIt === undefined || without === undefined || without.outcome === 'failed') return;
   // Only the run with the factor would have the prefix that is known to lead to the failure.
   if (at > 0 && withIt.prefixUntil(at) !== without.prefixUntil(at))
     Object.assign(test, { times: test.times.slice(1), with: NO_RUNS, without: NO_RUNS });
   else {
-    test.with = counted(test.with, withIt.outcome === 'failed');
-    test.without = counted(test.without, false);
+    test.with = addToTally(test.with, withIt.outcome === 'failed');
+    test.without = addToTally(test.without, false);
   }
 }
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { isClientOp, type Op } from '../../history/op.ts';
 import { readHistory } from '../../history/reader.ts';
 import type { RecordedFault } from '../../nemesis/index.ts';
-import { revalidated } from '../explore/revalidate.ts';
+import { revalidate } from '../explore/revalidate.ts';
 import type { Finding } from '../findings/finding.ts';
 import { readHolds } from '../hosts/lockstep/holds/hold.ts';
 import { keepTracers } from '../hosts/lockstep/index.ts';
@@ -41,12 +41,12 @@ export interface RecordedPlan {
 }
 
 /** A shortened load lasts at least this long after the failure, in ms, and half as long again as the run. */
-const LEAST_AFTERMATH = 3000;
+const MIN_AFTERMATH_MS = 3000;
 /** How far before a span its preceding events are looked for, in ms. */
-const LOOK_BACK = 200;
+const LOOK_BACK_MS = 200;
 const NOT_RUN: Observation = { outcome: 'undecided', end: 0, prefixUntil: () => '', held: [] };
 
-const HOLDS: HoldAccess<Plan> = {
+const HOLD_ACCESS: HoldAccess<Plan> = {
   listOf: ({ holds }) => (typeof holds === 'object' ? holds.list : undefined),
   withList: (plan, list) => ({ ...plan, holds: { ...(typeof plan.holds === 'object' && plan.holds), list } }),
 };
@@ -107,10 +107,10 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
     reducers: [
       faultReducer(schedule, history, isDeterministic),
       ...statementReducers(system, plan),
-      holdReducer(HOLDS),
+      holdReducer(HOLD_ACCESS),
     ],
     settings: settingFactors(system, plan).filter(
-      (factor) => trial.cost === 'thread' || revalidated(factor.remove(plan), catalogue).plan !== undefined,
+      (factor) => trial.cost === 'thread' || revalidate(factor.remove(plan), catalogue).plan !== undefined,
     ),
     async replay(signal) {
       const observation = await (usesOwnVariables ? run : attempt)(plan, { signal });
@@ -118,16 +118,16 @@ export async function planSubject(recorded: RecordedPlan): Promise<Subject<Plan>
       return isSame && observation.outcome === 'failed' ? { case: plan, observation } : undefined;
     },
     shortened() {
-      const time = Math.ceil(end + Math.max(LEAST_AFTERMATH, end / 2));
+      const time = Math.ceil(end + Math.max(MIN_AFTERMATH_MS, end / 2));
       const isListed = plan.schedule !== undefined || plan.workload.operations !== undefined;
       return hasStopped && !isListed && time < plan.time * 0.75
         ? { case: { ...plan, time }, time }
         : undefined;
     },
-    withoutLaterHolds: (failure, at) => withoutLaterHolds(HOLDS, failure, at),
+    withoutLaterHolds: (failure, at) => withoutLaterHolds(HOLD_ACCESS, failure, at),
     run: attempt,
     async events(start, to) {
-      const from = start - LOOK_BACK;
+      const from = start - LOOK_BACK_MS;
       const logs = Object.entries(
         logsAround(folder.nodes, from, to, logEpochOf(folder.path, verdict)),
       ).flatMap(([node, lines]) =>

@@ -7,7 +7,7 @@ import type { Plan } from '../plan/index.ts';
 import { STATEMENT_OPTIONS } from './statement-factors.ts';
 import type { Factor } from './subject.ts';
 
-const CHANCES = ['loss', 'duplicate', 'reorder'] as const;
+const PROBABILITY_FIELDS = ['loss', 'duplicate', 'reorder'] as const;
 
 export function settingFactors(system: SystemTraits, plan: Plan): readonly Factor<Plan>[] {
   const setting = (text: string, usual: string, remove: (of: Plan) => Plan): Factor<Plan> => ({
@@ -36,7 +36,7 @@ export function settingFactors(system: SystemTraits, plan: Plan): readonly Facto
     );
   });
   const field = isSimulator(plan.host) ? 'sim' : 'network';
-  const chances = CHANCES.filter((chance) => (plan[field]?.[chance] ?? 0) > 0).map((chance) =>
+  const chances = PROBABILITY_FIELDS.filter((chance) => (plan[field]?.[chance] ?? 0) > 0).map((chance) =>
     setting(`${field}.${chance}=${formatShare(plan[field]![chance]!)}`, '0', (of) => ({
       ...of,
       [field]: { ...of[field], [chance]: 0 },

@@ -8,7 +8,7 @@ export const NO_RUNS: Tally = { runs: 0, failed: 0 };
 
 export const shareOf = ({ runs, failed }: Tally): number => (runs === 0 ? 0 : failed / runs);
 
-export function counted({ runs, failed }: Tally, hasFailed: boolean): Tally {
+export function addToTally({ runs, failed }: Tally, hasFailed: boolean): Tally {
   return { runs: runs + 1, failed: failed + Number(hasFailed) };
 }
 

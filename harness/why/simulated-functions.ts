@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { codeFolder } from '../built.ts';
 import { isSystemPath } from '../hosts/system.ts';
 import { sourceFiles } from '../runner/inputs.ts';
-import type { Entered } from './subject.ts';
+import type { EnteredFunction } from './subject.ts';
 
 /** The bundler starts each module with a comment that names it. */
 const MODULE_START = /^\/\/ (\S+\.js)$/gm;
@@ -15,7 +15,7 @@ const MODULE_START = /^\/\/ (\S+\.js)$/gm;
 export async function withFunctions<Result>(
   system: string,
   work: () => Promise<Result>,
-): Promise<{ readonly result: Result; readonly functions: readonly Entered[] }> {
+): Promise<{ readonly result: Result; readonly functions: readonly EnteredFunction[] }> {
   const session = new Session();
   session.connect();
   try {
@@ -39,9 +39,9 @@ export async function withFunctions<Result>(
   }
 }
 
-type Place = (name: string, offset: number) => Entered | undefined;
+type LocateFunction = (name: string, offset: number) => EnteredFunction | undefined;
 
-function userPlaces(path: string): Place {
+function userPlaces(path: string): LocateFunction {
   const text = readFileSync(path, 'utf8');
   return (name, offset) => ({
     name: name || '(anonymous)',
@@ -50,7 +50,7 @@ function userPlaces(path: string): Place {
 }
 
 /** Lines of compiled code would mislead, so only named functions count. */
-function builtInPlaces(path: string): Place {
+function builtInPlaces(path: string): LocateFunction {
   const modules = path.startsWith(codeFolder()) ? [...readFileSync(path, 'utf8').matchAll(MODULE_START)] : [];
   return (name, offset) => {
     const module = modules.findLast(({ index }) => index <= offset)?.[1] ?? path;

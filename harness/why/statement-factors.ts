@@ -1,7 +1,7 @@
 /** The forms of SQL statements as factors. */
 import type { SystemTraits } from '../../systems/contract.ts';
-import { GROUPS } from '../../systems/programs/sql/catalogue.ts';
-import { namesIn, PLAN_FORM, selected } from '../../systems/programs/sql/settings.ts';
+import { FORM_GROUPS } from '../../systems/programs/sql/catalogue.ts';
+import { namesIn, PLAN_FORM, selectForms } from '../../systems/programs/sql/settings.ts';
 import { isSqlSystem } from '../../systems/programs/sql/system.ts';
 import type { Plan } from '../plan/index.ts';
 import { fewestFactors } from './reducers.ts';
@@ -14,13 +14,13 @@ export const STATEMENT_OPTIONS = ['statements', 'subset'];
 export function statementReducers(system: SystemTraits, plan: Plan): readonly Reducer<Plan>[] {
   if (!isSqlSystem(system) || (plan.system.options['statements'] ?? 'basic') === 'basic') return [];
   const { dialect, settingsOf } = system.sql.client;
-  const { forms } = selected(dialect.catalogue, settingsOf(plan.system.options));
+  const { forms } = selectForms(dialect.catalogue, settingsOf(plan.system.options));
   const maintenance = forms.maintenance.map(({ name }) => name);
   // The basic form of a step replaces the others, so it cannot be removed.
-  const basic = GROUPS.flatMap((group) =>
+  const basic = FORM_GROUPS.flatMap((group) =>
     group === 'maintenance' ? [] : dialect.catalogue.forms[group][0]!.name,
   );
-  const used = [...new Set(GROUPS.flatMap((group) => forms[group].map(({ name }) => name)))].filter(
+  const used = [...new Set(FORM_GROUPS.flatMap((group) => forms[group].map(({ name }) => name)))].filter(
     (name) => name !== PLAN_FORM,
   );
   const isMaintenance = (fault: { readonly fault: string; readonly run?: string }): boolean =>

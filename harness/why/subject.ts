@@ -8,7 +8,7 @@ export interface Branchable {
   readonly branches?: readonly Branch[] | undefined;
 }
 
-export type Entered = WhyFunctions['only'][number];
+export type EnteredFunction = WhyFunctions['only'][number];
 
 export interface Observation {
   /** `undecided`: the run was unknown, could not start, or another finding may have hidden the sought one. */
@@ -19,7 +19,7 @@ export interface Observation {
   prefixUntil(at: number): string;
   readonly held: readonly HeldThread[];
   /** The most relevant first. Present if they were asked for, and the host can record them. */
-  readonly functions?: readonly Entered[] | undefined;
+  readonly functions?: readonly EnteredFunction[] | undefined;
 }
 
 export interface RunRequest {

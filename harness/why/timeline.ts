@@ -13,9 +13,9 @@ export interface Interval {
 /** The runs of a point during the search, and of one on which a statement rests. */
 const RUNS = { cheap: { search: 5, final: 30 }, costly: { search: 2, final: 8 } } as const;
 /** Fewer failures in a row do not count as inevitable. */
-const LEAST_RUNS = 5;
+const MIN_RUNS = 5;
 /** The least rise that is reported, and its level of significance, which is strict because many spans are tried. */
-const RISE = { least: 0.25, level: 0.001, most: 2 } as const;
+const MIN_RISE = { least: 0.25, level: 0.001, most: 2 } as const;
 
 const hasPassed = ({ runs, failed }: WhyPoint): boolean => failed < runs;
 
@@ -42,7 +42,7 @@ export class TimelineSearch<Case extends Branchable> {
   get interval(): Interval | undefined {
     const { points } = this.#curve;
     const lastPass = points.findLastIndex(hasPassed);
-    const to = points.slice(lastPass + 1).find(({ runs }) => runs >= LEAST_RUNS);
+    const to = points.slice(lastPass + 1).find(({ runs }) => runs >= MIN_RUNS);
     const from = to && points.slice(0, lastPass + 1).findLast((point) => failsMoreOften(to, point));
     return from && { from, to };
   }
@@ -51,7 +51,7 @@ export class TimelineSearch<Case extends Branchable> {
   get isUnfinished(): boolean {
     const { interval } = this;
     const low = this.#curve.points.findLast(hasPassed);
-    return interval !== undefined && this.#between(low!.at, interval.to.at) !== undefined;
+    return interval !== undefined && this.#splitPoint(low!.at, interval.to.at) !== undefined;
   }
 
   async findInterval(): Promise<void> {
@@ -62,7 +62,7 @@ export class TimelineSearch<Case extends Branchable> {
       if (low === undefined) return;
       const high = curve.points.find(({ at }) => at > low.at && !curve.isGivenUp(at))?.at ?? this.#end;
       // The last runs of the phase must confirm the interval, however wide it is.
-      const middle = experiments.runsLeft > 3 * LEAST_RUNS ? this.#between(low.at, high) : undefined;
+      const middle = experiments.runsLeft > 3 * MIN_RUNS ? this.#splitPoint(low.at, high) : undefined;
       if (middle !== undefined) await curve.sample(middle, this.#searchRuns(), hasPassed);
       else if (high <= low.at || !hasPassed(await curve.sample(high, this.#affordable(), hasPassed)))
         return this.#confirmStart(curve.at(high));
@@ -72,9 +72,9 @@ export class TimelineSearch<Case extends Branchable> {
   /** Returns the spans before `end` in which the share of failures rose most. */
   async findRises(end: number): Promise<readonly Interval[]> {
     const rises: Interval[] = [];
-    for (const spans: [number, number][] = [[0, end]]; spans.length > 0 && rises.length < RISE.most;) {
+    for (const spans: [number, number][] = [[0, end]]; spans.length > 0 && rises.length < MIN_RISE.most;) {
       const [from, to] = spans.shift()!;
-      const rise = await this.#narrowed(from, to);
+      const rise = await this.#narrowInterval(from, to);
       if (rise === undefined) continue;
       rises.push(rise);
       spans.push([from, rise.from.at], [rise.to.at, to]);
@@ -99,15 +99,15 @@ export class TimelineSearch<Case extends Branchable> {
       if (isLess(await this.#curve.sample(at, this.#runs.final, isLess))) return;
   }
 
-  async #narrowed(start: number, end: number): Promise<Interval | undefined> {
+  async #narrowInterval(start: number, end: number): Promise<Interval | undefined> {
     const sample = (at: number): Promise<WhyPoint> => this.#curve.sample(at, this.#runs.final);
     const rises = ({ from, to }: Interval): boolean =>
-      shareOf(to) - shareOf(from) >= RISE.least && failsMoreOften(to, from, RISE.level);
-    if (start >= end || shareOf(this.#curve.at(end)) < RISE.least) return undefined;
+      shareOf(to) - shareOf(from) >= MIN_RISE.least && failsMoreOften(to, from, MIN_RISE.level);
+    if (start >= end || shareOf(this.#curve.at(end)) < MIN_RISE.least) return undefined;
     let span: Interval = { from: await sample(start), to: await sample(end) };
     if (!rises(span)) return undefined;
     for (;;) {
-      const at = this.#between(span.from.at, span.to.at);
+      const at = this.#splitPoint(span.from.at, span.to.at);
       if (at === undefined || this.#experiments.isOver) return span;
       const middle = await sample(at);
       const isEarly = shareOf(middle) - shareOf(span.from) > shareOf(span.to) - shareOf(middle);
@@ -124,11 +124,11 @@ export class TimelineSearch<Case extends Branchable> {
 
   /** Leaves half of the remaining runs for the start of the interval. */
   #affordable(): number {
-    return Math.max(LEAST_RUNS, Math.min(this.#runs.final, Math.floor(this.#experiments.runsLeft / 2)));
+    return Math.max(MIN_RUNS, Math.min(this.#runs.final, Math.floor(this.#experiments.runsLeft / 2)));
   }
 
   /** Returns the time at which to split a span, or undefined if it is narrow enough. */
-  #between(low: number, high: number): number | undefined {
+  #splitPoint(low: number, high: number): number | undefined {
     if (high - low <= this.#resolution) return undefined;
     const isOpen = (at: number): boolean => at > low && at < high && !this.#curve.isGivenUp(at);
     const landmarks = this.#landmarks.filter(isOpen).sort((a, b) => a - b);

@@ -122,7 +122,7 @@ export class EdnReader implements FormReader<Edn> {
       case '}':
         throw new FormError(start, `expected a value, but found ${char}`);
       default:
-        return this.#atom(this.#token());
+        return this.#parseAtom(this.#token());
     }
   }
 
@@ -163,7 +163,7 @@ export class EdnReader implements FormReader<Edn> {
       this.at = at;
       return known;
     }
-    const value = first === QUOTE ? this.#string() : this.#atom(this.#token());
+    const value = first === QUOTE ? this.#string() : this.#parseAtom(this.#token());
     wordCache.keep(text.slice(start, at), hash, value);
     return value;
   }
@@ -298,7 +298,7 @@ export class EdnReader implements FormReader<Edn> {
     return this.#text.slice(start, this.at);
   }
 
-  #atom(token: string): Edn {
+  #parseAtom(token: string): Edn {
     const start = this.at - token.length;
     if (token === 'nil') return null;
     if (token === 'true') return true;

@@ -18,12 +18,12 @@ const OP_TAG = /(^|[./])Op$/;
 
 export class EdnParser extends FormsParser<Edn> {
   protected readonly lists = { '[': ']', '(': ')' };
-  readonly #maker: OpMaker;
+  readonly #opMaker: OpMaker;
   readonly #order: Order;
 
   constructor(options: ParserOptions) {
     super(options);
-    this.#maker = new OpMaker(options.key);
+    this.#opMaker = new OpMaker(options.key);
     this.#order = new Order(options);
   }
 
@@ -44,7 +44,7 @@ export class EdnParser extends FormsParser<Edn> {
       if (name.name === keyName) op.key = value;
     }
     op.refuseUnread(keyName);
-    this.#order.push(this.#maker.make(op), indexOf(op.index), momentOf(op.time), line);
+    this.#order.push(this.#opMaker.make(op), indexOf(op.index), momentOf(op.time), line);
   }
 
   protected finish(): void {
@@ -64,7 +64,7 @@ class OpForm implements Fields {
   index: Json | undefined = undefined;
   time: Json | undefined = undefined;
   final = false;
-  #others: (readonly [name: string, value: Json])[] | undefined;
+  #otherMembers: (readonly [name: string, value: Json])[] | undefined;
 
   set(name: string, value: Json): void {
     switch (name) {
@@ -85,14 +85,14 @@ class OpForm implements Fields {
       case 'key':
         return;
       default:
-        (this.#others ??= []).push([name, value]);
+        (this.#otherMembers ??= []).push([name, value]);
     }
   }
 
   /** Throws `FieldError` if the key or value is missing and another field may hold it under a different name. */
   refuseUnread(keyName: string | undefined): void {
-    if (this.#others === undefined) return;
-    const named = new Members(Object.fromEntries(this.#others));
+    if (this.#otherMembers === undefined) return;
+    const named = new Members(Object.fromEntries(this.#otherMembers));
     if (keyName === 'key' && this.key === undefined) named.key('key');
     if (this.value === undefined) named.value();
   }

@@ -107,9 +107,9 @@ export class FastLine {
       const name = view.getInt32(at, true);
       // Each branch rejects a duplicate member, and returns undefined if the member's value is not supported.
       if (name === INDEX && index < 0 && view.getInt32(at + 4, true) === INDEX_END) {
-        if ((index = this.#natural(afterSpace(buffer, at + 8))) < 0) return undefined;
+        if ((index = this.#readNatural(afterSpace(buffer, at + 8))) < 0) return undefined;
       } else if (name === TIME && time < 0 && view.getInt32(at + 3, true) === TIME_END) {
-        if ((time = this.#natural(afterSpace(buffer, at + 7))) < 0) return undefined;
+        if ((time = this.#readNatural(afterSpace(buffer, at + 7))) < 0) return undefined;
       } else if (name === PROCESS && process === undefined) {
         if ((process = this.#process(at)) === undefined) return undefined;
       } else if (name === TYPE && type === undefined && view.getInt32(at + 3, true) === TYPE_END) {
@@ -137,7 +137,7 @@ export class FastLine {
   }
 
   /** Returns -1 unless a non-negative integer starts at `from`. */
-  #natural(from: number): number {
+  #readNatural(from: number): number {
     const buffer = this.#buffer;
     let at = from;
     let value = 0;
@@ -157,7 +157,7 @@ export class FastLine {
       return undefined;
     const from = afterSpace(this.#buffer, at + 10);
     if (this.#buffer[from] === QUOTE) return this.#text(this.#names, from);
-    const process = this.#natural(from);
+    const process = this.#readNatural(from);
     return process < 0 ? undefined : process;
   }
 
@@ -188,7 +188,7 @@ export class FastLine {
   #key(at: number): string | undefined {
     const names = this.#keyNames;
     if (this.#buffer[at] !== QUOTE) {
-      const number = this.#natural(at);
+      const number = this.#readNatural(at);
       return number < 0 ? undefined : names?.of(number);
     }
     const key = this.#text(this.#keys, at);
@@ -202,7 +202,7 @@ export class FastLine {
     if (byte === QUOTE) return this.#text(this.#values, at);
     if (byte === OPEN_BRACKET) return depth < MAX_DEPTH ? this.#list(at, depth + 1) : undefined;
     if (byte <= NINE) {
-      const number = this.#natural(byte === MINUS ? at + 1 : at);
+      const number = this.#readNatural(byte === MINUS ? at + 1 : at);
       return byte !== MINUS ? (number < 0 ? undefined : number) : number > 0 ? -number : undefined;
     }
     const start = this.#view.getInt32(at, true);

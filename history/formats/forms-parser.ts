@@ -18,7 +18,7 @@ export abstract class FormsParser<Form> implements Parser {
   /** The offset in `#text` of the first newline at or after the read position. */
   #newline = -1;
   /** The text length required for the next attempt, so that a large op is not reparsed for every chunk. */
-  #enough = 0;
+  #minRetryLength = 0;
   /** The closing bracket of the enclosing list, or '' if there is no such list. */
   #closer: string | undefined;
   #closed = false;
@@ -45,7 +45,7 @@ export abstract class FormsParser<Form> implements Parser {
 
   push(chunk: Buffer): void {
     this.#text += this.#utf8.decode(chunk, this.#line);
-    if (this.#text.length >= this.#enough) this.#read(false);
+    if (this.#text.length >= this.#minRetryLength) this.#read(false);
     if (this.#text.length > MAX_OP_BYTES) {
       const problem = this.tooLong(this.#text);
       if (problem !== undefined) throw this.#error(0, problem);
@@ -104,7 +104,7 @@ export abstract class FormsParser<Form> implements Parser {
     }
     this.#text = this.#text.slice(done);
     this.#newline = -1;
-    this.#enough = 2 * this.#text.length;
+    this.#minRetryLength = 2 * this.#text.length;
   }
 
   /** Updates the line and column for the consumed text. */

@@ -33,9 +33,9 @@ const LOG_TIME = /^\s*(\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d[.,]\d{3,9})/;
 export class JepsenTextParser implements Parser {
   readonly #options: ParserOptions;
   readonly #utf8: Utf8;
-  readonly #maker: OpMaker;
+  readonly #opMaker: OpMaker;
   readonly #order: Order;
-  #rest = '';
+  #partialLine = '';
   #line = 0;
   #ops = 0;
   /** Whether the file is a `history.txt`, in which every line is an op. Determined from the first line. */
@@ -46,26 +46,26 @@ export class JepsenTextParser implements Parser {
   constructor(options: ParserOptions) {
     this.#options = options;
     this.#utf8 = new Utf8(options.file);
-    this.#maker = new OpMaker(options.key);
+    this.#opMaker = new OpMaker(options.key);
     this.#order = new Order(options);
   }
 
   push(chunk: Buffer): void {
-    const text = this.#rest + this.#utf8.decode(chunk, this.#line + 1);
+    const text = this.#partialLine + this.#utf8.decode(chunk, this.#line + 1);
     let from = 0;
     for (let to = text.indexOf('\n'); to >= 0; to = text.indexOf('\n', from)) {
       this.#read(text.slice(from, to));
       from = to + 1;
     }
-    this.#rest = text.slice(from);
-    if (this.#rest.length > MAX_OP_BYTES) {
+    this.#partialLine = text.slice(from);
+    if (this.#partialLine.length > MAX_OP_BYTES) {
       this.#line++;
       throw this.#error(0, `expected a line of at most ${MAX_OP_BYTES} bytes`);
     }
   }
 
   end(): void {
-    const text = this.#rest + this.#utf8.decode(undefined, this.#line + 1);
+    const text = this.#partialLine + this.#utf8.decode(undefined, this.#line + 1);
     if (text.trim() !== '') {
       const isWhole = COMPLETE_VALUE.test(text) && (PRINTED_OP.test(text) || LOGGED_OP.test(text));
       if (!isWhole) {
@@ -92,7 +92,7 @@ export class JepsenTextParser implements Parser {
       const isKeyword = typeof value === 'object' && value !== null && '#keyword' in value;
       // In `:info :write :timed-out`, the error takes the place of the value.
       const isReason = error === undefined && isKeyword && /^\S+\s+:(?:info|fail)\s/.test(text.slice(at));
-      const op = this.#maker.make({
+      const op = this.#opMaker.make({
         process,
         type,
         f,

@@ -24,7 +24,7 @@ export const COMMENT_LINE = /^\s*(?:#\s|\/\/|```)/;
 export class JsonLinesParser implements Parser {
   readonly #options: ParserOptions;
   /** A line that began in an earlier chunk. */
-  #rest: Buffer[] = [];
+  #partialLine: Buffer[] = [];
   #restBytes = 0;
   #line = 0;
   #index = 0;
@@ -33,14 +33,14 @@ export class JsonLinesParser implements Parser {
   /** Parses third-party records. Undefined for the history of a Faultline run. */
   readonly #records: Records | undefined;
   /** Undefined if keys come from somewhere else than the field `key`. */
-  readonly #fast: FastLine | undefined;
+  readonly #fastParser: FastLine | undefined;
 
   constructor(options: ParserOptions) {
     this.#options = options;
     const { key } = options;
     const hasKeys = key.from === 'member' && key.name === 'key';
     this.#records = options.isOfRun && hasKeys ? undefined : new Records(options);
-    this.#fast = hasKeys || key.from === 'nowhere' ? new FastLine(this.#records?.keyNames) : undefined;
+    this.#fastParser = hasKeys || key.from === 'nowhere' ? new FastLine(this.#records?.keyNames) : undefined;
   }
 
   push(chunk: Buffer): void {
@@ -48,8 +48,8 @@ export class JsonLinesParser implements Parser {
     if (this.#restBytes > 0) {
       const to = chunk.indexOf(NEWLINE);
       if (to >= 0) {
-        const line = Buffer.concat([...this.#rest, chunk.subarray(0, to)]);
-        this.#rest = [];
+        const line = Buffer.concat([...this.#partialLine, chunk.subarray(0, to)]);
+        this.#partialLine = [];
         this.#restBytes = 0;
         this.#read(line, true);
         from = to + 1;
@@ -57,7 +57,7 @@ export class JsonLinesParser implements Parser {
     }
     if (this.#restBytes === 0) from = this.#lines(chunk, from);
     if (from === chunk.length) return;
-    this.#rest.push(Buffer.from(chunk.subarray(from)));
+    this.#partialLine.push(Buffer.from(chunk.subarray(from)));
     this.#restBytes += chunk.length - from;
     if (this.#restBytes > MAX_OP_BYTES) {
       this.#line++;
@@ -66,16 +66,16 @@ export class JsonLinesParser implements Parser {
   }
 
   end(cut: boolean): void {
-    if (this.#restBytes > 0) this.#read(Buffer.concat(this.#rest), false);
+    if (this.#restBytes > 0) this.#read(Buffer.concat(this.#partialLine), false);
     if (cut && !this.#torn) this.#options.onTorn({ line: this.#line + 1, text: '' });
     this.#records?.end();
   }
 
   /** Parses all complete lines starting at `from`. Returns the offset of the remainder. */
   #lines(chunk: Buffer, from: number): number {
-    this.#fast?.open(chunk);
+    this.#fastParser?.open(chunk);
     for (;;) {
-      if (this.#fast !== undefined) from = this.#fastLines(this.#fast, from);
+      if (this.#fastParser !== undefined) from = this.#fastLines(this.#fastParser, from);
       const to = chunk.indexOf(NEWLINE, from);
       if (to < 0) return from;
       this.#read(chunk.subarray(from, to), true);

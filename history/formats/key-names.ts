@@ -11,7 +11,7 @@ export class KeyNames {
   readonly #scalarNames = new Map<Json, string>();
   /** The names of keys that are objects or arrays, by their JSON text. */
   readonly #objectNames = new Map<Json, string>();
-  readonly #taken = new Set<string>();
+  readonly #takenNames = new Set<string>();
 
   /** Equal keys must serialize identically, including the order of object properties. */
   of(key: Json): string {
@@ -26,14 +26,14 @@ export class KeyNames {
       name = typeof key === 'string' || word === undefined ? formatValue(key) : `:${word}`;
     while (this.#isTaken(name)) name += "'";
     // Most keys are strings that are their own name. Those need no entry in the set of taken names.
-    if (name !== key) this.#taken.add(name);
+    if (name !== key) this.#takenNames.add(name);
     this.hasRenamedText ||= typeof key === 'string' && name !== key;
     names.set(exact, name);
     return name;
   }
 
   #isTaken(name: string): boolean {
-    return this.#taken.has(name) || this.#scalarNames.get(name) === name;
+    return this.#takenNames.has(name) || this.#scalarNames.get(name) === name;
   }
 }
 

@@ -41,7 +41,7 @@ interface Event {
 }
 
 export class Operations {
-  readonly #maker: OpMaker;
+  readonly #opMaker: OpMaker;
   readonly #options: ParserOptions;
   readonly #outcomes: Outcomes;
   readonly #rows: Row[] = [];
@@ -52,7 +52,7 @@ export class Operations {
   #duration: string | undefined;
 
   constructor(maker: OpMaker, options: ParserOptions) {
-    this.#maker = maker;
+    this.#opMaker = maker;
     this.#options = options;
     this.#outcomes = new Outcomes(options.aliases);
   }
@@ -129,7 +129,7 @@ export class Operations {
   #eventsOf({ call, process, node, started, ended, line }: Row, operation: number): readonly Event[] {
     const { f, key } = call;
     const event = (type: Op['type'], time: Moment, value?: Json, error?: Json): Event => ({
-      op: this.#maker.make({ process, type, f, key, value, error, node }),
+      op: this.#opMaker.make({ process, type, f, key, value, error, node }),
       time,
       line,
       operation,
@@ -186,9 +186,9 @@ function withoutReadResults(argument: Json | undefined): Json | undefined {
  */
 class ProcessNumbers {
   /** The number of each client that has a name. */
-  readonly #named = new Map<string, number>();
+  readonly #numberByName = new Map<string, number>();
   readonly #busy = new Set<number>();
-  readonly #spare: number[] = [];
+  readonly #spareNumbers: number[] = [];
   readonly #processByOperation = new Map<number, number>();
   #highest: number;
 
@@ -202,7 +202,7 @@ class ProcessNumbers {
   of({ process, type }: UnindexedOp, operation: number): number {
     const own = this.#numberOf(process);
     if (type === 'invoke') {
-      const number = this.#busy.has(own) ? (this.#spare.pop() ?? ++this.#highest) : own;
+      const number = this.#busy.has(own) ? (this.#spareNumbers.pop() ?? ++this.#highest) : own;
       this.#busy.add(number);
       this.#processByOperation.set(operation, number);
       return number;
@@ -212,13 +212,13 @@ class ProcessNumbers {
     // Do not reuse a process number after an unknown outcome, because that operation may still take effect.
     if (type === 'info') return number;
     if (number === own) this.#busy.delete(number);
-    else this.#spare.push(number);
+    else this.#spareNumbers.push(number);
     return number;
   }
 
   #numberOf(process: ProcessId): number {
     if (typeof process === 'number') return process;
-    if (!this.#named.has(process)) this.#named.set(process, ++this.#highest);
-    return this.#named.get(process)!;
+    if (!this.#numberByName.has(process)) this.#numberByName.set(process, ++this.#highest);
+    return this.#numberByName.get(process)!;
   }
 }

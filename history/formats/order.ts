@@ -24,7 +24,7 @@ export class Order {
   readonly #emit: (op: Op, line: number) => void;
   readonly #onChange: (change: string) => void;
   readonly #clients = new Clients();
-  readonly #rest: Row[] = [];
+  readonly #remainingRows: Row[] = [];
   #clock: Clock | undefined;
   #next = 0;
   #time = 0;
@@ -44,7 +44,7 @@ export class Order {
 
   /** Emits an op in Faultline's own format if it is next in order. Returns whether the op was emitted. */
   takes(op: Op, line: number): boolean {
-    if (op.index !== this.#next || op.time < this.#time || this.#rest.length > 0) return false;
+    if (op.index !== this.#next || op.time < this.#time || this.#remainingRows.length > 0) return false;
     if (this.#unorderedLine !== undefined) return false;
     this.#clock ??= new Clock(op.time);
     if (!this.#clock.isPlain || !this.#clients.keeps(op)) return false;
@@ -56,16 +56,16 @@ export class Order {
 
   push(op: UnindexedOp, index: number | undefined, time: Moment | undefined, line: number): void {
     const isUnordered = index === undefined && time === undefined;
-    if (isUnordered && !this.hasBegun && this.#rest.length === 0) this.#unorderedLine = line;
+    if (isUnordered && !this.hasBegun && this.#remainingRows.length === 0) this.#unorderedLine = line;
     const isNext = this.#unorderedLine === undefined ? index === this.#next : isUnordered;
-    if (!isNext || this.#rest.length > 0 || !this.#clients.keeps(op))
-      this.#rest.push({ op, index, time, line });
+    if (!isNext || this.#remainingRows.length > 0 || !this.#clients.keeps(op))
+      this.#remainingRows.push({ op, index, time, line });
     else this.#emitOp(op, index, time, line);
   }
 
   /** Emits the buffered ops. Throws `HistoryFormatError` if they cannot be ordered. */
   end(): void {
-    const rows = this.#rest;
+    const rows = this.#remainingRows;
     if (rows.length === 0) return;
     for (const { op } of rows) this.#clients.reserve(op.process);
     for (const { row, apart } of this.#sortRows(rows)) {
@@ -140,9 +140,9 @@ export class Order {
 
   /** Returns the average interval between the buffered ops. */
   #gap(): number {
-    const [first, last] = [this.#rest[0]?.time, this.#rest.at(-1)?.time];
+    const [first, last] = [this.#remainingRows[0]?.time, this.#remainingRows.at(-1)?.time];
     if (first === undefined || last === undefined) return 0;
-    return Math.abs(Number(last) - Number(first)) / this.#rest.length;
+    return Math.abs(Number(last) - Number(first)) / this.#remainingRows.length;
   }
 
   #error(line: number, expected: string): HistoryFormatError {

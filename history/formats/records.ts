@@ -23,7 +23,7 @@ const FINAL_FLAGS = ['final?', 'final', 'seektobeginning?'];
 export class Records {
   readonly order: Order;
   readonly #options: ParserOptions;
-  readonly #maker: OpMaker;
+  readonly #opMaker: OpMaker;
   readonly #ignoresKeys: boolean;
   readonly #operations: Operations;
   readonly #calls: CallEvents;
@@ -35,14 +35,14 @@ export class Records {
   constructor(options: ParserOptions) {
     this.#options = options;
     this.#ignoresKeys = options.key.from === 'nowhere';
-    this.#maker = new OpMaker(options.key);
+    this.#opMaker = new OpMaker(options.key);
     this.order = new Order(options);
-    this.#operations = new Operations(this.#maker, options);
+    this.#operations = new Operations(this.#opMaker, options);
     this.#calls = new CallEvents(options);
   }
 
   get keyNames(): KeyNames {
-    return this.#maker.keyNames;
+    return this.#opMaker.keyNames;
   }
 
   /** Accepts an op from `FastLine`. Returns false if the line must go through `push` instead. */
@@ -99,7 +99,7 @@ export class Records {
     this.#hasEvents = true;
     const source = this.#options.key;
     const key = source.from === 'member' ? members.key(source.name) : undefined;
-    const op = this.#maker.make({
+    const op = this.#opMaker.make({
       process: members.get('process'),
       type: members.get('type'),
       f: members.get('f'),

@@ -14,7 +14,7 @@ export class MomentMatcher {
   readonly #following: readonly Predicate[];
   /** The latest operations other than writes, oldest first. */
   readonly #recent: FileOperation[] = [];
-  #left: number;
+  #remaining: number;
 
   constructor(moment: Moment) {
     this.#when = moment.when;
@@ -23,7 +23,7 @@ export class MomentMatcher {
       const step = parseOperation(text);
       return step === undefined ? () => false : predicateOf(step);
     });
-    this.#left = moment.nth ?? 1;
+    this.#remaining = moment.nth ?? 1;
   }
 
   /**
@@ -40,7 +40,7 @@ export class MomentMatcher {
       this.#recent.push(operation);
       if (this.#recent.length > this.#following.length) this.#recent.shift();
     }
-    return isMatch && --this.#left === 0;
+    return isMatch && --this.#remaining === 0;
   }
 }
 

@@ -42,11 +42,11 @@ const isAmong = (operations: readonly string[], operation: unknown): boolean =>
   operations.some((one) => one === operation);
 
 /** These accept unvalidated moments too. */
-type Operated = { readonly operation: unknown };
-export const isFileMoment = ({ operation }: Operated): boolean => isAmong(FILE_OPERATIONS, operation);
-export const isHarnessMoment = ({ operation }: Operated): boolean => isAmong(HARNESS_EVENTS, operation);
+type HasOperation = { readonly operation: unknown };
+export const isFileMoment = ({ operation }: HasOperation): boolean => isAmong(FILE_OPERATIONS, operation);
+export const isHarnessMoment = ({ operation }: HasOperation): boolean => isAmong(HARNESS_EVENTS, operation);
 /** Returns whether the moment stops a single thread, which needs a host that schedules threads. */
-export const isThreadMoment = ({ operation }: Operated): boolean =>
+export const isThreadMoment = ({ operation }: HasOperation): boolean =>
   operation === 'enter' || isAmong(NETWORK_OPERATIONS, operation);
 
 /** A node that has reached a moment and waits there. */

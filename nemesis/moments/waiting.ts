@@ -33,7 +33,7 @@ export async function waitFor(
 }
 
 /** Returns the message for a fault whose moment no node reached. The message lists the moments that did occur. */
-export async function neverCame(moment: Moment, { host, replies }: MomentSources): Promise<string> {
+export async function unreachedMomentText(moment: Moment, { host, replies }: MomentSources): Promise<string> {
   if (moment.operation === 'enter')
     return `the moment "${momentText(moment)}" never came; calls that the compiler has inlined do not count`;
   if (!isFileMoment(moment) && moment.operation !== 'reply')

@@ -9,7 +9,7 @@ import {
   type CutMode,
   type DiskCounters,
   type DiskFault,
-  type Ending,
+  type ShutdownResult,
   type Link,
   type LinkCounters,
   type NemesisHost,
@@ -117,7 +117,7 @@ export class MemoryHost implements NemesisHost {
 
   cut(links: readonly Link[], mode: CutMode): Promise<void> {
     return this.#change('cut', `${textOf(links)} ${mode}`, () => {
-      for (const state of this.#of(links)) {
+      for (const state of this.#statesOf(links)) {
         if (state.cut === undefined) state.cutSince = this.#clock.now();
         state.cut = mode;
       }
@@ -126,7 +126,7 @@ export class MemoryHost implements NemesisHost {
 
   heal(links: readonly Link[]): Promise<void> {
     return this.#change('heal', textOf(links), () => {
-      for (const state of this.#of(links)) {
+      for (const state of this.#statesOf(links)) {
         if (state.cut === undefined) continue;
         state.cutFor += this.#clock.now() - state.cutSince;
         state.cut = undefined;
@@ -137,7 +137,7 @@ export class MemoryHost implements NemesisHost {
   shape(links: readonly Link[], shape: Shape | null): Promise<void> {
     return this.#change('shape', `${links.length} ${JSON.stringify(shape)}`, () => {
       const now = this.#clock.now();
-      for (const state of this.#of(links)) {
+      for (const state of this.#statesOf(links)) {
         state.shape = shape;
         if (state.mangledSince !== undefined) state.mangledFor += now - state.mangledSince;
         const mangles = (shape?.loss ?? 0) + (shape?.duplicate ?? 0) + (shape?.reorder ?? 0) > 0;
@@ -149,7 +149,7 @@ export class MemoryHost implements NemesisHost {
   async counters(links: readonly Link[]): Promise<readonly LinkCounters[]> {
     this.#refuse('counters', '');
     const now = this.#clock.now();
-    return this.#of(links).map(({ cut, cutSince, cutFor, mangledSince, mangledFor }) => {
+    return this.#statesOf(links).map(({ cut, cutSince, cutFor, mangledSince, mangledFor }) => {
       const lost = this.leaky ? 0 : cutFor + (cut === undefined ? 0 : now - cutSince);
       const mangled = mangledFor + (mangledSince === undefined ? 0 : now - mangledSince);
       return { offered: now, delivered: now - lost, mangled: this.incorruptible ? 0 : mangled };
@@ -168,7 +168,7 @@ export class MemoryHost implements NemesisHost {
     return this.#move('crash', node, ['up', 'paused'], 'down');
   }
 
-  async shutdown(node: NodeId): Promise<Ending> {
+  async shutdown(node: NodeId): Promise<ShutdownResult> {
     await this.#move('shutdown', node, ['up', 'paused'], 'down');
     return { how: 'it exited with code 0', isKilled: this.stubborn };
   }
@@ -348,7 +348,7 @@ export class MemoryHost implements NemesisHost {
     }
   }
 
-  #of(links: readonly Link[]): LinkState[] {
+  #statesOf(links: readonly Link[]): LinkState[] {
     return links.map(({ from, to }) => {
       const state = this.#links.get(`${from}→${to}`);
       if (state === undefined) throw new Error(`no link ${from}→${to}`);

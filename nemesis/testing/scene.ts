@@ -9,11 +9,11 @@ import type { RecordedFault } from '../recorded.ts';
 import { MemoryHost } from './memory-host.ts';
 import { VirtualClock } from './virtual-clock.ts';
 
-export const fixed = (ms: number): Span => ({ min: ms, max: ms });
+export const fixedSpan = (ms: number): Span => ({ min: ms, max: ms });
 export const clockTiming = (every: number, length: number, after?: number): Timing => ({
   kind: 'clock',
-  every: fixed(every),
-  for: fixed(length),
+  every: fixedSpan(every),
+  for: fixedSpan(length),
   after,
 });
 export const cut = (
@@ -52,7 +52,7 @@ export const diskOf = (node: string, trouble: 'slow' | 'fail' | 'full', timing: 
 });
 export const flipOf = (target: Target, timing: Timing): NemesisEntry => ({ fault: 'flip', target, timing });
 
-export class Scene {
+export class NemesisFixture {
   readonly clock = new VirtualClock();
   readonly host: MemoryHost;
   readonly records: (NemesisRecord & { readonly at: number })[] = [];

@@ -11,7 +11,7 @@ import { chunksIn } from './facts.ts';
 /** The longest expected delay of a status response, in ns. */
 const MAX_STATUS_DELAY_NS = 1e9;
 
-class OnePrimaryAVersion implements Invariant {
+class OnePrimaryPerVersion implements Invariant {
   readonly name = 'one-primary-a-version';
   readonly about = 'each version of a chunk has at most one primary';
   readonly #primaries = new Map<string, string>();
@@ -75,10 +75,10 @@ class ReplicasEqual implements Invariant {
   readonly name = 'replicas-equal';
   readonly about = 'replicas with the same version and last mutation have the same content';
   readonly #contents = new Map<string, Content>();
-  #compared = 0;
+  #comparedCount = 0;
 
   get compared(): number {
-    return this.#compared;
+    return this.#comparedCount;
   }
 
   observe({ node, status }: NodeSample): Broken | undefined {
@@ -90,7 +90,7 @@ class ReplicasEqual implements Invariant {
         this.#contents.set(key, { node, hash, length });
         continue;
       }
-      if (other.node !== node) this.#compared++;
+      if (other.node !== node) this.#comparedCount++;
       if (other.hash === hash && other.length === length) continue;
       return {
         what: `${nameReplicas(other.node, node)} of chunk ${handle} differ in version ${version} up to mutation ${commit}`,
@@ -164,7 +164,7 @@ function contradiction(handle: string, versions: ReadonlyMap<number, ChunkProgre
 }
 
 export const invariants: readonly (() => Invariant)[] = [
-  () => new OnePrimaryAVersion(),
+  () => new OnePrimaryPerVersion(),
   () => new OneLeaseAtATime(),
   () => new ReplicasEqual(),
   () => new CommittedSurvives(),

@@ -17,7 +17,7 @@ export class Operation {
   trouble = 'unavailable';
   readonly #env: ClientEnv;
   readonly #attemptTimeout: number;
-  readonly #done: (completion: Completion) => void;
+  readonly #onDone: (completion: Completion) => void;
   #isOver = false;
   #cancelPause: (() => void) | undefined;
 
@@ -30,7 +30,7 @@ export class Operation {
     this.#env = env;
     this.#attemptTimeout = attemptTimeout;
     this.deadline = env.now() + timeout;
-    this.#done = done;
+    this.#onDone = done;
   }
 
   /**
@@ -91,6 +91,6 @@ export class Operation {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#cancelPause?.();
-    this.#done(completion);
+    this.#onDone(completion);
   }
 }

@@ -43,8 +43,8 @@ export class PushLimiter {
 /** The push of one mutation's data. It is over when every piece has been acknowledged or has failed. */
 export class Push {
   readonly #target: Target;
-  #missing: number;
-  #then: (() => void) | undefined;
+  #missingPieces: number;
+  #onDone: (() => void) | undefined;
 
   /** `requestTimeout` is the request timeout for each piece, in ms. */
   constructor(
@@ -58,7 +58,7 @@ export class Push {
     this.#target = target;
     const { primary, replicas } = target;
     const chain = replicas.filter((node) => node !== primary);
-    this.#missing = Math.max(1, Math.ceil(data.length / PIECE_BYTES));
+    this.#missingPieces = Math.max(1, Math.ceil(data.length / PIECE_BYTES));
     for (let offset = 0; offset === 0 || offset < data.length; offset += PIECE_BYTES) {
       const bytes = data.subarray(offset, offset + PIECE_BYTES);
       const body = { f: 'push', id, offset, size: data.length, chain, bytes };
@@ -66,14 +66,14 @@ export class Push {
         operation.ask(primary, body, { matters: false, requestTimeout }, () => {
           limiter.leave();
           // Ignore failures here. The primary detects unresponsive replicas.
-          if (--this.#missing === 0) this.#then?.();
+          if (--this.#missingPieces === 0) this.#onDone?.();
         }),
       );
     }
   }
 
   get isOver(): boolean {
-    return this.#missing === 0;
+    return this.#missingPieces === 0;
   }
 
   isTo({ handle, version, primary }: Target): boolean {
@@ -83,7 +83,7 @@ export class Push {
 
   /** Calls `then` when the push is over, which may be immediately. Replaces any earlier callback. */
   whenOver(then: () => void): void {
-    this.#then = then;
-    if (this.#missing === 0) then();
+    this.#onDone = then;
+    if (this.#missingPieces === 0) then();
   }
 }

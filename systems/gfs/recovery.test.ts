@@ -7,7 +7,7 @@
 import { expect, test } from 'vitest';
 import type { Completion, Json } from '../contract.ts';
 import type { Cluster } from '../testing/cluster.ts';
-import { done, startedCluster } from './testing/drive.ts';
+import { runOperation, startedCluster } from './testing/drive.ts';
 
 const OPTIONS = {
   lease: 300,
@@ -86,13 +86,13 @@ test.each(Object.keys(WHO))(
         story.completions.map(({ type, error = '' }) => type + error),
         where,
       ).toEqual(STORY.map(() => 'ok'));
-      expect(done(cluster, 'list').value, where).toEqual(['/b', '/c', '/log']);
-      expect(done(cluster, 'read', '/b', { offset: 0, length: 9 }).value, where).toBe('first');
-      expect(done(cluster, 'read', '/c', { offset: 0, length: 9 }).value, where).toBe('second');
+      expect(runOperation(cluster, 'list').value, where).toEqual(['/b', '/c', '/log']);
+      expect(runOperation(cluster, 'read', '/b', { offset: 0, length: 9 }).value, where).toBe('first');
+      expect(runOperation(cluster, 'read', '/c', { offset: 0, length: 9 }).value, where).toBe('second');
       const appended = STORY.flatMap(([f, , value], at) =>
         f === 'append' ? [[story.completions[at]!.value, (value as { data: string }).data]] : [],
       );
-      expect(done(cluster, 'records', '/log').value, where).toEqual(appended);
+      expect(runOperation(cluster, 'records', '/log').value, where).toEqual(appended);
     }
     // Most crashes must have happened before the scenario ended.
     expect(met).toBeGreaterThan((EVENTS / STEP) * 0.6);

@@ -8,7 +8,7 @@ import type { Completion, Json, NodeId, OptionValues } from '../contract.ts';
 import type { ArrivingMessage, Cluster } from '../testing/cluster.ts';
 import { bugs, type Bug } from './bugs.ts';
 import { parseMessage } from './messages.ts';
-import { begin, done, runUntilComplete, replicasOf, startedCluster } from './testing/drive.ts';
+import { begin, runOperation, runUntilComplete, replicasOf, startedCluster } from './testing/drive.ts';
 
 interface Story {
   readonly options?: OptionValues;
@@ -34,11 +34,11 @@ function unless(isRight: boolean, what: string): string | undefined {
 /** A scenario in which a replica misses a write, all other replicas fail, and a client then reads. */
 function staleReplica(restartsMaster: boolean): Story['tell'] {
   return (cluster) => {
-    done(cluster, 'write', '/a', write('one'));
+    runOperation(cluster, 'write', '/a', write('one'));
     const { primary, secondaries } = replicasOf(cluster, 1);
     const [stale = '', ...others] = secondaries;
     isolate(cluster, stale);
-    expect(done(cluster, 'write', '/a', write('two')).type).toBe('ok');
+    expect(runOperation(cluster, 'write', '/a', write('two')).type).toBe('ok');
     if (restartsMaster) {
       cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
       cluster.at('n1').start();
@@ -46,7 +46,7 @@ function staleReplica(restartsMaster: boolean): Story['tell'] {
     cluster.healAll();
     isolate(cluster, primary, ...others);
     cluster.queue.run(700);
-    const read = done(cluster, 'read', '/a', THREE);
+    const read = runOperation(cluster, 'read', '/a', THREE);
     return unless(read.type !== 'ok', `read ${seen(read)} after two`);
   };
 }
@@ -58,12 +58,12 @@ function staleReplica(restartsMaster: boolean): Story['tell'] {
 function twoPrimaries(waitFor: number): Story['tell'] {
   return (cluster) => {
     const reader = cluster.client();
-    done(cluster, 'write', '/a', write('one'));
-    done(cluster, 'read', '/a', THREE, reader);
+    runOperation(cluster, 'write', '/a', write('one'));
+    runOperation(cluster, 'read', '/a', THREE, reader);
     isolate(cluster, replicasOf(cluster, 1).primary);
     cluster.queue.run(waitFor);
-    expect(done(cluster, 'write', '/a', write('two')).type).toBe('ok');
-    const read = done(cluster, 'read', '/a', THREE, reader);
+    expect(runOperation(cluster, 'write', '/a', write('two')).type).toBe('ok');
+    const read = runOperation(cluster, 'read', '/a', THREE, reader);
     return unless(read.value === 'two', `read ${seen(read)} after two`);
   };
 }
@@ -73,11 +73,11 @@ const stories: { readonly [bug in Bug]: Story } = {
     options: { lease: 500, deadAfter: 300 },
     tell: (cluster) => {
       const writer = cluster.client();
-      done(cluster, 'write', '/a', write('one'), writer);
+      runOperation(cluster, 'write', '/a', write('one'), writer);
       isolate(cluster, replicasOf(cluster, 1).primary);
-      expect(done(cluster, 'write', '/a', write('two'), writer).type).toBe('ok');
+      expect(runOperation(cluster, 'write', '/a', write('two'), writer).type).toBe('ok');
       cluster.queue.run(1000);
-      const read = done(cluster, 'read', '/a', THREE);
+      const read = runOperation(cluster, 'read', '/a', THREE);
       return unless(read.value === 'two', `read ${seen(read)} after two`);
     },
   },
@@ -88,7 +88,7 @@ const stories: { readonly [bug in Bug]: Story } = {
   'secondaries-unordered': {
     options: { lease: 500, deadAfter: 300 },
     tell: (cluster) => {
-      done(cluster, 'write', '/a', write('---'));
+      runOperation(cluster, 'write', '/a', write('---'));
       const { primary, secondaries } = replicasOf(cluster, 1);
       const [swapped = '', other = ''] = secondaries;
       const writes = ['one', 'two'].map((data) => begin(cluster.client(), 'write', '/a', write(data)));
@@ -108,10 +108,10 @@ const stories: { readonly [bug in Bug]: Story } = {
       }
       cluster.holding = false;
       cluster.queue.run(100);
-      const before = done(cluster, 'read', '/a', THREE);
+      const before = runOperation(cluster, 'read', '/a', THREE);
       isolate(cluster, primary, other);
       cluster.queue.run(700);
-      const after = done(cluster, 'read', '/a', THREE);
+      const after = runOperation(cluster, 'read', '/a', THREE);
       return unless(after.value === before.value, `read ${seen(before)}, then ${seen(after)}`);
     },
   },
@@ -119,23 +119,23 @@ const stories: { readonly [bug in Bug]: Story } = {
     options: { lease: 500, deadAfter: 300 },
     tell: (cluster) => {
       const [writer, reader] = [cluster.client(), cluster.client()];
-      done(cluster, 'append', '/log', { data: 'one', create: true }, writer);
-      done(cluster, 'records', '/log', {}, reader);
+      runOperation(cluster, 'append', '/log', { data: 'one', create: true }, writer);
+      runOperation(cluster, 'records', '/log', {}, reader);
       isolate(cluster, replicasOf(cluster, 1).primary);
       // Use a timeout so short that the client gives up before it would resend the record.
       const appended = begin(writer, 'append', '/log', { data: 'two' }, 300);
       cluster.queue.run(290);
-      const before = done(cluster, 'records', '/log', {}, reader);
+      const before = runOperation(cluster, 'records', '/log', {}, reader);
       runUntilComplete(cluster, appended);
       cluster.queue.run(1000);
-      const after = done(cluster, 'records', '/log', {});
+      const after = runOperation(cluster, 'records', '/log', {});
       return unless(seen(before) === seen(after), `read ${seen(before)}, then ${seen(after)}`);
     },
   },
   'no-append-dedup': {
     tell: (cluster) => {
       const writer = cluster.client();
-      done(cluster, 'append', '/log', { data: 'one', create: true }, writer);
+      runOperation(cluster, 'append', '/log', { data: 'one', create: true }, writer);
       const { primary } = replicasOf(cluster, 1);
       const second = begin(writer, 'append', '/log', { data: 'two' });
       // Let the data arrive, and then drop the response to the append.
@@ -144,7 +144,7 @@ const stories: { readonly [bug in Bug]: Story } = {
       cluster.queue.run(200);
       cluster.healAll();
       expect(runUntilComplete(cluster, second).type).toBe('ok');
-      const records = done(cluster, 'records', '/log', {}).value;
+      const records = runOperation(cluster, 'records', '/log', {}).value;
       const count = Array.isArray(records) ? records.length : 0;
       return unless(count === 2, `${count} records after two appends`);
     },
@@ -152,10 +152,10 @@ const stories: { readonly [bug in Bug]: Story } = {
   'master-acks-before-log': {
     tell: (cluster) => {
       cluster.at('n1').disk.trouble = { kind: 'slow', delay: 100 };
-      expect(done(cluster, 'create', '/a').type).toBe('ok');
+      expect(runOperation(cluster, 'create', '/a').type).toBe('ok');
       cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
       cluster.at('n1').start();
-      const list = done(cluster, 'list');
+      const list = runOperation(cluster, 'list');
       return unless(seen(list) === '["/a"]', `list ${seen(list)} after /a was created`);
     },
   },
@@ -168,14 +168,14 @@ const stories: { readonly [bug in Bug]: Story } = {
       cluster.queue.run(20);
       cluster.crashNow('n1', () => ({ operations: 0, torn: 0 }));
       cluster.at('n1').start();
-      const list = done(cluster, 'list');
+      const list = runOperation(cluster, 'list');
       return unless(seen(list) === JSON.stringify(paths), `list ${seen(list)} after ${paths.join(' ')}`);
     },
   },
   'no-checksum': {
     options: { lease: 500, deadAfter: 300 },
     tell: (cluster) => {
-      done(cluster, 'write', '/a', write('one'));
+      runOperation(cluster, 'write', '/a', write('one'));
       const { primary } = replicasOf(cluster, 1);
       const { disk } = cluster.at(primary);
       cluster.crashNow(primary, () => ({ operations: 0, torn: 0 }));
@@ -183,7 +183,7 @@ const stories: { readonly [bug in Bug]: Story } = {
       disk.flipBit('chunk-1', disk.read('chunk-1')!.length - 13, 0);
       cluster.at(primary).start();
       cluster.queue.run(1000);
-      const read = done(cluster, 'read', '/a', THREE);
+      const read = runOperation(cluster, 'read', '/a', THREE);
       return unless(read.value === 'one', `read ${seen(read)} after one`);
     },
   },
@@ -191,8 +191,8 @@ const stories: { readonly [bug in Bug]: Story } = {
     options: { chunkSize: 128 },
     tell: (cluster) => {
       const data = Array.from({ length: 300 }, (_, at) => String.fromCharCode(at % 251)).join('');
-      done(cluster, 'write', '/a', write(data));
-      const read = done(cluster, 'read', '/a', { offset: 100, length: 150 });
+      runOperation(cluster, 'write', '/a', write(data));
+      const read = runOperation(cluster, 'read', '/a', { offset: 100, length: 150 });
       return unless(read.value === data.slice(100, 250), `read ${seen(read)}`);
     },
   },

@@ -11,10 +11,10 @@ export class DurableValue<Value extends Json> {
   readonly #file: string;
   readonly #isValue: (json: Json | undefined) => json is Value;
   #current: Value;
-  /** Change counter. `#saved` is the version on disk, and `#writing` is the version being written. */
+  /** Change counter. `#saved` is the version on disk, and `#pendingWrite` is the version being written. */
   #version = 0;
   #saved = 0;
-  #writing: { readonly token: DiskToken; readonly version: number } | undefined;
+  #pendingWrite: { readonly token: DiskToken; readonly version: number } | undefined;
   readonly #waiting: { readonly version: number; readonly then: () => void }[] = [];
 
   constructor(disk: Disk, file: string, isValue: (json: Json | undefined) => json is Value, initial: Value) {
@@ -60,9 +60,9 @@ export class DurableValue<Value extends Json> {
 
   /** Handles a disk completion. Returns whether the token belongs to this file. */
   completed(token: DiskToken): boolean {
-    if (this.#writing?.token !== token) return false;
-    this.#saved = this.#writing.version;
-    this.#writing = undefined;
+    if (this.#pendingWrite?.token !== token) return false;
+    this.#saved = this.#pendingWrite.version;
+    this.#pendingWrite = undefined;
     if (this.#saved < this.#version) this.#write();
     while (this.#waiting.length > 0 && this.#waiting[0]!.version <= this.#saved)
       this.#waiting.shift()!.then();
@@ -70,8 +70,8 @@ export class DurableValue<Value extends Json> {
   }
 
   #write(): void {
-    if (this.#writing !== undefined) return;
-    this.#writing = {
+    if (this.#pendingWrite !== undefined) return;
+    this.#pendingWrite = {
       token: this.#disk.replace(this.#file, encodeJson(this.#current)),
       version: this.#version,
     };

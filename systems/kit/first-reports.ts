@@ -14,18 +14,18 @@ export interface NodeReport<T> {
 
 export class FirstReports<Key, T> {
   readonly #first = new Map<Key, NodeReport<T>>();
-  #compared = 0;
+  #comparedCount = 0;
 
   /** Number of times that one node's report was compared with another node's. */
   get compared(): number {
-    return this.#compared;
+    return this.#comparedCount;
   }
 
   /** Returns the first report for `key` from any node. If there is none, records this one and returns undefined. */
   say(key: Key, node: string, value: T): NodeReport<T> | undefined {
     const first = this.#first.get(key);
     if (first !== undefined) {
-      if (first.node !== node) this.#compared++;
+      if (first.node !== node) this.#comparedCount++;
       return first;
     }
     this.#first.set(key, { node, value });

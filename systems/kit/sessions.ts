@@ -52,7 +52,7 @@ export class Sessions<Outcome> {
     const full = this.#byId.size >= this.#max;
     if (full && this.#oldest !== undefined) {
       const { id: oldest, seq } = this.#oldest;
-      this.#unlist(this.#oldest);
+      this.#unlink(this.#oldest);
       this.#byId.delete(oldest);
       this.#sum = (this.#sum - mix(oldest, seq)) | 0;
     }
@@ -72,7 +72,7 @@ export class Sessions<Outcome> {
       known.seq = seq;
       known.outcome = outcome;
       if (known !== this.#newest) {
-        this.#unlist(known);
+        this.#unlink(known);
         this.#list(known);
       }
     }
@@ -103,7 +103,7 @@ export class Sessions<Outcome> {
     this.#newest = session;
   }
 
-  #unlist({ before, after }: LruSession<Outcome>): void {
+  #unlink({ before, after }: LruSession<Outcome>): void {
     if (before === undefined) this.#oldest = after;
     else before.after = after;
     if (after === undefined) this.#newest = before;

@@ -29,7 +29,7 @@ export class Snapshots<State extends Json> {
   readonly #disk: Disk;
   readonly #isState: (json: Json | undefined) => json is State;
   #newest: Snapshot | undefined;
-  #writing: (Written<State> & { readonly token: DiskToken }) | undefined;
+  #pendingWrite: (Written<State> & { readonly token: DiskToken }) | undefined;
   #inbox: Inbox | undefined;
 
   constructor(disk: Disk, isState: (json: Json | undefined) => json is State) {
@@ -43,7 +43,7 @@ export class Snapshots<State extends Json> {
   }
 
   get busy(): boolean {
-    return this.#writing !== undefined;
+    return this.#pendingWrite !== undefined;
   }
 
   /** Reads the file at startup. Throws `CorruptFile`. */
@@ -62,15 +62,18 @@ export class Snapshots<State extends Json> {
 
   /** Starts writing a snapshot. Must not be called while `busy`. */
   write(written: Written<State>): void {
-    this.#writing = { ...written, token: this.#disk.replace(FILE, encodeTextRecord(written.snapshot.text)) };
+    this.#pendingWrite = {
+      ...written,
+      token: this.#disk.replace(FILE, encodeTextRecord(written.snapshot.text)),
+    };
   }
 
   /** Handles a disk completion. Returns the snapshot that became durable if the token belongs to this file. */
   completed(token: DiskToken): Written<State> | undefined {
-    const written = this.#writing;
+    const written = this.#pendingWrite;
     if (written?.token !== token) return undefined;
     this.#newest = written.snapshot;
-    this.#writing = undefined;
+    this.#pendingWrite = undefined;
     return written;
   }
 

@@ -39,7 +39,7 @@ export class Coordinator implements Node {
   /** True once the epoch is durable, so that job and attempt numbers can be allocated. */
   #isServing = false;
   /** The attempts whose output file is being renamed into place. */
-  readonly #committing = new Set<number>();
+  readonly #committingAttempts = new Set<number>();
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
     const { heartbeat, workerTimeout, backupAfter, checkpointEvery, module } = settings;
@@ -216,14 +216,14 @@ export class Coordinator implements Node {
     const job = this.#jobOf(task);
     if (job === undefined || !commitCounts(job, attempt, task, this.#bugs)) {
       this.#tooLate(worker, attempt, task);
-    } else if (this.#committing.has(attempt)) return;
+    } else if (this.#committingAttempts.has(attempt)) return;
     else if (!this.#store.isWhole(attempt, task, message)) {
       // The temporary file is incomplete, for example after a coordinator restart. Tell the worker where to resume.
       this.#send(worker, { type: 'wrote', attempt, size: this.#store.sizeOf(attempt) });
     } else {
-      this.#committing.add(attempt);
+      this.#committingAttempts.add(attempt);
       this.#store.rename(attempt, task, () => {
-        this.#committing.delete(attempt);
+        this.#committingAttempts.delete(attempt);
         // Another attempt may have committed during the rename.
         if (commitCounts(job, attempt, task, this.#bugs)) this.#publish(job, worker, message);
         else this.#tooLate(worker, attempt, task);

@@ -45,7 +45,7 @@ export function pieceAt(bytes: Uint8Array, offset: number, size: number): { text
   return { text: decode(bytes.subarray(offset, next)), next };
 }
 
-export function joined(pieces: readonly Uint8Array[]): Uint8Array {
+export function concatenate(pieces: readonly Uint8Array[]): Uint8Array {
   const bytes = new Uint8Array(pieces.reduce((sum, piece) => sum + piece.length, 0));
   let at = 0;
   for (const piece of pieces) {

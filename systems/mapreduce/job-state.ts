@@ -74,14 +74,14 @@ export class JobState {
 
   /** Returns the locations of a partition's intermediate files, one for each completed map. */
   sources(partition: number): readonly MapOutputSource[] {
-    return this.#done.map(({ map, attempt, worker, buckets }) => {
+    return this.#completedMaps.map(({ map, attempt, worker, buckets }) => {
       return { map, attempt, worker, ...buckets[partition]! };
     });
   }
 
   /** Returns the splits whose output is on this worker's disk. */
   mapsAt(worker: NodeId): readonly number[] {
-    return this.#done.flatMap((done) => (done.worker === worker ? [done.map] : []));
+    return this.#completedMaps.flatMap((done) => (done.worker === worker ? [done.map] : []));
   }
 
   mapped(record: MapRecord): void {
@@ -118,7 +118,7 @@ export class JobState {
     ];
   }
 
-  get #done(): readonly MapRecord[] {
+  get #completedMaps(): readonly MapRecord[] {
     return this.#maps.flatMap((done) => (done?.isThere === true ? [done.record] : []));
   }
 

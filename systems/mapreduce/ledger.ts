@@ -33,8 +33,8 @@ export class Ledger {
   /** The number of the current log file, and its record count. */
   #log = 0;
   #inLog = 0;
-  #syncing: { readonly token: DiskToken; readonly upTo: number } | undefined;
-  #checkpointing: DiskToken | undefined;
+  #pendingSync: { readonly token: DiskToken; readonly upTo: number } | undefined;
+  #pendingCheckpoint: DiskToken | undefined;
   readonly #waiting: { readonly upTo: number; readonly then: () => void }[] = [];
 
   constructor(options: LedgerOptions) {
@@ -76,15 +76,15 @@ export class Ledger {
 
   /** Handles a disk completion. Returns false if the token does not belong to the ledger. */
   completed(token: DiskToken): boolean {
-    if (token === this.#checkpointing) {
-      this.#checkpointing = undefined;
+    if (token === this.#pendingCheckpoint) {
+      this.#pendingCheckpoint = undefined;
       this.#removeOld();
       this.#options.onCheckpoint();
       return true;
     }
-    if (token !== this.#syncing?.token) return false;
-    this.durable = this.#syncing.upTo;
-    this.#syncing = undefined;
+    if (token !== this.#pendingSync?.token) return false;
+    this.durable = this.#pendingSync.upTo;
+    this.#pendingSync = undefined;
     while (this.#waiting.length > 0 && this.#waiting[0]!.upTo <= this.durable) this.#waiting.shift()!.then();
     this.#sync();
     if (this.durable === this.written) this.#checkpoint();
@@ -92,17 +92,17 @@ export class Ledger {
   }
 
   #sync(): void {
-    if (this.#syncing !== undefined || this.durable === this.written) return;
-    this.#syncing = { token: this.#options.disk.sync(logFile(this.#log)), upTo: this.written };
+    if (this.#pendingSync !== undefined || this.durable === this.written) return;
+    this.#pendingSync = { token: this.#options.disk.sync(logFile(this.#log)), upTo: this.written };
   }
 
   #checkpoint(): void {
     const { checkpointEvery, disk, state } = this.#options;
-    if (this.#inLog < checkpointEvery || this.#checkpointing !== undefined) return;
+    if (this.#inLog < checkpointEvery || this.#pendingCheckpoint !== undefined) return;
     this.#log++;
     this.#inLog = 0;
     const content = encodeJson({ log: this.#log, records: state() });
-    this.#checkpointing = disk.replace(CHECKPOINT, content);
+    this.#pendingCheckpoint = disk.replace(CHECKPOINT, content);
   }
 
   #removeOld(): void {

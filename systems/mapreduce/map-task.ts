@@ -11,7 +11,7 @@ import { runJobCode, RepeatingMessage, type RunningTask, type TaskContext } from
 export class MapTask implements RunningTask {
   readonly attempt: number;
   readonly name: TaskName;
-  readonly #place: TaskContext;
+  readonly #context: TaskContext;
   readonly #spec: JobSpec;
   readonly #read: (file: string) => string | undefined;
   readonly #report: RepeatingMessage;
@@ -23,7 +23,7 @@ export class MapTask implements RunningTask {
     { attempt, name, spec }: { attempt: number; name: TaskName; spec: JobSpec },
     read: (file: string) => string | undefined,
   ) {
-    this.#place = place;
+    this.#context = place;
     this.attempt = attempt;
     this.name = name;
     this.#spec = spec;
@@ -35,7 +35,7 @@ export class MapTask implements RunningTask {
     if (this.#isReported) return false;
     const { name } = this;
     const spec = this.#spec;
-    const place = this.#place;
+    const place = this.#context;
     const step = runJobCode(() => {
       this.#run ??= new MapRun(spec.job, name.task, spec.textOf(name.task, this.#read));
       return this.#run.advance(place.settings.slice);
@@ -56,7 +56,7 @@ export class MapTask implements RunningTask {
 
   #complete(run: MapRun): void {
     const { name, attempt } = this;
-    const place = this.#place;
+    const place = this.#context;
     const spec = this.#spec;
     const { reducers } = spec;
     const texts = runJobCode(() => run.buckets(reducers, (key) => place.partition(key, reducers)));
@@ -80,6 +80,6 @@ export class MapTask implements RunningTask {
 
   #tell(message: Parameters<RepeatingMessage['send']>[1]): void {
     this.#isReported = true;
-    this.#report.send(this.#place.coordinator, message);
+    this.#report.send(this.#context.coordinator, message);
   }
 }

@@ -19,7 +19,7 @@ export class OutputStore {
   readonly #inPlace: boolean;
   /** The number of bytes written by each attempt. */
   readonly #sizes = new Map<number, number>();
-  readonly #renaming = new Map<DiskToken, () => void>();
+  readonly #pendingRenames = new Map<DiskToken, () => void>();
 
   constructor(disk: Disk, bugs: Bugs) {
     this.#disk = disk;
@@ -67,13 +67,13 @@ export class OutputStore {
           file,
           encodeRecord(this.#disk.read(this.#fileOf(attempt, task)) ?? new Uint8Array()),
         );
-    this.#renaming.set(token, then);
+    this.#pendingRenames.set(token, then);
   }
 
   /** Handles a disk completion. Returns false if the token does not belong to the store. */
   completed(token: DiskToken): boolean {
-    const then = this.#renaming.get(token);
-    this.#renaming.delete(token);
+    const then = this.#pendingRenames.get(token);
+    this.#pendingRenames.delete(token);
     then?.();
     return then !== undefined;
   }

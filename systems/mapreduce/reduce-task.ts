@@ -6,7 +6,7 @@
  * worker does not respond, the attempt ends and the map is rerun.
  */
 import type { NodeId } from '../contract.ts';
-import { bucketFile, decode, encode, isSum, joined, pieceAt, sumOf } from './files.ts';
+import { bucketFile, decode, encode, isSum, concatenate, pieceAt, sumOf } from './files.ts';
 import { ReduceRun } from './jobs/reduce-run.ts';
 import type { JobSpec } from './jobs/spec.ts';
 import type { Message, Piece, MapOutputSource, TaskName } from './messages.ts';
@@ -21,7 +21,7 @@ type Stage =
 export class ReduceTask implements RunningTask {
   readonly attempt: number;
   readonly name: TaskName;
-  readonly #place: TaskContext;
+  readonly #context: TaskContext;
   readonly #spec: JobSpec;
   readonly #sources: readonly MapOutputSource[];
   /** The files fetched so far, in source order. The next source is the one being fetched. */
@@ -29,7 +29,7 @@ export class ReduceTask implements RunningTask {
   #pieces: Uint8Array[] = [];
   #offset = 0;
   /** The number of retries since the last piece arrived. */
-  #unanswered = 0;
+  #unansweredRetries = 0;
   /** The output size in bytes that the store last reported. */
   #written = -1;
   #stage: Stage = { at: 'fetching' };
@@ -39,7 +39,7 @@ export class ReduceTask implements RunningTask {
     place: TaskContext,
     task: { attempt: number; name: TaskName; spec: JobSpec; sources: readonly MapOutputSource[] },
   ) {
-    this.#place = place;
+    this.#context = place;
     this.attempt = task.attempt;
     this.name = task.name;
     this.#spec = task.spec;
@@ -49,7 +49,7 @@ export class ReduceTask implements RunningTask {
 
   work(): boolean {
     const stage = this.#stage;
-    const place = this.#place;
+    const place = this.#context;
     if (stage.at === 'fetching')
       return this.#files.length === 0 && this.#pieces.length === 0 && this.#fetch();
     if (stage.at !== 'reducing') return false;
@@ -64,10 +64,10 @@ export class ReduceTask implements RunningTask {
   }
 
   retry(): void {
-    const { fetchTimeout, retry } = this.#place.settings;
+    const { fetchTimeout, retry } = this.#context.settings;
     // Do not count the first retry tick, which may come immediately after the request.
-    if (this.#stage.at === 'fetching' && this.#unanswered++ * retry >= fetchTimeout) {
-      this.#place.env.reached('fetch-timed-out');
+    if (this.#stage.at === 'fetching' && this.#unansweredRetries++ * retry >= fetchTimeout) {
+      this.#context.env.reached('fetch-timed-out');
       this.#giveUp();
     } else this.#fetchRequest.again();
   }
@@ -82,7 +82,7 @@ export class ReduceTask implements RunningTask {
         if (source.attempt !== message.attempt) return false;
         return message.type === 'piece' ? this.#onPiece(message) : this.#onGone();
       case 'wrote':
-        if (from === this.#place.coordinator) this.#write(message.size);
+        if (from === this.#context.coordinator) this.#write(message.size);
         return false;
       default:
         return false;
@@ -91,13 +91,13 @@ export class ReduceTask implements RunningTask {
 
   /** Reads local files until it must request a remote one. Returns true if all are fetched and reducing can start. */
   #fetch(): boolean {
-    const { env } = this.#place;
+    const { env } = this.#context;
     for (;;) {
       const source = this.#sources[this.#files.length];
       if (source === undefined) return this.#reduce();
       this.#pieces = [];
       this.#offset = 0;
-      this.#unanswered = 0;
+      this.#unansweredRetries = 0;
       if (source.length === 0) this.#files.push('');
       else if (source.worker !== env.id) {
         this.#requestPiece(source);
@@ -118,10 +118,10 @@ export class ReduceTask implements RunningTask {
 
   #onPiece({ offset, text, next, end }: Piece): boolean {
     if (offset !== this.#offset) return false;
-    this.#unanswered = 0;
+    this.#unansweredRetries = 0;
     this.#pieces.push(encode(text));
     this.#offset = next;
-    if (end) return this.#takeFile(joined(this.#pieces)) && this.#fetch();
+    if (end) return this.#takeFile(concatenate(this.#pieces)) && this.#fetch();
     this.#requestPiece(this.#sources[this.#files.length]!);
     return false;
   }
@@ -134,11 +134,11 @@ export class ReduceTask implements RunningTask {
   #takeFile(bytes: Uint8Array): boolean {
     const source = this.#sources[this.#files.length]!;
     if (isSum(bytes, source)) this.#files.push(decode(bytes));
-    else if (this.#place.bugs.has('partial-file-read')) {
+    else if (this.#context.bugs.has('partial-file-read')) {
       const text = decode(bytes);
       this.#files.push(text.slice(0, text.lastIndexOf('\n') + 1));
     } else {
-      this.#place.env.reached('output-damaged');
+      this.#context.env.reached('output-damaged');
       this.#giveUp();
       return false;
     }
@@ -147,7 +147,7 @@ export class ReduceTask implements RunningTask {
 
   /** Handles a missing intermediate file. Returns false if the attempt gave up. */
   #takeMissing(): boolean {
-    if (this.#place.bugs.has('lost-map-output-not-rerun')) {
+    if (this.#context.bugs.has('lost-map-output-not-rerun')) {
       this.#files.push('');
       return true;
     }
@@ -166,7 +166,7 @@ export class ReduceTask implements RunningTask {
   #write(size: number): void {
     const { attempt, name: task } = this;
     const stage = this.#stage;
-    const place = this.#place;
+    const place = this.#context;
     // Ignore duplicate acknowledgements, or each one would start its own chain of writes.
     if (stage.at !== 'writing' || size === this.#written) return;
     this.#written = size;
@@ -191,7 +191,7 @@ export class ReduceTask implements RunningTask {
   #giveUp(): void {
     const { map, attempt: mapAttempt } = this.#sources[this.#files.length]!;
     const { attempt, name } = this;
-    const place = this.#place;
+    const place = this.#context;
     this.#stage = { at: 'ended' };
     this.#fetchRequest.send(place.coordinator, {
       type: 'fetch-failed',
@@ -205,7 +205,7 @@ export class ReduceTask implements RunningTask {
   #fail(why: string): void {
     this.#stage = { at: 'ended' };
     const { attempt, name } = this;
-    const place = this.#place;
+    const place = this.#context;
     this.#fetchRequest.send(place.coordinator, { type: 'failed', attempt, job: name.job, why });
   }
 }

@@ -12,7 +12,7 @@ export class Registry {
   readonly #byId = new Map<string, JobState>();
   readonly #byNumber = new Map<number, JobState>();
   readonly #openJobs = new Map<number, JobState>();
-  #given = 0;
+  #issuedCount = 0;
 
   constructor(module: string) {
     this.#module = module;
@@ -37,14 +37,14 @@ export class Registry {
 
   /** Returns a new job or attempt number. Numbers increase even across coordinator restarts. */
   nextNumber(): number {
-    return this.epoch * NUMBERS_PER_EPOCH + ++this.#given;
+    return this.epoch * NUMBERS_PER_EPOCH + ++this.#issuedCount;
   }
 
   /** Applies a record. Returns an error message if the record is invalid in the current state. */
   apply(record: LogRecord): string | undefined {
     if (record.type === 'epoch') {
       this.epoch = record.epoch;
-      this.#given = 0;
+      this.#issuedCount = 0;
       return undefined;
     }
     if (record.type === 'accepted') return this.#accept(record.id, record.job, record);

@@ -35,7 +35,7 @@ export interface TaskContext {
  */
 export class RepeatingMessage {
   readonly #env: MarkingEnv;
-  #to: NodeId = '';
+  #recipient: NodeId = '';
   #message: ToCoordinator | Fetch | undefined;
   #isFresh = false;
 
@@ -44,14 +44,14 @@ export class RepeatingMessage {
   }
 
   send(to: NodeId, message: ToCoordinator | Fetch): void {
-    this.#to = to;
+    this.#recipient = to;
     this.#message = message;
     this.#isFresh = true;
     this.#env.send(to, message);
   }
 
   again(): void {
-    if (!this.#isFresh && this.#message !== undefined) this.#env.send(this.#to, this.#message);
+    if (!this.#isFresh && this.#message !== undefined) this.#env.send(this.#recipient, this.#message);
     this.#isFresh = false;
   }
 }

@@ -25,33 +25,33 @@ import type { Settings } from './settings.ts';
 export class Worker implements Node {
   readonly #env: MarkingEnv;
   readonly #settings: Settings;
-  readonly #place: TaskContext;
-  readonly #life: number;
+  readonly #context: TaskContext;
+  readonly #incarnation: number;
   /** The highest attempt number that this process has started. */
   #lastAttempt = 0;
   #task: RunningTask | undefined;
   /** The jobs for which this worker has intermediate files. */
-  readonly #keeps = new Set<number>();
+  readonly #jobsWithFiles = new Set<number>();
   /** Caches the most recently fetched file. */
-  #served: { readonly file: string; readonly bytes: Uint8Array } | undefined;
+  #lastServedFile: { readonly file: string; readonly bytes: Uint8Array } | undefined;
   #beatTimer: TimerId | undefined;
   #workTimer: TimerId | undefined;
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs, coordinator: NodeId) {
     this.#env = env;
     this.#settings = settings;
-    this.#life = Math.floor(env.random('life') * 2 ** 48);
+    this.#incarnation = Math.floor(env.random('life') * 2 ** 48);
     const salt = bugs.has('unstable-partitioner') ? Math.floor(env.random('salt') * 2 ** 32) : 0;
     const partition = (key: string, reducers: number): number => partitionOf(key, reducers, salt);
-    this.#place = { env, settings, bugs, partition, coordinator };
+    this.#context = { env, settings, bugs, partition, coordinator };
   }
 
   onStart(): void {
     for (const file of this.#env.disk.list()) {
       const job = jobOfBucket(file);
-      if (job !== undefined) this.#keeps.add(job);
+      if (job !== undefined) this.#jobsWithFiles.add(job);
     }
-    this.#env.log('started', { life: this.#life, keeps: this.#keeps.size });
+    this.#env.log('started', { life: this.#incarnation, keeps: this.#jobsWithFiles.size });
     this.#beat();
     this.#env.setTimer(this.#settings.retry);
   }
@@ -84,7 +84,7 @@ export class Worker implements Node {
   status(): NodeStatus {
     const task = this.#task;
     const lastAttempt = this.#lastAttempt;
-    const place = this.#place;
+    const place = this.#context;
     return {
       role: 'worker',
       term: 0,
@@ -106,7 +106,7 @@ export class Worker implements Node {
       if (message.reader === this.#task?.attempt && this.#task.onMessage(from, message)) this.#workSoon();
       return true;
     }
-    if (from !== this.#place.coordinator) return false;
+    if (from !== this.#context.coordinator) return false;
     switch (message.type) {
       case 'assign':
         this.#onAssign(message);
@@ -129,7 +129,7 @@ export class Worker implements Node {
   #onAssign({ attempt, task: name, spec: json, sources }: Assign): void {
     if (attempt === this.#task?.attempt) return;
     if (attempt <= this.#lastAttempt) {
-      this.#env.send(this.#place.coordinator, { type: 'gave-up', attempt });
+      this.#env.send(this.#context.coordinator, { type: 'gave-up', attempt });
       return;
     }
     const spec = parseSpec(json, this.#settings.module);
@@ -139,9 +139,9 @@ export class Worker implements Node {
     }
     this.#lastAttempt = attempt;
     if (name.phase === 'map') {
-      this.#keeps.add(name.job);
-      this.#task = new MapTask(this.#place, { attempt, name, spec }, (file) => this.#readInput(file));
-    } else this.#task = new ReduceTask(this.#place, { attempt, name, spec, sources });
+      this.#jobsWithFiles.add(name.job);
+      this.#task = new MapTask(this.#context, { attempt, name, spec }, (file) => this.#readInput(file));
+    } else this.#task = new ReduceTask(this.#context, { attempt, name, spec, sources });
     this.#workSoon();
   }
 
@@ -152,12 +152,13 @@ export class Worker implements Node {
 
   #onFetch({ reader, job, map, attempt, partition, offset }: Fetch): Piece | FileGoneMessage {
     const file = bucketFile(job, map, attempt, partition);
-    const bytes = this.#served?.file === file ? this.#served.bytes : this.#env.disk.read(file);
+    const bytes =
+      this.#lastServedFile?.file === file ? this.#lastServedFile.bytes : this.#env.disk.read(file);
     if (bytes === undefined) {
       this.#env.reached('output-gone');
       return { type: 'gone', reader, map, attempt };
     }
-    this.#served = { file, bytes };
+    this.#lastServedFile = { file, bytes };
     const { text, next } = pieceAt(bytes, offset, this.#settings.chunk);
     return { type: 'piece', reader, map, attempt, offset, text, next, end: next >= bytes.length };
   }
@@ -168,8 +169,8 @@ export class Worker implements Node {
       const job = jobOfBucket(file);
       if (job !== undefined && unneeded.has(job)) this.#env.disk.remove(file);
     }
-    for (const job of unneeded) this.#keeps.delete(job);
-    this.#served = undefined;
+    for (const job of unneeded) this.#jobsWithFiles.delete(job);
+    this.#lastServedFile = undefined;
     this.#env.reached('files-forgotten');
   }
 
@@ -180,9 +181,9 @@ export class Worker implements Node {
   #beat(): void {
     this.#beatTimer = this.#env.setTimer(this.#settings.heartbeat);
     const task = this.#task;
-    const life = this.#life;
-    const keeps = this.#keeps;
-    const place = this.#place;
+    const life = this.#incarnation;
+    const keeps = this.#jobsWithFiles;
+    const place = this.#context;
     const running = task === undefined ? null : extendObject(task.name, { attempt: task.attempt });
     this.#env.send(place.coordinator, { type: 'beat', life, running, keeps: [...keeps] });
   }

@@ -16,7 +16,7 @@ export class Arbiter implements Node {
   readonly #bugs: Bugs;
   readonly #durable: DurableValue<TurnRecord>;
   #record: TurnRecord = INITIAL_RECORD;
-  #writing = false;
+  #isWriting = false;
   /** Unprocessed requests. Only each node's newest is kept, because a node has one request outstanding at a time. */
   readonly #waiting = new Map<NodeId, ArbiterMessage>();
 
@@ -68,7 +68,7 @@ export class Arbiter implements Node {
 
   #next(): void {
     for (const [from, plea] of this.#waiting) {
-      if (this.#writing && !this.#bugs.has('non-atomic-test-and-set')) return;
+      if (this.#isWriting && !this.#bugs.has('non-atomic-test-and-set')) return;
       this.#waiting.delete(from);
       this.#judge(from, plea);
     }
@@ -83,7 +83,7 @@ export class Arbiter implements Node {
     }
     const set = (): void => {
       const tookOver = plea.type === 'go-live' && this.#record.backup === from;
-      this.#writing = false;
+      this.#isWriting = false;
       this.#record = record;
       this.#env.log(plea.type === 'arm' ? 'armed' : 'granted', record);
       this.#answer(from, plea, true);
@@ -94,7 +94,7 @@ export class Arbiter implements Node {
       set();
       return;
     }
-    this.#writing = true;
+    this.#isWriting = true;
     this.#durable.set(record);
     this.#durable.whenSaved(set);
   }

@@ -8,15 +8,15 @@ const DIGEST_INTERVAL = 4;
 const MAX_DIGESTS = 16;
 
 export class Digests {
-  readonly #taken: Digest[] = [];
+  readonly #digests: Digest[] = [];
 
   get recent(): readonly Digest[] {
-    return this.#taken;
+    return this.#digests;
   }
 
   executed(epoch: number, position: number, digest: () => number): void {
     if (position % DIGEST_INTERVAL !== 0) return;
-    this.#taken.push([epoch, position, digest()]);
-    if (this.#taken.length > MAX_DIGESTS) this.#taken.shift();
+    this.#digests.push([epoch, position, digest()]);
+    if (this.#digests.length > MAX_DIGESTS) this.#digests.shift();
   }
 }

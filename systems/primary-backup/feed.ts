@@ -33,7 +33,7 @@ export class BackupFeed implements Guard {
   /** The state transfer in progress. Undefined once the log is streaming. */
   #state: { readonly transfer: number; readonly text: string; offset: number } | undefined;
   /** The log position of the transferred state. */
-  #at: number;
+  #position: number;
   /** Log positions: the end of the log when streaming began, the next to send, and the last received. */
   #target = 0;
   #next = 0;
@@ -57,7 +57,7 @@ export class BackupFeed implements Guard {
     this.#store = store;
     this.#settings = settings;
     this.#bugs = bugs;
-    this.#at = store.log.lastIndex;
+    this.#position = store.log.lastIndex;
     this.#state = { transfer, text: JSON.stringify(store.machine.dump()), offset: 0 };
     env.reached('transfer-begun');
     this.#sendState();
@@ -80,7 +80,7 @@ export class BackupFeed implements Guard {
 
   /** The first log position that the follower may still need. */
   get needed(): number {
-    return (this.streaming ? this.#durable : this.#at) + 1;
+    return (this.streaming ? this.#durable : this.#position) + 1;
   }
 
   /** Flow control: whether the follower is so far behind that the primary must wait. */
@@ -150,8 +150,8 @@ export class BackupFeed implements Guard {
   #follow(): void {
     this.#state = undefined;
     this.#target = this.#store.log.lastIndex;
-    this.#next = this.#at + 1;
-    this.#received = this.#at;
+    this.#next = this.#position + 1;
+    this.#received = this.#position;
     this.push();
   }
 
@@ -162,8 +162,8 @@ export class BackupFeed implements Guard {
     const { transfer, text, offset } = state;
     const data = text.slice(offset, offset + this.#settings.transferChunk);
     const isLast = offset + data.length >= text.length;
-    if (isLast && this.#bugs.has('state-transfer-loses-tail')) this.#at = this.#store.log.lastIndex;
-    const at = this.#at;
+    if (isLast && this.#bugs.has('state-transfer-loses-tail')) this.#position = this.#store.log.lastIndex;
+    const at = this.#position;
     this.#env.send(this.to, { type: 'state', epoch, transfer, at, size: text.length, offset, data });
   }
 

@@ -32,7 +32,7 @@ export class Follower {
   #primary: NodeId | undefined;
   #incoming: IncomingTransfer | undefined;
   /** Out-of-order batches by first position. All belong to the store's epoch. */
-  #early = new Map<number, readonly Entry[]>();
+  #earlyBatches = new Map<number, readonly Entry[]>();
 
   constructor(env: MarkingEnv, store: Store, bugs: Bugs) {
     this.#env = env;
@@ -96,7 +96,7 @@ export class Follower {
 
   /** Called when the received state is durable and loaded. */
   installed(): void {
-    this.#early.clear();
+    this.#earlyBatches.clear();
     const incoming = this.#incoming;
     if (incoming === undefined) return;
     const { from, epoch, transfer, size } = incoming;
@@ -106,7 +106,7 @@ export class Follower {
 
   /** Stops following the primary and discards its buffered batches. */
   leave(): void {
-    this.#early.clear();
+    this.#earlyBatches.clear();
     this.#primary = undefined;
     if (this.#incoming?.installing !== true) this.#incoming = undefined;
   }
@@ -115,18 +115,18 @@ export class Follower {
     const { log } = this.#store;
     const fresh = entries.slice(log.lastIndex + 1 - first);
     if (fresh.length > 0) this.#store.replay(fresh);
-    for (const [from, batch] of [...this.#early].sort(([a], [b]) => a - b)) {
+    for (const [from, batch] of [...this.#earlyBatches].sort(([a], [b]) => a - b)) {
       if (from > log.lastIndex + 1) return;
-      this.#early.delete(from);
+      this.#earlyBatches.delete(from);
       const joined = batch.slice(log.lastIndex + 1 - from);
       if (joined.length > 0) this.#store.replay(joined);
     }
   }
 
   #hold(first: number, entries: readonly Entry[]): void {
-    if (entries.length === 0 || this.#early.size >= MAX_EARLY) return;
+    if (entries.length === 0 || this.#earlyBatches.size >= MAX_EARLY) return;
     this.#env.reached('early-batch');
-    this.#early.set(first, entries);
+    this.#earlyBatches.set(first, entries);
     if (this.#bugs.has('replay-out-of-order')) this.#store.executeEarly(first, entries);
   }
 

@@ -12,7 +12,7 @@ import type { Broken, Invariant, NodeSample } from '../contract.ts';
 import { FirstReports } from '../kit/first-reports.ts';
 import { factsIn } from './facts.ts';
 
-class OnePrimaryAnEpoch implements Invariant {
+class OnePrimaryPerEpoch implements Invariant {
   readonly name = 'one-primary-an-epoch';
   readonly about = 'no two nodes serve in one epoch';
   readonly #primaries = new Map<number, string>();
@@ -57,6 +57,6 @@ class StatesAgree implements Invariant {
 }
 
 export const invariants: readonly (() => Invariant)[] = [
-  () => new OnePrimaryAnEpoch(),
+  () => new OnePrimaryPerEpoch(),
   () => new StatesAgree(),
 ];

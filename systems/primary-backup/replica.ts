@@ -47,7 +47,7 @@ export class Replica implements Node {
   #latest = 0;
   /** Whether this node is a primary in the `waiting` role, with its outputs still held. */
   #suspended = false;
-  readonly #served: number[] = [];
+  readonly #servedEpochs: number[] = [];
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
     this.#env = env;
@@ -134,7 +134,7 @@ export class Replica implements Node {
       logEnd: store.log.lastIndex,
       commit: role === 'primary' ? this.#primary.output.cleared : store.log.durable,
       applied: store.applied,
-      facts: { served: this.#served, digests: store.digests.recent } satisfies StatusFacts,
+      facts: { served: this.#servedEpochs, digests: store.digests.recent } satisfies StatusFacts,
     };
   }
 
@@ -144,12 +144,12 @@ export class Replica implements Node {
         this.#onPresence(from, message.epoch, message.wanted);
         return;
       case 'log':
-        if (!this.#hears(from, message.epoch) || message.epoch !== this.store.epoch) return;
+        if (!this.#acceptPrimary(from, message.epoch) || message.epoch !== this.store.epoch) return;
         this.#role = message.armed ? 'backup' : 'spare';
         this.#follower.onBatch(from, message);
         return;
       case 'state':
-        if (this.#hears(from, message.epoch)) this.#follower.onState(from, message);
+        if (this.#acceptPrimary(from, message.epoch)) this.#follower.onState(from, message);
         return;
       case 'willing':
         if (this.#role === 'primary') this.#primary.onWilling(from, message.epoch);
@@ -167,14 +167,14 @@ export class Replica implements Node {
   }
 
   #onPresence(from: NodeId, epoch: number, wanted: boolean): void {
-    if (!this.#hears(from, epoch)) return;
+    if (!this.#acceptPrimary(from, epoch)) return;
     // A primary that asks for a backup no longer counts this node as one.
     if (wanted && this.#role === 'backup') this.#role = 'spare';
     if (wanted) this.#env.send(from, { type: 'willing', epoch });
   }
 
   /** Handles a message from the primary of `epoch`. Returns whether this replica accepts that primary. */
-  #hears(from: NodeId, epoch: number): boolean {
+  #acceptPrimary(from: NodeId, epoch: number): boolean {
     if (epoch < this.#latest) return false;
     const isLater = epoch > this.#latest;
     const keepsServing = this.#parts.bugs.has('loser-keeps-serving') && this.#role === 'primary';
@@ -265,8 +265,8 @@ export class Replica implements Node {
     this.#role = 'primary';
     this.#leader = this.#env.id;
     this.#latest = Math.max(this.#latest, epoch);
-    this.#served.push(epoch);
-    if (this.#served.length > SERVED_KEPT) this.#served.shift();
+    this.#servedEpochs.push(epoch);
+    if (this.#servedEpochs.length > SERVED_KEPT) this.#servedEpochs.shift();
     this.#primary.serve(epoch);
   }
 }

@@ -9,14 +9,14 @@ const TIMEOUT_SLICES = 4;
 
 export class SilenceDetector {
   readonly #env: Env;
-  readonly #broken: () => void;
+  readonly #onSilence: () => void;
   #timer: TimerId | undefined;
   #slice = 0;
   #slicesLeft = 0;
 
   constructor(env: Env, broken: () => void) {
     this.#env = env;
-    this.#broken = broken;
+    this.#onSilence = broken;
   }
 
   /** Starts or restarts the detector with a timeout of `timeout` ms. */
@@ -41,7 +41,7 @@ export class SilenceDetector {
     if (timer !== this.#timer) return false;
     this.#timer = undefined;
     if (--this.#slicesLeft > 0) this.#timer = this.#env.setTimer(this.#slice);
-    else this.#broken();
+    else this.#onSilence();
     return true;
   }
 }

@@ -27,18 +27,18 @@ export class StateMachine {
   #clock = 0;
   readonly #sessions: Sessions<Outcome>;
   #fingerprint = new Fingerprint();
-  readonly #reached: (mark: Mark) => void;
+  readonly #reachMark: (mark: Mark) => void;
 
   constructor(maxSessions: number, reached: (mark: Mark) => void) {
     this.#sessions = new Sessions(maxSessions);
-    this.#reached = reached;
+    this.#reachMark = reached;
   }
 
   /** Executes the input at `position` of the log. */
   execute(position: number, input: Input, chance: NondeterministicValue): Outcome {
     switch (input[0]) {
       case 'register':
-        if (this.#sessions.open(position, NOTHING_DONE)) this.#reached('session-evicted');
+        if (this.#sessions.open(position, NOTHING_DONE)) this.#reachMark('session-evicted');
         return { ok: position };
       case 'get':
         return { ok: this.#values.get(input[1]) ?? null };
@@ -76,7 +76,7 @@ export class StateMachine {
     const session = this.#sessions.get(id);
     if (session === undefined) return { refused: 'session-expired' };
     if (seq <= session.seq) {
-      this.#reached('dedup-hit');
+      this.#reachMark('dedup-hit');
       return seq === session.seq ? session.outcome : { refused: 'stale-request' };
     }
     const outcome = this.#execute(command, chance);

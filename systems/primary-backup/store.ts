@@ -38,7 +38,7 @@ export class Store {
   /** Last position of the newest snapshot, including one that is still being written. */
   #snapshotAt = 0;
   /** Positions executed out of order, for the seeded bug `replay-out-of-order`. */
-  readonly #ahead = new Set<number>();
+  readonly #executedAhead = new Set<number>();
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
     this.#env = env;
@@ -102,8 +102,8 @@ export class Store {
   /** Seeded bug `replay-out-of-order`: executes entries on arrival, even if earlier ones are missing. */
   executeEarly(from: number, entries: readonly Entry[]): void {
     entries.forEach(([, input, chance], at) => {
-      if (from + at <= this.#executed || this.#ahead.has(from + at)) return;
-      this.#ahead.add(from + at);
+      if (from + at <= this.#executed || this.#executedAhead.has(from + at)) return;
+      this.#executedAhead.add(from + at);
       this.machine.execute(from + at, input, chance);
     });
   }
@@ -160,7 +160,7 @@ export class Store {
   #execute(position: number): Outcome {
     const [epoch, input, logged] = this.log.at(position)!;
     this.#executed = position;
-    if (this.#ahead.delete(position)) return DISCARDED_OUTCOME;
+    if (this.#executedAhead.delete(position)) return DISCARDED_OUTCOME;
     const isOwn = this.#bugs.has('nondeterminism-not-logged');
     const outcome = this.machine.execute(
       position,
@@ -183,7 +183,7 @@ export class Store {
     this.machine.restore(state);
     this.#executed = index;
     this.#snapshotAt = index;
-    this.#ahead.clear();
+    this.#executedAhead.clear();
   }
 }
 

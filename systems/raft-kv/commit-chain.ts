@@ -25,7 +25,7 @@ export class CommitChain {
   #index = 0;
   #term = 0;
   #hash = 0;
-  readonly #passed: Claim[][] = STRIDES.map(() => []);
+  readonly #claimsByStride: Claim[][] = STRIDES.map(() => []);
   #newestSnapshot: Claim | undefined;
 
   get hash(): number {
@@ -45,7 +45,7 @@ export class CommitChain {
     if (index % STRIDES[0] !== 0) return;
     STRIDES.forEach((stride, at) => {
       if (index % stride !== 0) return;
-      const passed = this.#passed[at]!;
+      const passed = this.#claimsByStride[at]!;
       passed.push(this.#claim);
       if (passed.length > POSITIONS_PER_STRIDE) passed.shift();
     });
@@ -67,7 +67,7 @@ export class CommitChain {
 
   /** The remembered positions, followed by the current one if any entry is committed. */
   get claims(): readonly Claim[] {
-    const passed = this.#passed.flat();
+    const passed = this.#claimsByStride.flat();
     return this.#index > 0 ? [...passed, this.#claim] : passed;
   }
 

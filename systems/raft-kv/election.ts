@@ -33,7 +33,7 @@ export class Election {
   #campaign: 'none' | 'pre' | 'real' = 'none';
   readonly #votes = new Set<NodeId>();
   /** Whether another node has refused its vote in this campaign. */
-  #refused = false;
+  #wasVoteRefused = false;
 
   constructor(member: Member, events: ElectionEvents) {
     this.#member = member;
@@ -47,7 +47,7 @@ export class Election {
 
   /** Called at startup. With leases the node starts sticky: it may have promised not to vote before it crashed. */
   start(): void {
-    if (this.#member.settings.leaseReads) this.#stick();
+    if (this.#member.settings.leaseReads) this.#startStickyPeriod();
     else this.wait();
   }
 
@@ -66,7 +66,7 @@ export class Election {
   /** Called for each message from the leader of the current term. */
   heardLeader(): void {
     this.#campaign = 'none';
-    this.#stick();
+    this.#startStickyPeriod();
   }
 
   /** Cancels the election timer when this node becomes leader. */
@@ -80,7 +80,7 @@ export class Election {
   /** Handles a timer. Returns whether it was the election timer. */
   onTimer(timer: TimerId): boolean {
     if (timer !== this.#timer) return false;
-    if (!this.#stickToLeader) this.#stand();
+    if (!this.#stickToLeader) this.#startCampaign();
     else if (--this.#slicesLeft > 0) this.#arm(this.#slice);
     else {
       this.#stickToLeader = false;
@@ -123,10 +123,10 @@ export class Election {
     const term = this.#member.term + (vote.pre ? 1 : 0);
     if (!counts || vote.term !== term) return;
     if (vote.granted) this.#count(from);
-    else this.#refused = true;
+    else this.#wasVoteRefused = true;
   }
 
-  #stick(): void {
+  #startStickyPeriod(): void {
     // Add one slice, because the slice in progress is partly over.
     this.#slicesLeft = this.#stickToLeader ? TIMEOUT_SLICES + 1 : TIMEOUT_SLICES;
     if (this.#stickToLeader) return;
@@ -138,13 +138,13 @@ export class Election {
     return this.#member.settings.electionTimeout / TIMEOUT_SLICES;
   }
 
-  #stand(): void {
+  #startCampaign(): void {
     if (!this.#member.mayLead) {
       this.wait();
       return;
     }
     if (this.#campaign === 'pre') this.#member.env.reached('pre-vote-lost');
-    else if (this.#campaign === 'real' && this.#refused) this.#member.env.reached('split-vote');
+    else if (this.#campaign === 'real' && this.#wasVoteRefused) this.#member.env.reached('split-vote');
     this.#member.role = 'candidate';
     this.#member.leader = null;
     this.wait();
@@ -168,7 +168,7 @@ export class Election {
   #requestVotes(campaign: 'pre' | 'real', term: number): void {
     const { env, log } = this.#member;
     this.#campaign = campaign;
-    this.#refused = false;
+    this.#wasVoteRefused = false;
     this.#votes.clear();
     env.reached(campaign === 'pre' ? 'pre-vote' : 'candidate');
     const { lastIndex, lastTerm } = log;

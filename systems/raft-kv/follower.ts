@@ -14,7 +14,7 @@ export class Follower {
   readonly #member: Member;
   /** The latest leader's term, the last index known to match that leader's log, and its newest round. */
   #term = 0;
-  #verified = 0;
+  #verifiedIndex = 0;
   #round = 0;
   /** Whether an acknowledgement is waiting for a log sync. */
   #ackOwed = false;
@@ -35,17 +35,17 @@ export class Follower {
     const { bugs } = this.#member;
     // The seeded bug skips the consistency check for entries that it wrongly kept. Otherwise the next append would
     // reveal the conflict.
-    const kept = bugs.has('keep-conflicting-suffix') && prevIndex <= this.#verified;
+    const kept = bugs.has('keep-conflicting-suffix') && prevIndex <= this.#verifiedIndex;
     if (!agrees && !kept && !bugs.has('no-prev-check')) {
       this.#refuse(leader, append.prevIndex);
       return;
     }
     const entries = known > 0 ? append.entries.slice(known) : append.entries;
     if (!covered && !this.#merge(prevIndex, append.prevTerm, entries)) return;
-    this.#verified = Math.max(this.#verified, prevIndex + entries.length);
-    this.#member.commitTo(Math.min(append.commit, this.#verified));
+    this.#verifiedIndex = Math.max(this.#verifiedIndex, prevIndex + entries.length);
+    this.#member.commitTo(Math.min(append.commit, this.#verifiedIndex));
     // A heartbeat only confirms leadership and needs no sync; entries are acknowledged after their sync.
-    if (append.entries.length === 0 || log.durable >= this.#verified) this.#acknowledge();
+    if (append.entries.length === 0 || log.durable >= this.#verifiedIndex) this.#acknowledge();
     else this.#ackOwed = true;
   }
 
@@ -54,7 +54,7 @@ export class Follower {
     this.#enter(chunk.term);
     this.#round = Math.max(this.#round, chunk.round);
     if (chunk.index <= member.commit) {
-      this.#verified = Math.max(this.#verified, chunk.index);
+      this.#verifiedIndex = Math.max(this.#verifiedIndex, chunk.index);
       this.#acknowledge();
       return;
     }
@@ -70,7 +70,7 @@ export class Follower {
   /** Called when the leader's snapshot is durable and installed. */
   installed(index: number): void {
     if (this.#term !== this.#member.term) return;
-    this.#verified = Math.max(this.#verified, index);
+    this.#verifiedIndex = Math.max(this.#verifiedIndex, index);
     this.#acknowledge();
   }
 
@@ -82,7 +82,7 @@ export class Follower {
   #enter(term: number): void {
     if (term === this.#term) return;
     this.#term = term;
-    this.#verified = 0;
+    this.#verifiedIndex = 0;
     this.#round = 0;
     this.#ackOwed = false;
   }
@@ -117,9 +117,9 @@ export class Follower {
   #acknowledge(): void {
     const member = this.#member;
     const { term, leader } = member;
-    this.#ackOwed = member.log.durable < this.#verified;
+    this.#ackOwed = member.log.durable < this.#verifiedIndex;
     if (leader === null || leader === member.env.id) return;
-    const match = Math.min(this.#verified, member.log.durable);
+    const match = Math.min(this.#verifiedIndex, member.log.durable);
     const ack: Ack = { type: 'ack', term, match, round: this.#round };
     if (member.hard.isSaved) member.send(leader, ack);
     else this.#acknowledgeLater(leader, ack);

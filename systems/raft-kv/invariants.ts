@@ -17,7 +17,7 @@ import { FirstReports } from '../kit/first-reports.ts';
 import type { Claim } from './commit-chain.ts';
 import { factsIn } from './facts.ts';
 
-class OneLeaderATerm implements Invariant {
+class OneLeaderPerTerm implements Invariant {
   readonly name = 'one-leader-a-term';
   readonly about = 'each term has at most one leader';
   readonly #leaders = new Map<number, string>();
@@ -60,7 +60,7 @@ class LogsMatch implements Invariant {
   }
 }
 
-class CommittedStays implements Invariant {
+class CommittedEntriesSurvive implements Invariant {
   readonly name = 'committed-entries-survive';
   readonly about = 'no two nodes commit different entries at the same index';
   readonly #claims = new FirstReports<number, Claim>();
@@ -85,9 +85,9 @@ class CommittedStays implements Invariant {
 }
 
 export const invariants: readonly (() => Invariant)[] = [
-  () => new OneLeaderATerm(),
+  () => new OneLeaderPerTerm(),
   () => new LogsMatch(),
-  () => new CommittedStays(),
+  () => new CommittedEntriesSurvive(),
 ];
 
 function nodesOf(first: string, second: string): readonly string[] {

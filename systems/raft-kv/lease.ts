@@ -22,9 +22,9 @@ const MAX_ROUNDS = 256;
 export class Lease {
   readonly #member: Member;
   /** Start times of rounds by this node's clock, oldest first. */
-  readonly #begun: { readonly round: number; readonly at: number }[] = [];
+  readonly #roundStarts: { readonly round: number; readonly at: number }[] = [];
   /** Start time of the newest round that a majority has acknowledged. */
-  #since: number | undefined;
+  #leaseStart: number | undefined;
 
   constructor(member: Member) {
     this.#member = member;
@@ -32,26 +32,27 @@ export class Lease {
 
   /** Clears the lease for a new term as leader. Acknowledgements from earlier terms do not count. */
   reset(): void {
-    this.#begun.length = 0;
-    this.#since = undefined;
+    this.#roundStarts.length = 0;
+    this.#leaseStart = undefined;
   }
 
   /** Records the start of a round. Must be called before any message of the round is sent. */
   begin(round: number): void {
-    if (this.#begun.length < MAX_ROUNDS) this.#begun.push({ round, at: this.#member.env.now() });
+    if (this.#roundStarts.length < MAX_ROUNDS) this.#roundStarts.push({ round, at: this.#member.env.now() });
   }
 
   /** Records that a majority has acknowledged `round`, and therefore all earlier rounds. */
   answered(round: number): void {
-    while (this.#begun.length > 0 && this.#begun[0]!.round <= round) this.#since = this.#begun.shift()!.at;
+    while (this.#roundStarts.length > 0 && this.#roundStarts[0]!.round <= round)
+      this.#leaseStart = this.#roundStarts.shift()!.at;
   }
 
   get holds(): boolean {
     const { env, bugs, settings } = this.#member;
-    if (this.#since === undefined) return false;
+    if (this.#leaseStart === undefined) return false;
     // The seeded bug ignores the clock. The lease then ends only at the next quorum check, up to one election timeout
     // late.
     if (bugs.has('lease-without-clock-bound')) return true;
-    return env.now() - this.#since < settings.electionTimeout - settings.clockBound;
+    return env.now() - this.#leaseStart < settings.electionTimeout - settings.clockBound;
   }
 }

@@ -37,7 +37,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   /** Whether a requested membership change is still uncommitted. */
   #isChanging = false;
   /** The most recent terms in which this node was leader, since it started. */
-  readonly #led: number[] = [];
+  readonly #termsLed: number[] = [];
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs, replicated: ReplicatedService<M>) {
     this.env = env;
@@ -45,7 +45,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     this.member = new Member(env, settings, bugs, replicated, (index, outcome) =>
       this.proposals.applied(index, outcome),
     );
-    this.#election = new Election(this.member, { won: () => this.#lead() });
+    this.#election = new Election(this.member, { won: () => this.#becomeLeader() });
     this.#follower = new Follower(this.member);
     this.#replication = new Replication(this.member);
     this.proposals = new Proposals(this.member, this.#replication);
@@ -148,7 +148,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
 
   #facts(): StatusFacts {
     const { chain } = this.member;
-    return { led: [...this.#led], committed: chain.claims, snapshot: chain.snapshot ?? null };
+    return { led: [...this.#termsLed], committed: chain.claims, snapshot: chain.snapshot ?? null };
   }
 
   #dispatch(from: NodeId, message: Message): void {
@@ -162,7 +162,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
         return;
       case 'append':
       case 'snapshot':
-        if (message.term < member.term) this.#rebuff(from);
+        if (message.term < member.term) this.#rejectStaleLeader(from);
         else if (member.role === 'leader')
           this.env.log('another leader of the same term', { from, term: message.term });
         else {
@@ -183,7 +183,7 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
   }
 
   /** Sends the current term to a stale leader. */
-  #rebuff(from: NodeId): void {
+  #rejectStaleLeader(from: NodeId): void {
     const { member } = this;
     this.env.reached('old-leader-rebuffed');
     member.hard.whenSaved(() => member.send(from, { type: 'ack', term: member.term, match: 0, round: 0 }));
@@ -213,15 +213,15 @@ export abstract class RaftNode<M extends Machine = Machine> implements Node {
     this.reads.abandon();
   }
 
-  #lead(): void {
+  #becomeLeader(): void {
     const { member, env } = this;
     const { term, log, settings } = member;
     member.role = 'leader';
     member.leader = env.id;
     env.log('leads', { term, logEnd: log.lastIndex });
     env.reached('leader');
-    this.#led.push(term);
-    if (this.#led.length > TERMS_LED) this.#led.shift();
+    this.#termsLed.push(term);
+    if (this.#termsLed.length > TERMS_LED) this.#termsLed.shift();
     this.#election.stop();
     this.#replication.start();
     // The no-op commits the entries of earlier terms (paper §5.4.2, §8) and announces the new leader.

@@ -14,7 +14,7 @@ export class Proposals {
   readonly #member: Member;
   readonly #replication: Replication;
   /** Queued commands that are not in the log yet. */
-  #gathered: { readonly command: Command; readonly answer: Answer }[] = [];
+  #queuedCommands: { readonly command: Command; readonly answer: Answer }[] = [];
   /** Callbacks of this term's uncommitted entries, by log index. */
   readonly #pending = new Map<number, Answer>();
 
@@ -25,28 +25,28 @@ export class Proposals {
 
   add(command: Command, answer: Answer): void {
     const { env, settings, log } = this.#member;
-    if (this.#pending.size + this.#gathered.length >= settings.maxPending) {
+    if (this.#pending.size + this.#queuedCommands.length >= settings.maxPending) {
       env.reached('overloaded');
       answer({ refused: 'overloaded' });
       return;
     }
-    this.#gathered.push({ command, answer });
+    this.#queuedCommands.push({ command, answer });
     if (!log.flushing) this.flush();
   }
 
   /** Appends the queued commands to the log and starts replicating them. */
   flush(): void {
-    if (this.#gathered.length === 0) return;
+    if (this.#queuedCommands.length === 0) return;
     const { env, term, log, bugs, membership } = this.#member;
-    if (this.#gathered.length > 1) env.reached('group-commit');
+    if (this.#queuedCommands.length > 1) env.reached('group-commit');
     const from = log.lastIndex + 1;
-    this.#gathered.forEach(({ command, answer }, at) => {
+    this.#queuedCommands.forEach(({ command, answer }, at) => {
       if (bugs.has('ack-before-commit') && command[0] !== 'register' && command[0] !== 'cas') {
         answer({ ok: null });
       } else this.#pending.set(from + at, answer);
     });
-    const entries = this.#gathered.map(({ command }): Entry => [term, command]);
-    this.#gathered = [];
+    const entries = this.#queuedCommands.map(({ command }): Entry => [term, command]);
+    this.#queuedCommands = [];
     this.#member.write(from, entries);
     if (!membership.isFixed) this.#replication.membersChanged();
     this.#replication.push();
@@ -65,10 +65,10 @@ export class Proposals {
    * still commit it.
    */
   abandon(): void {
-    const [pending, gathered] = [[...this.#pending.values()], this.#gathered];
+    const [pending, gathered] = [[...this.#pending.values()], this.#queuedCommands];
     if (pending.length > 0) this.#member.env.reached('fate-unknown');
     this.#pending.clear();
-    this.#gathered = [];
+    this.#queuedCommands = [];
     for (const answer of pending) answer({ unknown: 'lost-leadership' });
     for (const { answer } of gathered) answer({ refused: 'not-leader', leader: null });
   }

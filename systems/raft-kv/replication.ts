@@ -46,7 +46,7 @@ export class Replication {
   readonly #member: Member;
   readonly #progress = new Map<NodeId, Progress>();
   /** The values of `#progress` as an array, because every reply iterates over them. */
-  #all: readonly Progress[] = [];
+  #allProgress: readonly Progress[] = [];
   #round = 0;
   #figure8 = false;
   /** This node's own contribution to a majority: 1, or 0 once its removal is in the log. */
@@ -76,7 +76,7 @@ export class Replication {
         counts: true,
       });
     }
-    this.#all = [...this.#progress.values()];
+    this.#allProgress = [...this.#progress.values()];
     this.membersChanged();
   }
 
@@ -84,19 +84,19 @@ export class Replication {
   membersChanged(): void {
     const { membership, bugs, env } = this.#member;
     this.#ownVote = membership.has(env.id) ? 1 : 0;
-    for (const progress of this.#all)
+    for (const progress of this.#allProgress)
       progress.counts = membership.has(progress.peer) || bugs.has('outsiders-count');
   }
 
   /** Sends each follower its missing entries, as far as flow control allows. */
   push(): void {
-    for (const progress of this.#all) this.#pushTo(progress);
+    for (const progress of this.#allProgress) this.#pushTo(progress);
   }
 
   /** Sends a heartbeat to every follower. The replies reveal lost messages, which are then resent. */
   heartbeat(): void {
     if (this.#member.settings.leaseReads) this.#beginRound();
-    for (const progress of this.#all) {
+    for (const progress of this.#allProgress) {
       const stalled = progress.mode === 'snapshot' && !progress.busy;
       this.#sendBeat(progress, stalled ? this.#member.settings.snapshotChunk : 0);
       if (progress.mode === 'snapshot') progress.busy = false;
@@ -106,27 +106,27 @@ export class Replication {
   /** Starts a round of leadership confirmation and returns its number. */
   startRound(): number {
     this.#beginRound();
-    for (const progress of this.#all) this.#sendBeat(progress, 0);
+    for (const progress of this.#allProgress) this.#sendBeat(progress, 0);
     return this.#round;
   }
 
   /** Returns whether a majority has acknowledged `round` or a later round. */
   confirmed(round: number): boolean {
     let count = this.#ownVote;
-    for (const progress of this.#all) if (progress.counts && progress.round >= round) count++;
+    for (const progress of this.#allProgress) if (progress.counts && progress.round >= round) count++;
     return count >= this.#member.quorum;
   }
 
   #newestConfirmed(): number {
     let newest = 0;
-    for (const { round } of this.#all) if (round > newest && this.confirmed(round)) newest = round;
+    for (const { round } of this.#allProgress) if (round > newest && this.confirmed(round)) newest = round;
     return newest;
   }
 
   /** Returns whether a majority has replied since the previous call (thesis §6.2). */
   quorumActive(): boolean {
     let count = this.#ownVote;
-    for (const progress of this.#all) {
+    for (const progress of this.#allProgress) {
       if (progress.counts && progress.active) count++;
       progress.active = false;
     }
@@ -202,7 +202,7 @@ export class Replication {
   /** Returns the highest index that is durable on a majority. */
   #heldByMajority(): number {
     let greatest = 0;
-    for (const { match } of this.#all)
+    for (const { match } of this.#allProgress)
       if (match > greatest && this.#holders(match) >= this.#member.quorum) greatest = match;
     const own = this.#member.log.durable;
     return own > greatest && this.#holders(own) >= this.#member.quorum ? own : greatest;
@@ -210,7 +210,7 @@ export class Replication {
 
   #holders(index: number): number {
     let count = this.#member.log.durable >= index ? this.#ownVote : 0;
-    for (const { match, counts } of this.#all) if (counts && match >= index) count++;
+    for (const { match, counts } of this.#allProgress) if (counts && match >= index) count++;
     return count;
   }
 

@@ -24,12 +24,12 @@ export class StateMachine {
   #values = new Map<string, string>();
   readonly #sessions: Sessions<Outcome>;
   readonly #bugs: Bugs;
-  readonly #reached: (mark: Mark) => void;
+  readonly #reachMark: (mark: Mark) => void;
 
   constructor(maxSessions: number, bugs: Bugs, reached: (mark: Mark) => void) {
     this.#sessions = new Sessions(maxSessions);
     this.#bugs = bugs;
-    this.#reached = reached;
+    this.#reachMark = reached;
   }
 
   get(key: string): string | null {
@@ -43,7 +43,7 @@ export class StateMachine {
     const session = this.#sessions.get(id);
     if (session === undefined) return { refused: 'session-expired' };
     if (seq <= session.seq && !replay && !this.#bugs.has('no-dedup')) {
-      this.#reached('dedup-hit');
+      this.#reachMark('dedup-hit');
       return seq === session.seq ? session.outcome : { refused: 'stale-request' };
     }
     const outcome = this.#execute(command);
@@ -66,7 +66,7 @@ export class StateMachine {
   }
 
   #register(index: number): Outcome {
-    if (this.#sessions.open(index, NOTHING_DONE)) this.#reached('session-evicted');
+    if (this.#sessions.open(index, NOTHING_DONE)) this.#reachMark('session-evicted');
     return { ok: index };
   }
 

@@ -82,7 +82,7 @@ export abstract class Fuzz {
   protected readonly rules: Rules;
   /** True once the phase with faults is over. Only the final operations run after that. */
   protected stopped = false;
-  readonly #watched: InvariantMonitor;
+  readonly #monitor: InvariantMonitor;
   readonly #history: (ObservedOperation & { completion: Completion | undefined; completed: number })[] = [];
   readonly #log: string[] = [];
   /** A counter that orders all invocations and completions. */
@@ -100,7 +100,7 @@ export abstract class Fuzz {
       onLog: (node, event, data) => this.note(`${node} ${event} ${JSON.stringify(data)}`),
       onMark: (node, mark) => this.onMark(node, mark),
     });
-    this.#watched = watch(this.cluster);
+    this.#monitor = watch(this.cluster);
   }
 
   run(): FuzzResult {
@@ -114,12 +114,12 @@ export abstract class Fuzz {
     this.healEverything();
     this.advance(rules.recovery);
     const live = this.finalRounds();
-    this.#watched.compare?.();
+    this.#monitor.compare?.();
     const broken = KEYS.filter(
       (key) => !isLinearizable(this.#history.filter(({ invocation }) => invocation.key === key)),
     );
     return {
-      violations: this.#watched.violations,
+      violations: this.#monitor.violations,
       broken,
       live,
       halted: cluster.nodes.flatMap((id) => cluster.halted(id) ?? []),
@@ -328,7 +328,7 @@ export abstract class Fuzz {
   protected advance(duration: number): void {
     const { queue } = this.cluster;
     const end = queue.now + duration;
-    while (queue.step(end)) this.#watched.check();
+    while (queue.step(end)) this.#monitor.check();
     queue.run(end - queue.now);
   }
 

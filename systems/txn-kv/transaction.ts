@@ -31,7 +31,7 @@ export class Transaction {
   readonly #store: Store;
   readonly #isolation: Isolation;
   readonly #bugs: Bugs;
-  readonly #answered: Step[] = [];
+  readonly #answeredSteps: Step[] = [];
   readonly #guards = new Map<string, number>();
   /** This transaction's own writes, by key. */
   readonly #ownWrites = new Map<string, Json>();
@@ -51,11 +51,11 @@ export class Transaction {
   }
 
   get isDone(): boolean {
-    return this.#answered.length === this.#request.steps.length;
+    return this.#answeredSteps.length === this.#request.steps.length;
   }
 
   get answer(): readonly Step[] {
-    return this.#answered;
+    return this.#answeredSteps;
   }
 
   /** Whether the versions in this transaction's snapshot are no longer retained. */
@@ -78,19 +78,19 @@ export class Transaction {
    * of an earlier attempt, and is set only by a seeded bug.
    */
   step(uncommitted: UncommittedReader, before: readonly Step[] | undefined): boolean {
-    const step = this.#request.steps[this.#answered.length]!;
+    const step = this.#request.steps[this.#answeredSteps.length]!;
     const [f, key] = step;
     const own = this.#ownWrites.get(key);
     const seen = this.#visibleVersion(key);
     if (f === 'r') {
-      const value = before?.[this.#answered.length]?.[2] ?? own ?? uncommitted(key) ?? seen.value;
-      this.#answered.push([f, key, value]);
+      const value = before?.[this.#answeredSteps.length]?.[2] ?? own ?? uncommitted(key) ?? seen.value;
+      this.#answeredSteps.push([f, key, value]);
       if (this.#isolation === 'serializable' && !this.#bugs.has('reads-unchecked')) this.#guard(key, seen);
       return own !== undefined;
     }
     this.#guard(key, seen);
     this.#ownWrites.set(key, valueAfterWrite(step, own ?? seen.value));
-    this.#answered.push(step);
+    this.#answeredSteps.push(step);
     return false;
   }
 
@@ -100,7 +100,7 @@ export class Transaction {
     const guards = [...this.#guards].filter(
       ([, position]) => position > 0 || !this.#bugs.has('new-keys-unchecked'),
     ) satisfies readonly Guard[];
-    return ['txn', session, seq, isLast ? 1 : 0, guards, this.#answered];
+    return ['txn', session, seq, isLast ? 1 : 0, guards, this.#answeredSteps];
   }
 
   #visibleVersion(key: string): Version {

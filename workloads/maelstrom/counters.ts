@@ -6,7 +6,7 @@ import { PossibleSums } from '../../checkers/objects/possible-sums.ts';
 import type { Completion, Invocation } from '../../systems/contract.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 import { Weights } from '../weights.ts';
-import { wording } from './wording.ts';
+import { translateFunctions } from './wording.ts';
 
 const FUNCTIONS = { add: 1, read: 1 };
 
@@ -29,7 +29,7 @@ function counter(name: string, about: string, deltas: Span): Workload {
     functions: FUNCTIONS,
     defaultKeys: 1,
     checks: ['final-sum', 'answers'],
-    ...wording({ add: 'add-delta', read: 'read-sum' }),
+    ...translateFunctions({ add: 'add-delta', read: 'read-sum' }),
     generator: (options, random) => new SumGenerator(deltas, options, random),
   };
 }

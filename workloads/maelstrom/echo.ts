@@ -1,6 +1,6 @@
 /** Maelstrom's `echo` workload: a node replies with the payload that it received. */
 import type { Workload } from '../types.ts';
-import { wording } from './wording.ts';
+import { translateFunctions } from './wording.ts';
 
 /** The number of distinct payloads. */
 const DISTINCT_PAYLOADS = 128;
@@ -11,7 +11,7 @@ export const echo: Workload = {
   functions: { echo: 1 },
   defaultKeys: 1,
   checks: ['echo', 'answers'],
-  ...wording({ echo: 'echo' }),
+  ...translateFunctions({ echo: 'echo' }),
   generator: (_, random) => ({
     takesTurns: true,
     next: () => ({ f: 'echo', value: `Please echo ${random.int(DISTINCT_PAYLOADS)}` }),

@@ -8,7 +8,7 @@ import type { Completion, Invocation, Json } from '../../systems/contract.ts';
 import { keyName } from '../objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 import { Weights } from '../weights.ts';
-import { wording } from './wording.ts';
+import { translateFunctions } from './wording.ts';
 
 const FUNCTIONS = { send: 10, poll: 9, commit: 2, assign: 1, 'poll-all': 0 };
 /** Maelstrom's default for `--max-writes-per-key`. */
@@ -20,7 +20,7 @@ export const kafka: Workload = {
   functions: FUNCTIONS,
   defaultKeys: 4,
   checks: ['logs', 'answers'],
-  ...wording(Object.fromEntries(Object.keys(FUNCTIONS).map((f) => [f, f]))),
+  ...translateFunctions(Object.fromEntries(Object.keys(FUNCTIONS).map((f) => [f, f]))),
   generator: (options, random) => new LogGenerator(options, random),
 };
 

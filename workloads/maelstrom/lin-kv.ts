@@ -2,7 +2,7 @@
 import { register as registerModel } from 'porcupine-ts';
 import { KeyedGenerator, type Vocabulary } from '../keyed.ts';
 import type { Workload } from '../types.ts';
-import { wording } from './wording.ts';
+import { translateFunctions } from './wording.ts';
 
 const vocabulary: Vocabulary = {
   kinds: { read: 'read', write: 'write', cas: 'cas' },
@@ -16,7 +16,7 @@ export const linKv: Workload = {
   functions: { read: 2, write: 1, cas: 1 },
   defaultKeys: 5,
   checks: ['linearizable', 'answers'],
-  ...wording({ read: 'read-key', write: 'write-key', cas: 'cas-key' }),
+  ...translateFunctions({ read: 'read-key', write: 'write-key', cas: 'cas-key' }),
   generator: (options, random) => {
     const generator = new KeyedGenerator(vocabulary, options, random);
     return {

@@ -7,40 +7,40 @@ import { identity } from '../../checkers/identity.ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
 import { Weights } from '../weights.ts';
-import { wording } from './wording.ts';
+import { translateFunctions } from './wording.ts';
 
 const FUNCTIONS = { add: 1, read: 1 };
 
-export const broadcast: Workload = spread(
+export const broadcast: Workload = setWorkload(
   'broadcast',
   'Maelstrom: broadcast; every acknowledged message must reach all nodes',
   { add: 'broadcast', read: 'read-messages' },
 );
 
-export const gSet: Workload = spread(
+export const gSet: Workload = setWorkload(
   'g-set',
   'Maelstrom: a grow-only set; every added element must reach all nodes',
   { add: 'add-element', read: 'read-elements' },
 );
 
-function spread(name: string, about: string, words: { readonly [f: string]: string }): Workload {
+function setWorkload(name: string, about: string, words: { readonly [f: string]: string }): Workload {
   return {
     name,
     about,
     functions: FUNCTIONS,
     defaultKeys: 1,
     checks: ['everywhere', 'answers'],
-    ...wording(words),
-    generator: (options, random) => new SpreadGenerator(options, random),
+    ...translateFunctions(words),
+    generator: (options, random) => new ReplicatedSetGenerator(options, random),
   };
 }
 
-class SpreadGenerator implements Generator {
+class ReplicatedSetGenerator implements Generator {
   readonly takesTurns = true;
   readonly #weights: Weights;
   readonly #random: Random;
   readonly #acknowledged: Json[] = [];
-  #added = 0;
+  #addedCount = 0;
 
   constructor({ ops }: WorkloadOptions, random: Random) {
     this.#weights = new Weights(ops, Object.keys(FUNCTIONS));
@@ -49,7 +49,7 @@ class SpreadGenerator implements Generator {
 
   next(): Invocation {
     const f = this.#weights.draw(this.#random);
-    return f === 'read' ? { f } : { f, value: this.#added++ };
+    return f === 'read' ? { f } : { f, value: this.#addedCount++ };
   }
 
   completed({ f, value }: Invocation, { type }: Completion): void {

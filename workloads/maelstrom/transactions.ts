@@ -1,7 +1,7 @@
 /** Maelstrom's transaction workloads, which read and write unique integers in lists or registers. */
 import type { Invocation, Json } from '../../systems/contract.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from '../types.ts';
-import { wording } from './wording.ts';
+import { translateFunctions } from './wording.ts';
 
 const MAX_STEPS = 4;
 /** The default number of writes before a key is replaced, which keeps reads short. */
@@ -11,7 +11,7 @@ const SHARED_FIELDS = {
   functions: { txn: 1 },
   defaultKeys: 5,
   checks: ['transactions', 'answers'],
-  ...wording({ txn: 'txn' }),
+  ...translateFunctions({ txn: 'txn' }),
 } as const;
 
 export const txnListAppend: Workload = {
@@ -33,18 +33,18 @@ class TransactionGenerator implements Generator {
   readonly #write: 'append' | 'w';
   readonly #random: Random;
   /** The active keys and their write counts. */
-  readonly #hot: { key: number; written: number }[];
+  readonly #activeKeys: { key: number; written: number }[];
   #keys: number;
   readonly #maxSteps: number;
-  readonly #full: number;
+  readonly #writesPerKey: number;
 
   constructor(write: 'append' | 'w', options: WorkloadOptions, random: Random) {
     const { keys, txnLength = MAX_STEPS, writesPerKey = DEFAULT_WRITES_PER_KEY } = options;
     this.#maxSteps = txnLength;
-    this.#full = writesPerKey;
+    this.#writesPerKey = writesPerKey;
     this.#write = write;
     this.#random = random;
-    this.#hot = Array.from({ length: keys }, (_, key) => ({ key, written: 0 }));
+    this.#activeKeys = Array.from({ length: keys }, (_, key) => ({ key, written: 0 }));
     this.#keys = keys;
   }
 
@@ -59,12 +59,12 @@ class TransactionGenerator implements Generator {
   }
 
   #step(): Json {
-    const at = this.#random.int(this.#hot.length);
-    const object = this.#hot[at]!;
+    const at = this.#random.int(this.#activeKeys.length);
+    const object = this.#activeKeys[at]!;
     const { key } = object;
     if (this.#random.int(2) === 0) return ['r', key, null];
     const value = ++object.written;
-    if (value === this.#full) this.#hot[at] = { key: this.#keys++, written: 0 };
+    if (value === this.#writesPerKey) this.#activeKeys[at] = { key: this.#keys++, written: 0 };
     return [this.#write, key, value];
   }
 }

@@ -1,7 +1,7 @@
 /** Returns the workload fields that map function names to the operation names of the Maelstrom client. */
 import type { Workload } from '../types.ts';
 
-export function wording(words: {
+export function translateFunctions(words: {
   readonly [f: string]: string;
 }): Pick<Workload, 'needs' | 'words' | 'toClient' | 'fromClient'> {
   return {

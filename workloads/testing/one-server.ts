@@ -33,7 +33,7 @@ class Server implements Node {
   readonly #lists = new Map<string, Json[]>();
   readonly #sums = new Map<string, number>();
   readonly #locks = new Map<string, string>();
-  readonly #later = new Map<number, () => void>();
+  readonly #delayedCalls = new Map<number, () => void>();
   #writes = 0;
   #tokens = 0;
 
@@ -47,8 +47,8 @@ class Server implements Node {
   onDisk(): void {}
 
   onTimer(timer: number): void {
-    this.#later.get(timer)?.();
-    this.#later.delete(timer);
+    this.#delayedCalls.get(timer)?.();
+    this.#delayedCalls.delete(timer);
   }
 
   onRequest(request: RequestId, body: Message): void {
@@ -136,7 +136,7 @@ class Server implements Node {
   }
 
   #runLater(run: () => void): void {
-    this.#later.set(this.#env.setTimer(BUG_DELAY_MS), run);
+    this.#delayedCalls.set(this.#env.setTimer(BUG_DELAY_MS), run);
   }
 }
 

@@ -15,7 +15,7 @@ import {
 /** A node in a pre-vote may report the term that it asks for, and then return to its own. */
 const PRE_VOTE = /pre.?(vote|candidate)/i;
 
-class OneLeaderATerm implements Rule {
+class OneLeaderPerTerm implements Rule {
   readonly about = 'each term has at most one leader';
   readonly #leaderships: Leaderships;
   readonly #leaders = new FirstReports<number, CitedObservation>();
@@ -79,7 +79,7 @@ class TermNeverDecreases extends NeverDecreasesUntilRestart {
     'a node’s term does not decrease while the node runs, and after a restart it leads no term older than one that it led';
   readonly #leaderships: Leaderships;
   readonly #nodes = new Set<string>();
-  readonly #led = new Map<string, { readonly term: number; readonly claim: CitedObservation }>();
+  readonly #leaderClaims = new Map<string, { readonly term: number; readonly claim: CitedObservation }>();
 
   constructor(leaderRole: string) {
     super('term', 'term');
@@ -95,8 +95,8 @@ class TermNeverDecreases extends NeverDecreasesUntilRestart {
     const term = this.#leaderships.termLed(observation);
     if (term === undefined) return undefined;
     const claim = citeObservation(observation, { role: observation.status.role, term });
-    const last = this.#led.get(sourceOf(observation));
-    this.#led.set(sourceOf(observation), { term, claim });
+    const last = this.#leaderClaims.get(sourceOf(observation));
+    this.#leaderClaims.set(sourceOf(observation), { term, claim });
     // A single node needs no votes, so it may lead before it has synced the term.
     if (last === undefined || last.term <= term || this.#nodes.size === 1) return undefined;
     return contradiction(`${claim.node} led term ${last.term}, and later term ${term}`, last.claim, claim);
@@ -105,7 +105,7 @@ class TermNeverDecreases extends NeverDecreasesUntilRestart {
 
 /** The names that `raft-kv` also has mean the same there. */
 export const CONSENSUS_RULES = {
-  'one-leader-a-term': (leaderRole: string): Rule => new OneLeaderATerm(leaderRole),
+  'one-leader-a-term': (leaderRole: string): Rule => new OneLeaderPerTerm(leaderRole),
   'term-never-decreases': (leaderRole: string): Rule => new TermNeverDecreases(leaderRole),
   'commit-never-decreases': (): Rule => new NeverDecreasesUntilRestart('commit', 'commit index'),
   'committed-entries-survive': (): Rule => new CommittedEntries(),

@@ -49,9 +49,9 @@ export class Segments {
   readonly #pairing = new Pairing();
   readonly #keys = new Map<string, Key>();
   /** Indices of pending invocations that an already discarded linearization prefix assumes to have taken effect. */
-  readonly #consumed = new Set<number>();
-  #changed: Key[] = [];
-  #added = 0;
+  readonly #consumedIndices = new Set<number>();
+  #changedKeys: Key[] = [];
+  #addedCount = 0;
 
   constructor(model: Model, options: SegmentOptions) {
     this.#model = model as KeyModel;
@@ -65,11 +65,15 @@ export class Segments {
     if (paired?.kind !== 'completed') return;
     const { invocation } = paired;
     const outcome = this.#reader.outcomeOf(invocation, op);
-    if (this.#consumed.size > 0 && this.#consumed.has(invocation.index) && outcome.kind !== 'unknown')
+    if (
+      this.#consumedIndices.size > 0 &&
+      this.#consumedIndices.has(invocation.index) &&
+      outcome.kind !== 'unknown'
+    )
       this.#keyOf(invocation).failure ??= { blocked: undefined };
     if (outcome.kind === 'known') this.#add(invocation, outcome.output, op.index);
     else if (outcome.kind === 'unknown') this.#add(invocation, undefined, Infinity);
-    if (this.#added >= this.#options.size) this.#check([...this.#pairing.open()], op.index);
+    if (this.#addedCount >= this.#options.size) this.#check([...this.#pairing.open()], op.index);
   }
 
   /** Checks the last segment, in which open invocations have an unknown outcome. Call once. */
@@ -85,11 +89,11 @@ export class Segments {
     const key = this.#keyOf(invocation);
     key.operations++;
     if (output !== undefined) key.completions++;
-    if (this.#consumed.size > 0 && this.#consumed.delete(invocation.index)) return;
+    if (this.#consumedIndices.size > 0 && this.#consumedIndices.delete(invocation.index)) return;
     if (key.failure !== undefined || key.reason !== undefined) return;
     key.tail.add(operation);
-    this.#added++;
-    if (!key.hasChanged) this.#changed.push(key);
+    this.#addedCount++;
+    if (!key.hasChanged) this.#changedKeys.push(key);
     key.hasChanged = true;
   }
 
@@ -122,16 +126,16 @@ export class Segments {
   #check(open: readonly Op[], now: number): void {
     const openByKey = new Map<string, Op[]>();
     for (const invocation of open) {
-      if (this.#consumed.has(invocation.index)) continue;
+      if (this.#consumedIndices.has(invocation.index)) continue;
       const label = invocation.key ?? '';
       if (openByKey.get(label)?.push(invocation) === undefined) openByKey.set(label, [invocation]);
     }
-    for (const key of this.#changed) {
+    for (const key of this.#changedKeys) {
       key.hasChanged = false;
       if (key.failure === undefined) this.#advance(key, openByKey.get(key.label) ?? [], now);
     }
-    this.#changed = [];
-    this.#added = 0;
+    this.#changedKeys = [];
+    this.#addedCount = 0;
   }
 
   #advance(key: Key, open: readonly Op[], now: number): void {
@@ -150,7 +154,7 @@ export class Segments {
       // Give each key at most half of the remaining time, so that one hard key cannot use it all.
       { ...options, timeout: timeLeft() / (this.#keys.size > 1 ? 2 : 1) },
     );
-    for (const { call } of consumed) this.#consumed.add(call);
+    for (const { call } of consumed) this.#consumedIndices.add(call);
     key.elapsed += result.elapsed;
     if (result.algorithm.name !== key.algorithm.name || key.algorithm === DEFAULT_ALGORITHM)
       key.algorithm = result.algorithm;

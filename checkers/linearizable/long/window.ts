@@ -22,12 +22,12 @@ export class Window {
   readonly #reader: OperationReader;
   readonly #size: number;
   /** The state that the blocked operation observed, if it observed one. */
-  readonly #observed: { readonly state: unknown } | undefined;
+  readonly #observedState: { readonly state: unknown } | undefined;
   readonly #unknown: Entry[] = [];
   /** Operations of known outcome, in order of completion. */
   #knownOperations: Entry[] = [];
   /** Index of the last completion that was discarded. */
-  #discarded = -1;
+  #lastDiscardedIndex = -1;
   /** The last discarded write of the observed state, which shows where a stale value came from. */
   #origin: Entry | undefined;
 
@@ -37,8 +37,8 @@ export class Window {
     this.#reader = reader;
     this.#size = size;
     const effect = blocked && model.effect?.(blocked.input, blocked.output);
-    if (effect?.kind === 'read') this.#observed = { state: effect.state };
-    else if (effect?.kind === 'cas') this.#observed = { state: effect.from };
+    if (effect?.kind === 'read') this.#observedState = { state: effect.state };
+    else if (effect?.kind === 'cas') this.#observedState = { state: effect.from };
   }
 
   add(entry: Entry): void {
@@ -53,9 +53,9 @@ export class Window {
 
   /** Returns no entries if operations were discarded and none of the remaining ones is a write to start from. */
   entries(): readonly Entry[] {
-    if (this.#discarded < 0) return [...this.#knownOperations, ...this.#unknown];
+    if (this.#lastDiscardedIndex < 0) return [...this.#knownOperations, ...this.#unknown];
     const start = this.#knownOperations.find(
-      (entry) => entry.invocation.index > this.#discarded && this.#effectOf(entry)?.kind === 'write',
+      (entry) => entry.invocation.index > this.#lastDiscardedIndex && this.#effectOf(entry)?.kind === 'write',
     );
     if (start === undefined) return [];
     this.#discard(
@@ -72,9 +72,9 @@ export class Window {
   #discard(count: number): void {
     const equal = this.#model.equal ?? Object.is;
     for (const entry of this.#knownOperations.slice(0, count)) {
-      this.#discarded = entry.completion!.index;
-      const effect = this.#observed && this.#effectOf(entry);
-      if (effect?.kind === 'write' && equal(effect.state, this.#observed!.state)) this.#origin = entry;
+      this.#lastDiscardedIndex = entry.completion!.index;
+      const effect = this.#observedState && this.#effectOf(entry);
+      if (effect?.kind === 'write' && equal(effect.state, this.#observedState!.state)) this.#origin = entry;
     }
     this.#knownOperations = this.#knownOperations.slice(count);
   }

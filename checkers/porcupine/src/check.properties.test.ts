@@ -14,7 +14,7 @@ import { kv, type KvInput, type KvOutput } from './models/kv.ts';
 import { register, type RegisterInput, type RegisterOutput } from './models/register.ts';
 import type { CheckedPartition } from './result.ts';
 import { isLinearizable } from './testing/brute-force.ts';
-import { whyNotLeast } from './testing/least.ts';
+import { whyNotMinimal } from './testing/least.ts';
 import { Random } from './testing/random.ts';
 import { simulate, type KvOperation } from './testing/simulate.ts';
 import { verifyWitness } from './verify.ts';
@@ -172,7 +172,7 @@ function violationHolds<S, I, O>(
     return outcome === 'known' ? [operation] : [{ ...operation, output: undefined, return: Infinity }];
   });
   expect(isLinearizable(model, kept)).toBe(false);
-  expect(whyNotLeast(model, history, checked)).toBeUndefined();
+  expect(whyNotMinimal(model, history, checked)).toBeUndefined();
 }
 
 describe('random histories', () => {

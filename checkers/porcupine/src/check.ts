@@ -2,7 +2,7 @@
 import type { Answer, Progress, Read } from './algorithm.ts';
 import { validateAnnotations } from './annotation.ts';
 import { Budget, OutOfBudget } from './budget.ts';
-import { again, choose } from './choose.ts';
+import { algorithmsForSubhistory, choose } from './choose.ts';
 import { costliest } from './costly.ts';
 import { isUnknown } from './jit/compile.ts';
 import { explain } from './counterexample.ts';
@@ -25,7 +25,7 @@ import { Scratch, withScratch } from './scratch.ts';
 import { inMemoryOrder, split, splitBefore, type LazyPartition, type Split } from './split.ts';
 import { STATE_BYTES } from './states.ts';
 import { inTurns } from './turns.ts';
-import { verifyCourse } from './verify-course.ts';
+import { verifyRowLinearization } from './verify-course.ts';
 import { faults, verifyWitness } from './verify.ts';
 import { BYTES_PER_OPERATION, wrongHintReason, historyFromRows } from './zones/history.ts';
 
@@ -212,12 +212,12 @@ const PULSE_MS = 100;
 class ProgressReporter {
   label = '';
   decided = 0;
-  readonly #tell: CheckOptions['onProgress'];
+  readonly #onProgress: CheckOptions['onProgress'];
   readonly #partitions: number;
   #last = performance.now();
 
   constructor({ onProgress }: CheckOptions, partitions: number) {
-    this.#tell = onProgress;
+    this.#onProgress = onProgress;
     this.#partitions = partitions;
   }
 
@@ -228,7 +228,7 @@ class ProgressReporter {
   };
 
   tell(): void {
-    this.#tell?.({ decided: this.decided, partitions: this.#partitions, label: this.label });
+    this.#onProgress?.({ decided: this.decided, partitions: this.#partitions, label: this.label });
   }
 }
 
@@ -297,7 +297,7 @@ function whyNotLinearization<S, I, O>(
 ): string | undefined {
   if (!answer.course || options.witness) return verifyWitness(model, part.operations, answer.witness);
   const { order, columns, initial } = answer.course;
-  const fault = verifyCourse(columns, initial, order);
+  const fault = verifyRowLinearization(columns, initial, order);
   return fault && faults[fault.kind](part.operations[fault.operation]?.id ?? fault.operation);
 }
 
@@ -328,7 +328,7 @@ function whyInvalid<S, I, O>(
   let progress = NO_PROGRESS;
   try {
     progress = decision.progress();
-    const choices = again(decision.chosen);
+    const choices = algorithmsForSubhistory(decision.chosen);
     const decide = (prefix: readonly Operation<I, O>[]): Answer =>
       new FirstToDecide(choices, model, { operations: prefix }, budget).run();
     const violation = firstViolation(model, operations, progress, suspects, decide, budget);

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { checkOperations } from './check.ts';
-import { again, choose } from './choose.ts';
+import { algorithmsForSubhistory, choose } from './choose.ts';
 import { FirstToDecide } from './first-to-decide.ts';
 import { Budget } from './budget.ts';
 import { register } from './models/register.ts';
@@ -50,9 +50,12 @@ describe('the algorithm', () => {
   });
 
   test('prefixes of a history are decided too, with a fallback algorithm', () => {
-    expect(again(choose('general')[0]!).map(({ name }) => name)).toEqual(['general', 'jit']);
-    expect(again(choose('zones')[0]!).map(({ name }) => name)).toEqual(['zones', 'jit']);
-    expect(again(choose('jit')[0]!).map(({ name }) => name)).toEqual(['jit']);
+    expect(algorithmsForSubhistory(choose('general')[0]!).map(({ name }) => name)).toEqual([
+      'general',
+      'jit',
+    ]);
+    expect(algorithmsForSubhistory(choose('zones')[0]!).map(({ name }) => name)).toEqual(['zones', 'jit']);
+    expect(algorithmsForSubhistory(choose('jit')[0]!).map(({ name }) => name)).toEqual(['jit']);
   });
 });
 

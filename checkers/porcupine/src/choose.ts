@@ -41,7 +41,7 @@ export function choose(asked: AlgorithmName | 'auto' = 'auto'): readonly Choice[
 }
 
 /** Returns the algorithms for a sub-history: the same algorithm, then `jit` in case the first does not apply. */
-export function again({ name, make, why }: Choice): readonly Choice[] {
+export function algorithmsForSubhistory({ name, make, why }: Choice): readonly Choice[] {
   return name === 'jit' ? [{ name, make, why }] : [{ name, make, why }, ...choose('jit')];
 }
 

@@ -15,7 +15,7 @@ export interface HelperOperations<I, O> {
 }
 
 /** Returns undefined if any operation cannot be described as a collection event. */
-export function helpfulTo<I, O>(
+export function helperOperationsFor<I, O>(
   { kind, event }: Collection<I, O>,
   operations: readonly Operation<I, O>[],
   kept: ReadonlySet<number>,

@@ -8,7 +8,7 @@
  * later, and testing each operation once is enough.
  */
 import { OutOfBudget, type Budget } from './budget.ts';
-import { helpfulTo } from './counterexample-elements.ts';
+import { helperOperationsFor } from './counterexample-elements.ts';
 import { rejectsAmong } from './counterexample-rejects.ts';
 import { explainedWith } from './counterexample-search.ts';
 import { isUnknown } from './jit/compile.ts';
@@ -34,16 +34,16 @@ export interface MinimalCounterexample<I, O> {
 }
 
 /** Returns undefined if no small subset was found within the budget. */
-export function leastOf<S, I, O>(
+export function minimalCounterexample<S, I, O>(
   model: Model<S, I, O>,
   violation: FirstViolation<I, O>,
   budget: Budget,
 ): MinimalCounterexample<I, O> | undefined {
-  const search = new LeastSearch(model, violation, budget);
+  const search = new MinimalSearch(model, violation, budget);
   return search.run();
 }
 
-class LeastSearch<S, I, O> {
+class MinimalSearch<S, I, O> {
   readonly #model: Model<S, I, O>;
   readonly #violation: FirstViolation<I, O>;
   readonly #budget: Budget;
@@ -117,7 +117,7 @@ class LeastSearch<S, I, O> {
       this.#remainingWork -= operations.length;
       if (this.#remainingWork < 0) throw new OutOfBudget('timeout', 'too many checks');
       const { collection } = this.#model;
-      const helpful = collection && helpfulTo(collection, operations, kept);
+      const helpful = collection && helperOperationsFor(collection, operations, kept);
       if (helpful) return explainedWith(this.#model, helpful.operations, kept, budget, helpful.given);
       const { rejects, changes } = rejectsAmong(this.#model, operations, kept);
       const explainedBy = (some: readonly Operation<I, O>[]): readonly Operation<I, O>[] | undefined =>

@@ -73,7 +73,7 @@ class Search<S, I, O> {
   readonly #model: Model<S, I, O>;
   readonly #operations: readonly Operation<I, O>[];
   readonly #keptIds: ReadonlySet<number>;
-  readonly #given: ReadonlySet<number>;
+  readonly #givenIds: ReadonlySet<number>;
   readonly #budget: Budget;
   readonly #states: StateTable<S>;
   /** Positions of operations that were called and have not returned. */
@@ -90,7 +90,7 @@ class Search<S, I, O> {
     this.#model = model;
     this.#operations = operations;
     this.#keptIds = kept;
-    this.#given = given;
+    this.#givenIds = given;
     this.#budget = budget;
     this.#states = new StateTable(model);
     const state = this.#states.intern(model.init());
@@ -180,7 +180,7 @@ class Search<S, I, O> {
 
   #isNeeded(position: number): boolean {
     const { id } = this.#operations[position]!;
-    return this.#keptIds.has(id) || this.#given.has(id);
+    return this.#keptIds.has(id) || this.#givenIds.has(id);
   }
 
   #isBlindWrite(position: number): boolean {

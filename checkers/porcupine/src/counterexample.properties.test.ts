@@ -7,7 +7,7 @@ import { checkOperations } from './check.ts';
 import type { Operation } from './model.ts';
 import { models } from './models/models.ts';
 import { modelOf, randomHistory } from './testing/histories.ts';
-import { whyNotLeast } from './testing/least.ts';
+import { whyNotMinimal } from './testing/least.ts';
 import { Random } from './testing/random.ts';
 
 const HISTORIES = 300;
@@ -24,7 +24,7 @@ describe.each(Object.keys(models))('%s', (name) => {
       for (const [at, partition] of partitions.entries()) {
         if (partition.verdict !== 'invalid') continue;
         violations++;
-        expect(whyNotLeast(model, parts[at]!.operations, partition)).toBeUndefined();
+        expect(whyNotMinimal(model, parts[at]!.operations, partition)).toBeUndefined();
       }
     }
     expect(violations).toBeGreaterThan(HISTORIES / 20);

@@ -17,7 +17,7 @@
  * gone.
  */
 import { OutOfBudget, type Budget } from './budget.ts';
-import { leastOf, type MinimalCounterexample } from './counterexample-least.ts';
+import { minimalCounterexample, type MinimalCounterexample } from './counterexample-least.ts';
 import { describeOperation } from './describe.ts';
 import { compile, isUnknown, operationsOf, type CompiledProblem } from './jit/compile.ts';
 import type { Model, Operation } from './model.ts';
@@ -52,7 +52,7 @@ export function explain<S, I, O>(
   budget: Budget,
 ): Counterexample {
   const blocked = violation.blocked.id;
-  const least = leastWithin(model, violation, budget);
+  const least = minimalWithin(model, violation, budget);
   if (least !== undefined) {
     const { needed, others, minimal } = least;
     try {
@@ -70,13 +70,13 @@ export function explain<S, I, O>(
   return describe(model, operations, new Set(known), blocked, minimal, budget);
 }
 
-function leastWithin<S, I, O>(
+function minimalWithin<S, I, O>(
   model: Model<S, I, O>,
   violation: FirstViolation<I, O>,
   budget: Budget,
 ): MinimalCounterexample<I, O> | undefined {
   try {
-    return leastOf(model, violation, budget);
+    return minimalCounterexample(model, violation, budget);
   } catch (error) {
     if (error instanceof OutOfBudget) return undefined;
     throw error;

@@ -7,7 +7,7 @@ import type { Given, Model } from './model.ts';
 export class FirstToDecide<S, I, O> implements Algorithm {
   readonly #choices: readonly Choice[];
   readonly #model: Model<S, I, O>;
-  readonly #given: Given<I, O>;
+  readonly #givenOperations: Given<I, O>;
   readonly #budget: Budget;
   readonly #read: (() => Read<S, I, O>) | undefined;
   #algorithm: Algorithm | undefined;
@@ -23,7 +23,7 @@ export class FirstToDecide<S, I, O> implements Algorithm {
   ) {
     this.#choices = choices;
     this.#model = model;
-    this.#given = given;
+    this.#givenOperations = given;
     this.#budget = budget;
     this.#read = read;
     this.chosen = choices[0]!;
@@ -33,7 +33,7 @@ export class FirstToDecide<S, I, O> implements Algorithm {
     const passed: string[] = [];
     for (const { name, make, why } of this.#choices) {
       this.chosen = { name, make, why: [...passed, why].join('; ') };
-      this.#algorithm = make(this.#model, this.#given, this.#budget, this.#read);
+      this.#algorithm = make(this.#model, this.#givenOperations, this.#budget, this.#read);
       const answer = this.#algorithm.run();
       if (answer.kind !== 'undecided') return answer;
       passed.push(`${name}: ${answer.why}`);

@@ -16,35 +16,35 @@ const FIRST_FREE_ID = 3;
 export class Keys {
   #free = FIRST_FREE_ID;
   /** Numbers of primitive values and of objects compared by identity. */
-  readonly #atoms = new Map<unknown, number>();
+  readonly #primitiveIds = new Map<unknown, number>();
   /** Maps (path number, number of the next item) to the number of the extended path. */
   readonly #paths = new Pairs();
 
   of(value: unknown, depth = 0): number {
-    if (typeof value !== 'object' || value === null) return this.#atom(value);
-    if (depth === MAX_DEPTH) return this.#atom(value);
+    if (typeof value !== 'object' || value === null) return this.#primitiveId(value);
+    if (depth === MAX_DEPTH) return this.#primitiveId(value);
     if (Array.isArray(value)) {
       let path = LIST_TAG;
       // An indexed loop is faster than `for of`. A hole in the array reads as undefined in both.
       for (let i = 0; i < value.length; i++) path = this.#extend(path, this.of(value[i], depth + 1));
       return path;
     }
-    if (!isPlain(value)) return this.#atom(value);
+    if (!isPlain(value)) return this.#primitiveId(value);
     let path = RECORD_TAG;
     // `for in` is faster than `Object.keys`. Inherited properties do no harm, because every plain object has the same
     // ones.
     for (const name in value) {
-      path = this.#extend(this.#extend(path, this.#atom(name)), this.of(value[name], depth + 1));
+      path = this.#extend(this.#extend(path, this.#primitiveId(name)), this.of(value[name], depth + 1));
     }
     return path;
   }
 
-  #atom(value: unknown): number {
+  #primitiveId(value: unknown): number {
     // A Map treats -0 as 0.
     if (Object.is(value, -0)) return MINUS_ZERO;
-    const known = this.#atoms.get(value);
+    const known = this.#primitiveIds.get(value);
     if (known !== undefined) return known;
-    this.#atoms.set(value, this.#free);
+    this.#primitiveIds.set(value, this.#free);
     return this.#free++;
   }
 

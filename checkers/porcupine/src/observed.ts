@@ -71,7 +71,7 @@ export function neighbourhood<S, I, O>(
 /** Worklist that yields each observed state once. */
 class ObservedStates<S> {
   readonly #table: StateTable<S>;
-  #taken = 0;
+  #yieldedCount = 0;
 
   constructor(model: Model<S>) {
     this.#table = new StateTable<S>(model);
@@ -83,6 +83,6 @@ class ObservedStates<S> {
   }
 
   next(): S | undefined {
-    return this.#taken < this.#table.size ? this.#table.get(this.#taken++) : undefined;
+    return this.#yieldedCount < this.#table.size ? this.#table.get(this.#yieldedCount++) : undefined;
   }
 }

@@ -128,14 +128,14 @@ export class Rows<S, I, O> {
   #ints: Int32Array = NO_INTS;
   /** Rows in the last chunk, and how many of them hold state numbers. The remaining rows still hold state hashes. */
   #written = 0;
-  #numbered = 0;
+  #numberedCount = 0;
   /** States of the rows that are not yet numbered, in row order. */
   #states: S[] = [];
   #size: number;
   #length = 0;
   #lastCall = -Infinity;
   /** A previously seen state, used to spot-check declared effects. */
-  #some: S;
+  #sampleState: S;
 
   constructor(
     model: Model<S, I, O>,
@@ -155,7 +155,7 @@ export class Rows<S, I, O> {
       this.unfit = FAILED;
     }
     this.initial = initial;
-    this.#some = this.states.get(initial);
+    this.#sampleState = this.states.get(initial);
     this.#size = count ?? FIRST_CHUNK_ROWS / 2;
     if (count !== undefined) this.#open(count);
   }
@@ -219,7 +219,7 @@ export class Rows<S, I, O> {
     this.#ints = chunk.ints;
     this.#size = rows;
     this.#written = 0;
-    this.#numbered = 0;
+    this.#numberedCount = 0;
   }
 
   #kindOf({ input, output }: Operation<I, O>, int: number): number {
@@ -276,7 +276,7 @@ export class Rows<S, I, O> {
     const ints = this.#ints;
     const states = this.#states;
     let next = 0;
-    for (let row = this.#numbered; row < this.#written; row++) {
+    for (let row = this.#numberedCount; row < this.#written; row++) {
       const int = INTS_PER_ROW * row;
       const kind = ints[int + KIND_COLUMN]!;
       const hasFrom = kind === READ || kind === REJECT || kind === CAS || kind === ATTEMPT;
@@ -286,30 +286,30 @@ export class Rows<S, I, O> {
         : NONE;
       ints[int + TO_COLUMN] = hasTo ? this.states.intern(states[next++]!, ints[int + TO_COLUMN]!) : NONE;
     }
-    this.#numbered = this.#written;
+    this.#numberedCount = this.#written;
     this.#states = [];
   }
 
   /** Returns whether `step` agrees with the effect. Appends are checked later, when their linearization is verified. */
   #agreesWithStep(effect: NonUpdateEffect<S>, input: I, output: O | undefined): boolean {
-    const some = this.#some;
+    const some = this.#sampleState;
     switch (effect.kind) {
       case 'noop':
         return this.#stepsTo(some, input, output, some);
       case 'read':
-        this.#some = effect.state;
+        this.#sampleState = effect.state;
         return this.#stepsTo(effect.state, input, output, effect.state);
       case 'reject':
         if (this.#model.step(effect.state, input, output) !== ILLEGAL) return false;
         return this.#equal(some, effect.state) || this.#stepsTo(some, input, output, some);
       case 'write':
-        this.#some = effect.state;
+        this.#sampleState = effect.state;
         return this.#stepsTo(some, input, output, effect.state);
       case 'cas':
-        this.#some = effect.to;
+        this.#sampleState = effect.to;
         return this.#stepsTo(effect.from, input, output, effect.to);
       case 'attempt':
-        this.#some = effect.to;
+        this.#sampleState = effect.to;
         if (!this.#stepsTo(effect.from, input, output, effect.to)) return false;
         return this.#equal(some, effect.from) || this.#stepsTo(some, input, output, some);
     }

@@ -6,7 +6,7 @@
  */
 export class Scratch {
   #buffer: ArrayBuffer;
-  #used = 0;
+  #usedBytes = 0;
   /** Bytes below this offset stay allocated until the check ends. */
   #retainedBytes = 0;
   #lease = 0;
@@ -22,12 +22,12 @@ export class Scratch {
 
   /** Protects all allocations so far from being freed by `begin`. */
   keep(): void {
-    this.#retainedBytes = this.#used;
+    this.#retainedBytes = this.#usedBytes;
   }
 
   /** Frees all allocations not protected by `keep`. The freed arrays must not be used afterwards. */
   begin(): void {
-    this.#used = this.#retainedBytes;
+    this.#usedBytes = this.#retainedBytes;
     this.#lease++;
   }
 
@@ -45,13 +45,13 @@ export class Scratch {
   /** Runs `work`, then frees what `work` allocated. */
   within<T>(work: () => T): T {
     const buffer = this.#buffer;
-    const used = this.#used;
+    const used = this.#usedBytes;
     try {
       return work();
     } finally {
       // If the arena grew during `work`, the earlier allocations are in the old buffer, so the whole new buffer is
       // free.
-      this.#used = buffer === this.#buffer ? used : 0;
+      this.#usedBytes = buffer === this.#buffer ? used : 0;
     }
   }
 
@@ -85,15 +85,15 @@ export class Scratch {
 
   /** Allocates `bytes` and returns the offset. May replace `#buffer`. */
   #allocate(bytes: number): number {
-    if (this.#used + bytes > this.#buffer.byteLength) {
+    if (this.#usedBytes + bytes > this.#buffer.byteLength) {
       // Nothing is copied: arrays that were already allocated keep referring to the old buffer.
       this.#buffer = new ArrayBuffer(Math.max(2 * this.#buffer.byteLength, bytes));
-      this.#used = 0;
+      this.#usedBytes = 0;
       this.#retainedBytes = 0;
     }
-    const at = this.#used;
+    const at = this.#usedBytes;
     // Align to 8 bytes, since the next array may hold doubles.
-    this.#used += (bytes + 7) & ~7;
+    this.#usedBytes += (bytes + 7) & ~7;
     return at;
   }
 }

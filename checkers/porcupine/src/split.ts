@@ -26,23 +26,23 @@ export class LazyPartition<I, O> implements Partition<I, O> {
   /** Number of operations. */
   readonly length: number;
   readonly #position: number;
-  readonly #bring: CollectOperations<I, O>;
+  readonly #collectOperations: CollectOperations<I, O>;
   #operations: readonly Operation<I, O>[] | undefined;
 
   constructor(label: string, length: number, position: number, bring: CollectOperations<I, O>) {
     this.label = label;
     this.length = length;
     this.#position = position;
-    this.#bring = bring;
+    this.#collectOperations = bring;
   }
 
   get operations(): readonly Operation<I, O>[] {
-    return (this.#operations ??= this.#bring(this.#position));
+    return (this.#operations ??= this.#collectOperations(this.#position));
   }
 
   /** Returns the operations without caching them, for a single pass over up to a million partitions. */
   once(): readonly Operation<I, O>[] {
-    return this.#operations ?? this.#bring(this.#position);
+    return this.#operations ?? this.#collectOperations(this.#position);
   }
 }
 

@@ -4,7 +4,7 @@ import { register } from './models/register.ts';
 import { chunkOf, Rows, type Columns } from './rows.ts';
 import { Scratch } from './scratch.ts';
 import { timeline } from './testing/timeline.ts';
-import { verifyCourse } from './verify-course.ts';
+import { verifyRowLinearization } from './verify-course.ts';
 import { verifyWitness } from './verify.ts';
 
 function columnsOf(operations: readonly Operation[]): { columns: Columns; initial: number } {
@@ -16,7 +16,7 @@ function columnsOf(operations: readonly Operation[]): { columns: Columns; initia
 
 function faultIn(drawing: string, order: readonly number[]): unknown {
   const { columns, initial } = columnsOf(timeline(drawing));
-  return verifyCourse(columns, initial, Int32Array.from(order));
+  return verifyRowLinearization(columns, initial, Int32Array.from(order));
 }
 
 const WRITES_AND_A_READ = `write 1      |--|
@@ -74,7 +74,7 @@ test('fast verification agrees with stepping through the model', () => {
     const { columns, initial } = columnsOf(operations);
     for (const order of orders(operations.length)) {
       const expected = verifyWitness(register(), operations as never, order) === undefined;
-      expect(verifyCourse(columns, initial, Int32Array.from(order)) === undefined).toBe(expected);
+      expect(verifyRowLinearization(columns, initial, Int32Array.from(order)) === undefined).toBe(expected);
       if (expected) right++;
     }
   }

@@ -18,7 +18,11 @@ export interface Fault {
  * operation that was called after its return. Operations are positions and states are numbers. Appends are not
  * supported.
  */
-export function verifyCourse(columns: Columns, initial: number, order: Int32Array): Fault | undefined {
+export function verifyRowLinearization(
+  columns: Columns,
+  initial: number,
+  order: Int32Array,
+): Fault | undefined {
   const { call, return: end } = columns;
   const isPlaced = new Uint8Array(call.length);
   let state = initial;

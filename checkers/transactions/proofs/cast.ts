@@ -44,8 +44,8 @@ const SHOWN_LIST_TAIL = 8;
 export class ProofLabels {
   readonly evidence: Evidence;
   readonly recording: Recording;
-  readonly #labelled: number[] = [];
-  readonly #mentioned = new Set<number>();
+  readonly #labelledTransactions: number[] = [];
+  readonly #mentionedElements = new Set<number>();
 
   constructor(evidence: Evidence) {
     this.evidence = evidence;
@@ -53,18 +53,18 @@ export class ProofLabels {
   }
 
   label(transaction: number): string {
-    if (!this.#labelled.includes(transaction)) this.#labelled.push(transaction);
+    if (!this.#labelledTransactions.includes(transaction)) this.#labelledTransactions.push(transaction);
     return `T${this.row(transaction) + 1}`;
   }
 
   /** Returns the transaction's position in the table, or -1. */
   row(transaction: number): number {
-    return this.#labelled.indexOf(transaction);
+    return this.#labelledTransactions.indexOf(transaction);
   }
 
   /** Formats an element, and keeps it visible in the table. */
   value(element: number): string {
-    this.#mentioned.add(element);
+    this.#mentionedElements.add(element);
     return this.#text(element);
   }
 
@@ -106,7 +106,7 @@ export class ProofLabels {
 
   /** Returns a committed read of `key` that satisfies `fits`. Prefers transactions that are already in the table. */
   findRead(key: number, fits: (read: Read) => boolean): Read | undefined {
-    const listed = this.#labelled.flatMap((reader) => this.reads(reader, key)).find(fits);
+    const listed = this.#labelledTransactions.flatMap((reader) => this.reads(reader, key)).find(fits);
     if (listed !== undefined) return listed;
     for (let reader = 0; reader < this.recording.length; reader++) {
       const found = this.reads(reader, key).find(fits);
@@ -117,7 +117,7 @@ export class ProofLabels {
 
   table(): readonly ProofTransaction[] {
     const { begins, ends, processes, outcomes, isOfRegisters } = this.recording;
-    return this.#labelled.map((transaction) => {
+    return this.#labelledTransactions.map((transaction) => {
       const steps = this.accesses(transaction).map((access) =>
         access.isRead
           ? `read ${this.key(access.key)} → ${this.#result(access.elements)}`
@@ -149,7 +149,7 @@ export class ProofLabels {
     let text = '';
     let omitted = 0;
     for (const [at, element] of elements.entries()) {
-      if (at < elements.length - SHOWN_LIST_TAIL && !this.#mentioned.has(element)) {
+      if (at < elements.length - SHOWN_LIST_TAIL && !this.#mentionedElements.has(element)) {
         omitted++;
         continue;
       }

@@ -32,7 +32,7 @@ export function cycleSteps(cast: ProofLabels, proof: CycleProof): readonly Step[
 export function cycleAccount(cast: ProofLabels, proof: CycleProof): AnomalyText {
   const steps = cycleSteps(cast, proof);
   const described = steps.map((step) => describe(cast, proof.dependencies, step));
-  const lost = lossBehind(cast, steps);
+  const lost = underlyingLoss(cast, steps);
   return {
     ...cycleName(steps),
     ...(lost && { title: LOST_APPEND }),
@@ -115,7 +115,10 @@ function appendOrder(cast: ProofLabels, { places }: Dependencies, { from, to, ke
  * Distinguishes a lost append from a stale read. Returns the loss if the key's last read also lacks the append, and that
  * read is a final read or follows a crash of the acknowledging node.
  */
-function lossBehind(cast: ProofLabels, steps: readonly Step[]): { loss: Loss; element: number } | undefined {
+function underlyingLoss(
+  cast: ProofLabels,
+  steps: readonly Step[],
+): { loss: Loss; element: number } | undefined {
   const [miss, ...others] = steps.filter(isMiss);
   if (miss === undefined || others.length > 0) return undefined;
   const { begins, ends } = cast.recording;

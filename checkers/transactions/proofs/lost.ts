@@ -1,6 +1,6 @@
 /** Describes acknowledged appends that disappeared from a list. */
 import { counted } from '../../listed.ts';
-import { joined, seconds } from '../../wording.ts';
+import { joinWithAnd, seconds } from '../../wording.ts';
 import { OK } from '../recording.ts';
 import type { ProofLabels, Read } from './cast.ts';
 
@@ -42,7 +42,7 @@ export function lossSentences(
   const { key, last, elements } = loss;
   const listed = [first, ...elements.filter((element) => element !== first)].slice(0, MAX_LISTED_WRITERS);
   const values = (some: readonly number[], total = some.length): string =>
-    joined(
+    joinWithAnd(
       some.map((element) => cast.value(element)),
       MAX_LISTED_WRITERS,
       total,

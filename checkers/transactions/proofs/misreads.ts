@@ -1,7 +1,7 @@
 /** Describes anomalies that need no cycle: a single read, or a pair of reads, is already impossible. */
 import { isList, unwrapTag } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
-import { times } from '../../wording.ts';
+import { formatTimes } from '../../wording.ts';
 import type { ReadAnomaly } from '../misread.ts';
 import { FAILED } from '../recording.ts';
 import { shown } from '../words.ts';
@@ -41,7 +41,7 @@ const DESCRIBERS: {
   'duplicate element'(cast, { key, element }) {
     const countIn = ({ elements }: Read): number => elements.filter((other) => other === element).length;
     const read = cast.findRead(key, (one) => countIn(one) > 1)!;
-    const seen = `${cast.label(read.reader)} read ${cast.value(element)} from ${cast.key(key)} ${times(countIn(read))}`;
+    const seen = `${cast.label(read.reader)} read ${cast.value(element)} from ${cast.key(key)} ${formatTimes(countIn(read))}`;
     const writer = cast.recording.writers.at(element);
     const appended = writer < 0 ? 'no transaction appended it' : `${cast.label(writer)} appended it once`;
     return { sentences: [`${seen}, and ${appended}.`] };

@@ -8,7 +8,7 @@ import type { AnomalyText } from './account.ts';
 import type { ProofLabels } from './cast.ts';
 import { cycleName } from './cycle-names.ts';
 import { cycleSteps, describe } from './cycles.ts';
-import { times } from '../../wording.ts';
+import { formatTimes } from '../../wording.ts';
 
 export function predicateAccount(cast: ProofLabels, proof: Proof): AnomalyText {
   if (proof.kind === 'misread') return { name: proof.misread.name, ...misreadWords(cast, proof.misread) };
@@ -109,5 +109,5 @@ function misreadWords(
 function duplicate(cast: ProofLabels, key: number): string {
   const { reader, elements } =
     cast.findRead(key, (read) => read.elements.length > 1) ?? cast.findRead(key, () => true)!;
-  return `${describeSelect(cast, reader, key, 'with')} ${times(elements.length)}.`;
+  return `${describeSelect(cast, reader, key, 'with')} ${formatTimes(elements.length)}.`;
 }

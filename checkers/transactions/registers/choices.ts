@@ -27,13 +27,13 @@ export class Choices implements ChoiceSource<RegisterChoice> {
   readonly #budget: Budget;
   readonly #ambiguous = new Map<number, AmbiguousRead[]>();
   /** The keys for which a graph node has moved in the order since the last scan. */
-  readonly #changed: Set<number>;
+  readonly #changedKeys: Set<number>;
   readonly #keysOfReader = new Map<number, number[]>();
 
   constructor(constraints: Constraints, budget: Budget) {
     this.#constraints = constraints;
     this.#budget = budget;
-    this.#changed = new Set(constraints.versions.ofKey.keys());
+    this.#changedKeys = new Set(constraints.versions.ofKey.keys());
     for (const read of constraints.versions.ambiguous) {
       listIn(this.#ambiguous, read.key).push(read);
       listIn(this.#keysOfReader, read.reader).push(read.key);
@@ -45,15 +45,15 @@ export class Choices implements ChoiceSource<RegisterChoice> {
     const { all, written } = constraints.versions;
     const one = constraints.transactionOf(node);
     if (one >= 0) {
-      for (const version of written[one]!) this.#changed.add(all[version]!.key);
-      for (const key of this.#keysOfReader.get(one) ?? []) this.#changed.add(key);
+      for (const version of written[one]!) this.#changedKeys.add(all[version]!.key);
+      for (const key of this.#keysOfReader.get(one) ?? []) this.#changedKeys.add(key);
     } else if (node < constraints.behind(all.length))
-      this.#changed.add(all[node - constraints.behind(0)]!.key);
+      this.#changedKeys.add(all[node - constraints.behind(0)]!.key);
   }
 
   violated(positions: Int32Array): RegisterChoice[] {
     const found: RegisterChoice[] = [];
-    for (const key of this.#changed) {
+    for (const key of this.#changedKeys) {
       const before = found.length;
       const heads = sortedChains(this.#constraints, positions, key);
       this.#budget.spend(10 + 20 * heads.length);
@@ -62,7 +62,7 @@ export class Choices implements ChoiceSource<RegisterChoice> {
           found.push(this.#orderOf(key, heads[at - 1]!, heads[at]!));
       }
       if (this.#ambiguous.has(key)) this.#findWrongReads(key, positions, found);
-      if (found.length === before) this.#changed.delete(key);
+      if (found.length === before) this.#changedKeys.delete(key);
     }
     return found;
   }

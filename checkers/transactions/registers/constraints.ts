@@ -43,7 +43,7 @@ export class Constraints {
   /** The deduction rule of each deduced edge. */
   readonly #rules = new Integers();
   /** Pairs of chains whose order is in the graph. */
-  readonly #ordered: Set<number>;
+  readonly #orderedPairs: Set<number>;
 
   /** If `original` is given, the new graph is a copy of `original`. */
   constructor(history: RegisterHistory, isolation: Isolation, order: Order, original?: Constraints) {
@@ -54,7 +54,7 @@ export class Constraints {
     this.order = order;
     this.scale = isolation === 'snapshot' ? 2 : 1;
     this.transactions = recording.length;
-    this.#ordered = new Set(original === undefined ? [] : original.#ordered);
+    this.#orderedPairs = new Set(original === undefined ? [] : original.#orderedPairs);
     if (original !== undefined) {
       this.graph = original.graph.copy();
       this.given = original.given;
@@ -83,7 +83,7 @@ export class Constraints {
 
   /** The approximate memory that the graph and a pass over it need. */
   get bytes(): number {
-    return 48 * this.size + 32 * this.#ordered.size;
+    return 48 * this.size + 32 * this.#orderedPairs.size;
   }
 
   begin(transaction: number): number {
@@ -126,7 +126,7 @@ export class Constraints {
 
   /** Whether the chain `one` is known to precede the chain `other`. */
   precedes(one: number, other: number): boolean {
-    return one < this.versions.ofKey.length || this.#ordered.has(one * this.versions.all.length + other);
+    return one < this.versions.ofKey.length || this.#orderedPairs.has(one * this.versions.all.length + other);
   }
 
   /** Records that the version `one` was written before the version `other`. */
@@ -141,7 +141,7 @@ export class Constraints {
    */
   orderChains(one: number, other: number, rule: Rule): void {
     const { previous, tail } = this.history.chains;
-    this.#ordered.add(one * this.versions.all.length + other);
+    this.#orderedPairs.add(one * this.versions.all.length + other);
     const last = rule === RULE_ASSUMED ? other : tail[other]!;
     // If a transaction is a single graph node, the path that justified the `RULE_OVERLAP` rule already orders the two
     // writers.

@@ -89,9 +89,9 @@ export function judgeRegisters(recording: Recording, effort: JudgeLimits): Judge
 class RegisterJudge {
   readonly #history: RegisterHistory;
   readonly #proofs = new Map<Level, Proof>();
-  readonly #holding = new Set<Level>();
+  readonly #satisfiedLevels = new Set<Level>();
   /** Levels that more work would not decide, with the resource that ran out, if any. */
-  readonly #abandoned = new Map<Level, Resource | undefined>();
+  readonly #abandonedLevels = new Map<Level, Resource | undefined>();
   readonly #attempt: number;
   #isOutOfTime = false;
 
@@ -104,7 +104,7 @@ class RegisterJudge {
       if (!this.#proofs.has(level))
         this.#proofs.set(level, { kind: 'misread', misread, more: countSimilarMisreads(misread, misreads) });
     }
-    if (!this.#proofs.has('read-uncommitted')) this.#holding.add('read-uncommitted');
+    if (!this.#proofs.has('read-uncommitted')) this.#satisfiedLevels.add('read-uncommitted');
   }
 
   run({ requested, budget, otherLevels, onDecided }: JudgeLimits): JudgedTransactions {
@@ -115,7 +115,7 @@ class RegisterJudge {
     const steps = this.#history.recording.stepKeys.length;
     const brief = budget.part(OTHER_LEVELS_WORK + perStep * steps);
     for (const level of OTHER_LEVELS_ORDER)
-      if (brief.left / 2 >= MIN_WORK_PER_STEP * steps) this.#try(level, brief.part(brief.left / 2));
+      if (brief.left / 2 >= MIN_WORK_PER_STEP * steps) this.#tryLevel(level, brief.part(brief.left / 2));
     if (otherLevels === 'unlimited') this.#inRounds(OTHER_LEVELS_ORDER, budget, isAnyOpen);
     return this.#buildResult(requested);
   }
@@ -128,7 +128,7 @@ class RegisterJudge {
     const weaker = (['session-causal', 'causal'] as const).filter(
       (level) => level !== requested && implies(requested, level),
     );
-    if (easier.length === 0 && weaker.length === 0) this.#try(requested, budget);
+    if (easier.length === 0 && weaker.length === 0) this.#tryLevel(requested, budget);
     else this.#inRounds([...easier, requested, ...weaker], budget, () => this.#isOpen(requested), requested);
   }
 
@@ -138,7 +138,7 @@ class RegisterJudge {
       const isLast = work >= budget.left;
       for (const level of levels) {
         if (isNeeded())
-          this.#try(
+          this.#tryLevel(
             level,
             budget.part(level === favoured ? WORK_GROWTH * work : Math.min(work, budget.left / 4)),
           );
@@ -147,22 +147,22 @@ class RegisterJudge {
     }
   }
 
-  #try(level: Decidable, budget: Budget): void {
+  #tryLevel(level: Decidable, budget: Budget): void {
     if (this.#isOutOfTime || !this.#isOpen(level)) return;
     const [isolation, order] = LEVEL_DEFINITIONS[level];
     const isBySources = this.#history.versions.ambiguous.length > 0 && !implies(level, 'snapshot-isolation');
     const decision = withinBudget(() =>
       (isBySources ? decideBySources : decide)(this.#history, isolation, order, budget),
     );
-    if (decision === 'holds') this.#holding.add(level);
-    else if (decision === undefined) this.#abandoned.set(level, undefined);
+    if (decision === 'holds') this.#satisfiedLevels.add(level);
+    else if (decision === undefined) this.#abandonedLevels.set(level, undefined);
     else if (!(decision instanceof OutOfBudget)) this.#proofs.set(level, decision);
-    else if (decision.resource === 'memory') this.#abandoned.set(level, 'memory');
+    else if (decision.resource === 'memory') this.#abandonedLevels.set(level, 'memory');
     else this.#isOutOfTime = decision.resource === 'time';
   }
 
   #levelHolds(level: Level): boolean {
-    return [...this.#holding].some((other) => implies(other, level));
+    return [...this.#satisfiedLevels].some((other) => implies(other, level));
   }
 
   /** Returns the weakest level with a proof that also rules out `level`. */
@@ -175,7 +175,7 @@ class RegisterJudge {
   }
 
   #isOpen(level: Level): boolean {
-    return !this.#isKnown(level) && !this.#abandoned.has(level);
+    return !this.#isKnown(level) && !this.#abandonedLevels.has(level);
   }
 
   #buildResult(requested: Level): JudgedTransactions {
@@ -188,7 +188,7 @@ class RegisterJudge {
       const mayBreakWeaker = weakest === level && [...undecided].some((other) => implies(level, other));
       broken.set(level, mayBreakWeaker ? { ...proof, mayBreakWeaker } : proof);
     }
-    const lacking = this.#abandoned.has(requested) ? this.#abandoned.get(requested) : 'work';
+    const lacking = this.#abandonedLevels.has(requested) ? this.#abandonedLevels.get(requested) : 'work';
     return {
       broken,
       undecided,

@@ -45,7 +45,7 @@ class Verifier {
   readonly #constraints: Constraints;
   readonly #budget: Budget;
   /** The edges that the proof uses, as indexes into the adjacency arrays. */
-  readonly #used = new Set<number>();
+  readonly #usedEdges = new Set<number>();
 
   constructor(constraints: Constraints, budget: Budget) {
     this.#constraints = constraints;
@@ -55,7 +55,7 @@ class Verifier {
   verify(paths: readonly (readonly number[])[]): void {
     for (const path of paths) this.#follow(path);
     // Iterating over a set also visits the entries added meanwhile.
-    for (const place of this.#used) ensure(this.#isJustified(place));
+    for (const place of this.#usedEdges) ensure(this.#isJustified(place));
   }
 
   /**
@@ -70,7 +70,7 @@ class Verifier {
     let left = -1;
     for (const [at, place] of path.entries()) {
       this.#budget.spend(100);
-      this.#used.add(place);
+      this.#usedEdges.add(place);
       const [from, to] = [sourceOf(graph.rows(), place), graph.to(place)];
       ensure(at === 0 || graph.to(path[at - 1]!) === from);
       if (constraints.transactionOf(from) >= 0) left = constraints.transactionOf(from);
@@ -99,7 +99,7 @@ class Verifier {
         return order === 'session' && isCommitToBegin && isEarlier;
       }
       case WRITE_READ:
-        return isCommitToBegin && this.#wrote(one, version) && this.#read(other, version);
+        return isCommitToBegin && this.#wroteVersion(one, version) && this.#read(other, version);
       case READ_WRITE:
         return (
           from === constraints.begin(one) && to === constraints.behind(version) && this.#read(one, version)
@@ -111,7 +111,8 @@ class Verifier {
       case WRITE_WRITE: {
         const { key } = versions.all[version]!;
         const earlier = versions.written[one]!.find((own) => versions.all[own]!.key === key) ?? -1;
-        const areWrites = earlier >= 0 && this.#wrote(one, earlier) && this.#wrote(other, version);
+        const areWrites =
+          earlier >= 0 && this.#wroteVersion(one, earlier) && this.#wroteVersion(other, version);
         return isCommitToBegin && areWrites && this.#isOrdered(place, earlier, version);
       }
       default:
@@ -124,7 +125,10 @@ class Verifier {
     const constraints = this.#constraints;
     const { graph, versions } = constraints;
     const { key, writer } = versions.all[read]!;
-    if (key !== versions.all[later]!.key || !this.#wrote(constraints.transactionOf(graph.to(place)), later))
+    if (
+      key !== versions.all[later]!.key ||
+      !this.#wroteVersion(constraints.transactionOf(graph.to(place)), later)
+    )
       return false;
     if (writer < 0) return true;
     const targets = [constraints.beginOf(later)];
@@ -144,7 +148,7 @@ class Verifier {
     return reason.kind === 'overlap' || this.#read(versions.all[earlier]!.writer, reason.version);
   }
 
-  #wrote(transaction: number, version: number): boolean {
+  #wroteVersion(transaction: number, version: number): boolean {
     const { history, versions } = this.#constraints;
     return transaction >= 0 && history.recording.writers.at(versions.all[version]!.element) === transaction;
   }

@@ -15,7 +15,7 @@ export class Reachability {
   readonly #rows: Int32Array;
   readonly #targets: Int32Array;
   readonly #labels: Int32Array;
-  readonly #from = new Integers();
+  readonly #sources = new Integers();
   readonly #to = new Integers();
 
   /** Paths use only edges of `kinds`. */
@@ -43,17 +43,17 @@ export class Reachability {
   /** Queues a query and returns its index in the answers. `from` must belong to a transaction. */
   ask(from: number, to: number): number {
     this.#budget.spend(20);
-    this.#budget.hold(this.#constraints.bytes + 32 * this.#from.length);
-    this.#from.push(from);
+    this.#budget.hold(this.#constraints.bytes + 32 * this.#sources.length);
+    this.#sources.push(from);
     this.#to.push(to);
-    return this.#from.length - 1;
+    return this.#sources.length - 1;
   }
 
   /** Returns 1 for each query that has a path. Uses one pass per 32 sources or one pass per session, whichever is shorter. */
   answer(): Uint8Array {
     const bySource = this.#groupQueries((from) => from, this.#labels.length);
     const batches = this.#batchesOf(bySource);
-    const answers = new Uint8Array(this.#from.length);
+    const answers = new Uint8Array(this.#sources.length);
     if (this.#constraints.order !== 'none') {
       const sessions = sessionsOf(this.#constraints);
       const span = batches.reduce((sum, { start, end }) => sum + end - start, 0);
@@ -101,7 +101,7 @@ export class Reachability {
       if (first[number]! < 0) continue;
       const clock = this.clockOf(session);
       for (let query = first[number]!; query >= 0; query = next[query]!)
-        if (clock[this.#to.at(query)]! > this.#from.at(query)) answers[query] = 1;
+        if (clock[this.#to.at(query)]! > this.#sources.at(query)) answers[query] = 1;
     }
     return answers;
   }
@@ -139,10 +139,10 @@ export class Reachability {
   /** Omits queries that lead backward, since those have no path. */
   #groupQueries(groupOf: (from: number) => number, groups: number): Groups {
     const first = new Int32Array(groups).fill(-1);
-    const next = new Int32Array(this.#from.length);
+    const next = new Int32Array(this.#sources.length);
     for (let query = 0; query < next.length; query++) {
-      if (this.#from.at(query) >= this.#to.at(query)) continue;
-      const group = groupOf(this.#from.at(query));
+      if (this.#sources.at(query) >= this.#to.at(query)) continue;
+      const group = groupOf(this.#sources.at(query));
       next[query] = first[group]!;
       first[group] = query;
     }

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Json, Op } from '../../../history/op.ts';
 import { draws } from '../../../testing/same-draws.ts';
 import { type Level, LEVELS } from '../levels.ts';
-import { compared, differenceIn } from '../testing/compare.ts';
+import { compareWithBruteForce, differenceIn } from '../testing/compare.ts';
 import { randomTransactions } from '../testing/random-transactions.ts';
 import { Transactions, type TransactionsDetails } from '../transactions.ts';
 
@@ -75,7 +75,7 @@ test(
     const seen = new Map<string, number>();
     for (let seed = 1; seed <= HISTORIES; seed++) {
       const ops = randomTransactions(seed, 'registers');
-      const all = compared(ops, 'registers');
+      const all = compareWithBruteForce(ops, 'registers');
       expect(differenceIn(ops, all), `seed ${seed}`).toBeUndefined();
       for (const { level, holds, found } of all) {
         expect(found, `seed ${seed}`).not.toBe('undecided');

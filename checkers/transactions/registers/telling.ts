@@ -3,7 +3,7 @@
  * premises.
  */
 import { CYCLE_SENTENCE, shown } from '../words.ts';
-import { joined } from '../../wording.ts';
+import { joinWithAnd } from '../../wording.ts';
 import {
   GATE_EDGE,
   READ_WRITE,
@@ -44,12 +44,16 @@ function exhaustedAccount(
   { keys, transactions, isAboutRepeats }: Extract<Proof, { kind: 'exhausted' }>,
   naming: TransactionNamer,
 ): AnomalyText {
-  const where = joined(
+  const where = joinWithAnd(
     keys.slice(0, MAX_DEDUCTIONS).map((key) => recording.keys[key]!.name),
     MAX_DEDUCTIONS,
     keys.length,
   );
-  const who = joined(transactions.slice(0, MAX_DEDUCTIONS).map(naming), MAX_DEDUCTIONS, transactions.length);
+  const who = joinWithAnd(
+    transactions.slice(0, MAX_DEDUCTIONS).map(naming),
+    MAX_DEDUCTIONS,
+    transactions.length,
+  );
   const tried = isAboutRepeats
     ? 'way to match reads with the writes of repeated values in'
     : 'order of the writes to';
@@ -113,7 +117,7 @@ class CycleExplainer {
   readonly #name: TransactionNamer;
   readonly #printedDeductions = new Set<string>();
   /** Steps already explained. A proof can use one deduction many times. */
-  readonly #explained = new Set<string>();
+  readonly #explainedSteps = new Set<string>();
 
   constructor(recording: Recording, constraints: Constraints, naming: TransactionNamer) {
     this.#recording = recording;
@@ -148,8 +152,8 @@ class CycleExplainer {
       const to = this.#constraints.transactionOf(graph.to(place));
       if (to < 0) continue;
       const step = `${from} ${place}`;
-      if (from !== to && !this.#explained.has(step)) {
-        this.#explained.add(step);
+      if (from !== to && !this.#explainedSteps.has(step)) {
+        this.#explainedSteps.add(step);
         this.#step(from, to, kind, place, read);
       }
       from = -1;
@@ -162,10 +166,12 @@ class CycleExplainer {
     const version = graph.element(place);
     const [one, other] = [this.#name(from), this.#name(to)];
     if (kind === WRITE_READ)
-      this.#say(`${other} read ${this.#what(version)}, which ${one} wrote, so ${other} came after ${one}.`);
-    else if (kind === SESSION_EDGE) this.#say(`${other} came after ${one} in the same session.`);
+      this.#addSentence(
+        `${other} read ${this.#describeVersion(version)}, which ${one} wrote, so ${other} came after ${one}.`,
+      );
+    else if (kind === SESSION_EDGE) this.#addSentence(`${other} came after ${one} in the same session.`);
     else if (kind === TIME_EDGE)
-      this.#say(`${one} ended (op ${ends.at(from)}) before ${other} began (op ${begins.at(to)}).`);
+      this.#addSentence(`${one} ended (op ${ends.at(from)}) before ${other} began (op ${begins.at(to)}).`);
     else if (kind === WRITE_WRITE) this.#writes(from, version, place);
     else this.#miss(from, to, read < 0 ? versions.all[version]!.key : read, version, place);
   }
@@ -181,11 +187,15 @@ class CycleExplainer {
     const told = `${one} wrote to ${this.#key(later)} before ${other}`;
     if (reason.kind === 'seen') {
       const who = this.#name(reason.reader);
-      this.#say(`${who} came after ${one} and read ${this.#what(later)}, which ${other} wrote, so ${told}.`);
+      this.#addSentence(
+        `${who} came after ${one} and read ${this.#describeVersion(later)}, which ${other} wrote, so ${told}.`,
+      );
     } else if (reason.kind === 'next') {
-      this.#say(`${one} replaced ${this.#what(reason.version)}, which it had read, so ${told}.`);
+      this.#addSentence(
+        `${one} replaced ${this.#describeVersion(reason.version)}, which it had read, so ${told}.`,
+      );
     } else if (reason.kind === 'overlap') {
-      this.#say(
+      this.#addSentence(
         `${one} began before ${other} ended, and two transactions that write to one register must not overlap, so ${told}.`,
       );
     }
@@ -196,7 +206,9 @@ class CycleExplainer {
     const { writer } = all[read]!;
     const [one, other] = [this.#name(from), this.#name(to)];
     if (writer < 0) {
-      this.#say(`${one} read ${this.#what(read)}, to which ${other} wrote, so ${one} came before ${other}.`);
+      this.#addSentence(
+        `${one} read ${this.#describeVersion(read)}, to which ${other} wrote, so ${one} came before ${other}.`,
+      );
       return;
     }
     const path = pathTo(
@@ -206,16 +218,16 @@ class CycleExplainer {
       this.#constraints.graph.edge(place),
     );
     this.#path(path ?? []);
-    this.#say(
-      `${one} read ${this.#what(read)}, and ${other} wrote ${this.#value(later)} there later, so ${one} came before ${other}.`,
+    this.#addSentence(
+      `${one} read ${this.#describeVersion(read)}, and ${other} wrote ${this.#value(later)} there later, so ${one} came before ${other}.`,
     );
   }
 
-  #say(sentence: string): void {
+  #addSentence(sentence: string): void {
     this.#printedDeductions.add(sentence);
   }
 
-  #what(version: number): string {
+  #describeVersion(version: number): string {
     return `${this.#value(version)} from ${this.#key(version)}`;
   }
 

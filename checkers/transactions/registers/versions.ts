@@ -62,7 +62,7 @@ class Indexer {
   readonly #recording: Recording;
   readonly #sources: Iterator<number, undefined> | undefined;
   readonly #live: Uint8Array;
-  readonly #all: MutableVersion[];
+  readonly #allVersions: MutableVersion[];
   readonly #versionsByKey: number[][];
   /** By element; -1 if its transaction overwrote it or is not live. */
   readonly #versionOf: Int32Array;
@@ -75,7 +75,7 @@ class Indexer {
     this.#recording = recording;
     this.#sources = sources?.values();
     this.#live = liveOf(recording);
-    this.#all = recording.keys.map(({ initial }, key) => ({
+    this.#allVersions = recording.keys.map(({ initial }, key) => ({
       key,
       element: initial,
       writer: -1,
@@ -89,7 +89,7 @@ class Indexer {
   index(): Versions {
     const written = this.#indexWrites();
     const read = this.#indexReads(written);
-    const [all, misreads] = [this.#all, this.#misreads];
+    const [all, misreads] = [this.#allVersions, this.#misreads];
     for (const { key, element, updaters } of all) {
       if (updaters.length < 2) continue;
       misreads.push({ name: 'lost update', reader: updaters[1]!, key, element, other: updaters[0]! });
@@ -107,7 +107,7 @@ class Indexer {
 
   #indexWrites(): (readonly number[])[] {
     const { length, keys, firsts, stepKeys, stepValues } = this.#recording;
-    const all = this.#all;
+    const all = this.#allVersions;
     const latest = Int32Array.from(keys, (_, key) => key);
     const written: (readonly number[])[] = [];
     const own: number[] = [];
@@ -144,7 +144,7 @@ class Indexer {
     const own: number[] = [];
     for (let reader = 0; reader < length; reader++) {
       let count = 0;
-      for (const version of written[reader]!) writtenBy[this.#all[version]!.key] = reader;
+      for (const version of written[reader]!) writtenBy[this.#allVersions[version]!.key] = reader;
       for (let step = firsts.at(reader); outcomes.at(reader) === OK && stepKeys.at(step) >= 0; step++) {
         const key = stepKeys.at(step);
         const value = stepValues.at(step);
@@ -157,7 +157,7 @@ class Indexer {
         const source = this.#sourceOf(reader, key, element, isFirst);
         if (source < 0) continue;
         own[count++] = source;
-        const version = this.#all[source]!;
+        const version = this.#allVersions[source]!;
         if (writtenBy[key] !== reader) version.readers = withItem(version.readers, reader);
         else if (version.updaters.at(-1) !== reader) version.updaters = withItem(version.updaters, reader);
       }
@@ -191,7 +191,7 @@ class Indexer {
     if (!isFirst && writes.some((write) => writers.at(write) === reader)) return -1;
     // At most one candidate write is the reader's own, so three candidates are enough to tell whether there are zero,
     // one or several others.
-    const others = candidates.slice(0, 3).filter((version) => this.#all[version]!.writer !== reader);
+    const others = candidates.slice(0, 3).filter((version) => this.#allVersions[version]!.writer !== reader);
     if (others.length === 1) return others[0]!;
     if (others.length === 0) {
       const write = writes.find((one) => outcomes.at(writers.at(one)) !== FAILED) ?? element;

@@ -16,7 +16,7 @@ interface Comparison {
 const MAX_ORDERS = 12;
 
 /** Returns an empty array if the checker produced no details. */
-export function compared(
+export function compareWithBruteForce(
   ops: readonly Op[],
   on: 'lists' | 'registers',
   initial: Json = null,

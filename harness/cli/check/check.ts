@@ -5,7 +5,7 @@ import { progressOf, type Progress } from '../../judge/check-progress.ts';
 import type { CheckRequest } from '../../judge/prepare.ts';
 import { printableLine } from '../../words/printable.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
-import { complain, stderr, stdout } from '../output.ts';
+import { printError, stderr, stdout } from '../output.ts';
 import { exitOf } from '../shared/verdict-exit.ts';
 import { largerHeap } from './heap.ts';
 import { isUsageError, LocalChecks, type HistoryChecks } from './local.ts';
@@ -45,7 +45,7 @@ export async function check(paths: readonly string[], options: CheckCliOptions):
   } catch (error) {
     progress.clear();
     if (!isUsageError(error)) throw error;
-    complain(error.message);
+    printError(error.message);
     return EXIT.usage;
   } finally {
     await checks.close();

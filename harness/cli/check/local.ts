@@ -15,17 +15,17 @@ export interface HistoryChecks {
 }
 
 export class LocalChecks implements HistoryChecks {
-  readonly #wishes: CheckRequest;
+  readonly #checkRequest: CheckRequest;
   readonly #progress: Progress;
-  readonly #validated = new Map<string, PreparedHistory>();
+  readonly #validatedHistories = new Map<string, PreparedHistory>();
 
   constructor(checkRequest: CheckRequest, progress: Progress) {
-    this.#wishes = checkRequest;
+    this.#checkRequest = checkRequest;
     this.#progress = progress;
   }
 
   async validate(path: string): Promise<void> {
-    this.#validated.set(path, await prepare(path, this.#wishes, true, this.#progress));
+    this.#validatedHistories.set(path, await prepare(path, this.#checkRequest, true, this.#progress));
   }
 
   /** Calls `onPrepared` once the history is interpreted. */
@@ -34,9 +34,15 @@ export class LocalChecks implements HistoryChecks {
     supervisor?: HistorySupervisor,
     onPrepared?: (prepared: PreparedHistory) => void,
   ): Promise<Report> {
-    const first = this.#validated.get(path) ?? (await prepare(path, this.#wishes, false, this.#progress));
+    const first =
+      this.#validatedHistories.get(path) ?? (await prepare(path, this.#checkRequest, false, this.#progress));
     onPrepared?.(first);
-    const { prepared, ...result } = await judgePrepared(first, this.#wishes, this.#progress, supervisor);
+    const { prepared, ...result } = await judgePrepared(
+      first,
+      this.#checkRequest,
+      this.#progress,
+      supervisor,
+    );
     return { history: prepared.history, prepared: interpretationOf(prepared), ...result };
   }
 

@@ -7,7 +7,7 @@ import { storedFindings } from '../../judge/findings.ts';
 import type { PreparedHistory } from '../../judge/prepare.ts';
 import type { JudgeResult } from '../../judge/judge.ts';
 import { interpretationAsJson, sourcesOf } from '../../judge/interpretation-text.ts';
-import type { OtherChoice } from '../../judge/other-choice.ts';
+import type { RecheckSuggestion } from '../../judge/other-choice.ts';
 import { checkLines, warningLines } from '../../report/terminal/verdict.ts';
 import { printableLine } from '../../words/printable.ts';
 
@@ -18,7 +18,7 @@ export interface Report {
   /** The check results. Their `format` is null if a limit was reached before the end of the file. */
   readonly judged: Omit<JudgeResult, 'format'> & { readonly format: JudgeResult['format'] | null };
   readonly explanation: Explanation | undefined;
-  readonly otherChoice: OtherChoice | undefined;
+  readonly otherChoice: RecheckSuggestion | undefined;
   /** Says what is missing from a verdict that was reached just before a limit. */
   readonly omitted?: string;
 }

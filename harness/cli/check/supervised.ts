@@ -39,7 +39,7 @@ export class SupervisedChecks implements HistoryChecks {
   /** The limit of resident memory. Set when the first worker has started. */
   #memory: number | undefined;
   /** For each validated path: the time that validation took in ms, or the report if validation reached a limit. */
-  readonly #validated = new Map<string, number | Report>();
+  readonly #validationResults = new Map<string, number | Report>();
 
   constructor(options: SupervisedOptions) {
     this.#options = options;
@@ -48,11 +48,11 @@ export class SupervisedChecks implements HistoryChecks {
   async validate(path: string): Promise<void> {
     const start = performance.now();
     const report = await this.#perform('validate', path, 0);
-    this.#validated.set(path, report ?? performance.now() - start);
+    this.#validationResults.set(path, report ?? performance.now() - start);
   }
 
   async check(path: string): Promise<Report> {
-    const validated = this.#validated.get(path) ?? 0;
+    const validated = this.#validationResults.get(path) ?? 0;
     return typeof validated === 'number' ? (await this.#perform('check', path, validated))! : validated;
   }
 

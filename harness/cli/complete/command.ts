@@ -3,7 +3,7 @@ import { Command } from 'commander';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { EXIT } from '../exit-codes.ts';
-import { complain, stdout } from '../output.ts';
+import { printError, stdout } from '../output.ts';
 import { templateFolder } from '../../templates.ts';
 
 const SHELLS = ['bash', 'zsh', 'fish', 'powershell'] as const;
@@ -39,7 +39,7 @@ Examples:
       }
       const shell = SHELLS.find((name) => name === words[0]);
       if (shell === undefined) {
-        complain(`complete: expected one of ${SHELLS.join(', ')}`);
+        printError(`complete: expected one of ${SHELLS.join(', ')}`);
         process.exitCode = EXIT.usage;
         return;
       }

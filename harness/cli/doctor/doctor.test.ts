@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { looked, type Section } from '../../doctor/finding.ts';
+import { runDiagnostic, type Section } from '../../doctor/finding.ts';
 import { HOSTS } from '../../hosts/registry.ts';
 
 const program = fileURLToPath(new URL('../../../dist/harness/cli/main.js', import.meta.url));
@@ -87,6 +87,8 @@ test(
 test('a failed probe is reported as a finding', async () => {
   const failing = () => Promise.reject(new Error('no such thing\n    at somewhere'));
   const said = { name: 'disk', found: 'could not be checked: no such thing' };
-  expect(await looked('disk', failing, true)).toMatchObject([{ ...said, state: 'missing', needed: true }]);
-  expect(await looked('disk', failing, false)).toMatchObject([{ ...said, state: 'poor' }]);
+  expect(await runDiagnostic('disk', failing, true)).toMatchObject([
+    { ...said, state: 'missing', needed: true },
+  ]);
+  expect(await runDiagnostic('disk', failing, false)).toMatchObject([{ ...said, state: 'poor' }]);
 });

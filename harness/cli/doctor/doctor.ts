@@ -1,7 +1,7 @@
 /** Implements `faultline doctor`: reports which features work on this machine. */
 import chalk from 'chalk';
 import { containers } from '../../doctor/containers.ts';
-import { looked, type Finding, type Section } from '../../doctor/finding.ts';
+import { runDiagnostic, type Diagnostic, type Section } from '../../doctor/finding.ts';
 import { hosts } from '../../doctor/hosts.ts';
 import { machine } from '../../doctor/machine.ts';
 import { network } from '../../doctor/network.ts';
@@ -11,7 +11,7 @@ import { version } from '../../runner/environment.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { stdout } from '../output.ts';
 
-const STATE_SYMBOLS: { readonly [state in Finding['state']]: string } = {
+const STATE_SYMBOLS: { readonly [state in Diagnostic['state']]: string } = {
   ok: chalk.green('✓'),
   poor: chalk.yellow('!'),
   missing: chalk.red('✗'),
@@ -36,7 +36,7 @@ export async function doctor({
   const sections: Section[] = [];
   if (!json) stdout.line(`faultline ${version()} on ${process.platform} ${process.arch}`);
   for (const [title, look, needed] of looks) {
-    const section = { title, findings: await looked(title, look, needed) };
+    const section = { title, findings: await runDiagnostic(title, look, needed) };
     sections.push(section);
     if (!json) stdout.lines(linesOf(section));
   }

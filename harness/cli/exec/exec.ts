@@ -1,6 +1,6 @@
 /** Implements `faultline exec`. */
 import { basename, dirname, join } from 'node:path';
-import type { Known } from '../../findings/known.ts';
+import type { KnownSignatures } from '../../findings/known.ts';
 import { findExecutable } from '../../hosts/executables.ts';
 import { holdLines } from '../../hosts/lockstep/holds/hold-text.ts';
 import { readHolds } from '../../hosts/lockstep/holds/hold.ts';
@@ -21,11 +21,11 @@ import { shellWord } from '../../words/shell-words.ts';
 import { elided } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
-import { besideJson, complain, stderr, stdout } from '../output.ts';
+import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { SHRINK_BUDGET, shrunkLines } from '../shared/hold-shrinking.ts';
 import { runCampaign } from '../shared/seed-campaign.ts';
 import { repeatCommand, type SeedOptions } from '../shared/seed-options.ts';
-import { conclude, listedFindings, prepareVerdict, type Subject } from '../shared/seed-verdict.ts';
+import { conclude, listedFindings, prepareVerdict, type TestSubject } from '../shared/seed-verdict.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
 import { shrinkSeed, type ShrunkSeed } from './shrink-holds.ts';
 import {
@@ -43,14 +43,14 @@ export interface ExecOptions extends SeedOptions {
 }
 
 export async function exec(argv: readonly string[], options: ExecOptions): Promise<ExitCode> {
-  const prepared = (await obstacle(argv[0]!)) ?? prepareVerdict(options);
+  const prepared = (await whyCannotRun(argv[0]!)) ?? prepareVerdict(options);
   if ('problem' in prepared) {
-    complain(prepared.problem);
+    printError(prepared.problem);
     return EXIT.usage;
   }
   const interrupt = interruption((line) => stderr.line(line));
   const { signal } = interrupt;
-  const output = besideJson(options.json);
+  const output = humanOutput(options.json);
   const parent = commandFolder(argv, options.out);
   let engine: CommandEngine | undefined;
   try {
@@ -76,13 +76,13 @@ interface Context {
   readonly argv: readonly string[];
   /** What each seed runs. */
   readonly traced: readonly string[];
-  readonly known: Known;
+  readonly known: KnownSignatures;
   readonly signal: AbortSignal;
 }
 
 async function runAndReport(context: Context, options: ExecOptions): Promise<ExitCode> {
   const { engine, argv, known, signal } = context;
-  const output = besideJson(options.json);
+  const output = humanOutput(options.json);
   const isCampaign = options.seeds !== undefined;
   const results: SeedResult[] = [];
   const campaign = await runCampaign(engine, options, {
@@ -102,7 +102,7 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
   results.sort((a, b) => a.seed - b.seed);
 
   const head = ['exec', ...(options.failOnCrash === true ? ['--fail-on-crash'] : [])];
-  const subject: Subject = {
+  const subject: TestSubject = {
     name: argv.map(shellWord).join(' '),
     notes: [...crashNotes(results), ...skipNotes(results)],
     outputOf: ({ seed }) => results.find((run) => run.seed === seed)!.output!,
@@ -114,7 +114,7 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
   const shrunk = first && (await explain(first, subject, context, options));
   const { mistake, lines: notes } = engine.runs.notes;
   output.lines(notes);
-  if (mistake !== undefined) complain(mistake);
+  if (mistake !== undefined) printError(mistake);
   if (options.json === true) {
     const { verdict, interrupted, elapsedMs } = campaign;
     const failures = results
@@ -141,14 +141,14 @@ async function runAndReport(context: Context, options: ExecOptions): Promise<Exi
 /** Prints the stacks of a seed, and returns its dumps if it has any. */
 async function showStacks(folder: string, { json }: ExecOptions): Promise<readonly Dump[] | undefined> {
   const dumps = await unwindDumps(folder);
-  besideJson(json).lines(stackLines(dumps, folder));
+  humanOutput(json).lines(stackLines(dumps, folder));
   return dumps.length === 0 ? undefined : dumps;
 }
 
 /** Prints the holds of a seed, after shrinking them in a campaign, and how to look into the seed. */
 async function explain(
   run: CommandRun,
-  subject: Subject,
+  subject: TestSubject,
   { engine, traced, signal }: Context,
   options: ExecOptions,
 ): Promise<ShrunkSeed | undefined> {
@@ -162,7 +162,7 @@ async function explain(
   // Only a single seed's holds have their functions and lines without shrinking.
   const unshrunk = isCampaign ? [] : holdLines(readHolds(folder)?.held ?? [], false);
   const canShrink = hasHolds && shrunk?.isMinimal !== true && options.holdsFrom === undefined;
-  besideJson(options.json).lines([
+  humanOutput(options.json).lines([
     ...(shrunk === undefined ? unshrunk : shrunkLines(shrunk)),
     `output:        ${run.output}`,
     `to reproduce:  ${subject.repeatOf(run)}`,
@@ -171,7 +171,7 @@ async function explain(
   return shrunk;
 }
 
-function failureJson(run: CommandRun, subject: Subject): object {
+function failureJson(run: CommandRun, subject: TestSubject): object {
   const { seed, status, reason, virtualMs, steps, hash, output, earlier, holds, holdsDropped } = run;
   return {
     seed,
@@ -188,7 +188,7 @@ function failureJson(run: CommandRun, subject: Subject): object {
   };
 }
 
-async function obstacle(program: string): Promise<{ readonly problem: string } | undefined> {
+async function whyCannotRun(program: string): Promise<{ readonly problem: string } | undefined> {
   const availability = await lockstepAvailability();
   if (!availability.available) return { problem: `exec is not available: ${availability.why}` };
   const found = program.includes('/')

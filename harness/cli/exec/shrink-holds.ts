@@ -10,7 +10,7 @@ import { shellWord } from '../../words/shell-words.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
-import { besideJson, complain, stderr, stdout } from '../output.ts';
+import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { shrunkLines, withShrinkStatus } from '../shared/hold-shrinking.ts';
 import { repeatCommand } from '../shared/seed-options.ts';
 import { EXEC_DEFAULTS } from './defaults.ts';
@@ -50,9 +50,9 @@ export async function shrinkCommandSeed(
 ): Promise<ExitCode> {
   const [saved, availability] = [readCommand(folder), await lockstepAvailability()];
   if (saved === undefined || !existsSync(saved.cwd) || !availability.available) {
-    if (!availability.available) complain(`exec is not available: ${availability.why}`);
+    if (!availability.available) printError(`exec is not available: ${availability.why}`);
     else
-      complain(
+      printError(
         `${folder}: ${saved ? `its command ran in ${saved.cwd}, which is gone` : 'command.json is damaged'}`,
       );
     return EXIT.usage;
@@ -65,14 +65,14 @@ export async function shrinkCommandSeed(
     runs.close().finally(interrupt.dispose),
   );
   if (shrunk === undefined) {
-    complain(
+    printError(
       interrupt.signal.aborted ? 'interrupted' : `seed ${seed} does not fail again; has an input changed?`,
     );
     return interrupt.signal.aborted ? EXIT.interrupted : EXIT.unknown;
   }
   const options = { ...settings, holdsFrom: shrunk.file, jobs: 1, out: dirname(dirname(dirname(folder))) };
   const repeat = repeatCommand(['exec'], seed, options, EXEC_DEFAULTS, ['--', ...argv]);
-  besideJson(json).lines([
+  humanOutput(json).lines([
     `SHRUNK from ${plural(shrunk.before, 'hold')} in ${plural(shrunk.runs, 'run')}`,
     ...shrunkLines(shrunk),
     `to reproduce:  ${repeat}`,

@@ -7,7 +7,7 @@ import type { Result } from '../../seeds/seed-loop.ts';
 import { count, elided, elidedSummary, milliseconds, plural } from '../../words/text.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import type { Campaign } from '../shared/seed-campaign.ts';
-import { caveatLines, findingText, seedList, type Subject } from '../shared/seed-verdict.ts';
+import { caveatLines, findingText, seedList, type TestSubject } from '../shared/seed-verdict.ts';
 
 export interface SeedResult extends CommandRun {
   readonly result: Result;
@@ -32,7 +32,7 @@ export function decisiveSeeds(
 export function singleLines(
   results: readonly SeedResult[],
   campaign: Campaign<CommandRun>,
-  subject: Subject,
+  subject: TestSubject,
 ): readonly string[] {
   return results.flatMap((run) => {
     const { seed, reason, virtualMs, steps, earlier } = run;
@@ -50,7 +50,7 @@ export function singleLines(
 export function campaignLines(
   results: readonly SeedResult[],
   campaign: Campaign<CommandRun>,
-  subject: Subject,
+  subject: TestSubject,
 ): readonly string[] {
   const { runs, virtualMs, elapsedMs } = campaign;
   const untested = campaign.unknown + campaign.skipped;

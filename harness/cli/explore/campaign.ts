@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { Journal } from '../../explore/journal.ts';
-import { readKnown, type Known } from '../../findings/known.ts';
+import { readKnown, type KnownSignatures } from '../../findings/known.ts';
 import type { Space } from '../../explore/space.ts';
 import { swarmOfFile } from '../../explore/swarm-file.ts';
 import { swarmPlanNamed } from '../../plan/find-plans.ts';
@@ -12,7 +12,7 @@ import { overridesOf } from '../options/overrides.ts';
 import { pastKnownFindings } from '../shared/known-findings.ts';
 import { whyUnwritable } from '../shared/reporters.ts';
 import { checkSharedSeed } from '../options/shard-option.ts';
-import { complain } from '../output.ts';
+import { printError } from '../output.ts';
 import { loadOnBestHost, preferringLockstep, type HostedPlan } from '../shared/load-on-host.ts';
 import { fileOfPlan } from '../shared/plans.ts';
 import { DEFAULTS, type ExploreCliOptions } from './options.ts';
@@ -25,7 +25,7 @@ export interface Campaign extends HostedPlan {
   readonly seeds: number;
   /** Timeout per seed, in ms of wall time. */
   readonly limit: number;
-  readonly known: Known;
+  readonly known: KnownSignatures;
   /** The journal of the campaign being resumed, if any. */
   readonly journal: Journal | undefined;
 }
@@ -36,9 +36,9 @@ export async function loadCampaign(
   options: ExploreCliOptions,
 ): Promise<Campaign | undefined> {
   const wrong = wrongOptions(options);
-  if (wrong !== undefined) return void complain(wrong);
+  if (wrong !== undefined) return void printError(wrong);
   const known = knownFindings(options);
-  if ('problem' in known) return void complain(`--known: ${known.problem}`);
+  if ('problem' in known) return void printError(`--known: ${known.problem}`);
   const file = (asked && swarmPlanNamed(asked)) || fileOfPlan(asked, ['explore', 'faultline', 'plan']);
   if (file === undefined) return undefined;
   const set = [...(options.set ?? []), ...(options.coverage === false ? ['explore.coverage=false'] : [])];
@@ -55,10 +55,10 @@ export async function loadCampaign(
   const resumed = options.resume
     ? await findUnfinishedCampaign(hosted, options)
     : { plan: hosted.plan, journal: undefined };
-  if ('problem' in resumed) return void complain(`--resume: ${resumed.problem}`);
+  if ('problem' in resumed) return void printError(`--resume: ${resumed.problem}`);
   const { plan } = resumed;
   const space = swarmOfFile(file, plan, hosted.catalogue, overrides, options.variant);
-  if ('problem' in space) return void complain(`${file}: ${space.problem}`);
+  if ('problem' in space) return void printError(`${file}: ${space.problem}`);
   const trial = trialOf(plan);
   const defaults = DEFAULTS[trial.cost];
   return {

@@ -2,7 +2,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { availableParallelism } from 'node:os';
 import { LOSSES } from '../../../nemesis/entry.ts';
-import { AHEAD } from '../../explore/ahead.ts';
+import { MAX_SEEDS_IN_FLIGHT } from '../../explore/ahead.ts';
 import { formatDuration } from '../../fields/units.ts';
 import { addOptionsOfAnyHost } from '../options/overrides.ts';
 import { addShardOption } from '../options/shard-option.ts';
@@ -31,7 +31,7 @@ export function exploreCommand(): Command {
       '--jobs <count>',
       'number of seeds to run at a time; always 1 with system.at or system.machines',
       toJobs,
-      Math.min(AHEAD, availableParallelism()),
+      Math.min(MAX_SEEDS_IN_FLIGHT, availableParallelism()),
     )
     .option('--keep-going', 'collect all failing seeds instead of stopping at the first')
     .option('--no-keep-going', 'stop at the first failing seed, even if the plan sets "explore.keepGoing"')
@@ -147,6 +147,6 @@ function toVariant(text: string, previous: object = {}): object {
 
 function toJobs(text: string): number {
   const jobs = toCount(text);
-  if (jobs > AHEAD) throw new InvalidArgumentError(`expected at most ${AHEAD}`);
+  if (jobs > MAX_SEEDS_IN_FLIGHT) throw new InvalidArgumentError(`expected at most ${MAX_SEEDS_IN_FLIGHT}`);
   return jobs;
 }

@@ -3,7 +3,7 @@
  * `queue-executor.ts` implements it with remote workers.
  */
 import type { SeedRunner } from '../../explore/explore.ts';
-import { AHEAD } from '../../explore/ahead.ts';
+import { MAX_SEEDS_IN_FLIGHT } from '../../explore/ahead.ts';
 import { seedRunner } from '../../explore/runners.ts';
 import type { Plan } from '../../plan/index.ts';
 import { runPlan, type RunOutcome } from '../../runner/run.ts';
@@ -69,7 +69,7 @@ export function localExecutor(
     jobs,
     // A campaign of real processes runs few seeds, so let each result influence the choice of new seeds as early as
     // possible.
-    lag: trial.cost === 'thread' ? AHEAD : 2 * jobs - 1,
+    lag: trial.cost === 'thread' ? MAX_SEEDS_IN_FLIGHT : 2 * jobs - 1,
     record: runPlan,
     shrink,
     threads: () => jobs,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { NOTHING } from '../../explore/tally.ts';
+import { EMPTY_TALLY } from '../../explore/tally.ts';
 import { exploreExit } from './explore-exit.ts';
 
 const LOST = { checker: 'set', kind: 'lost element', summary: '', count: 1, failures: [] };
@@ -25,14 +25,18 @@ test.each([
   ['invalid', { crashed: 1 }, 255],
   ['invalid', { unknown: 5, hung: 1 }, 2],
 ] as const)('a campaign that expects %s and counts %j exits with %i', (expected, counts, exit) => {
-  const tally = { ...NOTHING, ...counts, seeds: Object.values<number>(counts).reduce((a, b) => a + b, 0) };
+  const tally = {
+    ...EMPTY_TALLY,
+    ...counts,
+    seeds: Object.values<number>(counts).reduce((a, b) => a + b, 0),
+  };
   const report = { tally, expect: expected, failures: tally.invalid > 0 ? [LOST] : [], recorded: [] };
   expect(exploreExit({ ...report, interrupted: false })).toBe(exit);
   expect(exploreExit({ ...report, interrupted: true })).toBe(130);
 });
 
 const search = {
-  tally: { ...NOTHING, seeds: 1, invalid: 1 },
+  tally: { ...EMPTY_TALLY, seeds: 1, invalid: 1 },
   expect: 'invalid',
   interrupted: false,
 } as const;

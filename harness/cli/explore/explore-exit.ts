@@ -1,5 +1,5 @@
 /** Computes the exit code of an exploration. */
-import { campaignResult, type CampaignResult, type Decided } from '../../explore/campaign-result.ts';
+import { campaignResult, type CampaignResult, type VerdictFields } from '../../explore/campaign-result.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 
 const EXIT_OF: { readonly [status in CampaignResult['status']]: ExitCode } = {
@@ -10,6 +10,6 @@ const EXIT_OF: { readonly [status in CampaignResult['status']]: ExitCode } = {
   'failed in user code': EXIT.usage,
 };
 
-export function exploreExit(report: Decided & { readonly interrupted: boolean }): ExitCode {
+export function exploreExit(report: VerdictFields & { readonly interrupted: boolean }): ExitCode {
   return report.interrupted ? EXIT.interrupted : EXIT_OF[campaignResult(report).status];
 }

@@ -31,7 +31,7 @@ export function explorationLines(
   const groups = failures.slice(0, MAX_GROUPS);
   return [
     headline(report),
-    ...(verbose ? [speed(report), ...mutatorLines(report)] : []),
+    ...(verbose ? [speedText(report), ...mutatorLines(report)] : []),
     ...resultLines(report),
     ...unknownLines(report),
     ...knownLines(report),
@@ -93,7 +93,7 @@ function headline({ tally, expect, interrupted }: ExplorationReport): string {
   return parts.join(', ');
 }
 
-function speed({
+function speedText({
   host,
   tally,
   elapsed,

@@ -1,24 +1,24 @@
 import { expect, test } from 'vitest';
 import { ReachedCode } from '../../coverage/reached-code.ts';
 import { Coverage } from '../../explore/coverage.ts';
-import type { Explored } from '../../explore/explore.ts';
+import type { ExplorationResult } from '../../explore/explore.ts';
 import { Failures } from '../../explore/failures.ts';
 import { catalogue, planFrom, SMALL } from '../../explore/fixtures/plans.ts';
-import { Meetings } from '../../explore/met.ts';
+import { VariationCoverage } from '../../explore/met.ts';
 import { spaceOf } from '../../explore/space.ts';
-import { NOTHING } from '../../explore/tally.ts';
+import { EMPTY_TALLY } from '../../explore/tally.ts';
 import { TraitCounts } from '../../explore/traits/trait-counts.ts';
 import { exploreProgress } from './explore-progress.ts';
 import { outputTo } from '../output.ts';
 
 const coverage = new Coverage({ leader: 'was elected', never: 'is not reached' });
 coverage.add({ leader: 3 });
-const explored: Explored = {
-  tally: { ...NOTHING, seeds: 1234, valid: 1230, unknown: 3, invalid: 1, virtual: 1_500_000 },
+const explored: ExplorationResult = {
+  tally: { ...EMPTY_TALLY, seeds: 1234, valid: 1230, unknown: 3, invalid: 1, virtual: 1_500_000 },
   coverage,
   code: new ReachedCode(),
   mutators: [],
-  meetings: new Meetings(spaceOf(planFrom(SMALL), catalogue)),
+  meetings: new VariationCoverage(spaceOf(planFrom(SMALL), catalogue)),
   failures: new Failures(),
   unknowns: new Failures(),
   known: new Failures(),

@@ -1,5 +1,5 @@
 /** Progress output for an exploration: a line updated in place on a terminal, otherwise a line every few seconds. */
-import type { Explored } from '../../explore/explore.ts';
+import type { ExplorationResult } from '../../explore/explore.ts';
 import { speedOf } from '../../explore/report.ts';
 import { statusLine, type StatusOptions, type Terminal } from '../../words/status-line.ts';
 import { count, plural } from '../../words/text.ts';
@@ -8,7 +8,7 @@ export interface ExploreProgress {
   /**
    * Updates the progress line. `explored` is undefined until the first seed finishes; `more` is appended to the line.
    */
-  tell(explored: Explored | undefined, more?: string): void;
+  tell(explored: ExplorationResult | undefined, more?: string): void;
   /** Erases the progress line. Call this before printing anything else. */
   clear(): void;
 }
@@ -36,7 +36,7 @@ export function exploreProgress(
 }
 
 /** `elapsed` is in wall-clock ms. */
-function progressText({ tally, coverage }: Explored, elapsed: number): string {
+function progressText({ tally, coverage }: ExplorationResult, elapsed: number): string {
   const { seedsPerSecond, virtualPerWall } = speedOf(tally, elapsed);
   const { seeds, invalid, unknown, crashed, hung, known = 0 } = tally;
   const parts = [

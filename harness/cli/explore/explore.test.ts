@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { AHEAD } from '../../explore/ahead.ts';
+import { MAX_SEEDS_IN_FLIGHT } from '../../explore/ahead.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
 import { faultlineIn, type Answer } from '../testing/in-process.ts';
 
@@ -176,7 +176,11 @@ describe('invalid arguments', () => {
     ['a missing plan', ['nothing.yaml'], /file not found/],
     ['an invalid seed', ['small.yaml', '--seed', 'x'], /--seed x/],
     ['zero seeds', ['small.yaml', '--seeds', '0'], /expected a positive integer/],
-    ['more threads than concurrent seeds', ['small.yaml', '--jobs', String(AHEAD + 1)], /at most 128/],
+    [
+      'more threads than concurrent seeds',
+      ['small.yaml', '--jobs', String(MAX_SEEDS_IN_FLIGHT + 1)],
+      /at most 128/,
+    ],
     ['a bare number for a duration', ['small.yaml', '--for', '10'], /a duration such as/],
     ['an empty range', ['small.yaml', '--set', 'explore.keys={min: 5, max: 2}'], /min is greater than max/],
     [

@@ -5,7 +5,7 @@ import { dirname, relative, resolve } from 'node:path';
 import { saveCode } from '../../coverage/code-files.ts';
 import { shardName } from '../../explore/shard.ts';
 import { ExplorationFolder } from '../../explore/exploration-folder.ts';
-import { explore, type Explored, type ExploreOptions } from '../../explore/explore.ts';
+import { explore, type ExplorationResult, type ExploreOptions } from '../../explore/explore.ts';
 import { hasVerdict } from '../../explore/failures.ts';
 import { addKnown } from '../../findings/known.ts';
 import { campaignCases } from '../../explore/report-cases.ts';
@@ -26,7 +26,7 @@ import { exploreProgress } from './explore-progress.ts';
 import { interruption } from '../interruption.ts';
 import { newKinds } from './new-kinds.ts';
 import type { ExploreCliOptions } from './options.ts';
-import { besideJson, complain, stderr, stdout } from '../output.ts';
+import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { recordExploration } from '../shared/shard-records.ts';
 import { report as writeReports } from '../shared/reporters.ts';
 import { survey, type SurveyResult } from './survey.ts';
@@ -54,7 +54,7 @@ export async function exploreFile(
   };
   const { queue, shard } = options;
   const { file, plan, catalogue, journal } = campaign;
-  const out = besideJson(options.json);
+  const out = humanOutput(options.json);
   // Include the time from before `--resume`, because the seeds from that time are counted too.
   const earlier = journal?.elapsed ?? 0;
   const progress = exploreProgress(stderr, { earlier });
@@ -200,13 +200,13 @@ export async function exploreFile(
   } catch (error) {
     if (error instanceof UnexplorableError) {
       progress.clear();
-      complain(`${file}: ${error.message}`);
+      printError(`${file}: ${error.message}`);
       return EXIT.usage;
     }
     if (!(error instanceof Error && error.name === 'QueueUnusable')) throw error;
     progress.clear();
     if (interrupt.signal.aborted) return EXIT.interrupted;
-    complain(
+    printError(
       executor === undefined
         ? error.message
         : `${error.message}; once that is fixed, run the same command with --resume`,
@@ -223,7 +223,7 @@ interface Callbacks extends Required<
   Pick<ExploreOptions, 'signal' | 'save' | 'onFallback' | 'onFailedStart'>
 > {
   readonly surveyed: SurveyResult | undefined;
-  readonly tell: (known: Explored | undefined) => void;
+  readonly tell: (known: ExplorationResult | undefined) => void;
 }
 
 async function exploreWith(
@@ -231,10 +231,10 @@ async function exploreWith(
   { plan, space, trial, catalogue, seeds, known }: Campaign,
   options: ExploreCliOptions,
   { tell, surveyed, ...callbacks }: Callbacks,
-): Promise<{ explored: Explored; elapsed: number; peakMemory: number }> {
+): Promise<{ explored: ExplorationResult; elapsed: number; peakMemory: number }> {
   const { steer, keepGoing = false, for: duration = Infinity } = options;
   const begin = performance.now();
-  let latest: Explored | undefined;
+  let latest: ExplorationResult | undefined;
   const ticks = setInterval(() => {
     tell(latest);
     if (performance.now() - begin >= duration) withdraw?.();

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { AHEAD } from '../../explore/ahead.ts';
+import { MAX_SEEDS_IN_FLIGHT } from '../../explore/ahead.ts';
 import type { ExplorationFolder } from '../../explore/exploration-folder.ts';
 import { Journal } from '../../explore/journal.ts';
 import { isSystemPath, shownSystem } from '../../hosts/system.ts';
@@ -155,8 +155,8 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
   return {
     runner: journal.recording(queueClient),
     trial: queueClient,
-    jobs: AHEAD,
-    lag: trial.cost === 'thread' ? AHEAD : PROCESS_LAG,
+    jobs: MAX_SEEDS_IN_FLIGHT,
+    lag: trial.cost === 'thread' ? MAX_SEEDS_IN_FLIGHT : PROCESS_LAG,
     threads: () => queueClient.cores,
     ...(trial.cost === 'thread' && { explain }),
     record,

@@ -5,7 +5,7 @@
 import { rmSync } from 'node:fs';
 import { momentText } from '../../../nemesis/moments/moment.ts';
 import type { ExploreOptions, SeedRunner } from '../../explore/explore.ts';
-import { interrupted, momentsIn, momentStrategy } from '../../explore/moments.ts';
+import { withPowerLossAt, momentsIn, momentStrategy } from '../../explore/moments.ts';
 import { folderOf, type SeedOutcome } from '../../explore/outcome.ts';
 import { UnexplorableError } from '../../explore/space.ts';
 import { freshCandidate } from '../../explore/strategy.ts';
@@ -36,7 +36,7 @@ export async function survey(
   const traced = { ...(isVaried ? fresh.plan : written), startup: written.startup, traceFiles: true };
   if (traced.schedule !== undefined)
     throw new UnexplorableError('--moments needs `nemesis` instead of `schedule`');
-  const problem = space.whyInvalid?.(interrupted(traced, { when: 'before', operation: 'sync' }, loses));
+  const problem = space.whyInvalid?.(withPowerLossAt(traced, { when: 'before', operation: 'sync' }, loses));
   if (problem !== undefined) throw new UnexplorableError(`--moments: ${problem}`);
 
   const { plan, outcome } = await firstRun(traced, (next) => runner.run(next, signal), write);

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join, relative } from 'node:path';
-import type { Known } from '../../findings/known.ts';
+import type { KnownSignatures } from '../../findings/known.ts';
 import { splitPattern, type Skip } from '../../go-test/engine.ts';
 import { openPackage } from '../../go-test/go-package.ts';
 import { KeptFailures, type Recurrence } from '../../go-test/kept-failures.ts';
@@ -15,7 +15,7 @@ import { HoldSettingsError } from '../../seeds/hold-settings.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
-import { besideJson, complain, stderr, stdout } from '../output.ts';
+import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { SHRINK_BUDGET, withShrinkStatus } from '../shared/hold-shrinking.ts';
 import { runCampaign } from '../shared/seed-campaign.ts';
 import { repeatCommand, type SeedDefaults, type SeedOptions } from '../shared/seed-options.ts';
@@ -24,7 +24,7 @@ import {
   findingText,
   listedFindings,
   prepareVerdict,
-  type Subject,
+  type TestSubject,
 } from '../shared/seed-verdict.ts';
 import { summaryLines, untestedNotes, type Summary } from './summary.ts';
 
@@ -42,10 +42,10 @@ export async function goTest(
 ): Promise<ExitCode> {
   const prepared = prepareVerdict(options);
   if ('problem' in prepared) {
-    complain(prepared.problem);
+    printError(prepared.problem);
     return EXIT.usage;
   }
-  const output = besideJson(options.json);
+  const output = humanOutput(options.json);
   const scratch = mkdtempSync(join(tmpdir(), 'faultline-go-test-'));
   const interrupt = interruption((line) => stderr.line(line));
   let engine: OpenEngine | undefined;
@@ -87,7 +87,7 @@ export async function goTest(
 interface Context {
   readonly path: string;
   readonly kept: KeptFailures;
-  readonly known: Known;
+  readonly known: KnownSignatures;
   readonly signal: AbortSignal;
   repeat(testCase: TestCase): string;
 }
@@ -99,7 +99,7 @@ async function runAll(
 ): Promise<ExitCode> {
   const { seed: firstSeed = 1, seeds, jobs } = options;
   const { tests, leftOut } = engine;
-  const output = besideJson(options.json);
+  const output = humanOutput(options.json);
   const earlierFailures: (TestCase & { now: Recurrence })[] = [];
   const skips = new Map<string, Skip & { runs: number }>();
   output.line(`running ${plural(tests.length, 'test')} with ${plural(seeds, 'seed')}, ${jobs} at a time`);
@@ -122,7 +122,7 @@ async function runAll(
   });
 
   const skippedTests = [...skips.values()].sort((a, b) => a.test.localeCompare(b.test));
-  const subject: Subject = {
+  const subject: TestSubject = {
     name: path,
     notes: [...untestedNotes(skippedTests, leftOut), ...(engine.holds?.notes.lines ?? [])],
     outputOf: (testCase) => kept.outputFile(testCase),
@@ -172,7 +172,7 @@ async function runAll(
   output.lines(summaryLines(summary, campaign, subject));
   if (options.json === true) stdout.json(summary);
   const [code, mistake] = [conclude(campaign, subject, options), engine.holds?.notes.mistake];
-  if (mistake !== undefined) complain(mistake);
+  if (mistake !== undefined) printError(mistake);
   return code === EXIT.met && mistake !== undefined ? EXIT.usage : code;
 }
 

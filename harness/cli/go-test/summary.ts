@@ -16,7 +16,7 @@ import {
   findingText,
   seedList,
   type ListedFinding,
-  type Subject,
+  type TestSubject,
 } from '../shared/seed-verdict.ts';
 
 /** The failures of one test with the same message and place. `message`, `output` and `repeat` are of the lowest seed. */
@@ -70,7 +70,7 @@ const RECURRENCE_TEXTS: { readonly [kind in Recurrence]: string } = {
 export function summaryLines(
   summary: Summary,
   campaign: Campaign<TestRun>,
-  subject: Subject,
+  subject: TestSubject,
 ): readonly string[] {
   const { verdict, omitted, interrupted, virtualMs, elapsedMs, groups } = campaign;
   return [
@@ -125,7 +125,7 @@ function verdictText({
 
 function groupLines(
   { finding, first, seeds }: FindingGroup<TestRun>,
-  subject: Subject,
+  subject: TestSubject,
   shrunk: HoldsExplained | undefined,
 ): readonly string[] {
   return [

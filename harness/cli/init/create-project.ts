@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { basename, dirname, join, resolve } from 'node:path';
 import { isPlanName, loadCatalogue, planJsonSchema } from '../../plan/index.ts';
 import { makeFolder } from '../../store/make-folder.ts';
-import { complain } from '../output.ts';
+import { printError } from '../output.ts';
 
 /** Replaced with the project name in plans and READMEs. */
 const PLACEHOLDER = 'NAME';
@@ -13,7 +13,7 @@ export async function createProject(path: string, files: ReadonlyMap<string, str
   const folder = resolve(path);
   const name = basename(folder);
   const refuse = (why: string): false => {
-    complain(`${path}: ${why}`);
+    printError(`${path}: ${why}`);
     return false;
   };
   if (!isPlanName(name))

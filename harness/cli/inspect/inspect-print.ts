@@ -22,7 +22,7 @@ import { metSpan, verdictSpan } from '../../tui/inspect/words.ts';
 import { span, type Line } from '../../tui/spans.ts';
 import { ansi } from '../../tui/theme.ts';
 import { BadFilterError } from './inspect-filter.ts';
-import { complain, stderr, stdout } from '../output.ts';
+import { printError, stderr, stdout } from '../output.ts';
 import { count } from '../../words/text.ts';
 import { shorterThan } from '../../report/shorter.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
@@ -67,7 +67,7 @@ export async function printRun(run: Run, json: boolean): Promise<void> {
   if (run.folder === undefined) await run.judge();
   const answer = await describeRun(run);
   const shorter = run.verdict && shorterThan(run.verdict, answer.counts.invoke);
-  if (shorter !== undefined) complain(`${answer.history}: ${shorter}`);
+  if (shorter !== undefined) printError(`${answer.history}: ${shorter}`);
   if (json) stdout.json(answer);
   else if (run.verdict !== undefined && run.folder !== undefined) {
     stdout.lines(verdictLines(run.verdict, run.folder.path, { verbose: true }));
@@ -98,7 +98,7 @@ export async function printOps(run: Run, filter: string, json: boolean): Promise
   });
   flush();
   const { problem, length } = run.history;
-  if (problem !== undefined) complain(problem);
+  if (problem !== undefined) printError(problem);
   stderr.line(chalk.dim(`${count(matches)} of ${count(length)} ops`));
 }
 

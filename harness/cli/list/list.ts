@@ -14,9 +14,9 @@ import { systems } from '../../../systems/index.ts';
 import { workloads } from '../../../workloads/index.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { KINDS, type Kind } from './list-kinds.ts';
-import { complain, stdout } from '../output.ts';
+import { printError, stdout } from '../output.ts';
 import { printableLine } from '../../words/printable.ts';
-import { GROUPS, textOf } from '../../../systems/programs/sql/catalogue.ts';
+import { FORM_GROUPS, textOf } from '../../../systems/programs/sql/catalogue.ts';
 import { dialects } from '../../programs/sql-client.ts';
 
 export interface ListCliOptions {
@@ -59,10 +59,10 @@ async function ownSystem(path: string): Promise<SystemTraits | 'none'> {
     const system = await systemNamed(absoluteSystem(`./${path}`.replace(/^\.\/(?=[./\\])/, ''), '.'));
     const wrong = wrongSystem(system);
     if (wrong === undefined) return system;
-    complain(`--system ${path}: ${wrong}`);
+    printError(`--system ${path}: ${wrong}`);
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
-    complain(error.message);
+    printError(error.message);
   }
   return 'none';
 }
@@ -104,7 +104,7 @@ async function catalogue(own: SystemTraits | undefined): Promise<Record<Kind, re
       about: `${summary}: ${Object.keys(functions).join(', ')}`,
     })),
     statements: Object.values(dialects).flatMap(({ name: dialect, catalogue: { forms } }) =>
-      GROUPS.flatMap((group) =>
+      FORM_GROUPS.flatMap((group) =>
         forms[group].map(({ name, send }) => ({
           name,
           about: `${dialect} ${group}: ${send.map(textOf).join('; ')}`,

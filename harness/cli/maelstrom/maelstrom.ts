@@ -5,7 +5,7 @@ import { formatProblems, loadCatalogue, resolvePlan } from '../../plan/index.ts'
 import { shellWord } from '../../words/shell-words.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { planOf, type MaelstromOptions } from './maelstrom-plan.ts';
-import { complain, stderr, stdout } from '../output.ts';
+import { printError, stderr, stdout } from '../output.ts';
 import type { Reporter } from '../options/reporter-option.ts';
 import { runLoaded } from '../run/run.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
@@ -29,7 +29,7 @@ export async function maelstrom(words: readonly string[], options: MaelstromCliO
   const escaped = end < 0 ? 0 : given.length - end - 1;
   const [verb] = words.slice(0, words.length - escaped);
   if (verb !== undefined && verb !== 'test') {
-    complain(`unknown command \`${verb}\`; arguments for the node go after \`test\` or --`);
+    printError(`unknown command \`${verb}\`; arguments for the node go after \`test\` or --`);
     return EXIT.usage;
   }
   const plan = planOf(options, words.slice(verb === undefined ? 0 : 1));

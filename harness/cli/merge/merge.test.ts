@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { mergedReport } from '../../explore/merged-report.ts';
-import type { Reach } from '../../explore/reach.ts';
+import type { MarkSearchResult } from '../../explore/reach.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
 import { readTrend } from '../../explore/trend.ts';
 import type { ReportedRun } from '../../report/outcome.ts';
@@ -114,7 +114,7 @@ describe('an exploration', () => {
 
   test('the merged advice on reaching a mark is the best of all shards, and is given only if all of them missed it', async () => {
     const report = answer(await faultline('merge', 'e1', 'e2', '--json')).exploration!;
-    const shard = (reached: number, reach: readonly Reach[]): ExplorationReport => ({
+    const shard = (reached: number, reach: readonly MarkSearchResult[]): ExplorationReport => ({
       ...report,
       marks: [
         { mark: 'rare', hits: reached, seeds: reached },

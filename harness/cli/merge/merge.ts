@@ -10,18 +10,18 @@ import { mergedReport } from '../../explore/merged-report.ts';
 import { placed } from '../../explore/placed.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
 import { campaignCases } from '../../explore/report-cases.ts';
-import { runCase, standingOf, type ReportedRun } from '../../report/outcome.ts';
-import type { Standing, TestCase } from '../../report/test-case.ts';
+import { runCase, runStatusOf, type ReportedRun } from '../../report/outcome.ts';
+import type { RunStatus, TestCase } from '../../report/test-case.ts';
 import { makeFolder } from '../../store/make-folder.ts';
 import { isInside } from '../../store/run-files.ts';
 import { RunFolder } from '../../store/run-folder.ts';
-import { safeCommands, seeAgain } from '../../store/see-again.ts';
+import { safeCommands, followUpCommands } from '../../store/see-again.ts';
 import { shrunkRunsOf } from '../../store/shrunk-runs.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, worstExit, type ExitCode } from '../exit-codes.ts';
 import { exploreExit } from '../explore/explore-exit.ts';
 import { explorationLines } from '../explore/explore-lines.ts';
-import { besideJson, complain, stdout } from '../output.ts';
+import { humanOutput, printError, stdout } from '../output.ts';
 import type { Reporter } from '../options/reporter-option.ts';
 import { report, whyUnwritable } from '../shared/reporters.ts';
 import { outcomeLines, summaryLines } from '../run/summary.ts';
@@ -51,12 +51,12 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
       ? (whyUnwritable(options.reporter) ?? whyNoTrend(options.trend))
       : `there is no folder ${absent}`;
   if (problem !== undefined) {
-    complain(problem);
+    printError(problem);
     return EXIT.usage;
   }
   const found = folders.map((folder) => ({ folder, shards: findShards(folder) }));
   const unread = found.flatMap(({ shards }) => shards.filter((one) => 'problem' in one));
-  for (const { file, problem } of unread) complain(`${file}: ${problem}`);
+  for (const { file, problem } of unread) printError(`${file}: ${problem}`);
   if (unread.length > 0) return EXIT.usage;
   // Key by absolute path, so that a directory given twice does not count as a duplicate shard.
   const records = new Map(
@@ -65,21 +65,21 @@ export function merge(folders: readonly string[], options: MergeCliOptions): Exi
     ),
   );
   if (records.size === 0) {
-    complain(
+    printError(
       `no shard in ${folders.join(', ')}: run and explore write one to shards/ in their --out directory when given --shard 3/8`,
     );
     return EXIT.usage;
   }
   const merging = mergeShards([...records.values()]);
   if ('problem' in merging) {
-    complain(merging.problem);
+    printError(merging.problem);
     return EXIT.usage;
   }
   if (options.trend !== undefined && merging.campaigns.every(({ campaign }) => campaign.command === 'run')) {
-    complain('--trend: these shards come from "run", which records no coverage; remove --trend');
+    printError('--trend: these shards come from "run", which records no coverage; remove --trend');
     return EXIT.usage;
   }
-  const out = besideJson(options.json);
+  const out = humanOutput(options.json);
   for (const { folder, shards } of found)
     if (shards.length === 0) out.line(chalk.yellow(`${folder} has no shard: its job did not finish`));
   const wholes = merging.campaigns.map((campaign) => {
@@ -145,7 +145,7 @@ function mergedRuns(merged: MergedCampaign, { out, verbose }: MergeCliOptions): 
   const runs = merged.records
     .flatMap((found) => (found.record.runs ?? []).map((run) => copyShardRun(run, found, out)))
     .sort((a, b) => a.round - b.round);
-  const outcomes = runs.map((run) => ({ ...run, exit: EXIT_OF[standingOf(run)] }));
+  const outcomes = runs.map((run) => ({ ...run, exit: EXIT_OF[runStatusOf(run)] }));
   const lines = [
     ...outcomes.flatMap((run) => (run.exit === EXIT.met ? [] : outcomeLines(run, { verbose }))),
     ...summaryLines(outcomes, true),
@@ -159,7 +159,7 @@ function mergedRuns(merged: MergedCampaign, { out, verbose }: MergeCliOptions): 
   };
 }
 
-const EXIT_OF: { readonly [standing in Standing]: ExitCode } = {
+const EXIT_OF: { readonly [standing in RunStatus]: ExitCode } = {
   met: EXIT.met,
   allowed: EXIT.met,
   'left out': EXIT.met,
@@ -176,15 +176,17 @@ function copyShardRun(
   out: string,
 ): ReportedRun {
   const { folder, verdict, failure } = run;
-  const here = folder === undefined ? undefined : broughtTo(out, folder, from);
+  const here = folder === undefined ? undefined : copyShardFile(out, folder, from);
   const commands = (written: readonly string[]): readonly string[] =>
-    here !== undefined && existsSync(here) ? seeAgain(new RunFolder(here), written) : safeCommands(written);
+    here !== undefined && existsSync(here)
+      ? followUpCommands(new RunFolder(here), written)
+      : safeCommands(written);
   const again = verdict && { ...verdict, reproduce: [...commands(verdict.reproduce)] };
   return { ...run, folder: here, verdict: again, failure };
 }
 
 /** Copies a file or folder of a shard into `out`, if the shard uploaded it, and returns its path. */
-function broughtTo(out: string, path: string, found: FoundRecord): string {
+function copyShardFile(out: string, path: string, found: FoundRecord): string {
   const { out: from } = found;
   const [source, target] = [resolve(from, path), resolve(out, path)];
   // A shard record is untrusted input: copy nothing from outside the shard's folder, and nothing to outside `out`.
@@ -195,7 +197,7 @@ function broughtTo(out: string, path: string, found: FoundRecord): string {
     makeFolder(join(target, '..'));
     const filter = (file: string): boolean => lstatSync(file).isFile() || lstatSync(file).isDirectory();
     cpSync(realpathSync(source), target, { recursive: true, filter });
-    for (const shrunk of shrunkRunsOf(source)) broughtTo(out, relative(from, shrunk), found);
+    for (const shrunk of shrunkRunsOf(source)) copyShardFile(out, relative(from, shrunk), found);
   }
   return relative(process.cwd(), target);
 }
@@ -206,7 +208,7 @@ function mergedExploration(
 ): ResultWithLines {
   const reports = merged.records.flatMap((found) => {
     const { exploration } = found.record;
-    return exploration === undefined ? [] : [placed(exploration, (path) => broughtTo(out, path, found))];
+    return exploration === undefined ? [] : [placed(exploration, (path) => copyShardFile(out, path, found))];
   });
   const { plan, first } = reports[0]!;
   const folder = new ExplorationFolder(out, plan, first, new Date());
@@ -218,7 +220,7 @@ function mergedExploration(
   const { started } = merged.records[0]!.record;
   const lines = [
     ...explorationLines(exploration, relative(process.cwd(), folder.path!), { verbose }),
-    ...recordTrend(trend, exploration, { started: new Date(started), isWhole: isWhole(merged) }),
+    ...recordTrend(trend, exploration, { started: new Date(started), isWhole: isComplete(merged) }),
   ];
   const exit = exitWithMissingShards(exploreExit({ ...exploration, interrupted: false }), merged);
   return {
@@ -232,13 +234,13 @@ function mergedExploration(
 
 /** Downgrades the result to unknown if a shard is missing or interrupted. Violations and internal errors are kept. */
 function exitWithMissingShards(exit: ExitCode, merged: MergedCampaign): ExitCode {
-  if (isWhole(merged) || exit === EXIT.harness) return exit;
+  if (isComplete(merged) || exit === EXIT.harness) return exit;
   const expectsViolation = merged.records.some(({ record }) => record.exploration?.expect === 'invalid');
   // Do not report an expected violation as missed: the missing shard might have found it.
   return exit === EXIT.violated && !expectsViolation ? exit : EXIT.unknown;
 }
 
-function isWhole({ missing, records }: MergedCampaign): boolean {
+function isComplete({ missing, records }: MergedCampaign): boolean {
   return missing.length === 0 && records.every(({ record }) => !record.interrupted);
 }
 

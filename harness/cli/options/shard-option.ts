@@ -1,7 +1,7 @@
 /** The `--shard 3/8` option, shared by the commands that can run part of a campaign. */
 import { InvalidArgumentError, type Command } from 'commander';
 import { readShard, shardName, type Shard } from '../../explore/shard.ts';
-import { complain } from '../output.ts';
+import { printError } from '../output.ts';
 import type { LoadedPlan } from '../shared/plans.ts';
 
 export function addShardOption(command: Command): Command {
@@ -24,7 +24,7 @@ function toShard(text: string): Shard {
 export function checkSharedSeed(plans: readonly LoadedPlan[], shard: Shard | undefined): boolean {
   const drawn = plans.find(({ isSeedDrawn }) => isSeedDrawn);
   if (shard === undefined || drawn === undefined) return true;
-  complain(
+  printError(
     `--shard ${shardName(shard)}: ${drawn.file} has no seed, so each shard would pick a different one; give all of them the same --seed, such as the pipeline number`,
   );
   return false;

@@ -17,7 +17,7 @@ import { RunFolder } from '../../store/run-folder.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
 import { overridesOf, type OverrideOptions } from '../options/overrides.ts';
-import { complain, stderr, stdout } from '../output.ts';
+import { printError, stderr, stdout } from '../output.ts';
 import { loadOnBestHost, withLockstepMessages } from '../shared/load-on-host.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import { fileOfPlan } from '../shared/plans.ts';
@@ -42,7 +42,7 @@ const CLI_PATH = fileURLToPath(builtModule(import.meta.url, '../main'));
 export async function repeat(asked: string | undefined, options: RepeatOptions): Promise<ExitCode> {
   const times = Number(options.times);
   if (!Number.isInteger(times) || times < 2 || times > 1000) {
-    complain(`--times ${options.times}: expected an integer from 2 to 1000`);
+    printError(`--times ${options.times}: expected an integer from 2 to 1000`);
     return EXIT.usage;
   }
   const file = fileOfPlan(asked);
@@ -52,7 +52,7 @@ export async function repeat(asked: string | undefined, options: RepeatOptions):
   if (!loaded) return EXIT.usage;
   const { plan, whyRealTime = `host ${plan.host} runs in real time` } = loaded;
   if (!trialOf(plan).isDeterministic) {
-    complain(
+    printError(
       `repeat needs a deterministic host, but ${whyRealTime}; to repeat the operations and faults of a run: faultline replay RUN`,
     );
     return EXIT.usage;

@@ -12,7 +12,7 @@ import { commandOutcome } from '../../why/command-subject.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { elided } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { besideJson, stdout } from '../output.ts';
+import { humanOutput, stdout } from '../output.ts';
 import { comparisonLines } from '../shared/comparison-lines.ts';
 import type { OpenedCommand } from '../shared/recording.ts';
 import { aftermathLines, aftermathOf, changedLines } from './change-lines.ts';
@@ -68,7 +68,7 @@ export async function replaySeed(opened: OpenedCommand, options: ExactOptions): 
     aftermath.finding?.outcome === 'failed',
   );
   const output = existsSync(run.outputFile) ? readFileSync(run.outputFile, 'utf8') : '';
-  if (output !== '') besideJson(json).program(output);
+  if (output !== '') humanOutput(json).program(output);
   if (json) stdout.json({ folder: run.folder, identical, schedule, status, reason, ...aftermath });
   const lines = [
     `seed ${command.seed} ${status === 'unknown' ? 'is unknown' : status}: ${elided(reason)} · ${relative(process.cwd(), run.folder)}`,

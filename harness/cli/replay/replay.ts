@@ -20,7 +20,7 @@ import {
   type OpenedPlan,
   type OpenOptions,
 } from '../shared/recording.ts';
-import { besideJson, complain, stdout } from '../output.ts';
+import { humanOutput, printError, stdout } from '../output.ts';
 import { aftermathLines } from './change-lines.ts';
 import { replaySeed } from './replay-command.ts';
 import { planAftermath, replayExactly, type ExactOptions } from './replay-exact.ts';
@@ -42,12 +42,12 @@ export async function replay(path: string, options: ReplayCliOptions): Promise<E
   const isSeed = isCommandFolder(path);
   const ofPlans = (['host', 'bin', 'times', 'lockstep'] as const).find((name) => options[name] !== undefined);
   if (isSeed && ofPlans !== undefined) {
-    complain(`--${ofPlans} does not apply to a seed of exec; to try other schedules, use --nearby`);
+    printError(`--${ofPlans} does not apply to a seed of exec; to try other schedules, use --nearby`);
     return EXIT.usage;
   }
   const opened = await (isSeed ? openCommandSeed(path) : openPlanRun(path, options));
   if (opened === undefined) return EXIT.usage;
-  const write = besideJson(options.json).line;
+  const write = humanOutput(options.json).line;
   const interrupt = interruption(write);
   const { signal } = interrupt;
   const { out, verbose, nearby, bin } = options;

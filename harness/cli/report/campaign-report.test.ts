@@ -16,7 +16,7 @@ import {
   expectToFit,
   hasBrowser,
   hasColour,
-  MARKUP,
+  HOSTILE_MARKUP,
   PHONE,
   useBrowser,
 } from '../../report/testing/browser.ts';
@@ -136,22 +136,26 @@ describe.runIf(hasBrowser)('in a browser', () => {
   });
 
   test('findings that share a necessary cause are adjacent, and their markup is shown as text', async () => {
-    const groups = ['a', 'b', MARKUP].map((kind, seed) => ({
-      ...{ checker: 'set', kind, summary: MARKUP, count: 3 - seed },
-      failures: [{ seed, folder: `results/small/run-${seed}`, variants: [MARKUP] }],
+    const groups = ['a', 'b', HOSTILE_MARKUP].map((kind, seed) => ({
+      ...{ checker: 'set', kind, summary: HOSTILE_MARKUP, count: 3 - seed },
+      failures: [{ seed, folder: `results/small/run-${seed}`, variants: [HOSTILE_MARKUP] }],
     }));
-    const marks = [{ mark: MARKUP, about: MARKUP, hits: 0, seeds: 0 }];
+    const marks = [{ mark: HOSTILE_MARKUP, about: HOSTILE_MARKUP, hits: 0, seeds: 0 }];
     const folder = copyTo('grouped', {
       failures: groups,
       unknowns: groups,
       recorded: [],
       marks,
-      file: MARKUP,
+      file: HOSTILE_MARKUP,
     });
     for (const [seed, { kind }] of groups.entries()) {
       const run = join(root, dirname(folder), `run-${seed}`);
       cpSync(join(root, report.recorded[0]!.folder), run, { recursive: true });
-      const why = whyExample(MARKUP, `set: ${kind}`, kind === 'b' ? 'fault: crash' : 'statement: merge');
+      const why = whyExample(
+        HOSTILE_MARKUP,
+        `set: ${kind}`,
+        kind === 'b' ? 'fault: crash' : 'statement: merge',
+      );
       writeFileSync(join(run, 'why.json'), JSON.stringify(why));
     }
     await pageOf(folder);
@@ -160,7 +164,7 @@ describe.runIf(hasBrowser)('in a browser', () => {
     expect(titles.slice(1, 5).map((title) => title.slice(0, 32))).toEqual([
       '2 findings need statement: merge',
       'set: a',
-      `set: ${MARKUP}`.slice(0, 32),
+      `set: ${HOSTILE_MARKUP}`.slice(0, 32),
       'set: b',
     ]);
     // The run's own explanation is of another finding.

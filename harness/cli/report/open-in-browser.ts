@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { complain } from '../output.ts';
+import { printError } from '../output.ts';
 
 const OPEN_COMMANDS: { readonly [platform: string]: readonly string[] } = {
   darwin: ['open'],
@@ -20,7 +20,7 @@ export function openInBrowser(file: string): Promise<void> {
       resolve();
     });
     child.once('error', () => {
-      complain(`no browser was found (${program}); open the file yourself, or name one: BROWSER=firefox`);
+      printError(`no browser was found (${program}); open the file yourself, or name one: BROWSER=firefox`);
       resolve();
     });
   });

@@ -16,7 +16,7 @@ import { findRunFolder, RunFolder } from '../../store/run-folder.ts';
 import { EXIT } from '../exit-codes.ts';
 import { asArguments } from '../options/interpretation-options.ts';
 import { openInBrowser } from './open-in-browser.ts';
-import { complain, stderr, stdout } from '../output.ts';
+import { printError, stderr, stdout } from '../output.ts';
 
 export interface ReportCliOptions extends UserOptions {
   readonly out?: string;
@@ -25,13 +25,15 @@ export interface ReportCliOptions extends UserOptions {
 
 export async function report(run: string, { out, open = false, ...said }: ReportCliOptions): Promise<number> {
   if (run !== '-' && !existsSync(run)) {
-    complain(`no run at ${run}: run a plan first, or name a run's folder, a campaign's folder or a history`);
+    printError(
+      `no run at ${run}: run a plan first, or name a run's folder, a campaign's folder or a history`,
+    );
     return EXIT.usage;
   }
   const typed = asArguments(said);
   const campaign = run === '-' ? undefined : campaignFolderAt(run);
   if (campaign !== undefined && typed.length > 0) {
-    complain(`${typed[0]} applies to a history, and ${run} is a campaign`);
+    printError(`${typed[0]} applies to a history, and ${run} is a campaign`);
     return EXIT.usage;
   }
   const folder = run === '-' ? undefined : findRunFolder(run);
@@ -40,8 +42,8 @@ export async function report(run: string, { out, open = false, ...said }: Report
       campaign !== undefined
         ? await ofCampaign(campaign, out)
         : folder !== undefined && typed.length === 0
-          ? await ofRun(folder, out)
-          : await ofHistory(run, out, said, typed);
+          ? await writeRunReport(folder, out)
+          : await writeHistoryReport(run, out, said, typed);
     stdout.line(relative(process.cwd(), file) || file);
     if (open) await openInBrowser(file);
     return EXIT.met;
@@ -51,12 +53,12 @@ export async function report(run: string, { out, open = false, ...said }: Report
       error instanceof HistoryFormatError ||
       error instanceof AmbiguousHistoryError;
     if (!isUsageError) throw error;
-    complain(error.message);
+    printError(error.message);
     return EXIT.usage;
   }
 }
 
-async function ofRun(folder: RunFolder, out = join(folder.path, REPORT_FILE)): Promise<string> {
+async function writeRunReport(folder: RunFolder, out = join(folder.path, REPORT_FILE)): Promise<string> {
   folder.write(out, await reportOf(folder, savedLinks(out)));
   return out;
 }
@@ -65,15 +67,15 @@ async function ofRun(folder: RunFolder, out = join(folder.path, REPORT_FILE)): P
 async function ofCampaign(path: string, out: string | undefined): Promise<string> {
   const campaign = readCampaign(path);
   for (const run of out === undefined ? linkedRuns(campaign) : [])
-    await ofRun(new RunFolder(run)).catch((error: unknown) =>
-      complain(`no page for ${relative(process.cwd(), run)}: ${(error as Error).message}`),
+    await writeRunReport(new RunFolder(run)).catch((error: unknown) =>
+      printError(`no page for ${relative(process.cwd(), run)}: ${(error as Error).message}`),
     );
   const file = out ?? join(path, REPORT_FILE);
   replaceFileAtomically(file, campaignPageHtml(campaign, savedLinks(file)));
   return file;
 }
 
-async function ofHistory(
+async function writeHistoryReport(
   path: string,
   out: string | undefined,
   said: UserOptions,

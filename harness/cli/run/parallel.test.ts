@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { planFrom, SMALL } from '../../explore/fixtures/plans.ts';
 import { runInParallel } from './parallel.ts';
-import { turnsOf } from './turns.ts';
+import { scheduleRuns } from './turns.ts';
 
-const turns = turnsOf([{ file: 'p.yaml', plan: planFrom(SMALL) }], 4);
+const turns = scheduleRuns([{ file: 'p.yaml', plan: planFrom(SMALL) }], 4);
 const nameOf = ({ round }: { round: number }): string => `run ${round}`;
 
 test('parallel runs respect the job limit, and their outcomes are returned in input order', async () => {

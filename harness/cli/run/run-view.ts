@@ -4,7 +4,7 @@
  */
 import { executionOf } from '../../hosts/execution.ts';
 import type { RunEvent } from '../../runner/events.ts';
-import type { Live } from '../../runner/live.ts';
+import type { LiveControl } from '../../runner/live.ts';
 import type { Plan } from '../../plan/index.ts';
 import { statusLine } from '../../words/status-line.ts';
 import { stderr } from '../output.ts';
@@ -15,7 +15,7 @@ import type { VerboseOptions } from '../options/verbose-option.ts';
 export interface RunView {
   readonly onEvent: (event: RunEvent) => void;
   /** Interactive controls for the run. Undefined without a dashboard. */
-  readonly live: Live | undefined;
+  readonly live: LiveControl | undefined;
   /** Shows a message while the run is in progress. */
   say(line: string): void;
   /** Closes the view. Returns whether the user asked to inspect the run. */

@@ -3,7 +3,7 @@ import { relative } from 'node:path';
 import { has, shardName, type Shard } from '../../explore/shard.ts';
 import type { Plan } from '../../plan/index.ts';
 import { hosts, isSimulator } from '../../hosts/registry.ts';
-import { readKnown, type Known } from '../../findings/known.ts';
+import { readKnown, type KnownSignatures } from '../../findings/known.ts';
 import { NO_FAILURE, type TestCase } from '../../report/test-case.ts';
 import { pastKnownFindings } from '../shared/known-findings.ts';
 import { needsOf, availableAt } from '../../judge/needs.ts';
@@ -15,7 +15,7 @@ import { runInParallel } from './parallel.ts';
 import { overridesOf, overrideWords, type OverrideOptions } from '../options/overrides.ts';
 import { printableLine } from '../../words/printable.ts';
 import { filesOfPlans, loadPlans, type LoadedPlan } from '../shared/plans.ts';
-import { besideJson, complain, stderr, stdout } from '../output.ts';
+import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { failureOf, rememberingFolder } from '../failure.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { plural } from '../../words/text.ts';
@@ -27,7 +27,7 @@ import { runCase } from '../../report/outcome.ts';
 import { canDashboard, isCi, plainView, quietView, type RunView } from './run-view.ts';
 import { outcomeLines, summaryLines, type PlanOutcome } from './summary.ts';
 import { exitOf } from '../shared/verdict-exit.ts';
-import { fitsBudget, turnsOf, type ScheduledRun } from './turns.ts';
+import { fitsBudget, scheduleRuns, type ScheduledRun } from './turns.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';
 
 export interface RunCliOptions extends OverrideOptions, VerboseOptions {
@@ -61,7 +61,7 @@ export async function run(asked: readonly string[], options: RunCliOptions): Pro
   if (loaded !== undefined) return runLoaded(loaded.plans, options);
   // Without a report, a CI server would show the previous results, or none.
   if (whyUnwritable(options.reporter) === undefined)
-    report(options.reporter, (files ?? asked).map(notLoaded), new Date(), besideJson(options.json));
+    report(options.reporter, (files ?? asked).map(notLoaded), new Date(), humanOutput(options.json));
   return EXIT.usage;
 }
 
@@ -75,23 +75,23 @@ function notLoaded(file: string): TestCase {
 export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOptions): Promise<ExitCode> {
   const real = options.trace ? plans.find(({ plan }) => !isSimulator(plan.host)) : undefined;
   if (real !== undefined) {
-    complain(`--trace: ${real.file} runs on host ${real.plan.host}; tracing requires --host sim`);
+    printError(`--trace: ${real.file} runs on host ${real.plan.host}; tracing requires --host sim`);
     return EXIT.usage;
   }
   const unwritable = whyUnwritable(options.reporter);
   if (unwritable !== undefined) {
-    complain(unwritable);
+    printError(unwritable);
     return EXIT.usage;
   }
   const read = options.known === undefined ? { known: new Set<string>() } : readKnown(options.known);
   if ('problem' in read) {
-    complain(`--known: ${read.problem}`);
+    printError(`--known: ${read.problem}`);
     return EXIT.usage;
   }
   const { known } = read;
   const { shard } = options;
   if (!checkSharedSeed(plans, shard)) return EXIT.usage;
-  const out = besideJson(options.json);
+  const out = humanOutput(options.json);
   const write = out.line;
   for (const { file, plan } of options.job === true ? [] : plans)
     for (const line of needsOf(plan, availableAt(options.out))?.lines ?? []) stderr.line(`${file}: ${line}`);
@@ -99,7 +99,7 @@ export async function runLoaded(plans: readonly LoadedPlan[], options: RunCliOpt
   const interrupt = interruption((line) => (view ? view.say(line) : write(line)));
 
   const started = new Date();
-  const all = turnsOf(plans, options.repeat);
+  const all = scheduleRuns(plans, options.repeat);
   const turns = shard === undefined ? all : all.filter((_, place) => has(shard, place));
   if (shard !== undefined)
     write(
@@ -175,7 +175,7 @@ function notRun({ file, plan, round }: ScheduledRun, failure: string): PlanOutco
 async function runOne(
   { file, plan, round }: ScheduledRun,
   options: RunCliOptions,
-  known: Known,
+  known: KnownSignatures,
   signal: AbortSignal,
   view: RunView,
 ): Promise<PlanOutcome> {
@@ -247,7 +247,7 @@ async function inspectFinishedRun(folder: string, say: (line: string) => void): 
     await (await import('../inspect/inspect.ts')).inspectRun(path);
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    complain(`the inspector can't show it: ${reason}`);
+    printError(`the inspector can't show it: ${reason}`);
   }
 }
 

@@ -1,7 +1,7 @@
 /** Formats the results of several runs: one line each and a total. */
 import chalk from 'chalk';
-import { headlineOf, standingOf, type ReportedRun } from '../../report/outcome.ts';
-import { isRed, type Standing } from '../../report/test-case.ts';
+import { headlineOf, runStatusOf, type ReportedRun } from '../../report/outcome.ts';
+import { isRed, type RunStatus } from '../../report/test-case.ts';
 import type { ExitCode } from '../exit-codes.ts';
 import { printableLine } from '../../words/printable.ts';
 import { verdictLines } from '../../report/terminal/verdict.ts';
@@ -12,7 +12,7 @@ export interface PlanOutcome extends ReportedRun {
   readonly exit: ExitCode;
 }
 
-const OUTCOME_SYMBOLS: { readonly [standing in Standing]: string } = {
+const OUTCOME_SYMBOLS: { readonly [standing in RunStatus]: string } = {
   met: chalk.green('✓'),
   allowed: chalk.yellow('?'),
   violated: chalk.red('✗'),
@@ -25,7 +25,7 @@ const OUTCOME_SYMBOLS: { readonly [standing in Standing]: string } = {
 /** Formats a run for `--quiet`: one line, followed by the verdict if the run did not pass. */
 export function outcomeLines(run: PlanOutcome, { verbose }: VerboseOptions = {}): readonly string[] {
   const { plan, seed, verdict, folder, seconds } = run;
-  const row = `${OUTCOME_SYMBOLS[standingOf(run)]} ${printableLine(plan)}, seed ${seed}: ${printableLine(headlineOf(run))} · ${seconds.toFixed(0)} s`;
+  const row = `${OUTCOME_SYMBOLS[runStatusOf(run)]} ${printableLine(plan)}, seed ${seed}: ${printableLine(headlineOf(run))} · ${seconds.toFixed(0)} s`;
   const isTold = verdict === undefined || folder === undefined || verdict.met;
   return isTold ? [row] : [row, '', ...verdictLines(verdict, folder, { verbose }), ''];
 }
@@ -35,19 +35,19 @@ export function outcomeLines(run: PlanOutcome, { verbose }: VerboseOptions = {})
  * listed again.
  */
 export function summaryLines(outcomes: readonly PlanOutcome[], isTold = false): readonly string[] {
-  const done = outcomes.filter((run) => standingOf(run) !== 'left out');
+  const done = outcomes.filter((run) => runStatusOf(run) !== 'left out');
   const isRepeated = done.some(({ round }) => round > 0);
   const nameOf = ({ plan, seed }: PlanOutcome): string =>
     isRepeated ? `${printableLine(plan)}, seed ${seed}` : printableLine(plan);
   const width = Math.max(...done.map((run) => nameOf(run).length));
   const rows = done
-    .filter((run) => !isTold || isRed(standingOf(run)))
+    .filter((run) => !isTold || isRed(runStatusOf(run)))
     .map((run) => {
       const said = run.verdict === undefined && run.wasRun ? 'internal error' : headlineOf(run);
-      return `${OUTCOME_SYMBOLS[standingOf(run)]} ${nameOf(run).padEnd(width)}  ${printableLine(said)}`;
+      return `${OUTCOME_SYMBOLS[runStatusOf(run)]} ${nameOf(run).padEnd(width)}  ${printableLine(said)}`;
     });
-  const met = done.filter((run) => standingOf(run) === 'met').length;
-  const allowed = done.filter((run) => standingOf(run) === 'allowed').length;
+  const met = done.filter((run) => runStatusOf(run) === 'met').length;
+  const allowed = done.filter((run) => runStatusOf(run) === 'allowed').length;
   const passed = allowed > 0 ? `, ${allowed} unknown but allowed` : '';
   const left = outcomes.length - done.length;
   const rest = left > 0 ? `, ${plural(left, 'repetition')} skipped for lack of time` : '';

@@ -13,7 +13,7 @@ export interface ScheduledRun {
   readonly round: number;
 }
 
-export function turnsOf(
+export function scheduleRuns(
   plans: readonly { readonly file: string; readonly plan: Plan }[],
   repeat: number,
 ): readonly ScheduledRun[] {

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { pipeline } from 'node:stream';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
-import { complain, stdout } from '../output.ts';
+import { printError, stdout } from '../output.ts';
 import { ResultsSite } from './results-site.ts';
 
 const TEXT = 'text/plain; charset=utf-8';
@@ -22,7 +22,7 @@ export async function serve(out: string, port: number): Promise<ExitCode> {
   try {
     await once(server, 'listening');
   } catch (error) {
-    complain(`cannot listen on port ${port}: ${(error as Error).message}; choose another port with --port`);
+    printError(`cannot listen on port ${port}: ${(error as Error).message}; choose another port with --port`);
     return EXIT.usage;
   }
   const interrupt = interruption(() => undefined);

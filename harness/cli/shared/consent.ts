@@ -6,7 +6,7 @@ import { machinesOf } from '../../hosts/settings/machines.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { Extension } from '../../programs/extended.ts';
 import { printableLine } from '../../words/printable.ts';
-import { complain, stderr } from '../output.ts';
+import { printError, stderr } from '../output.ts';
 
 /** Returns false after printing why the run must not start. */
 export async function mayConnect({ system }: Plan, isAllowed: boolean | undefined): Promise<boolean> {
@@ -19,7 +19,7 @@ export async function mayConnect({ system }: Plan, isAllowed: boolean | undefine
     process.stdin.pause();
     if (/^y(es)?$/i.test(String(answer).trim())) return true;
   }
-  complain("not connecting without consent: read the run's plan.yaml, then pass --yes");
+  printError("not connecting without consent: read the run's plan.yaml, then pass --yes");
   return false;
 }
 

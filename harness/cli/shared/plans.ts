@@ -9,7 +9,7 @@ import {
   type Overrides,
   type Plan,
 } from '../../plan/index.ts';
-import { complain, stderr } from '../output.ts';
+import { printError, stderr } from '../output.ts';
 
 export interface LoadedPlan {
   readonly file: string;
@@ -34,7 +34,7 @@ export function filesOfPlans(
   const files = findPlans(asked, usual);
   if (files.length > 0) return files;
   const names = usual.map((name) => `${name}.yaml`).join(', ');
-  complain(
+  printError(
     `no plan here: looked for ${names} and plans/. Try "faultline run raft-kv" for a built-in plan, "faultline list plans" to list them, or "faultline init demo" to create one`,
   );
   return undefined;
@@ -45,7 +45,7 @@ export function fileOfPlan(asked: string | undefined, usual = DEFAULT_PLAN_NAMES
   const files = filesOfPlans(asked === undefined ? [] : [asked], usual);
   if (files === undefined || files.length === 1) return files?.[0];
   const some = files.slice(0, 3).join(', ');
-  complain(
+  printError(
     `this command takes one plan, but there are ${files.length}: name one of ${some}${files.length > 3 ? ', …' : ''}`,
   );
   return undefined;

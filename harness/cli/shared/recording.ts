@@ -15,7 +15,7 @@ import { runVerdictSchema, type RunVerdict } from '../../store/verdict.ts';
 import type { RecordedCommand } from '../../why/command-subject.ts';
 import type { RecordedPlan } from '../../why/plan-subject.ts';
 import { shellWord } from '../../words/shell-words.ts';
-import { complain, stderr } from '../output.ts';
+import { printError, stderr } from '../output.ts';
 import { mayConnect } from './consent.ts';
 
 export interface OpenOptions {
@@ -109,6 +109,6 @@ function verdictOf(run: RunFolder): RunVerdict | undefined {
 }
 
 function refuse(problem: string): undefined {
-  complain(problem);
+  printError(problem);
   return undefined;
 }

@@ -1,13 +1,13 @@
 /** Runs the seeds of `exec` or `go-test`, and shows their progress. */
 import type { Verdict } from '../../../checkers/types.ts';
 import { MAX_UNKNOWN, verdictOfSeeds, whyInconclusive } from '../../findings/gate.ts';
-import type { Known } from '../../findings/known.ts';
+import type { KnownSignatures } from '../../findings/known.ts';
 import type { Engine, SeedRun } from '../../seeds/engine.ts';
 import { FindingGroups, type FindingGroup } from '../../seeds/finding-groups.ts';
 import { gateCounts, NO_RUNS, runSeeds, type Counts, type Result } from '../../seeds/seed-loop.ts';
 import { statusLine } from '../../words/status-line.ts';
 import { count, plural } from '../../words/text.ts';
-import { besideJson, stderr, type Output } from '../output.ts';
+import { humanOutput, stderr, type Output } from '../output.ts';
 import type { SeedOptions } from './seed-options.ts';
 
 export interface Campaign<Run extends SeedRun> extends Readonly<Counts> {
@@ -37,7 +37,7 @@ interface RunEvent<Run extends SeedRun> {
 }
 
 interface CampaignHooks<Run extends SeedRun> extends Pick<Campaign<Run>, 'unit'> {
-  readonly known: Known;
+  readonly known: KnownSignatures;
   readonly signal: AbortSignal;
   readonly onRun: (run: Run, event: RunEvent<Run>) => void;
 }
@@ -60,7 +60,7 @@ export async function runCampaign<Run extends SeedRun>(
     total > 1 ? status.show((elapsedMs) => progressText(counts, total, unit, elapsedMs)) : undefined;
   const print = (): Output => {
     status.clear();
-    return besideJson(options.json);
+    return humanOutput(options.json);
   };
   show(NO_RUNS);
   const counts = await runSeeds(engine, {

@@ -1,20 +1,20 @@
 /** The verdict of `exec` or `go-test`: its exit code, its reports, and what both say about findings. */
 import chalk from 'chalk';
 import { signatureOf } from '../../findings/finding.ts';
-import { addKnown, readKnown, type Known } from '../../findings/known.ts';
+import { addKnown, readKnown, type KnownSignatures } from '../../findings/known.ts';
 import { findingCase, NO_FAILURE, type TestCase as ReportedCase } from '../../report/test-case.ts';
 import type { SeedFinding, SeedRun, TestCase } from '../../seeds/engine.ts';
 import { lastLines } from '../../seeds/output-file.ts';
 import { count, plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { besideJson } from '../output.ts';
+import { humanOutput } from '../output.ts';
 import { report, whyUnwritable } from './reporters.ts';
 import type { Campaign } from './seed-campaign.ts';
 import type { SeedOptions } from './seed-options.ts';
 import { existsSync } from 'node:fs';
 
 /** What was tested, and where its runs can be found. */
-export interface Subject {
+export interface TestSubject {
   /** The command or package. */
   readonly name: string;
   /** Sentences about what was not tested. */
@@ -38,7 +38,7 @@ const PROOF_LINES = 30;
 /** Reads the known findings and checks the report files, so that a mistake is found before the first run. */
 export function prepareVerdict(
   options: SeedOptions,
-): { readonly known: Known } | { readonly problem: string } {
+): { readonly known: KnownSignatures } | { readonly problem: string } {
   const { known: file, updateKnown = false, reporter } = options;
   if (updateKnown && file === undefined) return { problem: '--update-known requires --known FILE' };
   const problem = whyUnwritable(reporter);
@@ -54,7 +54,10 @@ export function seedList(seeds: readonly number[], most: number): string {
   return [...seeds.slice(0, most), ...(seeds.length > most ? ['…'] : [])].join(', ');
 }
 
-export function listedFindings({ groups }: Campaign<SeedRun>, subject: Subject): readonly ListedFinding[] {
+export function listedFindings(
+  { groups }: Campaign<SeedRun>,
+  subject: TestSubject,
+): readonly ListedFinding[] {
   return groups.map(({ finding, first, seeds, isKnown }) => ({
     signature: signatureOf(finding),
     summary: findingText(finding),
@@ -66,7 +69,7 @@ export function listedFindings({ groups }: Campaign<SeedRun>, subject: Subject):
 }
 
 /** Returns the lines about known findings, unknown runs and what was not tested. */
-export function caveatLines(campaign: Campaign<SeedRun>, { notes }: Subject): readonly string[] {
+export function caveatLines(campaign: Campaign<SeedRun>, { notes }: TestSubject): readonly string[] {
   const { groups, unknown, unit, firstUnknown, inconclusive, maxUnknown } = campaign;
   const tolerance = `${Number((100 * maxUnknown).toFixed(2))}% of the ${unit}s may be unknown (--max-unknown)`;
   return [
@@ -87,8 +90,8 @@ export function caveatLines(campaign: Campaign<SeedRun>, { notes }: Subject): re
 }
 
 /** Writes the reports and the file of known findings, and returns the exit code. */
-export function conclude(campaign: Campaign<SeedRun>, subject: Subject, options: SeedOptions): ExitCode {
-  const output = besideJson(options.json);
+export function conclude(campaign: Campaign<SeedRun>, subject: TestSubject, options: SeedOptions): ExitCode {
+  const output = humanOutput(options.json);
   if (options.updateKnown === true && options.known !== undefined) {
     const findings = distinct(campaign).filter(({ isKnown }) => !isKnown);
     const added = addKnown(
@@ -110,7 +113,7 @@ function distinct({ groups }: Campaign<SeedRun>): Campaign<SeedRun>['groups'] {
 }
 
 /** One test case for each finding, and one that says whether enough was tested. */
-function reportedCases(campaign: Campaign<SeedRun>, subject: Subject): readonly ReportedCase[] {
+function reportedCases(campaign: Campaign<SeedRun>, subject: TestSubject): readonly ReportedCase[] {
   const { runs, passed, unit, interrupted, inconclusive, elapsedMs } = campaign;
   const place = { file: subject.name, suite: subject.name };
   const findings = distinct(campaign).map(({ finding, first, seeds, isKnown }) => {

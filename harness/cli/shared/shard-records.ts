@@ -4,7 +4,7 @@ import { shardName, type Shard } from '../../explore/shard.ts';
 import { campaignOf, campaignPlan, saveShard, type ShardRecord } from '../../campaigns/shard-record.ts';
 import { placed } from '../../explore/placed.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
-import type { Known } from '../../findings/known.ts';
+import type { KnownSignatures } from '../../findings/known.ts';
 import type { Plan } from '../../plan/index.ts';
 import type { ReportedRun } from '../../report/outcome.ts';
 import { shellWord } from '../../words/shell-words.ts';
@@ -26,7 +26,7 @@ export function recordRuns(
   shard: Shard,
   plans: readonly LoadedPlan[],
   runs: readonly ReportedRun[],
-  options: { readonly out: string; readonly repeat: number; readonly known: Known },
+  options: { readonly out: string; readonly repeat: number; readonly known: KnownSignatures },
   { started, interrupted }: ShardCompletion,
 ): string {
   const { out } = options;
@@ -57,7 +57,7 @@ export function recordRuns(
 
 export function recordExploration(
   shard: Shard,
-  plan: LoadedPlan & { readonly known: Known },
+  plan: LoadedPlan & { readonly known: KnownSignatures },
   report: ExplorationReport,
   options: ExplorationOptions,
   { started, interrupted }: ShardCompletion,
@@ -90,7 +90,7 @@ export function recordExploration(
 }
 
 /** Compares the signatures instead of the file's path, which may differ between machines. */
-function knownOption(known: Known): { readonly known?: string[] } {
+function knownOption(known: KnownSignatures): { readonly known?: string[] } {
   return known.size === 0 ? {} : { known: [...known].sort() };
 }
 

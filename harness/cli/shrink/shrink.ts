@@ -18,7 +18,7 @@ import { mayConnect } from '../shared/consent.ts';
 import { loadOnBestHost, withLockstepMessages, type HostedPlan } from '../shared/load-on-host.ts';
 import { overridesOf } from '../options/overrides.ts';
 import { loadPlans } from '../shared/plans.ts';
-import { complain, stderr, stdout } from '../output.ts';
+import { printError, stderr, stdout } from '../output.ts';
 import { storedFindings } from '../../judge/findings.ts';
 import { tooLongToShrink } from '../../judge/needs.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
@@ -56,20 +56,20 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
   const budget = options.budget === undefined ? undefined : parseDuration(options.budget, { positive: true });
   if (budget !== undefined && 'problem' in budget) {
     const hint = budget.hint === undefined ? '' : `; ${budget.hint}`;
-    complain(`--budget: ${budget.problem}${hint}`);
+    printError(`--budget: ${budget.problem}${hint}`);
     return EXIT.usage;
   }
   if (isCommandFolder(path))
     return shrinkCommandSeed(path, budget?.value ?? DEFAULT_BUDGET_MS.program, options);
   const file = findRunFolder(path)?.plan ?? findPlans([path], [])[0]!;
   if (!existsSync(file)) {
-    complain(`${path} is neither a run folder nor a plan`);
+    printError(`${path} is neither a run folder nor a plan`);
     return EXIT.usage;
   }
   const recorded = recordedFindings(path);
   const asked = options.finding;
   if (asked !== undefined && recorded.length > 0 && !recorded.includes(asked)) {
-    complain(`--finding: the run has no such finding; it has ${recorded.map(shellWord).join(', ')}`);
+    printError(`--finding: the run has no such finding; it has ${recorded.map(shellWord).join(', ')}`);
     return EXIT.usage;
   }
   const signature = asked ?? recorded[0];
@@ -82,7 +82,7 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
   if (scripted !== undefined) return scripted;
   const tooLong = tooLongToShrink(operationsOf(path));
   if (tooLong !== undefined) {
-    complain(`${path}: ${tooLong}`);
+    printError(`${path}: ${tooLong}`);
     return EXIT.usage;
   }
   const overrides = overridesOf(options);
@@ -115,7 +115,7 @@ export async function shrink(path: string, options: ShrinkCliOptions): Promise<E
     progress.end();
     if (result === undefined) {
       if (interrupt.signal.aborted) return EXIT.interrupted;
-      complain(
+      printError(
         `${file} does not fail ${plans.map(placeOf).join(' or ')} with seed ${plan.seed}; other seeds may: faultline explore ${shellWord(file)}`,
       );
       return EXIT.unknown;

@@ -6,7 +6,7 @@ import { readTextFile, TextEncodingError } from '../../text-file.ts';
 import { printableLine } from '../../words/printable.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
-import { complain, stdout } from '../output.ts';
+import { printError, stdout } from '../output.ts';
 import { performOn, planOfDatabase, type SqlCliOptions } from './database.ts';
 
 export async function script(database: string, file: string, options: SqlCliOptions): Promise<ExitCode> {
@@ -15,15 +15,15 @@ export async function script(database: string, file: string, options: SqlCliOpti
     steps = parseScript(readTextFile(file));
   } catch (error) {
     if (error instanceof ScriptMistake)
-      for (const { line, message } of error.problems) complain(`${file}:${line}: ${message}`);
+      for (const { line, message } of error.problems) printError(`${file}:${line}: ${message}`);
     else
-      complain(
+      printError(
         error instanceof TextEncodingError ? error.message : `cannot read ${file}: ${errorText(error)}`,
       );
     return EXIT.usage;
   }
   if (!steps.some(({ session }) => session !== undefined)) {
-    complain(`${file} names no session; end a line with a comment such as "-- T1"`);
+    printError(`${file} names no session; end a line with a comment such as "-- T1"`);
     return EXIT.usage;
   }
   const plan = await planOfDatabase(database, options);

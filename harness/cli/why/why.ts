@@ -14,7 +14,7 @@ import { statusLine } from '../../words/status-line.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
-import { besideJson, complain, stderr, stdout } from '../output.ts';
+import { humanOutput, printError, stderr, stdout } from '../output.ts';
 import { changedLines } from '../replay/change-lines.ts';
 import { chosenFinding, openCommandSeed, openPlanRun, type OpenOptions } from '../shared/recording.ts';
 import { whyLines } from './why-lines.ts';
@@ -32,12 +32,12 @@ const LOG_EVERY_MS = 10_000;
 export async function why(path: string, options: WhyOptions): Promise<ExitCode> {
   const budget = options.budget === undefined ? undefined : parseDuration(options.budget, { positive: true });
   if (budget !== undefined && 'problem' in budget) {
-    complain(`--budget: ${budget.problem}${budget.hint === undefined ? '' : `; ${budget.hint}`}`);
+    printError(`--budget: ${budget.problem}${budget.hint === undefined ? '' : `; ${budget.hint}`}`);
     return EXIT.usage;
   }
   const request = { path, budget: budget?.value, json: options.json === true };
   if (isCommandFolder(path)) {
-    if (options.bin !== undefined) complain('--bin does not apply to a seed of exec');
+    if (options.bin !== undefined) printError('--bin does not apply to a seed of exec');
     const opened = options.bin === undefined ? await openCommandSeed(path) : undefined;
     const finding = opened && chosenFinding(path, opened.findings, options.finding);
     return finding ? explain(commandSubject({ ...opened, finding }), opened.folder, request) : EXIT.usage;
@@ -87,13 +87,13 @@ async function explain<Case extends Branchable>(
   }
   if (result === undefined) {
     if (signal.aborted) return EXIT.interrupted;
-    complain(
+    printError(
       `the run does not replay exactly, so experiments would not be about it; see what differs: faultline replay ${shellWord(path)}`,
     );
     return EXIT.unknown;
   }
   if (json) stdout.json(result);
-  besideJson(json).lines([...whyLines(result), savedLine(folder, path, result)]);
+  humanOutput(json).lines([...whyLines(result), savedLine(folder, path, result)]);
   if (signal.aborted) return EXIT.interrupted;
   const isDecided =
     result.timeline?.interval || result.factors.some(({ conclusion }) => conclusion !== 'undecided');

@@ -2,7 +2,7 @@
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import { availableParallelism } from 'node:os';
 import { EXIT } from '../exit-codes.ts';
-import { complain } from '../output.ts';
+import { printError } from '../output.ts';
 import type { WorkerCliOptions } from './worker.ts';
 import { toDuration } from '../options/parsers.ts';
 
@@ -56,7 +56,7 @@ function toServer(text: string): string {
   const expected = 'expected redis://HOST:PORT[/DATABASE], or rediss://… for TLS';
   const advice = text.includes('@') ? '; in a password write / ? # % as %2F %3F %23 %25' : '';
   // Report the error directly: Commander would print the invalid argument, which may contain a password.
-  complain(`--queue or ${QUEUE}: ${expected}${advice}`);
+  printError(`--queue or ${QUEUE}: ${expected}${advice}`);
   throw new CommanderError(EXIT.usage, 'faultline.queue', expected);
 }
 

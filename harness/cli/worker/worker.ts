@@ -8,7 +8,7 @@ import { work, type WorkerEvent } from '../../queue/worker.ts';
 import { plural } from '../../words/text.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { interruption } from '../interruption.ts';
-import { complain, stdout } from '../output.ts';
+import { printError, stdout } from '../output.ts';
 
 export interface WorkerCliOptions {
   readonly queue: string;
@@ -55,7 +55,7 @@ export async function worker({
     return EXIT.met;
   } catch (error) {
     if (!(error instanceof QueueUnusable)) throw error;
-    complain(error.message);
+    printError(error.message);
     return interrupt.signal.aborted ? EXIT.interrupted : EXIT.harness;
   } finally {
     server?.close();

@@ -3,9 +3,9 @@ import { counted } from '../../../checkers/listed.ts';
 import type { BankDetails } from '../../../checkers/objects/bank.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { memberOf } from '../../../history/json.ts';
-import { mayCount, type ObservedOperation } from '../act.ts';
+import { mayTakeEffect, type ObservedOperation } from '../act.ts';
 import { describeOperation } from '../say.ts';
-import { shown } from '../value.ts';
+import { displayValue } from '../value.ts';
 import { describeResponse } from './loss.ts';
 import { capital, worstObject, type Topic } from './topic.ts';
 
@@ -22,7 +22,7 @@ export function bankTopic(check: CheckResult): Topic {
     keep(act) {
       if ((act.key ?? '') !== key) return undefined;
       if (act.f === 'transfer')
-        return mayCount(act) && act.op < wrong.completed && act.end > wrong.invoked ? act : undefined;
+        return mayTakeEffect(act) && act.op < wrong.completed && act.end > wrong.invoked ? act : undefined;
       if (act.outcome !== 'ok') return undefined;
       if (act.end < wrong.completed) previous = act;
       last = act;
@@ -31,7 +31,7 @@ export function bankTopic(check: CheckResult): Topic {
     explain(acts) {
       const read = acts.find(({ op }) => op === wrong.invoked)!;
       const sentences = [
-        `${capital(describeResponse(read))}, returned a total of ${wrong.total}: ${shown(read.result)}.`,
+        `${capital(describeResponse(read))}, returned a total of ${wrong.total}: ${displayValue(read.result)}.`,
       ];
       if (previous === undefined) {
         sentences.push(

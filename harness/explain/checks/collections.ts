@@ -2,12 +2,12 @@
 import { identity } from '../../../checkers/identity.ts';
 import type { TotalQueueDetails } from '../../../checkers/objects/total-queue.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { times } from '../../../checkers/wording.ts';
+import { formatTimes } from '../../../checkers/wording.ts';
 import { isList, memberOf } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
-import { isBefore, mayCount, type ObservedOperation } from '../act.ts';
+import { isBefore, mayTakeEffect, type ObservedOperation } from '../act.ts';
 import { invokedAt, describeFailedWithEffect, typeHint, describeOperation } from '../say.ts';
-import { isSame, shown } from '../value.ts';
+import { isSame, displayValue } from '../value.ts';
 import { describeResponse, lossSentences } from './loss.ts';
 import { capital, worstObject, type CheckExplanation, type Topic } from './topic.ts';
 
@@ -60,21 +60,21 @@ export function setTopic(check: CheckResult): Topic {
           present.add(identity(add.value)),
       );
       if (lost.length > 0) {
-        const closing = `The last read${key && ` of key ${shown(key)}`} lacks ${lost.length === 1 ? shown(lost[0]!.value) : 'all of them'}: ${describeResponse(read)}.`;
+        const closing = `The last read${key && ` of key ${displayValue(key)}`} lacks ${lost.length === 1 ? displayValue(lost[0]!.value) : 'all of them'}: ${describeResponse(read)}.`;
         return lossAccount(lost, closing, read);
       }
       // The element's add was never acknowledged, so cite an earlier read as proof that the element was present.
       if (vanished !== undefined && witness && isBefore(witness, read) && !present.has(identity(vanished))) {
         const sentences = [
-          `${shown(vanished)} was returned to ${describeResponse(witness)}.`,
-          `The last read${key && ` of key ${shown(key)}`} lacks ${shown(vanished)}: ${describeResponse(read)}.`,
+          `${displayValue(vanished)} was returned to ${describeResponse(witness)}.`,
+          `The last read${key && ` of key ${displayValue(key)}`} lacks ${displayValue(vanished)}: ${describeResponse(read)}.`,
         ];
         return { pattern: 'lost element', sentences, cited: [witness, read], isLoss: true };
       }
       if (suspect === undefined || holders.length === 0) return undefined;
       const most = holders.at(-1)!;
       const copies = elementsOf(most).length;
-      const sentence = `${capital(describeResponse(most))}, contains ${shown(suspect)} ${times(copies)}, but a set cannot contain duplicates.`;
+      const sentence = `${capital(describeResponse(most))}, contains ${displayValue(suspect)} ${formatTimes(copies)}, but a set cannot contain duplicates.`;
       return (
         wrongOrigin(suspect, holders[0]!, adds, 'added') ??
         (copies > 1 ? { pattern: 'duplicate element', sentences: [sentence], cited: [most] } : undefined)
@@ -97,9 +97,9 @@ export function queueTopic(check: CheckResult): Topic {
       const takes = acts
         .flatMap((act) => elementsOf(act).flatMap((one) => (isSame(one, suspect) ? [act] : [])))
         .sort((a, b) => a.end - b.end);
-      const puts = enqueues.filter((act) => isSame(act.value, suspect) && mayCount(act));
+      const puts = enqueues.filter((act) => isSame(act.value, suspect) && mayTakeEffect(act));
       const sentences = [
-        `${shown(suspect)} was dequeued ${times(takes.length)}, but enqueued at most ${times(puts.length)}.`,
+        `${displayValue(suspect)} was dequeued ${formatTimes(takes.length)}, but enqueued at most ${formatTimes(puts.length)}.`,
         ...takes.slice(0, 3).map((take) => `It was returned to ${describeResponse(take)}.`),
       ];
       return (
@@ -136,7 +136,7 @@ function lossAccount(
   closing: string,
   read: ObservedOperation,
 ): CheckExplanation {
-  const lost = writes.map((write) => ({ text: shown(write.value), write }));
+  const lost = writes.map((write) => ({ text: displayValue(write.value), write }));
   return {
     pattern: 'lost element',
     sentences: [...lossSentences('element', lost), closing],
@@ -154,9 +154,9 @@ function wrongOrigin(
 ): CheckExplanation | undefined {
   const attempts = writes.filter(({ value }) => isSame(value, element));
   const inTime = attempts.filter(({ op }) => op < read.end);
-  if (inTime.some(mayCount)) return undefined;
-  const seen = `${shown(element)} was returned to ${describeResponse(read)}.`;
-  const [failed, late] = [inTime[0], attempts.find(mayCount)];
+  if (inTime.some(mayTakeEffect)) return undefined;
+  const seen = `${displayValue(element)} was returned to ${describeResponse(read)}.`;
+  const [failed, late] = [inTime[0], attempts.find(mayTakeEffect)];
   if (failed !== undefined) {
     const lead =
       inTime.length === 1 ? 'The only attempt until then' : 'Every attempt until then failed. The first';
@@ -167,7 +167,7 @@ function wrongOrigin(
     };
   }
   if (late !== undefined) {
-    const sentence = `${shown(element)} was ${verb} only after this operation had completed, by ${describeOperation(late)}${invokedAt(late)}.`;
+    const sentence = `${displayValue(element)} was ${verb} only after this operation had completed, by ${describeOperation(late)}${invokedAt(late)}.`;
     return { pattern: 'early element', sentences: [seen, sentence], cited: [read] };
   }
   const hint = typeHint(
@@ -176,7 +176,7 @@ function wrongOrigin(
   );
   return {
     pattern: 'phantom element',
-    sentences: [seen, `${shown(element)} was never ${verb}.`, ...hint],
+    sentences: [seen, `${displayValue(element)} was never ${verb}.`, ...hint],
     cited: [read],
   };
 }

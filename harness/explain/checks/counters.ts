@@ -3,7 +3,7 @@ import { counted } from '../../../checkers/listed.ts';
 import type { CounterDetails } from '../../../checkers/objects/counter-bounds.ts';
 import type { FinalSumDetails } from '../../../checkers/objects/final-sum.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { mayCount, type ObservedOperation } from '../act.ts';
+import { mayTakeEffect, type ObservedOperation } from '../act.ts';
 import { describeOperation } from '../say.ts';
 import { describeResponse } from './loss.ts';
 import { capital, worstObject, type CheckExplanation, type Topic } from './topic.ts';
@@ -14,8 +14,8 @@ const MAX_READS = 3;
 class Additions {
   readonly #from: number;
   readonly #until: number;
-  readonly #sure = { count: 0, sum: 0 };
-  readonly #possible = { count: 0, up: 0, down: 0 };
+  readonly #certainAdds = { count: 0, sum: 0 };
+  readonly #possibleAdds = { count: 0, up: 0, down: 0 };
   latest: ObservedOperation | undefined;
 
   constructor(from: number, until: number) {
@@ -24,21 +24,21 @@ class Additions {
   }
 
   add(act: ObservedOperation): void {
-    if (act.f !== 'add' || !mayCount(act) || act.op > this.#until) return;
+    if (act.f !== 'add' || !mayTakeEffect(act) || act.op > this.#until) return;
     const amount = Number(act.value);
     if (act.end < this.#from) {
-      this.#sure.count++;
-      this.#sure.sum += amount;
+      this.#certainAdds.count++;
+      this.#certainAdds.sum += amount;
       this.latest = act;
     } else {
-      this.#possible.count++;
-      this.#possible[amount > 0 ? 'up' : 'down'] += Math.abs(amount);
+      this.#possibleAdds.count++;
+      this.#possibleAdds[amount > 0 ? 'up' : 'down'] += Math.abs(amount);
     }
   }
 
   /** Describes the additions. `when` is the time phrase that follows the word "acknowledged" in the sentences. */
   sentences(when: string): readonly string[] {
-    const [{ count, sum }, { count: others, up, down }] = [this.#sure, this.#possible];
+    const [{ count, sum }, { count: others, up, down }] = [this.#certainAdds, this.#possibleAdds];
     return [
       this.latest === undefined
         ? `No addition was acknowledged ${when}.`

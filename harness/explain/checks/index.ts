@@ -3,7 +3,7 @@ import { faultSentences } from '../../../checkers/run/fault-sentences.ts';
 import { FaultLog } from '../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isClientOp, type Op, type ProcessId } from '../../../history/op.ts';
-import { actOf, type ObservedOperation } from '../act.ts';
+import { observedOperationOf, type ObservedOperation } from '../act.ts';
 import { periodOf, WHOLE_RUN, type Period } from '../power-losses.ts';
 import type { ViolationText } from '../say.ts';
 import { bankTopic } from './bank.ts';
@@ -68,7 +68,7 @@ export class CheckExplainer {
   }
 
   #offer(invocation: Op, completion: Op | undefined): void {
-    const act = actOf({ invocation, completion });
+    const act = observedOperationOf({ invocation, completion });
     for (const { topic, acts } of this.#topics) {
       const kept = topic.keep(act, completion?.index);
       if (kept !== undefined) acts.push(kept);

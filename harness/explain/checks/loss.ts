@@ -1,11 +1,11 @@
 /** Describes acknowledged writes that are gone: how many, who acknowledged them, and when. */
 import { counted } from '../../../checkers/listed.ts';
-import { joined, seconds } from '../../../checkers/wording.ts';
+import { joinWithAnd, seconds } from '../../../checkers/wording.ts';
 import type { DurabilityDetails } from '../../../checkers/transactions/durability.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { ObservedOperation } from '../act.ts';
 import { completedAt, describeOperation } from '../say.ts';
-import { shown } from '../value.ts';
+import { displayValue } from '../value.ts';
 import { capital, type Topic } from './topic.ts';
 
 const MAX_NODES = 3;
@@ -34,7 +34,7 @@ export function lossSentences(
     const subject = writes.length === total ? 'They' : `${writes.length} of ${among}`;
     return `${subject} were acknowledged${by}${period}, starting with ${describeOperation(first)}.`;
   });
-  const values = joined(
+  const values = joinWithAnd(
     lost.slice(0, 3).map(({ text }) => text),
     3,
     total,
@@ -59,7 +59,7 @@ export function lostAppends({ details }: CheckResult): Topic {
     explain(acts) {
       const find = (index: number): ObservedOperation => acts.find(({ op }) => op === index)!;
       const lost = first.map(({ key, element, op }) => ({
-        text: `${shown(element)} in ${key}`,
+        text: `${displayValue(element)} in ${key}`,
         write: find(op),
       }));
       const { key, element, read, reads } = first[0]!;
@@ -69,7 +69,7 @@ export function lostAppends({ details }: CheckResult): Topic {
         pattern: 'lost append',
         sentences: [
           ...lossSentences('append', lost, count),
-          `${shown(element)} is missing from ${which}${reads === 1 ? ',' : ''} ${describeResponse(find(read))}.`,
+          `${displayValue(element)} is missing from ${which}${reads === 1 ? ',' : ''} ${describeResponse(find(read))}.`,
         ],
         cited: acts,
         isLoss: true,

@@ -4,9 +4,9 @@ import type { SequentialDetails } from '../../../checkers/sequential/sequential.
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isList } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
-import { isBefore, mayCount, type ObservedOperation } from '../act.ts';
+import { isBefore, mayTakeEffect, type ObservedOperation } from '../act.ts';
 import { describeOperation } from '../say.ts';
-import { isSame, shown } from '../value.ts';
+import { isSame, displayValue } from '../value.ts';
 import { outcomeSentence, type Topic } from './topic.ts';
 
 const MAX_CITED = 6;
@@ -15,7 +15,8 @@ const WRITES = ['write', 'put', 'cas'];
 
 const writtenBy = ({ f, value }: ObservedOperation): Json =>
   f === 'cas' && isList(value) ? value[1]! : value;
-const onKey = ({ key }: ObservedOperation): string => (key === undefined ? '' : ` to key ${shown(key)}`);
+const onKey = ({ key }: ObservedOperation): string =>
+  key === undefined ? '' : ` to key ${displayValue(key)}`;
 
 export function sequentialTopic({ details }: CheckResult): Topic {
   const { conflict, model } = details as SequentialDetails;
@@ -29,14 +30,14 @@ export function sequentialTopic({ details }: CheckResult): Topic {
       const hasPlainWrites =
         ['kv', 'register'].includes(model) && acts.every(({ f }) => READS.includes(f) || WRITES.includes(f));
       const writes = hasPlainWrites
-        ? acts.filter((act) => WRITES.includes(act.f) && mayCount(act))
+        ? acts.filter((act) => WRITES.includes(act.f) && mayTakeEffect(act))
         : undefined;
       const sentences = results.flatMap((act, index) => {
         const earlier = results.slice(0, index).findLast(({ process }) => process === act.process);
         const ownWrite = writes?.findLast(({ process, op }) => process === act.process && op < act.op);
         const sentence = outcomeSentence(act);
         return [
-          act.key === undefined ? sentence : `Key ${shown(act.key)}: ${sentence.replace(/^P/, 'p')}`,
+          act.key === undefined ? sentence : `Key ${displayValue(act.key)}: ${sentence.replace(/^P/, 'p')}`,
           ...(writes === undefined ? [] : originOf(act, writes)),
           ...(earlier === undefined ? [] : [`It comes after op ${earlier.op} of the same process.`]),
           ...(ownWrite === undefined || ownWrite.op < (earlier?.op ?? -1)
@@ -57,7 +58,7 @@ function originOf(read: ObservedOperation, writes: readonly ObservedOperation[])
   const [write, ...more] = writes.filter(
     (one) => one.key === read.key && isSame(writtenBy(one), read.result),
   );
-  const value = `${shown(read.result)}${onKey(read)}`;
+  const value = `${displayValue(read.result)}${onKey(read)}`;
   if (write === undefined) return [`No operation wrote ${value}.`];
   return more.length === 0 ? [`Only ${describeOperation(write)} wrote ${value}.`] : [];
 }

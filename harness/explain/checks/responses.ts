@@ -4,7 +4,7 @@ import type { TicksDetails } from '../../../checkers/objects/ticks.ts';
 import type { UniqueIdsDetails } from '../../../checkers/objects/unique-ids.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isBefore, type ObservedOperation } from '../act.ts';
-import { isAlike, kindOf, shown } from '../value.ts';
+import { isAlike, kindOf, displayValue } from '../value.ts';
 import { describeResponse } from './loss.ts';
 import { capital, outcomeSentence, worstObject, type Topic } from './topic.ts';
 
@@ -42,7 +42,7 @@ export function uniqueIdsTopic(check: CheckResult): Topic {
       isBefore(first, second)
         ? `Op ${second.op} was invoked after op ${first.op} had completed.`
         : `Op ${first.op} and op ${second.op} were concurrent.`,
-      `Every id must be unique, but ${shown(id)} was returned ${times} times.`,
+      `Every id must be unique, but ${displayValue(id)} was returned ${times} times.`,
     ];
   });
 }
@@ -50,7 +50,7 @@ export function uniqueIdsTopic(check: CheckResult): Topic {
 export function echoTopic(check: CheckResult): Topic {
   const { index, said, answered: got } = worstObject<EchoDetails>(check).details.wrong.first[0]!;
   return topicForOperations('wrong echo', [index], ([act]) => [
-    `${capital(describeResponse(act!))}, returned ${shown(got)} instead of its argument.`,
+    `${capital(describeResponse(act!))}, returned ${displayValue(got)} instead of its argument.`,
     ...(isAlike(said, got) ? [`The argument was ${kindOf(said)}, and the result is ${kindOf(got)}.`] : []),
   ]);
 }

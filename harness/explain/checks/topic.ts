@@ -4,7 +4,7 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import type { Json } from '../../../history/op.ts';
 import type { ObservedOperation } from '../act.ts';
 import { completedAt, describeOperation, type ViolationText } from '../say.ts';
-import { isSame, shown } from '../value.ts';
+import { isSame, displayValue } from '../value.ts';
 
 export interface CheckExplanation extends ViolationText {
   /** The operations that the sentences cite. Faults between the first and the last of them are reported. */
@@ -36,7 +36,7 @@ export function outcomeSentence(act: ObservedOperation): string {
   const ended =
     outcome === 'ok'
       ? hasResult
-        ? `returned ${shown(result)}`
+        ? `returned ${displayValue(result)}`
         : 'was acknowledged'
       : `${outcome === 'unknown' ? 'ended with an unknown outcome' : 'failed'}${error === undefined ? '' : ` (${error})`}`;
   return `${capital(describeOperation(act))} ${ended}${node === undefined ? '' : ` on ${node}`}${completedAt(act)}.`;

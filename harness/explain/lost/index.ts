@@ -10,7 +10,7 @@ import { identity } from '../../../checkers/identity.ts';
 import type { Op, ProcessId } from '../../../history/op.ts';
 import type { ViolationText } from '../say.ts';
 import { seconds } from '../say.ts';
-import { shown } from '../value.ts';
+import { displayValue } from '../value.ts';
 import { PayloadMatcher } from '../../messages/carried.ts';
 import { isService, messagesBeside, readMessages, type RecordedMessage } from '../../messages/recorded.ts';
 
@@ -24,10 +24,10 @@ type SendAttempts = readonly RecordedMessage[];
 export class LostExplainer {
   readonly #details: EverywhereDetails;
   readonly #faults = new FaultLog();
-  readonly #about = new Map<Fault, string>();
+  readonly #faultDescriptions = new Map<Fault, string>();
   readonly #elements = new Set<number | string>();
   /** When each client invoked its current operation, ns. */
-  readonly #invoked = new Map<ProcessId, number>();
+  readonly #invocationTimes = new Map<ProcessId, number>();
   /** When each node's last successful read began and ended, ns. */
   readonly #lastRead = new Map<string, { readonly began: number; readonly ended: number }>();
 
@@ -45,12 +45,15 @@ export class LostExplainer {
   push(op: Op): void {
     if (op.f === 'add' && op.type === 'invoke' && op.value !== undefined)
       this.#elements.add(identity(op.value));
-    if (op.type === 'invoke') this.#invoked.set(op.process, op.time);
+    if (op.type === 'invoke') this.#invocationTimes.set(op.process, op.time);
     if (op.f === 'read' && op.type === 'ok' && op.node !== undefined)
-      this.#lastRead.set(op.node, { began: this.#invoked.get(op.process) ?? op.time, ended: op.time });
+      this.#lastRead.set(op.node, {
+        began: this.#invocationTimes.get(op.process) ?? op.time,
+        ended: op.time,
+      });
     const fault = this.#faults.push(op);
     const about = typeof op.value === 'object' && op.value !== null && 'about' in op.value && op.value.about;
-    if (fault !== undefined && typeof about === 'string') this.#about.set(fault, about);
+    if (fault !== undefined && typeof about === 'string') this.#faultDescriptions.set(fault, about);
   }
 
   /** `history` is the path of the history; the messages are in the same folder. */
@@ -92,7 +95,7 @@ export class LostExplainer {
       acknowledged === null
         ? 'seen in a read'
         : `acknowledged by ${acknowledged.node ?? 'a node'} at ${seconds(acknowledged.time)}`;
-    const begun = `${shown(element)}, ${where}, never reached`;
+    const begun = `${displayValue(element)}, ${where}, never reached`;
     if (messages === undefined) return [`${begun} ${missing.join(', ')}.`];
     // Group nodes with the same cause.
     const byCause = new Map<string, string[]>();
@@ -116,14 +119,14 @@ export class LostExplainer {
   ): string {
     const tries = messages.filter(({ message }) => message.dest === node && !isService(message.src));
     if (node === acknowledgedBy && since !== undefined)
-      return `${node} acknowledged it, ${this.#forgot(node, since)}`;
+      return `${node} acknowledged it, ${this.#describeLossOnNode(node, since)}`;
     const arrivals = tries.filter(({ fate }) => fate === 'ok').sort((a, b) => a.at - b.at);
     const { began = Infinity, ended = Infinity } = this.#lastRead.get(node) ?? {};
     const arrived = arrivals.findLast(({ at }) => at < began) ?? arrivals[0];
     if (arrived !== undefined) {
       const { message, at } = arrived;
       const arrival = `it arrived from ${message.src} at ${seconds(at)}`;
-      if (at < began) return `${arrival}, ${this.#forgot(node, at)}`;
+      if (at < began) return `${arrival}, ${this.#describeLossOnNode(node, at)}`;
       const read = at > ended ? `ended at ${seconds(ended)}` : `began at ${seconds(began)}`;
       return `${arrival}, after the last read of ${node} ${read}`;
     }
@@ -133,18 +136,18 @@ export class LostExplainer {
     const often = tries.length > senders.length ? ` ${tries.length} times` : '';
     const when =
       tries.length === 1 ? ` at ${seconds(last.sent)}` : `${often}, last at ${seconds(last.sent)},`;
-    return `${senders.join(' and ')} sent it${when} ${this.#whither(node, last)}, and did not send it again`;
+    return `${senders.join(' and ')} sent it${when} ${this.#describeFate(node, last)}, and did not send it again`;
   }
 
-  #whither(node: string, { at, fate }: RecordedMessage): string {
+  #describeFate(node: string, { at, fate }: RecordedMessage): string {
     if (fate === 'lost') return 'and the network lost it';
     if (fate === 'down') return `while ${node} was down`;
-    const about = this.#on('partition', at).map((fault) => this.#about.get(fault));
+    const about = this.#activeFaults('partition', at).map((fault) => this.#faultDescriptions.get(fault));
     return `into the partition${about[0] === undefined ? '' : ` ${about[0]}`}`;
   }
 
   /** Explains why a node that received the element at `since` did not return it in its last read. */
-  #forgot(node: string, since: number): string {
+  #describeLossOnNode(node: string, since: number): string {
     const read = this.#lastRead.get(node)?.ended ?? Infinity;
     const stop = this.#faults.faults.find((fault) => {
       const { from, targets } = fault;
@@ -156,7 +159,7 @@ export class LostExplainer {
     return `and ${node} lost it when it ${STOP_PHRASES[stopKindOf(stop)!]} at ${seconds(startOf(stop))}`;
   }
 
-  #on(name: string, time: number): readonly Fault[] {
+  #activeFaults(name: string, time: number): readonly Fault[] {
     return this.#faults.faults.filter(
       (fault) => fault.name === name && fault.from <= time && (fault.until ?? Infinity) >= time,
     );

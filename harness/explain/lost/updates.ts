@@ -7,7 +7,7 @@ import { isObject } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import { isService, messagesBeside, readMessages } from '../../messages/recorded.ts';
 import { seconds, type ViolationText } from '../say.ts';
-import { shown } from '../value.ts';
+import { displayValue } from '../value.ts';
 
 /** Maximum number of lost updates to describe. */
 const MAX_DESCRIBED = 3;
@@ -87,7 +87,7 @@ function findLostUpdates(accesses: readonly Access[]): readonly string[] {
     place.last = access;
     if (read?.value === undefined || last === undefined || last.node === node || last.at < read.at) continue;
     lost.push(
-      `${node} read ${shown(read.value)} from ${shown(key)} in ${service} at ${seconds(read.at)} and wrote ${shown(value ?? null)} there at ${seconds(at)}: that replaced the ${shown(last.value ?? null)} that ${last.node} had written at ${seconds(last.at)}.`,
+      `${node} read ${displayValue(read.value)} from ${displayValue(key)} in ${service} at ${seconds(read.at)} and wrote ${displayValue(value ?? null)} there at ${seconds(at)}: that replaced the ${displayValue(last.value ?? null)} that ${last.node} had written at ${seconds(last.at)}.`,
     );
   }
   return lost;

@@ -2,7 +2,7 @@
 import { ILLEGAL, models } from 'porcupine-ts';
 import { MISMATCH, type Op } from '../../../history/op.ts';
 import { randomOf } from '../../../nemesis/random.ts';
-import { worlds, type Answer, type Step } from './worlds.ts';
+import { modelDomains, type Answer, type Step } from './worlds.ts';
 
 const PROCESSES = 3;
 const OPERATIONS = 9;
@@ -16,7 +16,7 @@ interface PendingStep {
 /** Returns a random history, determined by `seed`. */
 export function randomOps(name: string, seed: number): readonly Op[] {
   const { int } = randomOf(seed);
-  const world = worlds[name]!;
+  const world = modelDomains[name]!;
   const answers = ({ f }: Step): readonly Answer[] => world.answers[f] ?? COMPLETION_ANSWERS;
   const model = models[name]!.make();
   const ops: Op[] = [];

@@ -37,7 +37,7 @@ const queue = (put: string, take: string): ModelDomain => ({
 });
 const lock: ModelDomain = { steps: [{ f: 'acquire' }, { f: 'release' }], answers: {} };
 
-export const worlds: { readonly [model: string]: ModelDomain } = {
+export const modelDomains: { readonly [model: string]: ModelDomain } = {
   register,
   'cas-register': register,
   kv: {

@@ -4,11 +4,11 @@ import { chance, magnitude, threeDigits } from '../../faults/draw.ts';
 import type { Burst } from '../../plan/plan.ts';
 
 /** The percentage of seeds with bursts. */
-const SHARE = 30;
+const BURST_SEED_PERCENT = 30;
 
 export function drawBurst(seed: number, time: number): Burst | undefined {
   const random = stream(seed, 'explore', 'burst');
-  if (!chance(SHARE, random)) return undefined;
+  if (!chance(BURST_SEED_PERCENT, random)) return undefined;
   const draw = (least: number, most: number): number => threeDigits(magnitude(least, most, random));
   return {
     rate: draw(200, 800),

@@ -2,11 +2,11 @@
 import type { NemesisEntry } from '../../../nemesis/faults.ts';
 import { threeDigits } from '../../faults/draw.ts';
 
-const CALM = { share: 0.25, most: 6000 } as const;
+const CALM_PERIOD = { share: 0.25, most: 6000 } as const;
 
 /** Returns the time at which the generated faults of a run end, in ms. */
 export function calmFrom(time: number): number {
-  return threeDigits(time - Math.min(CALM.share * time, CALM.most));
+  return threeDigits(time - Math.min(CALM_PERIOD.share * time, CALM_PERIOD.most));
 }
 
 /** Makes an entry end where the calm period begins, unless it would then never start. */

@@ -5,16 +5,16 @@
 import type { FaultName, NemesisEntry } from '../../../nemesis/faults.ts';
 import { stream, type Random } from '../../../nemesis/random.ts';
 import { chance, magnitude, pick, threeDigits } from '../../faults/draw.ts';
-import { duration, type DrawnFields, type FaultSpace, type Scene } from '../../faults/drawing.ts';
+import { duration, type DrawnFields, type FaultSpace, type RunDimensions } from '../../faults/drawing.ts';
 import { nemesisEntry } from '../../plan/index.ts';
 import { drawCatchUp, drawFaults, drawParameters, isRestart } from '../draw-faults.ts';
 import { calmFrom } from './calm.ts';
 import { drawAtMoment } from './moment-faults.ts';
 
 /** The mean time between the starts of faults in ms. A seed without one has a few faults at random times. */
-const PACES = [undefined, 3000, 2000, 1500, 1000, 1000, 700] as const;
+const FAULT_INTERVALS_MS = [undefined, 3000, 2000, 1500, 1000, 1000, 700] as const;
 /** The percentage of seeds that may use a family. All that restart nodes share one draw, so many seeds have none. */
-const SHARES: { readonly [family in FaultName]?: number } = {
+const FAMILY_PERCENTAGES: { readonly [family in FaultName]?: number } = {
   partition: 85,
   pause: 50,
   delay: 20,
@@ -27,19 +27,20 @@ const RESTART_SHARE = 60;
 /** Families that have no effect on the one node of a cluster, other than on its clients. */
 const BETWEEN_NODES: readonly FaultName[] = ['partition', 'delay', 'packet'];
 /** Targets that leave no majority, so that nothing happens during the fault. */
-const WIDE: readonly unknown[] = ['majority', 'all', 'followers', 'random'];
+const MAJORITY_TARGETS: readonly unknown[] = ['majority', 'all', 'followers', 'random'];
 
 export function drawDenseFaults(
   seed: number,
   lanes: number,
   space: FaultSpace,
-  scene: Scene,
+  scene: RunDimensions,
 ): NemesisEntry[] {
   if (lanes === 0) return [];
   const random = (...part: readonly (string | number)[]): Random => stream(seed, 'explore', 'dense', ...part);
   const families = drawFamilies(space, scene, random('families'));
   // While a node is cut off for long, frequent faults would keep the others from making progress.
-  const pace = drawCatchUp(seed, lanes, space, scene).length > 0 ? undefined : pick(PACES, random('pace'));
+  const pace =
+    drawCatchUp(seed, lanes, space, scene).length > 0 ? undefined : pick(FAULT_INTERVALS_MS, random('pace'));
   // Most seeds also begin calmly, since a system may need longer than the calm period at the end to recover.
   const start = chance(20, random('start')) ? 0 : scene.time / 12;
   const periodic =
@@ -68,12 +69,18 @@ export function drawDenseFaults(
 }
 
 /** Returns the families of one seed. A family that is listed twice is drawn twice as often. */
-function drawFamilies({ families }: FaultSpace, { nodes }: Scene, random: Random): readonly FaultName[] {
+function drawFamilies(
+  { families }: FaultSpace,
+  { nodes }: RunDimensions,
+  random: Random,
+): readonly FaultName[] {
   const local = families.filter((family) => !BETWEEN_NODES.includes(family));
   const able = nodes === 1 && local.length > 0 ? local : families;
   const restarts = able.filter(isRestart);
   const drawn = [
-    ...able.filter((family) => !isRestart(family) && chance(SHARES[family] ?? OTHER_SHARE, random)),
+    ...able.filter(
+      (family) => !isRestart(family) && chance(FAMILY_PERCENTAGES[family] ?? OTHER_SHARE, random),
+    ),
     ...(restarts.length > 0 && (nodes === 1 || chance(RESTART_SHARE, random))
       ? [pick(restarts, random), pick(restarts, random)]
       : []),
@@ -86,7 +93,7 @@ function drawPeriodic(
   fault: FaultName,
   { start, every: mean }: { readonly start: number; readonly every: number },
   space: FaultSpace,
-  scene: Scene,
+  scene: RunDimensions,
   random: Random,
 ): NemesisEntry {
   const window = calmFrom(scene.time) - start;
@@ -96,7 +103,8 @@ function drawPeriodic(
   const draw = (): DrawnFields =>
     drawParameters(fault, { space, scene, triggered: false, always: false, random });
   let parameters = draw();
-  for (let tries = 0; tries < 2 && WIDE.includes(parameters['target']); tries++) parameters = draw();
+  for (let tries = 0; tries < 2 && MAJORITY_TARGETS.includes(parameters['target']); tries++)
+    parameters = draw();
   if (fault === 'partition' && scene.nodes > 1 && space.program?.hasRoles === true && chance(30, random))
     parameters = { shape: 'isolate-leader', mode: pick(space.modes, random) };
   return nemesisEntry({
@@ -110,7 +118,11 @@ function drawPeriodic(
 }
 
 /** Sometimes takes one node away for long, so that it needs a snapshot while the other faults continue. */
-function drawAbsence(families: readonly FaultName[], { nodes, time }: Scene, random: Random): NemesisEntry[] {
+function drawAbsence(
+  families: readonly FaultName[],
+  { nodes, time }: RunDimensions,
+  random: Random,
+): NemesisEntry[] {
   const able = families.filter((family) => family === 'partition' || isRestart(family));
   if (nodes < 3 || able.length === 0 || !chance(20, random)) return [];
   const fault = pick(able, random);
@@ -123,7 +135,7 @@ function drawAbsence(families: readonly FaultName[], { nodes, time }: Scene, ran
 /** Sometimes returns constant jitter, and constant loss, duplication and reordering, between the nodes. */
 function drawSlowLinks(
   { families }: FaultSpace,
-  { nodes, opTimeout = 1000 }: Scene,
+  { nodes, opTimeout = 1000 }: RunDimensions,
   random: Random,
 ): NemesisEntry[] {
   if (nodes === 1) return [];
@@ -141,7 +153,7 @@ function drawSlowLinks(
   ].map((fields) => nemesisEntry({ ...fields, links: 'nodes', always: true }));
 }
 
-function drawAction({ program }: FaultSpace, { time }: Scene, random: Random): NemesisEntry[] {
+function drawAction({ program }: FaultSpace, { time }: RunDimensions, random: Random): NemesisEntry[] {
   const actions = program?.dense?.actions ?? [];
   if (actions.length === 0 || !chance(50, random)) return [];
   const every = calmFrom(time) * magnitude(0.15, 0.6, random);

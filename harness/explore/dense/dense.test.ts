@@ -9,7 +9,7 @@ import { onFallback } from '../fallback.ts';
 import { catalogue as loaded } from '../fixtures/plans.ts';
 import { withOmissions } from '../omissions.ts';
 import type { SeedOutcome } from '../outcome.ts';
-import { revalidated } from '../revalidate.ts';
+import { revalidate } from '../revalidate.ts';
 import { spaceOf } from '../space.ts';
 import { drawVariation, planOf } from '../variation.ts';
 
@@ -63,7 +63,7 @@ test('seeds include every kind of moment, constant jitter, bursts, startup fault
 test('every generated plan is valid, also on the host that it falls back to', { tags: ['deep'] }, () => {
   for (const plan of plans)
     for (const one of [plan, onFallback(plan, 'netns')])
-      expect(revalidated(one, catalogue).problem).toBeUndefined();
+      expect(revalidate(one, catalogue).problem).toBeUndefined();
 });
 
 test('unless the plan names them, disks are only slow and clocks jump only a little', () => {

@@ -2,7 +2,7 @@
 import type { FaultName, NemesisEntry } from '../../../nemesis/faults.ts';
 import type { Random } from '../../../nemesis/random.ts';
 import { chance, magnitude, pick, wholeMagnitude } from '../../faults/draw.ts';
-import { duration, type DrawnFields, type FaultSpace, type Scene } from '../../faults/drawing.ts';
+import { duration, type DrawnFields, type FaultSpace, type RunDimensions } from '../../faults/drawing.ts';
 import { nemesisEntry } from '../../plan/index.ts';
 import { drawParameters, isRestart } from '../draw-faults.ts';
 
@@ -18,7 +18,7 @@ export function drawAtMoment(
   families: readonly FaultName[],
   hasAction: boolean,
   space: FaultSpace,
-  scene: Scene,
+  scene: RunDimensions,
   random: Random,
 ): NemesisEntry[] {
   const { hasRoles = false, dense } = space.program ?? {};
@@ -53,7 +53,12 @@ export function drawAtMoment(
 }
 
 /** Returns parameters with which a fault hits the node that has reached a moment or a mark. */
-export function atTrigger(fault: FaultName, space: FaultSpace, scene: Scene, random: Random): DrawnFields {
+export function atTrigger(
+  fault: FaultName,
+  space: FaultSpace,
+  scene: RunDimensions,
+  random: Random,
+): DrawnFields {
   if (fault !== 'partition')
     return {
       ...drawParameters(fault, { space, scene, triggered: true, always: false, random }),

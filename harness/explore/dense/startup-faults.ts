@@ -2,20 +2,20 @@
 import type { NemesisEntry } from '../../../nemesis/faults.ts';
 import { stream, type Random } from '../../../nemesis/random.ts';
 import { chance, magnitude, pick } from '../../faults/draw.ts';
-import { duration, type FaultSpace, type Scene } from '../../faults/drawing.ts';
+import { duration, type FaultSpace, type RunDimensions } from '../../faults/drawing.ts';
 import { nemesisEntry } from '../../plan/index.ts';
 import type { Startup } from '../../plan/startup-field.ts';
 import { drawParameters } from '../draw-faults.ts';
 import { networkTriggers } from './moment-faults.ts';
 
 /** The percentage of seeds with such faults. */
-const SHARE = 20;
+const STARTUP_SEED_PERCENT = 20;
 /** When the faults of a phase end, in ms. A program may give up on peers that stay away for longer. */
-const UNTIL = 5000;
+const PHASE_END_MS = 5000;
 
-export function drawStartup(seed: number, space: FaultSpace, scene: Scene): Startup | undefined {
+export function drawStartup(seed: number, space: FaultSpace, scene: RunDimensions): Startup | undefined {
   const random = stream(seed, 'explore', 'startup');
-  if (space.program?.dense?.hasStartup !== true || scene.nodes === 1 || !chance(SHARE, random))
+  if (space.program?.dense?.hasStartup !== true || scene.nodes === 1 || !chance(STARTUP_SEED_PERCENT, random))
     return undefined;
   // No node leads yet.
   const leaderless = { ...space, program: { ...space.program, hasRoles: false } };
@@ -26,7 +26,7 @@ export function drawStartup(seed: number, space: FaultSpace, scene: Scene): Star
   return { forming, ...(preparing.length > 0 && chance(60, random) && { preparing }) };
 }
 
-function drawInterruption(space: FaultSpace, scene: Scene, random: Random): NemesisEntry[] {
+function drawInterruption(space: FaultSpace, scene: RunDimensions, random: Random): NemesisEntry[] {
   const able = (['partition', 'partition', 'pause'] as const).filter((family) =>
     space.families.includes(family),
   );
@@ -40,7 +40,7 @@ function drawInterruption(space: FaultSpace, scene: Scene, random: Random): Neme
       after: duration(magnitude(fault === 'pause' ? 10 : 0, 500, random)),
       for: duration(length),
       every: duration(length * magnitude(1.1, 2, random)),
-      until: duration(UNTIL),
+      until: duration(PHASE_END_MS),
     }),
   ];
 }
@@ -50,7 +50,7 @@ function drawReset({ families, modes, program }: FaultSpace, random: Random): Ne
   const isPossible =
     program?.dense?.stopsThreads === true && families.includes('partition') && modes.includes('reset');
   if (!isPossible || !chance(50, random)) return [];
-  const timing = { for: duration(magnitude(5, 200, random)), every: '300ms', until: duration(UNTIL) };
+  const timing = { for: duration(magnitude(5, 200, random)), every: '300ms', until: duration(PHASE_END_MS) };
   const { fields } = pick(networkTriggers(random), random);
   return [nemesisEntry({ fault: 'partition', shape: 'one', mode: 'reset', ...fields, ...timing })];
 }

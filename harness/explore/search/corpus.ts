@@ -5,11 +5,11 @@ import type { Candidate } from '../strategy.ts';
 import type { Feature } from './feedback.ts';
 
 /** A feature is rare if only one seed has reached it, or at most this share of the seeds. */
-const RARE = 0.2;
+const RARE_SHARE = 0.2;
 const MAX_KEPT_FEATURES = 32;
 /** One unusual run reaches hundreds of new blocks, which must not displace all other parents. */
-const MAX_FEATURES_OF_A_KIND = 3;
-const MAX_PARENTS_OF_A_FEATURE = 4;
+const MAX_FEATURES_PER_KIND = 3;
+const MAX_PARENTS_PER_FEATURE = 4;
 /** A program may put data into its log templates or file names. */
 const MAX_COUNTED = 500_000;
 
@@ -61,11 +61,11 @@ export class Corpus {
       const all = rare.filter((feature) => feature.kind === kind);
       const rarest = all.filter((feature) => this.#seedsOf(keyOf(feature)) === this.#seedsOf(keyOf(all[0]!)));
       // Each mark is a state that somebody found worth a name.
-      for (const feature of kind === 'mark' ? all : spread(rarest, MAX_FEATURES_OF_A_KIND)) {
+      for (const feature of kind === 'mark' ? all : spread(rarest, MAX_FEATURES_PER_KIND)) {
         const key = keyOf(feature);
         const parents = [...(this.#parents.get(key) ?? []), { ...seed, feature }];
         this.#parents.delete(key);
-        this.#parents.set(key, parents.slice(-MAX_PARENTS_OF_A_FEATURE));
+        this.#parents.set(key, parents.slice(-MAX_PARENTS_PER_FEATURE));
       }
     }
     while (this.#parents.size > MAX_KEPT_FEATURES) {
@@ -87,7 +87,7 @@ export class Corpus {
   }
 
   #isRare(key: string): boolean {
-    return this.#seedsOf(key) <= Math.max(1, RARE * this.#seeds);
+    return this.#seedsOf(key) <= Math.max(1, RARE_SHARE * this.#seeds);
   }
 }
 

@@ -11,7 +11,7 @@ export interface Feature {
 }
 
 /** CPU time in ms, fitted to runs of etcd and of the built-in systems. Only the ratios within a campaign matter. */
-const COST = {
+const CPU_COST_MS = {
   simulation: { start: 5, event: 0.003 },
   lockstep: { start: 700, step: 0.1 },
   realTime: { start: 2000, perMs: 0.3 },
@@ -35,7 +35,7 @@ export function featuresOf({ marks, markTimes, observed, code = [] }: JudgedSeed
 
 /** Estimates a seed's CPU time in ms. A measured time would make the campaign differ from one run to the next. */
 export function costOf({ events, virtual, observed }: JudgedSeed): number {
-  if (observed === undefined) return COST.simulation.start + events * COST.simulation.event;
-  if (observed.steps === undefined) return COST.realTime.start + virtual * COST.realTime.perMs;
-  return COST.lockstep.start + observed.steps * COST.lockstep.step;
+  if (observed === undefined) return CPU_COST_MS.simulation.start + events * CPU_COST_MS.simulation.event;
+  if (observed.steps === undefined) return CPU_COST_MS.realTime.start + virtual * CPU_COST_MS.realTime.perMs;
+  return CPU_COST_MS.lockstep.start + observed.steps * CPU_COST_MS.lockstep.step;
 }

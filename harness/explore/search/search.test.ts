@@ -7,7 +7,7 @@ import { formatProblems, type Plan } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
 import { isRestart } from '../draw-faults.ts';
 import { catalogue as loaded } from '../fixtures/plans.ts';
-import { sequencesIn, type Observed } from '../observed.ts';
+import { sequencesIn, type RunObservations } from '../observed.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { Space } from '../space.ts';
 import { freshCandidate } from '../strategy.ts';
@@ -37,7 +37,7 @@ function spaceWith(text = ''): Space {
   return { ...swarmOf(resolved.plan, { catalogue, host: 'lockstep', resolve }), whyInvalid: () => undefined };
 }
 
-type Answer = Omit<Partial<JudgedSeed>, 'observed'> & { readonly observed?: Partial<Observed> };
+type Answer = Omit<Partial<JudgedSeed>, 'observed'> & { readonly observed?: Partial<RunObservations> };
 
 /** Returns the plans of the first `count` seeds. */
 function plansOf(search: Search, count: number, answer: (plan: Plan) => Answer): Plan[] {

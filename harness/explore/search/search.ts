@@ -8,7 +8,7 @@
 import { stream, subSeed, type Random } from '../../../nemesis/random.ts';
 import { chance, pickWeighted } from '../../faults/draw.ts';
 import { signatureOf } from '../../findings/finding.ts';
-import type { Known } from '../../findings/known.ts';
+import type { KnownSignatures } from '../../findings/known.ts';
 import { executionOf } from '../../hosts/execution.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { Space } from '../space.ts';
@@ -22,9 +22,9 @@ import { Shares } from './shares.ts';
 import { Waste } from './waste.ts';
 
 /** While many seeds are wasted, a seed is chosen from this many proposals. */
-const PROPOSALS = 5;
+const PROPOSALS_PER_SEED = 5;
 /** The percentage of seeds that are never steered away, since a new bug may need the same faults as a known one. */
-const UNSTEERED = 15;
+const UNSTEERED_PERCENT = 15;
 /** A finding that no earlier seed showed is worth as much as about 250 new features. */
 const FINDING_GAIN = 8;
 
@@ -38,21 +38,21 @@ export interface MutatorResult {
   readonly cost: number;
 }
 
-type Made = Proposal & { readonly mutator: Mutator };
+type MutatorProposal = Proposal & { readonly mutator: Mutator };
 
 export class Search implements Strategy {
   readonly #space: Space;
-  readonly #known: Known;
+  readonly #known: KnownSignatures;
   readonly #mutators: readonly Mutator[];
   readonly #shares: Shares;
   readonly #corpus = new Corpus();
   readonly #waste = new Waste();
-  readonly #made = new WeakMap<Candidate, Made>();
+  readonly #proposals = new WeakMap<Candidate, MutatorProposal>();
   readonly #signatures = new Set<string>();
   readonly #results = new Map<string, MutatorResult>();
   #hasRunWithoutFallback = false;
 
-  constructor(space: Space, known: Known, mutators = mutatorsFor(space)) {
+  constructor(space: Space, known: KnownSignatures, mutators = mutatorsFor(space)) {
     this.#space = space;
     this.#known = known;
     this.#mutators = mutators;
@@ -65,19 +65,19 @@ export class Search implements Strategy {
 
   candidateFor(seed: number): Candidate {
     const random = stream(seed, 'explore', 'steer');
-    const count = this.#waste.isCommon && !chance(UNSTEERED, random) ? PROPOSALS : 1;
+    const count = this.#waste.isCommon && !chance(UNSTEERED_PERCENT, random) ? PROPOSALS_PER_SEED : 1;
     const proposals = Array.from({ length: count }, (_, nth) =>
       this.#propose(seed, nth === 0 ? seed : subSeed(seed, `proposal ${nth}`), random),
     );
-    const usefulness = ({ candidate }: Made): number => (1 + this.#waste.oddsOf(candidate)) ** -2;
+    const usefulness = ({ candidate }: MutatorProposal): number => (1 + this.#waste.oddsOf(candidate)) ** -2;
     const chosen = count === 1 ? proposals[0]! : pickWeighted(proposals, usefulness, random);
     chosen.onChosen?.();
-    this.#made.set(chosen.candidate, chosen);
+    this.#proposals.set(chosen.candidate, chosen);
     return chosen.candidate;
   }
 
   learn(candidate: Candidate, outcome: JudgedSeed): void {
-    const { mutator, onOutcome } = this.#made.get(candidate)!;
+    const { mutator, onOutcome } = this.#proposals.get(candidate)!;
     const { status, failures } = triage(outcome, this.#known, candidate.space.documented);
     const unseen = failures.map(signatureOf).filter((signature) => !this.#signatures.has(signature));
     for (const signature of unseen) this.#signatures.add(signature);
@@ -105,7 +105,7 @@ export class Search implements Strategy {
   }
 
   /** Asks the mutators until one has a proposal. The mutator `fresh` always has one. */
-  #propose(seed: number, source: number, random: Random): Made {
+  #propose(seed: number, source: number, random: Random): MutatorProposal {
     const request = { space: this.#space, corpus: this.#corpus, seed, source, random };
     const urgent = this.#mutators.filter((mutator) => mutator.isUrgent?.(request) === true);
     for (const mutator of [...urgent, ...this.#shares.inOrder(random)]) {

@@ -8,7 +8,7 @@ import type { Candidate } from '../strategy.ts';
 /** Each seed makes all earlier ones count this much less. */
 const DECAY = 0.99;
 /** The share of wasted seeds from which the search avoids them. */
-const TOLERATED = 0.08;
+const TOLERATED_WASTE = 0.08;
 /** A property counts as neutral until about this many seeds say otherwise. */
 const PRIOR_SEEDS = 2;
 
@@ -18,33 +18,34 @@ interface Counts {
 }
 
 export class Waste {
-  readonly #all: Counts = { seeds: 0, wasted: 0 };
-  readonly #with = new Map<string, Counts>();
+  readonly #totalCounts: Counts = { seeds: 0, wasted: 0 };
+  readonly #countsByTrait = new Map<string, Counts>();
 
   get isCommon(): boolean {
-    return this.#all.wasted > TOLERATED * this.#all.seeds;
+    return this.#totalCounts.wasted > TOLERATED_WASTE * this.#totalCounts.seeds;
   }
 
   add(candidate: Candidate, isWasted: boolean): void {
     const properties = propertiesOf(candidate);
-    for (const name of properties) if (!this.#with.has(name)) this.#with.set(name, { seeds: 0, wasted: 0 });
+    for (const name of properties)
+      if (!this.#countsByTrait.has(name)) this.#countsByTrait.set(name, { seeds: 0, wasted: 0 });
     const update = (counts: Counts, has: boolean): void => {
       counts.seeds = counts.seeds * DECAY + Number(has);
       counts.wasted = counts.wasted * DECAY + Number(has && isWasted);
     };
-    update(this.#all, true);
-    for (const [name, counts] of this.#with) update(counts, properties.has(name));
+    update(this.#totalCounts, true);
+    for (const [name, counts] of this.#countsByTrait) update(counts, properties.has(name));
   }
 
   /** Returns the odds that the candidate's seed is wasted. */
   oddsOf(candidate: Candidate): number {
     const properties = propertiesOf(candidate);
-    const all = this.#all;
+    const all = this.#totalCounts;
     const share = (all.wasted + 0.5) / (all.seeds + 1);
     const odds = ({ seeds, wasted }: Counts): number =>
       (wasted + PRIOR_SEEDS * share) / (seeds - wasted + PRIOR_SEEDS * (1 - share));
     let result = share / (1 - share);
-    for (const [name, counts] of this.#with) {
+    for (const [name, counts] of this.#countsByTrait) {
       const lacking = { seeds: all.seeds - counts.seeds, wasted: all.wasted - counts.wasted };
       result *= odds(properties.has(name) ? counts : lacking) / odds(all);
     }

@@ -12,15 +12,15 @@ const MAX_FINDINGS = 100;
 
 class SampleCounts {
   #seeds = 0;
-  readonly #with = new Map<string, number>();
+  readonly #seedsByTrait = new Map<string, number>();
 
   add(traits: readonly string[]): void {
     this.#seeds++;
-    for (const trait of traits) this.#with.set(trait, (this.#with.get(trait) ?? 0) + 1);
+    for (const trait of traits) this.#seedsByTrait.set(trait, (this.#seedsByTrait.get(trait) ?? 0) + 1);
   }
 
   get sample(): Sample {
-    return { seeds: this.#seeds, with: sortedRecord(this.#with) };
+    return { seeds: this.#seeds, with: sortedRecord(this.#seedsByTrait) };
   }
 }
 
@@ -28,8 +28,8 @@ export class TraitCounts {
   readonly #traitsOf: TraitsOf;
   readonly #first: number;
   readonly #shards: number;
-  readonly #passing = new SampleCounts();
-  readonly #failing = new SampleCounts();
+  readonly #passingSample = new SampleCounts();
+  readonly #failingSample = new SampleCounts();
   readonly #findings = new Map<string, SampleCounts>();
   readonly #firstSeen = new Map<string, number>();
   readonly #blocks: [seeds: number, blocks: number][] = [];
@@ -46,11 +46,11 @@ export class TraitCounts {
     const { seed } = candidate.plan;
     const position = Math.floor(((seed - this.#first) >>> 0) / this.#shards) + 1;
     const signatures = [...new Set([...failures, ...known].map(signatureOf))];
-    for (const signature of signatures) this.#see(`finding: ${signature}`, position);
-    const traits = this.#traitsOf(candidate, outcome).filter((trait) => this.#see(trait, position));
+    for (const signature of signatures) this.#registerTrait(`finding: ${signature}`, position);
+    const traits = this.#traitsOf(candidate, outcome).filter((trait) => this.#registerTrait(trait, position));
     if (candidate.drawnFor !== seed) return;
-    if (status === 'valid') this.#passing.add(traits);
-    if (status === 'invalid') this.#failing.add(traits);
+    if (status === 'valid') this.#passingSample.add(traits);
+    if (status === 'invalid') this.#failingSample.add(traits);
     for (const signature of signatures) {
       if (!this.#findings.has(signature) && this.#findings.size < MAX_FINDINGS)
         this.#findings.set(signature, new SampleCounts());
@@ -68,8 +68,8 @@ export class TraitCounts {
     const [seeds, blocks = 0] = this.#blocks.at(-1) ?? [];
     const end: [number, number][] = seeds === this.#seeds ? [] : [[this.#seeds, blocks]];
     return {
-      passing: this.#passing.sample,
-      failing: this.#failing.sample,
+      passing: this.#passingSample.sample,
+      failing: this.#failingSample.sample,
       findings: sortedRecord([...this.#findings].map(([signature, { sample }]) => [signature, sample])),
       firstSeen: sortedRecord(this.#firstSeen),
       blocks: blocks === 0 ? [] : [[...this.#blocks, ...end]],
@@ -77,7 +77,7 @@ export class TraitCounts {
   }
 
   /** Returns false for a name beyond the limit, which is then not counted in any sample. */
-  #see(name: string, position: number): boolean {
+  #registerTrait(name: string, position: number): boolean {
     const earlier = this.#firstSeen.get(name);
     if (earlier === undefined && this.#firstSeen.size >= MAX_NAMES) return false;
     this.#firstSeen.set(name, Math.min(earlier ?? position, position));

@@ -31,16 +31,16 @@ export function mergedTraits(shards: readonly (TraitReport | undefined)[]): Trai
   if (reports.length < shards.length) return undefined;
   const sum = (a: Sample, b: Sample): Sample => ({
     seeds: a.seeds + b.seeds,
-    with: combined([a.with, b.with], (x, y) => x + y),
+    with: combineRecords([a.with, b.with], (x, y) => x + y),
   });
-  const earliest = combined(
+  const earliest = combineRecords(
     reports.map(({ firstSeen }) => firstSeen),
     Math.min,
   );
   return {
     passing: reports.map(({ passing }) => passing).reduce(sum),
     failing: reports.map(({ failing }) => failing).reduce(sum),
-    findings: combined(
+    findings: combineRecords(
       reports.map(({ findings }) => findings),
       sum,
     ),
@@ -55,7 +55,10 @@ export function sortedRecord<T>(entries: Iterable<readonly [string, T]>): Record
   return Object.fromEntries([...entries].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-function combined<T>(records: readonly Record<string, T>[], combine: (a: T, b: T) => T): Record<string, T> {
+function combineRecords<T>(
+  records: readonly Record<string, T>[],
+  combine: (a: T, b: T) => T,
+): Record<string, T> {
   const all = new Map<string, T>();
   for (const [key, value] of records.flatMap((record) => Object.entries(record)))
     all.set(key, all.has(key) ? combine(all.get(key)!, value) : value);

@@ -2,11 +2,11 @@
  * A trait is something that a seed has or lacks: a fault, a pair of overlapping faults, a setting, a statement form or a
  * mark. It is named `KIND: NAME`.
  */
-import { formNames, selected } from '../../../systems/programs/sql/settings.ts';
+import { formNames, selectForms } from '../../../systems/programs/sql/settings.ts';
 import { isSqlSystem } from '../../../systems/programs/sql/system.ts';
 import type { Plan } from '../../plan/index.ts';
 import { systemOf } from '../../programs/system-of.ts';
-import type { Meetings } from '../met.ts';
+import type { VariationCoverage } from '../met.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { Space } from '../space.ts';
 import type { Candidate } from '../strategy.ts';
@@ -15,7 +15,7 @@ export type TraitKind = 'fault' | 'overlap' | 'action' | 'setting' | 'operation'
 
 export type TraitsOf = (candidate: Candidate, outcome: JudgedSeed) => readonly string[];
 
-const named = (kind: TraitKind, names: readonly string[]): string[] =>
+const traitNames = (kind: TraitKind, names: readonly string[]): string[] =>
   names.map((name) => `${kind}: ${name}`);
 
 /** Returns the kind and the name of a trait. */
@@ -27,24 +27,24 @@ export function partsOfTrait(trait: string): readonly [kind: string, name: strin
 /** Returns the traits that every seed with this one has too. */
 export function impliedTraits(trait: string): readonly string[] {
   const [kind, name] = partsOfTrait(trait);
-  return kind === 'overlap' ? named('fault', name.split(' with ')) : [];
+  return kind === 'overlap' ? traitNames('fault', name.split(' with ')) : [];
 }
 
-export async function traitsIn(space: Space, meetings: Meetings): Promise<TraitsOf> {
+export async function traitsIn(space: Space, meetings: VariationCoverage): Promise<TraitsOf> {
   const formsOf = await statementForms(space.base);
   return ({ plan, space: { variants } }, { faults = [], marks }) => [
     ...new Set([
       ...faults.map((fault) =>
         fault.includes('+') ? `overlap: ${fault.replace('+', ' with ')}` : `fault: ${fault}`,
       ),
-      ...named(
+      ...traitNames(
         'action',
         plan.nemesis.flatMap((entry) => (entry.fault === 'do' ? String(entry.run) : [])),
       ),
-      ...named('setting', [...meetings.valuesOf(plan, variants), ...listedItems(plan, space)]),
-      ...named('operation', Object.keys(plan.workload.ops ?? {})),
-      ...named('statement', formsOf(plan)),
-      ...named(
+      ...traitNames('setting', [...meetings.valuesOf(plan, variants), ...listedItems(plan, space)]),
+      ...traitNames('operation', Object.keys(plan.workload.ops ?? {})),
+      ...traitNames('statement', formsOf(plan)),
+      ...traitNames(
         'mark',
         Object.keys(marks).filter((mark) => marks[mark]! > 0),
       ),
@@ -69,5 +69,5 @@ async function statementForms(base: Plan): Promise<(plan: Plan) => readonly stri
   const system = 'subset' in base.system.options ? await systemOf(base.system) : undefined;
   if (system === undefined || !isSqlSystem(system)) return () => [];
   const { dialect, settingsOf } = system.sql.client;
-  return ({ system: { options } }) => formNames(selected(dialect.catalogue, settingsOf(options)));
+  return ({ system: { options } }) => formNames(selectForms(dialect.catalogue, settingsOf(options)));
 }

@@ -35,7 +35,7 @@ export type Entry = MemoryFile | 'directory';
 /** Paths are absolute and use forward slashes. */
 export class FileSystem {
   /** The entries that the test has changed, by path. Undefined marks a deleted entry. */
-  readonly #changed = new Map<string, Entry | undefined>([
+  readonly #changedEntries = new Map<string, Entry | undefined>([
     ['/tmp', 'directory'],
     ['/dev/null', new MemoryFile()],
   ]);
@@ -47,7 +47,7 @@ export class FileSystem {
   }
 
   get(path: string): Entry | undefined {
-    if (this.#changed.has(path)) return this.#changed.get(path);
+    if (this.#changedEntries.has(path)) return this.#changedEntries.get(path);
     if (this.#isNewDirectory(posix.dirname(path))) return undefined;
     try {
       const stats = statSync(join(this.#root, path));
@@ -59,13 +59,13 @@ export class FileSystem {
   }
 
   set(path: string, entry: Entry | undefined): void {
-    this.#changed.set(path, entry);
+    this.#changedEntries.set(path, entry);
   }
 
   list(folder: string): readonly string[] {
-    const real = this.#changed.has(folder) ? [] : readdirSync(join(this.#root, folder));
+    const real = this.#changedEntries.has(folder) ? [] : readdirSync(join(this.#root, folder));
     const names = new Set(real);
-    for (const [path, entry] of this.#changed) {
+    for (const [path, entry] of this.#changedEntries) {
       if (posix.dirname(path) !== folder) continue;
       if (entry === undefined) names.delete(posix.basename(path));
       else names.add(posix.basename(path));
@@ -84,7 +84,7 @@ export class FileSystem {
   /** Returns the non-empty files that were opened for writing. */
   written(): Map<string, Uint8Array> {
     const files = new Map<string, Uint8Array>();
-    for (const [path, entry] of this.#changed)
+    for (const [path, entry] of this.#changedEntries)
       if (entry instanceof MemoryFile && entry.size > 0 && path !== '/dev/null')
         files.set(path, entry.content);
     return files;
@@ -92,6 +92,6 @@ export class FileSystem {
 
   /** `/tmp` and `/` never count as new, so that their real contents stay readable: the package may be in `/tmp`. */
   #isNewDirectory(path: string): boolean {
-    return path !== '/tmp' && path !== '/' && this.#changed.has(path);
+    return path !== '/tmp' && path !== '/' && this.#changedEntries.has(path);
   }
 }

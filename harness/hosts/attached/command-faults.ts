@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
-import type { Onset } from '../../../nemesis/host.ts';
+import type { PastPoint } from '../../../nemesis/host.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
 import { GuardedFault, type GuardedFaultOptions } from './guarded-fault.ts';
 
@@ -25,7 +25,7 @@ export interface Injection extends GuardedFaultOptions {
 
 /** When a check began: in the history, and by `performance.now()`. */
 interface CheckStart {
-  readonly position: Onset['position'];
+  readonly position: PastPoint['position'];
   readonly at: number;
 }
 
@@ -38,14 +38,14 @@ interface ActiveFault {
 
 export class CommandFaults {
   readonly #active = new Map<string, ActiveFault>();
-  readonly #position: () => Onset['position'];
+  readonly #position: () => PastPoint['position'];
 
-  constructor(position: () => Onset['position']) {
+  constructor(position: () => PastPoint['position']) {
     this.#position = position;
   }
 
   /** Returns when the last of these faults took effect, or undefined unless all of them were seen. */
-  onsetOf(names: readonly string[]): Onset | undefined {
+  onsetOf(names: readonly string[]): PastPoint | undefined {
     const checks = names.flatMap((name) => this.#active.get(name)?.seenBy ?? []);
     const [last] = checks.sort((a, b) => b.at - a.at);
     if (last === undefined || checks.length < names.length) return undefined;

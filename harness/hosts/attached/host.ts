@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
-import { CLIENTS, type Link, type NodeState, type Onset } from '../../../nemesis/host.ts';
+import { CLIENTS, type Link, type NodeState, type PastPoint } from '../../../nemesis/host.ts';
 import type { ClientEnv, Json, NodeId, ProgramStatus } from '../../../systems/contract.ts';
 import type { ProgramEnv, RunOn } from '../../../systems/program.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
@@ -118,7 +118,7 @@ class AttachedHost implements Host {
     return this.#waitForAll([this.#faults.end(`the crash of ${node}`)]);
   }
 
-  onsetOf(fault: string, parts: readonly (NodeId | Link)[]): Onset | undefined {
+  onsetOf(fault: string, parts: readonly (NodeId | Link)[]): PastPoint | undefined {
     return this.#faults.onsetOf(
       parts.map((part) => (typeof part === 'string' ? `the ${fault} of ${part}` : cutName(part))),
     );

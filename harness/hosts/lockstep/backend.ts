@@ -9,7 +9,7 @@ import type { DiskOptions } from '../program/disk/disk.ts';
 import { delegateSetup } from '../sandbox/setup-command.ts';
 import { NODE_VARIABLE, TRACER_FOLDER } from './protocol.ts';
 import { MomentWatches, request } from './requests.ts';
-import { TUNING } from './tuning.ts';
+import { TCP_TUNING } from './tuning.ts';
 
 export class LockstepBackend extends NodeNamespaces implements Backend {
   readonly startsAtOnce = true;
@@ -20,7 +20,7 @@ export class LockstepBackend extends NodeNamespaces implements Backend {
   };
 
   constructor(options: NodeNamespacesOptions) {
-    super(options, TUNING);
+    super(options, TCP_TUNING);
     delegateSetup((argv, input) => request('runSetup', argv, input));
   }
 

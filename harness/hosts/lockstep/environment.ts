@@ -7,7 +7,7 @@ type Variables = Readonly<Record<string, string>>;
 /** What a run folder keeps of the environment. */
 export interface EnvironmentRecord {
   readonly lengths: Readonly<Record<string, number>>;
-  /** The values of the `RESTORED` variables. */
+  /** The values of the `RESTORED_VARIABLES` variables. */
   readonly values: Readonly<Record<string, string>>;
 }
 
@@ -21,10 +21,10 @@ export interface EnvironmentOptions {
 }
 
 /** Variables that hold no secret, and whose recorded values suit any machine. */
-export const RESTORED = /^(TZ|USER|LOGNAME|LANG|LANGUAGE|LC_[A-Z]+|TERM)$/;
+export const RESTORED_VARIABLES = /^(TZ|USER|LOGNAME|LANG|LANGUAGE|LC_[A-Z]+|TERM)$/;
 
 /** Variables that differ between two terminals or two CI jobs on one machine. */
-const VOLATILE =
+const VOLATILE_VARIABLES =
   /^(_|PWD|OLDPWD|SHLVL|INIT_CWD|COLUMNS|LINES|WINDOWID|DISPLAY|STY|TMUX.*|COLORTERM|TERM_.*|LS_COLORS|(SSH|XDG_SESSION|DBUS|VSCODE|ITERM|KITTY|GNOME|npm|GITHUB|RUNNER|ACTIONS|CI|VITEST)_.*|COLOR|NODE|EDITOR|INVOCATION_ID|JOURNAL_STREAM|NODE_CHANNEL_.*|FAULTLINE_CALL_LOG)$/;
 /** Hides RDRAND and RDSEED from OpenSSL, also on processors where the tracer cannot intercept `cpuid`. */
 const OPENSSL_CAPABILITIES = '~0x4000000000000000:~0x40000';
@@ -33,14 +33,14 @@ const FIXED = { LANG: 'C.UTF-8', SHELL: '/bin/sh' } as const;
 /** Variables that a replay gets even if the recording lacked them. The tracer gives `HOME` a fixed value. */
 const OF_MACHINE = /^(HOME|LD_LIBRARY_PATH|FAULTLINE_\w+)$/;
 /** Variables without which programs may not start. They are always inherited, and never replaced. */
-const NEEDED = /^(PATH|HOME|LD_LIBRARY_PATH)$/;
+const REQUIRED_VARIABLES = /^(PATH|HOME|LD_LIBRARY_PATH)$/;
 /** `PATH` is padded to a multiple of `unit`, with at least `reserve` bytes for a longer one in a replay. */
 const PATH_LENGTH = { unit: 2048, reserve: 1024 } as const;
 
 /** Returns the environment of any traced command. */
 export function stableEnvironment(env: NodeJS.ProcessEnv): Record<string, string> {
   const kept = Object.entries({ ...env, OPENSSL_ia32cap: OPENSSL_CAPABILITIES })
-    .filter(([name]) => !VOLATILE.test(name))
+    .filter(([name]) => !VOLATILE_VARIABLES.test(name))
     .sort(([one], [other]) => (one < other ? -1 : 1));
   return Object.fromEntries(kept);
 }
@@ -49,7 +49,7 @@ export function stableEnvironment(env: NodeJS.ProcessEnv): Record<string, string
 export function onlyNamed(env: Variables, patterns: readonly string[]): Variables {
   const named = new RegExp(`^(${patterns.map((pattern) => pattern.replaceAll('*', '.*')).join('|')})$`);
   const isKept = (name: string): boolean =>
-    [named, NEEDED, OF_MACHINE, RESTORED].some((each) => each.test(name));
+    [named, REQUIRED_VARIABLES, OF_MACHINE, RESTORED_VARIABLES].some((each) => each.test(name));
   return Object.fromEntries(Object.entries(env).filter(([name]) => isKept(name)));
 }
 
@@ -69,8 +69,11 @@ export function tracedEnvironment(
     ? Object.entries(recorded.lengths)
     : available.map(([name, value]) => [name, lengthOf(name, value)] as const);
   const resized = lengths.map(([name, length]): readonly [string, string] => {
-    const own = Object.hasOwn(all, name) ? padded(name, all[name]!, length) : undefined;
-    if (own !== undefined && (usesOwnVariables || NEEDED.test(name) || Buffer.byteLength(own) === length))
+    const own = Object.hasOwn(all, name) ? padPath(name, all[name]!, length) : undefined;
+    if (
+      own !== undefined &&
+      (usesOwnVariables || REQUIRED_VARIABLES.test(name) || Buffer.byteLength(own) === length)
+    )
       return [name, own];
     return [usesOwnVariables ? fillerFor(name) : name, standIn(name, length)];
   });
@@ -78,7 +81,7 @@ export function tracedEnvironment(
   const kept = Object.entries(env).filter(([name]) => name !== 'HOME');
   const record = {
     lengths: Object.fromEntries(kept.map(([name, value]) => [name, Buffer.byteLength(value)])),
-    values: Object.fromEntries(kept.filter(([name]) => RESTORED.test(name))),
+    values: Object.fromEntries(kept.filter(([name]) => RESTORED_VARIABLES.test(name))),
   };
   return { env, record };
 }
@@ -101,7 +104,7 @@ function lengthOf(name: string, value: string): number {
 }
 
 /** Lengthens a path with slashes, which do not change its meaning. `PATH` gets the root folder as its last entry. */
-function padded(name: string, value: string, length: number): string {
+function padPath(name: string, value: string, length: number): string {
   const slashes = '/'.repeat(Math.max(0, length - Buffer.byteLength(value)));
   if (name === 'PATH') return slashes.length < 2 ? value : `${value}:${slashes.slice(1)}`;
   return /(_HOME|_DIR|_ROOT|PATH|_FILE|TMPDIR)$/.test(name) && value.startsWith('/')

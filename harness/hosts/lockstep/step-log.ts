@@ -8,7 +8,7 @@ import { syscallName } from './syscall-names.ts';
 
 /** Bytes per record: 16 bits of the hash, 9 for the system call, 7 for the process group, and 32 for the time in ms. */
 const RECORD = 8;
-const BUFFERED = 8192;
+const BUFFERED_RECORDS = 8192;
 /** Limits the log to 64 MiB. Steps beyond this number are not recorded, but still enter the final hash. */
 const MAX_RECORDS = 8 * 1024 * 1024;
 const NO_CALL = 511;
@@ -17,8 +17,8 @@ const MAX_GROUP = 127;
 export class StepLog {
   steps = 0;
   readonly #file: number;
-  readonly #buffer = Buffer.alloc(BUFFERED * RECORD);
-  #used = 0;
+  readonly #buffer = Buffer.alloc(BUFFERED_RECORDS * RECORD);
+  #usedBytes = 0;
   #low = 0x811c9dc5;
   #high = 0x9e3779b9;
 
@@ -40,11 +40,11 @@ export class StepLog {
     this.#mix(syscall);
     this.#mix(now >>> 0);
     if (this.steps++ >= MAX_RECORDS) return;
-    this.#buffer.writeUInt16LE(this.#low >>> 16, this.#used);
-    this.#buffer.writeUInt16LE((Math.min(group, MAX_GROUP) << 9) | (syscall & NO_CALL), this.#used + 2);
-    this.#buffer.writeUInt32LE((now / 1e6) >>> 0, this.#used + 4);
-    this.#used += RECORD;
-    if (this.#used === this.#buffer.length) this.#flush();
+    this.#buffer.writeUInt16LE(this.#low >>> 16, this.#usedBytes);
+    this.#buffer.writeUInt16LE((Math.min(group, MAX_GROUP) << 9) | (syscall & NO_CALL), this.#usedBytes + 2);
+    this.#buffer.writeUInt32LE((now / 1e6) >>> 0, this.#usedBytes + 4);
+    this.#usedBytes += RECORD;
+    if (this.#usedBytes === this.#buffer.length) this.#flush();
   }
 
   close(): void {
@@ -53,8 +53,8 @@ export class StepLog {
   }
 
   #flush(): void {
-    writeSync(this.#file, this.#buffer, 0, this.#used);
-    this.#used = 0;
+    writeSync(this.#file, this.#buffer, 0, this.#usedBytes);
+    this.#usedBytes = 0;
   }
 
   #mix(value: number): void {

@@ -14,7 +14,7 @@ interface Problem {
 }
 
 /** A test command that ends at once if virtual time works. */
-const TRIAL = ['sh', '-c', 'sleep 3600'];
+const TRIAL_COMMAND = ['sh', '-c', 'sleep 3600'];
 const TRIAL_LIMIT = 60_000;
 
 /**
@@ -50,7 +50,11 @@ function missingRequirement(): Problem | undefined {
 async function tryTracer(): Promise<Problem | undefined> {
   const folder = mkdtempSync(join(tmpdir(), 'faultline-lockstep-'));
   try {
-    const summary = await runInLockstep(TRIAL, { seed: 1, folder, signal: AbortSignal.timeout(TRIAL_LIMIT) });
+    const summary = await runInLockstep(TRIAL_COMMAND, {
+      seed: 1,
+      folder,
+      signal: AbortSignal.timeout(TRIAL_LIMIT),
+    });
     const end = summary?.end;
     if (end?.kind === 'exited' && end.code === 0) return undefined;
     const lines = readFileSync(join(folder, OUTPUT_FILE), 'utf8').trim().split('\n');

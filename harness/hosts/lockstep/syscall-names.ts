@@ -1,7 +1,7 @@
 /** Names and numbers of Linux system calls on x86-64. */
 
 /** Numbered from 0. */
-const LOW = `
+const LOW_CALL_NAMES = `
 read write open close stat fstat lstat poll lseek mmap mprotect munmap brk rt_sigaction rt_sigprocmask rt_sigreturn
 ioctl pread64 pwrite64 readv writev access pipe select sched_yield mremap msync mincore madvise shmget shmat shmctl
 dup dup2 pause nanosleep getitimer alarm setitimer getpid sendfile socket connect accept sendto recvfrom sendmsg
@@ -33,7 +33,7 @@ kcmp finit_module sched_setattr sched_getattr renameat2 seccomp getrandom memfd_
 userfaultfd membarrier mlock2 copy_file_range preadv2 pwritev2 pkey_mprotect pkey_alloc pkey_free statx
 io_pgetevents rseq`;
 /** Numbered from `HIGH_START`. */
-const HIGH = `
+const HIGH_CALL_NAMES = `
 pidfd_send_signal io_uring_setup io_uring_enter io_uring_register open_tree move_mount fsopen fsconfig fsmount
 fspick pidfd_open clone3 close_range openat2 pidfd_getfd faccessat2 process_madvise epoll_pwait2 mount_setattr
 quotactl_fd landlock_create_ruleset landlock_add_rule landlock_restrict_self memfd_secret process_mrelease
@@ -41,11 +41,14 @@ futex_waitv set_mempolicy_home_node cachestat fchmodat2 map_shadow_stack futex_w
 statmount listmount lsm_get_self_attr lsm_set_self_attr lsm_list_modules mseal`;
 const HIGH_START = 424;
 
-const numbered = (list: string, start: number): [string, number][] =>
+const numberNames = (list: string, start: number): [string, number][] =>
   words(list).map((name, index) => [name, start + index]);
 
-const NUMBERS = new Map([...numbered(LOW, 0), ...numbered(HIGH, HIGH_START)]);
-const NAMES = new Map([...NUMBERS].map(([name, number]) => [number, name]));
+const CALL_NUMBERS = new Map([
+  ...numberNames(LOW_CALL_NAMES, 0),
+  ...numberNames(HIGH_CALL_NAMES, HIGH_START),
+]);
+const NAMES = new Map([...CALL_NUMBERS].map(([name, number]) => [number, name]));
 
 /** Splits a list at white space. */
 export function words(list: string): string[] {
@@ -53,7 +56,7 @@ export function words(list: string): string[] {
 }
 
 export function syscallNumber(name: string): number {
-  const number = NUMBERS.get(name);
+  const number = CALL_NUMBERS.get(name);
   if (number === undefined) throw new Error(`no system call is named ${name}`);
   return number;
 }

@@ -2,12 +2,12 @@
 import type { TcpTuning } from '../netns/setup-script.ts';
 
 /** Fixed, because the kernel would size buffers by the measured round-trip time. */
-const BUFFER = '4096 4194304 4194304';
+const SOCKET_BUFFER_SIZES = '4096 4194304 4194304';
 
-export const TUNING: TcpTuning = {
+export const TCP_TUNING: TcpTuning = {
   settings: {
-    'ipv4/tcp_rmem': BUFFER,
-    'ipv4/tcp_wmem': BUFFER,
+    'ipv4/tcp_rmem': SOCKET_BUFFER_SIZES,
+    'ipv4/tcp_wmem': SOCKET_BUFFER_SIZES,
     'ipv4/tcp_moderate_rcvbuf': '0',
     'ipv4/tcp_autocorking': '0',
     'ipv4/tcp_slow_start_after_idle': '0',

@@ -55,7 +55,7 @@ export class Shaper {
   readonly #helper: Helper<ShaperCalls>;
   readonly #addresses: Addresses;
   readonly #within: readonly string[];
-  readonly #shaped = new Set<string>();
+  readonly #shapedLinks = new Set<string>();
 
   private constructor(helper: Helper<ShaperCalls>, addresses: Addresses, within: readonly string[]) {
     this.#helper = helper;
@@ -85,14 +85,14 @@ export class Shaper {
     if (shape !== null) await this.#helper.call('shape', links, shape);
     const changed = links
       .map((link) => this.#element(link))
-      .filter((link) => this.#shaped.has(link) === (shape === null));
+      .filter((link) => this.#shapedLinks.has(link) === (shape === null));
     if (changed.length > 0) {
       const change = shape === null ? 'delete' : 'add';
       await this.#run(['nft', `${change} element ip faultline_shaper shaped { ${changed.join(', ')} }`]);
     }
     for (const link of changed)
-      if (shape === null) this.#shaped.delete(link);
-      else this.#shaped.add(link);
+      if (shape === null) this.#shapedLinks.delete(link);
+      else this.#shapedLinks.add(link);
     if (shape === null) await this.#helper.call('shape', links, shape);
   }
 

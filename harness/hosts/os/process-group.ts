@@ -25,13 +25,13 @@ export class ProcessGroup {
   /** Resolves when every thread of the leader has stopped. */
   async pause(): Promise<void> {
     this.#signal('SIGSTOP');
-    await this.#until('stop', (states) => states.every((state) => state === 'T' || state === 't'));
+    await this.#waitUntil('stop', (states) => states.every((state) => state === 'T' || state === 't'));
   }
 
   /** Resolves when the leader is running again. */
   async resume(): Promise<void> {
     this.#signal('SIGCONT');
-    await this.#until('go on', (states) => !states.includes('T'));
+    await this.#waitUntil('go on', (states) => !states.includes('T'));
   }
 
   /** Returns the leader's state from `/proc`, or undefined if `/proc` does not provide it. */
@@ -52,7 +52,7 @@ export class ProcessGroup {
     }
   }
 
-  async #until(aim: string, reached: (states: readonly string[]) => boolean): Promise<void> {
+  async #waitUntil(aim: string, reached: (states: readonly string[]) => boolean): Promise<void> {
     const deadline = performance.now() + SIGNAL_TIMEOUT;
     for (;;) {
       const states = await threadStates(this.#leader);

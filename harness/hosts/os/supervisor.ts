@@ -19,7 +19,7 @@ export class Supervisor {
   readonly #folders: string[] = [];
   #process: Process;
   #launches = 0;
-  #stopping = false;
+  #isStopping = false;
 
   constructor() {
     this.#process = this.#launch();
@@ -39,12 +39,12 @@ export class Supervisor {
   register(group: number): void {
     const started = startTime(group);
     this.#groups.set(group, started);
-    this.#tell({ group, alive: true, started });
+    this.#sendRegistration({ group, alive: true, started });
   }
 
   /** Unregisters a group. Call as soon as the group has ended, because its id may be reused. */
   unregister(group: number): void {
-    if (this.#groups.delete(group)) this.#tell({ group, alive: false, started: '' });
+    if (this.#groups.delete(group)) this.#sendRegistration({ group, alive: false, started: '' });
   }
 
   /** Registers one of the run's temporary folders for removal when the supervisor ends. */
@@ -55,12 +55,12 @@ export class Supervisor {
 
   /** Ends the supervisor, which kills what is still registered. */
   async stop(): Promise<void> {
-    this.#stopping = true;
+    this.#isStopping = true;
     this.#process.stdin.end();
     await this.#process;
   }
 
-  #tell(registration: Registration): void {
+  #sendRegistration(registration: Registration): void {
     this.#write(writeRegistration(registration));
   }
 
@@ -74,7 +74,7 @@ export class Supervisor {
     // A write error means that the supervisor has died, which the 'exit' handler below deals with.
     started.stdin.on('error', () => undefined);
     started.once('exit', () => {
-      if (this.#stopping) return;
+      if (this.#isStopping) return;
       if (++this.#launches > MAX_LAUNCHES) throw new Error('the supervisor process exited too many times');
       this.#process = this.#launch();
     });

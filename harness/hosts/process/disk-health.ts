@@ -20,7 +20,7 @@ export class InjectedDiskError extends Error {
 
 export class DiskHealth {
   readonly #onHit: (counters: DiskCounters) => void;
-  #trouble: DiskFault | null = null;
+  #fault: DiskFault | null = null;
   #counters: DiskCounters = { syncs: 0, slowed: 0, failed: 0 };
   /** Callbacks that wake the batches delayed by a slow disk. */
   readonly #waiting = new Set<() => void>();
@@ -37,14 +37,14 @@ export class DiskHealth {
 
   /** Sets the disk fault. Delayed syncs continue at once if the disk is no longer slow. */
   set(trouble: DiskFault | null): void {
-    this.#trouble = trouble;
+    this.#fault = trouble;
     if (trouble?.kind === 'slow') return;
     for (const wake of this.#waiting) wake();
   }
 
   /** Resolves when a batch may be done; throws `InjectedDiskError` when it fails. */
   async pass(batch: Batch): Promise<void> {
-    const trouble = this.#trouble;
+    const trouble = this.#fault;
     const refusal = refusalOf(trouble, batch);
     const slowed = refusal === undefined && trouble?.kind === 'slow' ? batch.syncs : 0;
     this.#count(batch.syncs, slowed, refusal === undefined ? 0 : batch.syncs);

@@ -64,7 +64,7 @@ class ProcessHost implements Host {
   });
   readonly #ended = new AbortController();
   #clients: Clients | undefined;
-  #stopping: Promise<void> | undefined;
+  #stopPromise: Promise<void> | undefined;
   /** Kills the nodes on a normal exit of the harness. The supervisor handles every other kind of exit. */
   readonly #onExit = () => {
     for (const node of this.#nodes.values()) node.kill();
@@ -201,8 +201,8 @@ class ProcessHost implements Host {
   }
 
   stop(): Promise<void> {
-    this.#stopping ??= this.#stop();
-    return this.#stopping;
+    this.#stopPromise ??= this.#stop();
+    return this.#stopPromise;
   }
 
   async #stop(): Promise<void> {

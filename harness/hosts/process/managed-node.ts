@@ -30,9 +30,9 @@ const NONE: DiskCounters = { syncs: 0, slowed: 0, failed: 0 };
 export class ManagedNode {
   readonly id: NodeId;
   readonly #options: ManagedNodeOptions;
-  readonly #life: NodeLifecycle<NodeProcess>;
+  readonly #lifecycle: NodeLifecycle<NodeProcess>;
   /** The pending request for a report, which all callers share so that none pile up at a busy node. */
-  #reporting: Promise<NodeReport | undefined> | undefined;
+  #pendingReport: Promise<NodeReport | undefined> | undefined;
   #conditions: NodeConditions = { skew: null, trouble: null };
   /** True if the conditions changed while the process was paused and it has not resumed since. */
   #conditionsPending = false;
@@ -43,17 +43,17 @@ export class ManagedNode {
   constructor(options: ManagedNodeOptions) {
     this.id = options.config.id;
     this.#options = options;
-    this.#life = new NodeLifecycle(this.id, { onEnd: options.onEnd });
+    this.#lifecycle = new NodeLifecycle(this.id, { onEnd: options.onEnd });
   }
 
   get state(): NodeState {
-    return this.#life.state;
+    return this.#lifecycle.state;
   }
 
   /** Spawns the process and waits until it listens; the node in it is not started yet. */
   async launch(): Promise<Address> {
     const { config, secret, supervisor, onReached, onForeignConnection } = this.#options;
-    const launched = this.#life.start(
+    const launched = this.#lifecycle.start(
       (incarnation, ended) =>
         new NodeProcess({
           config: { ...config, incarnation },
@@ -76,29 +76,33 @@ export class ManagedNode {
   /** Starts the node in a launched process. Resolves when the node accepts connections. */
   async begin(address: Address): Promise<void> {
     const { peers, watches, publish } = this.#options;
-    await this.#life.process?.start({ peers: peers(), watches: watches(), conditions: this.#conditions });
+    await this.#lifecycle.process?.start({
+      peers: peers(),
+      watches: watches(),
+      conditions: this.#conditions,
+    });
     await publish(address);
   }
 
   pause(): Promise<void> {
-    return this.#life.pause();
+    return this.#lifecycle.pause();
   }
 
   resume(): Promise<void> {
-    return this.#life.resume(async () => {
+    return this.#lifecycle.resume(async () => {
       if (this.#conditionsPending) await this.#applyConditions();
     });
   }
 
   skew(skew: Skew | null): Promise<void> {
-    return this.#life.change(() => {
+    return this.#lifecycle.change(() => {
       this.#conditions = { ...this.#conditions, skew: skew && { ...skew, since: machineTime() } };
       return this.#applyConditions();
     });
   }
 
   trouble(trouble: DiskFault | null): Promise<void> {
-    return this.#life.change(() => {
+    return this.#lifecycle.change(() => {
       this.#conditions = { ...this.#conditions, trouble };
       return this.#applyConditions();
     });
@@ -111,8 +115,8 @@ export class ManagedNode {
   }
 
   flip(where: number): Promise<FlippedBit | undefined> {
-    return this.#life.change(async () => {
-      if (this.#life.process !== undefined)
+    return this.#lifecycle.change(async () => {
+      if (this.#lifecycle.process !== undefined)
         throw new Error(`${this.id} is ${this.state}, so its disk is in use`);
       return flipBit(`${this.#options.config.directory}/data`, where);
     });
@@ -120,44 +124,44 @@ export class ManagedNode {
 
   /** Kills the process and waits for its exit. Does nothing if the node has already ended. */
   crash(): Promise<void> {
-    return this.#life.change(async () => {
-      if (this.#life.process === undefined) return;
-      await this.#life.kill();
+    return this.#lifecycle.change(async () => {
+      if (this.#lifecycle.process === undefined) return;
+      await this.#lifecycle.kill();
       await this.#options.publish(null);
     });
   }
 
   restart(): Promise<void> {
-    return this.#life.change(async () => this.begin(await this.launch()));
+    return this.#lifecycle.change(async () => this.begin(await this.launch()));
   }
 
   /** Requests the node's status. Returns undefined if there is no answer within `timeout` ms. */
   async report(timeout: number): Promise<NodeReport | undefined> {
-    const running = this.#life.process;
-    if (running === undefined || this.#life.isPaused) return undefined;
-    return within(timeout, (this.#reporting ??= this.#requestReport(running)));
+    const running = this.#lifecycle.process;
+    if (running === undefined || this.#lifecycle.isPaused) return undefined;
+    return within(timeout, (this.#pendingReport ??= this.#requestReport(running)));
   }
 
   async #requestReport(running: NodeProcess): Promise<NodeReport | undefined> {
     const report = await running.peer.call('report').catch(() => undefined);
-    if (running !== this.#life.process) return undefined;
-    this.#reporting = undefined;
+    if (running !== this.#lifecycle.process) return undefined;
+    this.#pendingReport = undefined;
     if (report !== undefined) this.#disk = latest(this.#disk, report.disk);
     return report;
   }
 
   watch(kind: 'watch' | 'unwatch', watch: MarkWait): void {
-    void this.#life.process?.peer.emit(kind, watch);
+    void this.#lifecycle.process?.peer.emit(kind, watch);
   }
 
   /** Kills the process without waiting. Used when the harness exits. */
   kill(): void {
-    this.#life.process?.kill();
+    this.#lifecycle.process?.kill();
   }
 
   /** Stops the node permanently. Resolves when its process is gone. */
   stop(): Promise<void> {
-    return this.#life.stop();
+    return this.#lifecycle.stop();
   }
 
   /**
@@ -165,7 +169,7 @@ export class ManagedNode {
    * receives them on resume, and a node that is down receives them at its next start.
    */
   async #applyConditions(): Promise<void> {
-    const running = this.#life.process;
+    const running = this.#lifecycle.process;
     this.#conditionsPending = running !== undefined && this.state === 'paused';
     if (running === undefined || this.#conditionsPending) return;
     await running.peer.call('setConditions', this.#conditions).catch(() => undefined);
@@ -174,8 +178,8 @@ export class ManagedNode {
   #forgetProcess(): void {
     this.#diskBefore = sum(this.#diskBefore, this.#disk);
     this.#disk = NONE;
-    this.#reporting = undefined;
-    if (this.#life.isStopped) return;
+    this.#pendingReport = undefined;
+    if (this.#lifecycle.isStopped) return;
     this.#options.publish(null).catch(() => undefined); // a proxy failure is reported elsewhere
   }
 }

@@ -14,7 +14,7 @@ import * as fs from 'node:fs';
 import { promisify } from 'node:util';
 import type { DiskCompletion, DiskToken } from '../../../systems/contract.ts';
 import { InjectedDiskError, type DiskHealth } from './disk-health.ts';
-import { compacted, writeAt } from './write-at.ts';
+import { concatenateShortPieces, writeAt } from './write-at.ts';
 
 const open = promisify(fs.open);
 const truncate = promisify(fs.ftruncate);
@@ -51,14 +51,14 @@ export class StoredFile {
   #exists: boolean;
   #handle: number | undefined;
   /** Whether the directory entry is durable, as well as the content. */
-  #named: boolean;
+  #isNameDurable: boolean;
   #heldBack = 0;
   #writeBack: NodeJS.Timeout | undefined;
   /** Number of steps at the head of the queue that are ready to run. */
-  #due = 0;
-  #working = false;
+  #readySteps = 0;
+  #isWorking = false;
   /** Error of a failed write or sync. The durable content is then unknown until a replace or remove. */
-  #broken: string | undefined;
+  #writeError: string | undefined;
 
   /** `size` is that of the file found at start, undefined when it is new. */
   constructor(
@@ -75,7 +75,7 @@ export class StoredFile {
     this.#complete = complete;
     this.#size = size;
     this.#exists = size !== undefined;
-    this.#named = size !== undefined;
+    this.#isNameDurable = size !== undefined;
   }
 
   /** Whether the file exists after all requested steps. */
@@ -85,7 +85,7 @@ export class StoredFile {
 
   /** True if the file does not exist and has no pending steps, so that this object can be discarded. */
   get forgettable(): boolean {
-    return !this.#exists && !this.#working && this.#queue.length === 0;
+    return !this.#exists && !this.#isWorking && this.#queue.length === 0;
   }
 
   append(bytes: Uint8Array): void {
@@ -145,42 +145,42 @@ export class StoredFile {
 
   /** Starts the steps that are due. Call at the end of a turn, so that one batch covers the whole turn. */
   work(): void {
-    if (this.#due === 0 || this.#working) return;
-    this.#working = true;
+    if (this.#readySteps === 0 || this.#isWorking) return;
+    this.#isWorking = true;
     void this.#work();
   }
 
   #hold(step: Step): void {
     this.#queue.push(step);
-    if (this.#heldBack > HELD_BACK) this.#due = this.#queue.length;
+    if (this.#heldBack > HELD_BACK) this.#readySteps = this.#queue.length;
     this.#writeLater();
   }
 
   #writeLater(): void {
     this.#writeBack ??= setTimeout(() => {
       this.#writeBack = undefined;
-      this.#due = this.#queue.length;
+      this.#readySteps = this.#queue.length;
       this.work();
     }, WRITE_BACK).unref();
   }
 
   #demand(step: Step): void {
-    this.#due = this.#queue.push(step);
+    this.#readySteps = this.#queue.push(step);
   }
 
   async #work(): Promise<void> {
-    while (this.#due > 0) {
+    while (this.#readySteps > 0) {
       this.#heldBack = 0;
       clearTimeout(this.#writeBack);
       this.#writeBack = undefined;
       const batch = this.#queue.splice(0, batchLength(this.#queue));
-      this.#due = Math.max(0, this.#due - batch.length);
-      await this.#do(batch);
+      this.#readySteps = Math.max(0, this.#readySteps - batch.length);
+      await this.#runBatch(batch);
     }
-    this.#working = false;
+    this.#isWorking = false;
   }
 
-  async #do(batch: readonly Step[]): Promise<void> {
+  async #runBatch(batch: readonly Step[]): Promise<void> {
     this.#batch = batch;
     let ended = batch;
     let error: string | undefined;
@@ -209,8 +209,8 @@ export class StoredFile {
    * those writes, so they fail too and are returned.
    */
   #putBack(batch: readonly Step[]): readonly Step[] {
-    const late = this.#queue.splice(0, this.#due);
-    this.#due = 0;
+    const late = this.#queue.splice(0, this.#readySteps);
+    this.#readySteps = 0;
     this.#health.refused(countSyncs(late));
     const undone = [...batch, ...late].filter(({ kind }) => kind !== 'sync' && kind !== 'replace');
     this.#queue.unshift(...undone);
@@ -228,14 +228,14 @@ export class StoredFile {
   }
 
   /** Marks the batch as done, so that `read` takes its effects from disk. */
-  #done(size: number | undefined): void {
+  #finishBatch(size: number | undefined): void {
     this.#size = size;
     this.#batch = [];
   }
 
   async #extend(batch: readonly Step[]): Promise<void> {
     // After a failed fsync the kernel may drop the dirty pages and let the next fsync succeed, so the error is sticky.
-    if (this.#broken !== undefined) throw new Error(this.#broken);
+    if (this.#writeError !== undefined) throw new Error(this.#writeError);
     try {
       let size = this.#size;
       for (const step of mergeAppends(batch)) {
@@ -249,12 +249,12 @@ export class StoredFile {
       }
       if (size !== undefined && batch.some((step) => step.kind === 'sync')) {
         await fdatasync(await this.#ensureOpen());
-        if (!this.#named) await syncDirectory(this.#directory);
-        this.#named = true;
+        if (!this.#isNameDurable) await syncDirectory(this.#directory);
+        this.#isNameDurable = true;
       }
-      this.#done(size);
+      this.#finishBatch(size);
     } catch (cause) {
-      this.#broken = cause instanceof Error ? cause.message : String(cause);
+      this.#writeError = cause instanceof Error ? cause.message : String(cause);
       this.#size = sizeOnDisk(this.#path);
       throw cause;
     }
@@ -279,17 +279,17 @@ export class StoredFile {
     }
     await this.#closeHandle();
     await syncDirectory(this.#directory);
-    this.#named = true;
-    this.#broken = undefined;
-    this.#done(last.bytes.length);
+    this.#isNameDurable = true;
+    this.#writeError = undefined;
+    this.#finishBatch(last.bytes.length);
   }
 
   async #remove(): Promise<void> {
     await this.#closeHandle();
     if (this.#size !== undefined) await unlink(this.#path);
-    this.#named = false;
-    this.#broken = undefined;
-    this.#done(undefined);
+    this.#isNameDurable = false;
+    this.#writeError = undefined;
+    this.#finishBatch(undefined);
   }
 
   async #ensureOpen(): Promise<number> {
@@ -331,12 +331,12 @@ function* mergeAppends(batch: readonly Step[]): Generator<Extension> {
   for (const step of batch) {
     if (step.kind === 'append') parts.push(step.bytes);
     else if (step.kind === 'truncate') {
-      if (parts.length > 0) yield { kind: 'append', pieces: compacted(parts) };
+      if (parts.length > 0) yield { kind: 'append', pieces: concatenateShortPieces(parts) };
       parts = [];
       yield step;
     }
   }
-  if (parts.length > 0) yield { kind: 'append', pieces: compacted(parts) };
+  if (parts.length > 0) yield { kind: 'append', pieces: concatenateShortPieces(parts) };
 }
 
 async function syncDirectory(directory: string): Promise<void> {

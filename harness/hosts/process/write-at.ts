@@ -13,7 +13,7 @@ const writeAll = promisify<number, readonly Uint8Array[], number, number>((fd, p
 const SHORT_PIECE_BYTES = 16 * 1024;
 
 /** Concatenates adjacent short pieces, which are slower to write separately than to copy. */
-export function compacted(parts: readonly Uint8Array[]): readonly Uint8Array[] {
+export function concatenateShortPieces(parts: readonly Uint8Array[]): readonly Uint8Array[] {
   const pieces: Uint8Array[] = [];
   let short: Uint8Array[] = [];
   const endShort = (): void => {

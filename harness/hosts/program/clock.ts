@@ -14,7 +14,7 @@ type Exclusively = (work: () => Promise<void>) => Promise<void>;
 export class ProgramClock {
   /** Returns the node's current processes. */
   readonly #processes: () => readonly number[];
-  readonly #exclusively: Exclusively;
+  readonly #runExclusively: Exclusively;
   readonly #clocks = new Map<number, ProcessClock>();
   #currentSkew = TRUE;
   #timer: NodeJS.Timeout | undefined;
@@ -25,7 +25,7 @@ export class ProgramClock {
   /** `exclusively` runs work while nothing else stops or resumes the processes. */
   constructor(processes: () => readonly number[], exclusively: Exclusively = (work) => work()) {
     this.#processes = processes;
-    this.#exclusively = exclusively;
+    this.#runExclusively = exclusively;
   }
 
   /** Sets the skew; null restores the true time. Resolves when every process of the node uses it. */
@@ -63,7 +63,9 @@ export class ProgramClock {
   /** Patches new processes, one scan at a time. A call made during a scan waits for another scan after it. */
   async #cover(): Promise<void> {
     await this.#covering;
-    this.#covering ??= this.#exclusively(() => this.#coverAll()).finally(() => (this.#covering = undefined));
+    this.#covering ??= this.#runExclusively(() => this.#coverAll()).finally(
+      () => (this.#covering = undefined),
+    );
     await this.#covering;
   }
 

@@ -11,7 +11,7 @@ export class Helper<Calls extends object> {
   readonly #child: ChildProcess;
   readonly #peer: Peer<{ calls: Calls }>;
   readonly #ready = deferred<true>();
-  readonly #gone: Promise<void>;
+  readonly #exited: Promise<void>;
 
   private constructor(name: string, command: readonly string[]) {
     this.#name = name;
@@ -25,7 +25,7 @@ export class Helper<Calls extends object> {
     this.#peer = connect<{ calls: Calls }, HelperOwner>(this.#child, {
       events: { ready: () => this.#ready.resolve(true), failed },
     });
-    this.#gone = new Promise((resolve) => {
+    this.#exited = new Promise((resolve) => {
       const ended = (reason: string): void => {
         failed(reason);
         this.#peer.close(new Error(reason));
@@ -51,6 +51,6 @@ export class Helper<Calls extends object> {
   /** Kills the helper and waits for its exit. */
   async stop(): Promise<void> {
     this.#child.kill('SIGKILL');
-    await this.#gone;
+    await this.#exited;
   }
 }

@@ -8,7 +8,7 @@ import {
   type DataLoss,
   type DiskCounters,
   type DiskFault,
-  type Ending,
+  type ShutdownResult,
   type Link,
   type LinkCounters,
   type Losses,
@@ -61,18 +61,18 @@ class ProgramHost implements Host {
   readonly #disks = new Map<NodeId, NodeDisk>();
   readonly #containers: NodeContainers;
   readonly #marks: Marks;
-  readonly #printed = new PrintedStatuses((node, status) => this.#options.onStatus?.(node, status));
+  readonly #printedStatuses = new PrintedStatuses((node, status) => this.#options.onStatus?.(node, status));
   readonly #ended = new AbortController();
   readonly #signal: AbortSignal;
   readonly #readiness: Readiness;
   /** Pending status requests. A node gets no new request until the previous one settles. */
-  readonly #asking = new Map<NodeId, Promise<HostStatus | undefined>>();
-  readonly #restarting = new Set<NodeId>();
+  readonly #pendingStatuses = new Map<NodeId, Promise<HostStatus | undefined>>();
+  readonly #restartingNodes = new Set<NodeId>();
   #isUp = false;
   readonly #topology: Topology;
   #upgrades: ReadonlyMap<string, Release> = new Map();
   /** Each entry is a node and the folder of a release that it was upgraded to. */
-  readonly #upgraded = new Set<string>();
+  readonly #upgradedNodes = new Set<string>();
 
   constructor(backend: Backend, options: ProgramHostOptions) {
     this.#backend = backend;
@@ -112,12 +112,14 @@ class ProgramHost implements Host {
         this.#marks.look(line, id);
         if (incarnation === undefined || this.#ended.signal.aborted) return;
         const status = this.#node(id).program.statusIn?.(line, env, id);
-        if (status !== undefined) this.#printed.add(id, status, incarnation);
+        if (status !== undefined) this.#printedStatuses.add(id, status, incarnation);
       },
       // An exit during startup is reported as a startup failure instead.
       onEnd: (event) =>
         this.#isUp &&
-        this.#options.onEvent(this.#restarting.has(event.node) ? { ...event, isRestarting: true } : event),
+        this.#options.onEvent(
+          this.#restartingNodes.has(event.node) ? { ...event, isRestarting: true } : event,
+        ),
     });
     const nodes = [...this.#nodes.values()];
     await rethrowAsSetupError(this.#containers.create(this.#backend, nodes));
@@ -129,7 +131,7 @@ class ProgramHost implements Host {
       if (problem) throw new SetupError(`on.enter: ${problem}`);
     }
     this.#isUp = true;
-    this.#printed.start();
+    this.#printedStatuses.start();
   }
 
   async #startNodes(nodes: readonly ProgramNode[]): Promise<void> {
@@ -200,7 +202,7 @@ class ProgramHost implements Host {
     return loss;
   }
 
-  shutdown(id: NodeId): Promise<Ending> {
+  shutdown(id: NodeId): Promise<ShutdownResult> {
     const { node, process } = this.#splitId(id);
     return process === undefined ? node.shutdown() : node.endProcess(process, 'shutdown');
   }
@@ -213,21 +215,21 @@ class ProgramHost implements Host {
       ({ version, programs }) => version ?? programs[0]?.version ?? 'unknown',
     );
     node.release = release;
-    this.#upgraded.add(`${id} ${to}`);
+    this.#upgradedNodes.add(`${id} ${to}`);
     return { from: before!, to: after! };
   }
 
   hasRun(id: NodeId, release: string): boolean {
-    return this.#upgraded.has(`${id} ${release}`);
+    return this.#upgradedNodes.has(`${id} ${release}`);
   }
 
   async restart(id: NodeId): Promise<void> {
     const { node, process } = this.#splitId(id);
     await (process === undefined ? node.start() : node.releaseProcess(process));
     if (process !== undefined && node.state === 'halted') return;
-    this.#restarting.add(node.id);
+    this.#restartingNodes.add(node.id);
     await this.#readiness.afterRestart(node);
-    this.#restarting.delete(node.id);
+    this.#restartingNodes.delete(node.id);
     if (node.reason !== undefined) throw new Error(`${id} ended when it was started again: ${node.reason}`);
   }
 
@@ -264,11 +266,11 @@ class ProgramHost implements Host {
     if (node.state !== 'up' || (id !== node.id && this.state(id) !== 'up')) return undefined;
     const { incarnation } = node;
     if (node.program.status === undefined && node.program.statusIn !== undefined)
-      return this.#printed.current(node.id, incarnation);
+      return this.#printedStatuses.current(node.id, incarnation);
     // A node kind without a status request answers at once, so that a search for the leader does not wait for it.
     if (node.program.status === undefined && node.kind !== undefined)
       return { role: node.kind, leader: null };
-    let question = this.#asking.get(node.id);
+    let question = this.#pendingStatuses.get(node.id);
     if (question === undefined) {
       question = Promise.resolve(node.program.status?.(this.#env(0, 'harness'), node.id, this.#runOn))
         .then(
@@ -279,8 +281,8 @@ class ProgramHost implements Host {
             },
         )
         .catch(() => undefined)
-        .finally(() => this.#asking.delete(node.id));
-      this.#asking.set(node.id, question);
+        .finally(() => this.#pendingStatuses.delete(node.id));
+      this.#pendingStatuses.set(node.id, question);
     }
     return within(timeout, question);
   }

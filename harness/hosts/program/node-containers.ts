@@ -23,7 +23,7 @@ interface NodeContainersOptions extends Pick<HostOptions, 'directory' | 'onNotic
 export class NodeContainers {
   readonly #options: NodeContainersOptions;
   /** The kinds of node that a power loss has hit. */
-  readonly #examined = new Set<string | undefined>();
+  readonly #examinedKinds = new Set<string | undefined>();
   /** The copies of bind mounts in the run folder. */
   readonly #copies: BindCopy[] = [];
   #containers: Containers | undefined;
@@ -91,8 +91,8 @@ export class NodeContainers {
 
   /** Call after a power loss. Names the files that the node keeps outside its volumes, once for each kind. */
   afterPowerLoss({ id, kind, container }: ProgramNode): void {
-    if (container === undefined || this.#examined.has(kind)) return;
-    this.#examined.add(kind);
+    if (container === undefined || this.#examinedKinds.has(kind)) return;
+    this.#examinedKinds.add(kind);
     const folders = container.files.unprotectedFolders();
     if (folders.length === 0) return;
     const listed = [...folders.slice(0, MAX_LISTED), ...(folders.length > MAX_LISTED ? ['…'] : [])].join(

@@ -1,6 +1,6 @@
 /** One incarnation of a node that consists of several processes, which faults can also hit one by one. */
 import { perRun } from '../../../systems/programs/kit/run-state.ts';
-import type { Ending } from '../../../nemesis/host.ts';
+import type { ShutdownResult } from '../../../nemesis/host.ts';
 import { ProcessTree } from '../os/process-tree.ts';
 import { Processes } from '../os/processes.ts';
 import type { NodeSandbox } from './backend.ts';
@@ -98,7 +98,7 @@ export class ProcessSet {
   }
 
   /** Shuts all processes down at the same time. */
-  async end(signal: NodeJS.Signals, limit: number): Promise<Ending> {
+  async end(signal: NodeJS.Signals, limit: number): Promise<ShutdownResult> {
     const members = [...this.#members];
     const endings = await Promise.all(members.map(([, { process }]) => process.end(signal, limit)));
     await this.kill();

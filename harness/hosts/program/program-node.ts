@@ -2,7 +2,7 @@
 import { join, resolve, sep } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { errorText } from '../../../nemesis/holds.ts';
-import type { DataLoss, DiskFault, Ending, Losses, NodeState } from '../../../nemesis/host.ts';
+import type { DataLoss, DiskFault, ShutdownResult, Losses, NodeState } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command, NodeProgram, ProgramNode as Described } from '../../../systems/program.ts';
 import type { NodeContainer } from '../containers/node-container.ts';
@@ -67,7 +67,7 @@ export class ProgramNode {
   readonly #sdkOutput: SdkOutput;
   readonly #life: NodeLifecycle<NodeProcess | ProcessSet>;
   #startedAt = 0;
-  readonly #says: RegExp | undefined;
+  readonly #readyPattern: RegExp | undefined;
   #hasSaid = false;
   #spawns = 0;
   #isShuttingDown = false;
@@ -91,7 +91,7 @@ export class ProgramNode {
       exclusively: (work) => this.#life.change(work),
     });
     const { says } = options.program;
-    this.#says = says === undefined ? undefined : new RegExp(says);
+    this.#readyPattern = says === undefined ? undefined : new RegExp(says);
   }
 
   get state(): NodeState {
@@ -105,7 +105,7 @@ export class ProgramNode {
 
   /** Whether the program has logged its readiness line since its last start. True if none is configured. */
   get hasLoggedReady(): boolean {
-    return this.#says === undefined || this.#hasSaid;
+    return this.#readyPattern === undefined || this.#hasSaid;
   }
 
   /** Reason for the last exit, if the program ended on its own. */
@@ -196,7 +196,7 @@ export class ProgramNode {
   }
 
   /** Kills or shuts down one process, and keeps it down until `releaseProcess`. */
-  endProcess(name: string, how: 'kill' | 'shutdown'): Promise<Ending> {
+  endProcess(name: string, how: 'kill' | 'shutdown'): Promise<ShutdownResult> {
     return this.#life.change(async () => {
       this.#holds.set(name, 'down');
       const process = this.#set?.member(name);
@@ -256,7 +256,7 @@ export class ProgramNode {
   }
 
   /** Shuts the program down gracefully. Unsynced data is kept, because the machine stays up. */
-  shutdown(): Promise<Ending> {
+  shutdown(): Promise<ShutdownResult> {
     return this.#life.shutDown((process) => this.#shutDown(process));
   }
 
@@ -297,7 +297,7 @@ export class ProgramNode {
     this.release = { ...this.release, version: versionIn(output) };
   }
 
-  async #shutDown(process: Pick<NodeProcess, 'end'>): Promise<Ending> {
+  async #shutDown(process: Pick<NodeProcess, 'end'>): Promise<ShutdownResult> {
     this.#isShuttingDown = true;
     try {
       return await process.end(this.#stopSignal, SHUTDOWN_LIMIT);
@@ -336,7 +336,7 @@ export class ProgramNode {
       cwd: about.data,
       logs,
       onLine: (line, isCut) => {
-        this.#hasSaid ||= this.#says?.test(line) ?? false;
+        this.#hasSaid ||= this.#readyPattern?.test(line) ?? false;
         onLine(line, isCut === true ? undefined : this.incarnation);
       },
     });

@@ -2,7 +2,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, fstatSync, openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Ending } from '../../../nemesis/host.ts';
+import type { ShutdownResult } from '../../../nemesis/host.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 import type { Command } from '../../../systems/program.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
@@ -40,7 +40,7 @@ export class ProgramProcess {
   /** True if the host killed the program or asked it to stop. */
   #isOver = false;
   #ended = false;
-  #how = '';
+  #exitDescription = '';
 
   constructor(options: ProgramProcessOptions) {
     const { command, cwd, logs, incarnation, place, onLine, onEnd } = options;
@@ -65,7 +65,7 @@ export class ProgramProcess {
       const ended = async (how: string): Promise<void> => {
         if (this.#ended) return;
         this.#ended = true;
-        this.#how = how;
+        this.#exitDescription = how;
         const left = this.#isOver ? 0 : processes.list().length;
         await processes.kill();
         pipe?.close();
@@ -108,7 +108,7 @@ export class ProgramProcess {
   }
 
   /** Sends `signal` to the main process. Kills all processes after `limit` ms, or those left when it exits. */
-  async end(signal: NodeJS.Signals, limit: number): Promise<Ending> {
+  async end(signal: NodeJS.Signals, limit: number): Promise<ShutdownResult> {
     this.#isOver = true;
     this.#child.kill(signal);
     await this.#processes.resume(); // resume first, because a stopped process cannot handle the signal
@@ -119,7 +119,7 @@ export class ProgramProcess {
     ]);
     late.abort();
     if (isLate) await this.kill();
-    return { how: this.#how, isKilled: isLate };
+    return { how: this.#exitDescription, isKilled: isLate };
   }
 
   #reason(how: string, left: number): string {

@@ -3,7 +3,7 @@ import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
 
 /** Returns the image that every 64-bit process gets. */
 export function ownVdso(): Buffer {
-  const place = process.arch === 'x64' ? vdsoOf(process.pid) : undefined;
+  const place = process.arch === 'x64' ? readVdso(process.pid) : undefined;
   if (place === undefined) throw new Error('clocks of programs can be set on Linux and x86-64 only');
   const bytes = Buffer.alloc(place.size);
   const memory = openSync('/proc/self/mem', 'r');
@@ -31,7 +31,7 @@ export function vdsoSymbols(): ReadonlyMap<string, number> {
   return symbols;
 }
 
-export function vdsoOf(pid: number): { readonly start: number; readonly size: number } | undefined {
+export function readVdso(pid: number): { readonly start: number; readonly size: number } | undefined {
   const line = /^([0-9a-f]+)-([0-9a-f]+) .*\[vdso\]$/m.exec(readFileSync(`/proc/${pid}/maps`, 'utf8'));
   if (line === null) return undefined;
   const [start, end] = [parseInt(line[1]!, 16), parseInt(line[2]!, 16)];

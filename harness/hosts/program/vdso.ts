@@ -6,7 +6,7 @@
 import { closeSync, openSync, readFileSync, readSync, readdirSync, writeSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CODE, ENTRY_OFFSETS } from './vdso-code.ts';
-import { ownVdso, vdsoOf, vdsoSymbols } from './vdso-image.ts';
+import { ownVdso, readVdso, vdsoSymbols } from './vdso-image.ts';
 
 /** A clock skew: `offset` in ns, `since` in ns since 1970, and `gain` (rate - 1) in units of 2^-32. */
 export interface ClockSkew {
@@ -36,7 +36,7 @@ export class ProcessClock {
   static async of(pid: number): Promise<ProcessClock | undefined> {
     let memory: number | undefined;
     try {
-      const place = vdsoOf(pid);
+      const place = readVdso(pid);
       if (place === undefined) return undefined;
       memory = openSync(`/proc/${pid}/mem`, 'r+');
       const clock = new ProcessClock(pid, memory, place.start);
@@ -193,7 +193,7 @@ function endOfSegments(elf: Buffer): number {
 
 function hasEnded(pid: number): boolean {
   try {
-    return vdsoOf(pid) === undefined;
+    return readVdso(pid) === undefined;
   } catch {
     return true;
   }

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { CLIENTS } from '../../../nemesis/host.ts';
-import { Diallers, FOREIGN_PEER } from './diallers.ts';
+import { ConnectionOwners, FOREIGN_PEER } from './diallers.ts';
 import { newSecret } from './secret.ts';
 
 let server: Server;
@@ -42,7 +42,7 @@ test.runIf(isLinux).each(['127.0.0.1', '::ffff:127.0.0.1'])(
   async (host) => {
     const near = accepted();
     sockets.push(connect({ host, port }));
-    expect(new Diallers({}).whoDialled(await near)).toBe(CLIENTS);
+    expect(new ConnectionOwners({}).whoDialled(await near)).toBe(CLIENTS);
   },
 );
 
@@ -50,7 +50,7 @@ test.runIf(isLinux)(
   'a connection is attributed to the node or client whose process opened it, or to neither',
   async () => {
     const mark = newSecret();
-    const diallers = new Diallers({ n1: `OF_NODE=${mark}` });
+    const diallers = new ConnectionOwners({ n1: `OF_NODE=${mark}` });
     const dialled = async (script: string, env?: NodeJS.ProcessEnv): Promise<string | undefined> => {
       const near = accepted();
       shell(script, env);

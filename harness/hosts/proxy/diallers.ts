@@ -19,20 +19,20 @@ interface NodeProcesses {
   processes: readonly number[];
 }
 
-export class Diallers {
-  readonly #parties = new Map<Endpoint, NodeProcesses>();
+export class ConnectionOwners {
+  readonly #processesByNode = new Map<Endpoint, NodeProcesses>();
   readonly #sockets = new SocketTable();
 
   /** `marks` maps each node to the environment entry that identifies its processes. */
   constructor(marks: { readonly [node: NodeId]: string }) {
     for (const [node, mark] of Object.entries(marks)) {
-      this.#parties.set(node, { tree: new ProcessTree(mark), mains: new Set(), processes: [] });
+      this.#processesByNode.set(node, { tree: new ProcessTree(mark), mains: new Set(), processes: [] });
     }
   }
 
   /** Registers the main process of a node. */
   began(node: NodeId, pid: number): void {
-    this.#parties.get(node)?.mains.add(pid);
+    this.#processesByNode.get(node)?.mains.add(pid);
   }
 
   /** Returns the connecting endpoint, `FOREIGN_PEER` if it is not part of this run, or undefined if it has closed. */
@@ -42,25 +42,25 @@ export class Diallers {
     if (known !== undefined) return known;
     const name = this.#sockets.peer(socket);
     if (name === undefined) return undefined;
-    const found = this.#knownHolder(name) ?? this.#among(name, this.#refreshProcesses());
+    const found = this.#knownHolder(name) ?? this.#ownerAmong(name, this.#refreshProcesses());
     return found ?? (this.#sockets.peer(socket) === name ? FOREIGN_PEER : undefined);
   }
 
   /** Searches the harness and the processes that were found before. */
   #knownHolder(name: string): Endpoint | undefined {
-    return hasOpenFile(process.pid, name) ? CLIENTS : this.#among(name);
+    return hasOpenFile(process.pid, name) ? CLIENTS : this.#ownerAmong(name);
   }
 
   /** Returns the node that owns the socket `name`, or `CLIENTS` if one of the PIDs in `others` owns it. */
-  #among(name: string, others: readonly number[] = []): Endpoint | undefined {
-    for (const [node, { processes }] of this.#parties)
+  #ownerAmong(name: string, others: readonly number[] = []): Endpoint | undefined {
+    for (const [node, { processes }] of this.#processesByNode)
       if (processes.some((pid) => hasOpenFile(pid, name))) return node;
     return others.some((pid) => hasOpenFile(pid, name)) ? CLIENTS : undefined;
   }
 
   /** Refreshes every node's process list, and returns the PIDs of the harness and its descendants. */
   #refreshProcesses(): readonly number[] {
-    for (const party of this.#parties.values()) party.processes = party.tree.list([...party.mains]);
+    for (const party of this.#processesByNode.values()) party.processes = party.tree.list([...party.mains]);
     return this.#clients.list([process.pid]);
   }
 

@@ -63,10 +63,10 @@ export class DirectedLink {
   copies(now: number): readonly Copy[] {
     const { loss = 0, duplicate = 0, reorder = 0 } = this.shape ?? {};
     const [lost, twice, late] = [
-      this.#happens(loss),
+      this.#withProbability(loss),
       // Never duplicate a client request: requests must be delivered at most once.
-      this.from !== CLIENTS && this.#happens(duplicate),
-      this.#happens(reorder),
+      this.from !== CLIENTS && this.#withProbability(duplicate),
+      this.#withProbability(reorder),
     ];
     if (lost || twice || late) this.mangled++;
     if (lost) return [];
@@ -78,7 +78,7 @@ export class DirectedLink {
     return twice ? [copy, copy] : [copy];
   }
 
-  #happens(probability: number): boolean {
+  #withProbability(probability: number): boolean {
     return probability > 0 && this.#random() < probability;
   }
 

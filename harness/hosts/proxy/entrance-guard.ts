@@ -35,7 +35,7 @@ export class EntranceGuard {
     const leave = (): void => void socket.destroy();
     const take = (chunk: Buffer): void => {
       read = Buffer.concat([read, chunk]);
-      const knows = this.#knows(read);
+      const knows = this.#hasValidHello(read);
       if (knows === undefined) return;
       done();
       if (knows) {
@@ -55,7 +55,7 @@ export class EntranceGuard {
   }
 
   /** Returns whether the first frame is a hello with the secret, or undefined if that frame is incomplete. */
-  #knows(bytes: Buffer): boolean | undefined {
+  #hasValidHello(bytes: Buffer): boolean | undefined {
     if (bytes.length < HEADER_SIZE) return undefined;
     const length = bytes.readUInt32BE(0);
     if (length > MAX_HELLO) return false;

@@ -136,7 +136,7 @@ export class FrameWriter {
 export class FrameAssembler {
   #parts: Buffer[] = [];
   #heldBytes = 0;
-  #needed = HEADER_SIZE;
+  #neededBytes = HEADER_SIZE;
   #malformed: boolean;
 
   /** Set `isRaw` if the stream is known to be unframed. */
@@ -156,19 +156,19 @@ export class FrameAssembler {
 
   /** Returns the frames that `chunk` completes, headers included; empty if there are none. */
   push(chunk: Buffer): Buffer {
-    return runOf(this.pieces(chunk));
+    return concatenateFrames(this.pieces(chunk));
   }
 
   /** Like `push`, but returns the pieces without concatenating them. */
   pieces(chunk: Buffer): readonly Buffer[] {
-    if (this.#heldBytes + chunk.length < this.#needed || this.#malformed) {
+    if (this.#heldBytes + chunk.length < this.#neededBytes || this.#malformed) {
       this.#hold(chunk);
       return [];
     }
     const isInHeader = this.#heldBytes > 0 && this.#heldBytes < HEADER_SIZE;
     const bytes = isInHeader ? Buffer.concat([...this.#parts, chunk]) : chunk;
     const before = isInHeader ? [] : this.#parts;
-    let end = isInHeader || this.#heldBytes === 0 ? 0 : this.#needed - this.#heldBytes;
+    let end = isInHeader || this.#heldBytes === 0 ? 0 : this.#neededBytes - this.#heldBytes;
     this.#parts = [];
     this.#heldBytes = 0;
     let needed = HEADER_SIZE;
@@ -183,7 +183,7 @@ export class FrameAssembler {
       end += needed;
       needed = HEADER_SIZE;
     }
-    this.#needed = needed;
+    this.#neededBytes = needed;
     this.#hold(bytes.subarray(end));
     return end === 0 ? [] : [...before, bytes.subarray(0, end)];
   }
@@ -204,7 +204,7 @@ export class FrameAssembler {
 }
 
 /** Concatenates pieces, without copying if there is only one. */
-export function runOf(pieces: readonly Buffer[]): Buffer {
+export function concatenateFrames(pieces: readonly Buffer[]): Buffer {
   const [only] = pieces;
   return pieces.length > 1 ? Buffer.concat(pieces) : (only ?? EMPTY_BUFFER);
 }

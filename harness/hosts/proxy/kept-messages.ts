@@ -40,8 +40,8 @@ interface MessageBuffer {
 
 export class KeptMessages {
   readonly #links: Link[] = [];
-  #older: MessageBuffer = { bytes: Buffer.alloc(0), end: 0 };
-  #newer: MessageBuffer = { bytes: Buffer.alloc(0), end: 0 };
+  #olderBuffer: MessageBuffer = { bytes: Buffer.alloc(0), end: 0 };
+  #newerBuffer: MessageBuffer = { bytes: Buffer.alloc(0), end: 0 };
 
   /** Registers a link and returns its number. */
   add({ from, to }: Link): number {
@@ -57,8 +57,8 @@ export class KeptMessages {
     let length = 0;
     for (const piece of pieces) length += piece.length;
     if (length === 0 || HEADER_SIZE + length > BUFFER_BYTES) return;
-    if (this.#newer.end + HEADER_SIZE + length > this.#newer.bytes.length) this.#turn();
-    const { bytes, end: start } = this.#newer;
+    if (this.#newerBuffer.end + HEADER_SIZE + length > this.#newerBuffer.bytes.length) this.#turn();
+    const { bytes, end: start } = this.#newerBuffer;
     bytes.writeUInt32LE(length, start);
     bytes.writeUInt16LE(link, start + 4);
     bytes.writeUInt16LE(FATES.indexOf(fate), start + 6);
@@ -69,21 +69,21 @@ export class KeptMessages {
       bytes.set(piece, end);
       end += piece.length;
     }
-    this.#newer.end = end;
+    this.#newerBuffer.end = end;
   }
 
   /** Returns all records for transfer to another thread, and resets the buffers. */
   take(): KeptBytes {
-    const halves = [this.#older, this.#newer].map(({ bytes, end }) => bytes.subarray(0, end));
-    this.#older = { bytes: Buffer.alloc(0), end: 0 };
-    this.#newer = { bytes: Buffer.alloc(0), end: 0 };
+    const halves = [this.#olderBuffer, this.#newerBuffer].map(({ bytes, end }) => bytes.subarray(0, end));
+    this.#olderBuffer = { bytes: Buffer.alloc(0), end: 0 };
+    this.#newerBuffer = { bytes: Buffer.alloc(0), end: 0 };
     return { halves, links: this.#links, beginning: timeOrigin() };
   }
 
   #turn(): void {
-    [this.#older, this.#newer] = [this.#newer, this.#older];
-    this.#newer.end = 0;
-    if (this.#newer.bytes.length === 0) this.#newer.bytes = Buffer.allocUnsafeSlow(BUFFER_BYTES);
+    [this.#olderBuffer, this.#newerBuffer] = [this.#newerBuffer, this.#olderBuffer];
+    this.#newerBuffer.end = 0;
+    if (this.#newerBuffer.bytes.length === 0) this.#newerBuffer.bytes = Buffer.allocUnsafeSlow(BUFFER_BYTES);
   }
 }
 

@@ -15,7 +15,7 @@
 import type { Socket } from 'node:net';
 import type { Fate } from '../host.ts';
 import type { DirectedLink } from './directed-link.ts';
-import { FrameAssembler, frameEnd, runOf, writeAll } from './frames.ts';
+import { FrameAssembler, frameEnd, concatenateFrames, writeAll } from './frames.ts';
 import { reset } from './reset.ts';
 
 /** Bytes to queue on a stalled link before reading stops. */
@@ -50,7 +50,7 @@ export class Pipe {
   #sawHandshake = false;
   #sawEnd = false;
   #carried: boolean;
-  #done = false;
+  #isDone = false;
 
   /** `carries` is true for the connecting direction, which uses its link even before any data is sent. */
   constructor(
@@ -97,7 +97,7 @@ export class Pipe {
 
   /** Stops delivery permanently. Keeps reading the source in order to detect its close. */
   finish(): void {
-    this.#done = true;
+    this.#isDone = true;
     this.#tellQueued(this.#link.mode === 'open' ? 'down' : 'cut');
     this.#queue = [];
     this.#head = 0;
@@ -122,7 +122,7 @@ export class Pipe {
   }
 
   #onData(chunk: Buffer): void {
-    if (this.#done) return;
+    if (this.#isDone) return;
     this.#link.offered += chunk.length;
     this.#carried = true;
     const pieces = this.#assembler.pieces(chunk);
@@ -137,7 +137,7 @@ export class Pipe {
     if (mode !== 'discard' && shape === null && this.#writable() && this.#head === this.#queue.length) {
       this.#sawHandshake = true;
       this.#write(pieces, performance.now());
-    } else this.#queueOrDiscard(runOf(pieces));
+    } else this.#queueOrDiscard(concatenateFrames(pieces));
     this.#regulate();
   }
 
@@ -175,7 +175,7 @@ export class Pipe {
   }
 
   #enqueue(end: 'end' | 'reset'): void {
-    if (this.#done) return;
+    if (this.#isDone) return;
     if (this.#link.mode === 'reset') {
       this.#resetConnection();
       return;
@@ -259,7 +259,7 @@ export class Pipe {
 
   /** Pauses or resumes the source, depending on the room in the queue. */
   #regulate(): void {
-    if (this.#done || this.#source === undefined) return;
+    if (this.#isDone || this.#source === undefined) return;
     const read = this.#hasRoom();
     if (read === !this.#paused) return;
     this.#paused = !read;

@@ -11,12 +11,12 @@ import { Pipe } from './pipe.ts';
 import { reset } from './reset.ts';
 
 export class ProxiedConnection {
-  readonly #near: Socket;
+  readonly #clientSocket: Socket;
   readonly #link: DirectedLink;
   readonly #target: () => Address | undefined;
-  readonly #forth: Pipe;
-  readonly #back: Pipe;
-  #far: Socket | undefined;
+  readonly #toServer: Pipe;
+  readonly #toClient: Pipe;
+  #serverSocket: Socket | undefined;
   #isClosed = false;
   readonly #isRaw: boolean;
 
@@ -27,14 +27,14 @@ export class ProxiedConnection {
     target: () => Address | undefined,
     isRaw: boolean,
   ) {
-    this.#near = near;
+    this.#clientSocket = near;
     this.#link = link;
     this.#target = target;
     this.#isRaw = isRaw;
-    this.#forth = new Pipe(link, { carries: true, isRaw }, () => this.reset());
-    this.#back = new Pipe(reverse, { carries: false, isRaw }, () => this.reset());
-    this.#forth.readFrom(near);
-    this.#back.writeTo(near);
+    this.#toServer = new Pipe(link, { carries: true, isRaw }, () => this.reset());
+    this.#toClient = new Pipe(reverse, { carries: false, isRaw }, () => this.reset());
+    this.#toServer.readFrom(near);
+    this.#toClient.writeTo(near);
   }
 
   /** Connects to the target. Returns false while the link is stalled. Do not call again after it returns true. */
@@ -50,30 +50,30 @@ export class ProxiedConnection {
 
   reset(): void {
     this.#isClosed = true;
-    this.#forth.finish();
-    this.#back.finish();
-    reset(this.#near);
-    if (this.#far !== undefined) reset(this.#far);
+    this.#toServer.finish();
+    this.#toClient.finish();
+    reset(this.#clientSocket);
+    if (this.#serverSocket !== undefined) reset(this.#serverSocket);
   }
 
   #refuse(): void {
-    this.#forth.finish();
+    this.#toServer.finish();
     if (!this.#isRaw) this.#tellRefused();
-    this.#back.fail();
+    this.#toClient.fail();
   }
 
   /** Records the messages already received as sent to a node that is down. */
   #tellRefused(): void {
-    const said = this.#near.read() as Buffer | null;
+    const said = this.#clientSocket.read() as Buffer | null;
     const now = performance.now();
     if (said !== null) this.#link.tell('down', now, now, new FrameAssembler().pieces(said));
   }
 
   #connect(address: Address): void {
     const far = connect({ ...address, noDelay: true, allowHalfOpen: true });
-    this.#far = far;
-    this.#back.readFrom(far);
-    far.on('connect', () => this.#forth.writeTo(far));
-    far.on('close', () => this.#forth.finish());
+    this.#serverSocket = far;
+    this.#toClient.readFrom(far);
+    far.on('connect', () => this.#toServer.writeTo(far));
+    far.on('close', () => this.#toServer.finish());
   }
 }

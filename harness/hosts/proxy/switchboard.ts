@@ -11,7 +11,7 @@ import { subSeed } from '../../../nemesis/random.ts';
 import type { Address } from '../../../systems/program.ts';
 import { DirectedLink } from './directed-link.ts';
 import { EntranceGuard } from './entrance-guard.ts';
-import { Diallers, FOREIGN_PEER } from './diallers.ts';
+import { ConnectionOwners, FOREIGN_PEER } from './diallers.ts';
 import type { ProxyAddresses, Entrance, ProxyCommand, ProxyOptions } from './proxy-protocol.ts';
 import { KeptMessages, type KeptBytes } from './kept-messages.ts';
 import { ProxiedConnection } from './proxied-connection.ts';
@@ -28,7 +28,7 @@ export class Switchboard {
   readonly #nodes: readonly NodeId[];
   readonly #secret: string | undefined;
   readonly #proxyAddresses: ProxyAddresses | undefined;
-  readonly #diallers: Diallers | undefined;
+  readonly #connectionOwners: ConnectionOwners | undefined;
   readonly #onForeignConnection: (node: NodeId) => void;
   readonly #links = new Map<Endpoint, Map<Endpoint, DirectedLink>>();
   readonly #addresses = new Map<NodeId, Address>();
@@ -42,7 +42,7 @@ export class Switchboard {
   ) {
     this.#secret = secret;
     this.#proxyAddresses = proxyAddresses;
-    this.#diallers = proxyAddresses && new Diallers(proxyAddresses.marks);
+    this.#connectionOwners = proxyAddresses && new ConnectionOwners(proxyAddresses.marks);
     this.#onForeignConnection = onForeignConnection;
     this.#nodes = nodes;
     const ends = [...nodes, CLIENTS];
@@ -91,7 +91,7 @@ export class Switchboard {
       return [];
     }
     if (command.kind === 'began') {
-      this.#diallers?.began(command.node, command.pid);
+      this.#connectionOwners?.began(command.node, command.pid);
       return [];
     }
     const links = command.links.map((link) => this.#link(link));
@@ -140,7 +140,7 @@ export class Switchboard {
     const { proxy, behind } = hosts[node]!;
     const free = (from: Endpoint, to: Endpoint): DirectedLink => new DirectedLink(from, to, () => 0);
     const server = createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
-      const from = this.#diallers?.whoDialled(near);
+      const from = this.#connectionOwners?.whoDialled(near);
       if (from === undefined || from === FOREIGN_PEER) {
         near.on('error', () => undefined).destroy();
         if (from === FOREIGN_PEER) this.#onForeignConnection(node);

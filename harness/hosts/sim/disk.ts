@@ -49,7 +49,7 @@ export class SimDisk implements Disk {
   readonly #options: DiskOptions;
   readonly #files = new Map<string, File>();
   #tokens = 0;
-  #trouble: DiskFault | undefined;
+  #fault: DiskFault | undefined;
   #counters = { syncs: 0, slowed: 0, failed: 0 };
 
   constructor(options: DiskOptions) {
@@ -61,7 +61,7 @@ export class SimDisk implements Disk {
   }
 
   set trouble(trouble: DiskFault | undefined) {
-    this.#trouble = trouble;
+    this.#fault = trouble;
   }
 
   read(name: string): Uint8Array | undefined {
@@ -148,7 +148,7 @@ export class SimDisk implements Disk {
     const token = ++this.#tokens;
     const file = this.#open(name);
     const upTo = file.folded + file.pending.length;
-    const trouble = this.#trouble;
+    const trouble = this.#fault;
     const { now, duration, schedule, complete, fail } = this.#options;
     this.#counters.syncs++;
     const error = this.#errorOf(kind, file);
@@ -170,7 +170,7 @@ export class SimDisk implements Disk {
 
   /** Returns the injected error, if any. Truncations and removals still succeed on a full disk. */
   #errorOf(kind: 'sync' | 'replace', { pending }: File): string | undefined {
-    switch (this.#trouble?.kind) {
+    switch (this.#fault?.kind) {
       case 'fail':
         return 'EIO: i/o error';
       case 'full': {

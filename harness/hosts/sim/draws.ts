@@ -9,11 +9,16 @@ import type { Branching } from '../../../nemesis/branching.ts';
 import { generatorOf, subSeed } from '../../../nemesis/random.ts';
 
 /** Returns a random number in [0, 1) that is a multiple of 2⁻³². `label` identifies the call in traces. */
-export type Draw = (label: string) => number;
+export type RandomDraw = (label: string) => number;
 
 export type Trace = (line: string) => void;
 
-export function drawsOf(seed: number, name: string, trace: Trace | undefined, branching?: Branching): Draw {
+export function drawsOf(
+  seed: number,
+  name: string,
+  trace: Trace | undefined,
+  branching?: Branching,
+): RandomDraw {
   const generator = generatorOf(subSeed(seed, name), branching);
   if (trace === undefined) return () => (generator.next() >>> 0) / 2 ** 32;
   return (label) => {

@@ -62,7 +62,8 @@ export class EventHeap {
     this.#cancelled++;
     // Remove cancelled events once they make up half the heap. Most requests complete long before their timeout, and
     // thousands of cancelled timeouts would deepen the heap.
-    if (this.#cancelled > MAX_IGNORED_CANCELLED && 2 * WIDTH * this.#cancelled > this.#end) this.#tidy();
+    if (this.#cancelled > MAX_IGNORED_CANCELLED && 2 * WIDTH * this.#cancelled > this.#end)
+      this.#removeCancelled();
   }
 
   #rise(event: SimEvent, sequence: number): void {
@@ -106,7 +107,7 @@ export class EventHeap {
   }
 
   /** Removes cancelled events. */
-  #tidy(): void {
+  #removeCancelled(): void {
     const heap = this.#heap;
     let end = 0;
     for (let at = 0; at < this.#end; at += WIDTH) {

@@ -15,11 +15,11 @@ export class EventQueue {
   /** Sentinel of the circular list. */
   readonly #end: SimEvent;
   #inList = 0;
-  readonly #later = new EventHeap();
+  readonly #laterEvents = new EventHeap();
   /** Events due at or after this time go into the heap. */
   #horizon = Infinity;
   #now = 0;
-  #happened = 0;
+  #executedCount = 0;
   readonly #trace: ((line: string) => void) | undefined;
 
   /** `trace` is called before each event runs. */
@@ -37,7 +37,7 @@ export class EventQueue {
 
   /** Number of events executed. */
   get happened(): number {
-    return this.#happened;
+    return this.#executedCount;
   }
 
   /** When the next event is due, if there is one. */
@@ -56,7 +56,7 @@ export class EventQueue {
     const due = time > this.#now ? time : this.#now;
     event.time = due;
     if (due >= this.#horizon) {
-      this.#later.add(event);
+      this.#laterEvents.add(event);
       return;
     }
     const end = this.#end;
@@ -70,7 +70,7 @@ export class EventQueue {
   cancel(event: SimEvent): void {
     if (event.happen === undefined) return;
     event.happen = undefined;
-    if (event.next === undefined) this.#later.cancelled();
+    if (event.next === undefined) this.#laterEvents.cancelled();
     else this.#remove(event);
   }
 
@@ -86,7 +86,7 @@ export class EventQueue {
     const { happen } = next;
     next.happen = undefined;
     this.#now = next.time;
-    this.#happened++;
+    this.#executedCount++;
     this.#trace?.(`${next.time} event ${next.label}`);
     happen!(next.given, next.more);
     return true;
@@ -118,20 +118,20 @@ export class EventQueue {
     while (this.#inList > MAX_LIST_LENGTH / 2) {
       const last = this.#end.previous!;
       this.#remove(last);
-      this.#later.addFirst(last);
+      this.#laterEvents.addFirst(last);
     }
-    this.#horizon = this.#later.earliest;
+    this.#horizon = this.#laterEvents.earliest;
   }
 
   /** Refills the empty list with the earliest events of the heap. */
   #bringUp(): void {
     while (this.#inList < MAX_LIST_LENGTH / 2) {
-      const event = this.#later.take();
+      const event = this.#laterEvents.take();
       if (event === undefined) break;
       insert(event, this.#end);
       this.#inList++;
     }
-    this.#horizon = this.#later.earliest;
+    this.#horizon = this.#laterEvents.earliest;
   }
 }
 

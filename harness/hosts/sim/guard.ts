@@ -18,7 +18,7 @@ export class NondeterminismError extends Error {
 /** The node whose handler is running. */
 let runningNode: string | undefined;
 /** The first violation, saved because the node may catch the thrown error. */
-let offence: NondeterminismError | undefined;
+let pendingViolation: NondeterminismError | undefined;
 let isWrapped = false;
 
 /** Runs node code. Throws `NondeterminismError` if the code used a guarded API, even if it caught the error. */
@@ -40,15 +40,15 @@ export function asNode<A, B, C>(
   if (!isWrapped) wrapGlobals();
   const outer = runningNode;
   runningNode = node;
-  offence = undefined;
+  pendingViolation = undefined;
   try {
     const result = code(given, more as B, last as C);
     if (result !== undefined && isThenable(result)) {
-      offend('a promise', 'handlers are synchronous and end when they return');
+      reportViolation('a promise', 'handlers are synchronous and end when they return');
     }
   } finally {
     runningNode = outer;
-    if (offence !== undefined) throwOffence();
+    if (pendingViolation !== undefined) throwPendingViolation();
   }
 }
 
@@ -69,15 +69,15 @@ export function onlyInHandler(node: string, what: string): void {
   throw new NondeterminismError(node, `env.${what} outside of a handler`, 'handlers are synchronous');
 }
 
-function throwOffence(): never {
-  const thrown = offence;
-  offence = undefined;
+function throwPendingViolation(): never {
+  const thrown = pendingViolation;
+  pendingViolation = undefined;
   throw thrown as NondeterminismError;
 }
 
-function offend(what: string, instead: string): never {
-  offence ??= new NondeterminismError(runningNode ?? 'a node', what, instead);
-  throw offence;
+function reportViolation(what: string, instead: string): never {
+  pendingViolation ??= new NondeterminismError(runningNode ?? 'a node', what, instead);
+  throw pendingViolation;
 }
 
 function isThenable(value: unknown): boolean {
@@ -122,7 +122,7 @@ function wrap<K extends PropertyKey>(
   if (typeof original !== 'function') return;
   guard(owner, name, (current) => {
     if (typeof current !== 'function') return current;
-    return new Proxy(current, { apply: () => offend(what, instead) });
+    return new Proxy(current, { apply: () => reportViolation(what, instead) });
   });
 }
 
@@ -135,7 +135,7 @@ function wrapThen(): void {
     value: new Proxy(then, {
       apply(_, promise: Promise<unknown>, given: Parameters<typeof then>) {
         if (runningNode !== undefined)
-          offend('a promise', 'handlers are synchronous and end when they return');
+          reportViolation('a promise', 'handlers are synchronous and end when they return');
         return Reflect.apply(then, promise, given);
       },
     }),
@@ -147,10 +147,10 @@ function wrapDate(instead: string): void {
   guard(globalThis, 'Date', (current) => {
     return new Proxy(current as DateConstructor, {
       construct(target, given, newTarget) {
-        if (given.length === 0) offend('new Date()', instead);
+        if (given.length === 0) reportViolation('new Date()', instead);
         return Reflect.construct(target, given, newTarget) as object;
       },
-      apply: () => offend('Date()', instead),
+      apply: () => reportViolation('Date()', instead),
     });
   });
 }

@@ -27,7 +27,7 @@ import type {
 import { act } from '../act.ts';
 import type { Host, HostEvent } from '../host.ts';
 import { LOSE_ALL, type Survival } from './disk.ts';
-import { drawsOf, type Draw, type Trace } from './draws.ts';
+import { drawsOf, type RandomDraw, type Trace } from './draws.ts';
 import { drive } from './drive.ts';
 import { EventQueue } from './event-queue.ts';
 import { Marks } from './marks.ts';
@@ -83,7 +83,7 @@ export class SimHost implements Host {
   readonly #nodes = new Map<NodeId, SimNode>();
   readonly #requests: Requests;
   readonly #marks = new Marks(() => this.queue.now);
-  readonly #crashes: Draw;
+  readonly #crashes: RandomDraw;
   readonly #branching: Branching | undefined;
   #stopped = false;
 

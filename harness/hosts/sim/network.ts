@@ -9,7 +9,7 @@
 import type { Branching } from '../../../nemesis/branching.ts';
 import type { CutMode, Link, LinkCounters, Shape } from '../../../nemesis/host.ts';
 import type { Message } from '../../../systems/contract.ts';
-import { drawsOf, type Draw, type Trace } from './draws.ts';
+import { drawsOf, type RandomDraw, type Trace } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
 import { serialise, type Serialised } from './serialise.ts';
@@ -45,7 +45,7 @@ export class LinkState implements Link {
   readonly from: Link['from'];
   readonly to: Link['to'];
   readonly name: string;
-  readonly draw: Draw;
+  readonly draw: RandomDraw;
   /** Fraction of the latency range that this link uses. */
   readonly length: number;
   cut: CutMode | undefined = undefined;
@@ -59,7 +59,7 @@ export class LinkState implements Link {
   delivered = 0;
   mangled = 0;
 
-  constructor(link: Link, draw: Draw) {
+  constructor(link: Link, draw: RandomDraw) {
     this.from = link.from;
     this.to = link.to;
     this.name = keyOf(link);
@@ -120,16 +120,16 @@ export class Network {
     const { loss, duplicate, reorder } = this.#settings;
     const { shape } = link;
     const sent = this.listener === undefined ? 0 : this.#queue.now;
-    const parcel = this.#parcel(link, message, arrive as Arrive<unknown>, given, sent, client);
+    const parcel = this.#createMessage(link, message, arrive as Arrive<unknown>, given, sent, client);
     if (shape === undefined && loss + duplicate + reorder === 0) return this.#dispatch(link, parcel, false);
-    if (this.#happens(link, 'loss', loss, shape?.loss)) {
+    if (this.#withProbability(link, 'loss', loss, shape?.loss)) {
       this.listener?.('lost', link, parcel);
       return;
     }
-    this.#dispatch(link, parcel, this.#happens(link, 'reorder', reorder, shape?.reorder));
-    if (!once && this.#happens(link, 'duplicate', duplicate, shape?.duplicate)) {
+    this.#dispatch(link, parcel, this.#withProbability(link, 'reorder', reorder, shape?.reorder));
+    if (!once && this.#withProbability(link, 'duplicate', duplicate, shape?.duplicate)) {
       const copy = serialise(message.json);
-      this.#dispatch(link, this.#parcel(link, copy, parcel.arrive, given, sent, client), true);
+      this.#dispatch(link, this.#createMessage(link, copy, parcel.arrive, given, sent, client), true);
     }
   }
 
@@ -155,11 +155,11 @@ export class Network {
   }
 
   cut(links: readonly Link[], mode: CutMode): void {
-    for (const link of this.#of(links)) link.cut = mode;
+    for (const link of this.#statesOf(links)) link.cut = mode;
   }
 
   heal(links: readonly Link[]): void {
-    for (const link of this.#of(links)) {
+    for (const link of this.#statesOf(links)) {
       link.cut = undefined;
       const held = link.held.splice(0);
       link.heldBytes = 0;
@@ -174,7 +174,7 @@ export class Network {
   }
 
   shape(links: readonly Link[], shape: Shape | null): void {
-    for (const link of this.#of(links)) link.shape = shape ?? undefined;
+    for (const link of this.#statesOf(links)) link.shape = shape ?? undefined;
   }
 
   /** Removes background network faults, because recovery is only checked on a healthy network. */
@@ -187,7 +187,7 @@ export class Network {
   }
 
   counters(links: readonly Link[]): readonly LinkCounters[] {
-    return this.#of(links).map(({ offered, delivered, mangled }) => ({ offered, delivered, mangled }));
+    return this.#statesOf(links).map(({ offered, delivered, mangled }) => ({ offered, delivered, mangled }));
   }
 
   #dispatch(link: LinkState, parcel: MessageInFlight, outOfOrder: boolean): void {
@@ -199,7 +199,7 @@ export class Network {
     this.#queue.put(outOfOrder ? time : link.last, parcel);
   }
 
-  #parcel(
+  #createMessage(
     link: LinkState,
     message: Serialised,
     arrive: Arrive<unknown>,
@@ -252,7 +252,7 @@ export class Network {
    * Decides at random whether a message is lost, duplicated or reordered, given the background probability (`always`)
    * and that of a fault (`shaped`). Draws no random number if both are 0.
    */
-  #happens(link: LinkState, what: string, always: number, shaped: number | undefined): boolean {
+  #withProbability(link: LinkState, what: string, always: number, shaped: number | undefined): boolean {
     const chance = shaped === undefined ? always : 1 - (1 - always) * (1 - shaped);
     if (chance <= 0 || link.draw(what) >= chance) return false;
     // Count the message as affected by a fault only while a fault shapes the link.
@@ -260,7 +260,7 @@ export class Network {
     return true;
   }
 
-  #of(links: readonly Link[]): LinkState[] {
+  #statesOf(links: readonly Link[]): LinkState[] {
     return links.map(({ from, to }) => this.link(from, to));
   }
 }

@@ -19,7 +19,7 @@ import type {
   TimerId,
 } from '../../../systems/contract.ts';
 import { LOSE_ALL, SimDisk, type Survival } from './disk.ts';
-import type { Draw } from './draws.ts';
+import type { RandomDraw } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
 import { asHarness, asNode, NondeterminismError, onlyInHandler } from './guard.ts';
@@ -33,7 +33,7 @@ export interface SimNodeOptions {
   readonly system: System;
   readonly config: SystemConfig;
   readonly queue: EventQueue;
-  readonly draw: Draw;
+  readonly draw: RandomDraw;
   /** How long the disk's next sync takes, ms. */
   readonly fsync: () => number;
   readonly send: (from: NodeId, to: NodeId, message: Message) => void;
@@ -64,7 +64,7 @@ export class SimNode {
    * The node's generation: a counter incremented on every start and exit. Events for an earlier generation are never
    * delivered.
    */
-  #life = 0;
+  #generation = 0;
   #timers = new Map<TimerId, Timer>();
   #lastTimer = 0;
   /** Events queued while paused, to run on resume. */
@@ -83,14 +83,14 @@ export class SimNode {
     this.disk = new SimDisk({
       now: () => queue.now,
       duration: fsync,
-      schedule: (time, finish) => void queue.at(time, label, this.#finish, finish, this.#life),
+      schedule: (time, finish) => void queue.at(time, label, this.#finish, finish, this.#generation),
       complete: (completion) => this.toNode(onDisk, completion),
       fail: (completion) => this.#failures.push(completion),
     });
   }
 
   readonly #finish = (finish: () => void, life: number): void => {
-    if (this.#life === life) finish();
+    if (this.#generation === life) finish();
   };
 
   get state(): NodeState {
@@ -103,12 +103,12 @@ export class SimNode {
   }
 
   get life(): number {
-    return this.#life;
+    return this.#generation;
   }
 
   start(): void {
     if (this.#node !== undefined) throw new Error(`${this.id} is ${this.#state}, so it can't be started`);
-    this.#life++;
+    this.#generation++;
     this.#timers = new Map();
     this.#state = 'up';
     // Discard the unsynced data of a node that ended on its own.
@@ -180,7 +180,7 @@ export class SimNode {
     for (const timer of this.#timers) if (first === undefined || timer[1].due < first[1].due) first = timer;
     if (first === undefined) return;
     if (first[1].event !== undefined) this.#queue.cancel(first[1].event);
-    this.#fire(first[0], this.#life);
+    this.#fire(first[0], this.#generation);
   }
 
   set skew(skew: Skew | null) {
@@ -197,12 +197,12 @@ export class SimNode {
 
   /** Runs node code. An exception ends the node, as it would end a process; nondeterminism ends the run. */
   #runGuarded<A, B, C>(code: (given: A, more: B, last: C) => void, given: A, more: B, last: C): void {
-    const life = this.#life;
+    const life = this.#generation;
     try {
       asNode(this.id, code, given, more, last);
     } catch (error) {
       if (error instanceof NondeterminismError) throw error;
-      if (this.#life === life) this.#fail(error);
+      if (this.#generation === life) this.#fail(error);
     }
     if (this.#failures.length > 0) this.#tellFailures();
   }
@@ -217,9 +217,9 @@ export class SimNode {
     this.#failures = [];
     for (const failure of failures) {
       if (this.#isTelling) {
-        const life = this.#life;
+        const life = this.#generation;
         this.#queue.after(this.#options.fsync(), `${this.id} disk`, () => {
-          if (this.#life === life) this.toNode((node) => node.onDisk(failure));
+          if (this.#generation === life) this.toNode((node) => node.onDisk(failure));
         });
       } else {
         this.#isTelling = true;
@@ -241,7 +241,7 @@ export class SimNode {
   #end(state: NodeState): void {
     this.#node = undefined;
     this.#state = state;
-    this.#life++;
+    this.#generation++;
     this.#waiting = [];
     this.#failures = [];
     for (const { event } of this.#timers.values()) if (event !== undefined) this.#queue.cancel(event);
@@ -252,17 +252,17 @@ export class SimNode {
 
   /** A due timer can still be cancelled before a paused node handles it. */
   readonly #onTimer = (node: Node, timer: TimerId, life: number): void => {
-    if (this.#life === life && this.#timers.delete(timer)) node.onTimer(timer);
+    if (this.#generation === life && this.#timers.delete(timer)) node.onTimer(timer);
   };
 
   #env(): Env {
     const { id, peers, draw, send, reply, onLog, onMark, onEnd, handTimers } = this.#options;
-    const life = this.#life;
+    const life = this.#generation;
     const label = `${id} timer`;
     /** Throws outside a handler. Returns false if this `Env` belongs to an earlier generation of the node. */
     const mustBeHandler = (what: string): boolean => {
       onlyInHandler(id, what);
-      return this.#life === life;
+      return this.#generation === life;
     };
     return {
       id,

@@ -4,7 +4,7 @@
  */
 import { CLIENTS } from '../../../nemesis/host.ts';
 import type { Answer, ClientEnv, Message, Node, NodeId, RequestId } from '../../../systems/contract.ts';
-import type { Draw } from './draws.ts';
+import type { RandomDraw } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
 import type { LinkState, Network } from './network.ts';
@@ -46,19 +46,19 @@ export class Requests {
   readonly #queue: EventQueue;
   readonly #network: Network;
   readonly #nodes: readonly NodeId[];
-  readonly #seats: ReadonlyMap<NodeId, NodeConnection>;
+  readonly #connections: ReadonlyMap<NodeId, NodeConnection>;
   /** Pending requests, indexed by request id minus `#first`. */
   #open: (PendingRequest | undefined)[] = [];
   #first: RequestId = 1;
   /** All requests before this index have finished. */
-  #spent = 0;
+  #finishedCount = 0;
   #clients = 0;
 
   constructor(queue: EventQueue, network: Network, nodes: ReadonlyMap<NodeId, SimNode>) {
     this.#queue = queue;
     this.#network = network;
     this.#nodes = [...nodes.keys()].sort();
-    this.#seats = new Map(
+    this.#connections = new Map(
       [...nodes].map(([id, node]) => [
         id,
         {
@@ -71,7 +71,7 @@ export class Requests {
     );
   }
 
-  clientEnv(draw: Draw): ClientEnv {
+  clientEnv(draw: RandomDraw): ClientEnv {
     const client = `c${++this.#clients}`;
     return {
       nodes: this.#nodes,
@@ -86,7 +86,7 @@ export class Requests {
   }
 
   request(id: NodeId, body: Message, timeout: number, done: (answer: Answer) => void, client?: string): void {
-    const seat = this.#seat(id);
+    const seat = this.#connectionTo(id);
     const isRefused = seat.there.cut === 'reset' || seat.back.cut === 'reset';
     if (isRefused || (seat.node.node === undefined && seat.there.cut === undefined)) {
       // The node is down, so the connection is refused after 1 ms.
@@ -95,7 +95,7 @@ export class Requests {
     }
     const open = {
       label: 'request timeout',
-      happen: this.#late as NonNullable<SimEvent['happen']>,
+      happen: this.#onTimeout as NonNullable<SimEvent['happen']>,
       given: undefined as unknown,
       more: undefined,
       time: NaN,
@@ -114,22 +114,22 @@ export class Requests {
   }
 
   reply(from: NodeId, request: RequestId, response: Message): void {
-    const seat = this.#seat(from);
+    const seat = this.#connectionTo(from);
     const asked = this.#open[request - this.#first];
     const open = asked?.seat === seat ? asked : undefined;
-    this.#network.send(seat.back, serialise(response), false, this.#answered, open, open?.client);
+    this.#network.send(seat.back, serialise(response), false, this.#onAnswer, open, open?.client);
   }
 
   /** Closes a node's connections. Waiting clients are notified over the return link, subject to its cuts. */
   disconnect(id: NodeId): void {
-    const seat = this.#seat(id);
+    const seat = this.#connectionTo(id);
     for (const open of this.#openAt(seat))
       this.#network.send(seat.back, CLOSE_MESSAGE, true, this.#closed, open);
   }
 
   /** Resets the connections between the clients and a node, as a middlebox would. */
   reset(id: NodeId): void {
-    for (const open of this.#openAt(this.#seat(id))) {
+    for (const open of this.#openAt(this.#connectionTo(id))) {
       this.#queue.after(1, `${id} reset`, () => this.#closed(null, open));
     }
   }
@@ -139,10 +139,11 @@ export class Requests {
   }
 
   // These callbacks are shared by all requests, to avoid allocating closures for each.
-  readonly #late = (open: PendingRequest): void => this.#end(open, { kind: 'no-answer', why: 'timeout' });
+  readonly #onTimeout = (open: PendingRequest): void =>
+    this.#end(open, { kind: 'no-answer', why: 'timeout' });
   readonly #closed = (_: Message, open: PendingRequest): void =>
     this.#end(open, { kind: 'no-answer', why: 'closed' });
-  readonly #answered = (body: Message, open: PendingRequest | undefined): void => {
+  readonly #onAnswer = (body: Message, open: PendingRequest | undefined): void => {
     if (open !== undefined) this.#end(open, { kind: 'reply', body });
   };
 
@@ -151,17 +152,18 @@ export class Requests {
     if (this.#open[place] !== open) return;
     this.#open[place] = undefined;
     this.#queue.cancel(open);
-    while (this.#spent < this.#open.length && this.#open[this.#spent] === undefined) this.#spent++;
-    if (this.#spent > COMPACT_AFTER) {
-      this.#open = this.#open.slice(this.#spent);
-      this.#first += this.#spent;
-      this.#spent = 0;
+    while (this.#finishedCount < this.#open.length && this.#open[this.#finishedCount] === undefined)
+      this.#finishedCount++;
+    if (this.#finishedCount > COMPACT_AFTER) {
+      this.#open = this.#open.slice(this.#finishedCount);
+      this.#first += this.#finishedCount;
+      this.#finishedCount = 0;
     }
     open.done(answer);
   }
 
-  #seat(id: NodeId): NodeConnection {
-    const seat = this.#seats.get(id);
+  #connectionTo(id: NodeId): NodeConnection {
+    const seat = this.#connections.get(id);
     if (seat === undefined) throw new Error(`no node is named ${JSON.stringify(id)}`);
     return seat;
   }

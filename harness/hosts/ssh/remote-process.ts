@@ -1,7 +1,7 @@
 /** One incarnation of a node's program on another machine. The counterpart of `program/program-process.ts`. */
 import { appendFileSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
-import type { Ending } from '../../../nemesis/host.ts';
+import type { ShutdownResult } from '../../../nemesis/host.ts';
 import { within } from '../../../systems/programs/wire/within.ts';
 import { describeFailure } from '../../words/failure-cause.ts';
 import { OutputLog } from '../os/output-log.ts';
@@ -44,7 +44,7 @@ export class RemoteProcess implements NodeProcess {
   /** True if the host killed the program or asked it to stop. */
   #isOver = false;
   #hasExited = false;
-  #how = '';
+  #exitDescription = '';
 
   constructor(options: RemoteProcessOptions) {
     const { file, logs, incarnation, onLine, processes, script } = options;
@@ -85,7 +85,7 @@ export class RemoteProcess implements NodeProcess {
     await this.gone;
   }
 
-  async end(signal: NodeJS.Signals, limit: number): Promise<Ending> {
+  async end(signal: NodeJS.Signals, limit: number): Promise<ShutdownResult> {
     this.#isOver = true;
     const pid = await this.#pid;
     if (!this.#hasExited) await this.#options.agent.request(`kill -s ${signal.slice('SIG'.length)} ${pid}`);
@@ -96,7 +96,7 @@ export class RemoteProcess implements NodeProcess {
         this.gone.then(() => false),
       )) ?? true;
     if (isLate) await this.kill();
-    return { how: this.#how, isKilled: isLate };
+    return { how: this.#exitDescription, isKilled: isLate };
   }
 
   async #untilGone(exit: Promise<number>): Promise<void> {
@@ -105,7 +105,7 @@ export class RemoteProcess implements NodeProcess {
     try {
       const status = await exit;
       this.#hasExited = true;
-      this.#how = failure = describeStatus(status);
+      this.#exitDescription = failure = describeStatus(status);
       if (status === 0 && !this.#isOver && (await processes.count()) > 0)
         failure += ' and left processes in the background; start the program in the foreground';
       await processes.kill();

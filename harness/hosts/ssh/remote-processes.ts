@@ -16,32 +16,36 @@ interface SharedNodeState {
 
 export class RemoteProcesses implements NodeProcesses {
   readonly #agent: Agent;
-  readonly #shared: SharedNodeState;
+  readonly #sharedState: SharedNodeState;
   /** Undefined in the handle for all processes of the node. */
   readonly #tag: string | undefined;
 
   constructor(agent: Agent, part?: { readonly tag: string; readonly shared: SharedNodeState }) {
     this.#agent = agent;
     this.#tag = part?.tag;
-    this.#shared = part?.shared ?? { tags: new Set(['000']), paused: new Set(), started: Promise.resolve() };
+    this.#sharedState = part?.shared ?? {
+      tags: new Set(['000']),
+      paused: new Set(),
+      started: Promise.resolve(),
+    };
   }
 
   /** Returns a handle for one more process of the node, and its descendants. */
   part(): RemoteProcesses {
-    const tag = String(this.#shared.tags.size).padStart(HELPER_TAG.length, '0');
-    this.#shared.tags.add(tag);
-    return new RemoteProcesses(this.#agent, { tag, shared: this.#shared });
+    const tag = String(this.#sharedState.tags.size).padStart(HELPER_TAG.length, '0');
+    this.#sharedState.tags.add(tag);
+    return new RemoteProcesses(this.#agent, { tag, shared: this.#sharedState });
   }
 
   /** Runs a script that becomes the main process. Both promises reject if the connection is lost. */
   start(script: string): { readonly pid: Promise<number>; readonly status: Promise<number> } {
     const tag = this.#tag ?? '000';
-    this.#shared.paused.delete(tag);
+    this.#sharedState.paused.delete(tag);
     let onPid: (pid: number) => void;
     const announced = new Promise<number>((resolve) => (onPid = resolve));
     const status = this.#agent.start(tag, script, (pid) => onPid(pid));
     const pid = Promise.race([announced, status.then(() => Number.NaN)]);
-    this.#shared.started = Promise.allSettled([this.#shared.started, pid]);
+    this.#sharedState.started = Promise.allSettled([this.#sharedState.started, pid]);
     return { pid, status };
   }
 
@@ -55,17 +59,17 @@ export class RemoteProcesses implements NodeProcesses {
   }
 
   isPaused(): boolean {
-    return this.#shared.paused.has(this.#tag ?? '000');
+    return this.#sharedState.paused.has(this.#tag ?? '000');
   }
 
   async stop(): Promise<void> {
     await this.#signal('STOP', '^TtZX');
-    for (const tag of this.#tags) this.#shared.paused.add(tag);
+    for (const tag of this.#tags) this.#sharedState.paused.add(tag);
   }
 
   async resume(): Promise<void> {
     await this.#signal('CONT', 'T');
-    for (const tag of this.#tags) this.#shared.paused.delete(tag);
+    for (const tag of this.#tags) this.#sharedState.paused.delete(tag);
   }
 
   /** Also resolves if the connection is lost, because the machine then kills the processes itself. */
@@ -76,7 +80,7 @@ export class RemoteProcesses implements NodeProcesses {
   }
 
   get #tags(): Iterable<string> {
-    return this.#tag === undefined ? this.#shared.tags : [this.#tag];
+    return this.#tag === undefined ? this.#sharedState.tags : [this.#tag];
   }
 
   get #pattern(): string {
@@ -84,7 +88,7 @@ export class RemoteProcesses implements NodeProcesses {
   }
 
   async #signal(name: string, pendingStates: string): Promise<void> {
-    await this.#shared.started;
+    await this.#sharedState.started;
     await this.#agent.ask(`signal ${name} '${this.#pattern}' '${pendingStates}'`);
   }
 }

@@ -23,7 +23,7 @@ const OPTIONS = [
 ].flatMap((option) => ['-o', option]);
 
 /** By default, sshd drops connections when more than ten are logging in. All of them may share one jump host. */
-const whenFewAreOpening = pLimit(8);
+const limitConcurrentOpens = pLimit(8);
 
 export interface Destination {
   /** The `ssh` command with the plan's options. */
@@ -63,7 +63,7 @@ export class Session {
 
   /** Runs `setup` and then `script`. Resolves between the two, after which `input` goes to `script`. */
   static open(destination: Destination, setup: string, script: string): Promise<Session> {
-    return whenFewAreOpening(async () => {
+    return limitConcurrentOpens(async () => {
       const session = new Session(destination);
       // The shell parses the whole group before it runs any of it, so it consumes none of the later input.
       session.input.write(`{\n${setup}\necho ${GREETING}${script}\n}\n`);

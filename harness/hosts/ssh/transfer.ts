@@ -55,7 +55,7 @@ export class FollowedFile {
   readonly #name: string;
   #received = 0;
   /** The bytes at the start of the remote file whose disk space was freed. */
-  #freed = 0;
+  #freedBytes = 0;
   #onData: (() => void) | undefined;
 
   /** `name` is relative to the run's folder on the machine. */
@@ -87,8 +87,8 @@ export class FollowedFile {
     appendFileSync(local, chunk);
     this.#received += chunk.length;
     this.#onData?.();
-    if (this.#received - this.#freed < MAX_OUTPUT) return;
-    this.#freed = this.#received;
-    this.#agent.request(`fallocate --punch-hole -l ${this.#freed} ${this.#name}`).catch(() => undefined);
+    if (this.#received - this.#freedBytes < MAX_OUTPUT) return;
+    this.#freedBytes = this.#received;
+    this.#agent.request(`fallocate --punch-hole -l ${this.#freedBytes} ${this.#name}`).catch(() => undefined);
   }
 }

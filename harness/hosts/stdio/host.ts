@@ -80,9 +80,9 @@ class StdioHost implements Host {
   /** Why each node exited since its last start. */
   readonly #failures = new Map<NodeId, string>();
   /** Callbacks that stop waiting for a node's response to `init` or `topology`. */
-  readonly #greeting = new Map<NodeId, () => void>();
+  readonly #greetingWaiters = new Map<NodeId, () => void>();
   /** Nodes that are starting. Their messages bypass lockstep, because a start takes real time. */
-  readonly #starting = new Set<NodeId>();
+  readonly #startingNodes = new Set<NodeId>();
   #isUp = false;
   #delivered = 0;
   /** Runs at a normal exit. The supervisor handles every other end of the harness. */
@@ -109,7 +109,7 @@ class StdioHost implements Host {
     this.#options = options;
     const schedule =
       lockstep && ((time: number, arrive: () => void) => void lockstep.queue.at(time, 'message', arrive));
-    const isAtOnce = (name: string): boolean => name === GREETER || this.#starting.has(name);
+    const isAtOnce = (name: string): boolean => name === GREETER || this.#startingNodes.has(name);
     const lab = options.isLab
       ? new LabRpc(uniform(subSeed(seed, 'labrpc'), branching), (message, delay) =>
           this.#network.notify(message, delay),
@@ -135,7 +135,7 @@ class StdioHost implements Host {
     });
     this.#clients = new Clients(nodes, this.#network, lockstep?.timeline, branching);
     this.#ask = this.#clients.greeter();
-    lockstep?.carriedBy(({ from, message, line }) => this.#carry(from, message, line));
+    lockstep?.carriedBy(({ from, message, line }) => this.#routeMessage(from, message, line));
     const turn = new EndOfTurn();
     for (const id of lab ? [...nodes, CLERKS] : nodes) {
       const node = new Node({
@@ -149,10 +149,10 @@ class StdioHost implements Host {
         onMessage: (message, line) => {
           if (lab && message.dest === STATUS) lab.onStatus(id, message);
           else if (lockstep === undefined || isAtOnce(id) || isAtOnce(message.dest))
-            this.#carry(id, message, line);
+            this.#routeMessage(id, message, line);
           else lockstep.hear(id, message, line);
         },
-        onMisfit: (line, why) => this.#complain(id, why, `${truncate(line)}: ${why}`),
+        onMisfit: (line, why) => this.#reportProblem(id, why, `${truncate(line)}: ${why}`),
         onEnd: (reason) => this.#onEnded(id, reason),
       });
       this.#nodes.set(id, node);
@@ -177,13 +177,13 @@ class StdioHost implements Host {
   async start(): Promise<void> {
     await this.#supervisor?.ready();
     for (const [id, node] of this.#nodes) {
-      this.#starting.add(id);
+      this.#startingNodes.add(id);
       node.start();
     }
     await Promise.all([...this.#nodes.keys()].map((node) => this.#greet(node)));
     await Promise.all(this.nodes.map((node) => this.#introduce(node)));
     for (const node of this.#nodes.keys()) this.#checkAlive(node);
-    this.#starting.clear();
+    this.#startingNodes.clear();
     this.#isUp = true;
   }
 
@@ -232,13 +232,13 @@ class StdioHost implements Host {
 
   async #startAgain(node: NodeId): Promise<void> {
     this.#failures.delete(node);
-    this.#starting.add(node);
+    this.#startingNodes.add(node);
     try {
       this.#node(node).start();
       await this.#greet(node);
       await this.#introduce(node);
     } finally {
-      this.#starting.delete(node);
+      this.#startingNodes.delete(node);
     }
   }
 
@@ -301,7 +301,7 @@ class StdioHost implements Host {
     const body = { type: 'topology', topology: topology(name, this.nodes) };
     const answer = await this.#answer(id, body, TOPOLOGY_LIMIT);
     if (answer === undefined && this.#node(id).state === 'up' && this.#options.signal?.aborted !== true)
-      this.#complain(id, 'topology', 'it did not answer `topology`');
+      this.#reportProblem(id, 'topology', 'it did not answer `topology`');
   }
 
   /** Resolves with undefined on a timeout, if the node has exited, or if the run is interrupted. */
@@ -315,24 +315,25 @@ class StdioHost implements Host {
         resolve(response);
       };
       signal?.addEventListener('abort', abort);
-      this.#greeting.set(node, finish);
+      this.#greetingWaiters.set(node, finish);
       this.#ask(node, body, timeout, (answer) =>
         finish(answer.kind === 'reply' ? (answer.body as Body) : undefined),
       );
     });
   }
 
-  #carry(from: NodeId, message: Message, line: string): void {
+  #routeMessage(from: NodeId, message: Message, line: string): void {
     const { src, dest } = message;
     // A node may forward a request under the client's name, so that the response goes to the client.
     if (src !== from && !/^c\d+$/.test(src))
-      this.#complain(from, 'src', `it sends messages as "${truncate(src)}", not by its own name`);
+      this.#reportProblem(from, 'src', `it sends messages as "${truncate(src)}", not by its own name`);
     // A message to a client that has closed is not the node's error.
     if (this.#network.knows(dest) || /^c\d+$/.test(dest)) this.#network.send(message, line);
-    else this.#complain(from, 'dest', `it sent to "${truncate(dest)}", and there is no node of that name`);
+    else
+      this.#reportProblem(from, 'dest', `it sent to "${truncate(dest)}", and there is no node of that name`);
   }
 
-  #complain(node: NodeId, kind: string, what: string): void {
+  #reportProblem(node: NodeId, kind: string, what: string): void {
     const key = `${node} ${kind}`;
     if (this.#reported.has(key)) return;
     this.#reported.add(key);
@@ -342,7 +343,7 @@ class StdioHost implements Host {
   #onEnded(node: NodeId, reason: string): void {
     this.#failures.set(node, reason);
     this.#lab?.onExit(node);
-    this.#greeting.get(node)?.();
+    this.#greetingWaiters.get(node)?.();
     if (this.#isUp) this.#options.onEvent({ node, state: 'exited', reason });
   }
 

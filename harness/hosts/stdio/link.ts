@@ -32,9 +32,9 @@ export class Link {
     const { shape } = this;
     if (shape === null && loss === 0 && duplicate === 0 && reorder === 0)
       return [this.#latency(latency, spread)];
-    const isLost = this.#happens(probabilityOfEither(loss, shape?.loss));
-    const isTwice = this.#happens(probabilityOfEither(duplicate, shape?.duplicate));
-    const isLate = this.#happens(probabilityOfEither(reorder, shape?.reorder));
+    const isLost = this.#withProbability(probabilityOfEither(loss, shape?.loss));
+    const isTwice = this.#withProbability(probabilityOfEither(duplicate, shape?.duplicate));
+    const isLate = this.#withProbability(probabilityOfEither(reorder, shape?.reorder));
     if (isLost || isTwice || isLate) this.mangled++;
     if (isLost) return [];
     const added = shape === null ? 0 : shape.delay + this.#random() * shape.jitter;
@@ -52,7 +52,7 @@ export class Link {
     return average * (spread === 'uniform' ? 2 * draw : -Math.log(1 - draw));
   }
 
-  #happens(probability: number): boolean {
+  #withProbability(probability: number): boolean {
     return probability > 0 && this.#random() < probability;
   }
 }

@@ -41,25 +41,25 @@ export class Lockstep {
   readonly wallTime = (): number => this.#started + this.queue.now;
   readonly #started = Date.now();
   readonly #busy = new Set<Promise<unknown>>();
-  readonly #woken = new Set<Worker>();
-  #heard: ReceivedMessage[] = [];
+  readonly #wokenWorkers = new Set<Worker>();
+  #receivedMessages: ReceivedMessage[] = [];
   #onHeard = (): void => undefined;
   /** Real and virtual time at which pacing began, in ms. */
-  #paced: { readonly real: number; readonly virtual: number } | undefined;
-  #carry: (heard: ReceivedMessage) => void = () => undefined;
+  #pacingStart: { readonly real: number; readonly virtual: number } | undefined;
+  #routeMessage: (heard: ReceivedMessage) => void = () => undefined;
 
   /** Sets the callback that routes the nodes' messages. */
   carriedBy(carry: (heard: ReceivedMessage) => void): void {
-    this.#carry = carry;
+    this.#routeMessage = carry;
   }
 
   /** Marks a worker as busy. No event runs until it is idle. */
   woke(worker: Worker): void {
-    this.#woken.add(worker);
+    this.#wokenWorkers.add(worker);
   }
 
   hear(from: string, message: Message, line: string): void {
-    this.#heard.push({ from, message, line });
+    this.#receivedMessages.push({ from, message, line });
     this.#onHeard();
   }
 
@@ -73,7 +73,7 @@ export class Lockstep {
 
   /** From now on virtual time is no faster than real time. */
   pace(): void {
-    this.#paced ??= { real: performance.now(), virtual: this.queue.now };
+    this.#pacingStart ??= { real: performance.now(), virtual: this.queue.now };
   }
 
   /** Advances virtual time until `work` settles, up to `limit` ms. */
@@ -88,7 +88,7 @@ export class Lockstep {
       const took = performance.now() - start;
       if (took > REAL_TIME_LIMIT.least + REAL_TIME_LIMIT.times * this.queue.now)
         throw new SetupError(slowRunError(this.queue.now, took));
-      const ahead = this.#ahead;
+      const ahead = this.#timeUntilDue;
       if (ahead > 0) {
         await this.#wait(ahead);
         continue;
@@ -96,7 +96,7 @@ export class Lockstep {
       if (!this.queue.step(limit))
         throw new Error(`the run did not end within ${limit / 1000} s of virtual time`);
       if (ahead < -MAX_BEHIND)
-        while (!this.timeline.takeSettled() && this.#ahead < 0 && this.queue.step(limit));
+        while (!this.timeline.takeSettled() && this.#timeUntilDue < 0 && this.queue.step(limit));
     }
   }
 
@@ -107,28 +107,29 @@ export class Lockstep {
       await Promise.allSettled(this.#busy);
       await turn();
     }
-    if (this.#woken.size === 0 && this.#heard.length === 0) return;
+    if (this.#wokenWorkers.size === 0 && this.#receivedMessages.length === 0) return;
     const deadline = performance.now() + TIMEOUT_MS;
-    for (const worker of this.#woken) while (!(await worker.isAtRest()) && performance.now() < deadline);
-    this.#woken.clear();
-    for (let known = -1; known < this.#heard.length;) {
-      known = this.#heard.length;
+    for (const worker of this.#wokenWorkers)
+      while (!(await worker.isAtRest()) && performance.now() < deadline);
+    this.#wokenWorkers.clear();
+    for (let known = -1; known < this.#receivedMessages.length;) {
+      known = this.#receivedMessages.length;
       await turn();
       await turn();
     }
     // Sort, because nodes and their threads may have written in any order.
-    const heard = this.#heard.sort(
+    const heard = this.#receivedMessages.sort(
       (a, b) => compare(a.from, b.from) || compare(a.message.dest, b.message.dest),
     );
-    this.#heard = [];
-    for (const one of heard) this.#carry(one);
+    this.#receivedMessages = [];
+    for (const one of heard) this.#routeMessage(one);
   }
 
   /** Real time until the next event is due, in ms; negative if late. 0 if not pacing or there is no event. */
-  get #ahead(): number {
+  get #timeUntilDue(): number {
     const { next } = this.queue;
-    if (this.#paced === undefined || next === undefined) return 0;
-    const { real, virtual } = this.#paced;
+    if (this.#pacingStart === undefined || next === undefined) return 0;
+    const { real, virtual } = this.#pacingStart;
     return next - virtual - (performance.now() - real);
   }
 

@@ -109,13 +109,13 @@ export class Network {
       const arrive = (): void => this.#arrive(link, sent, message, line);
       if (schedule !== undefined) schedule(sent + delay, arrive);
       else if (delay === 0) arrive();
-      else this.#later(sent + delay, arrive);
+      else this.#scheduleArrival(sent + delay, arrive);
     }
   }
 
   /** Delivers a message from the host after `delay` ms. It crosses no link and is not recorded. */
   notify(message: Message, delay: number): void {
-    const { now, schedule = this.#later.bind(this) } = this.#options;
+    const { now, schedule = this.#scheduleArrival.bind(this) } = this.#options;
     schedule(now() + delay, () => this.#inboxes.get(message.dest)?.(message, jsonText(message)));
   }
 
@@ -171,7 +171,7 @@ export class Network {
     this.#options.onFate?.(isCut ? 'cut' : isTaken ? 'ok' : 'down', sent, at, message, line);
   }
 
-  #later(time: number, arrive: () => void): void {
+  #scheduleArrival(time: number, arrive: () => void): void {
     this.#inFlight.at(time, '', arrive);
     if (time < this.#wakesAt) this.#wakeAt(time);
   }

@@ -52,7 +52,7 @@ export class NodeProcess {
   /** The ids of the process and its descendants, listed once it has started. */
   #tree: readonly number[] | undefined;
   #waiting: string[] = [];
-  #rest = '';
+  #partialLine = '';
   #killed = false;
 
   constructor(options: NodeProcessOptions) {
@@ -151,9 +151,9 @@ export class NodeProcess {
   }
 
   #read(chunk: string, onLine: (line: string) => void): void {
-    const lines = (this.#rest + chunk).split('\n');
-    this.#rest = lines.pop()!;
-    if (this.#rest.length > MAX_LINE) this.#rest = '';
+    const lines = (this.#partialLine + chunk).split('\n');
+    this.#partialLine = lines.pop()!;
+    if (this.#partialLine.length > MAX_LINE) this.#partialLine = '';
     for (const line of lines) if (line !== '') onLine(line);
   }
 }

@@ -28,26 +28,26 @@ export interface NodeOptions {
 
 export class Node {
   readonly #options: NodeOptions;
-  readonly #life: NodeLifecycle<NodeProcess>;
+  readonly #lifecycle: NodeLifecycle<NodeProcess>;
 
   constructor(options: NodeOptions) {
     this.#options = options;
-    this.#life = new NodeLifecycle(options.id, { onEnd: ({ reason }) => options.onEnd(reason) });
+    this.#lifecycle = new NodeLifecycle(options.id, { onEnd: ({ reason }) => options.onEnd(reason) });
   }
 
   get state(): NodeState {
-    return this.#life.state;
+    return this.#lifecycle.state;
   }
 
   get recentLines(): readonly string[] {
-    return this.#life.process?.recentLines ?? [];
+    return this.#lifecycle.process?.recentLines ?? [];
   }
 
   start(): void {
     const { id, command, directory, supervisor, turn, now, onOutput } = this.#options;
     const cwd = join(directory, 'data');
     mkdirSync(cwd, { recursive: true });
-    this.#life.start(
+    this.#lifecycle.start(
       (incarnation, ended) =>
         new NodeProcess({
           node: id,
@@ -67,34 +67,34 @@ export class Node {
 
   /** Writes a line to the node's stdin. Returns false if the node is down. */
   give(line: string): boolean {
-    return this.#life.process?.give(line) ?? false;
+    return this.#lifecycle.process?.give(line) ?? false;
   }
 
   async isAtRest(): Promise<boolean> {
-    return (await this.#life.process?.isAtRest()) ?? true;
+    return (await this.#lifecycle.process?.isAtRest()) ?? true;
   }
 
   pause(): Promise<void> {
-    return this.#life.pause();
+    return this.#lifecycle.pause();
   }
 
   resume(): Promise<void> {
-    return this.#life.resume();
+    return this.#lifecycle.resume();
   }
 
   /** Sends SIGKILL and resolves when the process is gone. */
   kill(): Promise<void> {
-    return this.#life.change(() => this.#life.kill());
+    return this.#lifecycle.change(() => this.#lifecycle.kill());
   }
 
   /** Kills the node for good. */
   stop(): Promise<void> {
-    return this.#life.stop();
+    return this.#lifecycle.stop();
   }
 
   /** Sends SIGKILL without waiting, for when the harness exits. */
   killNow(): void {
-    this.#life.process?.kill();
+    this.#lifecycle.process?.kill();
   }
 
   #receive(line: string): void {
@@ -104,7 +104,7 @@ export class Node {
     if (typeof message !== 'string') return this.#options.onMessage(message, text);
     const parts = splitObjects(text);
     if (parts.length > 1) return parts.forEach((part) => this.#receive(part));
-    this.#life.process?.keep(text);
+    this.#lifecycle.process?.keep(text);
     this.#options.onMisfit(text, message);
   }
 }

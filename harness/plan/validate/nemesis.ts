@@ -1,5 +1,5 @@
 /** Validates faults against the host and the system. Timing is validated separately. */
-import { MODES } from '../../../nemesis/entry.ts';
+import { CUT_MODES } from '../../../nemesis/entry.ts';
 import type { ValidationContext } from '../../faults/definition.ts';
 import { faultDefinitions } from '../../faults/index.ts';
 import type { Catalogue, HostEntry, SystemEntry } from '../../fields/catalogue.ts';
@@ -85,7 +85,9 @@ export function checkHostCan(
   const mode = ownProperty(entry, 'mode');
   return [
     ...checkWith('fault', fault, ({ faults }) => faults),
-    ...(MODES.some((known) => known === mode) ? checkWith('mode', String(mode), ({ modes }) => modes) : []),
+    ...(CUT_MODES.some((known) => known === mode)
+      ? checkWith('mode', String(mode), ({ modes }) => modes)
+      : []),
   ];
 
   function checkWith(

@@ -11,20 +11,21 @@ export class LineAdapter implements Adapter {
   readonly #env: ProgramEnv;
   readonly #pool: LinePool;
   readonly #number: number;
-  #pooled: PooledProgram | undefined;
+  #pooledProgram: PooledProgram | undefined;
 
   /** `number` identifies this client if several clients share one process. */
   constructor(env: ProgramEnv, pool: LinePool, number: number) {
     this.#env = env;
     this.#pool = pool;
     this.#number = number;
-    this.#pooled = pool.take(env);
+    this.#pooledProgram = pool.take(env);
   }
 
   async invoke({ f, key, value, object, final }: Invocation, attempt: Attempt): Promise<Outcome> {
     const [env, pool] = [this.#env, this.#pool];
-    if (this.#pooled === undefined || this.#pooled.program.hasEnded) this.#pooled = pool.take(env);
-    const pooled = this.#pooled;
+    if (this.#pooledProgram === undefined || this.#pooledProgram.program.hasEnded)
+      this.#pooledProgram = pool.take(env);
+    const pooled = this.#pooledProgram;
     if (final) pool.checkAlive(env, pooled);
     // Mark the attempt as connected, so that a slow start of the client program does not cause a switch to another
     // node.
@@ -45,7 +46,7 @@ export class LineAdapter implements Adapter {
       if (!isWaiting) return;
       forget();
       pool.timedOut(env, pooled);
-      this.#pooled = undefined;
+      this.#pooledProgram = undefined;
     });
     try {
       const completion = await answer;
@@ -63,8 +64,8 @@ export class LineAdapter implements Adapter {
   }
 
   close(): void {
-    if (this.#pooled !== undefined) this.#pool.release(this.#pooled);
-    this.#pooled = undefined;
+    if (this.#pooledProgram !== undefined) this.#pool.release(this.#pooledProgram);
+    this.#pooledProgram = undefined;
   }
 }
 

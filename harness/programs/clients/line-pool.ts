@@ -33,7 +33,7 @@ export interface PooledProgram {
 export class LinePool {
   readonly #options: LineOptions;
   readonly #idle: PooledProgram[] = [];
-  #shared: PooledProgram | undefined;
+  #sharedProgram: PooledProgram | undefined;
   #firstStart: number | undefined;
   #hasStarted = false;
   #hasAnswered = false;
@@ -48,10 +48,10 @@ export class LinePool {
 
   take(env: ProgramEnv): PooledProgram {
     const { isShared } = this.#options;
-    const existing = isShared ? this.#shared : this.#idle.pop();
+    const existing = isShared ? this.#sharedProgram : this.#idle.pop();
     if (existing !== undefined && !existing.program.hasEnded) return existing;
     const started = this.#start(env);
-    if (isShared) this.#shared = started;
+    if (isShared) this.#sharedProgram = started;
     return started;
   }
 
@@ -90,7 +90,7 @@ export class LinePool {
 
   /** Ends the processes that no client is using. */
   close(): void {
-    this.#shared?.program.close();
+    this.#sharedProgram?.program.close();
     for (const { program } of this.#idle) program.close();
   }
 

@@ -37,7 +37,7 @@ export class LineProgram {
   readonly #hasGroup: boolean;
   readonly #waiting = new Map<number, PendingRequest>();
   #lastId = 0;
-  #ending: string | undefined;
+  #exitDescription: string | undefined;
   #partialLine = '';
   #tail = '';
   #sinceAnswer = 0;
@@ -70,7 +70,7 @@ export class LineProgram {
   }
 
   get hasEnded(): boolean {
-    return this.#ending !== undefined;
+    return this.#exitDescription !== undefined;
   }
 
   /** Returns `what`, followed by the line of output that looks like the cause, or else by the last lines. */
@@ -97,7 +97,7 @@ export class LineProgram {
   ask(request: Request): { readonly answer: Promise<Completion>; readonly forget: () => void } {
     const id = ++this.#lastId;
     const answer = new Promise<Completion>((resolve, reject) => {
-      if (this.#ending !== undefined) return reject(new Error(this.#ending));
+      if (this.#exitDescription !== undefined) return reject(new Error(this.#exitDescription));
       this.#waiting.set(id, { resolve, reject });
       this.#child.stdin.write(`${JSON.stringify({ id, ...request })}\n`);
     });
@@ -169,8 +169,8 @@ export class LineProgram {
   }
 
   #end(how: string): void {
-    this.#ending ??= this.explain(how);
-    for (const { reject } of this.#waiting.values()) reject(new Error(this.#ending));
+    this.#exitDescription ??= this.explain(how);
+    for (const { reject } of this.#waiting.values()) reject(new Error(this.#exitDescription));
     this.#waiting.clear();
   }
 }

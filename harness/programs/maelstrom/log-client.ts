@@ -26,7 +26,7 @@ export class LogClient {
   /** The offset at which the next poll of each key begins. */
   #next: Offsets = new Map();
   /** Keys for which a poll has returned messages since the last `assign`. */
-  readonly #polled = new Set<string>();
+  readonly #polledKeys = new Set<string>();
 
   invoke({ f, key = '', value = null }: Invocation, send: Send, done: Callback): void {
     switch (f) {
@@ -40,12 +40,14 @@ export class LogClient {
         return this.#assign(value as readonly string[], send, done);
       case 'poll':
         return poll(this.#next, send, done, (messages, completion) => {
-          for (const [polled, pairs] of messages) if (pairs.length > 0) this.#polled.add(polled);
+          for (const [polled, pairs] of messages) if (pairs.length > 0) this.#polledKeys.add(polled);
           advance(this.#next, messages);
           done({ ...completion, value: messagesJson(messages) });
         });
       case 'commit': {
-        const offsets = new Map([...this.#polled].map((polled) => [polled, this.#next.get(polled)! - 1n]));
+        const offsets = new Map(
+          [...this.#polledKeys].map((polled) => [polled, this.#next.get(polled)! - 1n]),
+        );
         return send(
           { type: 'commit_offsets', offsets: offsetsJson(offsets, wireKey) },
           undefined,
@@ -67,7 +69,7 @@ export class LogClient {
           const offset = integerOf((committed as Body)[wireKey(key)]) ?? 0n;
           return offset < 0n ? 0n : offset;
         };
-        this.#polled.clear();
+        this.#polledKeys.clear();
         this.#next = new Map(keys.map((key) => [key, start(key)]));
         return offsetsJson(this.#next);
       }),

@@ -8,10 +8,10 @@ import { markup, type Content } from './markup.ts';
 
 const MAX_FILES = 60;
 /** Deep enough for `nodes/n1/node.log`, but not for the nodes' data. */
-const DEPTH = 2;
+const MAX_DEPTH = 2;
 
 export function filesSection(folder: string, links: Links): Section {
-  const found = filesIn(folder, DEPTH).filter(({ name }) => name !== REPORT_FILE);
+  const found = filesIn(folder, MAX_DEPTH).filter(({ name }) => name !== REPORT_FILE);
   return {
     id: 'files',
     title: 'Files',

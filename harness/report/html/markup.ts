@@ -18,7 +18,7 @@ export function markup(parts: TemplateStringsArray, ...values: readonly Content[
   return new Markup(parts.map((part, index) => part + render(values[index])).join(''));
 }
 
-export function joined(items: readonly Content[], separator: Content): Content {
+export function joinContent(items: readonly Content[], separator: Content): Content {
   return items.map((item, index) => (index === 0 ? item : [separator, item]));
 }
 

@@ -3,7 +3,7 @@ import { count } from '../../words/text.ts';
 import { cut } from '../counterexample.ts';
 import { code, link, narrowColumn, numberColumn, table, utc } from './components.ts';
 import { badge, pageHtml, type Section, type Status } from './document.ts';
-import { joined, markup, type Content, type Markup } from './markup.ts';
+import { joinContent, markup, type Content, type Markup } from './markup.ts';
 
 export interface ResultRow {
   /** The folder, relative to the results folder. */
@@ -79,7 +79,7 @@ function listSection(kind: string, unit: string, rows: readonly ResultRow[]): Se
 function findingList(findings: readonly string[]): Content {
   const others = findings.slice(MAX_FINDINGS);
   return [
-    joined(findings.slice(0, MAX_FINDINGS).map(cut), markup` <br>`),
+    joinContent(findings.slice(0, MAX_FINDINGS).map(cut), markup` <br>`),
     // The hidden text lets the filter find the others.
     others.length > 0 &&
       markup` <span class="soft">and ${others.length} more</span><span hidden> ${others.join(' ')}</span>`,

@@ -14,7 +14,7 @@ import {
   expectToFit,
   hasBrowser,
   hasColour,
-  MARKUP,
+  HOSTILE_MARKUP,
   PHONE,
   useBrowser,
 } from '../testing/browser.ts';
@@ -32,7 +32,7 @@ describe.runIf(hasBrowser)("a run's page", () => {
   }
 
   test('the run page shows markup in run data as text, and fits a phone in dark mode', async () => {
-    const page = await open(runExample(MARKUP), PHONE);
+    const page = await open(runExample(HOSTILE_MARKUP), PHONE);
     await page.locator('#timeline .bar').first().press('Enter');
     await page.locator('#rate').press('Home');
     await expectOnlyText(page);

@@ -3,7 +3,7 @@ import { count, moment, plural } from '../../words/text.ts';
 import type { Counterexample, HistoryExcerpt, NodeLogs, TransactionProof } from '../page/data.ts';
 import { code, link, narrowColumn, note, numberColumn, table } from './components.ts';
 import type { Section } from './document.ts';
-import { joined, markup, type Content } from './markup.ts';
+import { joinContent, markup, type Content } from './markup.ts';
 
 export function counterexampleSection({ key, of, operations, minimal, orders }: Counterexample): Section {
   const context = operations.filter(({ needed }) => needed === false).map(({ id }) => `op ${id}`);
@@ -89,7 +89,7 @@ export function logsSection(
   );
   const included =
     lines.length < total && `This page has ${count(lines.length)} of ${plural(total, 'line')}. `;
-  const files = joined(
+  const files = joinContent(
     nodes.map((node) => link(addresses[node], node)),
     ', ',
   );

@@ -1,5 +1,5 @@
 /** The parts that the timelines of the counterexample and the history share. */
-import { CHAR_WIDTH, fitted, onKeys, seconds, svg } from './dom.ts';
+import { CHAR_WIDTH, truncateToWidth, onKeys, seconds, svg } from './dom.ts';
 import type { Selection } from './log-view.ts';
 
 /** The width of the column that names the processes. */
@@ -55,7 +55,7 @@ export function bar({ id, text, node }: DrawnOperation, options: BarOptions): SV
           { x: left - 5, width: left - room[0] - 8, anchor: 'end' },
         ];
   const { x, width, anchor } = places.reduce((best, place) => (place.width > best.width ? place : best));
-  const shown = fitted(label, width);
+  const shown = truncateToWidth(label, width);
   // A label beside its bar covers the bars of other operations.
   const length = shown.length * CHAR_WIDTH + 6;
   const backing = { class: 'backing', x: anchor === 'end' ? x + 3 - length : x - 3, width: length };

@@ -1,6 +1,6 @@
 /** DOM helpers. Data is inserted only as text and as attributes, never as markup. */
 
-const SVG = 'http://www.w3.org/2000/svg';
+const SVG_NAMESPACE = 'http://www.w3.org/2000/svg';
 type Attributes = { readonly [name: string]: string | number };
 type Children = readonly (Node | string)[];
 
@@ -8,14 +8,14 @@ type Children = readonly (Node | string)[];
 export const CHAR_WIDTH = 7.3;
 
 export function element(name: string, attributes: Attributes = {}, ...children: Children): HTMLElement {
-  return filled(document.createElement(name), attributes, children);
+  return fillElement(document.createElement(name), attributes, children);
 }
 
 export function svg(name: string, attributes: Attributes = {}, ...children: Children): SVGElement {
-  return filled(document.createElementNS(SVG, name), attributes, children);
+  return fillElement(document.createElementNS(SVG_NAMESPACE, name), attributes, children);
 }
 
-function filled<T extends Element>(target: T, attributes: Attributes, children: Children): T {
+function fillElement<T extends Element>(target: T, attributes: Attributes, children: Children): T {
   for (const [name, value] of Object.entries(attributes)) target.setAttribute(name, String(value));
   target.append(...children);
   return target;
@@ -50,7 +50,7 @@ export function onResize(target: HTMLElement, draw: () => void): void {
 export const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
 
 /** Truncates text to fit `width` px in the timelines' font. Returns '' if too little of it would remain. */
-export function fitted(text: string, width: number): string {
+export function truncateToWidth(text: string, width: number): string {
   const room = Math.floor(width / CHAR_WIDTH);
   if (text.length <= room) return text;
   return room < 4 ? '' : `${text.slice(0, room - 1)}…`;

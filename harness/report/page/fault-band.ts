@@ -1,8 +1,8 @@
 /** Draws faults as labelled lines above a timeline or chart. */
 import type { FaultWindow, Interval } from './data.ts';
-import { CHAR_WIDTH, fitted, seconds, svg } from './dom.ts';
+import { CHAR_WIDTH, truncateToWidth, seconds, svg } from './dom.ts';
 
-const ROW = 22;
+const ROW_HEIGHT = 22;
 const MAX_ROWS = 5;
 
 /** The visible period, and the x coordinate of a time within it. */
@@ -38,18 +38,23 @@ export function faultBand(faults: readonly FaultWindow[], axis: Axis, width: num
     rowsOf(bars, label, width),
   );
   const rows = layouts.find(({ length }) => length <= MAX_ROWS) ?? layouts.at(-1)!;
-  const band = svg('svg', { class: 'fault-band', width, height: rows.length * ROW, 'aria-label': 'Faults' });
+  const band = svg('svg', {
+    class: 'fault-band',
+    width,
+    height: rows.length * ROW_HEIGHT,
+    'aria-label': 'Faults',
+  });
   for (const [index, row] of rows.entries())
     for (const [place, { fault, left, right, start }] of row.entries()) {
       const room = (row[place + 1]?.start ?? width) - start - 2;
-      const y = index * ROW;
+      const y = index * ROW_HEIGHT;
       band.append(
         svg(
           'g',
           { class: 'fault' },
           svg('title', {}, `${faultText(fault)}, ${seconds(fault.from)} to ${seconds(fault.until)}`),
-          svg('rect', { x: left, y: y + ROW - 6, width: right - left, height: 4, rx: 1 }),
-          svg('text', { x: start, y: y + 12 }, fitted(faultText(fault), room)),
+          svg('rect', { x: left, y: y + ROW_HEIGHT - 6, width: right - left, height: 4, rx: 1 }),
+          svg('text', { x: start, y: y + 12 }, truncateToWidth(faultText(fault), room)),
         ),
       );
     }

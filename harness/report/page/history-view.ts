@@ -11,7 +11,7 @@ import {
   selectionOf,
 } from './bars.ts';
 import type { HistoryExcerpt, HistoryOperation, Interval, RunData } from './data.ts';
-import { all, byId, element, fitted, onKeys, onResize, svg } from './dom.ts';
+import { all, byId, element, truncateToWidth, onKeys, onResize, svg } from './dom.ts';
 import { faultBand, faultShades, type Axis } from './fault-band.ts';
 import type { OnSelect } from './log-view.ts';
 import { onDrag, Viewport } from './viewport.ts';
@@ -28,7 +28,7 @@ export class HistoryView {
   readonly #onSelect: OnSelect;
   readonly #frame = byId('operations');
   readonly #keyFilter = byId<HTMLInputElement>('history-key') as HTMLInputElement | null;
-  readonly #all: readonly HistoryOperation[];
+  readonly #allOperations: readonly HistoryOperation[];
   readonly #focus: HistoryOperation;
   readonly #viewport: Viewport;
   #selected: number | undefined;
@@ -38,9 +38,11 @@ export class HistoryView {
     this.#excerpt = excerpt;
     this.#onSelect = onSelect;
     const distinct = new Map([...excerpt.operations, ...excerpt.involved].map((each) => [each.id, each]));
-    this.#all = [...distinct.values()].sort((a, b) => a.id - b.id);
+    this.#allOperations = [...distinct.values()].sort((a, b) => a.id - b.id);
     this.#focus = distinct.get(excerpt.focus)!;
-    this.#viewport = new Viewport(spanOf(this.#all), excerpt.hasTimes ? 0.01 : 4, () => this.#draw());
+    this.#viewport = new Viewport(spanOf(this.#allOperations), excerpt.hasTimes ? 0.01 : 4, () =>
+      this.#draw(),
+    );
   }
 
   show(): void {
@@ -56,7 +58,7 @@ export class HistoryView {
     for (const button of all('[data-history]'))
       button.addEventListener('click', actions[button.dataset['history']!]!);
     for (const button of all('[data-operation]')) {
-      const operation = this.#all.find(({ id }) => id === Number(button.dataset['operation']))!;
+      const operation = this.#allOperations.find(({ id }) => id === Number(button.dataset['operation']))!;
       button.addEventListener('click', () => this.#select(operation));
     }
     const onWheel = (event: WheelEvent): void => {
@@ -73,7 +75,9 @@ export class HistoryView {
   }
 
   get #operations(): readonly HistoryOperation[] {
-    return this.#keyFilter?.checked ? this.#all.filter(({ key }) => key === this.#focus.key) : this.#all;
+    return this.#keyFilter?.checked
+      ? this.#allOperations.filter(({ key }) => key === this.#focus.key)
+      : this.#allOperations;
   }
 
   get #plotWidth(): number {
@@ -143,7 +147,7 @@ export class HistoryView {
     ] as const;
     return periods.flatMap(([left, right]) => {
       if (right <= left) return [];
-      const text = fitted('other operations omitted', right - left - 12);
+      const text = truncateToWidth('other operations omitted', right - left - 12);
       return svg(
         'g',
         { class: 'omitted' },

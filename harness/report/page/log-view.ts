@@ -85,24 +85,24 @@ export class LogView {
     const first = Math.max(0, anchor - PAGE);
     const rendered = rows.slice(first, anchor + PAGE).map((row) => this.#render(row));
     this.#frame.replaceChildren(
-      ...this.#more(rows.slice(0, first), 'earlier'),
+      ...this.#showMoreButton(rows.slice(0, first), 'earlier'),
       ...(rendered.length === 0 ? [element('p', { class: 'note' }, 'No log lines.')] : rendered),
-      ...this.#more(rows.slice(anchor + PAGE), 'later'),
+      ...this.#showMoreButton(rows.slice(anchor + PAGE), 'later'),
     );
     this.#frame.scrollTop = (rendered[anchor - first]?.offsetTop ?? 0) - this.#frame.clientHeight / 3;
     byId('logs-title').replaceChildren(...this.#title(rows));
   }
 
   /** Returns a button that renders the next page of `rows`, if there are any. */
-  #more(rows: readonly Row[], side: 'earlier' | 'later'): HTMLElement[] {
+  #showMoreButton(rows: readonly Row[], side: 'earlier' | 'later'): HTMLElement[] {
     if (rows.length === 0) return [];
     const button = element('button', { class: 'link' }, `Show ${side} lines`);
     const render = (part: readonly Row[]): HTMLElement[] => part.map((row) => this.#render(row));
     button.addEventListener('click', () =>
       button.replaceWith(
         ...(side === 'earlier'
-          ? [...this.#more(rows.slice(0, -PAGE), side), ...render(rows.slice(-PAGE))]
-          : [...render(rows.slice(0, PAGE)), ...this.#more(rows.slice(PAGE), side)]),
+          ? [...this.#showMoreButton(rows.slice(0, -PAGE), side), ...render(rows.slice(-PAGE))]
+          : [...render(rows.slice(0, PAGE)), ...this.#showMoreButton(rows.slice(PAGE), side)]),
       ),
     );
     return [button];

@@ -9,7 +9,7 @@ import { HistoryView } from './history-view.ts';
 import { LogView, type OnSelect } from './log-view.ts';
 
 /** How long a button confirms that it has copied, in ms. */
-const CONFIRMATION = 1500;
+const CONFIRMATION_MS = 1500;
 
 function showRun(run: RunData): void {
   const { counterexample, history, faults, logs } = run;
@@ -29,7 +29,7 @@ async function copy(button: HTMLElement): Promise<void> {
   try {
     await navigator.clipboard.writeText(source.textContent);
     button.textContent = 'Copied';
-    setTimeout(() => (button.textContent = 'Copy'), CONFIRMATION);
+    setTimeout(() => (button.textContent = 'Copy'), CONFIRMATION_MS);
   } catch {
     getSelection()?.selectAllChildren(source);
   }

@@ -7,7 +7,7 @@ import type { FinalConfiguration } from 'porcupine-ts';
 import type { KeyDetails, OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { printableLine } from '../../words/printable.ts';
 import { count, elided } from '../../words/text.ts';
-import { ENDLESS, wrapped } from './room.ts';
+import { UNLIMITED_SIZE, wrapText } from './room.ts';
 
 /** Limits on what is printed. The verdict's JSON has the full counterexample. */
 const MAX_OPERATIONS = 25;
@@ -18,7 +18,7 @@ const COLUMNS_FOR_REMARKS = 100;
 const MAX_ALIKE = 2;
 
 /** The noun for the object that each model describes. */
-const OBJECTS: { readonly [model: string]: string } = {
+const OBJECT_NOUNS: { readonly [model: string]: string } = {
   register: 'register',
   'cas-register': 'register',
   'multi-register': 'registers',
@@ -40,12 +40,12 @@ const OBJECTS: { readonly [model: string]: string } = {
 };
 
 /** Models that are partitioned by something other than the key, and the noun for a partition. */
-const PARTS: { readonly [model: string]: string } = { set: 'element', 'unique-ids': 'id' };
+const PARTITION_NOUNS: { readonly [model: string]: string } = { set: 'element', 'unique-ids': 'id' };
 
 export function counterexampleLines(
   { key, operations, counterexample }: KeyDetails,
   model = '',
-  { columns, rows } = ENDLESS,
+  { columns, rows } = UNLIMITED_SIZE,
 ): readonly string[] {
   if (counterexample == null) return ['there was not enough time to build a counterexample'];
   const kept = counterexample.operations;
@@ -61,7 +61,7 @@ export function counterexampleLines(
       ? ''
       : ', none of which can be left out';
   return [
-    ...wrapped(
+    ...wrapText(
       needed === kept.length
         ? `${count(needed)} of the ${count(operations)} operations${namedText(key, kept, model)} ${enough}${size}:`
         : `${count(kept.length)} of the ${count(operations)} operations${namedText(key, kept, model)} are enough to show it; the proof needs ${count(needed)}, and the rest give context:`,
@@ -74,7 +74,7 @@ export function counterexampleLines(
     ...(alike > 0 ? [chalk.dim(`  … and ${count(alike)} more like these, in the verdict's JSON`)] : []),
     // Omit the list of states on a small screen, where it would push the verdict out of view.
     ...(needed > 1 && rows >= ROWS_FOR_STATES
-      ? stateLines(counterexample, Object.hasOwn(OBJECTS, model) ? OBJECTS[model]! : 'object')
+      ? stateLines(counterexample, Object.hasOwn(OBJECT_NOUNS, model) ? OBJECT_NOUNS[model]! : 'object')
       : []),
   ];
 }
@@ -101,8 +101,8 @@ function namedText(key: string, kept: readonly OperationDetails[], model: string
   if (key === '') return '';
   const own = kept[0]?.key ?? '';
   const [what, name] =
-    own !== key && kept[0]?.key !== undefined && Object.hasOwn(PARTS, model)
-      ? [PARTS[model]!, own === '' ? key : key.slice(own.length + 1)]
+    own !== key && kept[0]?.key !== undefined && Object.hasOwn(PARTITION_NOUNS, model)
+      ? [PARTITION_NOUNS[model]!, own === '' ? key : key.slice(own.length + 1)]
       : ['key', JSON.stringify(key)];
   return ` of ${what} ${chalk.bold(printableLine(name))}`;
 }

@@ -8,7 +8,7 @@ import { printableLine } from '../../words/printable.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import { logsAround } from '../node-logs.ts';
 
-const MOST_LINES = 4;
+const MAX_LINES = 4;
 /** Margin in ms around the operation, because a program's output is timestamped only when it is read. */
 const MARGIN = 50;
 
@@ -26,7 +26,7 @@ export function nodeWordLines(run: RunVerdict, folder: string): readonly string[
     `Log of ${printableLine(wrong.node)} around that time:`,
     ...[...lines]
       .sort((a, b) => Math.abs(a.time - until) - Math.abs(b.time - until))
-      .slice(0, MOST_LINES)
+      .slice(0, MAX_LINES)
       .sort((a, b) => a.time - b.time)
       .map(({ time, text }) => chalk.dim(`  ${(time / 1000).toFixed(4)} s  `) + printableLine(text)),
   ];

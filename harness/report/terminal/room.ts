@@ -1,20 +1,22 @@
 /** The terminal size, used to keep the verdict visible when a command ends. */
 import { stripVTControlCharacters } from 'node:util';
 
-export interface Room {
+export interface TerminalSize {
   readonly columns: number;
   readonly rows: number;
 }
 
 /** The size for files, pipes and error messages, which have no limits. */
-export const ENDLESS: Room = { columns: Infinity, rows: Infinity };
+export const UNLIMITED_SIZE: TerminalSize = { columns: Infinity, rows: Infinity };
 
-export function roomOf({ isTTY, columns, rows }: Partial<NodeJS.WriteStream> = process.stdout): Room {
-  return isTTY ? { columns: columns || 80, rows: rows || 24 } : ENDLESS;
+export function terminalSizeOf(
+  { isTTY, columns, rows }: Partial<NodeJS.WriteStream> = process.stdout,
+): TerminalSize {
+  return isTTY ? { columns: columns || 80, rows: rows || 24 } : UNLIMITED_SIZE;
 }
 
 /** Word-wraps `text`. Continuation lines start with `hanging`. */
-export function wrapped(text: string, columns: number, hanging = ''): readonly string[] {
+export function wrapText(text: string, columns: number, hanging = ''): readonly string[] {
   const width = (part: string): number => stripVTControlCharacters(part).length;
   const [, indent = '', rest = ''] = /^( *)(.*)$/s.exec(text) ?? [];
   const lines: string[] = [];

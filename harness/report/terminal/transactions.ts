@@ -2,25 +2,28 @@
 import chalk from 'chalk';
 import { originOf } from '../../../checkers/transactions/explain.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { headingOf, moreLikeIt, proofsIn } from '../proofs.ts';
-import { ENDLESS, type Room, wrapped } from './room.ts';
+import { headingOf, similarCountSuffix, proofsIn } from '../proofs.ts';
+import { UNLIMITED_SIZE, type TerminalSize, wrapText } from './room.ts';
 import { circleLines } from '../../words/circle.ts';
 import { printable } from '../../words/printable.ts';
 
-export function transactionLines(check: CheckResult, { columns }: Room = ENDLESS): readonly string[] {
+export function transactionLines(
+  check: CheckResult,
+  { columns }: TerminalSize = UNLIMITED_SIZE,
+): readonly string[] {
   return proofsIn([check]).flatMap((proof) => {
     const { level, sentences, transactions, circle, more, statements = [] } = proof;
     const width = Math.max(0, ...transactions.map(({ process }) => String(process).length));
     return [
       '',
-      `${chalk.bold(printable(headingOf(proof)))} ${chalk.dim(`rules out ${level}${moreLikeIt(more)}`)}`,
+      `${chalk.bold(printable(headingOf(proof)))} ${chalk.dim(`rules out ${level}${similarCountSuffix(more)}`)}`,
       ...transactions.flatMap((row, at) => {
         const { process, steps } = row;
         const who = `  T${at + 1}  process ${String(process).padEnd(width)}  `;
         const ops = printable(originOf(row));
-        return wrapped(`${who}${printable(steps)}  ${chalk.dim(ops)}`, columns, ' '.repeat(who.length));
+        return wrapText(`${who}${printable(steps)}  ${chalk.dim(ops)}`, columns, ' '.repeat(who.length));
       }),
-      ...sentences.flatMap((sentence) => wrapped(`  ${printable(sentence)}`, columns, '    ')),
+      ...sentences.flatMap((sentence) => wrapText(`  ${printable(sentence)}`, columns, '    ')),
       ...circleLines({ circle }).map((line) => `    ${printable(line)}`),
       ...statements.map((line) => chalk.dim(`  ${printable(line)}`)),
     ];

@@ -13,7 +13,7 @@ import { stacksOf } from '../stacks.ts';
 import { counterexampleLines } from './counterexample.ts';
 import { measureLines } from './measures.ts';
 import { nodeWordLines } from './node-words.ts';
-import { ENDLESS, roomOf, wrapped, type Room } from './room.ts';
+import { UNLIMITED_SIZE, terminalSizeOf, wrapText, type TerminalSize } from './room.ts';
 import { printable } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { repeatsProof } from '../proofs.ts';
@@ -23,12 +23,12 @@ import { stuckLines } from './stuck.ts';
 import { transactionLines } from './transactions.ts';
 import { count, elidedSummary, plural } from '../../words/text.ts';
 
-const MARK: Record<Verdict, string> = {
+const VERDICT_SYMBOLS: Record<Verdict, string> = {
   valid: chalk.green('✓'),
   invalid: chalk.red('✗'),
   unknown: chalk.yellow('?'),
 };
-const COLOUR: Record<Verdict, (text: string) => string> = {
+const VERDICT_COLOURS: Record<Verdict, (text: string) => string> = {
   valid: chalk.green,
   invalid: chalk.red,
   unknown: chalk.yellow,
@@ -37,7 +37,7 @@ const COLOUR: Record<Verdict, (text: string) => string> = {
 /** The maximum width of an explanation. */
 const WIDTH = 102;
 /** A run below this fraction of the requested rate gets a warning. Faults alone slow clients down somewhat. */
-const NEARLY = 0.8;
+const MIN_RATE_SHARE = 0.8;
 
 const MAX_CAUSES = 5;
 
@@ -47,7 +47,7 @@ const ROUTINE_CHECKS = ['recovery', 'nodes', 'faults', 'availability', 'stats'];
 export interface VerdictFormat {
   /** Adds the measurement tables, every check and every reproduction command. */
   readonly verbose?: boolean | undefined;
-  readonly room?: Room;
+  readonly room?: TerminalSize;
 }
 
 /**
@@ -57,7 +57,7 @@ export interface VerdictFormat {
 export function verdictLines(
   run: RunVerdict,
   folder: string,
-  { verbose = false, room = roomOf() }: VerdictFormat = {},
+  { verbose = false, room = terminalSizeOf() }: VerdictFormat = {},
 ): readonly string[] {
   const checks = run.checks as readonly CheckResult[];
   const passed = checks.filter(({ verdict }) => verdict === 'valid');
@@ -76,7 +76,7 @@ export function verdictLines(
 }
 
 /** Formats the verdict with every reproduction command and the path of the run folder. */
-export function answerLines(run: RunVerdict, folder: string, room = roomOf()): readonly string[] {
+export function answerLines(run: RunVerdict, folder: string, room = terminalSizeOf()): readonly string[] {
   return [
     ...findingLines(run, folder, room),
     '',
@@ -93,14 +93,14 @@ function commandLines(commands: readonly string[]): readonly string[] {
 }
 
 /** Returns the verdict line, all warnings, the checks that did not pass and the proof of a violation. */
-function findingLines(run: RunVerdict, folder: string, room: Room): readonly string[] {
-  const said = COLOUR[run.verdict](chalk.bold(run.verdict.toUpperCase()));
+function findingLines(run: RunVerdict, folder: string, room: TerminalSize): readonly string[] {
+  const said = VERDICT_COLOURS[run.verdict](chalk.bold(run.verdict.toUpperCase()));
   // A node that died usually explains the other findings, so it comes first.
   const against = (run.checks as readonly CheckResult[])
     .filter(({ verdict }) => verdict !== 'valid')
     .sort((a, b) => Number(b.checker === 'nodes') - Number(a.checker === 'nodes'));
   return [
-    `${said}, ${expectationText(run)} · ${count(run.ops)} operations${tooSlow(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
+    `${said}, ${expectationText(run)} · ${count(run.ops)} operations${lowRateWarning(run)}${run.interrupted ? chalk.yellow(' · interrupted') : ''}`,
     ...warningLines(run.checks as readonly CheckResult[], room),
     ...checkLines(run.verdict, against, run.explanation ?? undefined, room),
     ...nodeWordLines(run, folder),
@@ -129,23 +129,27 @@ function expectationText(run: RunVerdict): string {
 /** Lists the findings, unless there is only one, which the lines above have explained. */
 function signatureLines(
   { findings = [], verdict, expect, met }: RunVerdict,
-  { columns }: Room,
+  { columns }: TerminalSize,
 ): readonly string[] {
   if (findings.length === 0 || (findings.length === 1 && (met || verdict !== expect))) return [];
   return [
     '',
     `${plural(findings.length, 'finding')}:`,
     ...findings.flatMap(({ signature, known }) =>
-      wrapped(`  ${known ? chalk.dim('known:') : MARK.invalid} ${printable(signature)}`, columns, '    '),
+      wrapText(
+        `  ${known ? chalk.dim('known:') : VERDICT_SYMBOLS.invalid} ${printable(signature)}`,
+        columns,
+        '    ',
+      ),
     ),
   ];
 }
 
 /** Warnings of all checks, including those that passed. */
-export function warningLines(checks: readonly CheckResult[], room = ENDLESS): readonly string[] {
+export function warningLines(checks: readonly CheckResult[], room = UNLIMITED_SIZE): readonly string[] {
   return checks
     .flatMap(({ warnings = [] }) => warnings)
-    .flatMap((warning) => wrapped(`  ${chalk.yellow('!')} ${printable(warning)}`, room.columns, '    '));
+    .flatMap((warning) => wrapText(`  ${chalk.yellow('!')} ${printable(warning)}`, room.columns, '    '));
 }
 
 /** Returns the command that shows the messages of the most relevant operation, if messages were recorded. */
@@ -158,12 +162,12 @@ function messagesLine({ verdict, checks }: RunVerdict, path: string): readonly s
 }
 
 /** Returns a warning if clients fell well short of the requested rate, and '' otherwise. */
-function tooSlow({ ops, rate, checks }: RunVerdict): string {
+function lowRateWarning({ ops, rate, checks }: RunVerdict): string {
   const stats = checks.find(({ checker }) => checker === 'stats')?.details as StatsDetails | null | undefined;
   const { operations, seconds } = stats?.load ?? { operations: ops, seconds: stats?.seconds };
   if (!rate || !seconds) return '';
   const reached = operations / seconds;
-  if (reached >= NEARLY * rate) return '';
+  if (reached >= MIN_RATE_SHARE * rate) return '';
   return chalk.yellow(`, ${count(Math.round(reached))}/s instead of the planned ${count(rate)}/s`);
 }
 
@@ -172,13 +176,13 @@ export function checkLines(
   verdict: Verdict,
   checks: readonly CheckResult[],
   explanation?: Explanation,
-  room = ENDLESS,
+  room = UNLIMITED_SIZE,
 ): readonly string[] {
   const width = Math.max(0, ...checks.map(({ checker }) => checker.length));
   const lines = checks.flatMap((check) =>
     summariesOf(check).flatMap((summary) =>
-      wrapped(
-        `  ${isMeasurement(check) ? chalk.dim('·') : MARK[check.verdict]} ${check.checker.padEnd(width)}  ${printable(elidedSummary(summary))}`,
+      wrapText(
+        `  ${isMeasurement(check) ? chalk.dim('·') : VERDICT_SYMBOLS[check.verdict]} ${check.checker.padEnd(width)}  ${printable(elidedSummary(summary))}`,
         room.columns,
         ' '.repeat(width + 6),
       ),
@@ -205,7 +209,7 @@ function summariesOf({ checker, summary, anomalies }: CheckResult): readonly str
 }
 
 /** Returns the operations that prove a violation, or no lines if no check has a counterexample. */
-export function proofLines(checks: readonly CheckResult[], room = ENDLESS): readonly string[] {
+export function proofLines(checks: readonly CheckResult[], room = UNLIMITED_SIZE): readonly string[] {
   const invalid = (name: string): CheckResult | undefined =>
     checks.find(({ checker, verdict }) => checker === name && verdict === 'invalid');
   const transactions = invalid('transactions');
@@ -218,9 +222,11 @@ export function proofLines(checks: readonly CheckResult[], room = ENDLESS): read
 }
 
 /** Formats an explanation. Wraps and escapes the sentences, because they can be long and can contain client data. */
-function explanationLines({ pattern, sentences }: Explanation, { columns }: Room): readonly string[] {
+function explanationLines({ pattern, sentences }: Explanation, { columns }: TerminalSize): readonly string[] {
   return [
     chalk.bold(printable(pattern)),
-    ...sentences.flatMap((sentence) => wrapped(`  ${printable(sentence)}`, Math.min(columns, WIDTH), '    ')),
+    ...sentences.flatMap((sentence) =>
+      wrapText(`  ${printable(sentence)}`, Math.min(columns, WIDTH), '    '),
+    ),
   ];
 }

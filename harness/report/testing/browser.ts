@@ -3,13 +3,15 @@ import { execaSync } from 'execa';
 import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, onTestFinished } from 'vitest';
 
-const found = execaSync('which', ['chromium', 'chromium-browser', 'google-chrome'], { reject: false });
-const executablePath = found.stdout.split('\n')[0] ?? '';
+const browserLookup = execaSync('which', ['chromium', 'chromium-browser', 'google-chrome'], {
+  reject: false,
+});
+const executablePath = browserLookup.stdout.split('\n')[0] ?? '';
 
 export const hasBrowser = executablePath !== '';
 
 /** Text that leaves a trace in the page if any part of it is interpreted as markup or script. */
-export const MARKUP = `</script><script>window.ran = true</script><img src=x onerror="window.ran = true"><b id="planted">"'&\u001b[31m\u2028`;
+export const HOSTILE_MARKUP = `</script><script>window.ran = true</script><img src=x onerror="window.ran = true"><b id="planted">"'&\u001b[31m\u2028`;
 
 export const PHONE: BrowserContextOptions = { viewport: { width: 360, height: 640 }, colorScheme: 'dark' };
 

@@ -17,7 +17,7 @@ const SEEDS_PER_LOAD = 4;
  * Tries shorter runs of the same plan with other seeds. A rare failure is about as likely in sixteen short runs as in
  * one run of the same total length, and a shorter run makes all later passes cheaper.
  */
-export const sooner: Pass = {
+export const fasterSeed: Pass = {
   name: 'a seed that fails sooner',
   async shrink(from, attempt) {
     if (isExplicit(from.plan) || from.plan.time < MIN_DURATION_MS) return from;

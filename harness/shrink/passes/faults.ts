@@ -2,7 +2,7 @@
 import type { Link } from '../../../nemesis/host.ts';
 import { nodeNames, pairedLinks, type Plan } from '../../plan/index.ts';
 import { rotateNodes, withEffect, withSchedule, type Fault } from '../change.ts';
-import type { Failing, Pass } from '../failing.ts';
+import type { FailingRun, Pass } from '../failing.ts';
 import { fewer, firstOf } from './fewer.ts';
 
 /** Duration in ms below which shortening a fault does not help the reader. */
@@ -106,9 +106,9 @@ const AT_LEAST_ONE = { atLeast: 1 };
 
 /** Applies `shrink` to each fault from last to first, passing on the best result so far. */
 async function shrinkEachFault(
-  from: Failing,
-  shrink: (best: Failing, index: number) => Promise<Failing>,
-): Promise<Failing> {
+  from: FailingRun,
+  shrink: (best: FailingRun, index: number) => Promise<FailingRun>,
+): Promise<FailingRun> {
   let best = from;
   for (let index = listedFaults(from.plan).length - 1; index >= 0; index--) best = await shrink(best, index);
   return best;

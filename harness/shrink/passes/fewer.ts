@@ -1,19 +1,19 @@
 /** Helpers shared by most passes: shorten a list in a plan while the plan still fails. */
 import type { Plan } from '../../plan/index.ts';
 import { ddmin } from '../ddmin.ts';
-import type { Attempt, Failing } from '../failing.ts';
+import type { Attempt, FailingRun } from '../failing.ts';
 
 /** Maximum number of chunks into which a coarse pass splits a list. */
 const MAX_CHUNKS = 8;
 
 /** Minimizes `items` by delta debugging. `put` writes the kept items into the best plan so far. */
 export async function fewer<T>(
-  from: Failing,
+  from: FailingRun,
   items: readonly T[],
   attempt: Attempt,
   put: (plan: Plan, kept: readonly T[]) => Plan,
   { atLeast = 0, isCoarse = false } = {},
-): Promise<Failing> {
+): Promise<FailingRun> {
   let best = from;
   const fails = async (kept: readonly T[]): Promise<boolean> => {
     if (kept.length < atLeast) return false;
@@ -27,10 +27,10 @@ export async function fewer<T>(
 
 /** Returns the first candidate that still fails. */
 export async function firstOf(
-  from: Failing,
+  from: FailingRun,
   candidates: Iterable<Plan>,
   attempt: Attempt,
-): Promise<Failing | undefined> {
+): Promise<FailingRun | undefined> {
   for (const candidate of candidates) {
     const failing = await attempt(candidate);
     if (failing !== undefined) return failing;

@@ -1,10 +1,10 @@
 /** Removes the holds of threads. */
 import type { Hold } from '../../hosts/lockstep/holds/hold.ts';
 import type { Plan } from '../../plan/index.ts';
-import type { Failing, Pass } from '../failing.ts';
+import type { FailingRun, Pass } from '../failing.ts';
 import { fewestHolds } from '../fewest-holds.ts';
 
-const holdsOf = ({ run }: Failing): readonly Hold[] => run.held?.map(({ hold }) => hold) ?? [];
+const holdsOf = ({ run }: FailingRun): readonly Hold[] => run.held?.map(({ hold }) => hold) ?? [];
 
 function withHolds({ holds, ...plan }: Plan, list: readonly Hold[]): Plan {
   return list.length === 0 ? plan : { ...plan, holds: { ...(typeof holds === 'object' && holds), list } };

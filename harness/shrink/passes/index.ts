@@ -2,7 +2,7 @@
 import type { SystemEntry } from '../../fields/catalogue.ts';
 import type { Trial } from '../../trial/trial.ts';
 import type { Pass } from '../failing.ts';
-import { fewerBranches, fewerLanes, lessLoad, listedOneByOne, sooner } from './drawn.ts';
+import { fewerBranches, fewerLanes, lessLoad, listedOneByOne, fasterSeed } from './drawn.ts';
 import { fewerFaults, movedFault, shorterFaults, simplerFaults, singleFault } from './faults.ts';
 import { fewerHolds, noHolds } from './holds.ts';
 import { fewerNodes } from './nodes.ts';
@@ -47,7 +47,7 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
   return [
     onlyCheck(checker),
     endsWithViolation,
-    sooner,
+    fasterSeed,
     endsWithViolation,
     fewerLanes,
     fewerNodes(nodes.min),

@@ -1,14 +1,14 @@
 /** Removes nodes, trying pairs first: a majority is three for both five and four nodes, but two for three nodes. */
 import { nodeNames } from '../../plan/index.ts';
 import { withoutNodes } from '../change.ts';
-import type { Failing, Pass } from '../failing.ts';
+import type { FailingRun, Pass } from '../failing.ts';
 import { firstOf } from './fewer.ts';
 
 /** Returns the pass that removes nodes. `least` is the system's minimum number of nodes. */
 export const fewerNodes = (least: number): Pass => ({
   name: 'fewer nodes',
   async shrink(from, attempt) {
-    for (let best: Failing = from; ;) {
+    for (let best: FailingRun = from; ;) {
       const { nodes } = best.plan.system;
       const all = nodeNames(best.plan).toReversed();
       const gone = [

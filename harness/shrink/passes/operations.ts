@@ -4,7 +4,7 @@ import type { EverywhereDetails } from '../../../checkers/objects/everywhere.ts'
 import type { Plan, PlanOperation } from '../../plan/index.ts';
 import { proofsIn } from '../../report/proofs.ts';
 import { renumberClientsAndKeys, withOperations, withSchedule } from '../change.ts';
-import { listedTime, type Failing, type Pass } from '../failing.ts';
+import { listedTime, type FailingRun, type Pass } from '../failing.ts';
 import { fewer, firstOf } from './fewer.ts';
 
 const listedOperations = ({ workload }: Plan): readonly PlanOperation[] => workload.operations ?? [];
@@ -190,7 +190,7 @@ export const noGaps: Pass = {
 };
 
 /** Returns the time of the violation in ms since the load started, or undefined if the check does not report it. */
-function violatedAt(failing: Failing): number | undefined {
+function violatedAt(failing: FailingRun): number | undefined {
   const broken = detailsOf(failing.run.checks)?.keys.find(({ verdict }) => verdict === 'invalid');
   const blocked = broken?.counterexample?.operations.find(
     ({ invoke }) => invoke === broken.counterexample?.blocked,
@@ -199,7 +199,7 @@ function violatedAt(failing: Failing): number | undefined {
 }
 
 /** Returns the listed operations of the first counterexample, or the operation that added a lost element. */
-function provingOf({ plan, run }: Failing): readonly PlanOperation[] {
+function provingOf({ plan, run }: FailingRun): readonly PlanOperation[] {
   const everywhere = run.checks.find(({ checker }) => checker === 'everywhere')?.details;
   // The cast is safe: `details` has the type that the checker documents for its result.
   const lost = (everywhere as unknown as EverywhereDetails | null | undefined)?.lost.first[0];
@@ -227,7 +227,7 @@ function provingOf({ plan, run }: Failing): readonly PlanOperation[] {
   return listedOperations(plan).filter(isProving);
 }
 
-function detailsOf(checks: Failing['run']['checks']): LinearizableDetails | undefined {
+function detailsOf(checks: FailingRun['run']['checks']): LinearizableDetails | undefined {
   const found = checks.find(({ checker, verdict }) => checker === 'linearizable' && verdict === 'invalid');
   // The cast is safe: `details` has the type that the checker documents for its result.
   return (found?.details ?? undefined) as unknown as LinearizableDetails | undefined;

@@ -6,7 +6,7 @@ import { scheduledFault, stringifyPlan, type Plan } from '../../plan/index.ts';
 import { momentsOf, withSchedule } from '../change.ts';
 import type { Pass } from '../failing.ts';
 import { attempts, cut, failingRun, operation, pause, planOf, type Fault } from '../testing/oracle.ts';
-import { fewerLanes, lessLoad, sooner } from './drawn.ts';
+import { fewerLanes, lessLoad, fasterSeed } from './drawn.ts';
 import { fewerFaults, movedFault, shorterFaults, simplerFaults, singleFault } from './faults.ts';
 import { fewerNodes } from './nodes.ts';
 import {
@@ -66,7 +66,7 @@ test.each([
   closedGaps(),
   shorterRun,
   roundTimes,
-  sooner,
+  fasterSeed,
   fewerLanes,
   lessLoad,
 ])('the pass $name keeps everything if no smaller plan fails', async (pass) => {
@@ -334,7 +334,7 @@ describe('generated operations and faults', () => {
     time: 32_000,
   };
   test('shrinking switches to a seed that fails in a sixteenth of the time', async () => {
-    const left = await after(sooner, drawn, (p) => p.seed === 21 && p.time >= 2000);
+    const left = await after(fasterSeed, drawn, (p) => p.seed === 21 && p.time >= 2000);
     expect([left.seed, left.time]).toEqual([21, 2000]);
   });
   test('shrinking halves the load repeatedly while the plan fails', async () => {

@@ -4,8 +4,8 @@
  */
 import { Pairing } from '../../../checkers/pairing.ts';
 import type { PlanOperation } from '../../plan/index.ts';
-import { earlier, withOperations } from '../change.ts';
-import { listedTime, type Failing, type Pass } from '../failing.ts';
+import { shiftEarlier, withOperations } from '../change.ts';
+import { listedTime, type FailingRun, type Pass } from '../failing.ts';
 import { fewer } from './fewer.ts';
 
 export const fewerQueued: Pass = {
@@ -24,13 +24,13 @@ export const fewerQueued: Pass = {
         if (!left.has(operation))
           spared.set(operation.client, (spared.get(operation.client) ?? 0) + duration);
       const to = Math.max(0, first - Math.max(0, ...spared.values()));
-      return earlier(withOperations({ ...plan, seeds }, kept), first, to);
+      return shiftEarlier(withOperations({ ...plan, seeds }, kept), first, to);
     });
   },
 };
 
 /** Returns the durations in ms of the listed operations that completed by `moment`. */
-function durationsBefore(moment: number, failing: Failing): ReadonlyMap<PlanOperation, number> {
+function durationsBefore(moment: number, failing: FailingRun): ReadonlyMap<PlanOperation, number> {
   const durations = new Map<PlanOperation, number>();
   const waiting = [...(failing.plan.workload.operations ?? [])];
   const pairing = new Pairing();

@@ -3,7 +3,7 @@ import { asksForInvariants } from '../../programs/chosen-invariants.ts';
 import type { OptionSpec } from '../../../systems/contract.ts';
 import type { CheckName, Plan } from '../../plan/index.ts';
 import { withEffect, type Fault } from '../change.ts';
-import type { Failing, Pass } from '../failing.ts';
+import type { FailingRun, Pass } from '../failing.ts';
 import { fewer, firstOf } from './fewer.ts';
 
 /** Constant message latency and fsync time, in ms. */
@@ -91,7 +91,7 @@ export const plainNetwork: Pass = {
       sim: { ...plan.sim, ...step },
     });
     const all = Object.assign({}, ...steps) as Partial<Plan['sim']>;
-    let best: Failing = from;
+    let best: FailingRun = from;
     for (const step of [all, ...steps]) {
       const candidate = with_(best.plan, step);
       if (JSON.stringify(candidate.sim) === JSON.stringify(best.plan.sim)) continue;
@@ -109,7 +109,7 @@ export const plainMessages: Pass = {
   name: 'a plain network',
   retries: 1,
   async shrink(from, attempt) {
-    let best: Failing = from;
+    let best: FailingRun = from;
     for (const simplify of [
       withoutRandomFault('duplicate'),
       withoutStalls,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { loadCatalogue } from '../../plan/index.ts';
 import { resolvePlan } from '../../plan/resolve.ts';
-import type { Failing } from '../failing.ts';
+import type { FailingRun } from '../failing.ts';
 import { fewerSteps } from './steps.ts';
 
 const PLAN = `
@@ -17,7 +17,7 @@ workload:
 test('shrinking keeps only the transaction steps that the failure needs', async () => {
   const resolved = resolvePlan(PLAN, 'p.yaml', {}, await loadCatalogue());
   if (!('plan' in resolved)) throw new Error(JSON.stringify(resolved.problems));
-  const failing = { plan: resolved.plan } as Failing;
+  const failing = { plan: resolved.plan } as FailingRun;
   const shrunk = await fewerSteps.shrink(failing, (plan) => {
     const fails = JSON.stringify(plan.workload.operations).includes('["append","k1",1]');
     return Promise.resolve(fails ? { ...failing, plan } : undefined);

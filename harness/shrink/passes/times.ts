@@ -1,7 +1,7 @@
 /** Passes that remove idle time: move events earlier, round their times, and end the run after the last event. */
 import { nanoseconds, type Plan } from '../../plan/index.ts';
-import { earlier, fitsInRun, momentsOf, withTimes } from '../change.ts';
-import type { Failing, Pass } from '../failing.ts';
+import { shiftEarlier, fitsInRun, momentsOf, withTimes } from '../change.ts';
+import type { FailingRun, Pass } from '../failing.ts';
 import { firstOf } from './fewer.ts';
 
 /** Gaps shorter than this many ms are not worth an attempt. */
@@ -39,7 +39,7 @@ export const closedGaps = (least = 0): Pass => ({
         const gap = moment - before;
         if (gap * share < Math.max(MIN_GAP_MS, least * best.plan.time)) break;
         const to = share === 1 ? before : Math.max(before, nanoseconds(moment - gap * share));
-        const candidate = earlier(best.plan, moment, to);
+        const candidate = shiftEarlier(best.plan, moment, to);
         const closer = fitsInRun(candidate) ? await attempt(candidate) : undefined;
         if (closer === undefined) share /= 2;
         else best = closer;
@@ -84,7 +84,7 @@ export const roundTimes: Pass = {
     const rounded = ROUNDING_UNITS.map((grid) =>
       withTimes(from.plan, (time) => roundDown(time, grid)),
     ).filter((candidate) => isNew(candidate, from.plan) && fitsInRun(candidate));
-    let best: Failing = (await firstOf(from, rounded, attempt)) ?? from;
+    let best: FailingRun = (await firstOf(from, rounded, attempt)) ?? from;
     for (const moment of momentsOf(best.plan)) {
       const { plan } = best;
       const candidates = ROUNDING_UNITS.map((grid) =>

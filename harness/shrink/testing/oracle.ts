@@ -2,7 +2,7 @@
 import type { Plan, PlanOperation } from '../../plan/index.ts';
 import { scheduledFault } from '../../plan/index.ts';
 import type { SimulationResult } from '../../runner/run-in-memory.ts';
-import type { Attempt, Failing } from '../failing.ts';
+import type { Attempt, FailingRun } from '../failing.ts';
 
 export type Fault = NonNullable<Plan['schedule']>[number];
 
@@ -109,6 +109,6 @@ export function attempts(fails: (plan: Plan) => boolean): { attempt: Attempt; tr
   };
 }
 
-export function failingRun(plan: Plan): Failing {
+export function failingRun(plan: Plan): FailingRun {
   return { plan, run: runOf(plan, 'invalid') };
 }

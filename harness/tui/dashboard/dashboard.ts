@@ -3,7 +3,7 @@
  * ten redraws per second; a key press redraws immediately.
  */
 import type { RunEvent } from '../../runner/events.ts';
-import type { Live, RunHandle } from '../../runner/live.ts';
+import type { LiveControl, RunHandle } from '../../runner/live.ts';
 import { systemOf } from '../../programs/system-of.ts';
 import type { Size, View } from '../screen.ts';
 import type { KeyName } from '../keys.ts';
@@ -12,12 +12,12 @@ import { frameOf, type Frame } from './frame.ts';
 import type { ManualFaultKind } from '../../faults/by-hand.ts';
 import { faultMenu } from './fault-menu.ts';
 import { LogTail } from './log-tail.ts';
-import { NOTHING_YET, pictureAfter, type DashboardState } from './picture.ts';
+import { INITIAL_STATE, stateAfter, type DashboardState } from './picture.ts';
 import { INITIAL_UI, press, uiAfter, type Action, type Decision, type Ui } from './ui.ts';
 
 const FRAME_MS = 100;
 /** How long to wait for the user's decision after a violation before following the plan, in ms. */
-const THINKING_MS = 10_000;
+const DECISION_TIMEOUT_MS = 10_000;
 
 export interface DashboardOptions {
   /** The 1-based number of this run out of `turns`. */
@@ -29,7 +29,7 @@ export interface DashboardOptions {
 
 export class Dashboard implements View {
   readonly #options: DashboardOptions;
-  #picture: DashboardState = NOTHING_YET;
+  #state: DashboardState = INITIAL_STATE;
   #ui: Ui = INITIAL_UI;
   #menu: readonly ManualFaultKind[] = [];
   #frame: Pick<Frame, 'length' | 'height'> = { length: 0, height: 0 };
@@ -38,14 +38,14 @@ export class Dashboard implements View {
   /** The value of `performance.now()` at the start of the run. */
   #start = performance.now();
   /** The pending prompt after a violation: its deadline, and a callback that stops or continues the run. */
-  #thinking: { readonly until: number; readonly ends: (ends: boolean) => void } | undefined;
+  #pendingPrompt: { readonly until: number; readonly ends: (ends: boolean) => void } | undefined;
   #version = 0;
-  #changed: () => void = () => {};
+  #onChange: () => void = () => {};
   #lastDrawn = -Infinity;
   #next: NodeJS.Timeout | undefined;
   readonly #clock: NodeJS.Timeout;
 
-  readonly live: Live = {
+  readonly live: LiveControl = {
     onHandle: (handle) => (this.#handle = handle),
     mayEnd: () => this.#askWhetherToStop(),
   };
@@ -62,9 +62,9 @@ export class Dashboard implements View {
   }
 
   readonly onEvent = (event: RunEvent): void => {
-    const before = this.#picture;
-    this.#picture = pictureAfter(before, event);
-    this.#ui = uiAfter(this.#ui, before, this.#picture);
+    const before = this.#state;
+    this.#state = stateAfter(before, event);
+    this.#ui = uiAfter(this.#ui, before, this.#state);
     if (event.kind === 'started') this.#onStarted(event);
     if ('ms' in event) this.#start = performance.now() - event.ms;
     // Do not stop a run that is already finishing, because its final reads may reveal more about the violation.
@@ -74,8 +74,8 @@ export class Dashboard implements View {
 
   /** Adds a CLI message to the timeline, since nothing can be printed while the dashboard is open. */
   note(text: string): void {
-    const { timeline, ms } = this.#picture;
-    this.#picture = { ...this.#picture, timeline: [...timeline, { ms, text: text.trim(), tone: 'bad' }] };
+    const { timeline, ms } = this.#state;
+    this.#state = { ...this.#state, timeline: [...timeline, { ms, text: text.trim(), tone: 'bad' }] };
     this.#redraw();
   }
 
@@ -88,7 +88,7 @@ export class Dashboard implements View {
 
   frame({ columns, rows }: Size): readonly Line[] {
     const { turn, turns } = this.#options;
-    const picture = this.#picture;
+    const picture = this.#state;
     const node = picture.nodes[this.#ui.node]?.node;
     const isLogShown = this.#ui.tab === 'log' || columns >= 120;
     const frame = frameOf(
@@ -101,7 +101,7 @@ export class Dashboard implements View {
         now: picture.phase === 'judging' || picture.phase === 'judged' ? picture.ms : this.#elapsed(),
         log: (isLogShown && node !== undefined && this.#tail?.linesOf(node)) || [],
         epoch: Date.now() - this.#elapsed(),
-        endsIn: this.#thinking && this.#thinking.until - performance.now(),
+        endsIn: this.#pendingPrompt && this.#pendingPrompt.until - performance.now(),
       },
       columns,
       rows,
@@ -111,7 +111,7 @@ export class Dashboard implements View {
   }
 
   key(name: KeyName): void {
-    const seen = { picture: this.#picture, menu: this.#menu, ...this.#frame };
+    const seen = { picture: this.#state, menu: this.#menu, ...this.#frame };
     const { ui, action } = press(this.#ui, name, seen);
     this.#ui = ui;
     if (action !== undefined) this.#act(action);
@@ -119,8 +119,8 @@ export class Dashboard implements View {
   }
 
   readonly subscribe = (changed: () => void): (() => void) => {
-    this.#changed = changed;
-    return () => (this.#changed = () => {});
+    this.#onChange = changed;
+    return () => (this.#onChange = () => {});
   };
 
   readonly version = (): number => this.#version;
@@ -152,7 +152,7 @@ export class Dashboard implements View {
         return this.#showIfRefused(handle?.startFault(action.entry));
       case 'decide': {
         const ends = action.decision !== 'continue';
-        if (this.#thinking) this.#decide(ends);
+        if (this.#pendingPrompt) this.#decide(ends);
         else if (ends) handle?.end();
         return;
       }
@@ -174,17 +174,17 @@ export class Dashboard implements View {
       return Promise.resolve(true);
     }
     return new Promise((ends) => {
-      this.#thinking = { until: performance.now() + THINKING_MS, ends };
+      this.#pendingPrompt = { until: performance.now() + DECISION_TIMEOUT_MS, ends };
     });
   }
 
   #decide(ends: boolean): void {
-    this.#thinking?.ends(ends);
-    this.#thinking = undefined;
+    this.#pendingPrompt?.ends(ends);
+    this.#pendingPrompt = undefined;
   }
 
   #tick(): void {
-    if (this.#thinking && performance.now() > this.#thinking.until) {
+    if (this.#pendingPrompt && performance.now() > this.#pendingPrompt.until) {
       this.#ui = { ...this.#ui, decision: 'stop' };
       this.#decide(true);
     }
@@ -206,6 +206,6 @@ export class Dashboard implements View {
     this.#next = undefined;
     this.#lastDrawn = performance.now();
     this.#version++;
-    this.#changed();
+    this.#onChange();
   }
 }

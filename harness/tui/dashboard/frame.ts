@@ -11,7 +11,7 @@ import { linkMatrix } from './link-matrix.ts';
 import { logLine } from './log-panel.ts';
 import { menuLines, menuTitle } from './menu-panel.ts';
 import { nodeTable } from './nodes-panel.ts';
-import { faultByHand, type DashboardState } from './picture.ts';
+import { manualFault, type DashboardState } from './picture.ts';
 import { timelineLine } from './timeline-panel.ts';
 import { isOn, tabsOf, type Tab, type Ui } from './ui.ts';
 import { violationLines } from './violation-panel.ts';
@@ -195,7 +195,7 @@ function hintsOf({ picture, ui }: FrameInput): readonly KeyHint[] {
     ...(picture.phase === 'running'
       ? [
           { key: 'p', does: picture.paused ? 'resume' : 'pause' },
-          faultByHand(picture) ? { key: 'h', does: 'heal' } : { key: 'f', does: 'fault' },
+          manualFault(picture) ? { key: 'h', does: 'heal' } : { key: 'f', does: 'fault' },
           { key: 'e', does: 'end' },
         ]
       : []),

@@ -2,7 +2,7 @@
 import { count } from '../../words/text.ts';
 import { cell, numberCell, span, type Line, type Span, type Style } from '../spans.ts';
 import type { NodeView, DashboardState } from './picture.ts';
-import { reachOf, type Reach } from './reach.ts';
+import { connectivityOf, type Connectivity } from './reach.ts';
 
 type Status = NonNullable<NodeView['status']>;
 
@@ -45,7 +45,7 @@ export function nodeTable({ nodes, links, phase }: DashboardState): readonly Lin
   const header = [span('  '), cell('node', 5, 'title'), cell('state', 12, 'title')];
   const rows = nodes.map((node): Line => {
     const { sign, word, style } =
-      phase === 'starting' ? STARTING_STATE : stateOf(node, reachOf(node.node, names, links));
+      phase === 'starting' ? STARTING_STATE : stateOf(node, connectivityOf(node.node, names, links));
     // The last status of an unresponsive node is dimmed, because it may be out of date.
     const statusStyle: Style = node.answers ? 'plain' : 'dim';
     return [
@@ -73,7 +73,7 @@ function leaderLabel({ node }: NodeView, leader: string | null): string {
 
 function stateOf(
   { state, answers, status }: NodeView,
-  reach: Reach,
+  reach: Connectivity,
 ): { readonly sign: string; readonly word: string; readonly style: Style } {
   if (state === 'paused') return { sign: '‖', word: 'paused', style: 'fault' };
   if (state === 'down') return { sign: '✗', word: 'down', style: 'fault' };

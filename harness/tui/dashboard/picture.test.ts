@@ -3,16 +3,16 @@ import type { RunEvent } from '../../runner/events.ts';
 import type { Plan } from '../../plan/index.ts';
 import { fault, look, sceneOf, second, stagedPlan } from './fixtures/scenes.ts';
 import { faultsDuring } from './fault-views.ts';
-import { faultByHand, NOTHING_YET, pictureAfter, type DashboardState } from './picture.ts';
-import { reachOf } from './reach.ts';
+import { manualFault, INITIAL_STATE, stateAfter, type DashboardState } from './picture.ts';
+import { connectivityOf } from './reach.ts';
 
 let plan: Plan;
 beforeAll(async () => {
   plan = await stagedPlan();
 });
 
-const after = (events: readonly RunEvent[], before = NOTHING_YET): DashboardState =>
-  events.reduce(pictureAfter, before);
+const after = (events: readonly RunEvent[], before = INITIAL_STATE): DashboardState =>
+  events.reduce(stateAfter, before);
 
 test('totals, rates and the clock are updated each second, and the number of stored seconds is bounded', () => {
   const picture = after([
@@ -74,11 +74,11 @@ test('a fault is active from its start to its stop, and a skipped or failed one 
 
 test('a manual fault is tracked from its request until it is healed', () => {
   const asked = after([fault(1, 'nemesis-hand', 'invoke', 'pause.start', {})]);
-  expect(faultByHand(asked)).toMatchObject({ lane: 'hand', about: undefined });
+  expect(manualFault(asked)).toMatchObject({ lane: 'hand', about: undefined });
   const on = after([fault(1.1, 'nemesis-hand', 'ok', 'pause.start', { about: 'n1' })], asked);
-  expect(faultByHand(on)).toMatchObject({ about: 'n1' });
+  expect(manualFault(on)).toMatchObject({ about: 'n1' });
   const healed = after([fault(2, 'nemesis-hand', 'ok', 'pause.stop', { observed: true })], on);
-  expect(faultByHand(healed)).toBeUndefined();
+  expect(manualFault(healed)).toBeUndefined();
   expect(healed.timeline.map(({ text }) => text)).toEqual(['▼ pause by hand n1', '▲ pause by hand over']);
 });
 
@@ -104,7 +104,7 @@ test.each([
     const [from = '', to = ''] = cut.split('>');
     return { link: { from, to }, cut: 'stall' as const };
   });
-  expect(reachOf('n1', ['n1', 'n2', 'n3'], links)).toBe(reach);
+  expect(connectivityOf('n1', ['n1', 'n2', 'n3'], links)).toBe(reach);
 });
 
 test('a slow link does not mark a node as isolated', () => {
@@ -113,5 +113,5 @@ test('a slow link does not mark a node as isolated', () => {
     { link: { from: 'n1', to: 'n2' }, shape },
     { link: { from: 'n2', to: 'n1' }, shape },
   ];
-  expect(reachOf('n1', ['n1', 'n2'], links)).toBe('whole');
+  expect(connectivityOf('n1', ['n1', 'n2'], links)).toBe('whole');
 });

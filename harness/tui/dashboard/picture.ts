@@ -66,7 +66,7 @@ export interface DashboardState {
   readonly explanation: Explanation | undefined;
 }
 
-export const NOTHING_YET: DashboardState = {
+export const INITIAL_STATE: DashboardState = {
   plan: undefined,
   folder: '',
   phase: 'starting',
@@ -86,7 +86,7 @@ export const NOTHING_YET: DashboardState = {
 };
 
 /** Returns the state after applying `event`. */
-export function pictureAfter(before: DashboardState, event: RunEvent): DashboardState {
+export function stateAfter(before: DashboardState, event: RunEvent): DashboardState {
   const after = applyEvent(before, event);
   const ms = 'ms' in event ? event.ms : event.kind === 'fault' ? event.op.time / 1e6 : before.ms;
   return { ...after, ms: Math.max(before.ms, ms) };
@@ -214,7 +214,7 @@ function withNote(
 }
 
 /** Returns the manual fault that is starting or active, if any. */
-export function faultByHand({ faults }: DashboardState): FaultView | undefined {
+export function manualFault({ faults }: DashboardState): FaultView | undefined {
   return faults.findLast(({ lane, until }) => lane === 'hand' && until === undefined);
 }
 

@@ -3,9 +3,13 @@ import type { BrokenLink } from '../../../nemesis/index.ts';
 import type { NodeId } from '../../../systems/contract.ts';
 
 /** `deaf` cannot receive from any node, `mute` cannot send to any node, and `isolated` is both. */
-export type Reach = 'whole' | 'partly' | 'deaf' | 'mute' | 'isolated';
+export type Connectivity = 'whole' | 'partly' | 'deaf' | 'mute' | 'isolated';
 
-export function reachOf(node: NodeId, nodes: readonly NodeId[], links: readonly BrokenLink[]): Reach {
+export function connectivityOf(
+  node: NodeId,
+  nodes: readonly NodeId[],
+  links: readonly BrokenLink[],
+): Connectivity {
   const others = nodes.filter((other) => other !== node);
   const isCut = (from: NodeId, to: NodeId): boolean =>
     links.some(({ link, cut }) => cut !== undefined && link.from === from && link.to === to);

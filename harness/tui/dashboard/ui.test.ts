@@ -2,7 +2,7 @@ import { beforeAll, expect, test } from 'vitest';
 import type { Plan } from '../../plan/index.ts';
 import { faultMenu } from './fault-menu.ts';
 import { NODES, sceneOf, stagedPlan } from './fixtures/scenes.ts';
-import { NOTHING_YET, pictureAfter, type DashboardState } from './picture.ts';
+import { INITIAL_STATE, stateAfter, type DashboardState } from './picture.ts';
 import { INITIAL_UI, press, uiAfter, type Action, type Ui } from './ui.ts';
 
 let plan: Plan;
@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 
 const pictureOf = (scene: Parameters<typeof sceneOf>[0]): DashboardState =>
-  sceneOf(scene, plan, '/run').reduce(pictureAfter, NOTHING_YET);
+  sceneOf(scene, plan, '/run').reduce(stateAfter, INITIAL_STATE);
 const menu = faultMenu({ nodes: NODES, leaderRole: 'leader' });
 
 /** Presses the keys in turn, and returns the resulting UI state and the actions that were triggered. */

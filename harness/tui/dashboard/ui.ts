@@ -4,9 +4,9 @@
  */
 import type { NemesisEntry } from '../../../nemesis/faults.ts';
 import type { KeyName } from '../keys.ts';
-import { FOLLOW_END, scrolled, AT_TOP, type Scroll } from '../scroll.ts';
+import { FOLLOW_END, applyScrollKey, AT_TOP, type Scroll } from '../scroll.ts';
 import type { ManualFaultKind } from '../../faults/by-hand.ts';
-import { faultByHand, type DashboardState } from './picture.ts';
+import { manualFault, type DashboardState } from './picture.ts';
 
 const TABS = ['faults', 'log', 'checks', 'violation'] as const;
 export type Tab = (typeof TABS)[number];
@@ -80,7 +80,7 @@ export function press(before: Ui, key: KeyName, seen: ScreenContext): KeyResult 
 function pressWithoutOverlay(ui: Ui, key: KeyName, seen: ScreenContext): KeyResult {
   const { picture } = seen;
   const tabs = tabsOf(picture);
-  const moved = scrolled(ui.scrolls[ui.tab], key, seen.length, seen.height);
+  const moved = applyScrollKey(ui.scrolls[ui.tab], key, seen.length, seen.height);
   if (moved !== undefined) return { ui: { ...ui, scrolls: { ...ui.scrolls, [ui.tab]: moved } } };
   const decides = picture.violation !== undefined && ui.decision === 'asked' && isOn(picture);
   switch (key) {
@@ -107,11 +107,11 @@ function pressWithoutOverlay(ui: Ui, key: KeyName, seen: ScreenContext): KeyResu
       return { ui, action: { kind: picture.paused ? 'resume' : 'pause' } };
     case 'f':
       if (picture.phase !== 'running') return { ui: { ...ui, hint: 'no fault can be started now' } };
-      if (faultByHand(picture))
+      if (manualFault(picture))
         return { ui: { ...ui, hint: 'a manual fault is already active: h heals it' } };
       return { ui: { ...ui, overlay: { kind: 'menu', of: undefined, cursor: 0 } } };
     case 'h':
-      if (faultByHand(picture)) return { ui, action: { kind: 'heal' } };
+      if (manualFault(picture)) return { ui, action: { kind: 'heal' } };
       return { ui: { ...ui, hint: 'no manual fault is active' } };
     case 'e':
     case 'q':
@@ -131,7 +131,7 @@ function pressWithoutOverlay(ui: Ui, key: KeyName, seen: ScreenContext): KeyResu
 }
 
 function inHelp(ui: Ui, scroll: Scroll, key: KeyName, { length, height }: ScreenContext): KeyResult {
-  const moved = scrolled(scroll, key, length, height);
+  const moved = applyScrollKey(scroll, key, length, height);
   return { ui: moved === undefined ? closeOverlay(ui) : { ...ui, overlay: { kind: 'help', scroll: moved } } };
 }
 

@@ -20,13 +20,13 @@ export class CounterexamplePane implements Pane {
   readonly #run: Run;
   readonly #host: PaneHost;
   readonly #jump: (index: number) => void;
-  #all: readonly Counterexample[] | undefined;
+  #counterexamples: readonly Counterexample[] | undefined;
   #problem: string | undefined;
-  #nth = 0;
+  #currentIndex = 0;
   #order = 0;
   #step = 0;
   /** The scroll offset, which applies first to the process rows and then to the remaining operations. */
-  #down = 0;
+  #scrollOffset = 0;
 
   /** `jump` is a callback that selects an op in the list of all ops. */
   constructor(run: Run, host: PaneHost, jump: (index: number) => void) {
@@ -41,7 +41,7 @@ export class CounterexamplePane implements Pane {
     const [run, host] = [this.#run, this.#host];
     run.counterexamples().then(
       (all) => {
-        this.#all = all;
+        this.#counterexamples = all;
         this.#step = this.#steps.length - 1;
         host.changed();
       },
@@ -63,27 +63,27 @@ export class CounterexamplePane implements Pane {
     const last = this.#steps.length - 1;
     switch (name) {
       case 'left':
-        return this.#go(this.#step - 1);
+        return this.#goToStep(this.#step - 1);
       case 'right':
-        return this.#go(this.#step + 1);
+        return this.#goToStep(this.#step + 1);
       case 'home':
-        return this.#go(0);
+        return this.#goToStep(0);
       case 'end':
-        return this.#go(last);
+        return this.#goToStep(last);
       case 'up':
-        this.#down = Math.max(0, this.#down - 1);
+        this.#scrollOffset = Math.max(0, this.#scrollOffset - 1);
         return true;
       case 'down':
-        this.#down++;
+        this.#scrollOffset++;
         return true;
       case 'o':
         this.#order = (this.#order + 1) % Math.max(1, shown.orders.length);
-        return this.#go(this.#steps.length - 1);
+        return this.#goToStep(this.#steps.length - 1);
       case 'n':
-        this.#nth = (this.#nth + 1) % this.#all!.length;
+        this.#currentIndex = (this.#currentIndex + 1) % this.#counterexamples!.length;
         this.#order = 0;
-        this.#down = 0;
-        return this.#go(this.#steps.length - 1);
+        this.#scrollOffset = 0;
+        return this.#goToStep(this.#steps.length - 1);
       case 'v':
         this.#jump(shown.blocked);
         return true;
@@ -104,7 +104,7 @@ export class CounterexamplePane implements Pane {
   #scroll(name: KeyName): boolean {
     const by = { up: -1, down: 1, pageup: -10, pagedown: 10, home: -Infinity }[name];
     if (by === undefined) return false;
-    this.#down = Math.max(0, this.#down + by);
+    this.#scrollOffset = Math.max(0, this.#scrollOffset + by);
     return true;
   }
 
@@ -115,40 +115,40 @@ export class CounterexamplePane implements Pane {
       { key: '←→', does: 'step' },
       { key: 'Home/End', does: 'first, last' },
       ...(shown.orders.length > 1 ? [{ key: 'o', does: 'another order' }] : []),
-      ...((this.#all?.length ?? 0) > 1 ? [{ key: 'n', does: 'next key' }] : []),
+      ...((this.#counterexamples?.length ?? 0) > 1 ? [{ key: 'n', does: 'next key' }] : []),
       { key: 'Enter', does: 'go to op' },
       { key: 'l', does: 'node logs' },
     ];
   }
 
   get #current(): Counterexample | undefined {
-    return this.#all?.[this.#nth];
+    return this.#counterexamples?.[this.#currentIndex];
   }
 
   get #steps(): Order['steps'] {
     return this.#current?.orders[this.#order]?.steps ?? [];
   }
 
-  #go(step: number): true {
+  #goToStep(step: number): true {
     this.#step = Math.max(0, Math.min(this.#steps.length - 1, step));
     return true;
   }
 
   #emptyStateLines(width: number): readonly Line[] {
     if (this.#problem !== undefined) return wrapText(this.#problem, width, 'bad');
-    if (this.#all === undefined) return [line('  reading …', 'dim')];
+    if (this.#counterexamples === undefined) return [line('  reading …', 'dim')];
     const { findings } = this.#run;
     if (findings === undefined)
       return [line('  Not checked yet: press J to check it, as faultline check does.')];
     const broken = findings.checks.find((check) => check.verdict === 'invalid');
     if (broken === undefined) return [line('  There is no violation in this run.', 'dim')];
     const details = JSON.stringify(broken.details ?? null, tagsAsText, 2).split('\n');
-    this.#down = Math.min(this.#down, details.length - 1);
+    this.#scrollOffset = Math.min(this.#scrollOffset, details.length - 1);
     return [
       ...wrapText(`${broken.checker}: ${broken.summary}`, width, 'bad'),
       [],
       line('This check has no operation order to step through. Its details:', 'dim'),
-      ...details.slice(this.#down, this.#down + 500).map((one) => line(one)),
+      ...details.slice(this.#scrollOffset, this.#scrollOffset + 500).map((one) => line(one)),
     ];
   }
 
@@ -183,10 +183,13 @@ export class CounterexamplePane implements Pane {
     const left = Math.max(0, room - height);
     const hidden = Math.max(0, processes.length - height);
     const spare = Math.max(0, below.length - left);
-    this.#down = Math.min(this.#down, hidden + spare);
+    this.#scrollOffset = Math.min(this.#scrollOffset, hidden + spare);
     const focusRow = layout.processes.indexOf(focus?.operation.process ?? '');
-    const top = Math.max(0, Math.min(hidden, this.#down > 0 ? this.#down : focusRow - height + 1));
-    const skipped = Math.max(0, Math.min(spare, this.#down - hidden));
+    const top = Math.max(
+      0,
+      Math.min(hidden, this.#scrollOffset > 0 ? this.#scrollOffset : focusRow - height + 1),
+    );
+    const skipped = Math.max(0, Math.min(spare, this.#scrollOffset - hidden));
     return [
       ...head,
       ...processes.slice(top, top + height),

@@ -4,29 +4,29 @@
 const MARGIN = 2;
 
 export class Cursor {
-  #at = 0;
+  #position = 0;
   #top = 0;
   #height = 1;
 
   get at(): number {
-    return this.#at;
+    return this.#position;
   }
 
   /** Moves the cursor to `at`, centering the viewport if that row was off screen. */
   go(at: number, length: number): void {
     const isFar = at < this.#top || at >= this.#top + this.#height;
-    this.#at = Math.max(0, Math.min(at, length - 1));
-    if (isFar) this.#top = this.#at - (this.#height >> 1);
+    this.#position = Math.max(0, Math.min(at, length - 1));
+    if (isFar) this.#top = this.#position - (this.#height >> 1);
   }
 
   /** Returns the index of the first visible item, for a list of `length` items in `height` rows. */
   topFor(length: number, height: number): number {
     this.#height = Math.max(1, height);
-    this.#at = Math.max(0, Math.min(this.#at, length - 1));
+    this.#position = Math.max(0, Math.min(this.#position, length - 1));
     const margin = Math.min(MARGIN, (this.#height - 1) >> 1);
     const top = Math.min(
-      Math.max(this.#top, this.#at - this.#height + 1 + margin),
-      Math.max(0, this.#at - margin),
+      Math.max(this.#top, this.#position - this.#height + 1 + margin),
+      Math.max(0, this.#position - margin),
     );
     this.#top = Math.max(0, Math.min(top, length - this.#height));
     return this.#top;
@@ -67,6 +67,6 @@ export class Cursor {
   }
 
   #move(by: number, length: number): void {
-    this.#at = Math.max(0, Math.min(this.#at + by, length - 1));
+    this.#position = Math.max(0, Math.min(this.#position + by, length - 1));
   }
 }

@@ -33,7 +33,7 @@ export class Inspector implements View, PaneHost {
   readonly #panes: Pane[] = [];
   #prompt: Prompt | undefined;
   #message: Line | undefined;
-  #copied: string | undefined;
+  #copiedText: string | undefined;
   #version = 0;
   #listener: (() => void) | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -68,7 +68,7 @@ export class Inspector implements View, PaneHost {
       return this.#draw();
     }
     this.#message = undefined;
-    this.#copied = undefined;
+    this.#copiedText = undefined;
     const pane = this.#panes.at(-1);
     if (pane?.key(name) !== true) this.#handleGlobalKey(name);
     this.#draw();
@@ -108,7 +108,7 @@ export class Inspector implements View, PaneHost {
     // Escape newlines, which would execute the command when it is pasted.
     const text = printableLine(command);
     this.#options.send(`\x1b]52;c;${Buffer.from(text).toString('base64')}\x07`);
-    this.#copied = text;
+    this.#copiedText = text;
   }
 
   end(): void {
@@ -145,10 +145,10 @@ export class Inspector implements View, PaneHost {
     ];
     const own = keyBar(rest, width);
     const keys = [...keyBar(pane.hints(), width - widthOf(own) - 1), span(' '), ...own];
-    if (this.#copied !== undefined) {
+    if (this.#copiedText !== undefined) {
       return [
         line(' Copied to the clipboard if your terminal supports OSC 52. The command is:', 'good'),
-        ...wrapText(this.#copied, width, 'bold'),
+        ...wrapText(this.#copiedText, width, 'bold'),
         keys,
       ];
     }

@@ -45,7 +45,7 @@ export class LineHistory implements HistorySource {
   readonly #offsets: number[] = [];
   readonly #times: number[] = [];
   #pass: Generator<void> | undefined;
-  #indexed = 0;
+  #indexedBytes = 0;
   #isClosed = false;
 
   /** Opens the file and indexes its first chunk. Throws if the file cannot be opened. */
@@ -59,7 +59,7 @@ export class LineHistory implements HistorySource {
   }
 
   get progress(): number {
-    return this.#size === 0 ? 1 : Math.min(1, this.#indexed / this.#size);
+    return this.#size === 0 ? 1 : Math.min(1, this.#indexedBytes / this.#size);
   }
 
   async load(onChange: () => void): Promise<void> {
@@ -74,7 +74,7 @@ export class LineHistory implements HistorySource {
   rows(from: number, count: number): readonly Row[] {
     const found: Row[] = [];
     const end = Math.min(this.length, from + count);
-    for (const [row, at] of this.#from(Math.max(0, from))) {
+    for (const [row, at] of this.#rowsFrom(Math.max(0, from))) {
       if (at >= end) break;
       found.push(row);
       if (at === end - 1) break;
@@ -91,7 +91,7 @@ export class LineHistory implements HistorySource {
       else high = middle;
     }
     const start = Math.max(0, low - 1) * INDEX_STRIDE;
-    for (const [row, at] of this.#from(start)) if ((timeOf(row) ?? -1) >= time) return at;
+    for (const [row, at] of this.#rowsFrom(start)) if ((timeOf(row) ?? -1) >= time) return at;
     return this.length;
   }
 
@@ -102,7 +102,7 @@ export class LineHistory implements HistorySource {
 
   async scan(visit: (row: Row, at: number) => 'stop' | undefined, from = 0): Promise<void> {
     let until = performance.now() + SLICE_MS;
-    for (const [row, at] of this.#from(from)) {
+    for (const [row, at] of this.#rowsFrom(from)) {
       if (visit(row, at) === 'stop' || this.#isClosed) return;
       if (at % INDEX_STRIDE !== 0 || performance.now() < until) continue;
       await turn();
@@ -142,10 +142,10 @@ export class LineHistory implements HistorySource {
         this.#times.push(this.lastTime);
       }
       this.length++;
-      this.#indexed = offset + (to - from) + 1;
+      this.#indexedBytes = offset + (to - from) + 1;
       if (isLastOfChunk) yield;
     }
-    this.#indexed = this.#size;
+    this.#indexedBytes = this.#size;
   }
 
   /** Updates the counts, faults and last time from one line. */
@@ -169,7 +169,7 @@ export class LineHistory implements HistorySource {
   }
 
   /** Yields each row with its number, from `start` to the last indexed row. */
-  *#from(start: number): Generator<readonly [Row, number]> {
+  *#rowsFrom(start: number): Generator<readonly [Row, number]> {
     const place = Math.floor(start / INDEX_STRIDE);
     const offset = this.#offsets[place];
     if (offset === undefined || this.#isClosed) return;

@@ -19,7 +19,7 @@ export class LoadedHistory implements HistorySource {
   readonly counts: Counts = { invoke: 0, ok: 0, fail: 0, info: 0 };
   readonly faults = new Faults();
   readonly activity = new Activity();
-  readonly #reading: ReadOptions;
+  readonly #readOptions: ReadOptions;
   readonly #ops: Op[] = [];
   /** A truncated last line, as left by a writer that was killed. */
   #torn: Row | undefined;
@@ -31,7 +31,7 @@ export class LoadedHistory implements HistorySource {
   constructor(file: string, size: number, reading: ReadOptions = {}) {
     this.file = file;
     this.#size = size;
-    this.#reading = reading;
+    this.#readOptions = reading;
   }
 
   get length(): number {
@@ -50,7 +50,7 @@ export class LoadedHistory implements HistorySource {
   async #read(onChange: () => void): Promise<void> {
     try {
       this.format = await readOps(this.file, (op) => this.#push(op), {
-        ...this.#reading,
+        ...this.#readOptions,
         onTorn: ({ text }) => {
           this.#torn = { kind: 'broken', text, problem: 'the line is truncated' };
         },

@@ -23,12 +23,12 @@ export interface PromptOptions {
 export class Prompt {
   readonly #options: PromptOptions;
   #characters: string[];
-  #at: number;
+  #cursor: number;
 
   constructor(options: PromptOptions) {
     this.#options = options;
     this.#characters = [...options.text];
-    this.#at = this.#characters.length;
+    this.#cursor = this.#characters.length;
   }
 
   /** Handles a key. Returns false if the prompt was submitted or cancelled. */
@@ -43,25 +43,25 @@ export class Prompt {
       case 'escape':
         return false;
       case 'left':
-        this.#at = Math.max(0, this.#at - 1);
+        this.#cursor = Math.max(0, this.#cursor - 1);
         return true;
       case 'right':
-        this.#at = Math.min(this.#characters.length, this.#at + 1);
+        this.#cursor = Math.min(this.#characters.length, this.#cursor + 1);
         return true;
       case 'home':
       case 'ctrl-a':
-        this.#at = 0;
+        this.#cursor = 0;
         return true;
       case 'end':
       case 'ctrl-e':
-        this.#at = this.#characters.length;
+        this.#cursor = this.#characters.length;
         return true;
       case 'backspace':
-        if (this.#at > 0) this.#characters.splice(--this.#at, 1);
+        if (this.#cursor > 0) this.#characters.splice(--this.#cursor, 1);
         return true;
       case 'ctrl-u':
-        this.#characters.splice(0, this.#at);
-        this.#at = 0;
+        this.#characters.splice(0, this.#cursor);
+        this.#cursor = 0;
         return true;
       case 'ctrl-w':
         this.#dropWord();
@@ -75,22 +75,22 @@ export class Prompt {
   /** Inserts text at the cursor, dropping control characters. */
   type(text: string): void {
     const typed = [...text].filter((char) => !/\p{Cc}/u.test(char));
-    this.#characters.splice(this.#at, 0, ...typed);
-    this.#at += typed.length;
+    this.#characters.splice(this.#cursor, 0, ...typed);
+    this.#cursor += typed.length;
   }
 
   /** Renders the input line with its cursor, and a second line with the error or help. */
   lines(width: number): readonly [Line, Line] {
     const { label, help } = this.#options;
     const problem = this.#options.problemOf(this.#text);
-    const before = this.#characters.slice(0, this.#at).join('');
-    const after = this.#characters.slice(this.#at).join('');
+    const before = this.#characters.slice(0, this.#cursor).join('');
+    const after = this.#characters.slice(this.#cursor).join('');
     // If the text is too long, show the part just before the cursor.
     const room = Math.max(8, width - stringWidth(label) - 3);
     const shown = stringWidth(before) > room ? `…${before.slice(-(room - 1))}` : before;
     const typed: Line = [span(label, 'bold'), span(' '), span(shown), span('▏', 'bold'), span(after)];
     if (problem === undefined) return [typed, [span(help, 'dim')]];
-    const cursor = this.#at <= [...this.#text.slice(0, problem.at)].length ? 1 : 0;
+    const cursor = this.#cursor <= [...this.#text.slice(0, problem.at)].length ? 1 : 0;
     const column = stringWidth(label) + 1 + cursor + stringWidth(this.#text.slice(0, problem.at));
     const mark = '^'.repeat(Math.max(1, Math.min(problem.length, width)));
     // Align the message under the error, shifting it left if it would not fit.
@@ -104,9 +104,9 @@ export class Prompt {
   }
 
   #dropWord(): void {
-    const end = this.#at;
-    while (this.#at > 0 && this.#characters[this.#at - 1] === ' ') this.#at--;
-    while (this.#at > 0 && this.#characters[this.#at - 1] !== ' ') this.#at--;
-    this.#characters.splice(this.#at, end - this.#at);
+    const end = this.#cursor;
+    while (this.#cursor > 0 && this.#characters[this.#cursor - 1] === ' ') this.#cursor--;
+    while (this.#cursor > 0 && this.#characters[this.#cursor - 1] !== ' ') this.#cursor--;
+    this.#characters.splice(this.#cursor, end - this.#cursor);
   }
 }

@@ -1,6 +1,6 @@
 /** The inspector pane that steps through the proof of an isolation violation. */
 import { originOf } from '../../../checkers/transactions/explain.ts';
-import { headingOf, moreLikeIt, type Proof } from '../../report/proofs.ts';
+import { headingOf, similarCountSuffix, type Proof } from '../../report/proofs.ts';
 import { circleLines } from '../../words/circle.ts';
 import type { KeyHint } from '../key-bar.ts';
 import type { KeyName } from '../keys.ts';
@@ -10,7 +10,7 @@ import type { Pane, Size } from './pane.ts';
 export class ProofPane implements Pane {
   readonly #proofs: readonly Proof[];
   readonly #jump: (index: number) => void;
-  #nth = 0;
+  #currentIndex = 0;
   #step = 0;
 
   /** `jump` is a callback that selects an op in the list of all ops. */
@@ -22,7 +22,8 @@ export class ProofPane implements Pane {
   frame({ columns, rows }: Size): readonly Line[] {
     const { level, transactions, sentences, more } = this.#current;
     const spoken = this.#spokenOf;
-    const which = this.#proofs.length > 1 ? ` · proof ${this.#nth + 1} of ${this.#proofs.length}` : '';
+    const which =
+      this.#proofs.length > 1 ? ` · proof ${this.#currentIndex + 1} of ${this.#proofs.length}` : '';
     const picture = circleLines(this.#current);
     const told = sentences
       .slice(0, this.#step + 1)
@@ -34,7 +35,7 @@ export class ProofPane implements Pane {
       );
     const lines: readonly Line[] = [
       ...wrapText(
-        `${headingOf(this.#current)} rules out ${level}${moreLikeIt(more)}${which}`,
+        `${headingOf(this.#current)} rules out ${level}${similarCountSuffix(more)}${which}`,
         columns,
         'bad',
       ),
@@ -73,7 +74,7 @@ export class ProofPane implements Pane {
         this.#step = last;
         return true;
       case 'n':
-        this.#nth = (this.#nth + 1) % this.#proofs.length;
+        this.#currentIndex = (this.#currentIndex + 1) % this.#proofs.length;
         this.#step = 0;
         return true;
       case 'return':
@@ -93,7 +94,7 @@ export class ProofPane implements Pane {
   }
 
   get #current(): Proof {
-    return this.#proofs[this.#nth]!;
+    return this.#proofs[this.#currentIndex]!;
   }
 
   /** The indexes of the transactions that the current step mentions. `T2` has index 1. */

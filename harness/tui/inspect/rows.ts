@@ -15,13 +15,13 @@ const MAX_BROKEN = 2000;
 
 /** Parses rows from bytes, with caches that speed up later rows. */
 export class RowReader {
-  readonly #fast = new FastLine();
+  readonly #fastParser = new FastLine();
 
   /** Parses `buffer[from..to)` as the 0-based row `index`. `ended` is whether the line had a newline. */
   read(buffer: Buffer, from: number, to: number, index: number, ended = true): Row {
-    this.#fast.open(buffer);
-    const fast = this.#fast.read(from);
-    if (fast?.index === index && this.#fast.end === to) return { kind: 'op', op: fast };
+    this.#fastParser.open(buffer);
+    const fast = this.#fastParser.read(from);
+    if (fast?.index === index && this.#fastParser.end === to) return { kind: 'op', op: fast };
     const text = buffer.toString('utf8', from, to);
     const broken = (problem: string): Row => ({ kind: 'broken', text: text.slice(0, MAX_BROKEN), problem });
     let value: unknown;

@@ -11,7 +11,7 @@ import { logsAround } from '../../report/node-logs.ts';
 import type { Counterexample, LogLine } from '../../report/page/data.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { findRunFolder, type RunFolder } from '../../store/run-folder.ts';
-import { seeAgain } from '../../store/see-again.ts';
+import { followUpCommands } from '../../store/see-again.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { Model } from 'porcupine-ts';
 import type { HistorySource } from './history-source.ts';
@@ -37,7 +37,7 @@ export class Run {
   violations: readonly number[] = [];
   /** The indexes of all ops in the counterexamples. */
   involved: ReadonlySet<number> = new Set();
-  #judged: Findings | undefined;
+  #findings: Findings | undefined;
   #model: Promise<Model | undefined> | undefined;
   #counterexamples: Promise<readonly Counterexample[]> | undefined;
   /** Extra arguments for `check`, such as `--model`. */
@@ -74,7 +74,7 @@ export class Run {
 
   /** The recorded verdict, or else the result of `judge`. */
   get findings(): Findings | undefined {
-    return this.verdict ?? this.#judged;
+    return this.verdict ?? this.#findings;
   }
 
   /** Checks the history. Resolves to an error message, or to undefined on success. */
@@ -88,7 +88,7 @@ export class Run {
       this.#problem = `not checked: ${judgement.problem}`;
       return judgement.problem;
     }
-    this.#judged = judgement.findings;
+    this.#findings = judgement.findings;
     this.#model = Promise.resolve(judgement.model);
     this.#counterexamples = undefined;
     this.#note(judgement.findings, undefined);
@@ -114,7 +114,8 @@ export class Run {
     const { folder, verdict } = this;
     const name = shellWord(this.name);
     const commands =
-      verdict?.reproduce ?? (folder === undefined ? [] : seeAgain(folder, [`faultline replay ${name}`]));
+      verdict?.reproduce ??
+      (folder === undefined ? [] : followUpCommands(folder, [`faultline replay ${name}`]));
     return commands.length > 0
       ? commands
       : [['faultline check', name, ...this.#checkArguments.map(shellWord)].join(' ')];

@@ -27,7 +27,7 @@ export class RunsPane implements Pane {
   readonly #host: PaneHost;
   readonly #cursor = new Cursor();
   /** The run marked for comparison. */
-  #marked: RunPlace | undefined;
+  #markedRun: RunPlace | undefined;
   #isClosed = false;
 
   /** `places` are the runs under `root`. The latest run is selected initially. */
@@ -99,7 +99,7 @@ export class RunsPane implements Pane {
     return [
       { key: 'Enter', does: 'open' },
       { key: '↑↓', does: 'choose' },
-      { key: 'd', does: this.#marked === undefined ? 'mark to compare' : 'compare with marked run' },
+      { key: 'd', does: this.#markedRun === undefined ? 'mark to compare' : 'compare with marked run' },
     ];
   }
 
@@ -108,13 +108,13 @@ export class RunsPane implements Pane {
   }
 
   #mark(place: RunPlace): void {
-    const marked = this.#marked;
+    const marked = this.#markedRun;
     if (marked === undefined) {
-      this.#marked = place;
+      this.#markedRun = place;
       this.#host.say('marked; press d on another run to compare');
       return;
     }
-    this.#marked = undefined;
+    this.#markedRun = undefined;
     if (marked !== place) this.#actions.compare(marked.path, place.path);
   }
 
@@ -123,7 +123,7 @@ export class RunsPane implements Pane {
     const state = (this.#states[at] ??= stateOf(place));
     const begin = [
       span(isChosen ? '▶' : ' ', 'bold'),
-      span(place === this.#marked ? 'd' : ' ', 'fault'),
+      span(place === this.#markedRun ? 'd' : ' ', 'fault'),
       span(place.isLatest ? '*' : ' ', 'bold'),
     ];
     if ('problem' in state) {

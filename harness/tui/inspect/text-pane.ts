@@ -1,6 +1,6 @@
 /** A pane of scrollable text. */
 import type { KeyHint } from '../key-bar.ts';
-import { scrolled, topOf, AT_TOP, type Scroll } from '../scroll.ts';
+import { applyScrollKey, topOf, AT_TOP, type Scroll } from '../scroll.ts';
 import type { Line } from '../spans.ts';
 import type { Pane, Size } from './pane.ts';
 
@@ -24,7 +24,7 @@ export class TextPane implements Pane {
   }
 
   key(name: string): boolean {
-    const moved = scrolled(this.#scroll, name, this.#length, this.#height);
+    const moved = applyScrollKey(this.#scroll, name, this.#length, this.#height);
     if (moved !== undefined) this.#scroll = moved;
     return moved !== undefined;
   }

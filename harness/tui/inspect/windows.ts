@@ -1,6 +1,6 @@
 /** The faults of a run as numbered time windows, grouped by nemesis entry. */
 import { isObject } from '../../../history/json.ts';
-import { FaultLog, startOf, wasOn, type Fault } from '../../../checkers/run/faults.ts';
+import { FaultLog, startOf, wasActive, type Fault } from '../../../checkers/run/faults.ts';
 import type { Op } from '../../../history/op.ts';
 
 export interface Window {
@@ -44,9 +44,9 @@ function windowsOf(faults: readonly Fault[]): readonly Window[] {
     about: fault.about ?? describeTargets(fault),
     requested: fault.from,
     from: startOf(fault),
-    until: fault.until ?? (wasOn(fault) || fault.outcome === 'starting' ? Infinity : startOf(fault)),
+    until: fault.until ?? (wasActive(fault) || fault.outcome === 'starting' ? Infinity : startOf(fault)),
     observed: fault.observed,
-    wasOn: wasOn(fault),
+    wasOn: wasActive(fault),
     problem: fault.problem,
   }));
 }

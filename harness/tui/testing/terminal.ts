@@ -65,7 +65,7 @@ export class Terminal {
   readonly pid: number;
   readonly #pty: ReturnType<typeof spawn>;
   readonly #screen: InstanceType<typeof headless.Terminal>;
-  readonly #changed = new Set<() => void>();
+  readonly #changeListeners = new Set<() => void>();
   #raw = '';
   /** The number of output chunks that the emulator has not processed yet. */
   #waiting = 0;
@@ -93,7 +93,7 @@ export class Terminal {
       this.#waiting++;
       this.#screen.write(data, () => {
         this.#waiting--;
-        for (const heard of [...this.#changed]) heard();
+        for (const heard of [...this.#changeListeners]) heard();
       });
     };
     this.#pty.onData(receive);
@@ -106,7 +106,7 @@ export class Terminal {
         this.#screen.write('', () => {
           this.#hasExited = true;
           resolve(signal ? 128 + signal : exitCode);
-          for (const heard of [...this.#changed]) heard();
+          for (const heard of [...this.#changeListeners]) heard();
         });
       });
     });
@@ -183,7 +183,7 @@ export class Terminal {
     return new Promise((resolve, reject) => {
       const settle = (done: () => void): void => {
         clearTimeout(timer);
-        this.#changed.delete(look);
+        this.#changeListeners.delete(look);
         done();
       };
       const look = (): void => {
@@ -196,7 +196,7 @@ export class Terminal {
         () => settle(() => reject(new Error(`not shown in ${timeout} ms: ${what}\n${this.text()}`))),
         timeout,
       );
-      this.#changed.add(look);
+      this.#changeListeners.add(look);
       look();
     });
   }

@@ -42,7 +42,7 @@ export class ChunkFile {
   /** Save counters: `asked` were requested, `saved` are durable, and `writing` is the sync in flight. */
   #asked = 0;
   #saved = 0;
-  #writing: { readonly token: DiskToken; readonly upTo: number } | undefined;
+  #pendingWrite: { readonly token: DiskToken; readonly upTo: number } | undefined;
   readonly #waiting: { readonly from: number; readonly then: () => void }[] = [];
   #grownBytes = 0;
 
@@ -106,7 +106,7 @@ export class ChunkFile {
     this.#asked++;
     const token = this.#disk.replace(this.#name, concatenate([...pieces.flatMap(encodePiece), seal()]));
     // Completions for a file arrive in order, so this one also covers any sync in flight.
-    this.#writing = { token, upTo: this.#asked };
+    this.#pendingWrite = { token, upTo: this.#asked };
   }
 
   /** Calls `then` once everything appended so far is durable, either immediately or from `completed`. */
@@ -117,9 +117,9 @@ export class ChunkFile {
 
   /** Handles a disk completion. Returns false if the token belongs to another file. */
   completed(token: DiskToken): boolean {
-    if (this.#writing?.token !== token) return false;
-    this.#saved = this.#writing.upTo;
-    this.#writing = undefined;
+    if (this.#pendingWrite?.token !== token) return false;
+    this.#saved = this.#pendingWrite.upTo;
+    this.#pendingWrite = undefined;
     if (this.#saved < this.#asked) this.#sync();
     while (this.#waiting.length > 0 && this.#waiting[0]!.from <= this.#saved) this.#waiting.shift()!.then();
     return true;
@@ -128,18 +128,18 @@ export class ChunkFile {
   /** Deletes the file and drops all pending `whenDurable` callbacks. */
   remove(): void {
     this.#waiting.length = 0;
-    this.#writing = undefined;
+    this.#pendingWrite = undefined;
     this.#disk.remove(this.#name);
   }
 
   #save(): void {
     this.#asked++;
-    if (this.#writing === undefined) this.#sync();
+    if (this.#pendingWrite === undefined) this.#sync();
   }
 
   #sync(): void {
     this.#disk.append(this.#name, seal());
-    this.#writing = { token: this.#disk.sync(this.#name), upTo: this.#asked };
+    this.#pendingWrite = { token: this.#disk.sync(this.#name), upTo: this.#asked };
   }
 }
 

@@ -200,9 +200,9 @@ export class Chunk {
   /** Adds the next mutation to the tail, or applies it directly in relaxed mode. */
   prepare(mutation: Mutation): void {
     const [serial, kind, offset, client, seq, data] = mutation;
-    this.#unsettled += data?.length ?? 0;
-    const isLong = this.#options.strong && this.#unsettled >= COMMIT_FLUSH_BYTES;
-    if (isLong) this.#unsettled = 0;
+    this.#bytesSinceCommit += data?.length ?? 0;
+    const isLong = this.#options.strong && this.#bytesSinceCommit >= COMMIT_FLUSH_BYTES;
+    if (isLong) this.#bytesSinceCommit = 0;
     const op = [serial, kind, offset, client, seq];
     this.file.append({ op, ...(isLong && { commit: this.commit }) }, data ?? EMPTY_BYTES);
     this.#accept(mutation);
@@ -217,7 +217,7 @@ export class Chunk {
   }
 
   /** The bytes of mutations written since the commit position was last recorded in the file. */
-  #unsettled = 0;
+  #bytesSinceCommit = 0;
 
   #accept(mutation: Mutation): void {
     if (this.#options.strong) this.tail.push(mutation);
@@ -274,7 +274,7 @@ export class Chunk {
         bytes: data ?? EMPTY_BYTES,
       });
     }
-    this.#unsettled = 0;
+    this.#bytesSinceCommit = 0;
     this.file.rewrite(pieces);
   }
 

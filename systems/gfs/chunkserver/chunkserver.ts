@@ -28,17 +28,17 @@ export class Chunkserver implements Node {
   readonly #env: MarkingEnv;
   readonly #settings: Settings;
   readonly #replica: Replica;
-  readonly #serving: ClientRequestHandler;
-  readonly #served = new Map<Handle, Version[]>();
+  readonly #requestHandler: ClientRequestHandler;
+  readonly #servedVersions = new Map<Handle, Version[]>();
   #ticker: TimerId | undefined;
-  #heart: TimerId | undefined;
+  #heartbeatTimer: TimerId | undefined;
 
   constructor(env: MarkingEnv, settings: Settings, bugs: Bugs) {
     this.#env = env;
     this.#settings = settings;
     this.holdings = new Holdings(env, settings, bugs);
     this.#replica = new Replica(this.holdings);
-    this.#serving = new ClientRequestHandler(this.holdings);
+    this.#requestHandler = new ClientRequestHandler(this.holdings);
   }
 
   onStart(): void {
@@ -73,10 +73,10 @@ export class Chunkserver implements Node {
         return;
       }
       case 'push':
-        this.#serving.onPush(message);
+        this.#requestHandler.onPush(message);
         return;
       case 'pushed':
-        this.#serving.onPushed(message.id, message.offset);
+        this.#requestHandler.onPushed(message.id, message.offset);
         return;
       default:
         this.#env.log('ignored an unknown message', { from });
@@ -84,7 +84,7 @@ export class Chunkserver implements Node {
   }
 
   onTimer(timer: TimerId): void {
-    if (timer === this.#heart) this.#beat();
+    if (timer === this.#heartbeatTimer) this.#beat();
     else if (timer === this.#ticker) {
       this.#ticker = this.#env.setTimer(this.#settings.resend);
       for (const [handle, lead] of this.holdings.leads) {
@@ -97,7 +97,7 @@ export class Chunkserver implements Node {
 
   onRequest(id: RequestId, body: AnyMessage): void {
     const request = chunkRequestIn(body);
-    if (request !== undefined) this.#serving.onRequest(id, request);
+    if (request !== undefined) this.#requestHandler.onRequest(id, request);
     else this.#env.reply(id, { refused: 'bad-request' });
   }
 
@@ -121,12 +121,12 @@ export class Chunkserver implements Node {
       logEnd: sum((chunk) => chunk.last),
       commit,
       applied: commit,
-      facts: factsOfChunks(this.holdings, this.#served),
+      facts: factsOfChunks(this.holdings, this.#servedVersions),
     };
   }
 
   #beat(): void {
-    this.#heart = this.#env.setTimer(this.#settings.heartbeat);
+    this.#heartbeatTimer = this.#env.setTimer(this.#settings.heartbeat);
     const leads = [...this.holdings.leads.values()].flatMap((lead) => (lead.holds ? [lead.grant] : []));
     this.holdings.send(MASTER, {
       type: 'heartbeat',
@@ -146,7 +146,7 @@ export class Chunkserver implements Node {
       else if (chunk?.eligible === version && chunk.version === version && !chunk.learning) {
         const { env, settings, bugs } = this.holdings;
         this.holdings.leads.set(handle, new ChunkPrimary(env, settings, bugs, chunk, grant, expires));
-        this.#served.set(handle, [...(this.#served.get(handle) ?? []), version].slice(-4));
+        this.#servedVersions.set(handle, [...(this.#servedVersions.get(handle) ?? []), version].slice(-4));
       } else {
         // Decline the lease: this replica has seen a later version, or it restarted and lost its state as primary.
         this.holdings.send(MASTER, { type: 'given-up', handle, version });

@@ -26,7 +26,7 @@ export class Holdings {
 
   recover(): void {
     for (const handle of handlesOn(this.env.disk)) {
-      const chunk = this.#fresh(handle);
+      const chunk = this.#createChunk(handle);
       const found = chunk.recover(!this.bugs.has('no-checksum'));
       if (found === undefined) chunk.file.remove();
       else this.chunks.set(handle, chunk);
@@ -44,7 +44,7 @@ export class Holdings {
   /** Creates an empty replica of a chunk, replacing any existing replica. */
   renew(handle: Handle): Chunk {
     this.remove(handle);
-    const chunk = this.#fresh(handle);
+    const chunk = this.#createChunk(handle);
     this.chunks.set(handle, chunk);
     return chunk;
   }
@@ -76,7 +76,7 @@ export class Holdings {
     ]);
   }
 
-  #fresh(handle: Handle): Chunk {
+  #createChunk(handle: Handle): Chunk {
     const { chunkSize: size, strong, compactAfter } = this.settings;
     const onCompacted = (): void => this.env.reached('compacted');
     return new Chunk(this.env.disk, handle, { size, strong, compactAfter, onCompacted });

@@ -67,7 +67,7 @@ export class ChunkPrimary {
   readonly #followers: readonly Follower[];
   #expires: number;
   /** The last serial number at the time this primary began. It serves only after that mutation is committed. */
-  readonly #inherited: number;
+  readonly #inheritedSerial: number;
   #ownDurable = 0;
   #waiting: PendingResponse[] = [];
   #announcedCommit: number;
@@ -85,7 +85,7 @@ export class ChunkPrimary {
     this.members = members;
     this.learners = learners;
     this.#expires = expires;
-    this.#inherited = chunk.last;
+    this.#inheritedSerial = chunk.last;
     this.#announcedCommit = chunk.commit;
     this.#followers = [...members, ...learners].flatMap((id) =>
       id === env.id ? [] : [this.#followerOf(id)],
@@ -125,7 +125,7 @@ export class ChunkPrimary {
 
   /** Whether all replicas have acknowledged `begin` and the inherited mutations are committed. */
   get ready(): boolean {
-    return this.#followers.every(({ begun }) => begun) && this.#commitPosition >= this.#inherited;
+    return this.#followers.every(({ begun }) => begun) && this.#commitPosition >= this.#inheritedSerial;
   }
 
   /** Returns whether mutations of this total size fit within the limits on uncommitted work. */
@@ -184,7 +184,7 @@ export class ChunkPrimary {
         return;
       case 'lacks':
         this.#env.reached('data-lacking');
-        this.#send(from, this.#prepare(this.#from(message.serial)));
+        this.#send(from, this.#prepare(this.#mutationsFrom(message.serial)));
         return;
       case 'prepared':
         if (follower.installed !== undefined) this.#env.reached('learner-installed');
@@ -261,13 +261,13 @@ export class ChunkPrimary {
         const { handle, commit, tail, last } = this.#chunk;
         this.#send(follower.id, { type: 'begin', handle, version: this.version, commit, last, tail });
       } else if (follower.acked < this.#chunk.last) {
-        this.#send(follower.id, this.#prepare(this.#from(follower.acked + 1)));
+        this.#send(follower.id, this.#prepare(this.#mutationsFrom(follower.acked + 1)));
       } else if (this.#announcedCommit < least) this.#send(follower.id, this.#prepare([]));
     }
     this.#announcedCommit = least;
   }
 
-  #from(serial: number): readonly Mutation[] {
+  #mutationsFrom(serial: number): readonly Mutation[] {
     const mutations: Mutation[] = [];
     let size = 0;
     for (const mutation of this.#settings.strong ? this.#chunk.tail : this.#recent) {

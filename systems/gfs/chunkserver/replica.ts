@@ -26,7 +26,7 @@ interface PartialInstall {
 
 export class Replica {
   readonly #holdings: Holdings;
-  readonly #installing = new Map<Handle, PartialInstall>();
+  readonly #pendingInstalls = new Map<Handle, PartialInstall>();
 
   constructor(holdings: Holdings) {
     this.#holdings = holdings;
@@ -155,14 +155,14 @@ export class Replica {
 
   #install(from: NodeId, chunk: Chunk, message: FromPrimary & { readonly type: 'install' }): void {
     const { handle, version, commit, size, offset, data, sessions, tail } = message;
-    let installing = this.#installing.get(handle);
+    let installing = this.#pendingInstalls.get(handle);
     if (installing?.version !== version || installing.commit !== commit || installing.size !== size) {
       if (offset !== 0) {
         this.#holdings.send(from, { type: 'installed', handle, version, offset: 0 });
         return;
       }
       installing = { version, commit, size, sessions, pieces: [], length: 0 };
-      this.#installing.set(handle, installing);
+      this.#pendingInstalls.set(handle, installing);
     }
     if (offset === installing.length) {
       installing.pieces.push(data);
@@ -172,7 +172,7 @@ export class Replica {
       this.#holdings.send(from, { type: 'installed', handle, version, offset: installing.length });
       return;
     }
-    this.#installing.delete(handle);
+    this.#pendingInstalls.delete(handle);
     chunk.fill(version, concatenate(installing.pieces).slice(), commit, installing.sessions, tail);
     this.#acknowledge(from, chunk);
   }

@@ -37,7 +37,7 @@ export class Leases {
   #blocked: ReadonlySet<Handle> = new Set();
   /** Until this time, a lease granted before the master restarted may still be valid. */
   #graceUntil = 0;
-  readonly #changed: () => void;
+  readonly #onChange: () => void;
 
   constructor(
     env: MarkingEnv,
@@ -52,7 +52,7 @@ export class Leases {
     this.#bugs = bugs;
     this.#ledger = ledger;
     this.#servers = servers;
-    this.#changed = changed;
+    this.#onChange = changed;
   }
 
   start(): void {
@@ -150,7 +150,7 @@ export class Leases {
     if (state.lease?.primary !== from || state.lease.version !== version) return;
     if (state.lease.expires === -Infinity) return;
     state.lease = { ...state.lease, expires: -Infinity };
-    this.#changed();
+    this.#onChange();
   }
 
   onDrop(from: NodeId, { handle, version, failed }: ToMaster & { readonly type: 'drop' }): void {
@@ -190,7 +190,7 @@ export class Leases {
       if (raising.phase === 'settling') this.#settle(handle, raising);
       else if (raising.phase === 'telling') {
         if (this.#env.now() > raising.deadline) this.#narrow(handle, raising);
-        else this.#tell(handle, raising);
+        else this.#sendRaises(handle, raising);
       }
     }
   }
@@ -256,11 +256,11 @@ export class Leases {
       if (this.#state(handle).raising !== raising) return;
       raising.phase = 'telling';
       raising.deadline = this.#env.now() + this.#settings.secondaryTimeout;
-      this.#tell(handle, raising);
+      this.#sendRaises(handle, raising);
     });
   }
 
-  #tell(handle: Handle, { version, told, confirmed, wanted }: PendingRaise): void {
+  #sendRaises(handle: Handle, { version, told, confirmed, wanted }: PendingRaise): void {
     const { inForce: from } = this.#row(handle);
     for (const [id, how] of told) {
       if (confirmed.has(id)) continue;
@@ -288,7 +288,7 @@ export class Leases {
     if (state.raising?.wanted.copy !== undefined) this.#ledger.record(['abandon', handle]);
     state.raising = undefined;
     state.notBefore = this.#env.now() + this.#settings.resend;
-    this.#changed();
+    this.#onChange();
   }
 
   #settle(handle: Handle, raising: PendingRaise): void {
@@ -337,7 +337,7 @@ export class Leases {
     const grants: readonly Grant[] = [[handle, version, whole, learners]];
     const since = confirmed.get(primary)!.sentAt;
     this.#env.send(primary, { type: 'lease', since, duration, grants, garbage: [] });
-    this.#changed();
+    this.#onChange();
   }
 
   /** Adopts a lease granted before the master restarted, if its version is in force and no higher one was raised. */
@@ -349,7 +349,7 @@ export class Leases {
     // The lease predates the restart, so it expires by the end of the grace period unless extended.
     state.lease = { primary: from, version, members, learners, expires: this.#graceUntil };
     this.#env.reached('lease-adopted');
-    this.#changed();
+    this.#onChange();
   }
 
   #mayBeForgotten(handle: Handle): boolean {

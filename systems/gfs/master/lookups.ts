@@ -39,7 +39,7 @@ export class Lookups {
     readonly copy: Handle;
   }[] = [];
   /** Copies that all replicas have confirmed. Each waits for the original chunk's lease to end before replacing it. */
-  readonly #settled = new Set<Handle>();
+  readonly #confirmedCopies = new Set<Handle>();
 
   constructor(env: MarkingEnv, settings: Settings, ledger: Ledger, leases: Leases) {
     this.#env = env;
@@ -70,7 +70,7 @@ export class Lookups {
 
   /** The chunks whose leases must be revoked because a copy is about to replace them in a file. */
   get beingReplaced(): readonly Handle[] {
-    return this.#copies.flatMap(({ shared, copy }) => (this.#settled.has(copy) ? [shared] : []));
+    return this.#copies.flatMap(({ shared, copy }) => (this.#confirmedCopies.has(copy) ? [shared] : []));
   }
 
   /** Answers a lookup if possible. Returns false if the lookup must wait. */
@@ -143,8 +143,8 @@ export class Lookups {
         of: shared,
         settled: () => {
           const answer = this.#mayOwn(path, index, shared);
-          if (answer === 'wait') this.#settled.add(copy);
-          else this.#settled.delete(copy);
+          if (answer === 'wait') this.#confirmedCopies.add(copy);
+          else this.#confirmedCopies.delete(copy);
           if (answer === 'yes') this.#env.reached('copy-on-write');
           return answer;
         },

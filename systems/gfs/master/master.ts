@@ -74,7 +74,7 @@ export class Master implements Node {
     const message = this.#env.peers.includes(from) ? parseMessage(json) : undefined;
     if (message === undefined) this.#env.log('ignored an unknown message', { from });
     else this.#dispatch(from, message);
-    this.#afterwards();
+    this.#afterChange();
   }
 
   onTimer(timer: TimerId): void {
@@ -87,7 +87,7 @@ export class Master implements Node {
       this.leases.replicate();
       this.#purge();
     }
-    this.#afterwards();
+    this.#afterChange();
   }
 
   onRequest(id: RequestId, body: AnyMessage): void {
@@ -97,13 +97,13 @@ export class Master implements Node {
       this.ledger.log.beforeAnswer(() => this.#env.reply(id, { ok: paths }));
     } else if (body.f === 'locate') this.#lookups.onRequest(id, body);
     else this.#names.onRequest(id, body);
-    this.#afterwards();
+    this.#afterChange();
   }
 
   onDisk({ token, error }: DiskCompletion): void {
     if (error !== undefined) this.#env.halt(`the disk failed: ${error}`);
     else this.ledger.completed(token);
-    this.#afterwards();
+    this.#afterChange();
   }
 
   status(): NodeStatus {
@@ -162,7 +162,7 @@ export class Master implements Node {
     this.ledger.record(['purge', due]);
   }
 
-  #afterwards(): void {
+  #afterChange(): void {
     if (!this.#isChanged) return;
     this.#isChanged = false;
     this.#names.advance(this.#lookups.beingReplaced);

@@ -31,8 +31,8 @@ export class OperationLog {
   #lastIndex = 0;
   #durableIndex = 0;
   #checkpointIndex = 0;
-  #writing: { readonly token: DiskToken; readonly upTo: number } | undefined;
-  #checkpointing: { readonly token: DiskToken; readonly index: number } | undefined;
+  #pendingWrite: { readonly token: DiskToken; readonly upTo: number } | undefined;
+  #pendingCheckpoint: { readonly token: DiskToken; readonly index: number } | undefined;
   #waiting: { readonly index: number; readonly then: () => void }[] = [];
 
   constructor(disk: Disk, options: LogOptions) {
@@ -50,11 +50,11 @@ export class OperationLog {
 
   /** The number of records since the latest checkpoint was started. */
   get sinceCheckpoint(): number {
-    return this.#lastIndex - (this.#checkpointing?.index ?? this.#checkpointIndex);
+    return this.#lastIndex - (this.#pendingCheckpoint?.index ?? this.#checkpointIndex);
   }
 
   get isCheckpointing(): boolean {
-    return this.#checkpointing !== undefined;
+    return this.#pendingCheckpoint !== undefined;
   }
 
   /**
@@ -87,7 +87,7 @@ export class OperationLog {
     const bytes = encodeJson({ index: ++this.#lastIndex, record });
     this.#records.push({ index: this.#lastIndex, bytes });
     this.#disk.append(LOG, bytes);
-    if (this.#writing === undefined) this.#sync();
+    if (this.#pendingWrite === undefined) this.#sync();
   }
 
   /** Calls `then` once everything appended so far is durable, either immediately or from `completed`. */
@@ -105,19 +105,19 @@ export class OperationLog {
   /** Starts writing a checkpoint. `tables` must be the state after the last record. */
   checkpoint(tables: Json): void {
     const token = this.#disk.replace(CHECKPOINT, encodeJson({ index: this.#lastIndex, tables }));
-    this.#checkpointing = { token, index: this.#lastIndex };
+    this.#pendingCheckpoint = { token, index: this.#lastIndex };
   }
 
   /** Handles a disk completion. Returns what became durable, or undefined if the token does not belong to this log. */
   completed(token: DiskToken): 'records' | 'checkpoint' | undefined {
-    if (token === this.#checkpointing?.token) {
-      this.#cut(this.#checkpointing.index);
-      this.#checkpointing = undefined;
+    if (token === this.#pendingCheckpoint?.token) {
+      this.#cut(this.#pendingCheckpoint.index);
+      this.#pendingCheckpoint = undefined;
       return 'checkpoint';
     }
-    if (token !== this.#writing?.token) return undefined;
-    this.#durableIndex = Math.max(this.#durableIndex, this.#writing.upTo);
-    this.#writing = undefined;
+    if (token !== this.#pendingWrite?.token) return undefined;
+    this.#durableIndex = Math.max(this.#durableIndex, this.#pendingWrite.upTo);
+    this.#pendingWrite = undefined;
     if (this.#durableIndex < this.#lastIndex) this.#sync();
     const due = this.#waiting.filter(({ index }) => index <= this.#durableIndex);
     this.#waiting = this.#waiting.filter(({ index }) => index > this.#durableIndex);
@@ -127,7 +127,7 @@ export class OperationLog {
 
   #sync(): void {
     this.#disk.append(LOG, encodeRecord(new Uint8Array(0)));
-    this.#writing = { token: this.#disk.sync(LOG), upTo: this.#lastIndex };
+    this.#pendingWrite = { token: this.#disk.sync(LOG), upTo: this.#lastIndex };
   }
 
   /** Rewrites the log without the records up to `index`, which the checkpoint covers. */
@@ -137,7 +137,7 @@ export class OperationLog {
     const seal = encodeRecord(new Uint8Array(0));
     const token = this.#disk.replace(LOG, concatenate([...this.#records.map(({ bytes }) => bytes), seal]));
     // Completions for a file arrive in order, so this one also covers any sync in flight.
-    this.#writing = { token, upTo: this.#lastIndex };
+    this.#pendingWrite = { token, upTo: this.#lastIndex };
   }
 
   #restore(file: Uint8Array, restore: (checkpoint: Json) => boolean): void {

@@ -14,7 +14,7 @@ export interface ReplicaState {
 export class Servers {
   readonly #env: MarkingEnv;
   readonly #deadAfter: number;
-  readonly #heard = new Map<NodeId, number>();
+  readonly #lastHeardAt = new Map<NodeId, number>();
   readonly #replicas = new Map<NodeId, Map<Handle, ReplicaState>>();
 
   constructor(env: MarkingEnv, deadAfter: number) {
@@ -24,7 +24,7 @@ export class Servers {
 
   /** Records a heartbeat, which lists all of the chunkserver's replicas. */
   report(id: NodeId, holds: readonly ReplicaReport[]): void {
-    this.#heard.set(id, this.#env.now());
+    this.#lastHeardAt.set(id, this.#env.now());
     this.#replicas.set(id, new Map(holds.map(([handle, version, state]) => [handle, { version, state }])));
   }
 
@@ -35,7 +35,7 @@ export class Servers {
   }
 
   lives(id: NodeId): boolean {
-    const heard = this.#heard.get(id);
+    const heard = this.#lastHeardAt.get(id);
     return heard !== undefined && this.#env.now() - heard < this.#deadAfter;
   }
 

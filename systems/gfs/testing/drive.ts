@@ -44,7 +44,13 @@ export function runUntilComplete(cluster: Cluster, pending: PendingCompletion): 
 }
 
 /** Runs one operation to completion. Uses a new client by default. */
-export function done(cluster: Cluster, f: string, key?: string, value?: Json, client?: Client): Completion {
+export function runOperation(
+  cluster: Cluster,
+  f: string,
+  key?: string,
+  value?: Json,
+  client?: Client,
+): Completion {
   return runUntilComplete(cluster, begin(client ?? cluster.client(), f, key, value));
 }
 

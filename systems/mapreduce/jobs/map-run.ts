@@ -12,9 +12,9 @@ export class MapRun {
   readonly #job: Job;
   readonly #split: number;
   readonly #text: string;
-  #at = 0;
-  /** `#combined` holds one value per key if the job has `combine`. Otherwise `#emitted` holds all values in order. */
-  readonly #combined = new Map<string, { value: Json }>();
+  #position = 0;
+  /** `#combinedValues` holds one value per key if the job has `combine`. Otherwise `#emitted` holds all values in order. */
+  readonly #combinedValues = new Map<string, { value: Json }>();
   readonly #emitted = new Map<string, Json[]>();
   readonly #emit: Emit;
 
@@ -33,16 +33,16 @@ export class MapRun {
     const job = this.#job;
     const split = this.#split;
     const emit = this.#emit;
-    const until = Math.min(text.length, this.#at + size);
+    const until = Math.min(text.length, this.#position + size);
     let { lines } = this;
-    let at = this.#at;
+    let at = this.#position;
     while (at < until) {
       const found = text.indexOf('\n', at);
       const end = found < 0 ? text.length : found;
       job.map(text.slice(at, end), split, lines++, emit);
       at = end + 1;
     }
-    this.#at = at;
+    this.#position = at;
     this.lines = lines;
     return at < text.length;
   }
@@ -50,8 +50,8 @@ export class MapRun {
   /** Returns the content of each partition's intermediate file, or '' for an empty partition. */
   buckets(reducers: number, partition: (key: string) => number): readonly string[] {
     const buckets: string[][] = Array.from({ length: reducers }, () => []);
-    for (const key of [...this.#combined.keys(), ...this.#emitted.keys()].sort(byKey)) {
-      const values = this.#emitted.get(key) ?? [this.#combined.get(key)!.value];
+    for (const key of [...this.#combinedValues.keys(), ...this.#emitted.keys()].sort(byKey)) {
+      const values = this.#emitted.get(key) ?? [this.#combinedValues.get(key)!.value];
       const bucket = buckets[partition(key)]!;
       for (const value of values) bucket.push(JSON.stringify([key, value]));
     }
@@ -59,7 +59,7 @@ export class MapRun {
   }
 
   #combiningEmit(combine: NonNullable<Job['combine']>): Emit {
-    const combined = this.#combined;
+    const combined = this.#combinedValues;
     return (key, value) => {
       this.pairs++;
       const held = combined.get(key);

@@ -28,7 +28,7 @@ export class SafetyMonitor {
       if (seen?.replica === node && seen.applied === applied) continue;
       this.#lastChecked.set(id, { replica: node, applied });
       for (const [epoch, position, digest] of node.store.digests.recent.slice(-3))
-        this.#had(id, `${position} of epoch ${epoch}`, digest);
+        this.#recordDigest(id, `${position} of epoch ${epoch}`, digest);
     }
   }
 
@@ -38,7 +38,7 @@ export class SafetyMonitor {
     else if (other !== id) this.#recordViolation(`${other} and ${id} serve in epoch ${epoch}`);
   }
 
-  #had(node: NodeId, position: string, digest: number): void {
+  #recordDigest(node: NodeId, position: string, digest: number): void {
     const other = this.#digests.get(position);
     if (other === undefined) this.#digests.set(position, { node, digest });
     else if (other.digest !== digest)

@@ -14,7 +14,7 @@ export class ResponseReader {
   #unread: Buffer = Buffer.alloc(0);
   #expects: 'head' | 'content' | 'chunk size' | 'chunk' | 'chunk end' | 'trailer' | 'nothing' = 'head';
   /** The bytes that are missing from the content or the chunk. Infinity if the content ends with the connection. */
-  #missing = 0;
+  #missingBytes = 0;
 
   get body(): string {
     return Buffer.concat(this.#body).toString();
@@ -22,7 +22,7 @@ export class ResponseReader {
 
   /** Whether the end of the connection completes the response. */
   get endsAtClose(): boolean {
-    return this.#missing === Infinity;
+    return this.#missingBytes === Infinity;
   }
 
   /** Returns whether the response is complete. Throws if it is malformed. */
@@ -37,19 +37,19 @@ export class ResponseReader {
   /** Reads the next part. Returns false if more bytes are needed. */
   #advance(): boolean {
     if (this.#expects === 'content' || this.#expects === 'chunk') {
-      const part = this.#unread.subarray(0, this.#missing);
+      const part = this.#unread.subarray(0, this.#missingBytes);
       this.#body.push(part);
       this.#unread = this.#unread.subarray(part.length);
-      this.#missing -= part.length;
-      if (this.#missing === 0) this.#expects = this.#expects === 'chunk' ? 'chunk end' : 'nothing';
-      return this.#missing === 0;
+      this.#missingBytes -= part.length;
+      if (this.#missingBytes === 0) this.#expects = this.#expects === 'chunk' ? 'chunk end' : 'nothing';
+      return this.#missingBytes === 0;
     }
     const text = this.#takeUntil(this.#expects === 'head' ? CRLF + CRLF : CRLF);
     if (text === undefined) return false;
     if (this.#expects === 'head') this.#readHead(text);
     else if (this.#expects === 'chunk size') {
-      this.#missing = parseInt(requireMatch(/^([\da-f]{1,8})(?:[\s;]|$)/i, text, 'chunk size')[1]!, 16);
-      this.#expects = this.#missing === 0 ? 'trailer' : 'chunk';
+      this.#missingBytes = parseInt(requireMatch(/^([\da-f]{1,8})(?:[\s;]|$)/i, text, 'chunk size')[1]!, 16);
+      this.#expects = this.#missingBytes === 0 ? 'trailer' : 'chunk';
     } else if (this.#expects === 'chunk end') {
       requireMatch(/^$/, text, 'end of a chunk');
       this.#expects = 'chunk size';
@@ -73,10 +73,10 @@ export class ResponseReader {
     if (this.status < 200) return;
     const length = /^content-length:(.*)$/im.exec(head)?.[1];
     this.#expects = 'content';
-    if (this.status === 204 || this.status === 304) this.#missing = 0;
+    if (this.status === 204 || this.status === 304) this.#missingBytes = 0;
     else if (/^transfer-encoding:.*chunked\s*$/im.test(head)) this.#expects = 'chunk size';
-    else if (length === undefined) this.#missing = Infinity;
-    else this.#missing = Number(requireMatch(/^\s*(\d+)\s*$/, length, 'content length')[1]);
+    else if (length === undefined) this.#missingBytes = Infinity;
+    else this.#missingBytes = Number(requireMatch(/^\s*(\d+)\s*$/, length, 'content length')[1]);
     this.isPersistent = minorVersion === '1' && !/^connection:.*\bclose\b/im.test(head);
   }
 }

@@ -46,8 +46,8 @@ export interface Form {
 export const STEPS = ['r', 'append', 'w', 'insert', 'select', 'range'] as const;
 export type StepName = (typeof STEPS)[number];
 
-export const GROUPS = ['table', 'setting', 'begin', 'commit', 'maintenance', ...STEPS] as const;
-export type Group = (typeof GROUPS)[number];
+export const FORM_GROUPS = ['table', 'setting', 'begin', 'commit', 'maintenance', ...STEPS] as const;
+export type Group = (typeof FORM_GROUPS)[number];
 
 /** The first form of each group is the basic one. */
 export type Forms = { readonly [group in Group]: readonly Form[] };

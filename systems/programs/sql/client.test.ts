@@ -3,12 +3,12 @@ import type { Invocation } from '../../contract.ts';
 import { clientOf } from '../kit/client.ts';
 import { envOf, invokeAndWait } from '../testing/mock.ts';
 import { SqlAdapter } from './adapter.ts';
-import { GROUPS } from './catalogue.ts';
+import { FORM_GROUPS } from './catalogue.ts';
 import { Database } from './database.ts';
 import type { Dialect, Result } from './dialect.ts';
 import { mysql } from './mysql/index.ts';
 import { postgres } from './postgres/index.ts';
-import { selected, type Settings } from './settings.ts';
+import { selectForms, type Settings } from './settings.ts';
 
 const SETTINGS: Settings = {
   login: postgres.login,
@@ -130,14 +130,14 @@ test.each([postgres, mysql])(
   'subsets of $name are small or large, and together cover the catalogue',
   ({ catalogue }) => {
     const subsets = Array.from({ length: 200 }, (_, at) =>
-      selected(catalogue, { ...SETTINGS, statements: 'all', subset: at + 1 }),
+      selectForms(catalogue, { ...SETTINGS, statements: 'all', subset: at + 1 }),
     );
-    for (const group of GROUPS) {
+    for (const group of FORM_GROUPS) {
       expect(new Set(subsets.flatMap(({ forms }) => forms[group]))).toEqual(new Set(catalogue.forms[group]));
       const sizes = subsets.map(({ forms }) => forms[group].length);
       expect([Math.min(...sizes), Math.max(...sizes)]).toEqual([1, catalogue.forms[group].length]);
     }
-    const weak = selected(catalogue, { ...SETTINGS, statements: 'all', isolation: 'read committed' });
+    const weak = selectForms(catalogue, { ...SETTINGS, statements: 'all', isolation: 'read committed' });
     expect(weak.forms.append.filter(({ from }) => from === 'repeatable read')).toEqual([]);
   },
 );

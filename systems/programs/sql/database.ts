@@ -4,7 +4,7 @@ import { ActionSkipped, type ProgramEnv } from '../../program.ts';
 import { errorText } from '../kit/outcome.ts';
 import {
   forEachTable,
-  GROUPS,
+  FORM_GROUPS,
   textOf,
   type Catalogue,
   type Form,
@@ -15,7 +15,7 @@ import { withQueryTimeout, type Connection, type Dialect, type Result } from './
 import { PreparedTransactions } from './prepared.ts';
 import { CONNECT_TIMEOUT, findServer } from './servers.ts';
 import { SetUp } from './set-up.ts';
-import { selected, type Settings } from './settings.ts';
+import { selectForms, type Settings } from './settings.ts';
 
 /** Time allowed for creating the schema and for one action, ms. */
 const SLOW_TIMEOUT = 60_000;
@@ -37,8 +37,8 @@ export class Database {
   constructor(dialect: Dialect, settings: Settings) {
     this.dialect = dialect;
     this.settings = settings;
-    this.catalogue = selected(dialect.catalogue, settings);
-    this.fallback = selected(dialect.catalogue, { ...settings, statements: 'basic', subset: 0 }).forms;
+    this.catalogue = selectForms(dialect.catalogue, settings);
+    this.fallback = selectForms(dialect.catalogue, { ...settings, statements: 'basic', subset: 0 }).forms;
     this.prepared = new PreparedTransactions(dialect, () => this.catalogue);
   }
 
@@ -116,7 +116,7 @@ export class Database {
   sessionStatements(random: () => number): readonly string[] {
     const { session, forms } = this.catalogue;
     const setting = forms.setting[Math.floor(random() * forms.setting.length)]?.send.map(textOf) ?? [];
-    const forForms = GROUPS.flatMap((group) => forms[group].flatMap((form) => form.session ?? []));
+    const forForms = FORM_GROUPS.flatMap((group) => forms[group].flatMap((form) => form.session ?? []));
     const { tables, isolation } = this.settings;
     return forEachTable([...session, ...setting, ...new Set(forForms)], tables, { isolation });
   }

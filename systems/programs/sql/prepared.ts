@@ -21,7 +21,7 @@ export class PreparedTransactions {
   readonly #catalogue: () => Catalogue;
   readonly #active = new Set<string>();
   /** The sessions with an unanswered statement, which may prepare a transaction even after its client has gone. */
-  readonly #unanswered = new Set<Server>();
+  readonly #unansweredSessions = new Set<Server>();
   #count = 0;
 
   constructor(dialect: Dialect, catalogue: () => Catalogue) {
@@ -42,13 +42,13 @@ export class PreparedTransactions {
 
   /** Returns `answer`, which `session` is waiting for after it sent a statement that names a transaction. */
   async awaiting<T>(session: Server, answer: Promise<T>): Promise<T> {
-    this.#unanswered.add(session);
+    this.#unansweredSessions.add(session);
     try {
       const result = await answer;
-      this.#unanswered.delete(session);
+      this.#unansweredSessions.delete(session);
       return result;
     } catch (error) {
-      if (this.#dialect.codeOf(error) !== undefined) this.#unanswered.delete(session);
+      if (this.#dialect.codeOf(error) !== undefined) this.#unansweredSessions.delete(session);
       throw error;
     }
   }
@@ -94,11 +94,11 @@ export class PreparedTransactions {
   }
 
   async #hasUnansweredSession(node: NodeId, observer: Connection): Promise<boolean> {
-    for (const session of this.#unanswered) {
+    for (const session of this.#unansweredSessions) {
       if (session.node !== node) continue;
       const result = await observer.query(session.connection.isPresent).catch(ignoringAnswers(this.#dialect));
       if ((result?.count ?? 0) > 0) return true;
-      this.#unanswered.delete(session);
+      this.#unansweredSessions.delete(session);
     }
     return false;
   }

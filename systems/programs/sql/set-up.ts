@@ -6,7 +6,7 @@ import { errorText } from '../kit/outcome.ts';
 import {
   fillPlaceholders,
   forEachTable,
-  GROUPS,
+  FORM_GROUPS,
   textOf,
   type Catalogue,
   type Form,
@@ -67,7 +67,7 @@ export class SetUp {
       for (const text of forEachTable(session, tables, { isolation })) await this.#send(connection, text);
     });
     const supported: Partial<Record<Group, readonly Form[]>> = {};
-    for (const group of GROUPS) {
+    for (const group of FORM_GROUPS) {
       const isTried = group !== 'table' && group !== 'maintenance';
       supported[group] = isTried ? await this.#supportedIn(group) : forms[group];
     }
@@ -101,13 +101,14 @@ export class SetUp {
     const supported: Form[] = [];
     while (left.length > 0) {
       await this.#withConnection(async (connection) => {
-        for (; left.length > 0; supported.push(left.shift()!)) await this.#try(connection, group, left[0]!);
+        for (; left.length > 0; supported.push(left.shift()!))
+          await this.#tryForm(connection, group, left[0]!);
       }).catch((error: unknown) => this.#leaveOut(left.shift()!, error));
     }
     return supported;
   }
 
-  async #try(connection: Connection, group: Group, form: Form): Promise<void> {
+  async #tryForm(connection: Connection, group: Group, form: Form): Promise<void> {
     const values = {
       ...TRIAL_VALUES,
       isolation: this.#settings.isolation,

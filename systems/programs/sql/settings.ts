@@ -1,7 +1,7 @@
 /** The settings of an SQL client, and the part of a catalogue that they select. */
 import { createHash } from 'node:crypto';
 import {
-  GROUPS,
+  FORM_GROUPS,
   ISOLATION_LEVELS,
   type Catalogue,
   type Form,
@@ -68,11 +68,11 @@ export function namesIn(statements: string): readonly string[] {
 }
 
 export function formNames({ forms }: Catalogue): readonly string[] {
-  return [...new Set(GROUPS.flatMap((group) => forms[group].map(({ name }) => name)))];
+  return [...new Set(FORM_GROUPS.flatMap((group) => forms[group].map(({ name }) => name)))];
 }
 
 /** Returns the catalogue with the plan's changes, and only the forms that the settings select. */
-export function selected(catalogue: Catalogue, settings: Settings): Catalogue {
+export function selectForms(catalogue: Catalogue, settings: Settings): Catalogue {
   const { changes } = settings;
   const { more = {} } = changes;
   const formsOf = (group: Group): readonly Form[] => {
@@ -92,7 +92,7 @@ export function selected(catalogue: Catalogue, settings: Settings): Catalogue {
     schema: changes.schema ?? catalogue.schema,
     session: [...catalogue.session, ...(changes.session ?? []), ...settings.session, ...(more.session ?? [])],
     store: { ...catalogue.store, ...changes.store },
-    forms: Object.fromEntries(GROUPS.map((group) => [group, formsOf(group)])) as Forms,
+    forms: Object.fromEntries(FORM_GROUPS.map((group) => [group, formsOf(group)])) as Forms,
   };
 }
 

@@ -130,11 +130,12 @@ class RaftFuzz extends Fuzz {
 
   protected override onStarted(): void {
     const { clockError } = this.#options;
-    if (clockError !== undefined) for (const id of this.cluster.nodes) this.#wander(id, clockError);
+    if (clockError !== undefined)
+      for (const id of this.cluster.nodes) this.#jumpClockRandomly(id, clockError);
   }
 
   /** Makes the node's clock jump at random intervals to a random offset of up to `error` ms. */
-  #wander(id: NodeId, error: number): void {
+  #jumpClockRandomly(id: NodeId, error: number): void {
     const draws = new Draws(`${this.#options.seed}/clock of ${id}`);
     const jump = (): void => {
       this.cluster.at(id).skew = { offset: draws.next() * error, rate: 1 };

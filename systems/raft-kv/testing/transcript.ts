@@ -44,7 +44,7 @@ export class Transcript extends TranscriptPlayer {
       case 'elect':
         return this.#elect(id, rest[0] === 'cut-off');
       case 'lapse':
-        this.#lapse(id);
+        this.#expireStickiness(id);
         return this.#settle();
       case 'heartbeat':
         this.cluster.at(id).fireTimer();
@@ -95,7 +95,7 @@ export class Transcript extends TranscriptPlayer {
 
   #elect(id: NodeId, cutOff: boolean): void {
     this.#cutOff = cutOff ? id : undefined;
-    this.#lapse(id);
+    this.#expireStickiness(id);
     this.cluster.at(id).fireTimer();
     this.#settle();
     this.#cutOff = undefined;
@@ -107,7 +107,7 @@ export class Transcript extends TranscriptPlayer {
   }
 
   /** Fires a follower's timers until its leader stickiness ends. */
-  #lapse(id: NodeId): void {
+  #expireStickiness(id: NodeId): void {
     for (let fired = 0; fired < 10 && this.#node(id)?.sticky === true; fired++)
       this.cluster.at(id).fireTimer();
   }

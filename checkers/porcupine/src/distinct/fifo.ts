@@ -21,7 +21,7 @@ export type FifoResult =
  * whose removal must end first. A is ready to be enqueued, so A is certainly dequeued after B. B is ready to be
  * dequeued, so B is certainly enqueued after A. So a cycle of any length implies a cycle of two elements.
  */
-export function passage(lifetimes: readonly Lifetime[], budget: Budget): FifoResult {
+export function findFifoOrder(lifetimes: readonly Lifetime[], budget: Budget): FifoResult {
   const insertFrom = Float64Array.from(lifetimes, (lifetime) => lifetime.insertFrom);
   const insertBy = Float64Array.from(lifetimes, (lifetime) => lifetime.insertBy);
   const removeFrom = Float64Array.from(lifetimes, (lifetime) => lifetime.removeFrom);
@@ -52,33 +52,33 @@ export function passage(lifetimes: readonly Lifetime[], budget: Budget): FifoRes
 
 /** Tracks which of the remaining elements may be enqueued next, or, in a second instance, dequeued next. */
 class CandidateTracker {
-  readonly #from: Float64Array;
-  readonly #by: Float64Array;
+  readonly #startTimes: Float64Array;
+  readonly #deadlines: Float64Array;
   readonly #byFrom: Uint32Array;
   readonly #byBy: Uint32Array;
-  #admitted = 0;
-  #gone = 0;
+  #admittedCount = 0;
+  #removedCount = 0;
 
   constructor(from: Float64Array, by: Float64Array) {
-    this.#from = from;
-    this.#by = by;
+    this.#startTimes = from;
+    this.#deadlines = by;
     this.#byFrom = sortedIndices(from);
     this.#byBy = sortedIndices(by);
   }
 
   open(gone: Uint8Array, admit: (element: number) => void): void {
-    const end = this.#by[this.first(gone)]!;
-    for (; this.#admitted < this.#byFrom.length; this.#admitted++) {
-      const next = this.#byFrom[this.#admitted]!;
-      if (this.#from[next]! > end) return;
+    const end = this.#deadlines[this.first(gone)]!;
+    for (; this.#admittedCount < this.#byFrom.length; this.#admittedCount++) {
+      const next = this.#byFrom[this.#admittedCount]!;
+      if (this.#startTimes[next]! > end) return;
       admit(next);
     }
   }
 
   /** Returns the remaining element with the earliest deadline. */
   first(gone: Uint8Array): number {
-    while (gone[this.#byBy[this.#gone]!]) this.#gone++;
-    return this.#byBy[this.#gone]!;
+    while (gone[this.#byBy[this.#removedCount]!]) this.#removedCount++;
+    return this.#byBy[this.#removedCount]!;
   }
 }
 

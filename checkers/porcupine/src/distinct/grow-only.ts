@@ -12,7 +12,7 @@ import type { Budget } from '../budget.ts';
 import type { Collection, ElementKey, Operation } from '../model.ts';
 import { inLayers, type Read, type Step } from './layers.ts';
 import type { Span } from './reading.ts';
-import type { Moment } from './sequence.ts';
+import type { LinearizationPoint } from './sequence.ts';
 
 /** The insertion of one element, and the membership tests that found or missed the element. */
 interface ElementOperations {
@@ -29,7 +29,7 @@ export function growOnly<I, O>(
   const stories = new Map<ElementKey, ElementOperations>();
   const looks: { readonly element: ElementKey; readonly isThere: boolean; readonly span: Span }[] = [];
   const reads: Read[] = [];
-  const loose: Moment[] = [];
+  const loose: LinearizationPoint[] = [];
   for (const span of operations) {
     budget.tick();
     const event = collection.event(span.input, span.output);
@@ -66,15 +66,15 @@ export function growOnly<I, O>(
 function decide(
   stories: ReadonlyMap<ElementKey, ElementOperations>,
   reads: readonly Read[],
-  loose: readonly Moment[],
+  loose: readonly LinearizationPoint[],
   budget: Budget,
 ): Answer {
   const inserts = new Map([...stories].map(([element, story]) => [element, insertion(story)]));
   const seen = new Map([...stories.values()].map((story) => [story.insert.id, story]));
   const layered = inLayers(inserts, reads, budget);
   if (layered.kind !== 'layers') return layered;
-  const placed: Moment[] = [];
-  const found: Moment[] = [];
+  const placed: LinearizationPoint[] = [];
+  const found: LinearizationPoint[] = [];
   let latest = { step: stepOf({ id: -1, call: -Infinity, return: Infinity }), layer: 0 };
   for (const next of layered.steps) {
     if (next.step.from >= latest.step.from) latest = next;

@@ -54,7 +54,7 @@ export function inLayers(
       budget.tick();
       const insert = numbers.get(element);
       if (insert === undefined) return { kind: 'invalid', suspects: [step.id] };
-      if (lastFound[insert] === i) return twice(step, element);
+      if (lastFound[insert] === i) return undecidedForDuplicate(step, element);
       lastFound[insert] = i;
       if (layerOf[insert] !== 0) missing--;
       else {
@@ -79,6 +79,6 @@ export function inLayers(
   return { kind: 'layers', steps, readBetween };
 }
 
-function twice({ id }: Step, element: ElementKey): Answer {
+function undecidedForDuplicate({ id }: Step, element: ElementKey): Answer {
   return { kind: 'undecided', why: `operation ${id} saw ${element} more than once` };
 }

@@ -45,9 +45,9 @@ class Stretches {
   readonly #times: Float64Array;
   readonly #coverage: Coverage;
   /** Elements not yet considered for the bottom of the stack, ranked by how early they can be pushed. */
-  readonly #early: Tournament;
+  readonly #byEarliestPush: Tournament;
   /** Elements that can be pushed early enough to be at the bottom, ranked by how late they can be popped. */
-  readonly #late: Tournament;
+  readonly #byLatestPop: Tournament;
   /**
    * A linked list for skipping placed elements: an unplaced element points to itself, and a placed element points
    * toward the next unplaced one.
@@ -67,14 +67,14 @@ class Stretches {
     });
     this.#times = times.sort().filter((time, i, all) => i === 0 || time !== all[i - 1]);
     this.#coverage = new Coverage(this.#times.length);
-    this.#early = new Tournament(count);
-    this.#late = new Tournament(count);
+    this.#byEarliestPush = new Tournament(count);
+    this.#byLatestPop = new Tournament(count);
     this.#next = Int32Array.from({ length: count + 1 }, (_, i) => i);
   }
 
   run(): NestingResult {
     this.#lifetimes.forEach((lifetime, i) => {
-      this.#early.set(i, -lifetime.insertFrom);
+      this.#byEarliestPush.set(i, -lifetime.insertFrom);
       this.#cover(lifetime, 1);
     });
     this.#split(0, this.#lifetimes.length);
@@ -96,15 +96,15 @@ class Stretches {
   #chooseBottom(from: number, end: number): boolean {
     const begins = this.#lifetimes[from]!.insertBy;
     const ends = this.#times[this.#coverage.firstFree(this.#pointOf(begins) + 1)]!;
-    for (let i = this.#early.best(from, end); i >= 0; i = this.#early.best(from, end)) {
-      if (-this.#early.get(i) > begins) break;
-      this.#early.set(i, -Infinity);
-      this.#late.set(i, this.#lifetimes[i]!.removeBy);
+    for (let i = this.#byEarliestPush.best(from, end); i >= 0; i = this.#byEarliestPush.best(from, end)) {
+      if (-this.#byEarliestPush.get(i) > begins) break;
+      this.#byEarliestPush.set(i, -Infinity);
+      this.#byLatestPop.set(i, this.#lifetimes[i]!.removeBy);
     }
-    const bottom = this.#late.best(from, end);
-    if (bottom < 0 || this.#late.get(bottom) < ends) return false;
+    const bottom = this.#byLatestPop.best(from, end);
+    if (bottom < 0 || this.#byLatestPop.get(bottom) < ends) return false;
     const lifetime = this.#lifetimes[bottom]!;
-    this.#late.set(bottom, -Infinity);
+    this.#byLatestPop.set(bottom, -Infinity);
     this.#next[bottom] = bottom + 1;
     this.#cover(lifetime, -1);
     this.#moves.push({ lifetime, at: begins, isRemoval: false });

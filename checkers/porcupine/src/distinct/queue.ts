@@ -18,14 +18,14 @@
  */
 import type { Answer } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
-import { passage } from './fifo.ts';
+import { findFifoOrder } from './fifo.ts';
 import { lifetimes, type Lifetime } from './lifetime.ts';
 import { coverOf, OccupiedIntervals } from './occupied.ts';
 import type { ParsedHistory, Span } from './reading.ts';
 import { sequence, type EmptyObservation } from './sequence.ts';
 
 export function queue(reading: ParsedHistory, budget: Budget): Answer {
-  const passed = passage(lifetimes(reading.stays, reading.takes), budget);
+  const passed = findFifoOrder(lifetimes(reading.stays, reading.takes), budget);
   if (passed.kind === 'order') return placeEmptyObservations(passed.order, reading, true);
   return invalid(reading, [passed.first, passed.second]);
 }

@@ -16,7 +16,7 @@ export interface EmptyObservation {
   readonly at: number;
 }
 
-export interface Moment {
+export interface LinearizationPoint {
   readonly id: number;
   readonly at: number;
 }
@@ -25,7 +25,7 @@ export interface Moment {
  * `section` is odd for an operation that saw the collection empty, and even between such operations. At equal times,
  * insertions come first.
  */
-interface SectionedPoint extends Moment {
+interface SectionedPoint extends LinearizationPoint {
   readonly section: number;
   readonly isRemoval: boolean;
 }
@@ -65,7 +65,7 @@ export function sequence(
 }
 
 /** Merges `others`, which are legal at any time, into `moments` at their call times. Returns the ids in order. */
-export function merge(moments: readonly Moment[], others: readonly Span[]): number[] {
+export function merge(moments: readonly LinearizationPoint[], others: readonly Span[]): number[] {
   const waiting = [...others].sort((a, b) => a.call - b.call);
   const ids: number[] = [];
   let next = 0;

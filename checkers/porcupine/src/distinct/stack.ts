@@ -15,7 +15,7 @@ import { lifetime, type Lifetime } from './lifetime.ts';
 import { nest, type StackEvent } from './nesting.ts';
 import { coverOf, OccupiedIntervals } from './occupied.ts';
 import type { ParsedHistory, Span, ElementSpan } from './reading.ts';
-import { merge, type EmptyObservation, type Moment } from './sequence.ts';
+import { merge, type EmptyObservation, type LinearizationPoint } from './sequence.ts';
 
 /** Maximum number of guesses. */
 const ATTEMPTS = 20;
@@ -124,9 +124,9 @@ function immediatePushAndPop({ insert, remove, removeFrom }: Lifetime): Span[] {
 function mergeEmptyObservations(
   moves: readonly StackEvent[],
   glimpses: readonly EmptyObservation[],
-): Moment[] {
+): LinearizationPoint[] {
   const waiting = [...glimpses].sort((a, b) => a.at - b.at);
-  const moments: Moment[] = [];
+  const moments: LinearizationPoint[] = [];
   let next = 0;
   for (const move of moves) {
     const { insert, remove } = move.lifetime;

@@ -24,7 +24,7 @@ export class Tournament {
   set(position: number, value: number): void {
     this.#values[position] = value;
     for (let i = (this.#size + position) >> 1; i > 0; i >>= 1) {
-      this.#winners[i] = this.#better(this.#winners[2 * i]!, this.#winners[2 * i + 1]!);
+      this.#winners[i] = this.#greaterOf(this.#winners[2 * i]!, this.#winners[2 * i + 1]!);
     }
   }
 
@@ -32,13 +32,13 @@ export class Tournament {
   best(from: number, to: number): number {
     let winner = -1;
     for (let [a, b] = [from + this.#size, to + this.#size]; a < b; a >>= 1, b >>= 1) {
-      if (a & 1) winner = this.#better(winner, this.#winners[a++]!);
-      if (b & 1) winner = this.#better(winner, this.#winners[--b]!);
+      if (a & 1) winner = this.#greaterOf(winner, this.#winners[a++]!);
+      if (b & 1) winner = this.#greaterOf(winner, this.#winners[--b]!);
     }
     return winner >= 0 && this.#values[winner]! > -Infinity ? winner : -1;
   }
 
-  #better(a: number, b: number): number {
+  #greaterOf(a: number, b: number): number {
     return a < 0 || this.#values[b]! > this.#values[a]! ? b : a;
   }
 }

@@ -82,7 +82,7 @@ export function layOut<S, I, O>(
     free.push(slotOf[back]!);
   });
   const ids = known.map(({ id }) => id);
-  const unknown = lostOf(byCall, known, returns, steps, budget);
+  const unknown = unknownOperationsOf(byCall, known, returns, steps, budget);
   return { count, ids, classOf, slotOf, slots, rivals, returns, called, ...unknown };
 }
 
@@ -120,7 +120,7 @@ class PendingOperations {
   }
 }
 
-function lostOf<S, I, O>(
+function unknownOperationsOf<S, I, O>(
   byCall: readonly Operation<I, O>[],
   known: readonly Operation<I, O>[],
   returns: Int32Array,

@@ -19,7 +19,7 @@ const MAX_COMPARISONS = 4096;
 export class Memo {
   readonly #words: number;
   readonly #size: number;
-  readonly #spent: Sets;
+  readonly #usedUnknownSets: Sets;
   /** Entry layout: k, state, spent, offset of the next entry in the bucket, then the words of `done`. */
   #entries: Int32Array;
   #heads = new Int32Array(1 << 10).fill(-1);
@@ -29,7 +29,7 @@ export class Memo {
   constructor(words: number, spent: Sets) {
     this.#words = words;
     this.#size = HEADER_SIZE + words;
-    this.#spent = spent;
+    this.#usedUnknownSets = spent;
     this.#entries = new Int32Array(this.#size << 8);
   }
 
@@ -51,7 +51,7 @@ export class Memo {
     let left = MAX_COMPARISONS;
     for (let at = this.#heads[head]!; at >= 0 && left > 0; at = entries[at + 3]!, left--) {
       if (entries[at] !== k || entries[at + 1] !== state || !this.#isDone(at + HEADER_SIZE, done)) continue;
-      if (this.#spent.within(entries[at + 2]!, spent)) return true;
+      if (this.#usedUnknownSets.within(entries[at + 2]!, spent)) return true;
     }
     this.#add(head, k, state, spent, done);
     return false;

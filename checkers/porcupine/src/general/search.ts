@@ -55,7 +55,7 @@ export class Search<S, I, O> {
   readonly #memo: Memo;
   readonly #remaining: RemainingOperations;
   #state: number;
-  #spent = EMPTY_SET;
+  #usedUnknowns = EMPTY_SET;
   /**
    * Stack of the completed operations not yet tried, for all search depths. `#group` is the next group of
    * interchangeable operations of unknown outcome to try.
@@ -64,9 +64,9 @@ export class Search<S, I, O> {
   #pendingEnd = 0;
   #group = 0;
   /** For each group of interchangeable operations of unknown outcome, how many are linearized, in call order. */
-  readonly #used: Int32Array;
+  readonly #usedPerGroup: Int32Array;
   /** For each group, the index of the first return at or after the call of its next member. */
-  readonly #since: Int32Array;
+  readonly #nextAvailableAt: Int32Array;
   /** Buffers for `#collect`: the candidate operations and their ranks. */
   readonly #candidates: Int32Array;
   readonly #ranks: Int32Array;
@@ -93,8 +93,8 @@ export class Search<S, I, O> {
     this.#sets = new Sets(layout.lost.length);
     this.#memo = new Memo(this.#remaining.done.length, this.#sets);
     this.#state = steps.initial;
-    this.#used = new Int32Array(layout.groups.length);
-    this.#since = Int32Array.from(layout.groups, ({ members }) => layout.lost[members[0]!]!.since);
+    this.#usedPerGroup = new Int32Array(layout.groups.length);
+    this.#nextAvailableAt = Int32Array.from(layout.groups, ({ members }) => layout.lost[members[0]!]!.since);
     this.#tries = new Float64Array(layout.groups.length);
     this.#candidates = new Int32Array(layout.slots);
     this.#ranks = new Int32Array(layout.slots);
@@ -132,7 +132,7 @@ export class Search<S, I, O> {
     const { count } = this.#layout;
     for (let left = most; this.#remaining.k < count; left--) {
       if (left === 0) return undefined;
-      if (!this.#linearizeNext() && !this.#back()) return false;
+      if (!this.#linearizeNext() && !this.#stepBack()) return false;
     }
     return true;
   }
@@ -187,21 +187,21 @@ export class Search<S, I, O> {
     const { groups } = this.#layout;
     const { k } = this.#remaining;
     for (; this.#group < groups.length; this.#group++) {
-      if (this.#since[this.#group]! > k) {
+      if (this.#nextAvailableAt[this.#group]! > k) {
         // Groups are sorted by their first call, so if this group has not been called yet, no later group has.
-        if (this.#used[this.#group] === 0) return false;
+        if (this.#usedPerGroup[this.#group] === 0) return false;
         continue;
       }
       this.#budget.tick();
       const { of, members } = groups[this.#group]!;
       const result = this.#steps.result(this.#state, of);
       if (result === NO_STATE || result === this.#state || this.#isWasted(of, result)) continue;
-      const operation = members[this.#used[this.#group]!]!;
+      const operation = members[this.#usedPerGroup[this.#group]!]!;
       this.#push(~operation);
       this.#tries[this.#group]!++;
       this.#use(1);
       this.#state = result;
-      this.#spent = this.#sets.add(this.#spent, operation);
+      this.#usedUnknowns = this.#sets.add(this.#usedUnknowns, operation);
       if (this.#isNew()) return true;
     }
     return false;
@@ -210,9 +210,9 @@ export class Search<S, I, O> {
   /** Adjusts the number of linearized members of the current group by `more`. */
   #use(more: 1 | -1): void {
     const { groups, lost } = this.#layout;
-    const used = (this.#used[this.#group]! += more);
+    const used = (this.#usedPerGroup[this.#group]! += more);
     const next = groups[this.#group]!.members[used];
-    this.#since[this.#group] = next === undefined ? NONE_LEFT : lost[next]!.since;
+    this.#nextAvailableAt[this.#group] = next === undefined ? NONE_LEFT : lost[next]!.since;
   }
 
   #growPending(by: number): void {
@@ -233,7 +233,7 @@ export class Search<S, I, O> {
 
   /** Returns whether the current configuration is new. If not, undoes the last step. */
   #isNew(): boolean {
-    if (!this.#memo.covers(this.#remaining.k, this.#state, this.#spent, this.#remaining.done)) {
+    if (!this.#memo.covers(this.#remaining.k, this.#state, this.#usedUnknowns, this.#remaining.done)) {
       if (this.#remaining.k < this.#layout.count) this.#collect();
       if ((this.#memo.count & 1023) === 0) this.#hold();
       return true;
@@ -253,7 +253,7 @@ export class Search<S, I, O> {
     this.#frames[frame + 1] = this.#group;
     this.#frames[frame + 2] = this.#remaining.k;
     this.#frames[frame + 3] = this.#state;
-    this.#frames[frame + 4] = this.#spent;
+    this.#frames[frame + 4] = this.#usedUnknowns;
     this.#frames[frame + 5] = this.#pendingEnd;
   }
 
@@ -265,12 +265,12 @@ export class Search<S, I, O> {
     if (choice < 0) this.#use(-1);
     else this.#remaining.putBack(choice, this.#frames[frame + 2]!);
     this.#state = this.#frames[frame + 3]!;
-    this.#spent = this.#frames[frame + 4]!;
+    this.#usedUnknowns = this.#frames[frame + 4]!;
     return choice;
   }
 
   /** Backtracks one step. Returns false if there is no step to undo. */
-  #back(): boolean {
+  #stepBack(): boolean {
     if (this.#remaining.k > this.#furthest) {
       this.#furthest = this.#remaining.k;
       this.#longest.length = this.#shared;

@@ -60,7 +60,7 @@ export class Sets {
     const low = word & 0xffff;
     const known = this.#leaves.get(high, low);
     if (known !== NO_ENTRY) return known;
-    const leaf = this.#new(word, 0);
+    const leaf = this.#createNode(word, 0);
     this.#leaves.add(high, low, leaf);
     return leaf;
   }
@@ -68,12 +68,12 @@ export class Sets {
   #node(left: number, right: number): number {
     const known = this.#nodes.get(left, right);
     if (known !== NO_ENTRY) return known;
-    const node = this.#new(left, right);
+    const node = this.#createNode(left, right);
     this.#nodes.add(left, right, node);
     return node;
   }
 
-  #new(left: number, right: number): number {
+  #createNode(left: number, right: number): number {
     if (this.#count === this.#left.length) {
       this.#left = withDoubleCapacity(this.#left);
       this.#right = withDoubleCapacity(this.#right);

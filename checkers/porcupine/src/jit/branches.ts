@@ -8,7 +8,7 @@
  * - An operation that is legal in every state is not tried if its effect would be overwritten unobserved. It can be
  *   placed just before the overwriting write instead (`Position.either`), or omitted if its outcome is unknown. So the
  *   operations from one write to the next must include a pending operation that becomes legal, a compare-and-set (cas),
- *   or the returning operation if that depends on the state. Other choices are pruned (`#useful`).
+ *   or the returning operation if that depends on the state. Other choices are pruned (`#isUsefulState`).
  *
  *       w?(1) w?(2) … w?(99) of unknown outcome; r → 7 returns     only w?(7) is tried
  *
@@ -44,7 +44,7 @@ export class Branches {
   readonly #ranks: Int32Array;
   readonly #position: Position;
   readonly #problem: Problem;
-  readonly #foresight: Lookahead;
+  readonly #lookahead: Lookahead;
   readonly #updates: boolean;
   readonly #knownAttempts: boolean;
   /**
@@ -74,7 +74,7 @@ export class Branches {
     this.#position = position;
     this.#problem = problem;
     this.#updates = classes.kind.includes(UPDATE);
-    this.#foresight = new Lookahead(position);
+    this.#lookahead = new Lookahead(position);
     this.#targeted = new Int32Array(this.#updates || problem.opaque ? 0 : states.size);
     this.#targets = new Int32Array(this.#targeted.length);
     this.#awaitedUntil = new Int32Array(states.size);
@@ -115,13 +115,13 @@ export class Branches {
   collect(): void {
     this.count = 0;
     // The dead-end check is needed only if the current state cannot be produced again, which is rare.
-    const comesAgain = this.#foresight.comesAgain();
-    if (!comesAgain && this.#foresight.isDeadEnd()) return;
+    const comesAgain = this.#lookahead.comesAgain();
+    if (!comesAgain && this.#lookahead.isDeadEnd()) return;
     this.#gather();
     let kept = 0;
     for (let i = 0; i < this.count; i++) {
       const choice = this.choices[i]!;
-      if ((comesAgain && choice !== CHOICE_PASS) || this.#foresight.permits(choice))
+      if ((comesAgain && choice !== CHOICE_PASS) || this.#lookahead.permits(choice))
         this.choices[kept++] = choice;
     }
     this.count = kept;
@@ -253,7 +253,7 @@ export class Branches {
     return this.#awaitedIn[state] === this.#round ? this.#awaitedUntil[state]! : PRIORITY_UNREQUESTED;
   }
 
-  #useful(state: number, deadlineKind: number): boolean {
+  #isUsefulState(state: number, deadlineKind: number): boolean {
     if (this.#any) return true;
     if (!this.#updates) return this.#targeted[state] === this.#round;
     const { horizon } = this.#problem;
@@ -280,7 +280,7 @@ export class Branches {
           if (kind === WRITE && this.#hidesForMore(slot, deadlineSlot))
             this.#add(FIRST_SLOT_CHOICE + slot, this.#rankOf(result));
         } else if (kind === CAS) this.#add(FIRST_SLOT_CHOICE + slot, PRIORITY_NOW);
-        else if (this.#useful(result, deadlineKind))
+        else if (this.#isUsefulState(result, deadlineKind))
           this.#add(FIRST_SLOT_CHOICE + slot, this.#rankOf(result));
       }
     }
@@ -307,7 +307,8 @@ export class Branches {
         continue;
       if (!this.#any && first > event && deadlineKind !== UPDATE) continue;
       const result = dead ? NO_STATE : this.#position.resultOf(choice);
-      if (!dead && (result === NO_STATE || result === state || !this.#useful(result, deadlineKind))) continue;
+      if (!dead && (result === NO_STATE || result === state || !this.#isUsefulState(result, deadlineKind)))
+        continue;
       if (dead && kind === WRITE) deadWrite = true;
       else if (dead && kind === UPDATE) deadUpdate = true;
       else if (dead) deadAttempt = true;

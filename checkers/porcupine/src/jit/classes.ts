@@ -136,7 +136,7 @@ export class Classes<S, I, O> {
     const key = `${kind} ${this.#keys.of(operation.input)} ${this.#keys.of(operation.output)}`;
     const known = this.#byKey.get(key);
     if (known !== undefined) return known;
-    const id = this.#new(kind, NONE, NONE, operation, shows);
+    const id = this.#createClass(kind, NONE, NONE, operation, shows);
     this.#byKey.set(key, id);
     return id;
   }
@@ -145,7 +145,7 @@ export class Classes<S, I, O> {
     const slot = this.#slotOf(kind, from, to);
     const known = this.#byStates[slot]!;
     if (known > 0) return known - 1;
-    const id = this.#new(kind, from, to, operation, undefined);
+    const id = this.#createClass(kind, from, to, operation, undefined);
     this.#byStates[slot] = id + 1;
     if (2 * ++this.#inTable > this.#byStates.length) this.#grow();
     return id;
@@ -168,7 +168,7 @@ export class Classes<S, I, O> {
     }
   }
 
-  #new(
+  #createClass(
     kind: number,
     from: number,
     to: number,

@@ -19,7 +19,7 @@ import { Classes } from './classes.ts';
 import { ATTEMPT, NOOP, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import { StateDemand } from './demand.ts';
 import { ObservationHorizon } from './horizon.ts';
-import { chosen, columnsFor, inOrderOfCalls, layOut, NEVER_RETURNS, type Columns } from './layout.ts';
+import { selectRows, columnsFor, inOrderOfCalls, layOut, NEVER_RETURNS, type Columns } from './layout.ts';
 import type { Given, Model, Operation } from '../model.ts';
 import { StateTable } from '../states.ts';
 import type { History } from '../zones/history.ts';
@@ -204,7 +204,7 @@ function dropUnseen(columns: Columns, seen: ObservedRanges, { kind, from }: Prob
     }
     stays[staying++] = i;
   }
-  return staying === classOf.length ? columns : chosen(columns, stays.subarray(0, staying));
+  return staying === classOf.length ? columns : selectRows(columns, stays.subarray(0, staying));
 }
 
 /**

@@ -22,11 +22,11 @@ const SEVERAL_SUPPLIERS = -2;
 
 export class StateDemand {
   /** For each state, the last call of a completed read or successful compare-and-set that found the state. */
-  readonly #called: Int32Array;
+  readonly #lastObservingCall: Int32Array;
   /** For each state, the last call of an operation that needs the state or a state derived from it by appends. */
-  readonly #due: Int32Array;
+  readonly #lastNeedingCall: Int32Array;
   /** For each state, the last return of an operation that can produce that state, directly or through later appends. */
-  readonly #supplied: Int32Array;
+  readonly #lastSupplyingReturn: Int32Array;
   /** For each state, the only operation that can produce that state, directly or through later appends. */
   readonly #supplier: Int32Array;
   readonly #horizon: Pick<ObservationHorizon<unknown, unknown, unknown>, 'parentOf'>;
@@ -39,9 +39,9 @@ export class StateDemand {
     initial: number,
   ) {
     this.#horizon = horizon;
-    this.#called = new Int32Array(states).fill(NEVER);
-    this.#due = new Int32Array(states).fill(NEVER);
-    this.#supplied = new Int32Array(states).fill(UNSET);
+    this.#lastObservingCall = new Int32Array(states).fill(NEVER);
+    this.#lastNeedingCall = new Int32Array(states).fill(NEVER);
+    this.#lastSupplyingReturn = new Int32Array(states).fill(UNSET);
     this.#supplier = new Int32Array(states).fill(NO_SUPPLIER);
     const direct = new Int32Array(states).fill(NEVER);
     const source = new Uint8Array(states);
@@ -49,7 +49,10 @@ export class StateDemand {
     for (let i = 0; i < operations.count; i++) {
       const of = operations.classOf[i]!;
       if (kind[of] === READ || kind[of] === CAS) {
-        this.#called[from[of]!] = Math.max(this.#called[from[of]!]!, operations.calledAt[i]!);
+        this.#lastObservingCall[from[of]!] = Math.max(
+          this.#lastObservingCall[from[of]!]!,
+          operations.calledAt[i]!,
+        );
       }
       if (kind[of] !== WRITE && kind[of] !== CAS && kind[of] !== ATTEMPT) continue;
       source[to[of]!] = 1;
@@ -67,12 +70,12 @@ export class StateDemand {
 
   /** Returns the last call of an operation that needs the state, or a state derived from it by appends alone. */
   dueUntil(state: number): number {
-    return this.#due[state] ?? NEVER;
+    return this.#lastNeedingCall[state] ?? NEVER;
   }
 
   /** Returns the last call of an operation that needs exactly this state. */
   calledUntil(state: number): number {
-    return this.#called[state] ?? NEVER;
+    return this.#lastObservingCall[state] ?? NEVER;
   }
 
   /**
@@ -88,13 +91,13 @@ export class StateDemand {
    * before `event`.
    */
   isExhausted(state: number, event: number): boolean {
-    return (this.#supplied[state] ?? NEVER) <= event;
+    return (this.#lastSupplyingReturn[state] ?? NEVER) <= event;
   }
 
   #demand(state: number, source: Uint8Array): void {
-    const called = this.#called[state]!;
-    for (let at = state; at >= 0 && this.#due[at]! < called;) {
-      this.#due[at] = called;
+    const called = this.#lastObservingCall[state]!;
+    for (let at = state; at >= 0 && this.#lastNeedingCall[at]! < called;) {
+      this.#lastNeedingCall[at] = called;
       at = source[at] === 1 ? NEVER : this.#horizon.parentOf(at);
     }
   }
@@ -102,13 +105,13 @@ export class StateDemand {
   #supply(state: number, direct: Int32Array): void {
     const path: number[] = [];
     let at = state;
-    for (; at >= 0 && this.#supplied[at] === UNSET; at = this.#horizon.parentOf(at)) path.push(at);
-    let supplied = at >= 0 ? this.#supplied[at]! : NEVER;
+    for (; at >= 0 && this.#lastSupplyingReturn[at] === UNSET; at = this.#horizon.parentOf(at)) path.push(at);
+    let supplied = at >= 0 ? this.#lastSupplyingReturn[at]! : NEVER;
     let supplier = at >= 0 ? this.#supplier[at]! : NO_SUPPLIER;
     for (const step of path.reverse()) {
       supplied = Math.max(supplied, direct[step]!);
       supplier = combineSuppliers(supplier, this.#supplier[step]!);
-      this.#supplied[step] = supplied;
+      this.#lastSupplyingReturn[step] = supplied;
       this.#supplier[step] = supplier;
     }
   }

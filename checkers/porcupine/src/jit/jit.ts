@@ -19,10 +19,10 @@ export function jit<S, I, O>(
 
 class Jit<S, I, O> implements Algorithm {
   readonly #model: Model<S, I, O>;
-  readonly #given: Given<I, O>;
+  readonly #givenOperations: Given<I, O>;
   readonly #budget: Budget;
   readonly #read: (() => Read<S, I, O>) | undefined;
-  #compiled: CompiledProblem<S, I, O> | undefined;
+  #compiledProblem: CompiledProblem<S, I, O> | undefined;
   #search: Search | undefined;
 
   constructor(
@@ -32,7 +32,7 @@ class Jit<S, I, O> implements Algorithm {
     read: (() => Read<S, I, O>) | undefined,
   ) {
     this.#model = model;
-    this.#given = given;
+    this.#givenOperations = given;
     this.#budget = budget;
     this.#read = read;
   }
@@ -41,22 +41,22 @@ class Jit<S, I, O> implements Algorithm {
     const history = this.#history();
     const compiled = history
       ? compileRead(this.#model, history, this.#budget)
-      : compile(this.#model, this.#given.operations, this.#budget);
-    this.#compiled = compiled;
+      : compile(this.#model, this.#givenOperations.operations, this.#budget);
+    this.#compiledProblem = compiled;
     this.#search = new Search(compiled, this.#budget);
     if (!this.#search.run()) return { kind: 'invalid' };
     const order = positionsOf(compiled, this.#search.choices);
-    const isRead = history !== undefined && history.given === this.#given;
+    const isRead = history !== undefined && history.given === this.#givenOperations;
     const course = isRead ? { order, columns: history, initial: history.initial } : undefined;
     return new LazyLinearization(() => idsOf(compiled, order), course);
   }
 
   progress(): Progress {
-    if (!this.#compiled || !this.#search) return { explained: 0, longest: [] };
+    if (!this.#compiledProblem || !this.#search) return { explained: 0, longest: [] };
     let explained = 0;
-    for (let e = 0; e < this.#search.furthest; e++) explained += this.#compiled.events[e]! & 1;
-    const tries = triesById(this.#compiled, this.#search.tries);
-    const longest = idsOf(this.#compiled, positionsOf(this.#compiled, this.#search.longest));
+    for (let e = 0; e < this.#search.furthest; e++) explained += this.#compiledProblem.events[e]! & 1;
+    const tries = triesById(this.#compiledProblem, this.#search.tries);
+    const longest = idsOf(this.#compiledProblem, positionsOf(this.#compiledProblem, this.#search.longest));
     return { explained, longest, tries };
   }
 

@@ -44,11 +44,11 @@ export function inOrderOfCalls(columns: Columns): Columns {
   if (inOrder && staying === positions.length) return columns;
   const places = order.subarray(0, staying);
   if (!inOrder) sortByTime(places, call);
-  return chosen(columns, places);
+  return selectRows(columns, places);
 }
 
 /** Returns the rows at `places`, in that order. */
-export function chosen(from: Columns, places: Int32Array): Columns {
+export function selectRows(from: Columns, places: Int32Array): Columns {
   const columns = columnsFor(places.length);
   const { positions, classOf, call, return: end } = columns;
   for (let i = 0; i < places.length; i++) {

@@ -19,7 +19,7 @@ const MAX_COMPARISONS = 4096;
 export class Memo {
   readonly #words: number;
   readonly #size: number;
-  readonly #spent: SpentTable;
+  readonly #spentTable: SpentTable;
   /** Entry layout: e, state, spent, offset of the next entry in the bucket, then the words of D and of K. */
   #entries: Int32Array;
   #heads = new Int32Array(1 << 10).fill(-1);
@@ -29,7 +29,7 @@ export class Memo {
   constructor(words: number, spent: SpentTable) {
     this.#words = words;
     this.#size = HEADER_SIZE + 2 * words;
-    this.#spent = spent;
+    this.#spentTable = spent;
     this.#entries = new Int32Array(this.#size << 8);
   }
 
@@ -58,7 +58,8 @@ export class Memo {
     let left = MAX_COMPARISONS;
     for (let at = this.#heads[head]!; at >= 0 && left > 0; at = entries[at + 3]!, left--) {
       if (entries[at] !== e || entries[at + 1] !== state) continue;
-      if (this.#includes(at, done, either, pure) && this.#spent.within(entries[at + 2]!, spent)) return true;
+      if (this.#includes(at, done, either, pure) && this.#spentTable.within(entries[at + 2]!, spent))
+        return true;
     }
     this.#add(head, e, state, spent, done, either);
     return false;

@@ -44,7 +44,7 @@ export class Search {
   #longest = new Stack();
   #common = 0;
   /** If true, the search collects paths to the configurations at the furthest return reached. */
-  readonly #sampling: boolean;
+  readonly #isSampling: boolean;
   #sampled = -1;
   #samples: Choices[] = [];
   #moreSamples = false;
@@ -54,7 +54,7 @@ export class Search {
   constructor(problem: Problem, budget: Budget, sampling = false) {
     this.#problem = problem;
     this.#budget = budget;
-    this.#sampling = sampling;
+    this.#isSampling = sampling;
     this.#position = new Position(problem);
     this.#branches = new Branches(this.#position);
     this.#memo = new Memo(this.#position.words, this.#position.spentTable);
@@ -91,18 +91,18 @@ export class Search {
     const branches = this.#branches;
     while (position.advance()) {
       this.#budget.tick();
-      if (this.#sampling) this.#sample();
+      if (this.#isSampling) this.#sample();
       branches.collect();
-      if (branches.count === 1) this.#go(branches.choices[0]!);
+      if (branches.count === 1) this.#applyChoice(branches.choices[0]!);
       else if (branches.count > 1 && !this.#wasVisited()) {
         this.#remember();
-        this.#go(branches.choices[0]!);
-      } else if (!this.#back()) return false;
+        this.#applyChoice(branches.choices[0]!);
+      } else if (!this.#stepBack()) return false;
     }
     return true;
   }
 
-  #go(choice: number): void {
+  #applyChoice(choice: number): void {
     const of = choice - FIRST_SLOT_CHOICE - this.#problem.slots;
     if (of >= 0) this.tries[of]!++;
     this.#choices.push(choice);
@@ -132,7 +132,7 @@ export class Search {
   }
 
   /** Backtracks to the most recent untried choice and applies it. Returns false if there is none. */
-  #back(): boolean {
+  #stepBack(): boolean {
     this.#end();
     if (this.#frames.length === 0) return false;
     const position = this.#position;
@@ -150,7 +150,7 @@ export class Search {
     }
     const choice = this.#pending.pop();
     if (this.#pending.length === items[frame + 4]!) this.#frames.length = frame;
-    this.#go(choice);
+    this.#applyChoice(choice);
     return true;
   }
 

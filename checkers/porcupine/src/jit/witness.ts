@@ -34,7 +34,7 @@ class Walk {
   readonly #next: Int32Array;
   readonly #previous: Int32Array;
   #tail = HEAD_NODE;
-  #placed = 0;
+  #placedCount = 0;
   /**
    * The pending operations that may still need a place in the linearization, as a bit set of slots.
    */
@@ -44,13 +44,13 @@ class Walk {
    * For each pending operation, by concurrency slot: the list node after which (or before which) the operation may have
    * run, or `NONE`.
    */
-  readonly #behind: Int32Array;
-  readonly #before: Int32Array;
+  readonly #insertAfter: Int32Array;
+  readonly #insertBefore: Int32Array;
   /**
-   * One linked stack per class of the operations of unknown outcome that were called but not linearized. `#unused`
+   * One linked stack per class of the operations of unknown outcome that were called but not linearized. `#unusedByClass`
    * holds the top of each stack, and `#unusedBefore` the entry below each operation.
    */
-  readonly #unused: Int32Array;
+  readonly #unusedByClass: Int32Array;
   readonly #unusedBefore: Int32Array;
 
   constructor(problem: Problem) {
@@ -61,9 +61,9 @@ class Walk {
     this.#previous = new Int32Array(classOf.length + 1).fill(NONE);
     this.#open = new Int32Array(Math.ceil(slots / 32));
     this.#bySlot = new Int32Array(slots).fill(NONE);
-    this.#behind = new Int32Array(slots).fill(NONE);
-    this.#before = new Int32Array(slots).fill(NONE);
-    this.#unused = new Int32Array(classes.size).fill(NONE);
+    this.#insertAfter = new Int32Array(slots).fill(NONE);
+    this.#insertBefore = new Int32Array(slots).fill(NONE);
+    this.#unusedByClass = new Int32Array(classes.size).fill(NONE);
     this.#unusedBefore = new Int32Array(classOf.length).fill(NONE);
   }
 
@@ -79,7 +79,7 @@ class Walk {
         if (this.#isOpen(slot)) break;
       }
     }
-    const order = new Int32Array(this.#placed);
+    const order = new Int32Array(this.#placedCount);
     let place = this.#next[HEAD_NODE]!;
     for (let i = 0; i < order.length; i++, place = this.#next[place]!) order[i] = place - 1;
     return { order, state: this.#state };
@@ -94,8 +94,8 @@ class Walk {
     const slot = slotOf[operation]!;
     if (slot < 0) {
       const of = classOf[operation]!;
-      this.#unusedBefore[operation] = this.#unused[of]!;
-      this.#unused[of] = operation;
+      this.#unusedBefore[operation] = this.#unusedByClass[of]!;
+      this.#unusedByClass[of] = operation;
       return;
     }
     this.#bySlot[slot] = operation;
@@ -109,7 +109,7 @@ class Walk {
     if (choice === CHOICE_PASS) {
       this.#insert(
         deadline,
-        this.#behind[slot]! >= 0 ? this.#behind[slot]! : this.#previous[this.#before[slot]!]!,
+        this.#insertAfter[slot]! >= 0 ? this.#insertAfter[slot]! : this.#previous[this.#insertBefore[slot]!]!,
       );
       this.#close(slot);
     } else if (choice === CHOICE_TAKE) {
@@ -123,8 +123,8 @@ class Walk {
         this.#linearize(this.#bySlot[other]!, classOf[this.#bySlot[other]!]!, slot);
       } else {
         const of = choice - FIRST_SLOT_CHOICE - slots;
-        const operation = this.#unused[of]!;
-        this.#unused[of] = this.#unusedBefore[operation]!;
+        const operation = this.#unusedByClass[of]!;
+        this.#unusedByClass[of] = this.#unusedBefore[operation]!;
         this.#linearize(operation, of, slot);
       }
     }
@@ -139,7 +139,7 @@ class Walk {
       for (let left = this.#open[w]!; left !== 0; left &= left - 1) {
         const slot = lowest(w, left);
         if (hides && slot !== deadlineSlot && !this.#mayHaveRun(slot)) {
-          if (isTotal(classes.kind[classOf[this.#bySlot[slot]!]!]!)) this.#before[slot] = operation + 1;
+          if (isTotal(classes.kind[classOf[this.#bySlot[slot]!]!]!)) this.#insertBefore[slot] = operation + 1;
         }
         this.#settle(slot);
       }
@@ -159,16 +159,16 @@ class Walk {
       if (result === NO_STATE) return;
       this.#insert(operation, this.#tail);
       this.#close(slot);
-    } else if (result === this.#state && !this.#mayHaveRun(slot)) this.#behind[slot] = this.#tail;
+    } else if (result === this.#state && !this.#mayHaveRun(slot)) this.#insertAfter[slot] = this.#tail;
   }
 
   #mayHaveRun(slot: number): boolean {
-    return this.#behind[slot]! >= 0 || this.#before[slot]! >= 0;
+    return this.#insertAfter[slot]! >= 0 || this.#insertBefore[slot]! >= 0;
   }
 
   #forget(slot: number): void {
-    this.#behind[slot] = NONE;
-    this.#before[slot] = NONE;
+    this.#insertAfter[slot] = NONE;
+    this.#insertBefore[slot] = NONE;
   }
 
   #close(slot: number): void {
@@ -184,7 +184,7 @@ class Walk {
     this.#next[behind] = place;
     if (next === NONE) this.#tail = place;
     else this.#previous[next] = place;
-    this.#placed++;
+    this.#placedCount++;
   }
 }
 

@@ -36,9 +36,9 @@ export class Expansion<S, I> {
   readonly #unknown: UnknownOperations<S>;
   #deadline!: OnlineOperation<S, I>;
   #moment!: ComparisonContext<S, I>;
-  #exact = false;
-  #take!: ConfigurationVisitor<S>;
-  #entered: Configuration<S>[] = [];
+  #isExact = false;
+  #visit!: ConfigurationVisitor<S>;
+  #enteredConfigurations: Configuration<S>[] = [];
   #remainingSteps = 0;
   /**
    * The states that the search tries to reach, because they can make a pending read or compare-and-set legal. If `#any`
@@ -75,10 +75,10 @@ export class Expansion<S, I> {
   ): boolean {
     this.#deadline = deadline;
     this.#moment = moment;
-    this.#exact = exact;
-    this.#take = take;
+    this.#isExact = exact;
+    this.#visit = take;
     this.#remainingSteps = steps;
-    this.#entered = [];
+    this.#enteredConfigurations = [];
     this.#enter(from);
     return this.#remainingSteps >= 0;
   }
@@ -95,21 +95,21 @@ export class Expansion<S, I> {
   #enter(from: Configuration<S>): boolean {
     const { slot, action } = this.#deadline;
     const mark = from.slots[slot] ?? PENDING;
-    if (mark === DONE) return this.#take(from.withSlot(slot, PENDING));
+    if (mark === DONE) return this.#visit(from.withSlot(slot, PENDING));
     const next = action!.isPure ? undefined : action!.result(from.state);
     if (next) {
       const taken = this.#linearize(from, action!, next, slot, undefined);
-      if (this.#take(taken.withSlot(slot, PENDING))) return true;
+      if (this.#visit(taken.withSlot(slot, PENDING))) return true;
     }
     if (mark === EITHER && (action!.kind !== WRITE || next !== from.state)) {
-      if (this.#take(from.withSlot(slot, PENDING))) return true;
+      if (this.#visit(from.withSlot(slot, PENDING))) return true;
     }
     this.#aim(from);
     if (!this.#any && !this.#anyLive && this.#targetStates.size === 0) return false;
-    if (this.#entered.some((other) => isAtLeast(this.#moment, other, from))) return false;
-    this.#remainingSteps -= 1 + (this.#entered.length >> COMPARED_PER_STEP);
+    if (this.#enteredConfigurations.some((other) => isAtLeast(this.#moment, other, from))) return false;
+    this.#remainingSteps -= 1 + (this.#enteredConfigurations.length >> COMPARED_PER_STEP);
     if (this.#remainingSteps < 0) return true;
-    this.#entered.push(from);
+    this.#enteredConfigurations.push(from);
     // The candidates are linearized before the returning operation, so that operation can no longer count as already
     // linearized.
     const before = mark === EITHER ? from.withSlot(slot, PENDING) : from;
@@ -128,7 +128,7 @@ export class Expansion<S, I> {
     for (const one of this.#unknownCandidates()) {
       if (found.length > this.#remainingSteps) {
         // An exhaustive search must not skip candidates, so report that the step limit was exceeded.
-        if (this.#exact) this.#remainingSteps = -1;
+        if (this.#isExact) this.#remainingSteps = -1;
         break;
       }
       this.#tryUnknown(from, one, found);
@@ -269,7 +269,7 @@ export class Expansion<S, I> {
    * that some operation will observe.
    */
   #aimOfUpdate(state: State<S>, action: Action<S>): void {
-    if (!this.#exact) return;
+    if (!this.#isExact) return;
     const { outlook, at } = this.#moment;
     const next = action.result(state);
     if (next && outlook?.isAsGoodAsDead(next, at)) this.#anyLive = true;

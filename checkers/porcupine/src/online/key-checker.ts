@@ -30,7 +30,7 @@ import { costly } from './costly.ts';
 import { Expansion } from './expansion.ts';
 import { OnlineOperation, type OnlineEvent } from './operation.ts';
 import { Lookahead } from './outlook.ts';
-import { EventSearch, TooWide, type SearchLimits } from './passage.ts';
+import { EventSearch, TooManyConfigurations, type SearchLimits } from './passage.ts';
 import { RecentEvents } from './recent.ts';
 import type { OnlineKeyVerdict, OnlineOptions, OnlineUnknownReason } from './result.ts';
 import { StatePool, type State } from './state-pool.ts';
@@ -60,22 +60,22 @@ export class KeyChecker<S, I, O> {
   readonly #model: Model<S, I, O>;
   readonly #keys: Keys;
   readonly #memory: number;
-  readonly #exact: SearchLimits;
+  readonly #exactLimits: SearchLimits;
   readonly #chunk: number;
   readonly #states: StatePool<S>;
   readonly #unknown = new UnknownOperations<S>();
   readonly #recent = new RecentEvents<S, I>();
-  readonly #passage: EventSearch<S, I>;
+  readonly #eventSearch: EventSearch<S, I>;
   readonly #freeSlots: number[] = [];
   #slots = 0;
   #base: readonly Configuration<S>[];
   #front: readonly Configuration<S>[];
-  #explained = 0;
+  #explainedCount = 0;
   /** Number of stored events at which the checker next tries to advance its checkpoint (`#base`). */
   #moveAt: number;
   #sweepAt = SWEEP_AT_LEAST;
   #ended: FinalVerdict | undefined;
-  #late: OnlineUnknownReason | undefined;
+  #lateResultReason: OnlineUnknownReason | undefined;
 
   constructor(key: string, model: Model<S, I, O>, keys: Keys, options: OnlineOptions) {
     this.#key = key;
@@ -84,12 +84,12 @@ export class KeyChecker<S, I, O> {
     this.#memory = options.memory ?? DEFAULT_MEMORY;
     this.#moveAt = this.#chunk = options.chunk ?? DEFAULT_CHUNK;
     const width = options.maxConfigurations ?? DEFAULT_CONFIGURATIONS;
-    this.#exact = { width, steps: width, exact: true };
+    this.#exactLimits = { width, steps: width, exact: true };
     this.#states = new StatePool(model);
     const expansion = new Expansion(model, this.#states, this.#recent.open, this.#unknown);
-    this.#passage = new EventSearch(this.#recent, this.#unknown, expansion);
+    this.#eventSearch = new EventSearch(this.#recent, this.#unknown, expansion);
     const path = { state: this.#states.intern(model.init()), at: 0, previous: undefined };
-    this.#passage.allow(MAX_ACCUMULATED_STEPS, MAX_ACCUMULATED_STEPS);
+    this.#eventSearch.allow(MAX_ACCUMULATED_STEPS, MAX_ACCUMULATED_STEPS);
     this.#base = this.#front = [new Configuration([], [], path)];
   }
 
@@ -109,8 +109,11 @@ export class KeyChecker<S, I, O> {
 
   verdict(): OnlineKeyVerdict {
     const ended =
-      this.#ended ?? (this.#late ? { verdict: 'unknown', reason: this.#late } : { verdict: 'valid' });
-    return { key: this.#key, explained: this.#explained, ...ended };
+      this.#ended ??
+      (this.#lateResultReason
+        ? { verdict: 'unknown', reason: this.#lateResultReason }
+        : { verdict: 'valid' });
+    return { key: this.#key, explained: this.#explainedCount, ...ended };
   }
 
   call(id: number, input: I): OnlineOperation<S, I> {
@@ -130,9 +133,9 @@ export class KeyChecker<S, I, O> {
     this.#freeSlots.push(operation.slot);
     operation.status = 'returned';
     operation.action = actionOf(this.#model, this.#states, operation.input, { output });
-    this.#front = this.#passage.resolve(this.#front, operation);
+    this.#front = this.#eventSearch.resolve(this.#front, operation);
     this.#append({ kind: 'return', operation });
-    if (!this.#ended) this.#explained++;
+    if (!this.#ended) this.#explainedCount++;
   }
 
   /** Marks an operation's outcome as permanently unknown. */
@@ -155,15 +158,15 @@ export class KeyChecker<S, I, O> {
     this.#freeSlots.push(operation.slot);
     operation.status = 'failed';
     this.#recent.remove(operation);
-    this.#front = this.#passage.without(this.#front, operation.slot);
+    this.#front = this.#eventSearch.without(this.#front, operation.slot);
     this.#append({ kind: 'fail', operation });
   }
 
   #append(event: OnlineEvent<S, I>): void {
     const { operation } = event;
     this.#recent.push(event);
-    this.#passage.allow(STEPS_PER_EVENT, MAX_ACCUMULATED_STEPS);
-    this.#front = this.#passage.step(this.#front, NARROW_SEARCH);
+    this.#eventSearch.allow(STEPS_PER_EVENT, MAX_ACCUMULATED_STEPS);
+    this.#front = this.#eventSearch.step(this.#front, NARROW_SEARCH);
     if (this.#front.length === 0) this.#searchAgain(operation);
     if (event.kind !== 'call') operation.before = [];
     if (!this.#ended && this.#recent.length >= this.#moveAt) this.#moveBase();
@@ -177,22 +180,22 @@ export class KeyChecker<S, I, O> {
     if (operation.before.length > 0) {
       recent.rewind(operation.call);
       let from = operation.before;
-      for (const open of recent.open) if (open) from = this.#passage.resolve(from, open);
+      for (const open of recent.open) if (open) from = this.#eventSearch.resolve(from, open);
       for (let slot = 0; slot < this.#slots; slot++)
-        if (!recent.open[slot]) from = this.#passage.without(from, slot);
-      this.#front = this.#passage.run(from, recent.end, NARROW_SEARCH);
+        if (!recent.open[slot]) from = this.#eventSearch.without(from, slot);
+      this.#front = this.#eventSearch.run(from, recent.end, NARROW_SEARCH);
       recent.unwind();
       if (this.#front.length > 0) return;
     }
     recent.rewind(recent.start);
     try {
       const outlook = Lookahead.of(this.#model, this.#states, recent, this.#unknown);
-      this.#front = this.#passage.run(this.#base, recent.end, this.#exact, outlook);
+      this.#front = this.#eventSearch.run(this.#base, recent.end, this.#exactLimits, outlook);
       if (this.#front.length === 0) this.#end({ verdict: 'invalid', blocked: operation.id });
       else if (this.#front.length > NARROW_SEARCH.width)
         this.#front = this.#front.slice(0, NARROW_SEARCH.width);
     } catch (error) {
-      if (!(error instanceof TooWide)) throw error;
+      if (!(error instanceof TooManyConfigurations)) throw error;
       this.#endUnknown('configurations', error.costly);
     }
     recent.unwind();
@@ -220,9 +223,9 @@ export class KeyChecker<S, I, O> {
       return;
     }
     try {
-      this.#base = this.#passage.run(this.#base, target, this.#exact, outlook);
+      this.#base = this.#eventSearch.run(this.#base, target, this.#exactLimits, outlook);
     } catch (error) {
-      if (!(error instanceof TooWide)) throw error;
+      if (!(error instanceof TooManyConfigurations)) throw error;
       this.#endUnknown('configurations', error.costly);
     }
     recent.unwind();
@@ -316,7 +319,7 @@ export class KeyChecker<S, I, O> {
 
   /** Records that an operation returned or failed after the checker had treated its outcome as unknown. */
   #tooLate({ id }: OnlineOperation<S, I>): void {
-    this.#late ??= {
+    this.#lateResultReason ??= {
       kind: 'late',
       message: `operation ${id} was open for too long to be remembered, and was then resolved`,
       costly: [],
@@ -327,7 +330,7 @@ export class KeyChecker<S, I, O> {
     const most =
       kind === 'memory'
         ? `needs more than ${Math.round(this.#memory / 2 ** 20)} MiB`
-        : `has too many possible configurations (the limit is ${this.#exact.width})`;
+        : `has too many possible configurations (the limit is ${this.#exactLimits.width})`;
     const which = blame.length === 0 ? '' : `; the main cause is the unknown outcome of ${blame.join(', ')}`;
     this.#end({ verdict: 'unknown', reason: { kind, message: `the key ${most}${which}`, costly: blame } });
   }

@@ -19,12 +19,12 @@ export interface SearchLimits {
   readonly width: number;
   /** Maximum number of search steps for expanding one configuration when an operation returns. */
   readonly steps: number;
-  /** If true, exceeding a limit throws `TooWide`. Otherwise some configurations are dropped. */
+  /** If true, exceeding a limit throws `TooManyConfigurations`. Otherwise some configurations are dropped. */
   readonly exact: boolean;
 }
 
 /** Thrown if an exact search exceeds its limits. */
-export class TooWide extends Error {
+export class TooManyConfigurations extends Error {
   /** Ids of the operations of unknown outcome that enlarge the search most. */
   readonly costly: readonly number[];
 
@@ -39,9 +39,9 @@ export class EventSearch<S, I> {
   readonly #recent: RecentEvents<S, I>;
   readonly #unknown: UnknownOperations<S>;
   readonly #expansion: Expansion<S, I>;
-  #outlook: Lookahead<S, I> | undefined;
+  #lookahead: Lookahead<S, I> | undefined;
   /** The number of steps that exact searches may still take. */
-  #effort = 0;
+  #remainingSteps = 0;
 
   constructor(recent: RecentEvents<S, I>, unknown: UnknownOperations<S>, expansion: Expansion<S, I>) {
     this.#recent = recent;
@@ -51,7 +51,7 @@ export class EventSearch<S, I> {
 
   /** Adds `steps` to the work budget of exhaustive searches, up to a total of `most`. */
   allow(steps: number, most: number): void {
-    this.#effort = Math.min(most, this.#effort + steps);
+    this.#remainingSteps = Math.min(most, this.#remainingSteps + steps);
   }
 
   /** Replays the stored events up to position `to`, and returns the configurations that remain possible. */
@@ -61,7 +61,7 @@ export class EventSearch<S, I> {
     extent: SearchLimits,
     outlook?: Lookahead<S, I>,
   ): readonly Configuration<S>[] {
-    this.#outlook = outlook;
+    this.#lookahead = outlook;
     let configurations = from;
     while (this.#recent.at < to && configurations.length > 0)
       configurations = this.step(configurations, extent);
@@ -112,11 +112,11 @@ export class EventSearch<S, I> {
     const { slot } = operation;
     const { width, exact } = extent;
     const { at, open } = this.#recent;
-    const outlook = exact ? this.#outlook : undefined;
+    const outlook = exact ? this.#lookahead : undefined;
     const after = new Frontier({ open, outlook, at, since: at + 1 }, this.#unknown);
     const take = (configuration: Configuration<S>): boolean => {
       const { state, slots } = configuration;
-      if (exact) this.#effort -= after.size >> COMPARED_PER_STEP;
+      if (exact) this.#remainingSteps -= after.size >> COMPARED_PER_STEP;
       after.add(outlook ? configuration.withDeath(outlook.isDead(state, slots, at, at + 1)) : configuration);
       return after.size >= width;
     };
@@ -129,11 +129,11 @@ export class EventSearch<S, I> {
     if (!exact && after.size > 0 && operation.action!.isPure) return after.configurations;
     const now = { open, outlook, at, since: at };
     for (const configuration of late) {
-      const steps = exact ? Math.max(0, Math.min(extent.steps, this.#effort)) : extent.steps;
+      const steps = exact ? Math.max(0, Math.min(extent.steps, this.#remainingSteps)) : extent.steps;
       const complete = this.#expansion.run(configuration, operation, now, { steps, exact }, take);
-      if (exact) this.#effort -= steps - this.#expansion.left;
+      if (exact) this.#remainingSteps -= steps - this.#expansion.left;
       if (after.size >= width || (exact && !complete)) {
-        if (exact) throw new TooWide(costly(after.configurations));
+        if (exact) throw new TooManyConfigurations(costly(after.configurations));
         break;
       }
     }

@@ -11,14 +11,14 @@ export class RecentEvents<S, I> {
   #events: OnlineEvent<S, I>[] = [];
   /** Positions of the first retained event and of the next event at the cursor. */
   #start = 0;
-  #at = 0;
+  #position = 0;
 
   get start(): number {
     return this.#start;
   }
 
   get at(): number {
-    return this.#at;
+    return this.#position;
   }
 
   get end(): number {
@@ -30,7 +30,7 @@ export class RecentEvents<S, I> {
   }
 
   get next(): OnlineEvent<S, I> {
-    return this.#events[this.#at - this.#start]!;
+    return this.#events[this.#position - this.#start]!;
   }
 
   push(event: OnlineEvent<S, I>): void {
@@ -40,7 +40,7 @@ export class RecentEvents<S, I> {
 
   forward(): void {
     const { kind, operation } = this.next;
-    this.#at++;
+    this.#position++;
     if (operation.status === 'failed') return;
     if (kind === 'call') this.open[operation.slot] = operation;
     else this.open[operation.slot] = undefined;
@@ -49,8 +49,8 @@ export class RecentEvents<S, I> {
 
   /** Moves the cursor back to `at`. Any operation that failed in between must already have the status `failed`. */
   rewind(at: number): void {
-    while (this.#at > at) {
-      this.#at--;
+    while (this.#position > at) {
+      this.#position--;
       const { kind, operation } = this.next;
       if (operation.status === 'failed') continue;
       if (kind === 'call') this.open[operation.slot] = undefined;
@@ -61,7 +61,7 @@ export class RecentEvents<S, I> {
 
   /** Moves the cursor to the end. */
   unwind(): void {
-    while (this.#at < this.end) this.forward();
+    while (this.#position < this.end) this.forward();
   }
 
   /** Removes a pending operation that never took effect. The cursor must be at the end. */

@@ -27,7 +27,7 @@ export class UnknownClass<S> {
 export class UnknownOperations<S> {
   readonly #writers = new Map<State<S>, UnknownClass<S>>();
   readonly #attempts = new Map<State<S>, UnknownClass<S>[]>();
-  readonly #others = new Map<string, UnknownClass<S>>();
+  readonly #otherClasses = new Map<string, UnknownClass<S>>();
   #classes = 0;
 
   /** Returns the class (group of interchangeable operations) with the effect `action`, creating it if necessary. */
@@ -50,10 +50,10 @@ export class UnknownOperations<S> {
       }
       default: {
         const name = `${action.kind} ${key()}`;
-        const known = this.#others.get(name);
+        const known = this.#otherClasses.get(name);
         if (known) return known;
         const made = new UnknownClass(this.#classes++, action, name, example);
-        this.#others.set(name, made);
+        this.#otherClasses.set(name, made);
         return made;
       }
     }
@@ -71,16 +71,16 @@ export class UnknownOperations<S> {
 
   /** Returns the groups of operations that are neither writes nor compare-and-set operations, such as appends. */
   others(): IterableIterator<UnknownClass<S>> {
-    return this.#others.values();
+    return this.#otherClasses.values();
   }
 
   /** Yields the groups of operations, other than writes and compare-and-set, that may have contributed to `state`. */
   *showing(state: State<S>): IterableIterator<UnknownClass<S>> {
-    for (const one of this.#others.values()) if (one.action.shows?.(state.value) !== false) yield one;
+    for (const one of this.#otherClasses.values()) if (one.action.shows?.(state.value) !== false) yield one;
   }
 
   get hasOthers(): boolean {
-    return this.#others.size > 0;
+    return this.#otherClasses.size > 0;
   }
 
   *attempts(): IterableIterator<UnknownClass<S>> {
@@ -94,7 +94,7 @@ export class UnknownOperations<S> {
   *all(): IterableIterator<UnknownClass<S>> {
     yield* this.writers();
     yield* this.attempts();
-    yield* this.#others.values();
+    yield* this.#otherClasses.values();
   }
 
   /** Removes a group of operations that have all taken effect in every possible linearization. */
@@ -105,6 +105,6 @@ export class UnknownOperations<S> {
       const others = this.attemptsTo(action.to!).filter((other) => other !== spent);
       if (others.length > 0) this.#attempts.set(action.to!, others);
       else this.#attempts.delete(action.to!);
-    } else this.#others.delete(key);
+    } else this.#otherClasses.delete(key);
   }
 }

@@ -2,7 +2,7 @@
 import type { Model, Operation } from '../model.ts';
 
 /** Returns the drawing. The call and return times in `history` must be small integers. */
-export function drawing<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I, O>[]): string {
+export function drawHistory<S, I, O>(model: Model<S, I, O>, history: readonly Operation<I, O>[]): string {
   const texts = history.map(({ input, output }) => model.describeOperation?.(input, output) ?? '');
   const width = Math.max(0, ...texts.map((text) => text.length)) + 2;
   const end = 2 + Math.max(0, ...history.map((one) => (one.return === Infinity ? one.call : one.return)));

@@ -8,7 +8,7 @@ import type { CheckedPartition } from '../result.ts';
 import { isLinearizable } from './brute-force.ts';
 
 /** Returns why the counterexample is wrong or not minimal, or undefined if it is correct. */
-export function whyNotLeast<S, I, O>(
+export function whyNotMinimal<S, I, O>(
   model: Model<S, I, O>,
   history: readonly Operation<I, O>[],
   { blocked: id, counterexample }: CheckedPartition,

@@ -21,12 +21,12 @@ export interface CollectionSimulation {
 
 export type CollectionOperation = Operation<CollectionInput, CollectionOutput>;
 
-const GIVE_UP = 100;
+const CLIENT_TIMEOUT = 100;
 
 export function simulateCollection(options: CollectionSimulation): CollectionOperation[] {
   const random = new Random(options.seed);
   const drafts = schedule(options, random);
-  const inside = new Inside(options.kind, random);
+  const inside = new CollectionState(options.kind, random);
   const outputs = new Map<number, CollectionOutput>();
   const effects = drafts.filter(({ effect }) => effect < Infinity).sort((a, b) => a.effect - b.effect);
   for (const { id, input } of effects) outputs.set(id, inside.apply(input));
@@ -48,10 +48,10 @@ function schedule({ operations, clients, weights, unknown }: CollectionSimulatio
     const client = free.reduce((first, other) => (other.at < first.at ? other : first));
     const { process, at: call } = client;
     const lost = random.real() < unknown;
-    const late = lost && random.real() < 0.1 ? 20 * GIVE_UP : GIVE_UP;
+    const late = lost && random.real() < 0.1 ? 20 * CLIENT_TIMEOUT : CLIENT_TIMEOUT;
     const effect = call + random.real() * (lost ? late : 10);
     const returned = lost ? Infinity : effect + random.real() * 10;
-    client.at = lost ? call + GIVE_UP : returned + random.real() * 2;
+    client.at = lost ? call + CLIENT_TIMEOUT : returned + random.real() * 2;
     if (lost) client.process = processes++;
     const never = lost && random.real() < 0.5;
     const f = random.weighted({ contains: 0, ...weights });
@@ -69,12 +69,12 @@ function schedule({ operations, clients, weights, unknown }: CollectionSimulatio
   });
 }
 
-class Inside {
+class CollectionState {
   readonly #kind: Kind;
   readonly #random: Random;
   readonly #elements: number[] = [];
   /** For a queue: the number of elements already removed. */
-  #out = 0;
+  #removedCount = 0;
 
   constructor(kind: Kind, random: Random) {
     this.#kind = kind;
@@ -91,7 +91,7 @@ class Inside {
 
   #remove(): number | undefined {
     if (this.#kind === 'fifo')
-      return this.#out < this.#elements.length ? this.#elements[this.#out++] : undefined;
+      return this.#removedCount < this.#elements.length ? this.#elements[this.#removedCount++] : undefined;
     if (this.#kind === 'lifo' || this.#elements.length === 0) return this.#elements.pop();
     const at = this.#random.int(this.#elements.length);
     const removed = this.#elements[at];

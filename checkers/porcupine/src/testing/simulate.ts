@@ -37,7 +37,7 @@ interface Draft {
 /** The interval between the starts of two bursts, and the duration of a burst, in units of virtual time. */
 const BURST_PERIOD = 5000;
 const BURST_DURATION = 1000;
-const GIVE_UP = 100;
+const CLIENT_TIMEOUT = 100;
 
 export function simulate(options: Simulation): KvOperation[] {
   const random = new Random(options.seed);
@@ -91,10 +91,10 @@ function schedule({ operations, clients, keys, unknown, bursts }: Simulation, ra
     const inBurst = call % BURST_PERIOD < BURST_DURATION;
     const chance = bursts ? (inBurst ? Math.min(1, (unknown * BURST_PERIOD) / BURST_DURATION) : 0) : unknown;
     const lost = random.real() < chance;
-    const late = lost && random.real() < 0.1 ? 20 * GIVE_UP : GIVE_UP;
+    const late = lost && random.real() < 0.1 ? 20 * CLIENT_TIMEOUT : CLIENT_TIMEOUT;
     const apply = call + random.real() * (lost ? late : 10);
     const returned = lost ? Infinity : apply + random.real() * 10;
-    next.at = lost ? call + GIVE_UP : returned + random.real() * 2;
+    next.at = lost ? call + CLIENT_TIMEOUT : returned + random.real() * 2;
     if (lost) next.process = processes++;
     sink(free);
     const never = lost && random.real() < 0.5;

@@ -9,7 +9,7 @@ import { models } from '../models/models.ts';
 import { online } from '../online/online.ts';
 import type { AlgorithmName } from '../result.ts';
 import { isLinearizable } from './brute-force.ts';
-import { drawing } from './drawing.ts';
+import { drawHistory } from './drawing.ts';
 import { eventsOf } from './events.ts';
 import { modelOf, randomHistory, type SmallHistory } from './histories.ts';
 import { Random } from './random.ts';
@@ -74,7 +74,7 @@ function smallest(name: string, history: SmallHistory): SmallHistory {
 export function explainDisagreement(name: string, history: SmallHistory): string {
   const small = smallest(name, history);
   const { expected, found, by } = compare(name, small, ALL_ALGORITHMS);
-  return `${name}: ${expected} by definition, ${found} by ${by}\n${drawing(modelOf(name), small)}`;
+  return `${name}: ${expected} by definition, ${found} by ${by}\n${drawHistory(modelOf(name), small)}`;
 }
 
 function main(seconds: number, seed: number): number {

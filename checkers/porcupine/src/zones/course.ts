@@ -16,7 +16,7 @@ type OrderedPartition = Pick<PartitionFacts<unknown, unknown, unknown>, 'version
  * Returns the positions of the operations in linearization order, omitting unneeded operations of unknown outcome. The
  * result is a new array, not scratch memory.
  */
-export function courseOf(
+export function rowLinearizationOf(
   { versions, evidence, history: { scratch } }: OrderedPartition,
   { versions: inOrder, slotOf }: Slots,
 ): Int32Array {

@@ -31,7 +31,10 @@ export interface History<S, I, O> extends Columns {
 /** Approximate bytes per operation, including derived arrays. */
 export const BYTES_PER_OPERATION = 150;
 
-export function numbered<S, I, O>(model: Model<S, I, O>, given: Given<I, O>): History<S, I, O> | Undecided {
+export function toNumberedHistory<S, I, O>(
+  model: Model<S, I, O>,
+  given: Given<I, O>,
+): History<S, I, O> | Undecided {
   const { operations } = given;
   const count = operations.length;
   const scratch = new Scratch((BYTES_PER_OPERATION + ROW_BYTES) * count);
@@ -40,7 +43,7 @@ export function numbered<S, I, O>(model: Model<S, I, O>, given: Given<I, O>): Hi
   return historyFromRows(rows, model, given, scratch);
 }
 
-/** Like `numbered`, for existing rows. Frees the previous temporary allocations in `scratch`. */
+/** Like `toNumberedHistory`, for existing rows. Frees the previous temporary allocations in `scratch`. */
 export function historyFromRows<S, I, O>(
   rows: Rows<S, I, O>,
   model: Model<S, I, O>,
@@ -65,7 +68,7 @@ export function historyFromRows<S, I, O>(
   }
   // Operations are usually in call or return order already. Otherwise sort by call.
   if (!rows.inOrder)
-    return numbered(model, { operations: [...given.operations].sort((a, b) => a.call - b.call) });
+    return toNumberedHistory(model, { operations: [...given.operations].sort((a, b) => a.call - b.call) });
   scratch.begin();
   const { kindOf, from, to, call, return: end } = rows.columns(scratch);
   // List the properties explicitly: a spread would create a new hidden class for each partition, and the code that

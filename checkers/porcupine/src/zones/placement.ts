@@ -16,7 +16,7 @@
  */
 import type { Budget } from '../budget.ts';
 import { sortByTime } from '../by-time.ts';
-import { courseOf } from './course.ts';
+import { rowLinearizationOf } from './course.ts';
 import { provenBeforeAndAfter, provenWithoutLaterWrite, type PartitionFacts } from './failed-cas.ts';
 import type { Decision } from './first-violation.ts';
 import { undecided } from './history.ts';
@@ -41,7 +41,7 @@ export function placeOperations<S, I, O>(known: PartitionFacts<S, I, O>, budget:
     lookers[looking++] = i;
   }
   const sweep = new Sweep(known, budget);
-  if (sweep.run(lookers.subarray(0, looking))) return courseOf(known, sweep.slots);
+  if (sweep.run(lookers.subarray(0, looking))) return rowLinearizationOf(known, sweep.slots);
   const wrong = sweep.stuck === NONE ? undefined : provenWithoutLaterWrite(known, sweep.stuck);
   return wrong ?? undecided('a failed cas fits nowhere in this order');
 }
@@ -64,7 +64,7 @@ class Sweep<S, I, O> {
    */
   readonly #dueOf: Float64Array;
   /** Whether each block has begun. */
-  readonly #begun: Uint8Array;
+  readonly #hasBegun: Uint8Array;
   /** An index into `order.blocks`. All blocks before this index have begun. */
   #position = 0;
   /** Failed cas operations that were called and have so far found only the state that they expected. */
@@ -83,7 +83,7 @@ class Sweep<S, I, O> {
     this.slots = new Slots(history, blocks, versions);
     this.#state = history.initial;
     this.#dueOf = history.scratch.float64(versions.maker.length);
-    this.#begun = history.scratch.uint8(blocks.root.length);
+    this.#hasBegun = history.scratch.uint8(blocks.root.length);
     this.#schedule(0);
   }
 
@@ -100,15 +100,15 @@ class Sweep<S, I, O> {
       while (called < lookers.length && call[lookers[called]!]! <= end[looker]!) {
         const next = lookers[called++]!;
         // If a state must begin exactly at the time of a call, the call comes first.
-        if (!this.#until(call[next]!, false)) return false;
+        if (!this.#advanceTo(call[next]!, false)) return false;
         this.#placeObserver(next);
       }
-      if (!this.#until(end[looker]!, true)) return false;
+      if (!this.#advanceTo(end[looker]!, true)) return false;
       if (this.slots.slotOf[looker] !== NONE || this.#force(looker)) continue;
       this.stuck = looker;
       return false;
     }
-    return this.#until(Infinity, true);
+    return this.#advanceTo(Infinity, true);
   }
 
   #findUnseen(): void {
@@ -135,11 +135,11 @@ class Sweep<S, I, O> {
    * Advances to `time`, applying each state change that must have happened by then. Returns false if the next block (a
    * write and the operations that depend on it) must begin before the current block can end.
    */
-  #until(time: number, inclusive: boolean): boolean {
+  #advanceTo(time: number, inclusive: boolean): boolean {
     const { blocks, order } = this.#facts;
     for (;;) {
       this.#budget.tick();
-      while (this.#position < order.blocks.length && this.#begun[order.blocks[this.#position]!])
+      while (this.#position < order.blocks.length && this.#hasBegun[order.blocks[this.#position]!])
         this.#position++;
       const block = this.#position < order.blocks.length ? order.blocks[this.#position]! : NONE;
       const next = blocks.next[this.#version]!;
@@ -206,7 +206,7 @@ class Sweep<S, I, O> {
     let first = NONE;
     for (let i = this.#position; i < end; i++) {
       const block = order.blocks[i]!;
-      if (this.#begun[block]) continue;
+      if (this.#hasBegun[block]) continue;
       if (first === NONE) first = block;
       if (history.call[versions.maker[blocks.root[block]!]!]! > now) continue;
       const isOver = blocks.last[block]! <= now;
@@ -232,7 +232,7 @@ class Sweep<S, I, O> {
   #begin(block: number): void {
     const { blocks } = this.#facts;
     for (let next = blocks.next[this.#version]!; next !== NONE; next = blocks.next[next]!) this.#enter(next);
-    this.#begun[block] = 1;
+    this.#hasBegun[block] = 1;
     this.#block = block;
     this.#schedule(block);
     this.#enter(blocks.root[block]!);

@@ -96,7 +96,7 @@ export class Slots {
     const last = this.#stateOf[this.versions[end - 1]!];
     const over = Math.max(lasts, this.#blocks.last[this.#blockIn[begin]!]!);
     const { call, return: returned, from } = this.#history;
-    const lookers = this.#lookers(begin, count).sort((a, b) => call[a]! - call[b]!);
+    const lookers = this.#observersIn(begin, count).sort((a, b) => call[a]! - call[b]!);
     /**
      * The earliest return among the no-ops and failed cas operations moved to the slot that follows the removed block.
      * Operations called after that time cannot be placed in an earlier slot.
@@ -157,7 +157,7 @@ export class Slots {
   }
 
   /** Returns the no-ops and failed cas operations in slots [begin, end). */
-  #lookers(begin: number, end: number): number[] {
+  #observersIn(begin: number, end: number): number[] {
     const found: number[] = [];
     for (let slot = begin; slot < end; slot++)
       for (let looker = this.#lookerIn[slot]!; looker !== NONE; looker = this.#lookedBefore[looker]!)

@@ -13,7 +13,7 @@ import type { Given, Model } from '../model.ts';
 import { blocksOf } from './blocks.ts';
 import { evidenceOf } from './evidence.ts';
 import { explainedBefore, pendingEffectsAreUnchanged, type Decision } from './first-violation.ts';
-import { prefixUntil, numbered, undecided, type History, type Undecided } from './history.ts';
+import { prefixUntil, toNumberedHistory, undecided, type History, type Undecided } from './history.ts';
 import { NONE } from '../kinds.ts';
 import { orderOf } from './order.ts';
 import { placeOperations } from './placement.ts';
@@ -33,10 +33,10 @@ const NO_PROGRESS: Progress = { explained: 0, longest: [] };
 
 class Zones<S, I, O> implements Algorithm {
   readonly #model: Model<S, I, O>;
-  readonly #given: Given<I, O>;
+  readonly #givenOperations: Given<I, O>;
   readonly #budget: Budget;
   readonly #read: (() => History<S, I, O> | Undecided) | undefined;
-  #explained = (): Progress => NO_PROGRESS;
+  #explainedProgress = (): Progress => NO_PROGRESS;
 
   constructor(
     model: Model<S, I, O>,
@@ -45,13 +45,13 @@ class Zones<S, I, O> implements Algorithm {
     read: (() => History<S, I, O> | Undecided) | undefined,
   ) {
     this.#model = model;
-    this.#given = given;
+    this.#givenOperations = given;
     this.#budget = budget;
     this.#read = read;
   }
 
   run(): Answer {
-    const history = this.#read?.() ?? numbered(this.#model, this.#given);
+    const history = this.#read?.() ?? toNumberedHistory(this.#model, this.#givenOperations);
     if ('why' in history) return history;
     const versions = versionsOf(this.#model, history, this.#budget);
     if ('why' in versions) return versions;
@@ -61,7 +61,7 @@ class Zones<S, I, O> implements Algorithm {
     const decision = decide(Number.MAX_VALUE);
     if ('why' in decision) return decision;
     if (!('suspects' in decision)) return this.#valid(history, decision);
-    this.#explained = () => {
+    this.#explainedProgress = () => {
       if (scratch.lease !== lease) return NO_PROGRESS;
       const { completions, isMost, until, next, order, violation } = explainedBefore(
         history,
@@ -83,7 +83,7 @@ class Zones<S, I, O> implements Algorithm {
 
   progress(): Progress {
     try {
-      return this.#explained();
+      return this.#explainedProgress();
     } catch (error) {
       if (error instanceof OutOfBudget) return NO_PROGRESS;
       throw error;
@@ -92,7 +92,8 @@ class Zones<S, I, O> implements Algorithm {
 
   #valid(history: History<S, I, O>, order: Int32Array): Answer {
     // The fast verifier (`verify-course.ts`) needs the original operation order, and cannot handle appends.
-    const isRead = this.#read !== undefined && history.given === this.#given && history.appends.size === 0;
+    const isRead =
+      this.#read !== undefined && history.given === this.#givenOperations && history.appends.size === 0;
     const course = isRead ? { order, columns: history, initial: history.initial } : undefined;
     return new LazyLinearization(() => idsOf(history, order), course);
   }

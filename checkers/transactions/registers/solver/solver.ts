@@ -65,7 +65,7 @@ class Solver<C extends Choice> {
   readonly #values: number[] = [];
   readonly #watches: (Clause<C>[] | undefined)[] = [];
   readonly #trail: number[] = [];
-  #propagated = 0;
+  #propagatedCount = 0;
   /** By decision: the length of the trail and the number of added edges before it. */
   readonly #decisions: { readonly trail: number; readonly edges: number }[] = [];
   #pending: C[] = [];
@@ -184,8 +184,8 @@ class Solver<C extends Choice> {
 
   /** Returns a clause that the assignment falsifies, if one arises. */
   #propagate(): Clause<C> | undefined {
-    while (this.#propagated < this.#trail.length) {
-      const literal = this.#trail[this.#propagated++]!;
+    while (this.#propagatedCount < this.#trail.length) {
+      const literal = this.#trail[this.#propagatedCount++]!;
       const conflict =
         this.#visitWatches(literal ^ 1) ?? ((literal & 1) === 0 ? this.#addEdges(literal) : undefined);
       if (conflict !== undefined) return conflict;
@@ -265,7 +265,7 @@ class Solver<C extends Choice> {
     if (decision === undefined) return;
     for (const literal of this.#trail.splice(decision.trail))
       this.#values[literal] = this.#values[literal ^ 1] = UNASSIGNED;
-    this.#propagated = decision.trail;
+    this.#propagatedCount = decision.trail;
     this.#graph.truncate(decision.edges);
     this.#decisions.length = level;
   }

@@ -9,7 +9,7 @@ import { isPlanName } from '../../../plan/index.ts';
 import { makeFolder } from '../../../store/make-folder.ts';
 import { shellWord } from '../../../words/shell-words.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
-import { complain, stdout } from '../../output.ts';
+import { printError, stdout } from '../../output.ts';
 import { moduleText } from './clients/module.ts';
 import { designOf } from './design.ts';
 import { firstPlan } from './first-plan.ts';
@@ -40,7 +40,7 @@ export function initFromCompose(name: string | undefined, options: ComposeOption
     return EXIT.met;
   } catch (error) {
     if (!(error instanceof SetupError)) throw error;
-    complain(error.message);
+    printError(error.message);
     return EXIT.usage;
   }
 }

@@ -8,7 +8,7 @@ import { makeFolder } from '../../../store/make-folder.ts';
 import { templateFolder } from '../../../templates.ts';
 import { shellWord } from '../../../words/shell-words.ts';
 import { EXIT, type ExitCode } from '../../exit-codes.ts';
-import { complain, stderr, stdout } from '../../output.ts';
+import { printError, stderr, stdout } from '../../output.ts';
 import { createProject } from '../create-project.ts';
 import { LabError, MANIFEST, readLayout, type Layout } from './layout.ts';
 import { projectFiles } from './project-files.ts';
@@ -26,14 +26,14 @@ export async function initFromLab(path: string, from: string): Promise<ExitCode>
     layout = readLayout(from);
   } catch (error) {
     if (!(error instanceof LabError)) throw error;
-    complain(error.message);
+    printError(error.message);
     return EXIT.usage;
   }
   const folder = resolve(path);
   const plan = layout.service.startsWith('kvsrv') ? 'single.yaml' : 'replicated.yaml';
   const earlier = readManifest(folder);
   if (earlier !== undefined && earlier.plan !== plan) {
-    complain(`${path} was created for another lab than ${layout.service}; choose another name`);
+    printError(`${path} was created for another lab than ${layout.service}; choose another name`);
     return EXIT.usage;
   }
   if (earlier === undefined) {

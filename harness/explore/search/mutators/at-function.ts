@@ -21,11 +21,11 @@ interface Target {
 }
 
 /** Before this many seeds have run, no function can be told to be rare. */
-const LEAST_SEEDS = 3;
+const MIN_SEEDS = 3;
 /** Holds do not end the node, so one run can try several. */
-const HOLDS = 3;
+const HOLDS_PER_RUN = 3;
 /** How long a thread is held, in ms: from longer than a sync to about an election timeout. */
-const HOLD = { min: 5, max: 600 } as const;
+const HOLD_DURATION_MS = { min: 5, max: 600 } as const;
 
 export class AtFunction implements Mutator {
   readonly name = 'at-function';
@@ -34,7 +34,7 @@ export class AtFunction implements Mutator {
   #seeds = 0;
 
   propose({ seed, random }: Request): Proposal | undefined {
-    if (this.#seeds < LEAST_SEEDS) return undefined;
+    if (this.#seeds < MIN_SEEDS) return undefined;
     const limit = Math.min(COMMON_SEEDS - 1, this.#seeds / 2);
     const rare = [...this.#targets.values()].filter(
       ({ parent, seeds }) => parent !== undefined && seeds <= limit,
@@ -51,7 +51,7 @@ export class AtFunction implements Mutator {
     if (!isHold && ending === undefined) return undefined;
     const siblings = rare.filter((target) => target.parent === parent);
     const targets = [
-      ...new Set([first, ...Array.from({ length: isHold ? HOLDS - 1 : 0 }, () => draw(siblings))]),
+      ...new Set([first, ...Array.from({ length: isHold ? HOLDS_PER_RUN - 1 : 0 }, () => draw(siblings))]),
     ];
     const faults = targets.map(({ name }) =>
       faultAt(name, isHold ? 'hold' : ending!, parent.plan.time, random),
@@ -63,7 +63,7 @@ export class AtFunction implements Mutator {
   learn({ code }: JudgedSeed, seed: Omit<Parent, 'feature'> | undefined): void {
     if (code === undefined) return;
     this.#seeds++;
-    const parent = seed?.isRepeatable === true && hasRoom(seed.candidate, HOLDS) ? seed : undefined;
+    const parent = seed?.isRepeatable === true && hasRoom(seed.candidate, HOLDS_PER_RUN) ? seed : undefined;
     for (const { name, isOwn, time } of code.flatMap(({ functions }) => functions)) {
       if (name === undefined || !isOwn) continue;
       const target = this.#targets.get(name) ?? { name, seeds: 0, tries: 0 };
@@ -89,7 +89,7 @@ function faultAt(
     return nemesisEntry({
       fault,
       on,
-      for: duration(magnitude(HOLD.min, HOLD.max, random)),
+      for: duration(magnitude(HOLD_DURATION_MS.min, HOLD_DURATION_MS.max, random)),
       every: duration(time / 10),
     });
   return nemesisEntry({

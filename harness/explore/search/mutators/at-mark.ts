@@ -5,7 +5,7 @@ import type { JudgedSeed } from '../../outcome.ts';
 import { validCandidate, type Candidate } from '../../strategy.ts';
 import { MAX_LANES, mutate } from '../../variation.ts';
 import type { Parent } from '../corpus.ts';
-import { traced, type Mutator, type Proposal, type Request } from './mutator.ts';
+import { withTracing, type Mutator, type Proposal, type Request } from './mutator.ts';
 
 interface Target {
   readonly mark: string;
@@ -16,7 +16,7 @@ export class AtMark implements Mutator {
   readonly name = 'at-mark';
   readonly weight = 4;
   /** The latest parent of each mark of a program, and how many faults were aimed at the mark. */
-  readonly #printed = new Map<string, Target & { tries: number }>();
+  readonly #printedMarks = new Map<string, Target & { tries: number }>();
 
   propose(request: Request): Proposal | undefined {
     const { seed, source, random } = request;
@@ -34,20 +34,24 @@ export class AtMark implements Mutator {
       const lane = drawLane(families, faults, child, random, mark);
       return { ...child, nemesis: [...others.slice(0, MAX_LANES - 1), ...lane] };
     });
-    const printed = this.#printed.get(mark);
-    return { candidate: traced(candidate), onChosen: () => printed && printed.tries++ };
+    const printed = this.#printedMarks.get(mark);
+    return { candidate: withTracing(candidate), onChosen: () => printed && printed.tries++ };
   }
 
   learn({ marks }: JudgedSeed, parent: Omit<Parent, 'feature'> | undefined): void {
     if (parent?.candidate.space.isProgram !== true) return;
     // The marks of a program's own assertions cannot trigger faults.
     for (const mark of parent.candidate.space.marks.filter((name) => (marks[name] ?? 0) > 0))
-      this.#printed.set(mark, { mark, parent: parent.candidate, tries: this.#printed.get(mark)?.tries ?? 0 });
+      this.#printedMarks.set(mark, {
+        mark,
+        parent: parent.candidate,
+        tries: this.#printedMarks.get(mark)?.tries ?? 0,
+      });
   }
 
   /** A program has few marks, so its common ones get faults too. */
   #printedMark({ random }: Request): Target | undefined {
-    const all = [...this.#printed.values()];
+    const all = [...this.#printedMarks.values()];
     return all.length === 0 ? undefined : pickWeighted(all, ({ tries }) => (1 + tries) ** -2, random);
   }
 }

@@ -6,7 +6,7 @@ import type { Parent } from '../corpus.ts';
 import type { Mutator } from './mutator.ts';
 
 /** After this share of the run, too little is left for new faults to matter. */
-const LATEST = 0.65;
+const LATEST_BRANCH_SHARE = 0.65;
 const MAX_BRANCHES = 4;
 
 export const branch: Mutator = {
@@ -17,11 +17,15 @@ export const branch: Mutator = {
     if (parent === undefined) return undefined;
     const { candidate, feature, start } = parent;
     const { space, variation, plan } = candidate;
-    const at = Math.ceil(feature.time ?? start + plan.time * magnitude(0.1, LATEST, random));
+    const at = Math.ceil(feature.time ?? start + plan.time * magnitude(0.1, LATEST_BRANCH_SHARE, random));
     return { candidate: { space, variation, plan: branched(repetitionOf(plan, seed), { at, seed }) } };
   },
 };
 
 function canBranch({ candidate: { plan }, feature: { time = 0 }, isRepeatable, start }: Parent): boolean {
-  return isRepeatable && time <= start + LATEST * plan.time && (plan.branches?.length ?? 0) < MAX_BRANCHES;
+  return (
+    isRepeatable &&
+    time <= start + LATEST_BRANCH_SHARE * plan.time &&
+    (plan.branches?.length ?? 0) < MAX_BRANCHES
+  );
 }

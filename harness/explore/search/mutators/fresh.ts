@@ -2,15 +2,15 @@
 import { subSeed } from '../../../../nemesis/random.ts';
 import type { Space } from '../../space.ts';
 import { freshCandidate, type Candidate } from '../../strategy.ts';
-import { traced, type Mutator, type Proposal, type Request } from './mutator.ts';
+import { withTracing, type Mutator, type Proposal, type Request } from './mutator.ts';
 import { VariantCounts } from './variant-counts.ts';
 
 /** The number of combinations of variants, and then of whole plans, from which the seed of a program is chosen. */
 const VARIANT_DRAWS = 100;
-const DRAWS = 6;
+const CANDIDATE_DRAWS = 6;
 
 /** A number from which a plan can be generated, and the variants that it selects. */
-interface Draw {
+interface CandidateDraw {
   readonly source: number;
   readonly variants: readonly string[];
 }
@@ -21,8 +21,8 @@ export class Fresh implements Mutator {
   readonly #space: Space;
   readonly #settings = new Set<string>();
   readonly #variants = new VariantCounts();
-  /** The result of `#due` for the latest request. */
-  readonly #dueFor = new WeakMap<Request, readonly Draw[]>();
+  /** The result of `#leastUsedDraws` for the latest request. */
+  readonly #dueFor = new WeakMap<Request, readonly CandidateDraw[]>();
 
   constructor(space: Space) {
     this.#space = space;
@@ -30,20 +30,22 @@ export class Fresh implements Mutator {
 
   /** Most bugs need only the right variant, so each variant gets a seed before any seed gets a child. */
   isUrgent(request: Request): boolean {
-    return this.#space.isProgram && this.#variants.unused(this.#due(request)[0]!.variants) > 0;
+    return this.#space.isProgram && this.#variants.unused(this.#leastUsedDraws(request)[0]!.variants) > 0;
   }
 
   /** A program has too few seeds for chance to cover its settings, so it gets the draw with the most untried ones. */
   propose(request: Request): Proposal {
     const { seed, source } = request;
     if (!this.#space.isProgram) return { candidate: freshCandidate(this.#space, seed, source) };
-    const candidates = this.#due(request).map((draw) => freshCandidate(this.#space, seed, draw.source));
+    const candidates = this.#leastUsedDraws(request).map((draw) =>
+      freshCandidate(this.#space, seed, draw.source),
+    );
     const best = candidates.reduce((a, b) => (this.#novelty(b) > this.#novelty(a) ? b : a));
     const onChosen = (): void => {
       for (const setting of settingsOf(best)) this.#settings.add(setting);
       this.#variants.add(best.space.variants ?? []);
     };
-    return { candidate: traced(best), onChosen };
+    return { candidate: withTracing(best), onChosen };
   }
 
   /** An untried cluster size outweighs all other settings, and a small one comes first because it runs faster. */
@@ -53,15 +55,18 @@ export class Fresh implements Mutator {
   }
 
   /** Returns draws whose variants have had the fewest seeds. */
-  #due(request: Request): readonly Draw[] {
+  #leastUsedDraws(request: Request): readonly CandidateDraw[] {
     const known = this.#dueFor.get(request);
     if (known !== undefined) return known;
     const { variantsFor } = this.#space;
-    const draws = Array.from({ length: variantsFor === undefined ? DRAWS : VARIANT_DRAWS }, (_, nth) => {
-      const source = nth === 0 ? request.source : subSeed(request.source, `draw ${nth}`);
-      return { source, variants: variantsFor?.(source) ?? [] };
-    });
-    const due = this.#variants.due(draws).slice(0, DRAWS);
+    const draws = Array.from(
+      { length: variantsFor === undefined ? CANDIDATE_DRAWS : VARIANT_DRAWS },
+      (_, nth) => {
+        const source = nth === 0 ? request.source : subSeed(request.source, `draw ${nth}`);
+        return { source, variants: variantsFor?.(source) ?? [] };
+      },
+    );
+    const due = this.#variants.due(draws).slice(0, CANDIDATE_DRAWS);
     this.#dueFor.set(request, due);
     return due;
   }

@@ -69,7 +69,7 @@ export function familiesOf({ faults, base }: Space): readonly NemesisEntry['faul
 }
 
 /** Makes a program's run record what the search learns from. */
-export function traced(candidate: Candidate): Candidate {
+export function withTracing(candidate: Candidate): Candidate {
   const { space, plan } = candidate;
   if (!space.isProgram) return candidate;
   const traces = {

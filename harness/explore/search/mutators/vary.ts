@@ -1,7 +1,7 @@
 /** Draws some settings or faults of a parent again, and runs the result with a new seed. */
 import { validCandidate } from '../../strategy.ts';
 import { mutate } from '../../variation.ts';
-import { traced, type Mutator } from './mutator.ts';
+import { withTracing, type Mutator } from './mutator.ts';
 
 export const vary: Mutator = {
   name: 'vary',
@@ -13,6 +13,6 @@ export const vary: Mutator = {
     const candidate = validCandidate(space, seed, (salted) =>
       mutate(space, variation, salted === seed ? source : salted),
     );
-    return { candidate: traced(candidate) };
+    return { candidate: withTracing(candidate) };
   },
 };

@@ -5,7 +5,7 @@ import { ElfFile, type FunctionRange, type Segment } from './elf.ts';
 import { functionsOf } from './functions.ts';
 import { GoTable } from './go-table.ts';
 import { cachedSites, siteCacheFolder } from './site-cache.ts';
-import { findSites, SITE, type Sites } from './sites.ts';
+import { findSites, SITE_FLAGS, type Sites } from './sites.ts';
 
 const NO_SITES: Sites = { addresses: new Uint32Array(), flags: new Uint8Array(), bytes: new Uint8Array() };
 /** How many binaries `Binaries` keeps in memory. */
@@ -47,7 +47,7 @@ export class Binary {
   entryOf({ start, end }: FunctionRange): number | undefined {
     const { addresses, flags } = this.sites;
     for (let site = this.firstSiteFrom(start); (addresses[site] ?? end) < end; site++)
-      if ((flags[site]! & SITE.entry) !== 0) return site;
+      if ((flags[site]! & SITE_FLAGS.entry) !== 0) return site;
     return undefined;
   }
 }

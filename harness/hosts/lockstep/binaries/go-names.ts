@@ -1,7 +1,7 @@
 /** Tells from the name of a Go function whether it is the program's own code, and whether it synchronizes goroutines. */
 
 /** The top-level folders of the standard library, and the prefixes of symbols that the compiler generates. */
-const STANDARD = new Set(
+const STANDARD_PACKAGES = new Set(
   `archive arena bufio bytes cmp compress container context crypto database debug embed encoding errors expvar flag fmt
   go hash html image index internal io iter log maps math mime net os path plugin reflect regexp runtime simd slices
   sort strconv strings structs sync syscall testing text time type unicode unique unsafe vendor weak`.split(
@@ -9,10 +9,10 @@ const STANDARD = new Set(
   ),
 );
 /** Code that runs inside the scheduler, in signal handlers, or between `vfork` and `exec`. */
-const RUNTIME = /^(?:runtime(?:\/.*)?|internal\/(?!sync$|poll$|singleflight$).*|syscall|type|go|)$/;
+const RUNTIME_PACKAGE = /^(?:runtime(?:\/.*)?|internal\/(?!sync$|poll$|singleflight$).*|syscall|type|go|)$/;
 /** These run several steps that another goroutine can come between. */
 const COMPOSITE_PRIMITIVES = /^sync\.\(\*(?:WaitGroup|RWMutex|Cond)\)\./;
-const SYNCHRONIZING = new RegExp(
+const SYNCHRONIZING_FUNCTION = new RegExp(
   [
     /^runtime\.(?:chansend|chanrecv|closechan|selectgo|selectnb|newproc$)/,
     /^(?:internal\/)?sync[./]|^context\./,
@@ -37,12 +37,12 @@ export function goOrigins(names: readonly string[]): (name: string) => GoOrigin 
   const tested = new Set(tests.flatMap((name) => [packageOf(name), packageOf(name).replace(/_test$/, '')]));
   return (name) => {
     const path = packageOf(name);
-    if (RUNTIME.test(path)) return 'runtime';
+    if (RUNTIME_PACKAGE.test(path)) return 'runtime';
     return isStandard(path) && !tested.has(path) && !COMPOSITE_PRIMITIVES.test(name) ? 'standard' : 'own';
   };
 }
 
-export const isStandard = (path: string): boolean => STANDARD.has(path.split('/')[0]!);
-export const synchronizes = (name: string): boolean => SYNCHRONIZING.test(name);
+export const isStandard = (path: string): boolean => STANDARD_PACKAGES.has(path.split('/')[0]!);
+export const synchronizes = (name: string): boolean => SYNCHRONIZING_FUNCTION.test(name);
 /** A closure is often the first function of a goroutine. */
 export const isClosure = (name: string): boolean => /\.(?:func|gowrap)\d+(?:\.\d+)*$/.test(name);

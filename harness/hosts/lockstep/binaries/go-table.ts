@@ -8,7 +8,7 @@ const FORMAT = { go12: 0xfb, go116: 0xfa, go118: 0xf0, go120: 0xf1 } as const;
 /** The rest of the magic number, the padding, the instruction alignment and the pointer size. */
 const HEADER_TAIL = Buffer.from('ffffff00000108', 'hex');
 /** Offsets in `runtime.moduledata`. */
-const MODULE = { names: 8, lowestAddress: 160, functionData: 320 } as const;
+const MODULE_OFFSETS = { names: 8, lowestAddress: 160, functionData: 320 } as const;
 /** Offsets in `runtime._func`, after the entry address. */
 const RECORD = {
   name: 0,
@@ -69,7 +69,9 @@ export class GoTable {
     const list = format === FORMAT.go12 ? 16 : part(4);
     const size = isRelative ? 4 : 8;
     const word = (at: number): number => (isRelative ? bytes.readUInt32LE(at) : long(bytes, at));
-    const base = isRelative ? this.#module && long(this.#module, MODULE.lowestAddress) - word(list) : 0;
+    const base = isRelative
+      ? this.#module && long(this.#module, MODULE_OFFSETS.lowestAddress) - word(list)
+      : 0;
     const functions: GoFunction[] = [];
     for (let [at, left] = [list, long(bytes, 8)]; base !== undefined && left > 0; at += 2 * size, left--) {
       const record = this.#parts.functions + word(at + size) + size;
@@ -124,7 +126,9 @@ export class GoTable {
     if (tables <= INLINE_INDEX_TABLE || this.#bytes[record + RECORD.dataCount]! <= INLINE_TREE_DATA)
       return undefined;
     const offset = this.#bytes.readUInt32LE(record + RECORD.tables + (tables + INLINE_TREE_DATA) * 4);
-    return offset === NONE ? undefined : this.#file.bytesAt(long(this.#module, MODULE.functionData) + offset);
+    return offset === NONE
+      ? undefined
+      : this.#file.bytesAt(long(this.#module, MODULE_OFFSETS.functionData) + offset);
   }
 
   #value(func: GoFunction, table: number, offset: number): number {
@@ -168,7 +172,7 @@ function isHeader(bytes: Buffer, at: number): boolean {
 function moduleData(file: ElfFile, table: number, names: number): Buffer | undefined {
   const start = Buffer.alloc(16);
   start.writeBigUInt64LE(BigInt(table));
-  start.writeBigUInt64LE(BigInt(names), MODULE.names);
+  start.writeBigUInt64LE(BigInt(names), MODULE_OFFSETS.names);
   for (const segment of file.segments.filter(({ isWritable }) => isWritable)) {
     const bytes = file.bytesOf(segment);
     const at = bytes.indexOf(start);

@@ -25,12 +25,12 @@ export interface Instruction {
 
 const [LEA, GROUP_5, NOP, LONG_NOP] = [0x8d, 0xff, 0x90, 0x11f];
 /** `ret`, `retf`, `int3`, `iret`, `hlt`, `ud2`, `ud1` and `ud0`. */
-const STOPS = new Set([0xc2, 0xc3, 0xca, 0xcb, 0xcc, 0xcf, 0xf4, 0x10b, 0x1b9, 0x1ff]);
+const TERMINATING_OPCODES = new Set([0xc2, 0xc3, 0xca, 0xcb, 0xcc, 0xcf, 0xf4, 0x10b, 0x1b9, 0x1ff]);
 /**
  * Traps; `pushf` and `popf`, which would expose the trap flag; string instructions, which take a step for each
  * repetition; and `syscall`, `rdtsc`, `rdtscp`, `cpuid` and `rdrand`, at which the tracer may stop the thread itself.
  */
-const UNSTEPPABLE = new Set([
+const UNSTEPPABLE_OPCODES = new Set([
   0xcc, 0xcd, 0xf1, 0xf4, 0x10b, 0x1b9, 0x1ff, 0x9c, 0x9d, 0xa4, 0xa5, 0xa6, 0xa7, 0xaa, 0xab, 0xac, 0xad,
   0xae, 0xaf, 0x105, 0x134, 0x131, 0x101, 0x1a2,
 ]);
@@ -63,7 +63,7 @@ function instructionOf(decoder: Decoder, address: number, isFixed: boolean): Ins
     operand: base === BASE.rip ? next + displacement : isAbsolute ? displacement : undefined,
     isAtomic: decoder.hasLock || ((opcode === 0x86 || opcode === 0x87) && base !== BASE.none),
     isPadding: !isVector && (opcode === LONG_NOP || (opcode === NOP && decoder.length <= 2)),
-    isSteppable: isVector || !UNSTEPPABLE.has(opcode),
+    isSteppable: isVector || !UNSTEPPABLE_OPCODES.has(opcode),
     isReached: false,
   };
 }
@@ -74,7 +74,7 @@ function flowOf({ opcode, extension, isVector }: Decoder): Flow {
   if (opcode === 0xe8 || (opcode === GROUP_5 && (extension === 2 || extension === 3))) return 'call';
   if (opcode === 0xe9 || opcode === 0xeb || (opcode === GROUP_5 && (extension === 4 || extension === 5)))
     return 'jump';
-  return STOPS.has(opcode) ? 'stop' : 'next';
+  return TERMINATING_OPCODES.has(opcode) ? 'stop' : 'next';
 }
 
 /**

@@ -117,8 +117,8 @@ function filesOf(cursor: Cursor, section: (name: string) => Buffer): string[] {
   const folders = entries().map((entry) => String(entry.get(PATH)));
   return entries().map((entry) => {
     const index = Number(entry.get(DIRECTORY) ?? 0);
-    const folder = index === 0 ? folders[0] : within(folders[0], folders[index] ?? '');
-    return within(folder, String(entry.get(PATH)));
+    const folder = index === 0 ? folders[0] : joinIfRelative(folders[0], folders[index] ?? '');
+    return joinIfRelative(folder, String(entry.get(PATH)));
   });
 }
 
@@ -127,14 +127,14 @@ function filesBeforeVersion5(cursor: Cursor): string[] {
   const [folders, files] = [[''], ['']];
   for (let name; (name = cursor.string()) !== '';) folders.push(name);
   for (let name; (name = cursor.string()) !== '';) {
-    files.push(within(folders[cursor.varint()], name));
+    files.push(joinIfRelative(folders[cursor.varint()], name));
     cursor.varint(); // time
     cursor.varint(); // size
   }
   return files;
 }
 
-const within = (folder: string | undefined, path: string): string =>
+const joinIfRelative = (folder: string | undefined, path: string): string =>
   posix.join(path.startsWith('/') ? '' : (folder ?? ''), path);
 
 function signedVarint(cursor: Cursor): number {

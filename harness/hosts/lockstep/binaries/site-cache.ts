@@ -7,7 +7,7 @@ import { crc32 } from 'node:zlib';
 import type { Sites } from './sites.ts';
 
 /** Increase this whenever the sites or the code map of a binary change, because seeds would otherwise depend on the cache. */
-const VERSION = 2;
+const CACHE_VERSION = 2;
 /** The oldest entries are removed when the cache grows beyond this many bytes. */
 const MAX_SIZE = 256 * 1024 * 1024;
 /** An entry is a checksum, followed by its body. For sites, that is the three arrays. */
@@ -32,7 +32,7 @@ export function cachedSites(folder: string, id: string, find: () => Sites): Site
 
 /** Returns the entry `name`, or calls `make` if it is missing or damaged. Works without a writable folder. */
 export function cachedBytes(folder: string, name: string, make: () => Buffer): Buffer {
-  const path = join(folder, `${name}.${VERSION}`);
+  const path = join(folder, `${name}.${CACHE_VERSION}`);
   const entry = ignoringFileErrors(() => readFileSync(path)) ?? Buffer.alloc(0);
   const cached = entry.subarray(CHECKSUM_SIZE);
   if (entry.length >= CHECKSUM_SIZE && entry.readUInt32LE() === crc32(cached)) return cached;

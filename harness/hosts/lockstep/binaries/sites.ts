@@ -8,7 +8,7 @@ import { GoTable } from './go-table.ts';
 import { instructionsOf, type Instruction } from './instructions.ts';
 
 /** The bits of a site's flags. */
-export const SITE = {
+export const SITE_FLAGS = {
   /** Passed once in each call of a function. */
   entry: 1,
   /** Before or after an atomic instruction, a call into a library, or an operation of Go's channels and locks. */
@@ -56,8 +56,8 @@ export function findSites(file: ElfFile): Sites {
     const flags = flagsOf(file, func, instructions, isSyncCall);
     if (origin === 'own' && !(isGoFunction(func) && func.name.startsWith('sync.')))
       for (const { first, site } of blocksOf(instructions, entryOf(func, instructions)))
-        flags[site]! |= SITE.block | (first === 0 ? SITE.firstBlock : 0);
-    const extra = origin === 'standard' ? SITE.standard : 0;
+        flags[site]! |= SITE_FLAGS.block | (first === 0 ? SITE_FLAGS.firstBlock : 0);
+    const extra = origin === 'standard' ? SITE_FLAGS.standard : 0;
     return instructions.flatMap(({ address, isReached, isSteppable }, index) =>
       flags[index] !== 0 && isReached && isSteppable ? [[address, flags[index]! | extra] as const] : [],
     );
@@ -85,16 +85,17 @@ function flagsOf(
     BASE.rsp,
     isGo ? BASE.r14 : hasFramePointer ? BASE.rbp : BASE.none,
   ];
-  flags[entryOf(func, instructions)] = SITE.entry | (isGo && isClosure(func.name) ? SITE.sync : 0);
+  flags[entryOf(func, instructions)] =
+    SITE_FLAGS.entry | (isGo && isClosure(func.name) ? SITE_FLAGS.sync : 0);
   instructions.forEach((instruction, index) => {
     const { flow, base, operand, isAtomic } = instruction;
     if (isAtomic || (flow === 'call' && isSyncCall(instruction))) {
-      flags[index]! |= SITE.sync;
-      flags[index + 1]! |= SITE.sync;
+      flags[index]! |= SITE_FLAGS.sync;
+      flags[index + 1]! |= SITE_FLAGS.sync;
     } else if (flow === 'jump') {
-      if (instruction.target !== undefined && isSyncCall(instruction)) flags[index]! |= SITE.sync;
+      if (instruction.target !== undefined && isSyncCall(instruction)) flags[index]! |= SITE_FLAGS.sync;
     } else if (!privateBases.includes(base) && (operand === undefined || file.isVariable(operand)))
-      flags[index]! |= SITE.memory;
+      flags[index]! |= SITE_FLAGS.memory;
   });
   return flags;
 }

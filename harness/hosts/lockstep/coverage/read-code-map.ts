@@ -10,7 +10,7 @@ import { instructionsOf } from '../binaries/instructions.ts';
 import { lineRows, type LineRow } from '../binaries/line-table.ts';
 import { LIBRARY_SOURCE } from '../binaries/locate.ts';
 import { cachedBytes, siteCacheFolder } from '../binaries/site-cache.ts';
-import { entryOf, SITE } from '../binaries/sites.ts';
+import { entryOf, SITE_FLAGS } from '../binaries/sites.ts';
 import { packedMap, type CodeMap, type MappedFunction } from './code-map.ts';
 import { named } from './named-functions.ts';
 
@@ -76,7 +76,7 @@ function blockAddresses(binary: Binary, { start, end }: Range): number[] {
   const { addresses, flags } = binary.sites;
   const found: number[] = [];
   for (let site = binary.firstSiteFrom(start); (addresses[site] ?? end) < end; site++)
-    if ((flags[site]! & SITE.block) !== 0) found.push(addresses[site]!);
+    if ((flags[site]! & SITE_FLAGS.block) !== 0) found.push(addresses[site]!);
   return found;
 }
 

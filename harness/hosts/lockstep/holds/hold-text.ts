@@ -60,12 +60,12 @@ function meanwhileText({ pid, meanwhile }: HeldThread): string {
   if (meanwhile.length === MAX_MEANWHILE) return `, while at least ${MAX_MEANWHILE} other threads ran`;
   const threads = meanwhile.filter((other) => other.pid === pid).map(({ thread }) => thread);
   if (threads.length > 0)
-    return `, while ${threads.length === 1 ? 'thread' : 'threads'} ${listed(threads)} ran`;
+    return `, while ${threads.length === 1 ? 'thread' : 'threads'} ${listNumbers(threads)} ran`;
   const processes = new Set(meanwhile.map((other) => other.pid)).size;
   return processes === 0 ? '' : `, while ${processes === 1 ? 'another process' : 'other processes'} ran`;
 }
 
-function listed(numbers: readonly number[]): string {
+function listNumbers(numbers: readonly number[]): string {
   const sorted = numbers.toSorted((one, other) => one - other);
   return sorted.length === 1 ? String(sorted[0]) : `${sorted.slice(0, -1).join(', ')} and ${sorted.at(-1)}`;
 }

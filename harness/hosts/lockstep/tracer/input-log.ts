@@ -11,9 +11,9 @@ const [OPEN, OPENAT, MMAP, EXECVE, EXECVEAT] = ['open', 'openat', 'mmap', 'execv
 );
 const [PROT_EXEC, AT_FDCWD, WRITE_ACCESS] = [4, -100, 3];
 /** Files of the machine, and libraries, which count only if they are loaded. */
-const IGNORED = /^\/(proc|sys|dev|etc|run|var|lib\w*|usr(?!\/src))\/|\.so[.\d]*$/;
+const IGNORED_PATH = /^\/(proc|sys|dev|etc|run|var|lib\w*|usr(?!\/src))\/|\.so[.\d]*$/;
 /** Python reads this cache instead of the source, and another checkout has other bytes in it. */
-const BYTECODE = /__pycache__\/([^/]+?)\.[^/]+\.pyc$/;
+const BYTECODE_PATH = /__pycache__\/([^/]+?)\.[^/]+\.pyc$/;
 const MAX_FILES = 2000;
 const MAX_FILE_SIZE = 64 * 1024 * 1024;
 
@@ -21,7 +21,7 @@ export class InputLog implements Observer {
   readonly #startedAt: number;
   readonly #inputs = new Map<string, Input>();
   /** The processes whose current executable is noted. */
-  readonly #known = new WeakSet<Process>();
+  readonly #notedProcesses = new WeakSet<Process>();
   readonly #opened = new Set<string>();
 
   /** Files that changed after `startedAt`, in ms since 1970, are the run's own output. */
@@ -44,11 +44,11 @@ export class InputLog implements Observer {
 
   #note(thread: Thread): void {
     const { process, syscall, tid } = thread;
-    if (!this.#known.has(process)) {
-      this.#known.add(process);
+    if (!this.#notedProcesses.has(process)) {
+      this.#notedProcesses.add(process);
       this.#addLinked('executable', `/proc/${tid}/exe`);
     }
-    if (syscall === EXECVE || syscall === EXECVEAT) this.#known.delete(process);
+    if (syscall === EXECVE || syscall === EXECVEAT) this.#notedProcesses.delete(process);
     else if (syscall === OPEN) this.#addOpened(thread, AT_FDCWD, 0);
     else if (syscall === OPENAT) this.#addOpened(thread, thread.int(0), 1);
     else if (syscall === MMAP && (thread.int(2) & PROT_EXEC) !== 0 && thread.int(4) >= 0)
@@ -62,9 +62,9 @@ export class InputLog implements Observer {
   /** `at` is the position of the path among the arguments. The flags follow it. */
   #addOpened(thread: Thread, folder: number, at: number): void {
     if ((thread.int(at + 1) & WRITE_ACCESS) !== 0 || this.#inputs.size >= MAX_FILES) return;
-    const given = thread.memory.string(thread.arg(at)).replace(BYTECODE, '$1.py');
+    const given = thread.memory.string(thread.arg(at)).replace(BYTECODE_PATH, '$1.py');
     const key = `${thread.process.pid} ${folder} ${given}`;
-    if (IGNORED.test(given) || this.#opened.has(key)) return;
+    if (IGNORED_PATH.test(given) || this.#opened.has(key)) return;
     this.#opened.add(key);
     const isAbsolute = given.startsWith('/');
     const start = `/proc/${thread.tid}/${isAbsolute ? 'root' : folder === AT_FDCWD ? 'cwd' : `fd/${folder}`}`;
@@ -72,7 +72,7 @@ export class InputLog implements Observer {
     const stats = statSync(source, { throwIfNoEntry: false });
     if (stats?.isFile() !== true || stats.size > MAX_FILE_SIZE) return;
     const path = join(isAbsolute ? '/' : readlinkSync(start), given);
-    if (!IGNORED.test(path) && stats.ctimeMs < this.#startedAt) this.#add('file', path, source, stats);
+    if (!IGNORED_PATH.test(path) && stats.ctimeMs < this.#startedAt) this.#add('file', path, source, stats);
   }
 
   #add(kind: Input['kind'], path: string, source: string, { dev, ino, nlink }: Stats): void {

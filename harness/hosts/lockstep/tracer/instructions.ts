@@ -21,9 +21,9 @@ const CPUID_CODE = [
   '5b', // pop rbx
   'c3', // ret
 ].join('');
-const OUTPUTS = [REGISTER.rax, REGISTER.rbx, REGISTER.rcx, REGISTER.rdx];
+const OUTPUT_REGISTERS = [REGISTER.rax, REGISTER.rbx, REGISTER.rcx, REGISTER.rdx];
 /** The bits to clear in eax, ebx, ecx and edx, by leaf: the random instructions, RDPID and the id of the processor. */
-const HIDDEN: Readonly<Record<number, readonly number[]>> = {
+const HIDDEN_CPUID_BITS: Readonly<Record<number, readonly number[]>> = {
   0x1: [0, 0xff000000, 1 << 30, 0],
   0x7: [0, 1 << 18, 1 << 22, 0],
   0xb: [0, 0, 0, -1],
@@ -69,7 +69,7 @@ function identifyProcessor(thread: Thread): void {
   const values = identities.get(key) ?? new Int32Array(4);
   if (!identities.has(key)) runCpuid(leaf, subleaf, values);
   if (identities.size < MAX_IDENTITIES) identities.set(key, values);
-  OUTPUTS.forEach((register, index) =>
-    thread.setRegister(register, (values[index]! & ~(HIDDEN[leaf]?.[index] ?? 0)) >>> 0),
+  OUTPUT_REGISTERS.forEach((register, index) =>
+    thread.setRegister(register, (values[index]! & ~(HIDDEN_CPUID_BITS[leaf]?.[index] ?? 0)) >>> 0),
   );
 }

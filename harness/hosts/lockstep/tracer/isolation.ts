@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { setupScript } from '../../netns/setup-script.ts';
 import { stableEnvironment } from '../environment.ts';
 import { TRACER_FOLDER } from '../protocol.ts';
-import { TUNING } from '../tuning.ts';
+import { TCP_TUNING } from '../tuning.ts';
 import { checked, sys } from './kernel/libc.ts';
 import { longs, readLong } from './kernel/memory.ts';
 import { runUntraced } from './setup-command.ts';
@@ -57,7 +57,7 @@ export function isolateRun(visiblePaths: readonly string[], firstPid: number): s
   const folder = TRACER_FOLDER;
   mkdirSync(folder, { mode: 0o755, recursive: true });
   mountEmpty(folder);
-  const { isOk, output } = runUntraced(['sh'], setupScript(TUNING), folder);
+  const { isOk, output } = runUntraced(['sh'], setupScript(TCP_TUNING), folder);
   if (!isOk) throw new Error(`the loopback device could not be set up: ${output}`);
   if (existsSync(LAST_PID)) writeFileSync(LAST_PID, String(firstPid - 1));
   return folder;

@@ -46,7 +46,7 @@ export async function availableHosts(): Promise<readonly HostName[]> {
 export class ProbeRun {
   readonly folder = mkdtempSync(join(tmpdir(), 'faultline-probe-'));
   readonly host: HostName;
-  readonly #parsed = new Map<string, { offset: number; items: unknown[] }>();
+  readonly #parsedFiles = new Map<string, { offset: number; items: unknown[] }>();
   #runFolder = '';
 
   constructor(host: HostName) {
@@ -116,12 +116,12 @@ export class ProbeRun {
 
   /** Returns the items of all complete lines of a growing file. Parses each line once. */
   #read<Line, Item>(file: string, itemsOf: (line: Line) => readonly Item[]): readonly Item[] {
-    const { offset, items } = this.#parsed.get(file) ?? { offset: 0, items: [] };
+    const { offset, items } = this.#parsedFiles.get(file) ?? { offset: 0, items: [] };
     const bytes = existsSync(file) ? readFileSync(file) : Buffer.alloc(0);
     const end = bytes.lastIndexOf('\n') + 1;
     for (const line of bytes.toString('utf8', offset, end).split('\n'))
       if (line !== '') items.push(...itemsOf(JSON.parse(line) as Line));
-    this.#parsed.set(file, { offset: end, items });
+    this.#parsedFiles.set(file, { offset: end, items });
     return items as Item[];
   }
 }

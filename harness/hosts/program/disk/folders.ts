@@ -110,7 +110,7 @@ export class Folders {
     const { inode, stat } = this.#inodes.named(place.folder, name);
     const removal = this.#removeWithUndo(place, () => remove(this.#path(folder, name)));
     this.#durability.names.removed(place, removal);
-    this.#unname(inode, place, stat);
+    this.#dropName(inode, place, stat);
   }
 
   rename(
@@ -131,7 +131,7 @@ export class Folders {
       move(this.#path(folder, name), this.#path(toFolder, toName)),
     );
     this.#durability.names.renamed(source, target, removal);
-    if (replaced !== undefined) this.#unname(replaced.inode, target, replaced.stat);
+    if (replaced !== undefined) this.#dropName(replaced.inode, target, replaced.stat);
     this.#inodes.unname(inode, source.folder, name, false);
     inode.names.push(target);
   }
@@ -153,7 +153,7 @@ export class Folders {
   }
 
   /** Drops a name, and the undo log if the file is gone for good. `stat` must predate the removal. */
-  #unname(inode: Inode, { folder, name }: Name, stat: BigIntStats): void {
+  #dropName(inode: Inode, { folder, name }: Name, stat: BigIntStats): void {
     const isLast = stat.nlink === 1n || stat.isDirectory();
     this.#inodes.unname(inode, folder, name, isLast);
     if (isLast && !this.#durability.names.mayRestore(inode)) this.#durability.discard(inode);

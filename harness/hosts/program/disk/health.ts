@@ -7,7 +7,7 @@ import { SystemError, failure } from './errno.ts';
 import { REAL_TIME, type DiskTime } from './time.ts';
 
 export class Health {
-  #trouble: DiskFault | null = null;
+  #fault: DiskFault | null = null;
   #counters: DiskCounters = { syncs: 0, slowed: 0, failed: 0 };
   /** Callbacks that wake delayed syncs. */
   readonly #waiting = new Set<(isLost: boolean) => void>();
@@ -26,12 +26,12 @@ export class Health {
   }
 
   get isFull(): boolean {
-    return this.#trouble?.kind === 'full';
+    return this.#fault?.kind === 'full';
   }
 
   /** Sets the disk fault. Delayed syncs complete at once if the disk is no longer slow. */
   set(trouble: DiskFault | null): void {
-    this.#trouble = trouble;
+    this.#fault = trouble;
     if (trouble?.kind !== 'slow') this.#wake(false);
   }
 
@@ -63,7 +63,7 @@ export class Health {
    * delayed. On a full disk, a sync succeeds only if there is nothing to write (`isSynced`).
    */
   sync(isSynced: boolean, done: () => void, fail: (error: unknown) => void): void {
-    const trouble = this.#trouble;
+    const trouble = this.#fault;
     if (trouble?.kind === 'full' && isSynced) return done();
     if (trouble?.kind === 'full') this.grow();
     this.#count({ failed: trouble?.kind === 'fail' ? 1 : 0, slowed: trouble?.kind === 'slow' ? 1 : 0 });

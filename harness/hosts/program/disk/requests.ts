@@ -99,13 +99,13 @@ export class Requests {
       else if (op === OPCODES.fsyncdir) sync(true, files.syncFolder(node));
       else if (op === OPCODES.ioctl && body.u32(12) === IOCTL_SYNC_ALL)
         sync(files.isSynced(), files.syncAll(), IOCTL_DONE);
-      else succeed(this.#do(request));
+      else succeed(this.#handleRequest(request));
     } catch (error) {
       fail(error);
     }
   }
 
-  #do(request: Request): Answer {
+  #handleRequest(request: Request): Answer {
     const { op, node, body, uid, gid } = request;
     const disk = this.#files;
     const { folders } = disk;

@@ -7,10 +7,10 @@ import { LoadedFile } from './loaded-file.ts';
 const CODE_MAPPING = /^([\da-f]+)-([\da-f]+) r-xp ([\da-f]+) \S+ (\d+) +(\/.*)$/gm;
 /** Shared mappings, except for the virtual clock and the C library's tables of locales. */
 const SHARED_MAPPING = /^\S+ r.-s \S+ \S+ \d+ +(?! |\/usr\/)/m;
-const DELETED = ' (deleted)';
+const DELETED_SUFFIX = ' (deleted)';
 const PAGE = 4096;
 /** How many sites are compared to confirm that a file is the one in memory. */
-const SAMPLES = 8;
+const SAMPLED_SITES = 8;
 
 interface Mapping {
   readonly start: number;
@@ -99,7 +99,7 @@ export class AddressSpace {
 
   #load(path: string, start: number, offset: number): LoadedFile | undefined {
     const own = `/proc/${this.#process.pid}`;
-    const isExecutable = path === this.executable || path === this.executable + DELETED;
+    const isExecutable = path === this.executable || path === this.executable + DELETED_SUFFIX;
     for (const source of isExecutable ? [`${own}/exe`] : [`${own}/root${path}`, path]) {
       const binary = this.#binaries.load(source);
       const segment = binary?.segments.find(
@@ -117,8 +117,8 @@ export class AddressSpace {
   }
 
   #isInMemory({ sites: { addresses, bytes } }: Binary, base: number): boolean {
-    return Array.from({ length: SAMPLES }, (_, index) =>
-      Math.floor((index * addresses.length) / SAMPLES),
+    return Array.from({ length: SAMPLED_SITES }, (_, index) =>
+      Math.floor((index * addresses.length) / SAMPLED_SITES),
     ).every(
       (site) =>
         addresses.length === 0 || this.#process.memory.read(base + addresses[site]!, 1)[0] === bytes[site],

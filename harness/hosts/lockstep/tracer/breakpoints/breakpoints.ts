@@ -16,7 +16,7 @@ export class Breakpoints {
   readonly #binaries: Binaries;
   readonly #spaces = new WeakMap<Process, AddressSpace>();
   /** The threads that stand at a site which the probes have seen, and must not trap there again. */
-  readonly #passing = new WeakMap<Thread, Hit>();
+  readonly #threadsAtSite = new WeakMap<Thread, Hit>();
 
   constructor(binaries: Binaries) {
     this.#binaries = binaries;
@@ -73,7 +73,7 @@ export class Breakpoints {
     const owners = file.ownersOf(site);
     // A program that patches its own code can write back a breakpoint that it has saved.
     if (owners === 0) file.restore(thread.memory, site);
-    this.#passing.set(thread, hit);
+    this.#threadsAtSite.set(thread, hit);
     if (!this.#isProbed(thread)) return true;
     this.#probes.forEach((probe, index) => {
       const owner = 1 << index;
@@ -87,9 +87,9 @@ export class Breakpoints {
    * can miss the breakpoint. Returns the wait status if the thread stopped for another reason, such as a signal.
    */
   stepOver(thread: Thread): number | undefined {
-    const hit = this.#probes.length === 0 ? undefined : this.#passing.get(thread);
+    const hit = this.#probes.length === 0 ? undefined : this.#threadsAtSite.get(thread);
     if (hit === undefined) return undefined;
-    this.#passing.delete(thread);
+    this.#threadsAtSite.delete(thread);
     const { file, site } = hit;
     if (file.ownersOf(site) === 0) return undefined;
     file.restore(thread.memory, site);

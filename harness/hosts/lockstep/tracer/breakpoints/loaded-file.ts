@@ -21,7 +21,7 @@ export class LoadedFile {
   /** The sites of each owner's last `set`. */
   readonly #chosen: Map<number, readonly number[]>;
   /** One bit for each owner that has called `add`. */
-  #adders: number;
+  #ownerBits: number;
 
   /** A forked child inherits the breakpoints of its `parent`. */
   constructor(file: Pick<LoadedFile, 'binary' | 'path' | 'source' | 'base'>, parent?: LoadedFile) {
@@ -29,7 +29,7 @@ export class LoadedFile {
     this.#owners = parent ? parent.#owners.slice() : new Uint8Array(file.binary.sites.flags.length);
     this.#chosen = new Map(parent && parent.#chosen);
     this.versions = new Map(parent?.versions);
-    this.#adders = parent ? parent.#adders : 0;
+    this.#ownerBits = parent ? parent.#ownerBits : 0;
   }
 
   /** Returns the same file in a forked child. */
@@ -59,13 +59,13 @@ export class LoadedFile {
 
   /** Instead of `set`, for very many breakpoints. `sites` must be in ascending order. */
   add(memory: Memory, owner: number, sites: Uint32Array): void {
-    this.#adders |= owner;
+    this.#ownerBits |= owner;
     for (let index = 0; index < sites.length; index++) this.#owners[sites[index]!]! |= owner;
     this.#patch(memory, sites);
   }
 
   wasAddedBy(owner: number): boolean {
-    return (this.#adders & owner) !== 0;
+    return (this.#ownerBits & owner) !== 0;
   }
 
   /** Undoes `add` for some sites. The file must still be mapped. */

@@ -19,7 +19,7 @@ const PAGE = 4096;
 /** The default of `fs.aio-max-nr`. */
 const MAX_EVENTS = 65_536;
 /** Offsets in `iocb`, and its size. */
-const REQUEST = {
+const IOCB_OFFSETS = {
   flags: 12,
   opcode: 16,
   fd: 20,
@@ -91,27 +91,32 @@ function eventsOf(thread: Thread): Buffer[] {
 
 function* submit(thread: Thread, world: World, events: Buffer[], address: number): Task {
   const { descriptors } = thread.process;
-  const request = thread.memory.load(address, REQUEST.size);
-  const [opcode, fd] = [request.readUInt16LE(REQUEST.opcode), request.readInt32LE(REQUEST.fd)];
+  const request = thread.memory.load(address, IOCB_OFFSETS.size);
+  const [opcode, fd] = [request.readUInt16LE(IOCB_OFFSETS.opcode), request.readInt32LE(IOCB_OFFSETS.fd)];
   const file = descriptors.get(fd);
-  const notifies = (request.readUInt32LE(REQUEST.options) & IOCB_FLAG_RESFD) !== 0;
-  const eventfd = notifies ? descriptors.get(request.readInt32LE(REQUEST.eventfd)) : undefined;
+  const notifies = (request.readUInt32LE(IOCB_OFFSETS.options) & IOCB_FLAG_RESFD) !== 0;
+  const eventfd = notifies ? descriptors.get(request.readInt32LE(IOCB_OFFSETS.eventfd)) : undefined;
   if (file === undefined || (notifies && eventfd === undefined)) return -errno.EBADF;
   if (opcode === IOCB_CMD_POLL) return world.refusals.refuse(thread, errno.EINVAL);
   const [call, handler, isSingle] = OPERATIONS[opcode] ?? [];
-  const offset = readLong(request, REQUEST.offset);
-  if (call === undefined || handler === undefined || offset < 0 || readLong(request, REQUEST.reserved) !== 0)
+  const offset = readLong(request, IOCB_OFFSETS.offset);
+  if (
+    call === undefined ||
+    handler === undefined ||
+    offset < 0 ||
+    readLong(request, IOCB_OFFSETS.reserved) !== 0
+  )
     return -errno.EINVAL;
   if ((call === 'preadv2' && !file.isReadable) || (call === 'pwritev2' && !file.isWritable))
     return -errno.EBADF;
   const args = {
     0: fd,
     // The address and length in the request have the layout of an `iovec`.
-    1: isSingle === true ? address + REQUEST.buffer : readLong(request, REQUEST.buffer),
-    2: isSingle === true ? 1 : readLong(request, REQUEST.length),
+    1: isSingle === true ? address + IOCB_OFFSETS.buffer : readLong(request, IOCB_OFFSETS.buffer),
+    2: isSingle === true ? 1 : readLong(request, IOCB_OFFSETS.length),
     3: file.kind === 'file' ? offset : -1,
     4: 0,
-    5: request.readInt32LE(REQUEST.flags),
+    5: request.readInt32LE(IOCB_OFFSETS.flags),
   };
   const result = yield* subCall(thread, syscallNumber(call), args, () => handler.handle(thread, world));
   events.push(Buffer.concat([request.subarray(0, 8), longs(address, result, 0)]));

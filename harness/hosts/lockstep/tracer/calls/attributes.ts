@@ -12,16 +12,16 @@ const PATH = { path: 0 } as const;
 const PATH_AT = { folder: 0, path: 1 } as const;
 
 /** Returns the inode of the file that a call has changed. */
-type Subject = (thread: Thread) => string | undefined;
+type ChangedInode = (thread: Thread) => string | undefined;
 
-const byDescriptor: Subject = (thread) => thread.descriptor(0)?.inode;
+const byDescriptor: ChangedInode = (thread) => thread.descriptor(0)?.inode;
 /** `flags` returns the AT_ flags of the call. A missing or empty path names the folder argument itself. */
 const byPath =
-  (argument: PathArgument, flags: (thread: Thread) => number = () => 0): Subject =>
+  (argument: PathArgument, flags: (thread: Thread) => number = () => 0): ChangedInode =>
   (thread) =>
     statusAt(locate(thread, argument), flags(thread) & AT_SYMLINK_NOFOLLOW)?.inode;
 
-const changing = (subject: Subject): Handler =>
+const attributeChangeHandler = (subject: ChangedInode): Handler =>
   quiet((thread, { fileStatus }) => {
     if (thread.isDriver) return PASS;
     const result = thread.execute();
@@ -37,7 +37,7 @@ const forbiddingOthers = (handler: Handler): Handler =>
   });
 
 /** `timesAt` is the position of the argument with the two times. Only those of `utimensat` have special values. */
-const settingTimes = (subject: Subject, timesAt: number, hasSpecialValues = false): Handler =>
+const settingTimes = (subject: ChangedInode, timesAt: number, hasSpecialValues = false): Handler =>
   quiet((thread, { fileStatus }) => {
     if (thread.isDriver) return PASS;
     const result = thread.execute();
@@ -65,17 +65,17 @@ export const attributeCalls: Family = {
   'statfs fstatfs': quiet((thread, { fileStatus }) =>
     rewrite(thread, 1, STATFS_SIZE, (statfs) => fileStatus.normalizeFileSystem(statfs)),
   ),
-  chmod: changing(byPath(PATH)),
-  fchmod: changing(byDescriptor),
-  fchmodat: changing(byPath(PATH_AT)),
-  fchmodat2: changing(byPath(PATH_AT, (thread) => thread.int(3))),
-  'setxattr removexattr': changing(byPath(PATH)),
-  'lsetxattr lremovexattr': changing(byPath(PATH, () => AT_SYMLINK_NOFOLLOW)),
-  'fsetxattr fremovexattr': changing(byDescriptor),
-  chown: forbiddingOthers(changing(byPath(PATH))),
-  lchown: forbiddingOthers(changing(byPath(PATH, () => AT_SYMLINK_NOFOLLOW))),
-  fchown: forbiddingOthers(changing(byDescriptor)),
-  fchownat: forbiddingOthers(changing(byPath(PATH_AT, (thread) => thread.int(4)))),
+  chmod: attributeChangeHandler(byPath(PATH)),
+  fchmod: attributeChangeHandler(byDescriptor),
+  fchmodat: attributeChangeHandler(byPath(PATH_AT)),
+  fchmodat2: attributeChangeHandler(byPath(PATH_AT, (thread) => thread.int(3))),
+  'setxattr removexattr': attributeChangeHandler(byPath(PATH)),
+  'lsetxattr lremovexattr': attributeChangeHandler(byPath(PATH, () => AT_SYMLINK_NOFOLLOW)),
+  'fsetxattr fremovexattr': attributeChangeHandler(byDescriptor),
+  chown: forbiddingOthers(attributeChangeHandler(byPath(PATH))),
+  lchown: forbiddingOthers(attributeChangeHandler(byPath(PATH, () => AT_SYMLINK_NOFOLLOW))),
+  fchown: forbiddingOthers(attributeChangeHandler(byDescriptor)),
+  fchownat: forbiddingOthers(attributeChangeHandler(byPath(PATH_AT, (thread) => thread.int(4)))),
   'setuid setgid setreuid setregid setresuid setresgid': forbiddingOthers(
     quiet((thread) => (process.getuid!() === 0 ? PASS : thread.execute())),
   ),

@@ -12,7 +12,7 @@ const [YIELDS_FROM, SLEEPS_FROM] = [3, 16_384];
 const SLEEP_INTERVAL = 16;
 
 /** Returns the handler of a call whose argument `index` is a timeout in ms. `handle` gets the calls that can wait. */
-export function polling(index: number, handle: Handle): Handler {
+export function pollingHandler(index: number, handle: Handle): Handler {
   return {
     isQuiet: (thread) => thread.int(index) === 0 && seriesOf(thread, 0) < YIELDS_FROM,
     handle(thread, world) {

@@ -13,7 +13,7 @@ const O_ASYNC = 0x2000;
 
 let flag: number | undefined;
 /** The descriptors that lacked the flag at their first transfer. They are not examined again. */
-const buffered = new WeakSet<Descriptor>();
+const bufferedDescriptors = new WeakSet<Descriptor>();
 
 /** Returns the flag that stands for O_DIRECT. Before Linux 6.6, file systems in memory refuse the real one. */
 export function directFlag({ clock }: World): number {
@@ -24,9 +24,9 @@ export function directFlag({ clock }: World): number {
 }
 
 export function isDirect(file: Descriptor): boolean {
-  if (buffered.has(file)) return false;
+  if (bufferedDescriptors.has(file)) return false;
   if ((file.flags & (constants.O_DIRECT | O_ASYNC)) !== 0) return true;
-  buffered.add(file);
+  bufferedDescriptors.add(file);
   return false;
 }
 

@@ -6,7 +6,7 @@ import { syscallNumber } from '../../syscall-names.ts';
 import { MILLISECOND } from '../world/clock.ts';
 import type { Descriptor } from '../world/descriptors.ts';
 import type { OpenFile } from '../world/disk.ts';
-import type { Place } from '../world/disks.ts';
+import type { DiskPath } from '../world/disks.ts';
 import { sharedMappingsIn } from '../world/mappings.ts';
 import { errno, sys } from '../kernel/libc.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
@@ -27,7 +27,7 @@ const PROT_WRITE = 2;
 const FALLOCATE = { keepSize: 1, punchHole: 2 } as const;
 
 /** Adds the virtual modification time to a call that changes the size of a file. */
-const resizing = (inodeOf: (thread: Thread) => string | undefined, handle: Handle): Handler =>
+const resizeHandler = (inodeOf: (thread: Thread) => string | undefined, handle: Handle): Handler =>
   step(function* (thread, world): Task {
     const inode = thread.isDriver ? undefined : inodeOf(thread);
     const result = yield* subCall(thread, thread.syscall, {}, () => handle(thread, world));
@@ -62,16 +62,16 @@ export const durabilityCalls: Family = {
     if (file?.handle !== undefined) file.disk.mapped.add(file.id);
     return PASS;
   }),
-  truncate: resizing(namedFile, (thread, world) => {
+  truncate: resizeHandler(namedFile, (thread, world) => {
     const place = placeOf(thread, world, { path: 0 });
     return place === undefined ? PASS : resize(place, thread.arg(1), () => thread.execute());
   }),
-  ftruncate: resizing(openFile, (thread, { disks }) => {
+  ftruncate: resizeHandler(openFile, (thread, { disks }) => {
     const descriptor = thread.isDriver ? undefined : thread.descriptor(0);
     const file = descriptor && disks.opened(descriptor);
     return file === undefined ? PASS : resizeOpen(file, thread.arg(1), () => thread.execute());
   }),
-  fallocate: resizing(openFile, allocate),
+  fallocate: resizeHandler(openFile, allocate),
 };
 
 export function writeFile(
@@ -102,7 +102,7 @@ export function writeFile(
   })();
 }
 
-export function* resize({ disk, file }: Place, size: number, execute: () => number): Task {
+export function* resize({ disk, file }: DiskPath, size: number, execute: () => number): Task {
   const opened = disk.open(file);
   if (opened === undefined) return execute();
   try {

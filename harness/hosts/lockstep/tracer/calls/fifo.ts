@@ -7,7 +7,7 @@ import { errno, sys } from '../kernel/libc.ts';
 import type { Changes } from '../kernel/tracee.ts';
 import type { Task, Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { interrupted } from './handler.ts';
+import { interruptedResult } from './handler.ts';
 import { statusAt, type Location } from './paths.ts';
 
 const { O_RDONLY, O_WRONLY, O_RDWR, O_NONBLOCK } = constants;
@@ -52,7 +52,8 @@ export function* openFifo(
   if (end < 0) return end;
   try {
     announce();
-    if (!hasPartner && (yield { channel: `fifo ${inode} ${mode}` }) === 'signal') return interrupted(thread);
+    if (!hasPartner && (yield { channel: `fifo ${inode} ${mode}` }) === 'signal')
+      return interruptedResult(thread);
     // The partner may have closed its end again, so the tracer stands in for it. It may also have removed the name.
     const both = sys.openat(0, Buffer.from(`/proc/self/fd/${end}\0`), O_RDWR);
     const fd = thread.execute(

@@ -23,7 +23,11 @@ const OPERATION = {
   lockWithClock: 13,
 } as const;
 const [PRIVATE, CLOCK_REALTIME] = [128, 256];
-const WITH_CLOCK: readonly number[] = [OPERATION.waitBits, OPERATION.waitToRequeue, OPERATION.lockWithClock];
+const OPERATIONS_WITH_CLOCK: readonly number[] = [
+  OPERATION.waitBits,
+  OPERATION.waitToRequeue,
+  OPERATION.lockWithClock,
+];
 /** The bits of the word of a priority-inheriting mutex. */
 const [WAITERS, OWNER_DIED, OWNER] = [1 << 31, 1 << 30, (1 << 30) - 1];
 
@@ -34,7 +38,7 @@ function futex(thread: Thread, world: World): Outcome | Task {
   const { process, memory } = thread;
   const [flags, value, timeout] = [thread.int(1), thread.int(2), thread.arg(3)];
   const operation = flags & ~(PRIVATE | CLOCK_REALTIME);
-  if ((flags & CLOCK_REALTIME) !== 0 && !WITH_CLOCK.includes(operation)) return -errno.ENOSYS;
+  if ((flags & CLOCK_REALTIME) !== 0 && !OPERATIONS_WITH_CLOCK.includes(operation)) return -errno.ENOSYS;
   const at = (index: number): Futex => {
     if (thread.int(index) % 4 !== 0) throw new CallError(errno.EINVAL);
     return { process, address: thread.arg(index), isPrivate: (flags & PRIVATE) !== 0 };
@@ -61,7 +65,7 @@ function futex(thread: Thread, world: World): Outcome | Task {
     case OPERATION.compareRequeue:
     case OPERATION.requeue:
       if (value < 0 || thread.int(3) < 0) return -errno.EINVAL;
-      if (operation === OPERATION.compareRequeue && word(thread, at(0)) !== thread.int(5))
+      if (operation === OPERATION.compareRequeue && readFutexWord(thread, at(0)) !== thread.int(5))
         return -errno.EAGAIN;
       return futexes.wake(at(0), value) + futexes.requeue(at(0), at(4), thread.int(3));
     case OPERATION.wakeOp:
@@ -72,7 +76,7 @@ function futex(thread: Thread, world: World): Outcome | Task {
     case OPERATION.tryLock:
       return tryLock(thread, world, at(0));
     case OPERATION.unlock:
-      if ((word(thread, at(0)) & OWNER) !== thread.tid) return -errno.EPERM;
+      if ((readFutexWord(thread, at(0)) & OWNER) !== thread.tid) return -errno.EPERM;
       memory.store(thread.arg(0), ints(0));
       futexes.wake(at(0), Infinity);
       return 0;
@@ -86,7 +90,7 @@ function futex(thread: Thread, world: World): Outcome | Task {
 
 /** Serves FUTEX_WAKE_OP. The kernel updates the second word, but has no waiters to wake. */
 function wakeAndUpdate(thread: Thread, { futexes }: World, first: Futex, second: Futex): number {
-  const [old, encoded] = [word(thread, second), thread.int(5)];
+  const [old, encoded] = [readFutexWord(thread, second), thread.int(5)];
   const result = thread.execute();
   if (result < 0) return result;
   const operand = (encoded << 20) >> 20;
@@ -106,7 +110,7 @@ function wakeAndUpdate(thread: Thread, { futexes }: World, first: Futex, second:
 
 /** Takes a priority-inheriting mutex if it is free. Priorities have no effect, so it is an ordinary mutex. */
 function tryLock(thread: Thread, { threads }: World, futex: Futex): number {
-  const value = word(thread, futex);
+  const value = readFutexWord(thread, futex);
   const owner = value & OWNER;
   if (owner === thread.tid) return -errno.EDEADLK;
   if (owner !== 0) return threads.find(owner) === undefined ? -errno.ESRCH : -errno.EAGAIN;
@@ -118,7 +122,12 @@ function* lock(thread: Thread, world: World, futex: Futex, until: number): Task 
   for (;;) {
     const result = tryLock(thread, world, futex);
     if (result !== -errno.EAGAIN) return result;
-    const waiter: Waiter = { thread, futex, expected: word(thread, futex) | WAITERS, bits: ANY_BITS };
+    const waiter: Waiter = {
+      thread,
+      futex,
+      expected: readFutexWord(thread, futex) | WAITERS,
+      bits: ANY_BITS,
+    };
     thread.memory.store(futex.address, ints(waiter.expected));
     world.futexes.add(waiter);
     try {
@@ -132,7 +141,7 @@ function* lock(thread: Thread, world: World, futex: Futex, until: number): Task 
 
 function* wait(thread: Thread, { futexes }: World, futex: Futex, bits: number, until: number): Task {
   const expected = thread.int(2);
-  if (word(thread, futex) !== expected) return -errno.EAGAIN;
+  if (readFutexWord(thread, futex) !== expected) return -errno.EAGAIN;
   const waiter: Waiter = { thread, futex, expected, bits };
   futexes.add(waiter);
   try {
@@ -146,6 +155,6 @@ function* wait(thread: Thread, { futexes }: World, futex: Futex, bits: number, u
   }
 }
 
-function word({ memory }: Thread, { address }: Futex): number {
+function readFutexWord({ memory }: Thread, { address }: Futex): number {
   return memory.load(address, 4).readInt32LE();
 }

@@ -32,7 +32,7 @@ const GETPID = syscallNumber('getpid');
  * Returns the result of a call that a signal has ended. As on Linux, a call with a deadline is never restarted. The
  * kernel restarts only a call that it has entered, so a harmless one runs in its place.
  */
-export function interrupted(thread: Thread, until = Infinity): number {
+export function interruptedResult(thread: Thread, until = Infinity): number {
   if (until !== Infinity) return -errno.EINTR;
   if (thread.position === 'before') thread.execute({}, GETPID);
   return -ERESTARTSYS;
@@ -66,7 +66,7 @@ function isAnyReady(descriptors: NonNullable<Wait['descriptors']>): boolean {
 }
 
 /** Keeps `descriptor` open until `task` has ended. */
-export function* holding<Result>(descriptor: Descriptor, task: Task<Result>): Task<Result> {
+export function* keepOpenDuring<Result>(descriptor: Descriptor, task: Task<Result>): Task<Result> {
   descriptor.retain();
   try {
     return yield* task;

@@ -5,12 +5,12 @@ import { longs, readLong } from '../kernel/memory.ts';
 import { MILLISECOND, REALTIME } from '../world/clock.ts';
 import { PASS, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { interrupted, quiet, retry, stateOf, step, type Family } from './handler.ts';
+import { interruptedResult, quiet, retry, stateOf, step, type Family } from './handler.ts';
 import { FCNTL } from './lists.ts';
 
 const LOCK_NB = 4;
 /** The size of `flock`, and the offset of the holder's process id. */
-const LOCK = { size: 32, holder: 24 } as const;
+const FLOCK_LAYOUT = { size: 32, holder: 24 } as const;
 const SEMOP = syscallNumber('semop');
 export const IPC_NOWAIT = 0x800;
 const SEMBUF = { size: 6, flags: 4 } as const;
@@ -70,16 +70,16 @@ export function* waitForRecordLock(thread: Thread, world: World): Task {
       const result = thread.execute({ 1: belongsToProcess ? FCNTL.tryLock : FCNTL.tryFileLock });
       if (result !== -errno.EAGAIN && result !== -errno.EACCES) return result;
       if (belongsToProcess) {
-        const query = clock.lend(memory.load(thread.arg(2), LOCK.size));
+        const query = clock.lend(memory.load(thread.arg(2), FLOCK_LAYOUT.size));
         thread.execute({ 1: FCNTL.testLock, 2: query });
         waits.set(process.pid, {
           since,
-          holder: memory.load(query + LOCK.holder, 4).readInt32LE(),
+          holder: memory.load(query + FLOCK_LAYOUT.holder, 4).readInt32LE(),
           checked: clock.now,
         });
         if (closesCycle(waits, process.pid)) return -errno.EDEADLK;
       }
-      if ((yield { until: clock.after(MILLISECOND) }) === 'signal') return interrupted(thread);
+      if ((yield { until: clock.after(MILLISECOND) }) === 'signal') return interruptedResult(thread);
     }
   } finally {
     waits.delete(process.pid);

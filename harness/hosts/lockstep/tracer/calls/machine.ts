@@ -1,7 +1,7 @@
 /** System calls that query the machine. Every run sees an idle machine with the same amount of memory. */
 import { errno } from '../kernel/libc.ts';
 import { longs, SECOND, timespec } from '../kernel/memory.ts';
-import { MEMORY } from '../world/system-files.ts';
+import { MEMORY_BYTES } from '../world/system-files.ts';
 import type { Thread } from '../world/thread.ts';
 import { quiet, type Family } from './handler.ts';
 
@@ -9,7 +9,7 @@ const RUSAGE_SIZE = 144;
 const RUSAGE = { children: -1, self: 0, thread: 1 } as const;
 const TICKS_PER_SECOND = 100;
 /** The peak of every process's resident memory, in KiB. */
-const RESIDENT = 65_536;
+const RESIDENT_KIB = 65_536;
 
 export const machineCalls: Family = {
   sched_rr_get_interval: quiet((thread, { threads }) => {
@@ -34,17 +34,17 @@ export const machineCalls: Family = {
   sysinfo: quiet((thread, { clock }) => {
     const [uptime, free, processes, unit] = [
       Math.floor(clock.uptimeOf(thread.process.group)),
-      MEMORY * 0.75,
+      MEMORY_BYTES * 0.75,
       100,
       1,
     ];
-    return write(thread, 0, longs(uptime, 0, 0, 0, MEMORY, free, 0, 0, 0, 0, processes, 0, 0, unit));
+    return write(thread, 0, longs(uptime, 0, 0, 0, MEMORY_BYTES, free, 0, 0, 0, 0, processes, 0, 0, unit));
   }),
 };
 
 /** Returns an `rusage` with `time` ns of user time. */
 export function usageOf(time: number): Buffer {
-  return Buffer.concat([timespec(time, 1000), longs(0, 0, RESIDENT)], RUSAGE_SIZE);
+  return Buffer.concat([timespec(time, 1000), longs(0, 0, RESIDENT_KIB)], RUSAGE_SIZE);
 }
 
 function write(thread: Thread, index: number, bytes: Buffer): 0 {

@@ -9,7 +9,7 @@ import type { World } from '../world/world.ts';
 
 export const [SENDMSG, RECVMSG] = [syscallNumber('sendmsg'), syscallNumber('recvmsg')];
 /** Offsets in `msghdr`, and its size. */
-export const HEADER = {
+export const MSGHDR_LAYOUT = {
   nameLength: 8,
   vectors: 16,
   count: 24,
@@ -19,7 +19,7 @@ export const HEADER = {
   size: 56,
 } as const;
 /** The size of `mmsghdr`, and the offset of its result. */
-export const BATCH = { size: 64, result: 56, maxCount: 1024 } as const;
+export const MMSGHDR_LAYOUT = { size: 64, result: 56, maxCount: 1024 } as const;
 /** The most bytes that the tracer supplies per call. The kernel, too, returns fewer than a very large request asks for. */
 export const MAX_READ = 1 << 24;
 const MAX_VECTORS = 1024;
@@ -57,15 +57,15 @@ export function severalBuffers(thread: Thread): Vectors {
 }
 
 export function envelopeAt({ memory }: Thread, address: number): Required<Envelope> {
-  const header = memory.load(address, HEADER.size);
-  const count = readLong(header, HEADER.count);
+  const header = memory.load(address, MSGHDR_LAYOUT.size);
+  const count = readLong(header, MSGHDR_LAYOUT.count);
   if (count < 0 || count > MAX_VECTORS) throw new CallError(errno.EMSGSIZE);
   return {
-    vectors: memory.vectors(readLong(header, HEADER.vectors), count),
+    vectors: memory.vectors(readLong(header, MSGHDR_LAYOUT.vectors), count),
     name: readLong(header),
-    nameLength: header.readInt32LE(HEADER.nameLength),
-    control: readLong(header, HEADER.control),
-    controlLength: readLong(header, HEADER.controlLength),
+    nameLength: header.readInt32LE(MSGHDR_LAYOUT.nameLength),
+    control: readLong(header, MSGHDR_LAYOUT.control),
+    controlLength: readLong(header, MSGHDR_LAYOUT.controlLength),
   };
 }
 
@@ -87,7 +87,7 @@ export function transferPart(
       rest.push(address + skipped, length - skipped);
     skipped = Math.max(0, skipped - length);
   }
-  const list = clock.lend(longs(...rest), HEADER.size);
+  const list = clock.lend(longs(...rest), MSGHDR_LAYOUT.size);
   const header = clock.lend(longs(name, nameLength, list, rest.length / 2, control, controlLength, 0));
   return [thread.execute({ 1: header, 2: flags | MSG_DONTWAIT }, syscall), header];
 }

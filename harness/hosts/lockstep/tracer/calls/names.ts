@@ -9,8 +9,8 @@ import { locate, parentOf, placeOf, statusAt, type PathArgument } from './paths.
 
 const RENAME_EXCHANGE = 2;
 const AT_SYMLINK_NOFOLLOW = 0x100;
-const FIRST = { path: 0 } as const;
-const FIRST_AT = { folder: 0, path: 1 } as const;
+const FIRST_PATH = { path: 0 } as const;
+const FIRST_PATH_AT = { folder: 0, path: 1 } as const;
 const SECOND_AT = { folder: 2, path: 3 } as const;
 
 const creating = (argument: PathArgument): Handler =>
@@ -21,7 +21,7 @@ const creating = (argument: PathArgument): Handler =>
     return disk.operate({ operation: 'create', file }, () => disk.create(file, () => thread.execute()));
   });
 
-const removing = (argument: PathArgument): Handler =>
+const removeHandler = (argument: PathArgument): Handler =>
   step((thread, world) => {
     const place = placeOf(thread, world, argument);
     if (place?.disk.stat(place.file) === undefined || place.file === '.') return PASS;
@@ -29,7 +29,7 @@ const removing = (argument: PathArgument): Handler =>
     return disk.operate({ operation: 'remove', file }, () => disk.remove(file, () => thread.execute()));
   });
 
-const renaming = (source: PathArgument, target: PathArgument, flagsAt?: number): Handler =>
+const renameHandler = (source: PathArgument, target: PathArgument, flagsAt?: number): Handler =>
   step((thread, world) => {
     const [from, to] = [placeOf(thread, world, source), placeOf(thread, world, target)];
     // A node's disk is a separate mount, so the kernel refuses a rename into or out of the disk.
@@ -43,7 +43,7 @@ const renaming = (source: PathArgument, target: PathArgument, flagsAt?: number):
   });
 
 /** Adds the virtual times of the files that a call names, and of their folders. `isNew` if it creates a file. */
-const stamping = (handler: Handler, names: readonly PathArgument[], isNew = false): Handler =>
+const withTimestamps = (handler: Handler, names: readonly PathArgument[], isNew = false): Handler =>
   step(function* (thread, world): Task {
     const { fileStatus } = world;
     const locations = thread.isDriver ? [] : names.map((name) => locate(thread, name));
@@ -60,18 +60,19 @@ const stamping = (handler: Handler, names: readonly PathArgument[], isNew = fals
     return result;
   });
 
-const making = (name: PathArgument, isNew = true): Handler => stamping(creating(name), [name], isNew);
+const stampedCreateHandler = (name: PathArgument, isNew = true): Handler =>
+  withTimestamps(creating(name), [name], isNew);
 
 export const nameCalls: Family = {
-  'mkdir mknod': making(FIRST),
-  'mkdirat mknodat': making(FIRST_AT),
-  link: making({ path: 1 }, false),
-  linkat: making(SECOND_AT, false),
-  symlink: making({ path: 1 }),
-  symlinkat: making({ folder: 1, path: 2 }),
-  'unlink rmdir': stamping(removing(FIRST), [FIRST]),
-  unlinkat: stamping(removing(FIRST_AT), [FIRST_AT]),
-  rename: stamping(renaming(FIRST, { path: 1 }), [FIRST, { path: 1 }]),
-  renameat: stamping(renaming(FIRST_AT, SECOND_AT), [FIRST_AT, SECOND_AT]),
-  renameat2: stamping(renaming(FIRST_AT, SECOND_AT, 4), [FIRST_AT, SECOND_AT]),
+  'mkdir mknod': stampedCreateHandler(FIRST_PATH),
+  'mkdirat mknodat': stampedCreateHandler(FIRST_PATH_AT),
+  link: stampedCreateHandler({ path: 1 }, false),
+  linkat: stampedCreateHandler(SECOND_AT, false),
+  symlink: stampedCreateHandler({ path: 1 }),
+  symlinkat: stampedCreateHandler({ folder: 1, path: 2 }),
+  'unlink rmdir': withTimestamps(removeHandler(FIRST_PATH), [FIRST_PATH]),
+  unlinkat: withTimestamps(removeHandler(FIRST_PATH_AT), [FIRST_PATH_AT]),
+  rename: withTimestamps(renameHandler(FIRST_PATH, { path: 1 }), [FIRST_PATH, { path: 1 }]),
+  renameat: withTimestamps(renameHandler(FIRST_PATH_AT, SECOND_AT), [FIRST_PATH_AT, SECOND_AT]),
+  renameat2: withTimestamps(renameHandler(FIRST_PATH_AT, SECOND_AT, 4), [FIRST_PATH_AT, SECOND_AT]),
 };

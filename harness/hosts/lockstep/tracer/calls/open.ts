@@ -15,13 +15,13 @@ import { directFlag } from './direct.ts';
 import { resize } from './durability.ts';
 import { openFifo } from './fifo.ts';
 import { subCall, type Family, type Handler } from './handler.ts';
-import { locate, normalized, parentOf, pathOf, statusAt, type PathArgument } from './paths.ts';
+import { locate, normalizePath, parentOf, pathOf, statusAt, type PathArgument } from './paths.ts';
 
 const { O_CREAT, O_TRUNC, O_EXCL, O_WRONLY, O_RDWR, O_DIRECT, O_DIRECTORY, O_NOFOLLOW } = constants;
 const [O_PATH, O_TMPFILE] = [0x200000, 0x400000];
 const AT_SYMLINK_NOFOLLOW = 0x100;
 
-function opening(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handler {
+function openHandler(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handler {
   const flagsOf = (thread: Thread): number =>
     flagsAt === undefined ? O_CREAT | O_TRUNC | O_WRONLY : thread.int(flagsAt);
   return {
@@ -32,7 +32,7 @@ function opening(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handler {
       const path = pathOf(thread, argument);
       if (path === SDK_OUTPUT && (flags & O_CREAT) !== 0) setSdkOutputAside();
       const contents =
-        (flags & (O_WRONLY | O_RDWR)) === 0 ? systemFile(normalized(path, thread), thread, world) : REAL;
+        (flags & (O_WRONLY | O_RDWR)) === 0 ? systemFile(normalizePath(path, thread), thread, world) : REAL;
       if (contents !== REAL)
         return contents === MISSING ? -errno.ENOENT : substitute(thread, world, argument, contents);
       if ((flags & (O_PATH | O_DIRECTORY)) !== 0 && (flags & O_TMPFILE) === 0) return PASS;
@@ -46,9 +46,9 @@ function opening(argument: PathArgument, flagsAt: 1 | 2 | undefined): Handler {
 }
 
 export const openCalls: Family = {
-  open: opening({ path: 0 }, 1),
-  openat: opening({ folder: 0, path: 1 }, 2),
-  creat: opening({ path: 0 }, undefined),
+  open: openHandler({ path: 0 }, 1),
+  openat: openHandler({ folder: 0, path: 1 }, 2),
+  creat: openHandler({ path: 0 }, undefined),
 };
 
 function trapCpuidFirst(thread: Thread): Outcome {
@@ -57,14 +57,14 @@ function trapCpuidFirst(thread: Thread): Outcome {
   return RESTART;
 }
 
-interface Opening {
+interface OpenRequest {
   readonly argument: PathArgument;
   readonly path: string;
   readonly flags: number;
   readonly changes: Changes;
 }
 
-function open(thread: Thread, world: World, { argument, path, flags, changes }: Opening): Outcome | Task {
+function open(thread: Thread, world: World, { argument, path, flags, changes }: OpenRequest): Outcome | Task {
   const { fileStatus, kernelSignals, clock } = world;
   const location = locate(thread, argument);
   const status = statusAt(location, (flags & O_NOFOLLOW) === 0 ? 0 : AT_SYMLINK_NOFOLLOW);

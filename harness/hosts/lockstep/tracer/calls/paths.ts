@@ -5,7 +5,7 @@ import { sys } from '../kernel/libc.ts';
 import { readLong } from '../kernel/memory.ts';
 import { targetOf } from '../world/descriptors.ts';
 import { inodeOf, STAT, STAT_SIZE } from '../world/file-status.ts';
-import type { Place } from '../world/disks.ts';
+import type { DiskPath } from '../world/disks.ts';
 import type { Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 
@@ -30,7 +30,7 @@ export function pathOf(thread: Thread, { path, folder }: PathArgument): string {
 }
 
 /** Removes `.` and `..` from a result of `pathOf`. Symbolic links are kept, except that to the working directory. */
-export function normalized(path: string, { tid }: Thread): string {
+export function normalizePath(path: string, { tid }: Thread): string {
   const cwd = `/proc/${tid}/cwd`;
   return normalize(path.startsWith(`${cwd}/`) ? targetOf(cwd) + path.slice(cwd.length) : path);
 }
@@ -39,7 +39,7 @@ export function normalized(path: string, { tid }: Thread): string {
  * Returns the node's disk that a path argument lies on, and the path within that disk. Returns undefined for a thread
  * of the driver, whose file operations are not subject to disk faults.
  */
-export function placeOf(thread: Thread, { disks }: World, argument: PathArgument): Place | undefined {
+export function placeOf(thread: Thread, { disks }: World, argument: PathArgument): DiskPath | undefined {
   return thread.isDriver ? undefined : disks.at(pathOf(thread, argument), thread.tid);
 }
 

@@ -7,11 +7,11 @@ import { longs, readLong, SECOND, timespec } from '../kernel/memory.ts';
 import { isInterrupted } from '../world/signals.ts';
 import { PASS, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { polling } from './busy-poll.ts';
+import { pollingHandler } from './busy-poll.ts';
 import { step, untilReady, type Family } from './handler.ts';
 import { remainingOf } from './time.ts';
 
-type Watched = [Descriptor, number][];
+type WatchedDescriptors = [Descriptor, number][];
 
 const MAX_DESCRIPTORS = 65_536;
 const FD_SETSIZE = 1024;
@@ -20,15 +20,15 @@ const MASK_SIZE = 8;
 const [ERESTARTNOHAND, ERESTART_RESTARTBLOCK] = [514, 516];
 
 export const pollCalls: Family = {
-  epoll_wait: polling(3, (thread, world) => epoll(thread, world, inMilliseconds(thread, world, 3), 0)),
-  epoll_pwait: polling(3, (thread, world) =>
+  epoll_wait: pollingHandler(3, (thread, world) => epoll(thread, world, inMilliseconds(thread, world, 3), 0)),
+  epoll_pwait: pollingHandler(3, (thread, world) =>
     epoll(thread, world, inMilliseconds(thread, world, 3), maskOf(thread, 4)),
   ),
   epoll_pwait2: step((thread, world) =>
     epoll(thread, world, inTimespec(thread, world, 3), maskOf(thread, 4)),
   ),
-  poll: polling(2, function* (thread, world) {
-    const descriptors = polled(thread);
+  poll: pollingHandler(2, function* (thread, world) {
+    const descriptors = polledDescriptors(thread);
     if (descriptors === undefined) return PASS;
     const wakeup = yield* untilReady({ descriptors, until: inMilliseconds(thread, world, 2) });
     // The wait may end for a signal or because the descriptor was closed, so the kernel must not start its own.
@@ -38,7 +38,11 @@ export const pollCalls: Family = {
     return wakeup === 'signal' ? -ERESTARTNOHAND : 0;
   }),
   ppoll: step(function* (thread, world) {
-    const [descriptors, mask, until] = [polled(thread), maskOf(thread, 3), inTimespec(thread, world, 2)];
+    const [descriptors, mask, until] = [
+      polledDescriptors(thread),
+      maskOf(thread, 3),
+      inTimespec(thread, world, 2),
+    ];
     if (descriptors === undefined || until <= world.clock.now) return PASS;
     yield* untilReady({ descriptors, until, blocked: signalMaskAt(thread, mask) });
     return collect(thread, world, until, 2, 1);
@@ -128,7 +132,7 @@ function collect(thread: Thread, { clock }: World, until: number, index: 2 | 4, 
 }
 
 /** Returns undefined if a descriptor is invalid, which the kernel reports without waiting. */
-function polled(thread: Thread): Watched | undefined {
+function polledDescriptors(thread: Thread): WatchedDescriptors | undefined {
   const count = thread.int(1);
   if (count < 0 || count > MAX_DESCRIPTORS) return undefined;
   const entries = thread.memory.load(thread.arg(0), count * 8);
@@ -143,8 +147,8 @@ function tableSizeOf({ tid }: Thread): number {
   return Number(/^FDSize:\s*(\d+)/m.exec(readFileSync(`/proc/${tid}/status`, 'latin1'))?.[1]);
 }
 
-function copiesOf({ process }: Thread, wanted: readonly [number, number][]): Watched | undefined {
-  const watched: Watched = [];
+function copiesOf({ process }: Thread, wanted: readonly [number, number][]): WatchedDescriptors | undefined {
+  const watched: WatchedDescriptors = [];
   for (const [fd, events] of wanted) {
     const descriptor = process.descriptors.get(fd);
     if (descriptor === undefined) return undefined;

@@ -13,7 +13,7 @@ const OTHER_POLICIES = [0, 3, 5];
 const MAX_REAL_TIME = 99;
 const IO_CLASS = { shift: 13, realTime: 1, last: 3 } as const;
 /** Offsets in `sched_attr`, and its first size. */
-const ATTRIBUTES = { policy: 4, nice: 16, realTime: 20, size: 48 } as const;
+const SCHED_ATTR_LAYOUT = { policy: 4, nice: 16, realTime: 20, size: 48 } as const;
 const RLIMIT = { nice: 13, realTime: 14 } as const;
 
 type Target = Pick<Thread, 'tid' | 'priority'>;
@@ -23,53 +23,59 @@ export const priorityCalls: Family = {
   getpriority: quiet(
     (thread, world) =>
       20 -
-      Math.min(...selected(thread, world, thread.int(0), thread.int(1)).map(({ priority }) => priority.nice)),
+      Math.min(
+        ...selectedThreads(thread, world, thread.int(0), thread.int(1)).map(({ priority }) => priority.nice),
+      ),
   ),
   setpriority: quiet((thread, world) => {
     const nice = niceOf(thread.int(2));
-    const targets = selected(thread, world, thread.int(0), thread.int(1));
+    const targets = selectedThreads(thread, world, thread.int(0), thread.int(1));
     if (!isRoot(thread) && !targets.every((target) => mayBeNice(target, nice))) return -errno.EACCES;
     return change(targets, { nice });
   }),
   ioprio_get: quiet(
-    (thread, world) => selected(thread, world, thread.int(0) - 1, thread.int(1))[0]!.priority.io,
+    (thread, world) => selectedThreads(thread, world, thread.int(0) - 1, thread.int(1))[0]!.priority.io,
   ),
   ioprio_set: quiet((thread, world) => {
     const io = thread.int(2);
     if (io >>> IO_CLASS.shift > IO_CLASS.last) return -errno.EINVAL;
     if (io >>> IO_CLASS.shift === IO_CLASS.realTime && !isRoot(thread)) return -errno.EPERM;
-    return change(selected(thread, world, thread.int(0) - 1, thread.int(1)), { io });
+    return change(selectedThreads(thread, world, thread.int(0) - 1, thread.int(1)), { io });
   }),
-  sched_getscheduler: quiet((thread, world) => named(thread, world).priority.policy),
+  sched_getscheduler: quiet((thread, world) => namedThread(thread, world).priority.policy),
   sched_setscheduler: quiet((thread, world) =>
-    setPolicy(thread, named(thread, world), thread.int(1), parameterAt(thread, 2)),
+    setPolicy(thread, namedThread(thread, world), thread.int(1), parameterAt(thread, 2)),
   ),
   sched_getparam: quiet((thread, world) => {
     if (thread.arg(1) === 0) return -errno.EINVAL;
-    thread.memory.store(thread.arg(1), ints(named(thread, world).priority.realTime));
+    thread.memory.store(thread.arg(1), ints(namedThread(thread, world).priority.realTime));
     return 0;
   }),
   sched_setparam: quiet((thread, world) => {
-    const target = named(thread, world);
+    const target = namedThread(thread, world);
     return setPolicy(thread, target, target.priority.policy, parameterAt(thread, 1));
   }),
   sched_getattr: quiet((thread, world) => {
-    if (thread.arg(1) === 0 || thread.int(2) < ATTRIBUTES.size || thread.int(3) !== 0) return -errno.EINVAL;
-    const { policy, nice, realTime } = named(thread, world).priority;
-    const attributes = ints(ATTRIBUTES.size, policy & ~RESET_ON_FORK, 0, 0, nice, realTime);
-    thread.memory.store(thread.arg(1), Buffer.concat([attributes], ATTRIBUTES.size));
+    if (thread.arg(1) === 0 || thread.int(2) < SCHED_ATTR_LAYOUT.size || thread.int(3) !== 0)
+      return -errno.EINVAL;
+    const { policy, nice, realTime } = namedThread(thread, world).priority;
+    const attributes = ints(SCHED_ATTR_LAYOUT.size, policy & ~RESET_ON_FORK, 0, 0, nice, realTime);
+    thread.memory.store(thread.arg(1), Buffer.concat([attributes], SCHED_ATTR_LAYOUT.size));
     return 0;
   }),
   sched_setattr: quiet((thread, world) => {
     if (thread.arg(1) === 0 || thread.int(2) !== 0) return -errno.EINVAL;
-    const [target, attributes] = [named(thread, world), thread.memory.load(thread.arg(1), ATTRIBUTES.size)];
+    const [target, attributes] = [
+      namedThread(thread, world),
+      thread.memory.load(thread.arg(1), SCHED_ATTR_LAYOUT.size),
+    ];
     const size = attributes.readUInt32LE();
-    if (size !== 0 && size < ATTRIBUTES.size) return -errno.E2BIG;
-    const nice = niceOf(attributes.readInt32LE(ATTRIBUTES.nice));
+    if (size !== 0 && size < SCHED_ATTR_LAYOUT.size) return -errno.E2BIG;
+    const nice = niceOf(attributes.readInt32LE(SCHED_ATTR_LAYOUT.nice));
     if (!isRoot(thread) && !mayBeNice(target, nice)) return -errno.EPERM;
-    const policy = attributes.readInt32LE(ATTRIBUTES.policy);
+    const policy = attributes.readInt32LE(SCHED_ATTR_LAYOUT.policy);
     return (
-      setPolicy(thread, target, policy, attributes.readInt32LE(ATTRIBUTES.realTime)) ||
+      setPolicy(thread, target, policy, attributes.readInt32LE(SCHED_ATTR_LAYOUT.realTime)) ||
       change([target], { nice })
     );
   }),
@@ -80,7 +86,7 @@ const isRoot = ({ tid }: Thread): boolean => process.getuid!() === 0 && statSync
 const niceOf = (wanted: number): number => Math.min(Math.max(wanted, NICE.least), NICE.most);
 
 /** Returns the threads that the first two arguments of `getpriority` name. */
-function selected(thread: Thread, { threads }: World, which: number, who: number): readonly Target[] {
+function selectedThreads(thread: Thread, { threads }: World, which: number, who: number): readonly Target[] {
   if (which < PRIO_PROCESS || which > PRIO_USER) throw new CallError(errno.EINVAL);
   const group = who === 0 ? sys.getpgid(thread.tid) : who;
   const found = threads.all.filter(({ tid, process: { group: node } }) => {
@@ -95,9 +101,9 @@ function selected(thread: Thread, { threads }: World, which: number, who: number
 }
 
 /** Returns the thread that the first argument of a `sched_` call names. */
-function named(thread: Thread, world: World): Target {
+function namedThread(thread: Thread, world: World): Target {
   if (thread.int(0) < 0) throw new CallError(errno.EINVAL);
-  return selected(thread, world, PRIO_PROCESS, thread.int(0))[0]!;
+  return selectedThreads(thread, world, PRIO_PROCESS, thread.int(0))[0]!;
 }
 
 function parameterAt(thread: Thread, index: number): number {

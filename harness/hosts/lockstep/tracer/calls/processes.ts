@@ -14,7 +14,7 @@ const WAIT = { noHang: 1, stopped: 2, continued: 8, keep: 0x1000000 } as const;
 const ID_TYPE = { all: 0, pid: 1, group: 2, pidfd: 3 } as const;
 const CONTINUED_STATUS = 0xffff;
 /** Offsets in `siginfo_t`, and its size. */
-const CHILD = { pid: 16, size: 128 } as const;
+const SIGINFO_LAYOUT = { pid: 16, size: 128 } as const;
 
 export const processCalls: Family = {
   'exit exit_group': step(() => PASS),
@@ -34,28 +34,30 @@ export const processCalls: Family = {
 function waitForStatus(thread: Thread, world: World): number | Task {
   const [pid, options] = [thread.int(0), thread.int(2)];
   const result = thread.execute({ 2: options | WAIT.noHang });
-  if (result !== 0) return collected(thread, result, thread.arg(3), result);
+  if (result !== 0) return replaceChildUsage(thread, result, thread.arg(3), result);
   const change = takeChange(thread, world, pid, options);
   if (change === undefined)
     return (options & WAIT.noHang) === 0 ? retry(world, { channel: PROCESS_CHANGED }) : 0;
   const status = change.signal === signals.SIGCONT ? CONTINUED_STATUS : (change.signal << 8) | 0x7f;
   if (thread.arg(1) !== 0) thread.memory.store(thread.arg(1), ints(status));
-  return collected(thread, change.process.pid, thread.arg(3));
+  return replaceChildUsage(thread, change.process.pid, thread.arg(3));
 }
 
 function waitForInfo(thread: Thread, world: World): number | Task {
   const [{ memory }, type, id, options] = [thread, thread.int(0), thread.int(1), thread.int(3)];
-  const info = thread.arg(2) === 0 ? world.clock.lend(Buffer.alloc(CHILD.size)) : thread.arg(2);
+  const info = thread.arg(2) === 0 ? world.clock.lend(Buffer.alloc(SIGINFO_LAYOUT.size)) : thread.arg(2);
   const result = thread.execute({ 2: info, 3: options | WAIT.noHang });
   if (result < 0) return result;
-  const ended = memory.load(info + CHILD.pid, 4).readInt32LE();
-  if (ended !== 0) return collected(thread, 0, thread.arg(4), (options & WAIT.keep) === 0 ? ended : 0);
+  const ended = memory.load(info + SIGINFO_LAYOUT.pid, 4).readInt32LE();
+  if (ended !== 0)
+    return replaceChildUsage(thread, 0, thread.arg(4), (options & WAIT.keep) === 0 ? ended : 0);
   const pidfd = type === ID_TYPE.pidfd ? thread.descriptor(1) : undefined;
   const pid =
     { [ID_TYPE.all]: -1, [ID_TYPE.pid]: id, [ID_TYPE.group]: -id }[type] ?? Number(pidfd?.info('Pid'));
   const change = takeChange(thread, world, pid, options);
   if (change !== undefined) memory.store(info, infoOf(change));
-  if (change !== undefined || (options & WAIT.noHang) !== 0) return collected(thread, 0, thread.arg(4));
+  if (change !== undefined || (options & WAIT.noHang) !== 0)
+    return replaceChildUsage(thread, 0, thread.arg(4));
   return pidfd?.isBlocking === false ? -errno.EAGAIN : retry(world, { channel: PROCESS_CHANGED });
 }
 
@@ -75,7 +77,7 @@ function takeChange(
 }
 
 /** Replaces the real use of resources by child `pid`, which is 0 unless a child has ended. */
-function collected({ memory, process }: Thread, result: number, usage: number, pid = 0): number {
+function replaceChildUsage({ memory, process }: Thread, result: number, usage: number, pid = 0): number {
   const time = process.endedChildren.get(pid) ?? 0;
   process.endedChildren.delete(pid);
   process.childrenTime += time;

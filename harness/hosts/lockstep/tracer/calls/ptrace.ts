@@ -13,20 +13,20 @@ const REGISTERS_SIZE = 216;
 const NT_PRSTATUS = 1;
 
 /** The processes that have cloned a helper. */
-const inspected = new WeakSet<object>();
+const inspectedProcesses = new WeakSet<object>();
 /** The threads that each helper has attached to. */
 const attachedTo = stateOf(() => new Set<number>());
 
 export const ptraceCalls: Family = {
   // An untraced process could make no system call, because the seccomp filter needs a tracer.
   clone: quiet((thread) => {
-    inspected.add(thread.process);
+    inspectedProcesses.add(thread.process);
     thread.setArgument(0, thread.arg(0) - CLONE_UNTRACED);
     return PASS;
   }),
   ptrace: step((thread, { threads, refusals }) => {
     const target = threads.find(thread.int(1));
-    if (target?.process.pid !== thread.process.parentPid || !inspected.has(target.process))
+    if (target?.process.pid !== thread.process.parentPid || !inspectedProcesses.has(target.process))
       return refusals.refuse(thread, errno.EPERM);
     const attached = attachedTo(thread.process);
     switch (thread.int(0)) {

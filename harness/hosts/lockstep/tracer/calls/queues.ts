@@ -2,14 +2,14 @@
 import { errno, POLLIN, POLLOUT } from '../kernel/libc.ts';
 import { MILLISECOND, REALTIME } from '../world/clock.ts';
 import { PASS, type Task } from '../world/thread.ts';
-import { interrupted, quiet, step, untilReady, type Family, type Handler } from './handler.ts';
+import { interruptedResult, quiet, step, untilReady, type Family, type Handler } from './handler.ts';
 import { IPC_NOWAIT, withVirtualTimes } from './locks.ts';
 
 const QUEUE_CHANGED = 'message queue changed';
 /** `msgctl` can also end a wait, without the tracer noticing. */
-const RETRY = 10 * MILLISECOND;
+const RETRY_INTERVAL = 10 * MILLISECOND;
 /** The offsets of the times in `msqid_ds`. */
-const TIMES = [48, 56, 64];
+const TIME_OFFSETS = [48, 56, 64];
 
 /** `flagsAt` is the position of the call's flags, and `wouldBlock` its error with IPC_NOWAIT. */
 const systemV = (flagsAt: 3 | 4, wouldBlock: number): Handler =>
@@ -20,7 +20,8 @@ const systemV = (flagsAt: 3 | 4, wouldBlock: number): Handler =>
       if (result >= 0) threads.notify(QUEUE_CHANGED);
       if (result === -errno.EINVAL && hasWaited) return -errno.EIDRM;
       if (result !== -wouldBlock || (flags & IPC_NOWAIT) !== 0) return result;
-      if ((yield { channel: QUEUE_CHANGED, until: clock.after(RETRY) }) === 'signal') return -errno.EINTR;
+      if ((yield { channel: QUEUE_CHANGED, until: clock.after(RETRY_INTERVAL) }) === 'signal')
+        return -errno.EINTR;
     }
   });
 
@@ -34,7 +35,7 @@ const posix = (events: number): Handler =>
       if (result !== -errno.ETIMEDOUT || queue === undefined || clock.now >= until) return result;
       // The deadline is absolute, so the call can be restarted.
       if ((yield* untilReady({ descriptors: [[queue, events]], until })) === 'signal')
-        return interrupted(thread);
+        return interruptedResult(thread);
     }
   });
 
@@ -42,7 +43,7 @@ export const queueCalls: Family = {
   msgsnd: systemV(3, errno.EAGAIN),
   msgrcv: systemV(4, errno.ENOMSG),
   // The seccomp filter stops this call only for IPC_STAT.
-  msgctl: quiet((thread, world) => withVirtualTimes(thread, world, thread.arg(2), TIMES)),
+  msgctl: quiet((thread, world) => withVirtualTimes(thread, world, thread.arg(2), TIME_OFFSETS)),
   mq_timedsend: posix(POLLOUT),
   mq_timedreceive: posix(POLLIN),
   mq_notify: quiet(({ process }, { kernelSignals }) => {

@@ -9,7 +9,14 @@ import { SignalDescriptor } from '../world/signals.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { isDirect, isMisaligned, positionOf } from './direct.ts';
-import { holding, interrupted, quiet, untilReady, type Family, type Handler } from './handler.ts';
+import {
+  keepOpenDuring,
+  interruptedResult,
+  quiet,
+  untilReady,
+  type Family,
+  type Handler,
+} from './handler.ts';
 import { MAX_READ, readFor, severalBuffers, singleBuffer } from './messages.ts';
 import { receive } from './receive.ts';
 import { readSignals } from './signals.ts';
@@ -18,12 +25,12 @@ const RWF_NOWAIT = 8;
 const GRND = { all: 7, random: 2, insecure: 4 } as const;
 const [TCGETS, TIOCGPTN] = [0x5401, 0x80045430];
 /** Offsets in `termios`. */
-const TERMINAL = { localFlags: 12, time: 22, minimum: 23, size: 36 } as const;
+const TERMIOS_OFFSETS = { localFlags: 12, time: 22, minimum: 23, size: 36 } as const;
 const ICANON = 2;
 
 type Buffers = (thread: Thread) => Vectors;
 
-const reading = (
+const readHandler = (
   buffers: Buffers,
   offsetOf: (thread: Thread) => number | undefined = () => undefined,
 ): Handler => ({
@@ -31,28 +38,32 @@ const reading = (
   isQuiet: (thread) => ['file', 'random'].includes(thread.descriptor(0)?.kind ?? 'file'),
 });
 
-const plain = reading(singleBuffer);
-const flagged = reading(severalBuffers, (thread) => (thread.arg(3) === -1 ? undefined : thread.arg(3)));
+const plainRead = readHandler(singleBuffer);
+const readWithFlags = readHandler(severalBuffers, (thread) =>
+  thread.arg(3) === -1 ? undefined : thread.arg(3),
+);
 
 export const readCalls: Family = {
   read: {
-    ...plain,
+    ...plainRead,
     handle(thread, world) {
       if (thread.int(0) !== CONTROL_FD || world.control === undefined || !thread.isDriver)
-        return plain.handle(thread, world);
+        return plainRead.handle(thread, world);
       const answer = world.control.answer();
       thread.memory.write(thread.arg(1), answer);
       return answer.length;
     },
   },
-  readv: reading(severalBuffers),
+  readv: readHandler(severalBuffers),
   // These two stop only for some descriptors (`traceReads`).
-  pread64: reading(singleBuffer, (thread) => thread.arg(3)),
-  preadv: reading(severalBuffers, (thread) => thread.arg(3)),
+  pread64: readHandler(singleBuffer, (thread) => thread.arg(3)),
+  preadv: readHandler(severalBuffers, (thread) => thread.arg(3)),
   preadv2: {
-    ...flagged,
+    ...readWithFlags,
     handle: (thread, world) =>
-      (thread.int(5) & RWF_NOWAIT) !== 0 && !flagged.isQuiet(thread) ? PASS : flagged.handle(thread, world),
+      (thread.int(5) & RWF_NOWAIT) !== 0 && !readWithFlags.isQuiet(thread)
+        ? PASS
+        : readWithFlags.handle(thread, world),
   },
   getrandom: quiet((thread) => {
     const flags = thread.int(2);
@@ -78,8 +89,8 @@ function read(thread: Thread, world: World, buffers: Buffers, offset: number | u
   if (descriptor.kind === 'socket')
     return lengthOf(vectors) === 0
       ? PASS
-      : holding(descriptor, receive(thread, world, descriptor, { vectors }, 0));
-  return holding(descriptor, readWhenReady(thread, world, descriptor, vectors));
+      : keepOpenDuring(descriptor, receive(thread, world, descriptor, { vectors }, 0));
+  return keepOpenDuring(descriptor, readWhenReady(thread, world, descriptor, vectors));
 }
 
 function readDirectly(file: Descriptor, vectors: Vectors, offset = positionOf(file)): Outcome {
@@ -94,18 +105,19 @@ function* readWhenReady(thread: Thread, { clock }: World, descriptor: Descriptor
   }
   const until = descriptor.kind === 'terminal' ? clock.after(terminalTimeout(descriptor)) : Infinity;
   const wakeup = yield* untilReady({ descriptors: [[descriptor, POLLIN]], until });
-  if (wakeup !== 'ready') return wakeup === 'signal' ? interrupted(thread) : 0;
+  if (wakeup !== 'ready') return wakeup === 'signal' ? interruptedResult(thread) : 0;
   return descriptor.isDetached ? readFor(thread, descriptor, vectors) : PASS;
 }
 
 /** Returns the time after which a read returns no bytes, in ns. */
 function terminalTimeout({ fd }: Descriptor): number {
-  const settings = Buffer.alloc(TERMINAL.size);
+  const settings = Buffer.alloc(TERMIOS_OFFSETS.size);
   const isSlave = sys.ioctl(fd, TIOCGPTN, new Int32Array(1)) < 0;
   if (!isSlave || sys.ioctl(fd, TCGETS, settings) < 0) return Infinity;
   const isTimed =
-    (settings.readUInt32LE(TERMINAL.localFlags) & ICANON) === 0 && settings[TERMINAL.minimum] === 0;
-  return isTimed ? settings[TERMINAL.time]! * 100 * MILLISECOND : Infinity;
+    (settings.readUInt32LE(TERMIOS_OFFSETS.localFlags) & ICANON) === 0 &&
+    settings[TERMIOS_OFFSETS.minimum] === 0;
+  return isTimed ? settings[TERMIOS_OFFSETS.time]! * 100 * MILLISECOND : Infinity;
 }
 
 function fill({ memory, process }: Thread, vectors: Vectors): number {

@@ -7,13 +7,13 @@ import { isListening, MSG_DONTWAIT, timeoutOf, typeOf } from '../world/sockets.t
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { receiveSubstitutes } from './descriptors.ts';
-import { holding, interrupted, step, subCall, untilUsable, type Family } from './handler.ts';
+import { keepOpenDuring, interruptedResult, step, subCall, untilUsable, type Family } from './handler.ts';
 import { FIONREAD } from './lists.ts';
 import {
-  BATCH,
+  MMSGHDR_LAYOUT,
   controlMessages,
   envelopeAt,
-  HEADER,
+  MSGHDR_LAYOUT,
   passedDescriptors,
   readFor,
   RECVMSG,
@@ -28,13 +28,13 @@ const POLLRDHUP = 0x2000;
 const ACCEPT_FLAGS = 0x80800;
 /** The ns per unit of the fraction in each kind of timestamp: SO_TIMESTAMP, SO_TIMESTAMPNS and SO_TIMESTAMPING, old and new. */
 const TIMESTAMP_UNITS: Readonly<Record<number, number>> = { 29: 1000, 35: 1, 37: 1, 63: 1000, 64: 1, 65: 1 };
-const peeked = Buffer.alloc(1);
+const peekBuffer = Buffer.alloc(1);
 
 export const receiveCalls: Family = {
   recvfrom: step((thread, world) => {
     const [socket, flags] = [thread.descriptor(0), thread.int(3)];
     if (!mayWait(socket, flags)) return PASS;
-    return holding(socket, receive(thread, world, socket, { vectors: singleBuffer(thread) }, flags));
+    return keepOpenDuring(socket, receive(thread, world, socket, { vectors: singleBuffer(thread) }, flags));
   }),
   recvmsg: step(receiveMessage),
   recvmmsg: step(receiveBatch),
@@ -58,7 +58,7 @@ export function* receive(
   if (socket.isReady() ? !wantsAll : failsAtOnce(socket)) return PASS;
   const until = world.clock.after(timeoutOf(socket, 'receiveTimeout'));
   const wakeup = yield* untilUsable(socket, POLLIN, until);
-  if (wakeup !== 'ready') return wakeup === 'signal' ? interrupted(thread, until) : -errno.EAGAIN;
+  if (wakeup !== 'ready') return wakeup === 'signal' ? interruptedResult(thread, until) : -errno.EAGAIN;
   if (socket.isDetached) return readFor(thread, socket, envelope.vectors);
   if (!wantsAll || hasEnough(socket, envelope)) return PASS;
   if ((flags & MSG.peek) === 0) return yield* receiveAll(thread, world, socket, envelope, { flags, until });
@@ -70,7 +70,7 @@ export function* receive(
 
 /** Returns whether receiving from a socket that is not readable fails, as from one that listens. */
 function failsAtOnce({ fd }: Descriptor): boolean {
-  const result = sys.recvfrom(fd, peeked, 1, MSG.peek | MSG_DONTWAIT, null, null);
+  const result = sys.recvfrom(fd, peekBuffer, 1, MSG.peek | MSG_DONTWAIT, null, null);
   return result < 0 && result !== -errno.EAGAIN;
 }
 
@@ -104,7 +104,7 @@ function* receiveAll(
     if (received <= 0) break;
     done += received;
     if (header !== undefined)
-      memory.store(header + HEADER.controlLength, memory.load(used + HEADER.controlLength, 12));
+      memory.store(header + MSGHDR_LAYOUT.controlLength, memory.load(used + MSGHDR_LAYOUT.controlLength, 12));
   }
   return done;
 }
@@ -115,13 +115,14 @@ function receiveMessage(thread: Thread, world: World): Outcome | Task {
   const waits = mayWait(socket, flags);
   if (thread.isDriver && !waits) return PASS;
   const envelope = { ...envelopeAt(thread, header), header };
-  return holding(
+  return keepOpenDuring(
     socket,
     (function* (): Task {
       const outcome = waits ? yield* receive(thread, world, socket, envelope, flags) : PASS;
       if (envelope.controlLength === 0) return outcome;
       const result = typeof outcome === 'number' ? outcome : thread.execute();
-      if (result >= 0 && socket.isDetached) thread.memory.store(header + HEADER.controlLength, longs(0));
+      if (result >= 0 && socket.isDetached)
+        thread.memory.store(header + MSGHDR_LAYOUT.controlLength, longs(0));
       else if (result >= 0) correctControl(thread, world, envelopeAt(thread, header));
       return result;
     })(),
@@ -145,18 +146,18 @@ function* receiveBatch(thread: Thread, world: World): Task {
   const { memory } = thread;
   const [list, count, timeout] = [
     thread.arg(1),
-    Math.min(thread.int(2) >>> 0, BATCH.maxCount),
+    Math.min(thread.int(2) >>> 0, MMSGHDR_LAYOUT.maxCount),
     thread.arg(4),
   ];
   const until = timeout === 0 ? Infinity : world.clock.after(memory.duration(timeout));
   let flags = thread.int(3);
   let done = 0;
   while (done < count && (done === 0 || world.clock.now < until)) {
-    const header = list + done * BATCH.size;
+    const header = list + done * MMSGHDR_LAYOUT.size;
     const args = { 1: header, 2: flags & ~MSG.waitForOne };
     const result = yield* subCall(thread, RECVMSG, args, () => receiveMessage(thread, world));
     if (result < 0) return done > 0 ? done : result;
-    memory.store(header + BATCH.result, ints(result));
+    memory.store(header + MMSGHDR_LAYOUT.result, ints(result));
     if ((flags & MSG.waitForOne) !== 0) flags |= MSG_DONTWAIT;
     done++;
   }
@@ -185,7 +186,7 @@ function whenAcceptable(thread: Thread, { clock }: World, flags: number): Outcom
   const until = clock.after(timeoutOf(socket, 'receiveTimeout'));
   return (function* (): Task {
     const wakeup = yield* untilUsable(socket, POLLIN, until);
-    if (wakeup !== 'ready') return wakeup === 'signal' ? interrupted(thread, until) : -errno.EAGAIN;
+    if (wakeup !== 'ready') return wakeup === 'signal' ? interruptedResult(thread, until) : -errno.EAGAIN;
     // The socket was closed meanwhile, usually after `shutdown`, for which Linux returns this error.
     return socket.isDetached ? -errno.EINVAL : PASS;
   })();

@@ -6,18 +6,18 @@ import type { Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { quiet, type Family } from './handler.ts';
 
-const MISSING = `
+const MISSING_CALLS = `
 io_uring_setup io_uring_enter io_uring_register openat2 futex_waitv futex_wake futex_wait futex_requeue perf_event_open
 bpf userfaultfd get_mempolicy set_mempolicy set_mempolicy_home_node mbind move_pages migrate_pages name_to_handle_at
 open_by_handle_at cachestat statmount listmount landlock_create_ruleset memfd_secret keyctl add_key request_key
 landlock_add_rule landlock_restrict_self fanotify_init fanotify_mark process_mrelease
 lsm_get_self_attr lsm_set_self_attr lsm_list_modules`;
 /** Calls that Linux has removed or never had. */
-const OBSOLETE = `
+const OBSOLETE_CALLS = `
 _sysctl uselib create_module get_kernel_syms query_module nfsservctl getpmsg putpmsg afs_syscall tuxcall security
 vserver lookup_dcookie epoll_ctl_old epoll_wait_old set_thread_area get_thread_area`;
 /** Calls that would change the machine. An ordinary user may not make them anyway. */
-const PRIVILEGED = `
+const PRIVILEGED_CALLS = `
 clock_settime settimeofday syslog reboot swapon swapoff acct iopl ioperm init_module finit_module delete_module
 kexec_load kexec_file_load vhangup`;
 /** Offsets in `timex`, and its size. */
@@ -27,9 +27,9 @@ const TIMEX = { time: 72, tick: 88, size: 208 } as const;
 export const missingCall = quiet((thread, { refusals }) => refusals.refuse(thread, errno.ENOSYS));
 
 export const refusedCalls: Family = {
-  [MISSING]: missingCall,
-  [OBSOLETE]: quiet(() => -errno.ENOSYS),
-  [PRIVILEGED]: quiet(forbid),
+  [MISSING_CALLS]: missingCall,
+  [OBSOLETE_CALLS]: quiet(() => -errno.ENOSYS),
+  [PRIVILEGED_CALLS]: quiet(forbid),
   adjtimex: quiet((thread, world) => adjustClock(thread, world, thread.arg(0))),
   clock_adjtime: quiet((thread, world) =>
     thread.int(0) === REALTIME ? adjustClock(thread, world, thread.arg(1)) : -errno.EOPNOTSUPP,

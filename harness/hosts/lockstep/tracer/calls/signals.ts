@@ -12,7 +12,7 @@ import {
 } from '../world/signals.ts';
 import { PASS, type Outcome, type Process, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { interrupted, quiet, step, untilReady, type Family } from './handler.ts';
+import { interruptedResult, quiet, step, untilReady, type Family } from './handler.ts';
 import { maskOf, signalMaskAt } from './poll.ts';
 import { DESCRIPTOR_FLAGS, EVENTFD } from './timers.ts';
 
@@ -165,7 +165,7 @@ export function* readSignals(
   if (lengthOf(vectors) < INFO_SIZE) return -errno.EINVAL;
   updateSignalDescriptors(process);
   if (descriptor.isBlocking && (yield* untilReady({ descriptors: [[descriptor, POLLIN]] })) === 'signal')
-    return interrupted(thread);
+    return interruptedResult(thread);
   const mask = Buffer.alloc(8);
   mask.writeBigUInt64LE((descriptor.substitute as SignalDescriptor).mask);
   const records: Buffer[] = [];

@@ -8,7 +8,7 @@ import { ints, SECOND } from '../kernel/memory.ts';
 import { IPPROTO_TCP, isInternet, localOf, portOf, sendAtOnce, timeoutOf, typeOf } from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { interrupted, quiet, stateOf, step, type Family } from './handler.ts';
+import { interruptedResult, quiet, stateOf, step, type Family } from './handler.ts';
 import { TCP_OPTION } from './lists.ts';
 
 /** A large listen backlog, because a full queue drops handshakes, which the kernel would retry in real time. */
@@ -156,7 +156,7 @@ function* connectWhenHealed(
     if (clock.now >= until && timeout < CONNECT_TIMEOUT)
       return socket.withoutBlocking(() => network.connectLater(socket, address, link));
     if (clock.now >= until) return -errno.ETIMEDOUT;
-    if ((yield { until: clock.after(CONNECT_RETRY) }) === 'signal') return interrupted(thread, timeout);
+    if ((yield { until: clock.after(CONNECT_RETRY) }) === 'signal') return interruptedResult(thread, timeout);
   }
   return network.obstacle(link) === undefined ? PASS : -errno.ECONNREFUSED;
 }

@@ -8,7 +8,7 @@ import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
 import { positionOf } from './direct.ts';
 import { writeFile } from './durability.ts';
-import { holding, interrupted, step, subCall, untilReady, type Family } from './handler.ts';
+import { keepOpenDuring, interruptedResult, step, subCall, untilReady, type Family } from './handler.ts';
 import { writeSome, writeStream } from './streams.ts';
 
 const SPLICE_F = { nonblock: 2, all: 15 } as const;
@@ -18,7 +18,7 @@ const O_NONBLOCK = 0x800;
 const MAX_BYTES = { blocking: 1 << 26, other: 1 << 20 } as const;
 
 /** The descriptors of a call, and the positions of its arguments. A pointer is 0 for the file's current offset. */
-interface Move {
+interface Transfer {
   readonly source: Descriptor;
   readonly target: Descriptor;
   readonly sourcePointer: number;
@@ -69,7 +69,7 @@ export const spliceCalls: Family = {
       const result = thread.execute({ 3: flags | SPLICE_F.nonblock });
       if (result !== -errno.EAGAIN) return result;
       const wakeup = yield* untilReady({ descriptors: [[pipe, pipe.isWritable ? POLLOUT : POLLIN]] });
-      if (wakeup === 'signal') return interrupted(thread);
+      if (wakeup === 'signal') return interruptedResult(thread);
     }
   }),
 };
@@ -86,8 +86,8 @@ function moveOf(
   { external, refusals }: World,
   sourceAt: number,
   targetAt: number,
-  rest: Omit<Move, 'source' | 'target'>,
-): Move | Outcome {
+  rest: Omit<Transfer, 'source' | 'target'>,
+): Transfer | Outcome {
   const [source, target] = [thread.descriptor(sourceAt), thread.descriptor(targetAt)];
   if (source?.isReadable !== true || target?.isWritable !== true || thread.arg(rest.lengthAt) === 0)
     return PASS;
@@ -96,20 +96,20 @@ function moveOf(
   return { source, target, ...rest };
 }
 
-function attempt(thread: Thread, { source, target }: Move): number {
+function attempt(thread: Thread, { source, target }: Transfer): number {
   return source.withoutBlocking(() => target.withoutBlocking(() => thread.execute()));
 }
 
 /** Calls `move` until it does not return EAGAIN, and in between waits for the side that is not ready. */
 function whenPossible(
   thread: Thread,
-  { source, target }: Move,
+  { source, target }: Transfer,
   flags: number,
   move: () => number | Task<number>,
 ): Task {
-  return holding(
+  return keepOpenDuring(
     source,
-    holding(
+    keepOpenDuring(
       target,
       (function* (): Task {
         for (;;) {
@@ -123,7 +123,8 @@ function whenPossible(
             [source, target].some((each) => each.kind === 'pipe' && !each.isBlocking);
           if (!side.isBlocking || (side.kind === 'pipe' && isPipeNonblocking)) return result;
           if (side.isReady(events)) return result;
-          if ((yield* untilReady({ descriptors: [[side, events]] })) === 'signal') return interrupted(thread);
+          if ((yield* untilReady({ descriptors: [[side, events]] })) === 'signal')
+            return interruptedResult(thread);
         }
       })(),
     ),
@@ -135,7 +136,7 @@ function offsetOf({ memory }: Thread, file: Descriptor, pointer: number): number
 }
 
 /** Returns the bytes that the call would take from its source, a file. */
-function upcomingBytes(thread: Thread, { source, target, sourcePointer, lengthAt }: Move): Buffer {
+function upcomingBytes(thread: Thread, { source, target, sourcePointer, lengthAt }: Transfer): Buffer {
   const offset = offsetOf(thread, source, sourcePointer);
   const [wanted, { size }] = [thread.arg(lengthAt), fstatSync(source.fd)];
   // Files in `/proc` have no size.
@@ -156,12 +157,12 @@ function peek({ fd }: Descriptor, length: number): Buffer | number {
   return copied <= 0 ? copied : bytes;
 }
 
-function copyFile(thread: Thread, world: World, move: Move): Outcome | Task {
+function copyFile(thread: Thread, world: World, move: Transfer): Outcome | Task {
   const bytes = upcomingBytes(thread, move);
   return bytes.length === 0 ? PASS : intoFile(thread, world, move, bytes);
 }
 
-function spliceToFile(thread: Thread, world: World, move: Move): number | Task<number> {
+function spliceToFile(thread: Thread, world: World, move: Transfer): number | Task<number> {
   const bytes = peek(move.source, thread.arg(move.lengthAt));
   return typeof bytes === 'number' ? attempt(thread, move) : intoFile(thread, world, move, bytes);
 }
@@ -170,7 +171,7 @@ function spliceToFile(thread: Thread, world: World, move: Move): number | Task<n
 function intoFile(
   thread: Thread,
   world: World,
-  { target, targetPointer, lengthAt }: Move,
+  { target, targetPointer, lengthAt }: Transfer,
   bytes: Buffer,
 ): Task<number> {
   const offset = offsetOf(thread, target, targetPointer);
@@ -180,7 +181,7 @@ function intoFile(
   );
 }
 
-function spliceToSocket(thread: Thread, world: World, move: Move): number {
+function spliceToSocket(thread: Thread, world: World, move: Transfer): number {
   const { source, target } = move;
   const bytes = peek(source, thread.arg(move.lengthAt));
   if (typeof bytes === 'number') return bytes;
@@ -191,12 +192,12 @@ function spliceToSocket(thread: Thread, world: World, move: Move): number {
   return sys.read(source.fd, bytes, sent);
 }
 
-function* sendFile(thread: Thread, world: World, move: Move): Task {
+function* sendFile(thread: Thread, world: World, move: Transfer): Task {
   const { source, target, sourcePointer } = move;
   const offset = offsetOf(thread, source, sourcePointer);
   const bytes = upcomingBytes(thread, move);
   if (bytes.length === 0 || thread.arg(3) < 0) return attempt(thread, move);
-  const sent = yield* holding(source, writeStream(thread, world, target, bytes));
+  const sent = yield* keepOpenDuring(source, writeStream(thread, world, target, bytes));
   if (typeof sent !== 'number' || sent < 0) return sent;
   world.log.wrote(bytes.subarray(0, sent));
   if (sourcePointer === 0) sys.lseek(source.fd, offset + sent, SEEK_SET);

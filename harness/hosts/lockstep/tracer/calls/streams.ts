@@ -9,7 +9,7 @@ import type { Descriptor } from '../world/descriptors.ts';
 import { MSG_DONTWAIT, send, timeoutOf, typeOf } from '../world/sockets.ts';
 import { PASS, type Outcome, type Task, type Thread } from '../world/thread.ts';
 import type { World } from '../world/world.ts';
-import { holding, interrupted, untilUsable } from './handler.ts';
+import { keepOpenDuring, interruptedResult, untilUsable } from './handler.ts';
 import { SENDMSG, transferPart, type Envelope } from './messages.ts';
 
 /** A pipe that is writable takes this many bytes without blocking, and a local stream socket half as many. */
@@ -55,7 +55,7 @@ export function* writeStream(
   const pause = isWatched ? moments.interruption(thread, stream, bytes.length, world.clock.now) : undefined;
   const outcome = yield* pause === undefined
     ? write(bytes)
-    : holding(stream, writeAround(pause, bytes, write));
+    : keepOpenDuring(stream, writeAround(pause, bytes, write));
   // Let the kernel run the call, so that the thread also gets SIGPIPE.
   return outcome === -errno.EPIPE && !stream.isDetached ? PASS : outcome;
 }
@@ -125,7 +125,7 @@ function* inParts(
       const wakeup = target.isReady(POLLOUT)
         ? yield { until: Math.min(until, clock.after(MILLISECOND)) }
         : yield* untilUsable(target, POLLOUT, until);
-      if (wakeup === 'signal') return done > 0 ? done : interrupted(thread, until);
+      if (wakeup === 'signal') return done > 0 ? done : interruptedResult(thread, until);
       if (wakeup === 'timeout' && clock.now >= until) return done > 0 ? done : -errno.EAGAIN;
     }
   } finally {

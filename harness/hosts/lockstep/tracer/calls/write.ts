@@ -13,7 +13,7 @@ import { isDirect, isMisaligned, positionOf } from './direct.ts';
 import { writeFile } from './durability.ts';
 import { step, subCall, type Family } from './handler.ts';
 import {
-  BATCH,
+  MMSGHDR_LAYOUT,
   controlMessages,
   envelopeAt,
   passedDescriptors,
@@ -60,14 +60,14 @@ export const writeCalls: Family = {
   ),
   sendmsg: step(sendMessage),
   sendmmsg: step(function* (thread, world) {
-    const count = Math.min(thread.int(2) >>> 0, BATCH.maxCount);
+    const count = Math.min(thread.int(2) >>> 0, MMSGHDR_LAYOUT.maxCount);
     for (let done = 0; done < count; done++) {
-      const header = thread.arg(1) + done * BATCH.size;
+      const header = thread.arg(1) + done * MMSGHDR_LAYOUT.size;
       const sent = yield* subCall(thread, SENDMSG, { 1: header, 2: thread.int(3) }, () =>
         sendMessage(thread, world),
       );
       if (sent < 0) return done > 0 ? done : sent;
-      thread.memory.store(header + BATCH.result, ints(sent));
+      thread.memory.store(header + MMSGHDR_LAYOUT.result, ints(sent));
     }
     return count === 0 ? PASS : count;
   }),

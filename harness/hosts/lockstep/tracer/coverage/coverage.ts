@@ -15,7 +15,7 @@ import { coversFile, coversProgram } from './scope.ts';
  * Removing a breakpoint costs much less than hitting it, so a process loses those that other processes have hit. That
  * requires a scan of its mappings, which is worth it for this many.
  */
-const LEAST_REMOVED = 32;
+const MIN_REMOVED = 32;
 
 interface SpaceState {
   readonly isIncluded: boolean;
@@ -49,7 +49,7 @@ export class Coverage implements Probe {
       this.#spaces.set(space, (state = { isIncluded, version: -1, hits: 0 }));
     }
     if (!state.isIncluded || this.#clock.now < this.#from) return;
-    if (state.version === space.version && this.#hits - state.hits < LEAST_REMOVED) return;
+    if (state.version === space.version && this.#hits - state.hits < MIN_REMOVED) return;
     [state.version, state.hits] = [space.version, this.#hits];
     for (const file of space.scan(coversFile)) {
       const binary = this.#binaries.get(file.binary.id) ?? new CoveredBinary(file, this.#options);

@@ -1,7 +1,7 @@
 /** The blocks of one executable or library that a run waits for, and those that have run. */
 import type { Binary } from '../../binaries/binary.ts';
 import { indexAt } from '../../binaries/elf.ts';
-import { SITE } from '../../binaries/sites.ts';
+import { SITE_FLAGS } from '../../binaries/sites.ts';
 import { readNamedFunctions, type NamedFunction } from '../../coverage/named-functions.ts';
 import { readPackedMap } from '../../coverage/read-code-map.ts';
 import type { BinaryCoverage, CoverageOptions, EnteredFunction } from '../../coverage/run-coverage.ts';
@@ -26,7 +26,7 @@ export class CoveredBinary {
     if (!functionsOf.has(binary)) functionsOf.set(binary, readNamedFunctions(source));
     if (hasMaps === true && skipped?.[binary.id] === undefined) this.#map = readPackedMap(source, binary);
     const { addresses, flags } = binary.sites;
-    const wanted = level === 'blocks' ? SITE.block : SITE.firstBlock;
+    const wanted = level === 'blocks' ? SITE_FLAGS.block : SITE_FLAGS.firstBlock;
     const known = skipped?.[binary.id] ?? [];
     this.#isWaiting = new Uint8Array(flags.length);
     for (let site = 0, next = 0; site < flags.length; site++) {
@@ -52,7 +52,7 @@ export class CoveredBinary {
     this.hits.push(site);
     this.#times.push(time);
     const { addresses, flags } = this.#binary.sites;
-    if ((flags[site]! & SITE.firstBlock) !== 0) {
+    if ((flags[site]! & SITE_FLAGS.firstBlock) !== 0) {
       const [functions, address] = [functionsOf.get(this.#binary)!, addresses[site]!];
       const { name, origin } = functions[indexAt(functions, address)] ?? {};
       this.#entered.push({ name, address, time, node, isOwn: origin === 'own' });

@@ -26,9 +26,9 @@ const HEADER_START = Buffer.from('7f454c4602010100000000000000000004003e00010000
 /** Offsets in `elf_prstatus` and `elf_prpsinfo`, and their sizes. */
 const STATUS = { signal: 12, tid: 32, registers: 112, hasFloats: 328, size: 336 } as const;
 const PROCESS = { pid: 24, name: 40, command: 56, size: 136 } as const;
-const CHUNK = 4 * 2 ** 20;
+const CHUNK_BYTES = 4 * 2 ** 20;
 /** Chunks are masked with this much of the next one, so that a secret on the boundary is found. */
-const OVERLAP = 16 * PAGE;
+const CHUNK_OVERLAP = 16 * PAGE;
 
 /** gdb selects the first of `threads`. `signal` is the one that this thread is stopped for, or 0. */
 export function writeCore(
@@ -64,12 +64,12 @@ export function writeCore(
 
 function copy(memory: Memory, { start, size }: Segment, fd: number, mask: ReturnType<typeof maskerOf>): void {
   let masked: Buffer = Buffer.alloc(0);
-  for (let at = 0; at < size; at += CHUNK) {
-    const bytes = memory.struct(start + at, Math.min(CHUNK + OVERLAP, size - at));
+  for (let at = 0; at < size; at += CHUNK_BYTES) {
+    const bytes = memory.struct(start + at, Math.min(CHUNK_BYTES + CHUNK_OVERLAP, size - at));
     masked.copy(bytes);
     mask(bytes, start + at);
-    writeFileSync(fd, bytes.subarray(0, CHUNK));
-    masked = bytes.subarray(CHUNK);
+    writeFileSync(fd, bytes.subarray(0, CHUNK_BYTES));
+    masked = bytes.subarray(CHUNK_BYTES);
   }
 }
 

@@ -18,7 +18,7 @@ import { writeCore } from './core-file.ts';
 const [WRITE, LISTEN, EXIT_GROUP] = ['write', 'listen', 'exit_group'].map(syscallNumber);
 const STDERR = 2;
 /** How Go, Rust and the sanitizers begin to report a crash. They end the process with an exit code, not with a signal. */
-const REPORT =
+const CRASH_REPORT_START =
   /^(?:panic: $|fatal error: $|==\d+==ERROR: \w+Sanitizer|\n?thread '.*panicked at)|^' panicked at /;
 const REPORT_LENGTH = 200;
 /** A test suite may crash many children on purpose. The first process of a command is not subject to this limit. */
@@ -52,7 +52,7 @@ export class Dumps implements Observer {
       this.#reportedCrash(thread, `exited with code ${thread.int(0) & 0xff}`);
     else if (syscall === WRITE && thread.int(0) === STDERR && !thread.isDriver) {
       const text = thread.memory.read(thread.arg(1), Math.min(thread.arg(2), REPORT_LENGTH));
-      if (REPORT.test(text.toString('latin1'))) this.#reportedCrash(thread, 'reported a crash');
+      if (CRASH_REPORT_START.test(text.toString('latin1'))) this.#reportedCrash(thread, 'reported a crash');
     }
   }
 
@@ -70,7 +70,7 @@ export class Dumps implements Observer {
     const reason: Reason = isSpinning
       ? { cause: 'spin', event: 'was spinning' }
       : { cause: 'stall', event: 'was blocked in the kernel' };
-    this.#take(thread.process, reason, thread);
+    this.#takeDump(thread.process, reason, thread);
   }
 
   onEnd({ kind }: TracerEnd): void {
@@ -92,7 +92,7 @@ export class Dumps implements Observer {
   #crash(thread: Thread, event: string, signal?: number): void {
     const { process } = thread;
     if (this.#isTested(process) && (process === this.#world.root || this.#crashes++ < MAX_CRASHES))
-      this.#take(process, { cause: 'crash', event, signal }, thread);
+      this.#takeDump(process, { cause: 'crash', event, signal }, thread);
   }
 
   #isTested({ group }: Process): boolean {
@@ -107,10 +107,10 @@ export class Dumps implements Observer {
     const rank = (process: Process): number =>
       processes.filter(({ group }) => group === process.group).indexOf(process);
     for (const process of processes.toSorted((one, other) => rank(one) - rank(other)).slice(0, MAX_WAITING))
-      this.#take(process, reason);
+      this.#takeDump(process, reason);
   }
 
-  #take(process: Process, reason: Reason, culprit?: Thread): void {
+  #takeDump(process: Process, reason: Reason, culprit?: Thread): void {
     try {
       this.#dumps.push(this.#dumpOf(process, reason, culprit));
     } catch (error) {

@@ -25,9 +25,9 @@ export class Failpoints implements Probe {
   /** Increases when a watch begins. */
   #version = 0;
   /** The versions of each space and of the watches for which its breakpoints were set. */
-  readonly #prepared = new WeakMap<AddressSpace, readonly [space: number, watches: number]>();
+  readonly #preparedVersions = new WeakMap<AddressSpace, readonly [space: number, watches: number]>();
   /** By the path at which the node sees the file. */
-  readonly #named = new Map<string, readonly FunctionRange[]>();
+  readonly #functionsByPath = new Map<string, readonly FunctionRange[]>();
   /** The entry sites of a function, by binary id and name. */
   readonly #entries = new Map<string, readonly number[]>();
 
@@ -57,7 +57,7 @@ export class Failpoints implements Probe {
       const files = this.#breakpoints.spaceOf(process).scan((path) => {
         const functions = this.#functionsOf(process, path);
         for (const func of functions) names.add(func.name!);
-        return matching(functions, name).length > 0;
+        return functionsMatching(functions, name).length > 0;
       });
       if (files.some((file) => this.#entriesOf(file, name).length > 0)) return undefined;
       isFound ||= files.length > 0;
@@ -73,19 +73,19 @@ export class Failpoints implements Probe {
   }
 
   prepare({ process, memory }: Thread, space: AddressSpace, owner: number): void {
-    const [spaceVersion, version] = this.#prepared.get(space) ?? [];
+    const [spaceVersion, version] = this.#preparedVersions.get(space) ?? [];
     if (spaceVersion === space.version && version === this.#version) return;
-    this.#prepared.set(space, [space.version, this.#version]);
-    const names = this.#waiting(process.group).map(({ name }) => name);
+    this.#preparedVersions.set(space, [space.version, this.#version]);
+    const names = this.#watchesOf(process.group).map(({ name }) => name);
     if (names.length === 0) return;
     const isWanted = (path: string): boolean =>
-      names.some((name) => matching(this.#functionsOf(process, path), name).length > 0);
+      names.some((name) => functionsMatching(this.#functionsOf(process, path), name).length > 0);
     for (const file of space.scan(isWanted))
       file.set(memory, owner, new Set(names.flatMap((name) => this.#entriesOf(file, name))));
   }
 
   onHit(thread: Thread, { file, site }: Hit): boolean {
-    const watches = this.#waiting(thread.process.group).filter(({ name }) =>
+    const watches = this.#watchesOf(thread.process.group).filter(({ name }) =>
       this.#entriesOf(file, name).includes(site),
     );
     for (const watch of watches) {
@@ -97,16 +97,16 @@ export class Failpoints implements Probe {
     return watches.some(({ left }) => left > 0);
   }
 
-  #waiting(group: Group): Watch[] {
+  #watchesOf(group: Group): Watch[] {
     return [...this.#watches.values()].filter((watch) => watch.group === group && watch.left > 0);
   }
 
   #functionsOf({ pid }: Process, path: string): readonly FunctionRange[] {
-    let functions = this.#named.get(path);
+    let functions = this.#functionsByPath.get(path);
     if (functions === undefined) {
       const inRoot = readFunctions(`/proc/${pid}/root${path}`);
       functions = (inRoot.length > 0 ? inRoot : readFunctions(path)).filter(({ name }) => name !== undefined);
-      this.#named.set(path, functions);
+      this.#functionsByPath.set(path, functions);
     }
     return functions;
   }
@@ -115,7 +115,7 @@ export class Failpoints implements Probe {
     const key = `${binary.id} ${name}`;
     let entries = this.#entries.get(key);
     if (entries === undefined) {
-      entries = matching(readFunctions(source), name).flatMap((func) => binary.entryOf(func) ?? []);
+      entries = functionsMatching(readFunctions(source), name).flatMap((func) => binary.entryOf(func) ?? []);
       this.#entries.set(key, entries);
     }
     return entries;
@@ -125,7 +125,7 @@ export class Failpoints implements Probe {
 /** Matching takes long in a large binary, and each new process and each new watch asks again. */
 const matches = new WeakMap<readonly FunctionRange[], Map<string, readonly FunctionRange[]>>();
 
-function matching(functions: readonly FunctionRange[], name: string): readonly FunctionRange[] {
+function functionsMatching(functions: readonly FunctionRange[], name: string): readonly FunctionRange[] {
   const known = matches.get(functions) ?? new Map<string, readonly FunctionRange[]>();
   matches.set(functions, known);
   if (!known.has(name)) {

@@ -68,7 +68,7 @@ export class DrawnHolds implements HoldSource {
   }
 }
 
-interface Armed {
+interface ArmedSite {
   passes: number;
   /** The first pass at which a thread may be held. */
   readonly first: number;
@@ -76,7 +76,7 @@ interface Armed {
 }
 
 class DrawnSites implements ArmedSites {
-  readonly sites = new Map<number, Armed>();
+  readonly sites = new Map<number, ArmedSite>();
   nextChange: number;
   version = 0;
   readonly #candidates: Uint32Array;
@@ -86,7 +86,7 @@ class DrawnSites implements ArmedSites {
   #from = 0;
   #passes = 0;
   /** The time of the last draw, that of the first branch after it, and the group's steps before it. */
-  #drawn = { at: -Infinity, branch: Infinity, steps: 0 };
+  #lastDraw = { at: -Infinity, branch: Infinity, steps: 0 };
 
   constructor(
     candidates: Uint32Array,
@@ -110,10 +110,10 @@ class DrawnSites implements ArmedSites {
     this.nextChange = Math.min(branch, now - (now % MILLISECOND) + period);
     const idleTime = period * IDLE_PERIODS * Math.ceil(processes / FEW_PROCESSES);
     const cost = this.#policy.awaitsWork ? this.#passes + this.sites.size / SITES_PER_STEP : 0;
-    const isIdle = this.#passes === 0 || steps - this.#drawn.steps < cost;
-    if (isIdle && now < Math.min(this.#drawn.branch, this.#drawn.at + idleTime)) return;
+    const isIdle = this.#passes === 0 || steps - this.#lastDraw.steps < cost;
+    if (isIdle && now < Math.min(this.#lastDraw.branch, this.#lastDraw.at + idleTime)) return;
     // No thread has run in this file since `due`, so counting from then gives the same passes.
-    [this.#from, this.#passes, this.#drawn] = [due, 0, { at: now, branch, steps }];
+    [this.#from, this.#passes, this.#lastDraw] = [due, 0, { at: now, branch, steps }];
     this.version++;
     this.sites.clear();
     this.#draw();

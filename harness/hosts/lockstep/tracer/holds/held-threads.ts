@@ -6,7 +6,7 @@ import type { Thread, Wait } from '../world/thread.ts';
 import { HeldTime, PROGRAM_LIMITS, Timeouts, UNSEEN_TIMEOUT_LIMIT } from './hold-limits.ts';
 
 /** A hold that the limits would cut to less than this is left out, in ns. */
-const SHORTEST = 5000;
+const MIN_HOLD_NS = 5000;
 
 export interface Held extends ThreadName {
   readonly hold: Hold;
@@ -23,7 +23,9 @@ export class Allowance {
   holds = 0;
 
   isSpent(now: number): boolean {
-    return this.holds >= PROGRAM_LIMITS.holds || this.time.before(now) + SHORTEST > PROGRAM_LIMITS.heldTime;
+    return (
+      this.holds >= PROGRAM_LIMITS.holds || this.time.before(now) + MIN_HOLD_NS > PROGRAM_LIMITS.heldTime
+    );
   }
 }
 
@@ -64,7 +66,7 @@ export class HeldThreads {
     const used = file.binary.isGo && this.#cpus > 1 ? undefined : thread.heldSinceClockRead;
     const unseen = used === undefined ? Infinity : UNSEEN_TIMEOUT_LIMIT - used;
     const end = Math.min(now + Math.min(Math.round(hold.for * MILLISECOND), left, unseen), this.#latestEnd());
-    if (end - now < SHORTEST) return undefined;
+    if (end - now < MIN_HOLD_NS) return undefined;
     if (used !== undefined) thread.heldSinceClockRead = used + end - now;
     const wait = { until: end, ignoresSignals: true };
     const held = { ...nameOf(thread), hold, file, start: now, end, meanwhile: [] };

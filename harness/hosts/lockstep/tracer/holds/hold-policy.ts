@@ -11,7 +11,7 @@ import { MILLISECOND } from '../world/clock.ts';
 export type PolicyName = 'counted' | 'dense' | 'sparse' | 'periodic';
 
 /** The passes at which a site holds a thread. */
-export type Firing = 'first' | 'early' | 'late' | 'half' | 'every';
+export type FiringPasses = 'first' | 'early' | 'late' | 'half' | 'every';
 
 export interface HoldPolicy {
   readonly name: PolicyName;
@@ -21,7 +21,7 @@ export interface HoldPolicy {
   readonly sparseness: number;
   /** In (0, 1]: how far the sites reach from the program's own code into its linked libraries. */
   readonly reach: number;
-  readonly firing: Firing;
+  readonly firing: FiringPasses;
   /** The range of durations, in ns. */
   readonly shortest: number;
   readonly longest: number;

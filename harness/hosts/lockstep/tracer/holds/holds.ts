@@ -77,7 +77,7 @@ export class Holds implements Probe, Observer {
   /** By `AddressSpace.program`. Nodes have none, because the pause after each hold limits them. */
   readonly #allowances = new WeakMap<object, Allowance>();
   readonly #compilers = new Set<string>();
-  readonly #exiting = new WeakSet<Thread>();
+  readonly #exitingThreads = new WeakSet<Thread>();
   #lastAllowance: Allowance | undefined;
   readonly #loops: BusyLoops | undefined;
   #hasBreakpoints = false;
@@ -149,9 +149,9 @@ export class Holds implements Probe, Observer {
   beforeTurn(thread: Thread, space: AddressSpace): void {
     const isNew = thread.turns === 1 && thread.number > 1;
     const isExit =
-      thread.position === 'before' && thread.syscall === EXIT_GROUP && !this.#exiting.has(thread);
+      thread.position === 'before' && thread.syscall === EXIT_GROUP && !this.#exitingThreads.has(thread);
     if ((!isNew && !isExit) || this.#source === undefined || !this.#isConcurrent(thread, space)) return;
-    if (isExit) this.#exiting.add(thread);
+    if (isExit) this.#exitingThreads.add(thread);
     const [executable] = space.scan((path) => path === space.executable && this.#scope.includes(path));
     if (executable === undefined) return;
     const { group } = thread.process;

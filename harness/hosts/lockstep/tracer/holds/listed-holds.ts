@@ -21,32 +21,32 @@ export class ListedHolds implements HoldSource {
   }
 
   sitesOf(file: LoadedFile, group: Group): ArmedSites {
-    return new ListedSites(file.binary, this.#of(file, group));
+    return new ListedSites(file.binary, this.#holdsFor(file, group));
   }
 
   delay(at: 'start' | 'exit', executable: LoadedFile, group: Group, pass: number): number | undefined {
-    const hold = this.#of(executable, group).find((each) => each.at === at && each.pass === pass);
+    const hold = this.#holdsFor(executable, group).find((each) => each.at === at && each.pass === pass);
     return hold && nanoseconds(hold.for);
   }
 
-  #of({ binary }: LoadedFile, { name }: Group): Hold[] {
+  #holdsFor({ binary }: LoadedFile, { name }: Group): Hold[] {
     return this.#holds.filter((hold) => hold.binary === binary.id && (hold.node ?? name) === name);
   }
 }
 
-interface Pending extends HoldRequest {
+interface PendingHold extends HoldRequest {
   readonly site: number;
   passes: number;
 }
 
 class ListedSites implements ArmedSites {
-  readonly sites = new Map<number, readonly Pending[]>();
+  readonly sites = new Map<number, readonly PendingHold[]>();
   version = 0;
   /** Latest first. */
-  readonly #future: Pending[];
+  readonly #futureHolds: PendingHold[];
 
   constructor(binary: Binary, holds: readonly Hold[]) {
-    this.#future = holds
+    this.#futureHolds = holds
       .flatMap(({ at, from, pass, for: duration }) => {
         const site = typeof at === 'number' ? binary.siteAt(at) : undefined;
         const request = { from: nanoseconds(from), pass, duration: nanoseconds(duration) };
@@ -56,12 +56,12 @@ class ListedSites implements ArmedSites {
   }
 
   get nextChange(): number {
-    return this.#future.at(-1)?.from ?? Infinity;
+    return this.#futureHolds.at(-1)?.from ?? Infinity;
   }
 
   advance(now: number): void {
     while (this.nextChange <= now) {
-      const hold = this.#future.pop()!;
+      const hold = this.#futureHolds.pop()!;
       this.version++;
       this.sites.set(hold.site, [...(this.sites.get(hold.site) ?? []), hold]);
     }

@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import { readFunctions } from '../../binaries/binary.ts';
 import { functionMatcher } from '../../binaries/function-names.ts';
-import { SITE } from '../../binaries/sites.ts';
+import { SITE_FLAGS } from '../../binaries/sites.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import type { HoldPolicy } from './hold-policy.ts';
 
@@ -50,7 +50,7 @@ export class Scope {
   /** Returns the sites of a file from which to draw. */
   candidates({ binary, path, source }: LoadedFile, kind: HoldPolicy['kind']): Uint32Array {
     const { flags } = binary.sites;
-    const wanted = kind === 'sync' ? SITE.sync : SITE.sync | SITE.memory;
+    const wanted = kind === 'sync' ? SITE_FLAGS.sync : SITE_FLAGS.sync | SITE_FLAGS.memory;
     const names = this.#namesOf(path);
     const isWhole = this.#patterns === undefined || names.length > 0;
     const isNamed = new Uint8Array(flags.length);
@@ -67,7 +67,7 @@ export class Scope {
     const sites = new Uint32Array(flags.length);
     let count = 0;
     for (let site = 0; site < flags.length; site++) {
-      const isIncluded = isNamed[site] === 1 || (isWhole && (flags[site]! & SITE.standard) === 0);
+      const isIncluded = isNamed[site] === 1 || (isWhole && (flags[site]! & SITE_FLAGS.standard) === 0);
       if (isIncluded && (flags[site]! & wanted) !== 0) sites[count++] = site;
     }
     return sites.subarray(0, count);

@@ -11,7 +11,7 @@ export const SHARED_SIZE = 8192;
 export const CODE_OFFSET = 4096;
 
 /** Byte offsets in the data page. Times are 64-bit counts of ns. */
-export const DATA = {
+export const DATA_OFFSETS = {
   now: 0,
   /** Multiplies the duration of each reading. */
   scale: 8,

@@ -4,7 +4,7 @@ import { syscallNumber } from '../../syscall-names.ts';
 import { libcFunction } from './libc.ts';
 import { longs } from './memory.ts';
 
-const MAPPING = /^([\da-f]{1,12})-([\da-f]+) (\S{4}) ([\da-f]+) \S+ \d+ *(.*)$/gm;
+const MAPPING_LINE = /^([\da-f]{1,12})-([\da-f]+) (\S{4}) ([\da-f]+) \S+ \d+ *(.*)$/gm;
 const [OPENAT2, RESOLVE_IN_ROOT, O_CLOEXEC] = [syscallNumber('openat2'), 0x10, 0x80000];
 const openat2 = libcFunction('long syscall(long, long, const char *, void *, long)');
 
@@ -20,7 +20,7 @@ export interface Mapping {
 }
 
 export function mappingsOf(tid: number): Mapping[] {
-  return [...readFileSync(`/proc/${tid}/maps`, 'utf8').matchAll(MAPPING)].map(
+  return [...readFileSync(`/proc/${tid}/maps`, 'utf8').matchAll(MAPPING_LINE)].map(
     ([, start, end, permissions, offset, path]) => ({
       start: parseInt(start!, 16),
       end: parseInt(end!, 16),

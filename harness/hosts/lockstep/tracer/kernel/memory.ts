@@ -9,7 +9,7 @@ const MAX_VECTORS = 1024;
 const MAX_TRANSFER = 0x7ffff000;
 /** The longest time that Linux can represent. */
 const MAX_SECONDS = 9_223_372_036;
-const WORD = 2 ** 32;
+const TWO_TO_THE_32 = 2 ** 32;
 export const SECOND = 1e9;
 
 /** The address and length of each buffer of a call. */
@@ -23,12 +23,12 @@ const [localVector, remoteVector] = [longs(WINDOW_ADDRESS, 0), longs(0, 0)];
 
 /** Reads a signed 64-bit integer. Addresses, sizes and offsets are exact, because they stay below 2^53. */
 export function readLong(bytes: Buffer, at = 0): number {
-  return bytes.readUInt32LE(at) + bytes.readInt32LE(at + 4) * WORD;
+  return bytes.readUInt32LE(at) + bytes.readInt32LE(at + 4) * TWO_TO_THE_32;
 }
 
 export function writeLong(bytes: Buffer, at: number, value: number): void {
   bytes.writeUInt32LE(value >>> 0, at);
-  bytes.writeInt32LE(Math.floor(value / WORD), at + 4);
+  bytes.writeInt32LE(Math.floor(value / TWO_TO_THE_32), at + 4);
 }
 
 /** Returns `values` as consecutive 64-bit integers. */

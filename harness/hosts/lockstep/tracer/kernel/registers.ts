@@ -3,7 +3,7 @@ import { sys } from './libc.ts';
 import { readLong } from './memory.ts';
 
 const PTRACE = { peekUser: 3, pokeUser: 6, getRegs: 12, getFpRegs: 14, getSignalInfo: 0x4202 } as const;
-const word = Buffer.alloc(8);
+const wordBuffer = Buffer.alloc(8);
 
 function request(kind: number, tid: number, size: number): Buffer | undefined {
   const bytes = Buffer.alloc(size);
@@ -19,8 +19,8 @@ export const signalInfo = (tid: number): Buffer | undefined => request(PTRACE.ge
 
 /** `index` counts the words of `struct user`, which begins with the general registers. */
 export function peekUser(tid: number, index: number): number {
-  sys.ptraceData(PTRACE.peekUser, tid, index * 8, word);
-  return readLong(word);
+  sys.ptraceData(PTRACE.peekUser, tid, index * 8, wordBuffer);
+  return readLong(wordBuffer);
 }
 
 export function pokeUser(tid: number, index: number, value: number): void {

@@ -4,21 +4,21 @@ import { checked, errno, interruptCallsWith, signals, sys } from './libc.ts';
 import { longs, SECOND } from './memory.ts';
 
 const WAIT_ALL = 0x40000000;
-const ANY = -1;
+const ANY_CHILD = -1;
 export const EVENT = { fork: 1, vfork: 2, clone: 3, exec: 4, seccomp: 7, stop: 128 } as const;
 /** The signal of a stop at the entry or exit of a system call. */
 export const SYSCALL_STOP = signals.SIGTRAP | 0x80;
 /** Interval of the watchdog, in µs. */
 const WATCH_INTERVAL = 25_000;
 /** The CPU time without a system call after which a thread first counts as busy, in ns. */
-const FIRST_BUSY = 40e6;
+const FIRST_BUSY_NS = 40e6;
 
 export const isStop = (status: number): boolean => (status & 0xff) === 0x7f;
 export const stopSignal = (status: number): number => (status >> 8) & 0xff;
 export const stopEvent = (status: number): number => status >> 16;
 
 /** A thread kept its turn for too long: it computes without a system call, or it is blocked in the kernel. */
-export class Stalled extends Error {
+export class StalledThreadError extends Error {
   readonly isSpinning: boolean;
 
   constructor(isSpinning: boolean) {
@@ -59,9 +59,9 @@ export class Stops {
     const early = this.early.get(tid);
     if (early !== undefined && this.early.delete(tid)) return early;
     let watchdog: (() => boolean) | undefined;
-    for (let awaited = mayEnd ? ANY : tid; ; awaited = ANY) {
+    for (let awaited = mayEnd ? ANY_CHILD : tid; ; awaited = ANY_CHILD) {
       const stopped = sys.wait4(awaited, this.#status, WAIT_ALL, null);
-      if (stopped === -errno.ECHILD && awaited !== ANY) continue;
+      if (stopped === -errno.ECHILD && awaited !== ANY_CHILD) continue;
       if (stopped === -errno.EINTR) {
         const status = (watchdog ??= this.#watchdog(tid))() ? onBusy?.() : undefined;
         if (status !== undefined) return status;
@@ -89,11 +89,11 @@ export class Stops {
    */
   #watchdog(tid: number): () => boolean {
     const start = activityOf(tid).cpu;
-    let [asleep, busy] = [0, FIRST_BUSY];
+    let [asleep, busy] = [0, FIRST_BUSY_NS];
     return () => {
       const { cpu, isAsleep } = activityOf(tid);
-      if (cpu - start > this.#limit * SECOND) throw new Stalled(true);
-      if (isAsleep && ++asleep * WATCH_INTERVAL > this.#limit * 1e6) throw new Stalled(false);
+      if (cpu - start > this.#limit * SECOND) throw new StalledThreadError(true);
+      if (isAsleep && ++asleep * WATCH_INTERVAL > this.#limit * 1e6) throw new StalledThreadError(false);
       if (cpu - start < busy) return false;
       busy *= 2;
       return true;

@@ -22,10 +22,10 @@ const ARGUMENTS = [14, 13, 12, 7, 9, 8] as const;
 /** Values of `si_code` for SIGTRAP: after a single step, after one over a system call, and after `int3`. */
 const [TRAP_TRACE, TRAP_BRKPT, SI_KERNEL] = [2, 1, 0x80];
 const SYSCALL_LENGTH = 2;
-const WORD = 2 ** 32;
+const TWO_TO_THE_32 = 2 ** 32;
 
 /** The thread ended during a system call that the tracer ran for it. */
-export class Ended extends Error {
+export class ThreadEndedError extends Error {
   readonly status: number;
 
   constructor(status: number) {
@@ -64,7 +64,7 @@ export class Tracee {
   }
 
   register(index: number): number {
-    return (this.#registers[index * 2]! >>> 0) + this.#registers[index * 2 + 1]! * WORD;
+    return (this.#registers[index * 2]! >>> 0) + this.#registers[index * 2 + 1]! * TWO_TO_THE_32;
   }
 
   /** Returns the low 32 bits of a register, unsigned. */
@@ -74,7 +74,7 @@ export class Tracee {
 
   setRegister(index: number, value: number): void {
     this.#registers[index * 2] = value >>> 0;
-    this.#registers[index * 2 + 1] = Math.floor(value / WORD);
+    this.#registers[index * 2 + 1] = Math.floor(value / TWO_TO_THE_32);
   }
 
   loadRegisters(): void {
@@ -241,7 +241,7 @@ export class Tracee {
     for (;;) {
       sys.ptrace(PTRACE.syscall, this.tid, 0, 0);
       const status = this.#stops.next(this.tid);
-      if (!isStop(status)) throw new Ended(status);
+      if (!isStop(status)) throw new ThreadEndedError(status);
       if (stopSignal(status) === SYSCALL_STOP) return;
     }
   }

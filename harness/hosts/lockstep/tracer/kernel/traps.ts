@@ -15,9 +15,9 @@ export const ARCH_SET_CPUID = 0x1012;
 /** The handler runs once, so a fault with another cause still ends the process. */
 const SA_RESETHAND = 0x80000000;
 /** The offset of the flags in the C library's `sigaction`, and a size that is large enough for it. */
-const ACTION = { flags: 136, size: 256 } as const;
+const SIGACTION_LAYOUT = { flags: 136, size: 256 } as const;
 
-const HANDLER = Buffer.from(
+const HANDLER_CODE = Buffer.from(
   [
     'b89d000000', // mov eax, 157; prctl
     'bf1a000000', // mov edi, PR_SET_TSC
@@ -34,16 +34,16 @@ const HANDLER = Buffer.from(
 );
 
 const sigaction = libcFunction('int sigaction(int, void *, void *)');
-const address = checked('mmap', sys.mmap(0, HANDLER.length, 7, 0x22, -1, 0));
-const code = new Uint8Array(view(address, HANDLER.length));
-code.set(HANDLER);
-const fired = code.subarray(-1);
-const action = Buffer.concat([longs(address)], ACTION.size);
-action.writeUInt32LE(SA_RESETHAND, ACTION.flags);
+const address = checked('mmap', sys.mmap(0, HANDLER_CODE.length, 7, 0x22, -1, 0));
+const code = new Uint8Array(view(address, HANDLER_CODE.length));
+code.set(HANDLER_CODE);
+const firedFlag = code.subarray(-1);
+const action = Buffer.concat([longs(address)], SIGACTION_LAYOUT.size);
+action.writeUInt32LE(SA_RESETHAND, SIGACTION_LAYOUT.flags);
 let isActive = false;
 
 export function withTraps<Result>(work: () => Result): Result {
-  const saved = Buffer.alloc(ACTION.size);
+  const saved = Buffer.alloc(SIGACTION_LAYOUT.size);
   sigaction(signals.SIGSEGV, null, saved);
   isActive = true;
   setTraps();
@@ -60,20 +60,20 @@ export function withTraps<Result>(work: () => Result): Result {
 export function suspendTraps(): void {
   sys.prctl(PR_SET_TSC, PR_TSC_ENABLE);
   sys.archPrctl(ARCH_SET_CPUID, 1);
-  fired[0] = 1;
+  firedFlag[0] = 1;
 }
 
 /** Call before a thread is resumed. */
 export function renewTraps(): void {
-  if (fired[0] === 1 && isActive) setTraps();
+  if (firedFlag[0] === 1 && isActive) setTraps();
 }
 
 function setTraps(): void {
   // A garbage collection between these calls reads the clock, which undoes those before it.
   do {
-    fired[0] = 0;
+    firedFlag[0] = 0;
     sigaction(signals.SIGSEGV, action, null);
     sys.prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
     sys.archPrctl(ARCH_SET_CPUID, 0);
-  } while (fired[0] !== 0);
+  } while (firedFlag[0] !== 0);
 }

@@ -1,13 +1,13 @@
 /** The parked threads that have a deadline, earliest first. */
 
 /** An element of the heap. Its deadline must not change while it is in the heap. */
-export interface Timed {
+export interface HeapElement {
   readonly deadline: number;
   /** The element's position, which only the heap sets, or -1. */
   heapIndex: number;
 }
 
-export class DeadlineHeap<Item extends Timed> {
+export class DeadlineHeap<Item extends HeapElement> {
   readonly #items: Item[] = [];
 
   get first(): Item | undefined {

@@ -30,7 +30,7 @@ export class GoMonitors {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #isGo: (thread: Thread) => boolean;
   readonly #monitors = new WeakMap<Process, Monitor>();
-  readonly #examined = new WeakSet<Thread>();
+  readonly #examinedThreads = new WeakSet<Thread>();
 
   constructor(clock: Pick<Clock, 'now'>, isGo = runsGo) {
     this.#clock = clock;
@@ -59,8 +59,8 @@ export class GoMonitors {
   }
 
   #examine(thread: Thread): void {
-    if (this.#examined.has(thread)) return;
-    this.#examined.add(thread);
+    if (this.#examinedThreads.has(thread)) return;
+    this.#examinedThreads.add(thread);
     if (this.#isGo(thread)) this.#monitors.set(thread.process, { thread, due: 0, promptSleeps: 0 });
   }
 }

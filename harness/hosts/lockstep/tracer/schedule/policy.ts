@@ -25,7 +25,7 @@ export interface Policy {
  */
 const SWITCH_ODDS = [2, 8, 8, 32];
 /** In ns. The variation gives each seed its own order of timers. */
-const SLACK = { least: 50_000, spread: 200_000 } as const;
+const TIMER_SLACK = { least: 50_000, spread: 200_000 } as const;
 
 export class RandomWalk implements Policy {
   readonly #streams: Streams;
@@ -52,7 +52,8 @@ export class RandomWalk implements Policy {
   }
 
   deadline(thread: Thread, until: number): number {
-    const late = until === Infinity ? until : until + SLACK.least + this.#streams.slack.int(SLACK.spread);
+    const late =
+      until === Infinity ? until : until + TIMER_SLACK.least + this.#streams.slack.int(TIMER_SLACK.spread);
     return this.#monitors?.adjust(thread, late) ?? late;
   }
 }

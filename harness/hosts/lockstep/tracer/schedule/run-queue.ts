@@ -8,9 +8,9 @@ export class RunQueue implements ThreadQueue {
   /** The runnable threads of programs. This and the other lists are in order of creation. */
   readonly ready: Thread[] = [];
   readonly #driver: Thread[] = [];
-  readonly #urgent: Thread[] = [];
+  readonly #urgentThreads: Thread[] = [];
   /** The threads that wait for descriptors. */
-  readonly #watching: Thread[] = [];
+  readonly #descriptorWaiters: Thread[] = [];
   readonly #deadlines = new DeadlineHeap<Thread>();
   /** An array of `pollfd`, and the thread of each element. */
   #pollSet = new Int32Array(256);
@@ -22,8 +22,8 @@ export class RunQueue implements ThreadQueue {
     const isActive = !thread.hasEnded && !thread.process.isStopped;
     setMember(this.ready, thread, isActive && wait === undefined && !isDriver);
     setMember(this.#driver, thread, isActive && wait === undefined && isDriver);
-    setMember(this.#urgent, thread, isActive && thread.isUrgent);
-    setMember(this.#watching, thread, isActive && wait?.descriptors !== undefined);
+    setMember(this.#urgentThreads, thread, isActive && thread.isUrgent);
+    setMember(this.#descriptorWaiters, thread, isActive && wait?.descriptors !== undefined);
     this.#deadlines.remove(thread);
     if (isActive && thread.deadline < Infinity) this.#deadlines.add(thread);
   }
@@ -31,9 +31,9 @@ export class RunQueue implements ThreadQueue {
   /** Wakes the threads whose descriptors are ready. `timeout` is in real ms. */
   poll(timeout: number): void {
     let count = 0;
-    for (const thread of this.#watching) {
+    for (const thread of this.#descriptorWaiters) {
       for (const [{ fd }, events] of thread.wait!.descriptors!) {
-        if (count * 2 === this.#pollSet.length) this.#pollSet = doubled(this.#pollSet);
+        if (count * 2 === this.#pollSet.length) this.#pollSet = withDoubleCapacity(this.#pollSet);
         this.#pollSet[count * 2] = fd;
         this.#pollSet[count * 2 + 1] = events;
         this.#polled[count++] = thread;
@@ -60,8 +60,8 @@ export class RunQueue implements ThreadQueue {
 
   /** Checks one thread at a time, because the first may take the signal. */
   #takeUrgent(isDriver: boolean): Thread | undefined {
-    if (this.#urgent.length === 0) return undefined;
-    for (const thread of this.#urgent.filter((each) => each.isDriver === isDriver)) {
+    if (this.#urgentThreads.length === 0) return undefined;
+    for (const thread of this.#urgentThreads.filter((each) => each.isDriver === isDriver)) {
       thread.isUrgent = false;
       if (thread.wait === undefined) return thread;
       if (!isInterrupted(thread, thread.wait)) continue;
@@ -95,7 +95,7 @@ function setMember(list: Thread[], thread: Thread, isMember: boolean): void {
   }
 }
 
-function doubled(array: Int32Array): Int32Array<ArrayBuffer> {
+function withDoubleCapacity(array: Int32Array): Int32Array<ArrayBuffer> {
   const larger = new Int32Array(array.length * 2);
   larger.set(array);
   return larger;

@@ -2,7 +2,7 @@
 import type { TracerEnd } from '../../protocol.ts';
 import { syscallName } from '../../syscall-names.ts';
 import { generalRegisters } from '../kernel/registers.ts';
-import { isStop, Stalled } from '../kernel/stops.ts';
+import { isStop, StalledThreadError } from '../kernel/stops.ts';
 import { signalName } from '../world/signals.ts';
 import { describe, type Thread } from '../world/thread.ts';
 import { Unsupported, type World } from '../world/world.ts';
@@ -12,7 +12,7 @@ import type { RunQueue } from './run-queue.ts';
 import { takeTurn, type TurnContext } from './turn.ts';
 
 /** The virtual duration of one step, in ns. */
-const STEP = 5000;
+const STEP_NS = 5000;
 /** How long to wait for input from the harness when nothing else can happen, in real ms. */
 const IDLE_POLL = 100;
 const MAX_LISTED = 8;
@@ -76,12 +76,12 @@ export class Scheduler implements TurnContext {
     const syscall = thread.position === 'elsewhere' ? -1 : thread.syscall;
     const { world } = this;
     if (!isDriver) world.beginStep(thread);
-    if (!isDriver) world.clock.now += STEP;
+    if (!isDriver) world.clock.now += STEP_NS;
     try {
       takeTurn(thread, this);
     } catch (error) {
       const reason = `${describe(thread)} ${reasonOf(error, thread)}`;
-      if (error instanceof Stalled && halt(thread))
+      if (error instanceof StalledThreadError && halt(thread))
         for (const observer of this.observers) observer.onStall?.(thread, error.isSpinning);
       return { kind: 'unsupported', reason };
     }
@@ -107,7 +107,7 @@ function halt(thread: Thread): boolean {
   try {
     return generalRegisters(thread.tid) !== undefined || isStop(thread.interrupt());
   } catch (error) {
-    if (error instanceof Stalled) return false;
+    if (error instanceof StalledThreadError) return false;
     throw error;
   }
 }
@@ -119,7 +119,7 @@ function reasonOf(error: unknown, thread: Thread): string {
   // Node.js throws these where the kernel, given the same arguments, would return an error.
   if (error instanceof RangeError || (error instanceof Error && 'syscall' in error))
     return `made the system call ${call}, which the tracer could not serve (${error.message})`;
-  if (!(error instanceof Stalled)) throw error;
+  if (!(error instanceof StalledThreadError)) throw error;
   return error.isSpinning
     ? `spins: after ${call} it made no system call at which another thread could run`
     : `is blocked in the kernel, in or after ${call}`;

@@ -9,7 +9,7 @@ import { EVENT, isStop, stopEvent, stopSignal } from '../kernel/stops.ts';
 import type { Tracee } from '../kernel/tracee.ts';
 
 /** A wait status that the kernel never reports: the thread is stopped in a loop that changes nothing. */
-export const IN_CYCLE = 0x7fff007f;
+export const IN_CYCLE_STATUS = 0x7fff007f;
 /** The maximum length of a detected loop, in instructions. */
 const MAX_CYCLE = 800;
 /** How many times the cycle must be seen. */
@@ -36,5 +36,5 @@ export function stopInCycle(thread: Tracee): number | undefined {
       return undefined;
     }
   }
-  return IN_CYCLE;
+  return IN_CYCLE_STATUS;
 }

@@ -6,10 +6,10 @@ import { afterExec } from '../exec.ts';
 import { emulateInstruction } from '../instructions.ts';
 import { CallError, signals, sys } from '../kernel/libc.ts';
 import { isInterrupted } from '../world/signals.ts';
-import { IN_CYCLE, stopInCycle } from './spin.ts';
-import { EVENT, isStop, Stalled, statFields, stopEvent, stopSignal } from '../kernel/stops.ts';
+import { IN_CYCLE_STATUS, stopInCycle } from './spin.ts';
+import { EVENT, isStop, StalledThreadError, statFields, stopEvent, stopSignal } from '../kernel/stops.ts';
 import { PASS, RESTART, type Outcome, type Thread, type Wait } from '../world/thread.ts';
-import { Ended } from '../kernel/tracee.ts';
+import { ThreadEndedError } from '../kernel/tracee.ts';
 import { Unsupported, type World } from '../world/world.ts';
 import type { Observer } from './observer.ts';
 import type { Policy } from './policy.ts';
@@ -24,7 +24,7 @@ const MAX_COUNTER_READS = 1000;
  * A spinning thread is put to sleep for 1 ms the first few times, and then for twice as long each time. If it still spins
  * after 4 s in all, the run ends.
  */
-const SPINS = { short: 10, most: 21 } as const;
+const SPIN_LIMITS = { short: 10, most: 21 } as const;
 /** A long series of quiet calls may be a loop that polls for a file, so the thread then sleeps for 1 ms at intervals. */
 const QUIET_SERIES = { from: 10_000, interval: 100 } as const;
 
@@ -51,7 +51,7 @@ export function takeTurn(thread: Thread, context: TurnContext): void {
       if (policy.preempts(thread, calls)) return;
     }
   } catch (error) {
-    if (!(error instanceof Ended)) throw error;
+    if (!(error instanceof ThreadEndedError)) throw error;
     thread.task = undefined;
     world.threads.processEnded(thread, error.status);
   }
@@ -119,13 +119,13 @@ function runToNextCall(thread: Thread, context: TurnContext): boolean {
       else threads.processEnded(thread, status);
       return false;
     }
-    if (status === IN_CYCLE) {
+    if (status === IN_CYCLE_STATUS) {
       const holdEnd = world.holds?.endOfBusyWait(thread, true);
-      if (holdEnd === undefined && ++thread.spins > SPINS.most) throw new Stalled(true);
+      if (holdEnd === undefined && ++thread.spins > SPIN_LIMITS.most) throw new StalledThreadError(true);
       world.cpu.spun(thread);
       park(
         thread,
-        { until: holdEnd ?? clock.after(MILLISECOND * 2 ** Math.max(0, thread.spins - SPINS.short)) },
+        { until: holdEnd ?? clock.after(MILLISECOND * 2 ** Math.max(0, thread.spins - SPIN_LIMITS.short)) },
         context,
       );
       return false;

@@ -2,13 +2,13 @@
 import { chmodSync, openSync, writeFileSync } from 'node:fs';
 import type { Skew } from '../../../../../nemesis/host.ts';
 import { EPOCH } from '../../protocol.ts';
-import { CODE, CODE_OFFSET, DATA, SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-code.ts';
+import { CODE, CODE_OFFSET, DATA_OFFSETS, SHARED_ADDRESS, SHARED_SIZE } from '../kernel/clock-code.ts';
 import { checked, sys, view } from '../kernel/libc.ts';
 import { ints, readLong, SECOND, writeLong, type Memory } from '../kernel/memory.ts';
 
 export const MILLISECOND = 1e6;
 /** The uptime at the start of a run, in seconds. */
-const UPTIME = 1000;
+const INITIAL_UPTIME = 1000;
 /** The uptime of a machine whose power has just returned, in seconds. */
 const BOOT_DURATION = 10;
 export const REALTIME = 0;
@@ -21,14 +21,14 @@ export const [PROCESS_CPU, THREAD_CPU] = [2, 3];
  * the clock ends. A few pairs take longer, as after an interrupt, so that a loop also ends that doubles some work until
  * it lasts up to 100 µs.
  */
-const READINGS = Array.from(
+const READING_DURATIONS = Array.from(
   { length: 32 },
   (_, index) => ({ 2: 1100, 6: 11_000, 12: 110_000 })[index >> 1] ?? 100,
 );
 /** How often a thread may read the clock without a system call before it yields. */
-const BUDGET = { program: 2000, driver: 100_000 } as const;
+const CLOCK_READ_BUDGET = { program: 2000, driver: 100_000 } as const;
 /** A deadline beyond this time counts as infinite, which keeps all times exact as doubles. */
-export const HORIZON = 100 * 86_400 * SECOND;
+export const MAX_DEADLINE = 100 * 86_400 * SECOND;
 
 /** The part of a group of processes that determines what their clocks show. */
 export interface ClockOwner {
@@ -54,32 +54,36 @@ export class Clock {
     const address = checked('mmap', sys.mmap(0, SHARED_SIZE, 3, 1, openSync(file, 'r+'), 0));
     this.#address = address;
     this.#page = Buffer.from(view(address, SHARED_SIZE));
-    ints(...READINGS).copy(this.#page, DATA.durations);
+    ints(...READING_DURATIONS).copy(this.#page, DATA_OFFSETS.durations);
   }
 
   /** Call before each step, with the CPU time of the process and the thread. Readings take `scale` times as long. */
   beginStep(processTime: number, threadTime: number, scale: number): void {
     this.#scale = scale;
-    writeLong(this.#page, DATA.reads, 0);
-    writeLong(this.#page, DATA.offsets + PROCESS_CPU * 8, processTime - this.now);
-    writeLong(this.#page, DATA.offsets + THREAD_CPU * 8, threadTime - this.now);
+    writeLong(this.#page, DATA_OFFSETS.reads, 0);
+    writeLong(this.#page, DATA_OFFSETS.offsets + PROCESS_CPU * 8, processTime - this.now);
+    writeLong(this.#page, DATA_OFFSETS.offsets + THREAD_CPU * 8, threadTime - this.now);
   }
 
   /** Call before a thread runs. The driver's work takes no time, so that it cannot affect the schedule. */
   show(owner: ClockOwner, cpu: number): void {
-    this.#page[DATA.cpu] = cpu;
-    writeLong(this.#page, DATA.now, this.now);
-    writeLong(this.#page, DATA.scale, owner.isDriver ? 0 : this.#scale);
-    writeLong(this.#page, DATA.budget, owner.isDriver ? BUDGET.driver : BUDGET.program);
+    this.#page[DATA_OFFSETS.cpu] = cpu;
+    writeLong(this.#page, DATA_OFFSETS.now, this.now);
+    writeLong(this.#page, DATA_OFFSETS.scale, owner.isDriver ? 0 : this.#scale);
+    writeLong(
+      this.#page,
+      DATA_OFFSETS.budget,
+      owner.isDriver ? CLOCK_READ_BUDGET.driver : CLOCK_READ_BUDGET.program,
+    );
     const boot = bootOf(owner);
     if (boot !== this.#shownBoot)
-      for (const id of UPTIME_CLOCKS) writeLong(this.#page, DATA.offsets + id * 8, -boot);
+      for (const id of UPTIME_CLOCKS) writeLong(this.#page, DATA_OFFSETS.offsets + id * 8, -boot);
     this.#shownBoot = boot;
     const skew = this.skewOf(owner);
     if (skew === this.#shownSkew) return;
     this.#shownSkew = skew;
     const offset = BigInt(EPOCH) * BigInt(SECOND) + BigInt(skew);
-    for (const id of WALL_CLOCKS) this.#page.writeBigInt64LE(offset, DATA.offsets + id * 8);
+    for (const id of WALL_CLOCKS) this.#page.writeBigInt64LE(offset, DATA_OFFSETS.offsets + id * 8);
   }
 
   /** Unmaps the shared pages from the tracer. */
@@ -90,21 +94,21 @@ export class Clock {
   /** Call after a thread has stopped. Returns whether it has read the clock. */
   collect(): boolean {
     const before = this.now;
-    this.now = Math.max(before, readLong(this.#page, DATA.now));
+    this.now = Math.max(before, readLong(this.#page, DATA_OFFSETS.now));
     return this.now > before;
   }
 
-  /** Whether the thread that has just stopped has reached its limit of clock reads (`BUDGET`). */
+  /** Whether the thread that has just stopped has reached its limit of clock reads (`CLOCK_READ_BUDGET`). */
   get isBudgetSpent(): boolean {
-    return readLong(this.#page, DATA.budget) <= 0;
+    return readLong(this.#page, DATA_OFFSETS.budget) <= 0;
   }
 
   /** Advances virtual time by the duration of one clock read. */
   tick(owner: ClockOwner): void {
     if (owner.isDriver) return;
-    const reads = readLong(this.#page, DATA.reads);
-    writeLong(this.#page, DATA.reads, reads + 1);
-    this.now += READINGS[reads < READINGS.length ? reads : reads & 7]! * this.#scale;
+    const reads = readLong(this.#page, DATA_OFFSETS.reads);
+    writeLong(this.#page, DATA_OFFSETS.reads, reads + 1);
+    this.now += READING_DURATIONS[reads < READING_DURATIONS.length ? reads : reads & 7]! * this.#scale;
   }
 
   skewOf({ skew }: ClockOwner): number {
@@ -121,7 +125,7 @@ export class Clock {
 
   /** Returns the virtual time after `duration` ns. */
   after(duration: number): number {
-    return duration > HORIZON ? Infinity : this.now + Math.max(0, duration);
+    return duration > MAX_DEADLINE ? Infinity : this.now + Math.max(0, duration);
   }
 
   /** Returns the virtual time at which clock `id` shows the `timespec` at `address`. */
@@ -141,29 +145,29 @@ export class Clock {
 
   /** Places bytes where the running thread can read them, and returns their address there. `at` is an offset. */
   lend(bytes: Uint8Array, at = 0): number {
-    this.#page.set(bytes, DATA.scratch + at);
-    return SHARED_ADDRESS + DATA.scratch + at;
+    this.#page.set(bytes, DATA_OFFSETS.scratch + at);
+    return SHARED_ADDRESS + DATA_OFFSETS.scratch + at;
   }
 
   /** Returns the address of an expired `timespec` or `timeval`. */
   get noTimeout(): number {
-    return SHARED_ADDRESS + DATA.zero;
+    return SHARED_ADDRESS + DATA_OFFSETS.zero;
   }
 
   /** Returns how far clock `id` is ahead of its origin plus the virtual time, in ns. */
   #offsetOf(id: number, owner: ClockOwner): number {
-    return WALL_CLOCKS.includes(id) ? this.skewOf(owner) : -bootOf(owner) - UPTIME * SECOND;
+    return WALL_CLOCKS.includes(id) ? this.skewOf(owner) : -bootOf(owner) - INITIAL_UPTIME * SECOND;
   }
 }
 
 /** Returns the virtual time at which the owner's uptime was 0. */
 export function bootOf({ restartedAt }: ClockOwner): number {
-  return restartedAt === undefined ? -UPTIME * SECOND : restartedAt - BOOT_DURATION * SECOND;
+  return restartedAt === undefined ? -INITIAL_UPTIME * SECOND : restartedAt - BOOT_DURATION * SECOND;
 }
 
 /** Returns the uptime at which the owner's first process could start, in seconds. */
 export function firstUptimeOf({ restartedAt }: ClockOwner): number {
-  return restartedAt === undefined ? UPTIME : BOOT_DURATION;
+  return restartedAt === undefined ? INITIAL_UPTIME : BOOT_DURATION;
 }
 
 /** Returns whether `id` names a clock that shows the wall time or the uptime. */
@@ -172,5 +176,5 @@ export function isSystemClock(id: number): boolean {
 }
 
 function originOf(id: number): number {
-  return WALL_CLOCKS.includes(id) ? EPOCH : UPTIME_CLOCKS.includes(id) ? UPTIME : 0;
+  return WALL_CLOCKS.includes(id) ? EPOCH : UPTIME_CLOCKS.includes(id) ? INITIAL_UPTIME : 0;
 }

@@ -28,7 +28,7 @@ export interface OpenFile {
 }
 
 /** A failed system call, thrown through `Files` so that it records nothing. */
-class Failed extends Error {
+class FailedCallError extends Error {
   readonly result: number;
 
   constructor(result: number) {
@@ -115,10 +115,10 @@ export class TracedDisk {
    */
   *operate(operation: FileOperation | undefined, perform: () => number | Task<number>): Task<number> {
     const { gate } = this;
-    while (gate.isHolding) yield* this.#until((done) => gate.defer(() => done(null)));
+    while (gate.isHolding) yield* this.#parkUntil((done) => gate.defer(() => done(null)));
     if (
       operation !== undefined &&
-      (yield* this.#until<boolean>((done) => gate.pass('before', operation, done)))
+      (yield* this.#parkUntil<boolean>((done) => gate.pass('before', operation, done)))
     )
       return -errno.EIO;
     let result: number;
@@ -127,12 +127,12 @@ export class TracedDisk {
       const started = perform();
       result = typeof started === 'number' ? started : yield* started;
     } catch (error) {
-      if (error instanceof Failed) return error.result;
+      if (error instanceof FailedCallError) return error.result;
       if (error instanceof Error && 'errno' in error) return -errnoOf(error);
       throw error;
     }
     if (operation !== undefined && result >= 0)
-      yield* this.#until((done) => gate.pass('after', operation, done));
+      yield* this.#parkUntil((done) => gate.pass('after', operation, done));
     return result;
   }
 
@@ -151,7 +151,9 @@ export class TracedDisk {
           ? files.syncFolder(file.id)
           : files.sync(handle, range);
     yield { until, ignoresSignals: true };
-    const error = yield* this.#until<unknown>((done) => this.health.sync(isSynced, () => done(null), done));
+    const error = yield* this.#parkUntil<unknown>((done) =>
+      this.health.sync(isSynced, () => done(null), done),
+    );
     if (error !== null) throw error;
     commit();
     this.mapped.synced(file?.id, range);
@@ -178,19 +180,21 @@ export class TracedDisk {
   }
 
   remove(file: string, execute: () => number): number {
-    this.files.folders.unlink(this.#idOf(dirname(file)), basename(file), () => succeed(execute));
+    this.files.folders.unlink(this.#idOf(dirname(file)), basename(file), () => requireSuccess(execute));
     return 0;
   }
 
   rename(file: string, to: string, execute: () => number): number {
     const [source, target] = [this.#idOf(dirname(file)), this.#idOf(dirname(to))];
-    this.files.folders.rename(source, basename(file), target, basename(to), true, () => succeed(execute));
+    this.files.folders.rename(source, basename(file), target, basename(to), true, () =>
+      requireSuccess(execute),
+    );
     return 0;
   }
 
   #erase(id: number, range: Range, execute: () => number, change: (perform: () => void) => void): number {
     let result = 0;
-    this.mapped.erasing(id, range, () => change(() => void (result = succeed(execute))));
+    this.mapped.erasing(id, range, () => change(() => void (result = requireSuccess(execute))));
     return result;
   }
 
@@ -199,7 +203,7 @@ export class TracedDisk {
   }
 
   /** Parks the thread until `start` has called its callback, and returns the callback's argument. */
-  *#until<T>(start: (done: (value: T) => void) => void): Task<T> {
+  *#parkUntil<T>(start: (done: (value: T) => void) => void): Task<T> {
     const results: T[] = [];
     start((value) => {
       results.push(value);
@@ -210,8 +214,8 @@ export class TracedDisk {
   }
 }
 
-function succeed(execute: () => number): number {
+function requireSuccess(execute: () => number): number {
   const result = execute();
-  if (result < 0) throw new Failed(result);
+  if (result < 0) throw new FailedCallError(result);
   return result;
 }

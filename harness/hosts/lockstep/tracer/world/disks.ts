@@ -10,13 +10,13 @@ import type { Threads } from './threads.ts';
 import type { Timers } from './timers.ts';
 
 /** A path relative to a disk's folder, which is itself `.`. */
-export interface Place {
+export interface DiskPath {
   readonly disk: TracedDisk;
   readonly file: string;
 }
 
 /** How the kernel shows the path of a file from `O_TMPFILE`. */
-const UNNAMED = /\/#\d+ \(deleted\)$/;
+const UNNAMED_FILE = /\/#\d+ \(deleted\)$/;
 
 export class Disks {
   readonly containers = new ContainerPaths();
@@ -52,7 +52,7 @@ export class Disks {
   }
 
   /** Resolves the symbolic links in all but the last part of `path`, as thread `tid` does, or else the tracer. */
-  at(path: string, tid?: number): Place | undefined {
+  at(path: string, tid?: number): DiskPath | undefined {
     if (this.#disks.size === 0) return undefined;
     let real: string;
     try {
@@ -93,7 +93,7 @@ export class Disks {
     const place = this.at(path);
     if (place?.disk === disk && disk.stat(place.file)?.ino === stat.ino) return disk.open(place.file);
     if (!stat.isFile()) return undefined;
-    const mayHaveName = stat.nlink > 0 || UNNAMED.test(path);
+    const mayHaveName = stat.nlink > 0 || UNNAMED_FILE.test(path);
     return disk.openInode(BigInt(stat.ino)) ?? (mayHaveName ? disk.openUnnamed(descriptor.fd) : undefined);
   }
 

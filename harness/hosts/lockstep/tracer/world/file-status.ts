@@ -44,7 +44,7 @@ const OVERFLOW_ID = 65_534;
 type Field = 'accessed' | 'modified' | 'changed' | 'born';
 /** Virtual times. `given` stands for an access time that a program has chosen, and that the kernel holds. */
 type Times = { [Name in Field]?: number | undefined } & { given?: boolean };
-type Setting = 'now' | 'omitted' | 'given';
+type TimeSetting = 'now' | 'omitted' | 'given';
 
 export class FileStatus {
   readonly #clock: Clock;
@@ -88,7 +88,7 @@ export class FileStatus {
   }
 
   /** Call after `utimensat`. */
-  timesSet(inode: string | undefined, accessed: Setting, modified: Setting): void {
+  timesSet(inode: string | undefined, accessed: TimeSetting, modified: TimeSetting): void {
     if (inode === undefined || (accessed === 'omitted' && modified === 'omitted')) return;
     const times = this.#timesOf(inode);
     if (accessed !== 'omitted')
@@ -102,9 +102,9 @@ export class FileStatus {
     const device = readLong(stat, STAT.device);
     const inode = inodeOf(stat);
     const type = stat.readUInt32LE(STAT.mode) & constants.S_IFMT;
-    if ((device & MAJOR) === 0) writeLong(stat, STAT.device, numbered(this.#devices, device));
+    if ((device & MAJOR) === 0) writeLong(stat, STAT.device, numberByAppearance(this.#devices, device));
     if (type === constants.S_IFIFO || type === constants.S_IFSOCK)
-      writeLong(stat, STAT.inode, numbered(this.#endpoints, inode));
+      writeLong(stat, STAT.inode, numberByAppearance(this.#endpoints, inode));
     // Most files of others belong to root, and programs such as `ssh` check that.
     for (const [index, field] of [STAT.user, STAT.group].entries())
       if (stat.readUInt32LE(field) === OVERFLOW_ID && ![0, OVERFLOW_ID].includes(this.#ownIds[index]!))
@@ -175,7 +175,7 @@ function virtual(time: number): Buffer {
 }
 
 /** Numbers keys in order of their first appearance. */
-function numbered<Key>(numbers: Map<Key, number>, key: Key): number {
+function numberByAppearance<Key>(numbers: Map<Key, number>, key: Key): number {
   if (!numbers.has(key)) numbers.set(key, numbers.size + 1);
   return numbers.get(key)!;
 }

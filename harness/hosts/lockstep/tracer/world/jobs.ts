@@ -22,9 +22,9 @@ export class Jobs {
   readonly uninterested = new WeakSet<Process>();
   readonly #threads: Threads;
   /** The last change of each process, until its parent has waited for it. */
-  readonly #unreported = new WeakMap<Process, JobChange>();
+  readonly #unreportedChanges = new WeakMap<Process, JobChange>();
   /** The change behind the pending SIGCHLD of each parent. */
-  readonly #signalled = new WeakMap<Process, JobChange>();
+  readonly #signalledChanges = new WeakMap<Process, JobChange>();
 
   constructor(threads: Threads) {
     this.#threads = threads;
@@ -67,8 +67,8 @@ export class Jobs {
     if (ITIMER_SIGNALS.includes(signal) && code === SI_USER && sender === process.pid)
       ints(SI_KERNEL, 0, 0, 0).copy(info, 8);
     if (signal !== signals.SIGCHLD) return;
-    const change = this.#signalled.get(receiver);
-    this.#signalled.delete(receiver);
+    const change = this.#signalledChanges.get(receiver);
+    this.#signalledChanges.delete(receiver);
     // The child's CPU times are real.
     if (code > 0) info.fill(0, 32, 48);
     else if (change !== undefined) infoOf(change).copy(info);
@@ -81,9 +81,9 @@ export class Jobs {
     keeps: boolean,
   ): JobChange | undefined {
     for (const child of this.#threads.processes.values()) {
-      const change = child.parentPid === parent.pid ? this.#unreported.get(child) : undefined;
+      const change = child.parentPid === parent.pid ? this.#unreportedChanges.get(child) : undefined;
       if (change === undefined || !isWanted(change)) continue;
-      if (!keeps) this.#unreported.delete(child);
+      if (!keeps) this.#unreportedChanges.delete(child);
       return change;
     }
     return undefined;
@@ -92,10 +92,10 @@ export class Jobs {
   #report(change: JobChange): void {
     const parent = this.#threads.processes.get(change.process.parentPid);
     if (parent === undefined || parent.group.isDriver) return;
-    this.#unreported.set(change.process, change);
+    this.#unreportedChanges.set(change.process, change);
     this.#threads.notify(PROCESS_CHANGED);
     if (this.uninterested.has(parent)) return;
-    this.#signalled.set(parent, change);
+    this.#signalledChanges.set(parent, change);
     sys.kill(parent.pid, signals.SIGCHLD);
     signalSent(parent);
   }

@@ -14,7 +14,7 @@ export class KernelSignals {
   /** The groups in which a process has opened a terminal. */
   readonly terminalUsers = new Set<Group>();
   readonly #threads: Threads;
-  readonly #noticed = new WeakMap<Process, bigint>();
+  readonly #noticedSignals = new WeakMap<Process, bigint>();
 
   constructor(threads: Threads) {
     this.#threads = threads;
@@ -29,9 +29,9 @@ export class KernelSignals {
         continue;
       const { pending, blocked } = masksOf(thread);
       // A blocked signal stays pending, and must not make its process urgent at every step.
-      if ((pending & ~(blocked & (this.#noticed.get(process) ?? 0n))) !== 0n && !process.isStopped)
+      if ((pending & ~(blocked & (this.#noticedSignals.get(process) ?? 0n))) !== 0n && !process.isStopped)
         signalSent(process);
-      this.#noticed.set(process, pending);
+      this.#noticedSignals.set(process, pending);
     }
   }
 

@@ -15,7 +15,7 @@ export class Links {
   /** Endpoints by address. Traffic from or to other addresses is never affected. */
   endpoints: Readonly<Record<string, string>> = {};
   readonly #states = new Map<string, LinkState>();
-  readonly #ofConnection = new WeakMap<Descriptor, LinkState | null>();
+  readonly #linkByConnection = new WeakMap<Descriptor, LinkState | null>();
 
   get hasFaults(): boolean {
     for (const { cut, shape } of this.#states.values()) if (cut !== undefined || shape !== null) return true;
@@ -34,11 +34,11 @@ export class Links {
 
   /** Returns the link of a TCP connection. */
   of(socket: Descriptor): LinkState | undefined {
-    const known = this.#ofConnection.get(socket);
+    const known = this.#linkByConnection.get(socket);
     if (known !== undefined) return known ?? undefined;
     const peer = peerOf(socket);
     const link = peer && this.to(peer, socket, undefined);
-    if (peer !== undefined) this.#ofConnection.set(socket, link ?? null);
+    if (peer !== undefined) this.#linkByConnection.set(socket, link ?? null);
     return link;
   }
 

@@ -10,7 +10,7 @@ import { dataPages, PAGE, touches, ZERO_PAGE, type Pages, type Range } from '../
 const MAX_COPY = 16 * 1024 * 1024;
 const WHOLE_FILE: Range = { from: 0, to: Infinity };
 
-interface Mapped {
+interface MappedFile {
   readonly handle: number;
   /** Undefined if the file is too large. */
   pages: Pages | undefined;
@@ -19,7 +19,7 @@ interface Mapped {
 export class MappedFiles {
   readonly #files: Files;
   /** By inode id. */
-  readonly #mapped = new Map<number, Mapped>();
+  readonly #filesByInode = new Map<number, MappedFile>();
 
   constructor(files: Files) {
     this.#files = files;
@@ -27,19 +27,19 @@ export class MappedFiles {
 
   /** Call when a file is mapped for writing. */
   add(id: number): void {
-    if (this.#mapped.has(id)) return;
+    if (this.#filesByInode.has(id)) return;
     const handle = this.#files.open(id, true);
-    this.#mapped.set(id, { handle, pages: copyOf(handle, WHOLE_FILE) });
+    this.#filesByInode.set(id, { handle, pages: copyOf(handle, WHOLE_FILE) });
   }
 
   /** Call after a sync of one file or a part of it, or of all files. */
   synced(id?: number, range = WHOLE_FILE): void {
-    for (const [each, mapped] of this.#mapped) if ((id ?? each) === each) refresh(mapped, range);
+    for (const [each, mapped] of this.#filesByInode) if ((id ?? each) === each) refresh(mapped, range);
   }
 
   /** Runs `change`, which removes a range of a file, after the stores that came before it are in the undo log. */
   erasing(id: number, range: Range, change: () => void): void {
-    const mapped = this.#mapped.get(id);
+    const mapped = this.#filesByInode.get(id);
     if (mapped !== undefined) this.#recordStores(mapped, range);
     change();
     if (mapped !== undefined) refresh(mapped, range);
@@ -47,14 +47,14 @@ export class MappedFiles {
 
   /** Enters all unsynced stores into the undo logs. Call at a power loss, which ends all mappings. */
   recordChanges(): void {
-    for (const mapped of this.#mapped.values()) {
+    for (const mapped of this.#filesByInode.values()) {
       this.#recordStores(mapped, WHOLE_FILE);
       this.#files.close(mapped.handle);
     }
-    this.#mapped.clear();
+    this.#filesByInode.clear();
   }
 
-  #recordStores({ handle, pages }: Mapped, range: Range): void {
+  #recordStores({ handle, pages }: MappedFile, range: Range): void {
     const now = pages && copyOf(handle, range);
     if (pages === undefined || now === undefined) return;
     const { size } = fstatSync(handle);
@@ -68,7 +68,7 @@ export class MappedFiles {
   }
 }
 
-function refresh(mapped: Mapped, range: Range): void {
+function refresh(mapped: MappedFile, range: Range): void {
   const { handle, pages } = mapped;
   const fresh = copyOf(handle, pages === undefined ? WHOLE_FILE : range);
   if (fresh !== undefined)

@@ -8,10 +8,10 @@ export interface MappedRange extends Range {
   readonly inode: bigint;
 }
 
-const SHARED = /^(\w+)-(\w+) ...s (\w+) (\w+):(\w+) (\d+)/gm;
+const SHARED_MAPPING_LINE = /^(\w+)-(\w+) ...s (\w+) (\w+):(\w+) (\d+)/gm;
 
 export function sharedMappingsIn(tid: number, addresses: Range): readonly MappedRange[] {
-  return [...readFileSync(`/proc/${tid}/maps`, 'utf8').matchAll(SHARED)].flatMap((match) => {
+  return [...readFileSync(`/proc/${tid}/maps`, 'utf8').matchAll(SHARED_MAPPING_LINE)].flatMap((match) => {
     const [start = 0, end = 0, offset = 0, major = 0, minor = 0] = match
       .slice(1, 6)
       .map((hex) => parseInt(hex, 16));

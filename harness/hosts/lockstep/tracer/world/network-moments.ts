@@ -42,13 +42,13 @@ export class NetworkMoments {
   }
 
   isWatched(thread: Thread, operation: Moment['operation']): boolean {
-    return this.#watches.size > 0 && this.#waiting(thread, operation).length > 0;
+    return this.#watches.size > 0 && this.#watchesOf(thread, operation).length > 0;
   }
 
   /** Call after `socket` was connected or accepted. Waits if that reaches a moment. */
   *established(thread: Thread, socket: Descriptor, operation: 'connect' | 'accept'): Task<void> {
     if (!this.#leadsToNode(socket)) return;
-    for (const watch of this.#waiting(thread, operation)) yield* this.#occur(watch, thread);
+    for (const watch of this.#watchesOf(thread, operation)) yield* this.#occur(watch, thread);
   }
 
   /**
@@ -62,7 +62,7 @@ export class NetworkMoments {
     now: number,
   ): { readonly after: number; readonly task: Task<void> } | undefined {
     if (!this.#leadsToNode(socket)) return undefined;
-    for (const watch of this.#waiting(thread, 'transfer')) {
+    for (const watch of this.#watchesOf(thread, 'transfer')) {
       const { bytes: limit = TRANSFER_BYTES } = watch.moment;
       const last = watch.transfers.get(socket);
       const sent = last !== undefined && now - last.at <= MAX_GAP ? last.bytes : 0;
@@ -87,7 +87,7 @@ export class NetworkMoments {
     return (this.#links.of(socket)?.to ?? CLIENTS) !== CLIENTS;
   }
 
-  #waiting({ process }: Thread, operation: Moment['operation']): Watch[] {
+  #watchesOf({ process }: Thread, operation: Moment['operation']): Watch[] {
     return [...this.#watches.values()].filter(
       ({ node, moment, left }) => node === process.group.name && moment.operation === operation && left > 0,
     );

@@ -14,15 +14,15 @@ import { Outbox } from './outbox.ts';
 import { disconnect, hostOf, localOf, portOf, send, typeOf, withHost, withPort } from './sockets.ts';
 import type { Timers } from './timers.ts';
 
-const PORTS = { first: 32_768, count: 28_000 } as const;
+const EPHEMERAL_PORTS = { first: 32_768, count: 28_000 } as const;
 /** What TCP takes to resend a lost segment, and how long a reordered datagram is held, in ms. */
 const RESEND_DELAY = 200;
 const REORDER_DELAY = 10;
 /** The size of a segment without data. */
-const HEADER = 60;
+const SEGMENT_HEADER_SIZE = 60;
 /** First bytes of IPv4 addresses. */
 const [LOOPBACK, MULTICAST] = [127, 224];
-const ODDS = 1 << 30;
+const RANDOM_RESOLUTION = 1 << 30;
 
 interface Attempt {
   readonly socket: Descriptor;
@@ -59,12 +59,12 @@ export class Network {
   cut(links: readonly Link[], mode: CutMode): void {
     if (mode === 'discard') throw new Error('a program has no messages of a known form to discard');
     for (const link of links) this.links.get(link).cut = mode;
-    this.#changed();
+    this.#onLinksChanged();
   }
 
   heal(links: readonly Link[]): void {
     for (const link of links) this.links.get(link).cut = undefined;
-    this.#changed();
+    this.#onLinksChanged();
   }
 
   shape(links: readonly Link[], shape: Shape | null): void {
@@ -81,8 +81,8 @@ export class Network {
   /** Binds to the next free port, where the kernel would pick one at random. Returns the result of `bind`. */
   bindToNextPort(socket: Descriptor, address = localOf(socket)): number {
     let result = -errno.EADDRINUSE;
-    for (let tries = 0; tries < PORTS.count && result === -errno.EADDRINUSE; tries++) {
-      const port = PORTS.first + (this.#ports++ % PORTS.count);
+    for (let tries = 0; tries < EPHEMERAL_PORTS.count && result === -errno.EADDRINUSE; tries++) {
+      const port = EPHEMERAL_PORTS.first + (this.#ports++ % EPHEMERAL_PORTS.count);
       result = sys.bind(socket.fd, withPort(address, port), address.length);
     }
     return result;
@@ -109,11 +109,11 @@ export class Network {
   }
 
   countHandshake(link: LinkState): void {
-    link.offered += HEADER;
+    link.offered += SEGMENT_HEADER_SIZE;
     if (link.cut !== undefined) return;
-    link.delivered += HEADER;
+    link.delivered += SEGMENT_HEADER_SIZE;
     const reverse = this.links.get({ from: link.to, to: link.from });
-    if (reverse.cut !== undefined) reverse.offered += HEADER;
+    if (reverse.cut !== undefined) reverse.offered += SEGMENT_HEADER_SIZE;
   }
 
   /** Leaves a non-blocking socket connecting until the link heals. Returns the result of `connect`. */
@@ -154,13 +154,16 @@ export class Network {
       link.delivered += bytes.length;
       return false;
     }
-    if (this.#strikes(link, shape.loss)) return true;
-    for (let copies = this.#strikes(link, shape.duplicate) ? 2 : 1; copies > 0; copies--) {
+    if (this.#faultOccurs(link, shape.loss)) return true;
+    for (let copies = this.#faultOccurs(link, shape.duplicate) ? 2 : 1; copies > 0; copies--) {
       const copy = socket.duplicate();
-      this.#timers.set(this.#arrival(shape, this.#strikes(link, shape.reorder) ? REORDER_DELAY : 0), () => {
-        if (link.cut === undefined) link.delivered += Math.max(0, send(copy, bytes, address));
-        copy.close();
-      });
+      this.#timers.set(
+        this.#arrival(shape, this.#faultOccurs(link, shape.reorder) ? REORDER_DELAY : 0),
+        () => {
+          if (link.cut === undefined) link.delivered += Math.max(0, send(copy, bytes, address));
+          copy.close();
+        },
+      );
     }
     return true;
   }
@@ -196,25 +199,25 @@ export class Network {
     this.#outboxes.set(inode, outbox);
     const { shape } = link;
     // TCP hides duplicated and reordered segments, and turns a lost one into a delay.
-    const isLost = this.#strikes(link, shape?.loss);
-    this.#strikes(link, shape?.duplicate);
-    const extra = (isLost ? RESEND_DELAY : 0) + (this.#strikes(link, shape?.reorder) ? REORDER_DELAY : 0);
+    const isLost = this.#faultOccurs(link, shape?.loss);
+    this.#faultOccurs(link, shape?.duplicate);
+    const extra = (isLost ? RESEND_DELAY : 0) + (this.#faultOccurs(link, shape?.reorder) ? REORDER_DELAY : 0);
     outbox.add(content, shape === null ? this.#clock.now : this.#arrival(shape, extra));
     return true;
   }
 
-  #strikes(link: LinkState, probability = 0): boolean {
-    const strikes = probability > 0 && this.#random.int(ODDS) < probability * ODDS;
+  #faultOccurs(link: LinkState, probability = 0): boolean {
+    const strikes = probability > 0 && this.#random.int(RANDOM_RESOLUTION) < probability * RANDOM_RESOLUTION;
     if (strikes) link.mangled++;
     return strikes;
   }
 
   #arrival({ delay, jitter }: Shape, extra: number): number {
-    const ms = delay + extra + (jitter * this.#random.int(ODDS)) / ODDS;
+    const ms = delay + extra + (jitter * this.#random.int(RANDOM_RESOLUTION)) / RANDOM_RESOLUTION;
     return this.#clock.now + Math.round(ms * MILLISECOND);
   }
 
-  #changed(): void {
+  #onLinksChanged(): void {
     for (const outbox of [...this.#outboxes.values()]) outbox.flush();
     this.#attempts = this.#attempts.filter(({ socket, address, link }) => {
       if (socket.fd < 0) return false;

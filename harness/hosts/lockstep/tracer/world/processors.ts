@@ -9,8 +9,8 @@ import { checked, sys } from '../kernel/libc.ts';
 import type { Thread } from './thread.ts';
 
 /** A seed picks one of these. More processors add idle threads, and few schedules that four do not have. */
-const COUNTS = [1, 2, 4, 4];
-const FIRST = [0];
+const PROCESSOR_COUNTS = [1, 2, 4, 4];
+const FIRST_PROCESSOR = [0];
 export const CPU_FOLDER = '/sys/devices/system/cpu';
 
 export class Processors {
@@ -18,14 +18,14 @@ export class Processors {
   /** The numbers of all processors. */
   readonly all: readonly number[];
 
-  constructor(random: Random, count = COUNTS[random.int(COUNTS.length)]!) {
+  constructor(random: Random, count = PROCESSOR_COUNTS[random.int(PROCESSOR_COUNTS.length)]!) {
     this.count = count;
     this.all = Array.from({ length: count }, (_, cpu) => cpu);
   }
 
   /** The driver always has one processor, so that its threads do not depend on the seed. */
   allowedFor(thread: Thread): readonly number[] {
-    return thread.isDriver ? FIRST : (thread.affinity ?? this.all);
+    return thread.isDriver ? FIRST_PROCESSOR : (thread.affinity ?? this.all);
   }
 
   /** Returns the processor that `thread` appears to run on. */

@@ -11,14 +11,14 @@ import { describe, type Process, type Thread } from './thread.ts';
 const callsOf = (names: string): ReadonlySet<number> => new Set(words(names).map(syscallNumber));
 const WRITES = callsOf('write writev');
 /** The calls of a program that is ending. */
-const ENDING = callsOf('exit exit_group futex kill tkill tgkill wait4 waitid');
+const EXIT_CALLS = callsOf('exit exit_group futex kill tkill tgkill wait4 waitid');
 /** The calls of a parent that collects the output of a failed child. */
-const COLLECTING = callsOf('read poll ppoll select pselect6 epoll_wait epoll_pwait rt_sigsuspend');
+const COLLECTING_CALLS = callsOf('read poll ppoll select pselect6 epoll_wait epoll_pwait rt_sigsuspend');
 /** For how many of a process's steps a refusal counts as the cause, if the process has not named the error, and if it has. */
 const STEPS = { silent: 100, named: 2000 } as const;
 /** Longer writes are data, not messages. */
 const MAX_MESSAGE = 16_384;
-const CRASHES: readonly number[] = [
+const CRASH_SIGNALS: readonly number[] = [
   signals.SIGABRT,
   signals.SIGSEGV,
   signals.SIGBUS,
@@ -69,10 +69,10 @@ export class Refusals {
     if (refusal === undefined || refusal.stepsLeft === 0) return;
     const { syscall } = thread;
     const isEnding =
-      ENDING.has(syscall) ||
+      EXIT_CALLS.has(syscall) ||
       (WRITES.has(syscall) && [1, 2].includes(thread.int(0))) ||
       (refusal.isInherited &&
-        COLLECTING.has(syscall) &&
+        COLLECTING_CALLS.has(syscall) &&
         (thread.task === undefined || thread.wakeup !== 'timeout'));
     refusal.stepsLeft = refusal.isNamed || isEnding ? refusal.stepsLeft - 1 : 0;
   }
@@ -94,7 +94,7 @@ export class Refusals {
   processEnded(process: Process, status: number, parent: Process | 'root' | undefined): void {
     const refusal = this.#latest.get(process);
     this.#latest.delete(process);
-    const hasFailed = (status & 0x7f) === 0 ? status !== 0 : CRASHES.includes(status & 0x7f);
+    const hasFailed = (status & 0x7f) === 0 ? status !== 0 : CRASH_SIGNALS.includes(status & 0x7f);
     if (refusal === undefined || refusal.stepsLeft === 0 || !hasFailed || parent === undefined) return;
     if (parent === 'root' || parent.group.isDriver) this.fatal ??= refusal.description;
     else

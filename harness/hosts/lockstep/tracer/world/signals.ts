@@ -29,7 +29,7 @@ export const ITIMER_SIGNALS: readonly number[] = [signals.SIGALRM, signals.SIGVT
 const IGNORED_BY_DEFAULT = [signals.SIGCHLD, signals.SIGCONT, signals.SIGURG, signals.SIGWINCH]
   .map(signalBit)
   .reduce((all, bit) => all | bit);
-const MASKS = /SigPnd:\t(\w+)\nShdPnd:\t(\w+)\nSigBlk:\t(\w+)\nSigIgn:\t(\w+)\nSigCgt:\t(\w+)/;
+const SIGNAL_MASK_LINES = /SigPnd:\t(\w+)\nShdPnd:\t(\w+)\nSigBlk:\t(\w+)\nSigIgn:\t(\w+)\nSigCgt:\t(\w+)/;
 
 /** Replaces a signalfd, whose readiness the kernel would compute from the signals of the tracer that polls it. */
 export class SignalDescriptor implements Substitute {
@@ -90,7 +90,8 @@ export function masksOf({
   tid,
   process,
 }: Thread): Record<'pending' | 'blocked' | 'ignored' | 'caught', bigint> {
-  const found = MASKS.exec(readFileSync(`/proc/${process.pid}/task/${tid}/status`, 'latin1')) ?? [];
+  const found =
+    SIGNAL_MASK_LINES.exec(readFileSync(`/proc/${process.pid}/task/${tid}/status`, 'latin1')) ?? [];
   const mask = (index: number): bigint => BigInt(`0x${found[index] ?? 0}`);
   return { pending: mask(1) | mask(2), blocked: mask(3), ignored: mask(4), caught: mask(5) };
 }

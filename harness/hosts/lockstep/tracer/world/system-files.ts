@@ -8,7 +8,7 @@ import type { Thread } from './thread.ts';
 import type { World } from './world.ts';
 
 /** The memory that programs are told of, in bytes. */
-export const MEMORY = 4 * 1024 ** 3;
+export const MEMORY_BYTES = 4 * 1024 ** 3;
 const RESIDENT_PAGES = 16_384;
 
 /** Open the real file. */
@@ -24,8 +24,8 @@ interface Request {
   readonly world: World;
 }
 
-const PROCESS = String.raw`/proc/\d+(?:/task/\d+)?`;
-const withoutCounts = ({ path }: Request): string => real(path).replace(/(?<=\s|:)\d+(?=\s)/g, '0');
+const PROCESS_FOLDER = String.raw`/proc/\d+(?:/task/\d+)?`;
+const withoutCounts = ({ path }: Request): string => readRealFile(path).replace(/(?<=\s|:)\d+(?=\s)/g, '0');
 const uptimeOf = ({ thread, world }: Request): number => world.clock.uptimeOf(thread.process.group);
 const kilobytes = (fields: Record<string, number>): string =>
   Object.entries(fields)
@@ -35,15 +35,18 @@ const kilobytes = (fields: Record<string, number>): string =>
 /** The first match applies. */
 const FILES: readonly (readonly [pattern: string, contents: Contents | ((request: Request) => Contents)])[] =
   [
-    [`${PROCESS}/stat`, processStat],
-    [`${PROCESS}/status`, processStatus],
-    [`${PROCESS}/statm`, `${RESIDENT_PAGES * 4} ${RESIDENT_PAGES} 0 0 0 ${RESIDENT_PAGES} 0\n`],
-    [`${PROCESS}/(io|schedstat|sched)|(/proc|${PROCESS})/net/(dev|snmp6?|netstat|sockstat6?)`, withoutCounts],
-    [`${PROCESS}/(smaps|smaps_rollup|numa_maps|pagemap)`, ''],
-    [`${PROCESS}/cgroup`, '0::/\n'],
-    [`${PROCESS}/mountinfo`, '1 0 0:1 / / rw - ext4 /dev/root rw\n'],
-    [`(/proc|${PROCESS})/mounts|/etc/mtab`, '/dev/root / ext4 rw 0 0\n'],
-    [`${PROCESS}(/.*)?`, REAL],
+    [`${PROCESS_FOLDER}/stat`, processStat],
+    [`${PROCESS_FOLDER}/status`, processStatus],
+    [`${PROCESS_FOLDER}/statm`, `${RESIDENT_PAGES * 4} ${RESIDENT_PAGES} 0 0 0 ${RESIDENT_PAGES} 0\n`],
+    [
+      `${PROCESS_FOLDER}/(io|schedstat|sched)|(/proc|${PROCESS_FOLDER})/net/(dev|snmp6?|netstat|sockstat6?)`,
+      withoutCounts,
+    ],
+    [`${PROCESS_FOLDER}/(smaps|smaps_rollup|numa_maps|pagemap)`, ''],
+    [`${PROCESS_FOLDER}/cgroup`, '0::/\n'],
+    [`${PROCESS_FOLDER}/mountinfo`, '1 0 0:1 / / rw - ext4 /dev/root rw\n'],
+    [`(/proc|${PROCESS_FOLDER})/mounts|/etc/mtab`, '/dev/root / ext4 rw 0 0\n'],
+    [`${PROCESS_FOLDER}(/.*)?`, REAL],
     ['/proc/stat', machineStat],
     [
       '/proc/uptime',
@@ -63,7 +66,7 @@ const FILES: readonly (readonly [pattern: string, contents: Contents | ((request
     ['/proc/sys/kernel/random/entropy_avail', '256\n'],
     ['/proc(/(sys|net)(/.*)?|/(version|filesystems|cmdline|devices|misc))?', REAL],
     // A program from an image has its own /sys, so it gets a copy of the file.
-    [`${CPU_FOLDER}(/.*)?`, ({ path }) => (statSync(path).isFile() ? real(path) : REAL)],
+    [`${CPU_FOLDER}(/.*)?`, ({ path }) => (statSync(path).isFile() ? readRealFile(path) : REAL)],
     ['/sys/kernel/mm/transparent_hugepage/(enabled|defrag|hpage_pmd_size)', REAL],
     ['/(proc|sys)/.*', MISSING],
   ];
@@ -86,7 +89,7 @@ export function systemFile(given: string, thread: Thread, world: World): Content
   }
 }
 
-function real(path: string): string {
+function readRealFile(path: string): string {
   return readFileSync(path, 'latin1');
 }
 
@@ -100,7 +103,7 @@ function stateOf({ path, thread, world }: Request, shown: string): string {
 
 /** Replaces the counts of faults, the times, the memory sizes and the processor. */
 function processStat(request: Request): string {
-  const stat = real(request.path);
+  const stat = readRealFile(request.path);
   const end = stat.lastIndexOf(')') + 2;
   const fields = stat.slice(end).split(' ');
   fields[0] = stateOf(request, fields[0]!);
@@ -126,7 +129,7 @@ function subjectOf({ path, thread, world }: Request): Thread {
 
 function processStatus(request: Request): string {
   const allowed = request.world.processors.allowedFor(subjectOf(request));
-  return real(request.path)
+  return readRealFile(request.path)
     .replace(/^State:\t(.).*$/m, (_, shown: string) => `State:\t${stateOf(request, shown)} (traced)`)
     .replace(/^((?:Vm|Rss)\w+:).*$/gm, `$1\t${RESIDENT_PAGES * 4} kB`)
     .replace(/^(TracerPid:|\w*ctxt_switches:).*$/gm, '$1\t0')
@@ -145,7 +148,7 @@ function machineStat(request: Request): string {
 }
 
 function memoryInfo(): string {
-  const free = MEMORY * 0.75;
+  const free = MEMORY_BYTES * 0.75;
   const unused = {
     Buffers: 0,
     Cached: 0,
@@ -157,7 +160,7 @@ function memoryInfo(): string {
     Slab: 0,
   };
   return kilobytes({
-    MemTotal: MEMORY,
+    MemTotal: MEMORY_BYTES,
     MemFree: free,
     MemAvailable: free,
     ...unused,

@@ -73,7 +73,7 @@ export const DEFAULT_PRIORITY: Priority = { nice: 0, policy: 0, realTime: 0, io:
 export const RESET_ON_FORK = 0x40000000;
 
 /** Returns the attributes of a new thread or process. */
-export function inherited(parent: Priority): Priority {
+export function inheritedPriority(parent: Priority): Priority {
   if ((parent.policy & RESET_ON_FORK) === 0) return parent;
   return parent.realTime > 0
     ? { ...DEFAULT_PRIORITY, io: parent.io }

@@ -2,7 +2,7 @@
 import type { Random } from '../../../../../nemesis/random.ts';
 import { signals, sys } from '../kernel/libc.ts';
 import { isStop, type Stops } from '../kernel/stops.ts';
-import { inherited, Process, Thread, type Group, type ThreadQueue } from './thread.ts';
+import { inheritedPriority, Process, Thread, type Group, type ThreadQueue } from './thread.ts';
 
 /** The channel that is notified whenever a process ends, stops or continues. */
 export const PROCESS_CHANGED = 'process changed';
@@ -74,7 +74,7 @@ export class Threads {
     const child = isThread ? this.#add(tid, process) : this.addProcess(tid, process.group, process);
     if (!isThread && parent.hasClonedMemory(process.memory)) child.process.memoryId = process.memoryId;
     child.affinity = parent.affinity;
-    child.priority = inherited(parent.priority);
+    child.priority = inheritedPriority(parent.priority);
     return child;
   }
 

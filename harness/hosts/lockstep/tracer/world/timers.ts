@@ -1,5 +1,5 @@
 /** The tracer's own timers in virtual time: timers of programs, and deliveries over slow links. */
-import { HORIZON } from './clock.ts';
+import { MAX_DEADLINE } from './clock.ts';
 
 interface Timer {
   readonly at: number;
@@ -47,7 +47,7 @@ export class IntervalTimer {
   readonly clockId: number;
   readonly base: TimeBase;
   readonly #fire: (expirations: number) => void;
-  #at: number | undefined;
+  #deadline: number | undefined;
   #cancel: (() => void) | undefined;
 
   constructor(base: TimeBase, fire: (expirations: number) => void, clockId = 0) {
@@ -58,19 +58,19 @@ export class IntervalTimer {
 
   /** The ns until the next expiration, or 0 if the timer is not armed. */
   get remaining(): number {
-    return this.#at === undefined ? 0 : Math.max(1000, this.#at - this.base.now());
+    return this.#deadline === undefined ? 0 : Math.max(1000, this.#deadline - this.base.now());
   }
 
   disarm(): void {
     this.#cancel?.();
-    this.#at = undefined;
+    this.#deadline = undefined;
   }
 
   arm(at: number, interval = 0, earliest = at): void {
     this.disarm();
-    this.#at = at;
+    this.#deadline = at;
     this.interval = interval;
-    if (at - this.base.now() > HORIZON) return;
+    if (at - this.base.now() > MAX_DEADLINE) return;
     this.#cancel = this.base.timers.set(Math.max(at, earliest), () => {
       const now = this.base.now();
       const expirations = interval > 0 ? 1 + Math.floor((now - at) / interval) : 1;
