@@ -12,7 +12,7 @@ import { readHistory } from '../history/reader.ts';
 import { GeneratedSource } from '../harness/runner/generated-source.ts';
 import { Load } from '../harness/runner/load.ts';
 import { RealTime } from '../harness/runner/real-time.ts';
-import { PerSecondStats } from '../harness/runner/seconds.ts';
+import { PerSecondStats } from '../harness/runner/per-second-stats.ts';
 import { randomOf } from '../nemesis/random.ts';
 import type { ClientEnv, System } from '../systems/contract.ts';
 import { workloads } from '../workloads/index.ts';

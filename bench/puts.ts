@@ -4,7 +4,7 @@ import { HistoryWriter } from '../history/writer.ts';
 import { GeneratedSource } from '../harness/runner/generated-source.ts';
 import { Load } from '../harness/runner/load.ts';
 import { RealTime } from '../harness/runner/real-time.ts';
-import { PerSecondStats } from '../harness/runner/seconds.ts';
+import { PerSecondStats } from '../harness/runner/per-second-stats.ts';
 import { randomOf } from '../nemesis/random.ts';
 import type { ClientEnv, SystemConfig, SystemTraits } from '../systems/contract.ts';
 import { workloads } from '../workloads/index.ts';

@@ -8,7 +8,7 @@
 import { execa } from 'execa';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { compareWithBuild, serve } from './sim/beside.ts';
+import { compareWithBuild, serve } from './sim/compare-builds.ts';
 import { runnerIn, seedsOf } from './sim/build.ts';
 
 const { values } = parseArgs({

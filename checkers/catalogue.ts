@@ -5,7 +5,7 @@ import type { Json } from '../history/op.ts';
 import { BANK_FUNCTIONS, bank } from './objects/bank.ts';
 import { COUNTER_FUNCTIONS, counterBounds, type CounterOptions } from './objects/counter-bounds.ts';
 import { ECHO_FUNCTIONS, echo } from './objects/echo.ts';
-import { ConvergenceChecker } from './objects/everywhere.ts';
+import { ConvergenceChecker } from './objects/convergence.ts';
 import { FinalSum } from './objects/final-sum.ts';
 import { gfsRegions, REGION_FUNCTIONS } from './gfs/gfs-regions.ts';
 import { RECORD_FUNCTIONS, recordAppend } from './gfs/record-append.ts';

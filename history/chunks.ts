@@ -7,7 +7,7 @@ import { Readable } from 'node:stream';
 import { constants, createGunzip } from 'node:zlib';
 import { contentOf, fromBlocks } from './blocks.ts';
 import { HistoryFormatError } from './malformed.ts';
-import { isReadOnce, keptCopy } from './once.ts';
+import { isReadOnce, keptCopy } from './read-once.ts';
 import { utf8Of } from './utf16.ts';
 import { unpackedZstd } from './zstd.ts';
 

@@ -8,7 +8,7 @@ import type { KeySource, Parser } from './formats/parser.ts';
 import { isRunHistory } from './long.ts';
 import { HistoryFormatError, type TornLine } from './malformed.ts';
 import type { Op } from './op.ts';
-import { isReadOnce } from './once.ts';
+import { isReadOnce } from './read-once.ts';
 import { Processes } from './processes.ts';
 
 export { HistoryFormatError, type TornLine } from './malformed.ts';

@@ -16,7 +16,7 @@
  *
  * Each change is tracked until it is undone, so `releaseAll` leaves nothing behind.
  */
-import { extendObject } from '../history/extended.ts';
+import { extendObject } from '../history/extend-object.ts';
 import type { NodeId } from '../systems/contract.ts';
 import type { Clock } from './clock.ts';
 import { combineShapes, combineSkews, combineDiskFaults, errorAt, type SkewSince } from './composition.ts';

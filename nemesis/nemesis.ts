@@ -17,13 +17,13 @@
  * However the run ends, the process `nemesis` records `heal`: `ok` with `{settled: true}`, or `info` with the
  * errors of the changes that could not be undone.
  */
-import { withChangeTimeouts } from './bounded.ts';
+import { withChangeTimeouts } from './change-timeouts.ts';
 import type { Branching } from './branching.ts';
 import { reportBrokenLinks, type BrokenLink } from './broken-links.ts';
 import type { Clients } from './clients.ts';
 import type { Clock } from './clock.ts';
 import type { NemesisEntry } from './faults.ts';
-import { HAND, ManualFaultQueue, type ManualFaults } from './hand.ts';
+import { HAND, ManualFaultQueue, type ManualFaults } from './manual.ts';
 import { Holds } from './holds.ts';
 import type { NemesisHost } from './host.ts';
 import { Lane, type NemesisRecord } from './lane.ts';

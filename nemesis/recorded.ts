@@ -1,7 +1,7 @@
 /** The recorded fault schedule of a run, which is stored in `schedule.json` and executed by a replay. */
 import { effectSchema } from './faults.ts';
 import { z } from 'zod';
-import { HAND } from './hand.ts';
+import { HAND } from './manual.ts';
 import { errorText } from './holds.ts';
 import { momentSchema } from './moments/schema.ts';
 

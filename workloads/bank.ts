@@ -2,7 +2,7 @@
  * The bank workload. Transfers move money between accounts without creating or destroying any, so every read of all
  * accounts must sum to the same total, even during transfers. All accounts form one object.
  */
-import { extendObject } from '../history/extended.ts';
+import { extendObject } from '../history/extend-object.ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
 import { integer } from './objects.ts';
 import type { Generator, Random, ClientTranslation, Workload, WorkloadOptions } from './types.ts';

@@ -1,5 +1,5 @@
 /** The counter workload. Each read must return a sum that the counter could have had during the read. */
-import { extendObject } from '../history/extended.ts';
+import { extendObject } from '../history/extend-object.ts';
 import { counter as counterModel } from 'porcupine-ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
 import { integer, keyName } from './objects.ts';

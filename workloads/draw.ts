@@ -3,7 +3,7 @@
  * Clients cannot know the token in advance, so a read after a failover tests that a value chosen by one replica reached
  * the other.
  */
-import { extendObject } from '../history/extended.ts';
+import { extendObject } from '../history/extend-object.ts';
 import { KeyedGenerator, type Vocabulary } from './keyed.ts';
 import type { Workload } from './types.ts';
 

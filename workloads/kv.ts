@@ -4,7 +4,7 @@
  * A value is a list of space-separated tokens, each written to its key only once. Put and cas write one token (`17`)
  * and append adds a space and a token (`17 18`), so a value identifies the writes that produced it.
  */
-import { extendObject } from '../history/extended.ts';
+import { extendObject } from '../history/extend-object.ts';
 import { kv as kvModel } from 'porcupine-ts';
 import { KeyedGenerator, type Vocabulary } from './keyed.ts';
 import type { Workload } from './types.ts';

@@ -2,7 +2,7 @@
  * The lease workload. A client acquires a lock with a time to live, renews it a few times, and then releases the lock or
  * lets it expire. A client that is stalled or whose operation times out stops renewing.
  */
-import { extendObject } from '../history/extended.ts';
+import { extendObject } from '../history/extend-object.ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
 import { integer, keyName } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';

@@ -6,7 +6,7 @@
  * After an operation with an unknown outcome, a lock may stay held forever or until it expires. Both are valid and
  * clients cannot distinguish them, so the generator retires that lock and uses a new one.
  */
-import { extendObject } from '../history/extended.ts';
+import { extendObject } from '../history/extend-object.ts';
 import { fencedMutex } from 'porcupine-ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
 import { integer, keyName, keyNumber } from './objects.ts';

@@ -2,7 +2,7 @@
  * Workloads defined inline in a plan. The plan specifies the model, the functions to invoke, their weights, their
  * operation names in the client, and their argument values.
  */
-import { extendObject } from '../history/extended.ts';
+import { extendObject } from '../history/extend-object.ts';
 import { models } from 'porcupine-ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
 import { integer, keyName } from './objects.ts';

@@ -5,7 +5,7 @@
  * The default check requires only that enqueued elements are dequeued. Use `checks: [linearizable]` to also require
  * FIFO order and exactly-once delivery.
  */
-import { extendObject } from '../history/extended.ts';
+import { extendObject } from '../history/extend-object.ts';
 import { fifoQueue } from 'porcupine-ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
 import { integer, keyName } from './objects.ts';

@@ -2,7 +2,7 @@
  * The register workload: read, write and compare-and-set on one integer per key. It runs on a key-value store, with the
  * integers stored as decimal strings.
  */
-import { extendObject } from '../history/extended.ts';
+import { extendObject } from '../history/extend-object.ts';
 import { register as registerModel } from 'porcupine-ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
 import { KeyedGenerator, type Vocabulary } from './keyed.ts';

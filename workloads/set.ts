@@ -5,7 +5,7 @@
  * Reads grow with the set, so a full set is replaced by a new one and not used again until the final reads. This keeps
  * the read volume per second independent of the run's length.
  */
-import { extendObject } from '../history/extended.ts';
+import { extendObject } from '../history/extend-object.ts';
 import { set as setModel } from 'porcupine-ts';
 import type { Completion, Invocation, Json } from '../systems/contract.ts';
 import { integer, keyName, keyNumber } from './objects.ts';

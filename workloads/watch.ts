@@ -3,7 +3,7 @@
  * outlives the client that opened its stream, and any client may poll that stream.
  */
 import { itemsOf, positionAfter, positionOf } from '../checkers/streams/items.ts';
-import { extendObject } from '../history/extended.ts';
+import { extendObject } from '../history/extend-object.ts';
 import type { Completion, Invocation } from '../systems/contract.ts';
 import { keyName } from './objects.ts';
 import type { Generator, Random, Workload, WorkloadOptions } from './types.ts';

@@ -5,7 +5,7 @@ import { Answers } from '../run/answers.ts';
 import { judge } from '../testing/judge.ts';
 import { ops } from '../testing/ops.ts';
 import { echo } from './echo.ts';
-import { ConvergenceChecker } from './everywhere.ts';
+import { ConvergenceChecker } from './convergence.ts';
 import { FinalSum } from './final-sum.ts';
 import { PossibleSums } from './possible-sums.ts';
 

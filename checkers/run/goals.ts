@@ -3,7 +3,7 @@
  * counts come from the `traffic` entry that the host records before the final reads. `details`: `GoalsDetails`.
  */
 import { isClientOp, type Json, type Op } from '../../history/op.ts';
-import { ConvergenceChecker, type EverywhereDetails } from '../objects/everywhere.ts';
+import { ConvergenceChecker, type EverywhereDetails } from '../objects/convergence.ts';
 import type { Quantiles } from '../objects/quantiles.ts';
 import type { Checker, CheckResult } from '../types.ts';
 

@@ -20,7 +20,7 @@ import type { Checker, CheckResult } from '../types.ts';
 import { ErrorCounts, FunctionOutcomes, type FailedFunction } from './function-outcomes.ts';
 import type { LogLines } from './log-lines.ts';
 import { NodeUse } from './node-use.ts';
-import { killedByShutdown, whyNeverActive, otherMomentsText, withoutEffectText } from './too-little.ts';
+import { killedByShutdown, whyNeverActive, otherMomentsText, withoutEffectText } from './vacuity-advice.ts';
 import { machineIn, neverSucceededText, trafficText, type Machine } from './traffic-text.ts';
 import { WorkloadPauses } from './workload-pauses.ts';
 

@@ -2,8 +2,8 @@
 import { type Anomaly, anomalyOf, titleOf } from './explain.ts';
 import { type Proof, RULED_OUT } from './judge.ts';
 import { implies, type Level, type RequestedLevel, weakest } from './levels.ts';
-import type { ReadAnomaly } from './misread.ts';
-import { ProofLabels, type Evidence } from './proofs/cast.ts';
+import type { ReadAnomaly } from './read-anomaly.ts';
+import { ProofLabels, type Evidence } from './proofs/labels.ts';
 import { ownAccount } from './proofs/own.ts';
 import { cycleCensus } from './census.ts';
 import type { LevelCheckResult } from './limits.ts';

@@ -5,8 +5,8 @@
  */
 import { components, Graph, WRITE_READ, WRITE_WRITE } from './graph.ts';
 import type { Proof } from './judge.ts';
-import type { ReadAnomaly } from './misread.ts';
-import type { Access, ProofLabels } from './proofs/cast.ts';
+import type { ReadAnomaly } from './read-anomaly.ts';
+import type { Access, ProofLabels } from './proofs/labels.ts';
 import { OK } from './recording.ts';
 
 /**

@@ -4,7 +4,7 @@
  */
 import { addLines, addMisses, addTime, edgesOf, type Line, type OutsideRead } from './edges.ts';
 import { Graph, WRITE_READ } from './graph.ts';
-import type { ReadAnomaly } from './misread.ts';
+import type { ReadAnomaly } from './read-anomaly.ts';
 import { FAILED, OK, type Recording, UNKNOWN } from './recording.ts';
 
 export interface Dependencies {

@@ -1,6 +1,6 @@
 /** Builds the edges of the dependency graph from append order, anti-dependencies, sessions and real time. */
 import { GATE_EDGE, Graph, READ_WRITE, SESSION_EDGE, TIME_EDGE, WRITE_WRITE } from './graph.ts';
-import type { ReadAnomaly } from './misread.ts';
+import type { ReadAnomaly } from './read-anomaly.ts';
 import { OK, type Recording } from './recording.ts';
 
 /** An external read: the transaction saw the first `length` elements of the key's append order. */

@@ -2,11 +2,11 @@
 import { faultSentences } from '../run/fault-sentences.ts';
 import { seconds } from '../wording.ts';
 import type { Proof } from './judge.ts';
-import { LOST_APPEND, type AnomalyText } from './proofs/account.ts';
-import { ProofLabels, type Evidence, type ProofTransaction } from './proofs/cast.ts';
+import { LOST_APPEND, type AnomalyText } from './proofs/anomaly-text.ts';
+import { ProofLabels, type Evidence, type ProofTransaction } from './proofs/labels.ts';
 import { cycleAccount } from './proofs/cycles.ts';
 import { misreadAccount } from './proofs/misreads.ts';
-import { explainRegisterProof } from './registers/telling.ts';
+import { explainRegisterProof } from './registers/explanation.ts';
 import { predicateAccount } from './proofs/phantoms.ts';
 
 export type Anomaly = { readonly [member in keyof AnomalyText]: AnomalyText[member] } & {

@@ -13,7 +13,7 @@
 import type { Resource } from '../budget.ts';
 import { dependenciesOf, type Dependencies } from './dependencies.ts';
 import { addSessions } from './edges.ts';
-import type { ReadAnomaly } from './misread.ts';
+import type { ReadAnomaly } from './read-anomaly.ts';
 import {
   components,
   type Components,
@@ -26,7 +26,7 @@ import {
   WRITE_READ,
   WRITE_WRITE,
 } from './graph.ts';
-import { findMissedAppend, type MissedAppend } from './lacks.ts';
+import { findMissedAppend, type MissedAppend } from './missed-appends.ts';
 import { replayed } from './replay.ts';
 import { hasSchedule } from './schedule.ts';
 import { implies, LEVELS, type Level } from './levels.ts';

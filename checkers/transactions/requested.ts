@@ -4,7 +4,7 @@ import { atomicViewOf } from './atomic-view.ts';
 import { anomalyOf } from './explain.ts';
 import type { Level, RequestedLevel } from './levels.ts';
 import type { LevelCheckResult } from './limits.ts';
-import { ProofLabels, type Evidence } from './proofs/cast.ts';
+import { ProofLabels, type Evidence } from './proofs/labels.ts';
 
 export interface Decision {
   readonly outcome: 'holds' | 'broken' | 'undecided';

@@ -23,7 +23,7 @@ import { judgePrepared } from '../judge/judged.ts';
 import { describeInterpretation } from '../judge/interpretation-text.ts';
 import type { FailedCas, Interpretation, NilReads } from '../judge/interpretation.ts';
 import { interpretationOf } from '../judge/interpret.ts';
-import { suggestRecheck, RECHECK_TIMEOUT_MS, type RecheckSuggestion } from '../judge/other-choice.ts';
+import { suggestRecheck, RECHECK_TIMEOUT_MS, type RecheckSuggestion } from '../judge/recheck.ts';
 import { HistoryProfiler } from '../judge/history-profile.ts';
 import { Translator } from '../interpret/translator.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';

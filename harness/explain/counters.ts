@@ -1,8 +1,8 @@
 /** Explains why a counter cannot have had the value that was read. */
 import type { Json } from '../../history/op.ts';
-import type { ViolationInput } from './about.ts';
-import { isBefore, mayTakeEffect, type ObservedOperation } from './act.ts';
-import { describeProcess, type ViolationText } from './say.ts';
+import type { ViolationInput } from './object-context.ts';
+import { isBefore, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { describeProcess, type ViolationText } from './phrases.ts';
 import { kindOf } from './value.ts';
 
 export function explainCounter({ last, acts, about }: ViolationInput): ViolationText | undefined {

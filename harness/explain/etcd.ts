@@ -1,9 +1,9 @@
 /** Explains violations of the model `etcd` that follow from the revisions in the responses. */
 import type { EtcdEntry, EtcdRange, EtcdRequest, EtcdResponse } from '../../history/etcd.ts';
 import { describeExchange } from '../../checkers/linearizable/etcd/describe.ts';
-import type { ViolationInput } from './about.ts';
-import { isBefore, latest, type ObservedOperation } from './act.ts';
-import { describeProcess, type ViolationText } from './say.ts';
+import type { ViolationInput } from './object-context.ts';
+import { isBefore, latest, type ObservedOperation } from './operation.ts';
+import { describeProcess, type ViolationText } from './phrases.ts';
 
 const requestOf = (act: ObservedOperation): EtcdRequest => act as unknown as EtcdRequest;
 const responseOf = (act: ObservedOperation): EtcdResponse | undefined =>

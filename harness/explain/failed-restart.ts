@@ -3,7 +3,7 @@ import { reasonLine, type NodesDetails } from '../../checkers/run/nodes.ts';
 import type { CheckResult } from '../../checkers/types.ts';
 import { moment } from '../words/text.ts';
 import type { Period } from './power-losses.ts';
-import type { ViolationText } from './say.ts';
+import type { ViolationText } from './phrases.ts';
 
 const STOP_CAUSES: Readonly<Record<string, string>> = {
   crash: 'a crash',

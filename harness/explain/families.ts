@@ -1,8 +1,8 @@
 /** Maps each model to its explanations and to a description of the violating operation's result. */
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import type { ViolationInput } from './about.ts';
-import type { ObservedOperation } from './act.ts';
+import type { ViolationInput } from './object-context.ts';
+import type { ObservedOperation } from './operation.ts';
 import { explainCounter } from './counters.ts';
 import { explainEtcd, etcdResult } from './etcd.ts';
 import { explainDuplicateId } from './ids.ts';
@@ -10,7 +10,7 @@ import { explainFencedMutex, explainMutex, explainOwnedMutex, explainSemaphore }
 import { explainLog } from './logs.ts';
 import { explainQueue, type Order } from './queues.ts';
 import { explainMismatch, explainObservation } from './registers.ts';
-import { completedAt, type ViolationText } from './say.ts';
+import { completedAt, type ViolationText } from './phrases.ts';
 import { explainSet } from './sets.ts';
 import { explainText } from './texts.ts';
 import { explainTransaction } from './transactions.ts';

@@ -1,6 +1,6 @@
 /** Explains a duplicate id from an id generator. */
-import type { ViolationInput } from './about.ts';
-import { describeProcess, type ViolationText } from './say.ts';
+import type { ViolationInput } from './object-context.ts';
+import { describeProcess, type ViolationText } from './phrases.ts';
 import { isSame, displayValue } from './value.ts';
 
 export function explainDuplicateId({ last, acts }: ViolationInput): ViolationText | undefined {

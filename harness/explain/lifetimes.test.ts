@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { observedOperationOf } from './act.ts';
+import { observedOperationOf } from './operation.ts';
 import { explainOverlappingValues } from './lifetimes.ts';
-import { ViolationContext } from './scene.ts';
+import { ViolationContext } from './violation-context.ts';
 import { historyOf } from './testing/explained.ts';
 import { versionsOf } from './versions.ts';
 

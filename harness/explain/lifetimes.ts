@@ -5,8 +5,8 @@
  * invocation precedes that completion, the value is present at some moment between the two.
  */
 import type { Json } from '../../history/op.ts';
-import { mayTakeEffect, type ObservedOperation } from './act.ts';
-import { describeOperation, type ViolationText } from './say.ts';
+import { mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { describeOperation, type ViolationText } from './phrases.ts';
 import { isSame, displayValue, textOf } from './value.ts';
 import { possibleWriters, type ValueObservation, type Versions } from './versions.ts';
 

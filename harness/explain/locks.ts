@@ -1,13 +1,13 @@
 /** Explains why a lock or permit cannot have been acquired or released. */
-import type { ViolationInput } from './about.ts';
-import { endOf, isBefore, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
+import type { ViolationInput } from './object-context.ts';
+import { endOf, isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import {
   describeAcknowledgement,
   formatTimes,
   describeProcess,
   describeOperation,
   type ViolationText,
-} from './say.ts';
+} from './phrases.ts';
 
 /** A lock that any process may release. */
 export function explainMutex({ last, acts }: ViolationInput): ViolationText | undefined {

@@ -1,8 +1,8 @@
 /** Explains why a log cannot have returned an offset or contained the entries that were read. */
 import { isList } from '../../history/json.ts';
-import type { ViolationInput } from './about.ts';
-import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
-import { describeProcess, type ViolationText } from './say.ts';
+import type { ViolationInput } from './object-context.ts';
+import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { describeProcess, type ViolationText } from './phrases.ts';
 import { explainSequence } from './sequences.ts';
 import { isSame } from './value.ts';
 

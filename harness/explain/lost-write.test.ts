@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { ObjectContext } from './about.ts';
-import type { ObservedOperation } from './act.ts';
+import type { ObjectContext } from './object-context.ts';
+import type { ObservedOperation } from './operation.ts';
 import { lostWriteSentence } from './lost-write.ts';
 import type { ValueObservation } from './versions.ts';
 

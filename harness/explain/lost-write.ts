@@ -1,7 +1,7 @@
 /** Distinguishes a write that is lost from one that is only late. */
 import type { Json } from '../../history/op.ts';
-import type { ObjectContext } from './about.ts';
-import type { ObservedOperation } from './act.ts';
+import type { ObjectContext } from './object-context.ts';
+import type { ObservedOperation } from './operation.ts';
 import type { ValueObservation } from './versions.ts';
 
 /** For this long after an acknowledgement, in nanoseconds, another node that lacks the write may only be behind. */

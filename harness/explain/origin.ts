@@ -1,6 +1,6 @@
 /** Explains an element that an answer contains although no operation can have put it there. */
-import { mayTakeEffect, type ObservedOperation } from './act.ts';
-import { invokedAt, describeFailedWithEffect, describeOperation, type ViolationText } from './say.ts';
+import { mayTakeEffect, type ObservedOperation } from './operation.ts';
+import { invokedAt, describeFailedWithEffect, describeOperation, type ViolationText } from './phrases.ts';
 import { displayValue } from './value.ts';
 
 interface OriginWording {

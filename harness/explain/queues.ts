@@ -1,7 +1,7 @@
 /** Explains why a queue or stack cannot have returned an element, or cannot have been empty. */
 import type { Json } from '../../history/op.ts';
-import type { ViolationInput } from './about.ts';
-import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
+import type { ViolationInput } from './object-context.ts';
+import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { impossibleOrigin } from './origin.ts';
 import {
   describeAcknowledgement,
@@ -10,7 +10,7 @@ import {
   describeProcess,
   describeOperation,
   type ViolationText,
-} from './say.ts';
+} from './phrases.ts';
 import { isSame, listed, displayValue, textOf } from './value.ts';
 
 export type Order = 'fifo' | 'lifo' | 'least' | 'any';

@@ -6,8 +6,8 @@
  */
 import { formatValue } from '../../history/notation.ts';
 import type { Json } from '../../history/op.ts';
-import type { ObjectContext } from './about.ts';
-import { endOf, isBefore, isInProgress, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
+import type { ObjectContext } from './object-context.ts';
+import { endOf, isBefore, isInProgress, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { explainOverlappingValues } from './lifetimes.ts';
 import { lostWriteSentence } from './lost-write.ts';
 import {
@@ -18,7 +18,7 @@ import {
   describeProcess,
   describeOperation,
   type ViolationText,
-} from './say.ts';
+} from './phrases.ts';
 import { isSame, displayValue, textOf } from './value.ts';
 import { possibleWriters, seenBy, type Change, type ValueObservation, type Versions } from './versions.ts';
 import { shellWord } from '../words/shell-words.ts';

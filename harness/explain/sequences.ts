@@ -1,6 +1,6 @@
 /** Explains impossible reads of an append-only sequence, such as a log or an appended string. */
 import type { Json } from '../../history/op.ts';
-import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
+import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { impossibleOrigin } from './origin.ts';
 import {
   describeAcknowledgement,
@@ -9,7 +9,7 @@ import {
   describeProcess,
   describeOperation,
   type ViolationText,
-} from './say.ts';
+} from './phrases.ts';
 import { isSame, displayValue, textOf } from './value.ts';
 
 export interface Sequence {

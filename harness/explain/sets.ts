@@ -1,8 +1,8 @@
 /** Explains why a set cannot have contained, or lacked, an element as a result claims. */
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import type { ViolationInput } from './about.ts';
-import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
+import type { ViolationInput } from './object-context.ts';
+import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { impossibleOrigin } from './origin.ts';
 import {
   describeAcknowledgement,
@@ -11,7 +11,7 @@ import {
   describeProcess,
   describeOperation,
   type ViolationText,
-} from './say.ts';
+} from './phrases.ts';
 import { isSame, listed, displayValue, textOf } from './value.ts';
 
 export function explainSet({ last, acts }: ViolationInput): ViolationText | undefined {

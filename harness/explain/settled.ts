@@ -1,8 +1,13 @@
 /** Explains an impossible read of a string by the last operation that could have changed it, or by an earlier read. */
 import type { Json } from '../../history/op.ts';
-import type { ViolationInput } from './about.ts';
-import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
-import { describeAcknowledgement, describeProcess, describeOperation, type ViolationText } from './say.ts';
+import type { ViolationInput } from './object-context.ts';
+import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
+import {
+  describeAcknowledgement,
+  describeProcess,
+  describeOperation,
+  type ViolationText,
+} from './phrases.ts';
 import { isSame, displayValue } from './value.ts';
 import { seenBy } from './versions.ts';
 

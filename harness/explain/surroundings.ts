@@ -5,8 +5,8 @@
  */
 import type { CounterexampleDetails } from '../../checkers/linearizable/linearizable.ts';
 import { faultSentences } from '../../checkers/run/fault-sentences.ts';
-import type { ViolationContext } from './scene.ts';
-import { seconds } from './say.ts';
+import type { ViolationContext } from './violation-context.ts';
+import { seconds } from './phrases.ts';
 
 /** Maximum age of a node status that is still considered current, in ns. */
 const MAX_STATUS_AGE_NS = 1e9;

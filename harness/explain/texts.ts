@@ -1,11 +1,11 @@
 /** Explains reads of appended strings by splitting them into the pieces that were appended. */
 import type { Json } from '../../history/op.ts';
-import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './act.ts';
+import { isBefore, latest, mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { lostWriteSentence } from './lost-write.ts';
-import type { ViolationText } from './say.ts';
+import type { ViolationText } from './phrases.ts';
 import { missedAppend, explainSequence, type Sequence } from './sequences.ts';
 import { explainSettledValue } from './settled.ts';
-import type { ViolationInput } from './about.ts';
+import type { ViolationInput } from './object-context.ts';
 import { displayValue } from './value.ts';
 import { seenBy } from './versions.ts';
 

@@ -3,10 +3,10 @@ import { formatValue } from '../../history/notation.ts';
 import { isObject } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 import { stepsOf, type Step } from '../../history/steps.ts';
-import type { ViolationInput } from './about.ts';
-import { endOf, type ObservedOperation } from './act.ts';
+import type { ViolationInput } from './object-context.ts';
+import { endOf, type ObservedOperation } from './operation.ts';
 import { explainObservation } from './registers.ts';
-import { describeOperation, type ViolationText } from './say.ts';
+import { describeOperation, type ViolationText } from './phrases.ts';
 import { isSame, displayValue } from './value.ts';
 import { possibleWriters, type Versions } from './versions.ts';
 

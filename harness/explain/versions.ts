@@ -1,7 +1,7 @@
 /** The values that operations on a register observed and wrote. */
 import { isList } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
-import { mayTakeEffect, type ObservedOperation } from './act.ts';
+import { mayTakeEffect, type ObservedOperation } from './operation.ts';
 import { isSame } from './value.ts';
 
 /** An operation that set, or tried to set, the object to `to`. */

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { kindOf } from '../findings/finding.ts';
 import type { Plan } from '../plan/index.ts';
-import { MAX_SEEDS_IN_FLIGHT } from './ahead.ts';
+import { MAX_SEEDS_IN_FLIGHT } from './seeds-in-flight.ts';
 import { explore, type ExploreOptions, type SeedRunner } from './explore.ts';
 import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
 import type { JudgedSeed, SeedOutcome } from './outcome.ts';

@@ -6,7 +6,7 @@
  * seed order: seed n is generated from the outcomes of exactly the seeds up to n - `lag`, a distance that keeps the
  * threads busy. After a failure, earlier seeds still run to completion, and only the earliest failing seed is reported.
  */
-import { MAX_SEEDS_IN_FLIGHT } from './ahead.ts';
+import { MAX_SEEDS_IN_FLIGHT } from './seeds-in-flight.ts';
 import { WHOLE_CAMPAIGN, type Shard } from './shard.ts';
 import { ReachedCode } from '../coverage/reached-code.ts';
 import { isExpected } from '../findings/expectation.ts';
@@ -16,7 +16,7 @@ import type { Plan } from '../plan/index.ts';
 import { Coverage } from './coverage.ts';
 import { Failures } from './failures.ts';
 import { onFallback } from './fallback.ts';
-import { VariationCoverage } from './met.ts';
+import { VariationCoverage } from './variation-coverage.ts';
 import { withoutPart } from './omissions.ts';
 import { folderOf, type JudgedSeed, type SeedOutcome } from './outcome.ts';
 import { Search, type MutatorResult } from './search/search.ts';

@@ -1,7 +1,7 @@
 /** Merges the reports of explorations with disjoint seeds. */
 import { rarestFirst, type MarkCoverage } from './coverage.ts';
 import type { FailureGroup } from './failures.ts';
-import type { CoveredItem } from './met.ts';
+import type { CoveredItem } from './variation-coverage.ts';
 import type { MarkSearchResult } from './reach.ts';
 import { speedOf, type ExplorationReport } from './report.ts';
 import type { MutatorResult } from './search/search.ts';

@@ -7,7 +7,7 @@ import { findingsOf } from '../judge/findings.ts';
 import { failureIn } from '../judge/failed-check.ts';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../trial/trial.ts';
-import { faultsIn } from './met.ts';
+import { faultsIn } from './variation-coverage.ts';
 import { observeRun, type RunObservations } from './observed.ts';
 
 export type SeedOutcome =

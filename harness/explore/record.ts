@@ -9,7 +9,7 @@ import { pointLatest, RunFolder } from '../store/run-folder.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
 import type { RunEvent } from '../runner/events.ts';
 import type { RunOutcome } from '../runner/run.ts';
-import type { RunOptions } from '../runner/running.ts';
+import type { RunOptions } from '../runner/executor.ts';
 import type { Plan } from '../plan/index.ts';
 import { hasVerdict, type FailureGroup } from './failures.ts';
 import type { RecordedFailure } from './report.ts';

@@ -5,7 +5,7 @@ import type { Plan } from '../plan/index.ts';
 import type { MarkCoverage } from './coverage.ts';
 import type { ExplorationResult } from './explore.ts';
 import type { FailureGroup } from './failures.ts';
-import type { CoveredItem } from './met.ts';
+import type { CoveredItem } from './variation-coverage.ts';
 import type { MarkSearchResult } from './reach.ts';
 import type { MutatorResult } from './search/search.ts';
 import type { Tally } from './tally.ts';

@@ -10,7 +10,7 @@ import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.
 import { collapseSpan, formatDuration, formatShare, spanOf } from '../fields/units.ts';
 import { milliseconds } from '../words/text.ts';
 import { asDuration, asShare, checkDrawn, isZero } from './amounts.ts';
-import { MANUAL_TIMING, forTargets } from './by-hand.ts';
+import { MANUAL_TIMING, forTargets } from './manual.ts';
 import { drawTarget, duration as drawnDuration, type DrawnFields } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
 import { belongsTo, amountOrRange, faultField, target, timingFields, when, TARGET_HELP } from './fields.ts';

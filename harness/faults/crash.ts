@@ -2,10 +2,10 @@ import type { z } from 'zod';
 import { describeUndone, lossesIn } from '../../checkers/run/data-losses.ts';
 import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
-import { MANUAL_TIMING, forTargets } from './by-hand.ts';
+import { MANUAL_TIMING, forTargets } from './manual.ts';
 import type { Evidence, FaultDefinition } from './definition.ts';
 import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
-import { drawNodeFault, nodeFaultEffect } from './struck.ts';
+import { drawNodeFault, nodeFaultEffect } from './node-fault.ts';
 import { targetWords } from './words.ts';
 
 const written = fields({

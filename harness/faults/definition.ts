@@ -8,7 +8,7 @@ import type { EffectOf, EntryOf, FaultName } from '../../nemesis/faults.ts';
 import type { Json } from '../../history/op.ts';
 import type { Catalogue } from '../fields/catalogue.ts';
 import type { Diagnostic, Path } from '../fields/diagnostic.ts';
-import type { ManualFaultKind, ManualFaultContext } from './by-hand.ts';
+import type { ManualFaultKind, ManualFaultContext } from './manual.ts';
 import type { DrawnFields, FaultDrawContext } from './drawing.ts';
 
 /** `Written` is a parsed entry of a plan's `nemesis`, and `Scheduled` a parsed entry of its `schedule`. */

@@ -9,7 +9,7 @@ import { ownProperty, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration, nanoseconds } from '../fields/units.ts';
 import { milliseconds, plural } from '../words/text.ts';
 import { asDuration, isZero } from './amounts.ts';
-import { MANUAL_TIMING, forLinks } from './by-hand.ts';
+import { MANUAL_TIMING, forLinks } from './manual.ts';
 import { drawLinks, duration as drawnDuration, longestDelay } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
 import { faultField, timingFields, when } from './fields.ts';

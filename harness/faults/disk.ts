@@ -9,7 +9,7 @@ import { duration, fields } from '../fields/fields.ts';
 import { ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { formatDuration } from '../fields/units.ts';
 import { count, milliseconds } from '../words/text.ts';
-import { MANUAL_TIMING, forTargets } from './by-hand.ts';
+import { MANUAL_TIMING, forTargets } from './manual.ts';
 import { drawTarget, duration as drawnDuration } from './drawing.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
 import { belongsTo, faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';

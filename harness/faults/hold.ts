@@ -5,7 +5,7 @@ import { fields } from '../fields/fields.ts';
 import type { FaultDefinition, ValidationContext } from './definition.ts';
 import { faultField, nodes, timingFields, when } from './fields.ts';
 import { operationIn } from './moment-fields.ts';
-import { nodeFaultEffect } from './struck.ts';
+import { nodeFaultEffect } from './node-fault.ts';
 
 const written = fields({
   fault: faultField('hold'),

@@ -10,7 +10,7 @@ import { ownProperty, type Diagnostic, type Path } from '../fields/diagnostic.ts
 import { formatShare } from '../fields/units.ts';
 import { count, plural } from '../words/text.ts';
 import { asShare, isZero } from './amounts.ts';
-import { MANUAL_TIMING, forLinks } from './by-hand.ts';
+import { MANUAL_TIMING, forLinks } from './manual.ts';
 import { drawLinks } from './drawing.ts';
 import type { FaultDefinition } from './definition.ts';
 import { faultField, timingFields, when } from './fields.ts';

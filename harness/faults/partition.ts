@@ -8,7 +8,7 @@ import { fields } from '../fields/fields.ts';
 import { linksField, pairedLinks } from '../fields/links.ts';
 import { lookup, oneOf, ownProperty, inBackticks, type Diagnostic } from '../fields/diagnostic.ts';
 import { count } from '../words/text.ts';
-import { MANUAL_TIMING, type ManualFaultChoice } from './by-hand.ts';
+import { MANUAL_TIMING, type ManualFaultChoice } from './manual.ts';
 import type { ValidationContext, FaultDefinition } from './definition.ts';
 import { faultField, target, timingFields, when } from './fields.ts';
 

@@ -3,7 +3,7 @@ import { faults } from '../../nemesis/faults.ts';
 import { fields } from '../fields/fields.ts';
 import type { FaultDefinition } from './definition.ts';
 import { faultField, nodes, target, timingFields, when, TARGET_HELP } from './fields.ts';
-import { drawNodeFault, nodeFaultEffect } from './struck.ts';
+import { drawNodeFault, nodeFaultEffect } from './node-fault.ts';
 import { targetWords } from './words.ts';
 
 const written = fields({

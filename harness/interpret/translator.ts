@@ -4,7 +4,7 @@
  * buffered to preserve the order.
  */
 import { excerpt } from '../../history/notation.ts';
-import { extendObject } from '../../history/extended.ts';
+import { extendObject } from '../../history/extend-object.ts';
 import { isList } from '../../history/json.ts';
 import { KeyNames } from '../../history/formats/key-names.ts';
 import { isClientOp, MISMATCH, type Op, type ProcessId } from '../../history/op.ts';

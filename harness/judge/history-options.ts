@@ -1,5 +1,5 @@
 /** Builds the check options from the interpretation of a history. */
-import { extendObject } from '../../history/extended.ts';
+import { extendObject } from '../../history/extend-object.ts';
 import type { Model, ModelOptions, Value } from 'porcupine-ts';
 import { modelNamed } from '../../checkers/linearizable/models.ts';
 import { MISMATCH, type Op } from '../../history/op.ts';

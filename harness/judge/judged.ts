@@ -7,7 +7,7 @@ import type { Progress } from './check-progress.ts';
 import { withDurability } from './durability.ts';
 import { prepare, type PreparedHistory, type CheckRequest } from './prepare.ts';
 import { judge, type JudgeResult, type JudgeOptions, type Supervisor } from './judge.ts';
-import { suggestRecheck, RECHECK_TIMEOUT_MS, type RecheckSuggestion } from './other-choice.ts';
+import { suggestRecheck, RECHECK_TIMEOUT_MS, type RecheckSuggestion } from './recheck.ts';
 
 export interface JudgedHistory {
   readonly prepared: PreparedHistory;

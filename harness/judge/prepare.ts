@@ -15,7 +15,7 @@ import type { JudgeOptions } from './judge.ts';
 import { describeInterpretation } from './interpretation-text.ts';
 import type { Interpretation, UserOptions } from './interpretation.ts';
 import { keySourceOf, interpretationOf } from './interpret.ts';
-import { readTranslatedOps } from '../interpret/read-meant.ts';
+import { readTranslatedOps } from '../interpret/read-translated.ts';
 import { HeapMonitor } from './heap-monitor.ts';
 import { HistoryProfiler, type HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';

@@ -6,7 +6,7 @@ import { isObject } from '../../history/json.ts';
 import { jsonText } from '../../history/numbers.ts';
 import type { Json } from '../../history/op.ts';
 import { milliseconds, moment, plural } from '../words/text.ts';
-import { leaves } from './carried.ts';
+import { leaves } from './payload-matcher.ts';
 import { isClient, isService } from './recorded.ts';
 import type { TracedMessage, MessageTrace } from './trace.ts';
 

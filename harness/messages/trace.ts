@@ -9,7 +9,7 @@
 import { identity } from '../../checkers/identity.ts';
 import { isObject } from '../../history/json.ts';
 import type { Json, Op } from '../../history/op.ts';
-import { PayloadMatcher, leaves } from './carried.ts';
+import { PayloadMatcher, leaves } from './payload-matcher.ts';
 import { isClient, isService, readMessages, type RecordedMessage } from './recorded.ts';
 
 export interface TracedOperation {

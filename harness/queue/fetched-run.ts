@@ -7,7 +7,7 @@ import { version } from '../runner/environment.ts';
 import type { RunOutcome } from '../runner/run.ts';
 import { aboutText } from '../store/about-run.ts';
 import { createRunFolder, type RunFolder } from '../store/run-folder.ts';
-import { followUpCommands } from '../store/see-again.ts';
+import { followUpCommands } from '../store/follow-up-commands.ts';
 import { runVerdictSchema } from '../store/verdict.ts';
 import { unpackFolder } from './packed-folder.ts';
 import { unpackedPlan, type PackedRun } from './wire.ts';

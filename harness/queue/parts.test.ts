@@ -7,7 +7,7 @@ import { catalogue, planFrom, SMALL } from '../explore/fixtures/plans.ts';
 import { spaceOf } from '../explore/space.ts';
 import { drawVariation, planOf } from '../explore/variation.ts';
 import type { Plan } from '../plan/index.ts';
-import { fittedPlan, whyIneligible } from './fitness.ts';
+import { fittedPlan, whyIneligible } from './eligibility.ts';
 import { digestOf } from './identity.ts';
 import { leftOut, packFolder, unpackFolder } from './packed-folder.ts';
 import { reasonOf } from './redis.ts';

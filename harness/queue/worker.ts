@@ -18,7 +18,7 @@ import { nodeNames, type Plan } from '../plan/index.ts';
 import { threadPool } from '../thread-pool.ts';
 import { trialOf } from '../trial/index.ts';
 import { WorkerRegistry, pause } from './worker-registry.ts';
-import { fittedPlan, whyIneligible, type WorkerAbilities } from './fitness.ts';
+import { fittedPlan, whyIneligible, type WorkerAbilities } from './eligibility.ts';
 import makeRunFolder, { type FolderTask } from './folder-worker.ts';
 import { packFolder } from './packed-folder.ts';
 import { QueueUnusable, type Server } from './redis.ts';

@@ -4,7 +4,7 @@ import type { Op } from '../../history/op.ts';
 import type { Progress } from '../judge/check-progress.ts';
 import { prepare, type CheckRequest } from '../judge/prepare.ts';
 import { judgePrepared } from '../judge/judged.ts';
-import { readTranslatedOps } from '../interpret/read-meant.ts';
+import { readTranslatedOps } from '../interpret/read-translated.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { count } from '../words/text.ts';

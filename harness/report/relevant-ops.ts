@@ -1,5 +1,5 @@
 /** Selects the operations most relevant to a violation, whose messages are worth showing. */
-import type { EverywhereDetails } from '../../checkers/objects/everywhere.ts';
+import type { EverywhereDetails } from '../../checkers/objects/convergence.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { invalidKeys } from './counterexample.ts';
 

@@ -34,7 +34,7 @@ import { GeneratedSource } from './generated-source.ts';
 import { ScriptedSource } from './listed-source.ts';
 import type { LiveControl, RunHandle } from './live.ts';
 import { Load } from './load.ts';
-import { PerSecondStats } from './seconds.ts';
+import { PerSecondStats } from './per-second-stats.ts';
 import { seedOf } from './seeds.ts';
 import { randomOf, subSeed, type Random } from '../../nemesis/random.ts';
 import {

@@ -12,7 +12,7 @@ import type { Plan } from '../plan/index.ts';
 import { hasImages } from '../programs/container-fields.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { RunFolder } from '../store/run-folder.ts';
-import type { ExecutionResult, RunExecutor, RunOptions } from './running.ts';
+import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 
 /** Unlikely to be the seed of a run, which would then repeat the random bytes of the preparation. */
 const SEED = 0x9e37_79b9;

@@ -17,7 +17,7 @@ import type {
 import { isProgram } from '../../systems/program.ts';
 import { objectTyper } from '../../workloads/object-type.ts';
 import type { Workload } from '../../workloads/types.ts';
-import { extendObject } from '../../history/extended.ts';
+import { extendObject } from '../../history/extend-object.ts';
 import type { Recorder } from '../../history/recorder.ts';
 import { ClientHolds } from './client-holds.ts';
 import type { NextOperation, OperationSource } from './source.ts';

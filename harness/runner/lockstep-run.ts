@@ -11,7 +11,7 @@ import { systemOf } from '../programs/system-of.ts';
 import type { RunFolder } from '../store/run-folder.ts';
 import { HistoryWriter } from '../../history/writer.ts';
 import { hostEntry } from './experiment.ts';
-import type { ExecutionResult, RunOptions } from './running.ts';
+import type { ExecutionResult, RunOptions } from './executor.ts';
 import { seedOf } from './seeds.ts';
 import {
   virtually,

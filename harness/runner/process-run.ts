@@ -20,7 +20,7 @@ import { messageLine } from './message-line.ts';
 import { OnlineRecorder } from './online-recorder.ts';
 import { RealTime } from './real-time.ts';
 import { recordReached } from './reached.ts';
-import type { ExecutionResult, RunOptions } from './running.ts';
+import type { ExecutionResult, RunOptions } from './executor.ts';
 import { seedOf } from './seeds.ts';
 import { OnlineThread } from '../judge/online-thread.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';

@@ -15,7 +15,7 @@ import { connect, serializeError } from '../rpc.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import type { LiveControl, RunHandle } from './live.ts';
 import { hosts } from '../hosts/registry.ts';
-import type { RunExecutor, RunOptions } from './running.ts';
+import type { RunExecutor, RunOptions } from './executor.ts';
 import { realRun } from './process-run.ts';
 import type { RunRequest, SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { sandboxRunOf, sandboxStartOf, upgradesIn } from './sandbox-run-of.ts';

@@ -10,7 +10,7 @@ import type { Plan } from '../plan/index.ts';
 import type { SerializedError } from '../rpc.ts';
 import type { LogSource, RunEvent } from './events.ts';
 import type { RunHandle } from './live.ts';
-import type { ExecutionResult } from './running.ts';
+import type { ExecutionResult } from './executor.ts';
 import type { SqlTask } from '../sql/task.ts';
 
 export interface RunRequest {

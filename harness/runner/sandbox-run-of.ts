@@ -6,7 +6,7 @@ import { canHoldThreads, holdOptionsOf } from '../plan/holds-field.ts';
 import { executionOf } from '../hosts/execution.ts';
 import { nodeNames, type Plan } from '../plan/index.ts';
 import { startupEntries } from '../plan/startup-field.ts';
-import type { RunOptions } from './running.ts';
+import type { RunOptions } from './executor.ts';
 import { seedOf } from './seeds.ts';
 
 /** Returns how the plan's sandbox starts. */

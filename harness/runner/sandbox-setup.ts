@@ -11,7 +11,7 @@ import { ensureImage, imageCacheIn, type OuterContainer } from '../hosts/contain
 import { sandboxPlace } from '../hosts/containers/place.ts';
 import { planTopology, type Plan } from '../plan/index.ts';
 import { hasImages, imagesOf } from '../programs/container-fields.ts';
-import type { RunOptions } from './running.ts';
+import type { RunOptions } from './executor.ts';
 
 export interface SandboxSetup {
   /** The plan for the sandbox, with `system.launches` if nodes run from images. It may hold secrets: never store it. */

@@ -19,7 +19,7 @@ import type { RunHandle } from './live.ts';
 import { startContainedSandbox } from './contained-sandbox.ts';
 import { redactLogs } from './redact-logs.ts';
 import { isSandboxReusable } from './reusable-sandbox.ts';
-import type { ExecutionResult, RunExecutor, RunOptions } from './running.ts';
+import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 import type { SandboxApi, SandboxOwner } from './sandbox-protocol.ts';
 import { startSandbox } from './sandbox-process.ts';
 import { sandboxRunOf, sandboxStartOf } from './sandbox-run-of.ts';

@@ -8,7 +8,7 @@ import type { RunFolder } from '../store/run-folder.ts';
 import { LatestLines } from './latest-lines.ts';
 import { LineFile } from './line-file.ts';
 import { messageLine } from './message-line.ts';
-import type { RunExecutor } from './running.ts';
+import type { RunExecutor } from './executor.ts';
 import { simulation } from './simulation.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
 

@@ -6,7 +6,7 @@ import { LineFile } from './line-file.ts';
 import { recordedInLockstep } from './lockstep-run.ts';
 import { messageLine } from './message-line.ts';
 import { realRun } from './process-run.ts';
-import type { ExecutionResult, RunExecutor } from './running.ts';
+import type { ExecutionResult, RunExecutor } from './executor.ts';
 import { stdioOptions, type StdioListeners } from './stdio-options.ts';
 
 /** The size limit of `messages.jsonl`, in characters. */

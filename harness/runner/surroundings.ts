@@ -9,7 +9,7 @@ import type { Plan } from '../plan/index.ts';
 import { inheritedBy } from '../plan/inherit-field.ts';
 import { isWithin, locateProject, projectOf, withFolderReplaced } from '../store/project.ts';
 import { readSurroundings, writeSurroundings, type Surroundings } from '../store/surroundings.ts';
-import type { Replaying } from './running.ts';
+import type { Replaying } from './executor.ts';
 
 type Variables = Readonly<Record<string, string>>;
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { HoldOptions } from '../hosts/lockstep/holds/hold.ts';
 import type { CommandOptions } from '../hosts/lockstep/command.ts';
 import { keepTracers, OUTPUT_FILE, runInLockstep, type TracerSummary } from '../hosts/lockstep/index.ts';
-import type { Replaying } from '../runner/running.ts';
+import type { Replaying } from '../runner/executor.ts';
 import { surroundCommand, type CommandSurroundings } from '../runner/surroundings.ts';
 import { makeFolder } from '../store/make-folder.ts';
 import { describeFailure } from '../words/failure-cause.ts';

@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { z } from 'zod';
 import { whyUnsafe } from './run-files.ts';
 import { RunFolder } from './run-folder.ts';
-import { followUpCommands } from './see-again.ts';
+import { followUpCommands } from './follow-up-commands.ts';
 import { runVerdictSchema, type RunVerdict } from './verdict.ts';
 
 export type ReadVerdict =

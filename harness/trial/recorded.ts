@@ -9,7 +9,7 @@ import { readHolds } from '../hosts/lockstep/holds/hold.ts';
 import type { Plan } from '../plan/index.ts';
 import { unwindIfNew } from '../runner/dumps.ts';
 import { runPlan } from '../runner/run.ts';
-import type { Replaying, RunOptions } from '../runner/running.ts';
+import type { Replaying, RunOptions } from '../runner/executor.ts';
 import { RunFolder } from '../store/run-folder.ts';
 import { marksIn } from './marks.ts';
 import type { Trial, TrialOptions, TrialRun } from './trial.ts';

@@ -5,7 +5,7 @@ import type { CoverageOptions, RunCoverage } from '../hosts/lockstep/coverage/ru
 import type { HeldThread } from '../hosts/lockstep/holds/hold.ts';
 import type { Plan } from '../plan/index.ts';
 import type { RunOutcome } from '../runner/run.ts';
-import type { Replaying, RunOptions } from '../runner/running.ts';
+import type { Replaying, RunOptions } from '../runner/executor.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 
 export interface Trial {

@@ -12,7 +12,7 @@
  * With `create: true` in the value, the last four create a missing file. Retries reuse the client ID and sequence
  * number, so in strong mode they take effect once.
  */
-import { extendObject } from '../../history/extended.ts';
+import { extendObject } from '../../history/extend-object.ts';
 import type { Client, ClientEnv, Completion, Invocation, Json, NodeId } from '../contract.ts';
 import { isCount, isObject } from '../../history/json.ts';
 import type { Bugs } from './bugs.ts';

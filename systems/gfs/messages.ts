@@ -4,7 +4,7 @@
  * On the wire, binary data is concatenated in the message's `bytes`: first the `data` of a push or install, then the
  * data of each mutation. The JSON part gives the length of each mutation's data.
  */
-import { extendObject } from '../../history/extended.ts';
+import { extendObject } from '../../history/extend-object.ts';
 import { bytesOf, type Json, type Message as AnyMessage, type NodeId } from '../contract.ts';
 import { concatenate } from './bytes.ts';
 import { isPieceOf } from './pieces.ts';

@@ -5,7 +5,7 @@
  * Long writes are pipelined: later mutations are pushed while one is being ordered, and those whose push has finished
  * are ordered together in the next request.
  */
-import { extendObject } from '../../history/extended.ts';
+import { extendObject } from '../../history/extend-object.ts';
 import type { NodeId } from '../contract.ts';
 import type { Locator } from './locator.ts';
 import type { Operation } from './operation.ts';

@@ -1,5 +1,5 @@
 /** The wire format of client requests and responses, shared by clients and servers. */
-import { extendObject } from '../../history/extended.ts';
+import { extendObject } from '../../history/extend-object.ts';
 import { bytesOf, type Json, type Message, type NodeId } from '../contract.ts';
 import { areCounts, isCount, isList, isObject, isText } from '../../history/json.ts';
 import { isPieceOf } from './pieces.ts';

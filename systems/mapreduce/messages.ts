@@ -4,7 +4,7 @@
  * An *attempt* is one execution of a task by one worker. Attempt numbers increase and are never reused, even across
  * coordinator restarts, so messages about an earlier attempt can be recognized.
  */
-import { extendObject } from '../../history/extended.ts';
+import { extendObject } from '../../history/extend-object.ts';
 import type { Message as AnyMessage, Json, NodeId } from '../contract.ts';
 import { areCounts, isCount, isList, isObject, isText } from '../../history/json.ts';
 import type { FileChecksum } from './files.ts';

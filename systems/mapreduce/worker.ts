@@ -2,7 +2,7 @@
  * A worker runs one task at a time, stores its map outputs and serves them to reducers. It continues a task until the
  * coordinator ends the attempt or assigns a newer one.
  */
-import { extendObject } from '../../history/extended.ts';
+import { extendObject } from '../../history/extend-object.ts';
 import type { DiskCompletion, Json, Node, NodeId, NodeStatus, RequestId, TimerId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
 import { bucketFile, decode, jobOfBucket, pieceAt } from './files.ts';

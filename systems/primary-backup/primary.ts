@@ -9,7 +9,7 @@
  */
 import type { NodeId, RequestId, TimerId } from '../contract.ts';
 import type { Bugs } from './bugs.ts';
-import { drawNondeterministicValue } from './chance.ts';
+import { drawNondeterministicValue } from './nondeterminism.ts';
 import { BackupFeed } from './feed.ts';
 import type { Input } from './input.ts';
 import type { MarkingEnv } from './marks.ts';

@@ -14,7 +14,7 @@ import { Log } from '../kit/log.ts';
 import type { Outcome } from '../kit/session-protocol.ts';
 import { encodeSnapshot, Snapshots } from '../kit/snapshots.ts';
 import type { Bugs } from './bugs.ts';
-import { drawNondeterministicValue } from './chance.ts';
+import { drawNondeterministicValue } from './nondeterminism.ts';
 import { Digests } from './digests.ts';
 import { entries as entryKind, type Entry } from './input.ts';
 import type { MarkingEnv } from './marks.ts';

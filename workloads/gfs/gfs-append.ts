@@ -5,7 +5,7 @@
  * The model is a log that contains each record exactly once, in file order, as strong mode guarantees. The
  * `record-append` checker verifies the offsets.
  */
-import { extendObject } from '../../history/extended.ts';
+import { extendObject } from '../../history/extend-object.ts';
 import { isList } from '../../history/json.ts';
 import { recordLog } from './record-log-model.ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';

@@ -6,7 +6,7 @@
  * Most reads are wide: they extend a random distance on both sides of the region, possibly across chunk boundaries, and
  * the region is extracted from the result. This detects clients that reassemble a split read incorrectly.
  */
-import { extendObject } from '../../history/extended.ts';
+import { extendObject } from '../../history/extend-object.ts';
 import { register } from 'porcupine-ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';
 import { repeatToLength, isEmpty, tokenOf } from './gfs-bytes.ts';

@@ -3,7 +3,7 @@
  * object, so operations have no key. Rejections are recorded as results, because they are observations: a rejected
  * `create` shows that the file exists.
  */
-import { extendObject } from '../../history/extended.ts';
+import { extendObject } from '../../history/extend-object.ts';
 import { isList } from '../../history/json.ts';
 import { DONE, EXISTS, namespace, NO_SUCH_FILE } from './namespace-model.ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';

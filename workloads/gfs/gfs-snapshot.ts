@@ -3,7 +3,7 @@
  * content at some instant during the snapshot operation, regardless of later writes. A file and its snapshots form one
  * object.
  */
-import { extendObject } from '../../history/extended.ts';
+import { extendObject } from '../../history/extend-object.ts';
 import { DONE, EXISTS, NO_SUCH_FILE } from './namespace-model.ts';
 import { snapshots } from './snapshot-model.ts';
 import type { Completion, Invocation, Json } from '../../systems/contract.ts';

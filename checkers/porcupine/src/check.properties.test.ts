@@ -14,7 +14,7 @@ import { kv, type KvInput, type KvOutput } from './models/kv.ts';
 import { register, type RegisterInput, type RegisterOutput } from './models/register.ts';
 import type { CheckedPartition } from './result.ts';
 import { isLinearizable } from './testing/brute-force.ts';
-import { whyNotMinimal } from './testing/least.ts';
+import { whyNotMinimal } from './testing/minimal.ts';
 import { Random } from './testing/random.ts';
 import { simulate, type KvOperation } from './testing/simulate.ts';
 import { verifyWitness } from './verify.ts';

@@ -25,7 +25,7 @@ import { Scratch, withScratch } from './scratch.ts';
 import { inMemoryOrder, split, splitBefore, type LazyPartition, type Split } from './split.ts';
 import { STATE_BYTES } from './states.ts';
 import { inTurns } from './turns.ts';
-import { verifyRowLinearization } from './verify-course.ts';
+import { verifyRowLinearization } from './verify-rows.ts';
 import { faults, verifyWitness } from './verify.ts';
 import { BYTES_PER_OPERATION, wrongHintReason, historyFromRows } from './zones/history.ts';
 

@@ -7,7 +7,7 @@ import { checkOperations } from './check.ts';
 import type { Operation } from './model.ts';
 import { models } from './models/models.ts';
 import { modelOf, randomHistory } from './testing/histories.ts';
-import { whyNotMinimal } from './testing/least.ts';
+import { whyNotMinimal } from './testing/minimal.ts';
 import { Random } from './testing/random.ts';
 
 const HISTORIES = 300;

@@ -1,5 +1,5 @@
 /**
- * Reduces an invalid history to a part that shows the violation. See `counterexample-least.ts` for the main method.
+ * Reduces an invalid history to a part that shows the violation. See `counterexample-minimal.ts` for the main method.
  *
  * If the history is too large for that method, it is *weakened* by steps that preserve every linearization. So if the
  * weakened history is invalid, the original is invalid too. The steps are:
@@ -17,7 +17,7 @@
  * gone.
  */
 import { OutOfBudget, type Budget } from './budget.ts';
-import { minimalCounterexample, type MinimalCounterexample } from './counterexample-least.ts';
+import { minimalCounterexample, type MinimalCounterexample } from './counterexample-minimal.ts';
 import { describeOperation } from './describe.ts';
 import { compile, isUnknown, operationsOf, type CompiledProblem } from './jit/compile.ts';
 import type { Model, Operation } from './model.ts';

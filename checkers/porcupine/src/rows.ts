@@ -11,7 +11,7 @@
  * locations than the CPU cache holds.
  *
  * For each row, the model's declared `effect` is checked against its `step`, in the source state and in one previously
- * seen state. So a linearization of the rows is a linearization of the operations (see `verify-course.ts`).
+ * seen state. So a linearization of the rows is a linearization of the operations (see `verify-rows.ts`).
  */
 import {
   ATTEMPT,

@@ -1,6 +1,6 @@
 /** Names a dependency cycle by the kinds of its steps, following Adya and Elle. */
 import { SESSION_EDGE, TIME_EDGE, WRITE_READ, WRITE_WRITE } from '../graph.ts';
-import type { AnomalyText } from './account.ts';
+import type { AnomalyText } from './anomaly-text.ts';
 import { isMiss, type Step } from './cycle-steps.ts';
 
 export function cycleName(steps: readonly Pick<Step, 'kind' | 'key'>[]): Pick<AnomalyText, 'name' | 'adya'> {

@@ -2,7 +2,7 @@
 import { counted } from '../../listed.ts';
 import { joinWithAnd, seconds } from '../../wording.ts';
 import { OK } from '../recording.ts';
-import type { ProofLabels, Read } from './cast.ts';
+import type { ProofLabels, Read } from './labels.ts';
 
 export interface Loss {
   readonly key: number;

@@ -2,11 +2,11 @@
 import { isList, unwrapTag } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import { formatTimes } from '../../wording.ts';
-import type { ReadAnomaly } from '../misread.ts';
+import type { ReadAnomaly } from '../read-anomaly.ts';
 import { FAILED } from '../recording.ts';
 import { shown } from '../words.ts';
-import { LOST_APPEND, type AnomalyText } from './account.ts';
-import type { ProofLabels, Read } from './cast.ts';
+import { LOST_APPEND, type AnomalyText } from './anomaly-text.ts';
+import type { ProofLabels, Read } from './labels.ts';
 import { lossIn, lossSentences } from './lost.ts';
 import { ownAccount } from './own.ts';
 

@@ -1,7 +1,7 @@
 /** Describes a read that contradicts an earlier step of its own transaction (Elle's `internal`). */
-import type { ReadAnomaly } from '../misread.ts';
-import type { AnomalyText } from './account.ts';
-import type { ProofLabels } from './cast.ts';
+import type { ReadAnomaly } from '../read-anomaly.ts';
+import type { AnomalyText } from './anomaly-text.ts';
+import type { ProofLabels } from './labels.ts';
 
 type UnnamedAnomalyText = Omit<AnomalyText, 'name'>;
 

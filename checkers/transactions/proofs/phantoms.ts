@@ -1,11 +1,11 @@
 /** Describes anomalies of transactions with predicates in terms of inserts and selects. */
 import { SESSION_EDGE, TIME_EDGE, WRITE_READ } from '../graph.ts';
 import type { Proof } from '../judge.ts';
-import type { ReadAnomaly } from '../misread.ts';
+import type { ReadAnomaly } from '../read-anomaly.ts';
 import { rowNamed } from '../predicates.ts';
 import { CYCLE_SENTENCE } from '../words.ts';
-import type { AnomalyText } from './account.ts';
-import type { ProofLabels } from './cast.ts';
+import type { AnomalyText } from './anomaly-text.ts';
+import type { ProofLabels } from './labels.ts';
 import { cycleName } from './cycle-names.ts';
 import { cycleSteps, describe } from './cycles.ts';
 import { formatTimes } from '../../wording.ts';

@@ -3,7 +3,7 @@ import type { Budget } from '../../budget.ts';
 import type { Dependencies } from '../dependencies.ts';
 import { addLines, addMisses, edgesOf, type OutsideRead } from '../edges.ts';
 import { Graph, WRITE_READ, WRITE_WRITE } from '../graph.ts';
-import { findMissedAppend } from '../lacks.ts';
+import { findMissedAppend } from '../missed-appends.ts';
 import type { Constraints } from './constraints.ts';
 import type { Ordering } from './order.ts';
 import type { Pair } from './versions.ts';

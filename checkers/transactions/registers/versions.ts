@@ -2,7 +2,7 @@
  * Indexes a register history by version: who wrote each value, and who read it. Reads that no order of transactions can
  * explain are collected as misreads.
  */
-import type { ReadAnomaly } from '../misread.ts';
+import type { ReadAnomaly } from '../read-anomaly.ts';
 import { FAILED, OK, type Recording, UNKNOWN } from '../recording.ts';
 
 /** The initial value of a register, or the last value that one transaction wrote to it. */

@@ -7,7 +7,7 @@ import { storedFindings } from '../../judge/findings.ts';
 import type { PreparedHistory } from '../../judge/prepare.ts';
 import type { JudgeResult } from '../../judge/judge.ts';
 import { interpretationAsJson, sourcesOf } from '../../judge/interpretation-text.ts';
-import type { RecheckSuggestion } from '../../judge/other-choice.ts';
+import type { RecheckSuggestion } from '../../judge/recheck.ts';
 import { checkLines, warningLines } from '../../report/terminal/verdict.ts';
 import { printableLine } from '../../words/printable.ts';
 

@@ -1,5 +1,5 @@
 /** The worker thread of `supervised.ts`: checks one history per task, and reports partial results as they arise. */
-import { adoptCopy } from '../../../history/once.ts';
+import { adoptCopy } from '../../../history/read-once.ts';
 import type { JudgeResult } from '../../judge/judge.ts';
 import type { HistorySupervisor } from '../../judge/judged.ts';
 import { interpretationOf, isUsageError, LocalChecks } from './local.ts';

@@ -7,7 +7,7 @@ import { statSync } from 'node:fs';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import type { Worker } from 'node:worker_threads';
 import { historyAt } from '../../../history/find.ts';
-import { isReadOnce, keptCopy } from '../../../history/once.ts';
+import { isReadOnce, keptCopy } from '../../../history/read-once.ts';
 import { builtModule } from '../../built.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
 import type { Progress } from '../../judge/check-progress.ts';

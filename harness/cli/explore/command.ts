@@ -2,7 +2,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { availableParallelism } from 'node:os';
 import { LOSSES } from '../../../nemesis/entry.ts';
-import { MAX_SEEDS_IN_FLIGHT } from '../../explore/ahead.ts';
+import { MAX_SEEDS_IN_FLIGHT } from '../../explore/seeds-in-flight.ts';
 import { formatDuration } from '../../fields/units.ts';
 import { addOptionsOfAnyHost } from '../options/overrides.ts';
 import { addShardOption } from '../options/shard-option.ts';

@@ -3,11 +3,11 @@
  * `queue-executor.ts` implements it with remote workers.
  */
 import type { SeedRunner } from '../../explore/explore.ts';
-import { MAX_SEEDS_IN_FLIGHT } from '../../explore/ahead.ts';
+import { MAX_SEEDS_IN_FLIGHT } from '../../explore/seeds-in-flight.ts';
 import { seedRunner } from '../../explore/runners.ts';
 import type { Plan } from '../../plan/index.ts';
 import { runPlan, type RunOutcome } from '../../runner/run.ts';
-import type { RunOptions } from '../../runner/running.ts';
+import type { RunOptions } from '../../runner/executor.ts';
 import { replayCommandFor } from '../shared/commands.ts';
 import type { Campaign } from './campaign.ts';
 import type { VerboseOptions } from '../options/verbose-option.ts';

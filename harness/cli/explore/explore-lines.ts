@@ -6,7 +6,7 @@ import { campaignResult, coverageWarnings } from '../../explore/campaign-result.
 import { quotedSignature, signatureOf } from '../../findings/finding.ts';
 import { hostNamed, isSimulator } from '../../hosts/registry.ts';
 import { codeLines } from './code-lines.ts';
-import { unreachedLines, reachLines } from './never-met.ts';
+import { unreachedLines, reachLines } from './unreached.ts';
 import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { count, elided, elidedSummary, milliseconds, plural } from '../../words/text.ts';

@@ -4,7 +4,7 @@ import { Coverage } from '../../explore/coverage.ts';
 import type { ExplorationResult } from '../../explore/explore.ts';
 import { Failures } from '../../explore/failures.ts';
 import { catalogue, planFrom, SMALL } from '../../explore/fixtures/plans.ts';
-import { VariationCoverage } from '../../explore/met.ts';
+import { VariationCoverage } from '../../explore/variation-coverage.ts';
 import { spaceOf } from '../../explore/space.ts';
 import { EMPTY_TALLY } from '../../explore/tally.ts';
 import { TraitCounts } from '../../explore/traits/trait-counts.ts';

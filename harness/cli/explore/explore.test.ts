@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { MAX_SEEDS_IN_FLIGHT } from '../../explore/ahead.ts';
+import { MAX_SEEDS_IN_FLIGHT } from '../../explore/seeds-in-flight.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
 import { faultlineIn, type Answer } from '../testing/in-process.ts';
 

@@ -9,7 +9,7 @@ import { explore, type ExplorationResult, type ExploreOptions } from '../../expl
 import { hasVerdict } from '../../explore/failures.ts';
 import { addKnown } from '../../findings/known.ts';
 import { campaignCases } from '../../explore/report-cases.ts';
-import { placed } from '../../explore/placed.ts';
+import { placed } from '../../explore/relocate-report.ts';
 import { recordFailures } from '../../explore/record.ts';
 import { reportOf, type ExplorationReport } from '../../explore/report.ts';
 import { whatReaches } from '../../explore/reach.ts';

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { MAX_SEEDS_IN_FLIGHT } from '../../explore/ahead.ts';
+import { MAX_SEEDS_IN_FLIGHT } from '../../explore/seeds-in-flight.ts';
 import type { ExplorationFolder } from '../../explore/exploration-folder.ts';
 import { Journal } from '../../explore/journal.ts';
 import { isSystemPath, shownSystem } from '../../hosts/system.ts';

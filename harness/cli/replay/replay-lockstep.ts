@@ -3,7 +3,7 @@ import { realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import { executionOf } from '../../hosts/execution.ts';
 import { bodyText } from '../../messages/diagram.ts';
-import { firstDifferentMessage, type MessageDivergence } from '../../messages/parting.ts';
+import { firstDifferentMessage, type MessageDivergence } from '../../messages/divergence.ts';
 import { messagesBeside, type RecordedMessage } from '../../messages/recorded.ts';
 import { loadPlan, loadCatalogue, type Plan } from '../../plan/index.ts';
 import { runPlan } from '../../runner/run.ts';

@@ -1,8 +1,8 @@
 /** Explains a violation found by the `watch` or `lease` check. */
 import type { BreachDetails } from '../../../checkers/breaches.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import type { ObservedOperation } from '../act.ts';
-import { completedAt, invokedAt } from '../say.ts';
+import type { ObservedOperation } from '../operation.ts';
+import { completedAt, invokedAt } from '../phrases.ts';
 import { capital, type Topic } from './topic.ts';
 
 const RULES: { readonly [kind: string]: string } = {

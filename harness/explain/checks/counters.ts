@@ -3,8 +3,8 @@ import { counted } from '../../../checkers/listed.ts';
 import type { CounterDetails } from '../../../checkers/objects/counter-bounds.ts';
 import type { FinalSumDetails } from '../../../checkers/objects/final-sum.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { mayTakeEffect, type ObservedOperation } from '../act.ts';
-import { describeOperation } from '../say.ts';
+import { mayTakeEffect, type ObservedOperation } from '../operation.ts';
+import { describeOperation } from '../phrases.ts';
 import { describeResponse } from './loss.ts';
 import { capital, worstObject, type CheckExplanation, type Topic } from './topic.ts';
 

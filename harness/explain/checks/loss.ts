@@ -3,8 +3,8 @@ import { counted } from '../../../checkers/listed.ts';
 import { joinWithAnd, seconds } from '../../../checkers/wording.ts';
 import type { DurabilityDetails } from '../../../checkers/transactions/durability.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import type { ObservedOperation } from '../act.ts';
-import { completedAt, describeOperation } from '../say.ts';
+import type { ObservedOperation } from '../operation.ts';
+import { completedAt, describeOperation } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 import { capital, type Topic } from './topic.ts';
 

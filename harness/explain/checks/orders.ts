@@ -4,8 +4,8 @@ import type { SequentialDetails } from '../../../checkers/sequential/sequential.
 import type { CheckResult } from '../../../checkers/types.ts';
 import { isList } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
-import { isBefore, mayTakeEffect, type ObservedOperation } from '../act.ts';
-import { describeOperation } from '../say.ts';
+import { isBefore, mayTakeEffect, type ObservedOperation } from '../operation.ts';
+import { describeOperation } from '../phrases.ts';
 import { isSame, displayValue } from '../value.ts';
 import { outcomeSentence, type Topic } from './topic.ts';
 

@@ -3,7 +3,7 @@ import type { EchoDetails } from '../../../checkers/objects/echo.ts';
 import type { TicksDetails } from '../../../checkers/objects/ticks.ts';
 import type { UniqueIdsDetails } from '../../../checkers/objects/unique-ids.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { isBefore, type ObservedOperation } from '../act.ts';
+import { isBefore, type ObservedOperation } from '../operation.ts';
 import { isAlike, kindOf, displayValue } from '../value.ts';
 import { describeResponse } from './loss.ts';
 import { capital, outcomeSentence, worstObject, type Topic } from './topic.ts';

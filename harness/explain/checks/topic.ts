@@ -2,8 +2,8 @@
 import type { ObjectsDetails } from '../../../checkers/objects/objects.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import type { Json } from '../../../history/op.ts';
-import type { ObservedOperation } from '../act.ts';
-import { completedAt, describeOperation, type ViolationText } from '../say.ts';
+import type { ObservedOperation } from '../operation.ts';
+import { completedAt, describeOperation, type ViolationText } from '../phrases.ts';
 import { isSame, displayValue } from '../value.ts';
 
 export interface CheckExplanation extends ViolationText {

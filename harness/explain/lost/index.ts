@@ -2,16 +2,16 @@
  * Explains why an acknowledged element never reached a node, from the recorded messages and faults. Works with any protocol
  * between the nodes.
  */
-import type { EverywhereDetails, LostElement } from '../../../checkers/objects/everywhere.ts';
+import type { EverywhereDetails, LostElement } from '../../../checkers/objects/convergence.ts';
 import { stopKindOf } from '../../../checkers/run/fault-sentences.ts';
 import { FaultLog, startOf, type Fault } from '../../../checkers/run/faults.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { identity } from '../../../checkers/identity.ts';
 import type { Op, ProcessId } from '../../../history/op.ts';
-import type { ViolationText } from '../say.ts';
-import { seconds } from '../say.ts';
+import type { ViolationText } from '../phrases.ts';
+import { seconds } from '../phrases.ts';
 import { displayValue } from '../value.ts';
-import { PayloadMatcher } from '../../messages/carried.ts';
+import { PayloadMatcher } from '../../messages/payload-matcher.ts';
 import { isService, messagesBeside, readMessages, type RecordedMessage } from '../../messages/recorded.ts';
 
 /** The number of lost elements to explain. */

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { ConvergenceChecker } from '../../../checkers/objects/everywhere.ts';
+import { ConvergenceChecker } from '../../../checkers/objects/convergence.ts';
 import { judge } from '../../../checkers/testing/judge.ts';
 import { ops } from '../../../checkers/testing/ops.ts';
 import { explainFile } from '../index.ts';

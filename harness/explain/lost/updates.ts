@@ -6,7 +6,7 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { isObject } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import { isService, messagesBeside, readMessages } from '../../messages/recorded.ts';
-import { seconds, type ViolationText } from '../say.ts';
+import { seconds, type ViolationText } from '../phrases.ts';
 import { displayValue } from '../value.ts';
 
 /** Maximum number of lost updates to describe. */

@@ -2,7 +2,7 @@
 import { ILLEGAL, models } from 'porcupine-ts';
 import { MISMATCH, type Op } from '../../../history/op.ts';
 import { randomOf } from '../../../nemesis/random.ts';
-import { modelDomains, type Answer, type Step } from './worlds.ts';
+import { modelDomains, type Answer, type Step } from './model-domains.ts';
 
 const PROCESSES = 3;
 const OPERATIONS = 9;

@@ -6,7 +6,7 @@ import { formNames, selectForms } from '../../../systems/programs/sql/settings.t
 import { isSqlSystem } from '../../../systems/programs/sql/system.ts';
 import type { Plan } from '../../plan/index.ts';
 import { systemOf } from '../../programs/system-of.ts';
-import type { VariationCoverage } from '../met.ts';
+import type { VariationCoverage } from '../variation-coverage.ts';
 import type { JudgedSeed } from '../outcome.ts';
 import type { Space } from '../space.ts';
 import type { Candidate } from '../strategy.ts';

@@ -11,7 +11,7 @@ import { subSeed } from '../../../nemesis/random.ts';
 import type { Address } from '../../../systems/program.ts';
 import { DirectedLink } from './directed-link.ts';
 import { EntranceGuard } from './entrance-guard.ts';
-import { ConnectionOwners, FOREIGN_PEER } from './diallers.ts';
+import { ConnectionOwners, FOREIGN_PEER } from './connection-owners.ts';
 import type { ProxyAddresses, Entrance, ProxyCommand, ProxyOptions } from './proxy-protocol.ts';
 import { KeptMessages, type KeptBytes } from './kept-messages.ts';
 import { ProxiedConnection } from './proxied-connection.ts';

@@ -2,7 +2,7 @@
  * One simulated node across restarts: its `Env`, its disk, and pause, crash and restart. Handlers run one at a time,
  * each to completion, and are guarded against nondeterminism.
  */
-import { extendObject } from '../../../history/extended.ts';
+import { extendObject } from '../../../history/extend-object.ts';
 import type { NodeState, Skew } from '../../../nemesis/host.ts';
 import type {
   Disk,

@@ -7,7 +7,7 @@ import type { FinalConfiguration } from 'porcupine-ts';
 import type { KeyDetails, OperationDetails } from '../../../checkers/linearizable/linearizable.ts';
 import { printableLine } from '../../words/printable.ts';
 import { count, elided } from '../../words/text.ts';
-import { UNLIMITED_SIZE, wrapText } from './room.ts';
+import { UNLIMITED_SIZE, wrapText } from './terminal-size.ts';
 
 /** Limits on what is printed. The verdict's JSON has the full counterexample. */
 const MAX_OPERATIONS = 25;

@@ -3,7 +3,7 @@ import chalk from 'chalk';
 import type { AvailabilityDetails } from '../../../checkers/run/availability.ts';
 import type { StatsDetails } from '../../../checkers/run/stats.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
-import { HAND } from '../../../nemesis/hand.ts';
+import { HAND } from '../../../nemesis/manual.ts';
 import { printableLine } from '../../words/printable.ts';
 import { count, milliseconds } from '../../words/text.ts';
 

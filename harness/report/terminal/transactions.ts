@@ -3,7 +3,7 @@ import chalk from 'chalk';
 import { originOf } from '../../../checkers/transactions/explain.ts';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { headingOf, similarCountSuffix, proofsIn } from '../proofs.ts';
-import { UNLIMITED_SIZE, type TerminalSize, wrapText } from './room.ts';
+import { UNLIMITED_SIZE, type TerminalSize, wrapText } from './terminal-size.ts';
 import { circleLines } from '../../words/circle.ts';
 import { printable } from '../../words/printable.ts';
 

@@ -1,6 +1,6 @@
 /** Passes that remove operations, clients and keys. */
 import type { LinearizableDetails } from '../../../checkers/linearizable/linearizable.ts';
-import type { EverywhereDetails } from '../../../checkers/objects/everywhere.ts';
+import type { EverywhereDetails } from '../../../checkers/objects/convergence.ts';
 import type { Plan, PlanOperation } from '../../plan/index.ts';
 import { proofsIn } from '../../report/proofs.ts';
 import { renumberClientsAndKeys, withOperations, withSchedule } from '../change.ts';

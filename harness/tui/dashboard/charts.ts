@@ -3,7 +3,7 @@ import { count, milliseconds } from '../../words/text.ts';
 import { cell, span, type Line, type Style } from '../spans.ts';
 import { sparkline, type Column } from '../sparkline.ts';
 import { faultsDuring, letterOf, type FaultView } from './fault-views.ts';
-import type { DashboardState, SecondView } from './picture.ts';
+import type { DashboardState, SecondView } from './state.ts';
 
 const LABEL_WIDTH = 17;
 

@@ -1,7 +1,7 @@
 /** The dashboard panel that shows the progress of the online checkers. */
 import { count, plural } from '../../words/text.ts';
 import { span, type Line } from '../spans.ts';
-import type { DashboardState } from './picture.ts';
+import type { DashboardState } from './state.ts';
 
 /** Returns the one-line summary shown above the panels. */
 export function checksLine(picture: DashboardState): Line {

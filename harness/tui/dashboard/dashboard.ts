@@ -9,10 +9,10 @@ import type { Size, View } from '../screen.ts';
 import type { KeyName } from '../keys.ts';
 import type { Line } from '../spans.ts';
 import { frameOf, type Frame } from './frame.ts';
-import type { ManualFaultKind } from '../../faults/by-hand.ts';
+import type { ManualFaultKind } from '../../faults/manual.ts';
 import { faultMenu } from './fault-menu.ts';
 import { LogTail } from './log-tail.ts';
-import { INITIAL_STATE, stateAfter, type DashboardState } from './picture.ts';
+import { INITIAL_STATE, stateAfter, type DashboardState } from './state.ts';
 import { INITIAL_UI, press, uiAfter, type Action, type Decision, type Ui } from './ui.ts';
 
 const FRAME_MS = 100;

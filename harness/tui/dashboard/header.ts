@@ -1,7 +1,7 @@
 /** The dashboard header: plan name, progress and operation counts. */
 import { count } from '../../words/text.ts';
 import { fit, span, widthOf, type Line, type Span } from '../spans.ts';
-import type { Phase, DashboardState } from './picture.ts';
+import type { Phase, DashboardState } from './state.ts';
 
 export interface RunPosition {
   /** The 1-based number of this run out of `turns`. */

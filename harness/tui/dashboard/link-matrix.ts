@@ -1,7 +1,7 @@
 /** A matrix of link states, with a row per sender and a column per receiver. */
 import { CLIENTS } from '../../../nemesis/host.ts';
 import { cell, span, type Line, type Span } from '../spans.ts';
-import type { DashboardState } from './picture.ts';
+import type { DashboardState } from './state.ts';
 
 const LABEL_WIDTH = 4;
 const LINK_SYMBOLS = { cut: '✗', shaped: '~', whole: '·' } as const;

@@ -1,6 +1,6 @@
 /** Renders the menu of manual faults. */
 import { span, type Line } from '../spans.ts';
-import type { ManualFaultKind } from '../../faults/by-hand.ts';
+import type { ManualFaultKind } from '../../faults/manual.ts';
 import type { Overlay } from './ui.ts';
 
 export function menuLines(

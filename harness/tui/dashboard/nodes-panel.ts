@@ -1,8 +1,8 @@
 /** The dashboard's table of nodes: state, role, term, commit position and known leader. */
 import { count } from '../../words/text.ts';
 import { cell, numberCell, span, type Line, type Span, type Style } from '../spans.ts';
-import type { NodeView, DashboardState } from './picture.ts';
-import { connectivityOf, type Connectivity } from './reach.ts';
+import type { NodeView, DashboardState } from './state.ts';
+import { connectivityOf, type Connectivity } from './connectivity.ts';
 
 type Status = NonNullable<NodeView['status']>;
 

@@ -1,7 +1,7 @@
 /** Renders the lines of the event timeline. */
 import { moment } from '../../words/text.ts';
 import { numberCell, span, type Line, type Style } from '../spans.ts';
-import type { TimelineLine } from './picture.ts';
+import type { TimelineLine } from './state.ts';
 
 const STYLES: Readonly<Record<TimelineLine['tone'], Style>> = {
   start: 'fault',

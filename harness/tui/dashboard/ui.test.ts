@@ -2,7 +2,7 @@ import { beforeAll, expect, test } from 'vitest';
 import type { Plan } from '../../plan/index.ts';
 import { faultMenu } from './fault-menu.ts';
 import { NODES, sceneOf, stagedPlan } from './fixtures/scenes.ts';
-import { INITIAL_STATE, stateAfter, type DashboardState } from './picture.ts';
+import { INITIAL_STATE, stateAfter, type DashboardState } from './state.ts';
 import { INITIAL_UI, press, uiAfter, type Action, type Ui } from './ui.ts';
 
 let plan: Plan;

@@ -5,8 +5,8 @@
 import type { NemesisEntry } from '../../../nemesis/faults.ts';
 import type { KeyName } from '../keys.ts';
 import { FOLLOW_END, applyScrollKey, AT_TOP, type Scroll } from '../scroll.ts';
-import type { ManualFaultKind } from '../../faults/by-hand.ts';
-import { manualFault, type DashboardState } from './picture.ts';
+import type { ManualFaultKind } from '../../faults/manual.ts';
+import { manualFault, type DashboardState } from './state.ts';
 
 const TABS = ['faults', 'log', 'checks', 'violation'] as const;
 export type Tab = (typeof TABS)[number];

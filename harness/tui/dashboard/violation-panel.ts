@@ -1,7 +1,7 @@
 /** The dashboard panel for a violation: its description, explanation and the available actions. */
 import { moment } from '../../words/text.ts';
 import { line, span, wrapText, type Line } from '../spans.ts';
-import { violationText, type DashboardState } from './picture.ts';
+import { violationText, type DashboardState } from './state.ts';
 import { isOn, type Decision } from './ui.ts';
 
 /**

@@ -11,7 +11,7 @@ import { logsAround } from '../../report/node-logs.ts';
 import type { Counterexample, LogLine } from '../../report/page/data.ts';
 import { readVerdict } from '../../store/read-verdict.ts';
 import { findRunFolder, type RunFolder } from '../../store/run-folder.ts';
-import { followUpCommands } from '../../store/see-again.ts';
+import { followUpCommands } from '../../store/follow-up-commands.ts';
 import type { RunVerdict } from '../../store/verdict.ts';
 import type { Model } from 'porcupine-ts';
 import type { HistorySource } from './history-source.ts';

@@ -9,7 +9,7 @@
  *
  * Only one sync is in flight at a time. Data appended meanwhile waits for the next.
  */
-import { extendObject } from '../../../history/extended.ts';
+import { extendObject } from '../../../history/extend-object.ts';
 import type { Disk, DiskToken, Json } from '../../contract.ts';
 import { isCount, isObject } from '../../../history/json.ts';
 import { crc32 } from '../../kit/crc32.ts';

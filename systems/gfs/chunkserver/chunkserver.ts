@@ -19,9 +19,9 @@ import { chunkRequestIn } from '../requests.ts';
 import { MASTER } from '../roles.ts';
 import type { Settings } from '../settings.ts';
 import { Holdings } from './holdings.ts';
-import { ChunkPrimary } from './lead.ts';
+import { ChunkPrimary } from './primary.ts';
 import { Replica } from './replica.ts';
-import { ClientRequestHandler } from './serving.ts';
+import { ClientRequestHandler } from './client-requests.ts';
 
 export class Chunkserver implements Node {
   readonly holdings: Holdings;

@@ -6,7 +6,7 @@ import { toWireMessage, type Handle, type ReplicaReport, type Message } from '..
 import type { Settings } from '../settings.ts';
 import { handlesOn } from './chunk-file.ts';
 import { Chunk } from './chunk.ts';
-import type { ChunkPrimary } from './lead.ts';
+import type { ChunkPrimary } from './primary.ts';
 import { PushBuffer } from './push-buffer.ts';
 
 export class Holdings {

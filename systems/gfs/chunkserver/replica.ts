@@ -4,7 +4,7 @@
  * **Versions.** A replica accepts a new version only if it has all data of the current one, and confirms once the
  * version is on disk. It then ignores earlier primaries, which can commit nothing more because they need every replica.
  *
- * **Order.** After the primary's `begin` message (see `lead.ts`), mutations are accepted in serial order and
+ * **Order.** After the primary's `begin` message (see `primary.ts`), mutations are accepted in serial order and
  * acknowledged once they are on disk.
  */
 import type { NodeId } from '../../contract.ts';

@@ -5,7 +5,7 @@
  *
  * A lookup that depends on such work waits. All waiting lookups are retried whenever the master's state changes.
  */
-import { extendObject } from '../../../history/extended.ts';
+import { extendObject } from '../../../history/extend-object.ts';
 import type { RequestId } from '../../contract.ts';
 import type { MarkingEnv } from '../marks.ts';
 import type { Handle } from '../messages.ts';

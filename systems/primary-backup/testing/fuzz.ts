@@ -3,7 +3,7 @@ import type { NodeId, OptionValues } from '../../contract.ts';
 import { Cluster } from '../../testing/cluster.ts';
 import { Fuzz, type FuzzResult } from '../../testing/fuzz.ts';
 import { system } from '../index.ts';
-import { SafetyMonitor } from './promises.ts';
+import { SafetyMonitor } from './safety-monitor.ts';
 
 /** Relative weight of each fault. */
 export interface FaultWeights {

@@ -8,7 +8,7 @@
 import type { Budget } from '../budget.ts';
 import { countUpTo } from './ascending.ts';
 import { lifetime } from './lifetime.ts';
-import type { ParsedHistory, ElementSpan } from './reading.ts';
+import type { ParsedHistory, ElementSpan } from './parse-history.ts';
 import { Tournament } from './tournament.ts';
 
 export interface Deadline {

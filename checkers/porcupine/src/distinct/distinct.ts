@@ -7,7 +7,7 @@ import type { Budget } from '../budget.ts';
 import type { Given, Model } from '../model.ts';
 import { growOnly } from './grow-only.ts';
 import { bag, queue } from './queue.ts';
-import { read } from './reading.ts';
+import { read } from './parse-history.ts';
 import { stack } from './stack.ts';
 
 export function distinct<S, I, O>(model: Model<S, I, O>, given: Given<I, O>, budget: Budget): Algorithm {

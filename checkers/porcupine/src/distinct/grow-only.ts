@@ -11,7 +11,7 @@ import type { Answer } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import type { Collection, ElementKey, Operation } from '../model.ts';
 import { inLayers, type Read, type Step } from './layers.ts';
-import type { Span } from './reading.ts';
+import type { Span } from './parse-history.ts';
 import type { LinearizationPoint } from './sequence.ts';
 
 /** The insertion of one element, and the membership tests that found or missed the element. */

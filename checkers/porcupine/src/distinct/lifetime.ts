@@ -3,7 +3,7 @@
  * the element is inserted before its removal returns, and removed after its insertion is called. The narrowing loses no
  * linearization, and the element is certainly present from `insertBy` to `removeFrom`.
  */
-import type { Span, ElementSpan } from './reading.ts';
+import type { Span, ElementSpan } from './parse-history.ts';
 
 export interface Lifetime {
   readonly insert: Span;

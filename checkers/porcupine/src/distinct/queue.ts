@@ -1,6 +1,6 @@
 /**
  * Checks queues and bags. A queue history is linearizable if and only if:
- * - no element is removed before its insertion, twice, or without an insertion (`reading.ts`);
+ * - no element is removed before its insertion, twice, or without an insertion (`parse-history.ts`);
  * - no two elements are certainly inserted in one order and removed in the other (`fifo.ts`);
  * - every operation that saw the queue empty spans a time at which no element is certainly present (`occupied.ts`).
  *
@@ -14,14 +14,14 @@
  * as early as possible after its predecessors, every operation falls within its interval and every insertion precedes
  * its removal. Observations of the empty queue split the elements without affecting that order: if u must precede v,
  * and v must be inserted before a time at which no element is certainly present, then so must u. For unknown outcomes,
- * see `reading.ts` and `lifetime.ts`.
+ * see `parse-history.ts` and `lifetime.ts`.
  */
 import type { Answer } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
 import { findFifoOrder } from './fifo.ts';
 import { lifetimes, type Lifetime } from './lifetime.ts';
 import { coverOf, OccupiedIntervals } from './occupied.ts';
-import type { ParsedHistory, Span } from './reading.ts';
+import type { ParsedHistory, Span } from './parse-history.ts';
 import { sequence, type EmptyObservation } from './sequence.ts';
 
 export function queue(reading: ParsedHistory, budget: Budget): Answer {

@@ -8,7 +8,7 @@
  */
 import { countUpTo } from './ascending.ts';
 import type { Lifetime } from './lifetime.ts';
-import type { Span } from './reading.ts';
+import type { Span } from './parse-history.ts';
 
 /** An operation that saw the collection empty, and the time assigned to the operation. */
 export interface EmptyObservation {

@@ -14,7 +14,7 @@ import { deadlines, type Deadline } from './deadlines.ts';
 import { lifetime, type Lifetime } from './lifetime.ts';
 import { nest, type StackEvent } from './nesting.ts';
 import { coverOf, OccupiedIntervals } from './occupied.ts';
-import type { ParsedHistory, Span, ElementSpan } from './reading.ts';
+import type { ParsedHistory, Span, ElementSpan } from './parse-history.ts';
 import { merge, type EmptyObservation, type LinearizationPoint } from './sequence.ts';
 
 /** Maximum number of guesses. */

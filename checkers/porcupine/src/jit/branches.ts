@@ -22,7 +22,7 @@
 import { NO_STATE } from './classes.ts';
 import { ATTEMPT, CAS, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Problem } from './compile.ts';
-import { Lookahead } from './foresight.ts';
+import { Lookahead } from './lookahead.ts';
 import { has, lowest } from './slots.ts';
 import { FIRST_SLOT_CHOICE, CHOICE_PASS, CHOICE_TAKE, type Position } from './position.ts';
 

@@ -10,7 +10,7 @@
 import { ATTEMPT, UPDATE } from '../kinds.ts';
 import { DONE, EITHER, PENDING, spendsNoMore, type Configuration } from './configuration.ts';
 import type { OnlineOperation } from './operation.ts';
-import type { Lookahead } from './outlook.ts';
+import type { Lookahead } from './lookahead.ts';
 import type { UnknownOperations } from './unknown.ts';
 
 export type OpenOperations<S, I> = readonly (OnlineOperation<S, I> | undefined)[];

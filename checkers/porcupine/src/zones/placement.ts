@@ -16,7 +16,7 @@
  */
 import type { Budget } from '../budget.ts';
 import { sortByTime } from '../by-time.ts';
-import { rowLinearizationOf } from './course.ts';
+import { rowLinearizationOf } from './linearization.ts';
 import { provenBeforeAndAfter, provenWithoutLaterWrite, type PartitionFacts } from './failed-cas.ts';
 import type { Decision } from './first-violation.ts';
 import { undecided } from './history.ts';

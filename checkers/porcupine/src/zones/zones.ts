@@ -91,7 +91,7 @@ class Zones<S, I, O> implements Algorithm {
   }
 
   #valid(history: History<S, I, O>, order: Int32Array): Answer {
-    // The fast verifier (`verify-course.ts`) needs the original operation order, and cannot handle appends.
+    // The fast verifier (`verify-rows.ts`) needs the original operation order, and cannot handle appends.
     const isRead =
       this.#read !== undefined && history.given === this.#givenOperations && history.appends.size === 0;
     const course = isRead ? { order, columns: history, initial: history.initial } : undefined;

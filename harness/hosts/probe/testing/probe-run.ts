@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Op } from '../../../../history/op.ts';
 import { loadCatalogue, loadPlan, type Plan } from '../../../plan/index.ts';
 import { runPlan } from '../../../runner/run.ts';
-import type { RunOptions } from '../../../runner/running.ts';
+import type { RunOptions } from '../../../runner/executor.ts';
 import type { SystemKind } from '../../definition.ts';
 import { HOSTS, hosts, type HostName } from '../../registry.ts';
 

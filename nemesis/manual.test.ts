@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { BrokenLink } from './broken-links.ts';
 import { linkText } from './grudge.ts';
-import type { ManualFaults } from './hand.ts';
+import type { ManualFaults } from './manual.ts';
 import { runNemesis, runSchedule } from './nemesis.ts';
 import { parseSchedule } from './recorded.ts';
 import { clockTiming, crashOf, cut, pauseOf, NemesisFixture } from './testing/scene.ts';

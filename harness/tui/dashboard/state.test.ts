@@ -3,8 +3,8 @@ import type { RunEvent } from '../../runner/events.ts';
 import type { Plan } from '../../plan/index.ts';
 import { fault, look, sceneOf, second, stagedPlan } from './fixtures/scenes.ts';
 import { faultsDuring } from './fault-views.ts';
-import { manualFault, INITIAL_STATE, stateAfter, type DashboardState } from './picture.ts';
-import { connectivityOf } from './reach.ts';
+import { manualFault, INITIAL_STATE, stateAfter, type DashboardState } from './state.ts';
+import { connectivityOf } from './connectivity.ts';
 
 let plan: Plan;
 beforeAll(async () => {

@@ -1,6 +1,6 @@
 /** An operation on the violated object, with its invocation and completion combined. */
 import { MISMATCH, type Json, type ProcessId } from '../../history/op.ts';
-import type { KeyOperation } from './scene.ts';
+import type { KeyOperation } from './violation-context.ts';
 
 export interface ObservedOperation {
   /** Index of the invocation, which identifies the operation in explanations. */

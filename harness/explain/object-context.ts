@@ -1,6 +1,6 @@
 /** Context that an explanation may need in addition to the operations on the violated object. */
 import type { Json } from '../../history/op.ts';
-import type { ObservedOperation } from './act.ts';
+import type { ObservedOperation } from './operation.ts';
 
 export interface ObjectContext {
   /** The object's initial value according to its model. Undefined if the initial state is not a readable value. */

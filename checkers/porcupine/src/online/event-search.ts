@@ -10,7 +10,7 @@ import { costly } from './costly.ts';
 import { COMPARED_PER_STEP, type Expansion } from './expansion.ts';
 import { Frontier } from './frontier.ts';
 import type { OnlineOperation } from './operation.ts';
-import type { Lookahead } from './outlook.ts';
+import type { Lookahead } from './lookahead.ts';
 import type { RecentEvents } from './recent.ts';
 import type { UnknownOperations } from './unknown.ts';
 

@@ -1,7 +1,7 @@
 /** Phrases from which explanations are built. */
 import type { Json } from '../../history/op.ts';
 import { milliseconds } from '../words/text.ts';
-import type { ObservedOperation } from './act.ts';
+import type { ObservedOperation } from './operation.ts';
 import { isAlike, kindOf, displayValue } from './value.ts';
 
 export interface ViolationText {

@@ -4,7 +4,7 @@ import { join, relative } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { aboutText } from './about-run.ts';
 import { findRunFolder, RunFolder } from './run-folder.ts';
-import { followUpCommands } from './see-again.ts';
+import { followUpCommands } from './follow-up-commands.ts';
 
 let out: string;
 beforeEach(() => {

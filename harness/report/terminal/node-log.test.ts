@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { RunVerdict } from '../../store/verdict.ts';
-import { nodeWordLines } from './node-words.ts';
+import { nodeWordLines } from './node-log.ts';
 
 let folder: string;
 beforeEach(() => {

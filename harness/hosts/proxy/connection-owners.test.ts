@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { CLIENTS } from '../../../nemesis/host.ts';
-import { ConnectionOwners, FOREIGN_PEER } from './diallers.ts';
+import { ConnectionOwners, FOREIGN_PEER } from './connection-owners.ts';
 import { newSecret } from './secret.ts';
 
 let server: Server;

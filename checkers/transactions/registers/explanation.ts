@@ -14,7 +14,7 @@ import {
   WRITE_WRITE,
 } from '../graph.ts';
 import type { Proof } from '../judge.ts';
-import type { AnomalyText } from '../proofs/account.ts';
+import type { AnomalyText } from '../proofs/anomaly-text.ts';
 import { cycleName } from '../proofs/cycle-names.ts';
 import type { Recording } from '../recording.ts';
 import { type Constraints, type Isolation, BEGIN_COMMIT_EDGE } from './constraints.ts';

@@ -9,13 +9,13 @@
  * **Deduplication.** Each replica stores every client's latest mutation with the content. In strong mode a retry gets
  * the original response. In both modes, an attempt that arrives after a later one from the same client is rejected.
  */
-import { extendObject } from '../../../history/extended.ts';
+import { extendObject } from '../../../history/extend-object.ts';
 import type { Message, RequestId } from '../../contract.ts';
 import type { PushMessage } from '../messages.ts';
 import type { ChunkRequest, Refusal, Response } from '../requests.ts';
 import type { Chunk } from './chunk.ts';
 import type { Holdings } from './holdings.ts';
-import type { ChunkPrimary } from './lead.ts';
+import type { ChunkPrimary } from './primary.ts';
 import { pushId } from './push-buffer.ts';
 
 type Change = ChunkRequest & { readonly f: 'write' | 'append' };

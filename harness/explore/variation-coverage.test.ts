@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { RecordedFault } from '../../nemesis/index.ts';
 import { resolvePlan, type Plan } from '../plan/index.ts';
 import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
-import { faultsIn, VariationCoverage } from './met.ts';
+import { faultsIn, VariationCoverage } from './variation-coverage.ts';
 import { whatReaches } from './reach.ts';
 import { spaceOf } from './space.ts';
 import { drawVariation, planOf } from './variation.ts';

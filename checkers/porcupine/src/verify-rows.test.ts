@@ -4,7 +4,7 @@ import { register } from './models/register.ts';
 import { chunkOf, Rows, type Columns } from './rows.ts';
 import { Scratch } from './scratch.ts';
 import { timeline } from './testing/timeline.ts';
-import { verifyRowLinearization } from './verify-course.ts';
+import { verifyRowLinearization } from './verify-rows.ts';
 import { verifyWitness } from './verify.ts';
 
 function columnsOf(operations: readonly Operation[]): { columns: Columns; initial: number } {
