@@ -75,7 +75,7 @@ async function realSeeds(): Promise<readonly Sample[]> {
 }
 
 /** Returns stub threads for one worker, shared by all its campaigns. */
-function standIns(cores: number): Threads {
+function stubThreads(cores: number): Threads {
   const whenFree = pLimit(cores);
   return {
     run: ({ seed }) =>
@@ -89,7 +89,7 @@ async function seedsPerSecond(cores: number): Promise<number> {
   const workers = Array.from({ length: Math.ceil(cores / CORES_PER_WORKER) }, async (_, index) => {
     const server = await openServer(redis.url);
     const threads = Math.min(CORES_PER_WORKER, cores - index * CORES_PER_WORKER);
-    const shared = standIns(threads);
+    const shared = stubThreads(threads);
     await work({
       server,
       name: `stand-in-${cores}-${index}`,

@@ -23,10 +23,10 @@ interface Case extends TrafficSettings {
   readonly goal: readonly [seconds: number, megabytes: number] | undefined;
 }
 
-const strict = { isolation: 'strict-serializable' } as const;
+const STRICT_SERIALIZABLE = { isolation: 'strict-serializable' } as const;
 const cases: readonly Case[] = [
-  { name: 'lists, 10,000', on: 'lists', transactions: 1e4, ...strict, goal: undefined },
-  { name: 'lists, 100,000', on: 'lists', transactions: 1e5, ...strict, goal: [0.25, 100] },
+  { name: 'lists, 10,000', on: 'lists', transactions: 1e4, ...STRICT_SERIALIZABLE, goal: undefined },
+  { name: 'lists, 100,000', on: 'lists', transactions: 1e5, ...STRICT_SERIALIZABLE, goal: [0.25, 100] },
   {
     name: 'lists, 100,000, with write skew',
     on: 'lists',
@@ -34,7 +34,7 @@ const cases: readonly Case[] = [
     isolation: 'strong-snapshot-isolation',
     goal: [0.5, 200],
   },
-  { name: 'lists, a million', on: 'lists', transactions: 1e6, ...strict, goal: [2, 600] },
+  { name: 'lists, a million', on: 'lists', transactions: 1e6, ...STRICT_SERIALIZABLE, goal: [2, 600] },
   {
     name: 'lists, a million, with write skew',
     on: 'lists',
@@ -42,11 +42,17 @@ const cases: readonly Case[] = [
     isolation: 'strong-snapshot-isolation',
     goal: [4, 1200],
   },
-  { name: 'registers, 100,000', on: 'registers', transactions: 1e5, ...strict, goal: [1, Infinity] },
+  {
+    name: 'registers, 100,000',
+    on: 'registers',
+    transactions: 1e5,
+    ...STRICT_SERIALIZABLE,
+    goal: [1, Infinity],
+  },
 ];
 const ROUNDS = 4;
 const HEAP_MB = 8000;
-const PIECE_OPS = 10_000;
+const OPS_PER_WRITE = 10_000;
 
 interface Figures {
   readonly verdict: string;
@@ -114,7 +120,7 @@ function secondsSince(start: NodeJS.CpuUsage): number {
 }
 
 async function measureFiles(folder: string): Promise<void> {
-  const ops = simulate({ transactions: 1e6, on: 'lists', ...strict });
+  const ops = simulate({ transactions: 1e6, on: 'lists', ...STRICT_SERIALIZABLE });
   writeHistory(join(folder, 'history.jsonl'), ops);
   writePieces(join(folder, 'history.edn'), ops, (some) => some.map(ednOf).join(''));
   for (const name of ['history.jsonl', 'history.edn']) {
@@ -161,8 +167,8 @@ async function measureRegisterFiles(folder: string, only: string): Promise<void>
 
 function writePieces<T>(file: string, ops: readonly T[], textOf: (ops: readonly T[]) => string): void {
   const fd = openSync(file, 'w');
-  for (let from = 0; from < ops.length; from += PIECE_OPS) {
-    writeSync(fd, textOf(ops.slice(from, from + PIECE_OPS)));
+  for (let from = 0; from < ops.length; from += OPS_PER_WRITE) {
+    writeSync(fd, textOf(ops.slice(from, from + OPS_PER_WRITE)));
   }
   closeSync(fd);
 }

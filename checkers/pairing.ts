@@ -19,10 +19,10 @@ export class MalformedHistoryError extends Error {
 }
 
 /** The state of a process after an `info`. */
-const ENDED = 'ended';
+const ENDED_PROCESS = 'ended';
 
 export class Pairing {
-  readonly #processes = new ByProcess<Op | typeof ENDED>();
+  readonly #processes = new ByProcess<Op | typeof ENDED_PROCESS>();
   #index = -1;
   #time = -Infinity;
 
@@ -42,12 +42,12 @@ export class Pairing {
 
   /** Invocations that have not completed, in the order of their processes. */
   *open(): Generator<Op> {
-    for (const open of this.#processes.values()) if (open !== ENDED) yield open;
+    for (const open of this.#processes.values()) if (open !== ENDED_PROCESS) yield open;
   }
 
   #invoke(op: Op): PairingEvent {
     const open = this.#processes.get(op.process);
-    if (open === ENDED) {
+    if (open === ENDED_PROCESS) {
       throw new MalformedHistoryError(op, `process ${op.process} invokes after an op of unknown outcome`);
     }
     if (open) {
@@ -59,7 +59,7 @@ export class Pairing {
 
   #complete(op: Op): PairingEvent {
     const open = this.#processes.get(op.process);
-    if (open === undefined || open === ENDED) {
+    if (open === undefined || open === ENDED_PROCESS) {
       throw new MalformedHistoryError(
         op,
         `process ${op.process} completes an operation that it did not invoke`,
@@ -68,7 +68,7 @@ export class Pairing {
     if (op.f !== open.f || (op.key !== undefined && op.key !== open.key)) {
       throw new MalformedHistoryError(op, `it does not complete op ${open.index}, ${open.f}`);
     }
-    this.#processes.set(op.process, op.type === 'info' ? ENDED : undefined);
+    this.#processes.set(op.process, op.type === 'info' ? ENDED_PROCESS : undefined);
     return { kind: 'completed', invocation: open, completion: op };
   }
 }

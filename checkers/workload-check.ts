@@ -10,7 +10,7 @@ import { Pairing } from './pairing.ts';
 import type { Checker, CheckResult, Verdict } from './types.ts';
 
 const VERDICTS: readonly unknown[] = ['valid', 'invalid', 'unknown'] satisfies Verdict[];
-const MAX_CITED = 20;
+const MAX_CITED_OPS = 20;
 
 /** A client operation with its outcome. */
 export interface CheckedOperation {
@@ -105,7 +105,7 @@ function resultOf(returned: unknown): CheckResult {
   }
   const cited = Array.isArray(operations) ? (operations as readonly (CheckedOperation | undefined)[]) : [];
   const conflict = cited
-    .slice(0, MAX_CITED)
+    .slice(0, MAX_CITED_OPS)
     .flatMap((one) => (typeof one?.invoked === 'number' ? [{ invoke: one.invoked }] : []));
   return { checker: 'workload', verdict, summary, details: { conflict, found: asJson(details) } };
 }

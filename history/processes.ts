@@ -6,29 +6,29 @@ import { ByProcess } from './by-process.ts';
 import { isClientOp, type Op } from './op.ts';
 
 /** The state of a process after an `info`. */
-const ENDED = 'ended';
+const ENDED_PROCESS = 'ended';
 
 export class Processes {
   /** The pending invocation of each process. */
-  readonly #pendingInvocations = new ByProcess<Op | typeof ENDED>();
+  readonly #pendingInvocations = new ByProcess<Op | typeof ENDED_PROCESS>();
 
   /** Returns an error message if `op` is invalid at this point. */
   push(op: Op): string | undefined {
     if (!isClientOp(op)) return undefined;
     const doing = this.#pendingInvocations.get(op.process);
     if (op.type === 'invoke') {
-      if (doing === ENDED)
+      if (doing === ENDED_PROCESS)
         return `expected no further op from process ${op.process}, whose last op ended with info, but it invokes ${op.f}`;
       if (doing !== undefined)
         return `expected process ${op.process} to complete ${doing.f} first, but it invokes ${op.f}`;
       this.#pendingInvocations.set(op.process, op);
       return undefined;
     }
-    if (doing === undefined || doing === ENDED)
+    if (doing === undefined || doing === ENDED_PROCESS)
       return `expected process ${op.process} to invoke ${op.f} before its ${op.type}`;
     if (doing.f !== op.f || (op.key !== undefined && doing.key !== op.key))
       return `expected process ${op.process} to complete ${describeOp(doing)}, but found ${op.type} of ${describeOp(op)}`;
-    this.#pendingInvocations.set(op.process, op.type === 'info' ? ENDED : undefined);
+    this.#pendingInvocations.set(op.process, op.type === 'info' ? ENDED_PROCESS : undefined);
     return undefined;
   }
 }

@@ -8,7 +8,7 @@ import type { NemesisHost } from './host.ts';
 /** Timeout in ms, far longer than any successful change, including a node's recovery from a long log. */
 const CHANGE_TIMEOUT_MS = 30_000;
 /** Abort reason. Without a reason, `abort()` allocates an error with a stack trace. */
-const OVER = 'over';
+const ABORT_REASON = 'over';
 
 export function withChangeTimeouts(host: NemesisHost, clock: Clock): NemesisHost {
   const within = async <T>(what: string, change: Promise<T>): Promise<T> => {
@@ -27,7 +27,7 @@ export function withChangeTimeouts(host: NemesisHost, clock: Clock): NemesisHost
     } finally {
       // Cancel the timer and ignore the resulting timeout error.
       late.catch(() => undefined);
-      over.abort(OVER);
+      over.abort(ABORT_REASON);
     }
   };
   return {

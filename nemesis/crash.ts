@@ -49,7 +49,7 @@ export const crash: Fault<CrashEntry, z.infer<typeof effect>> = {
       crashed.then((loss) => loss && (lost[node] = loss)).catch(() => undefined);
       return crashed;
     };
-    return keepDown(nodes, kill, lost, options);
+    return holdNodesDown(nodes, kill, lost, options);
   },
 };
 
@@ -57,7 +57,7 @@ export const crash: Fault<CrashEntry, z.infer<typeof effect>> = {
  * Stops `nodes` by calling `end`, and keeps them down until the fault is healed. `end` fills `lost` with the data that
  * each node lost, which is recorded as the fault's evidence.
  */
-export async function keepDown(
+export async function holdNodesDown(
   nodes: readonly NodeId[],
   end: End,
   lost: Readonly<Record<NodeId, DataLoss>>,

@@ -12,7 +12,12 @@ import { aim, faults, parametersOf, start, type Effect, type NemesisEntry } from
 import { linkText } from './grudge.ts';
 import { errorText, type Holds } from './holds.ts';
 import { pointText, type HeldNode, type Moment } from './moments/moment.ts';
-import { unreachedMomentText, releasingIfSilent, waitFor, type MomentSources } from './moments/waiting.ts';
+import {
+  unreachedMomentText,
+  releaseIfUnresponsive,
+  waitFor,
+  type MomentSources,
+} from './moments/waiting.ts';
 import { lengthOf, randomOf, subSeed, type Random } from './random.ts';
 import type { LaneName, RecordedFault } from './recorded.ts';
 import { slots } from './schedule.ts';
@@ -126,7 +131,7 @@ export class Lane {
     let target: Awaited<ReturnType<typeof aim>>;
     try {
       target = await aim(entry, {
-        host: reached === undefined ? host : releasingIfSilent(host, reached.held),
+        host: reached === undefined ? host : releaseIfUnresponsive(host, reached.held),
         holds,
         clients,
         random: this.#stream(seed, `targets/${count}`),

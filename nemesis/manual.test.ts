@@ -4,7 +4,7 @@ import { linkText } from './grudge.ts';
 import type { ManualFaults } from './manual.ts';
 import { runNemesis, runSchedule } from './nemesis.ts';
 import { parseSchedule } from './recorded.ts';
-import { clockTiming, crashOf, cut, pauseOf, NemesisFixture } from './testing/scene.ts';
+import { clockTiming, crashOf, partitionEntry, pauseOf, NemesisFixture } from './testing/scene.ts';
 
 const always = { kind: 'always' } as const;
 
@@ -32,7 +32,7 @@ test('a manual fault is recorded, observed and healed like any other, in its own
     [1000, (hand) => expect(hand.start(pauseOf('n2', always))).toBe(true)],
     [1500, (hand) => expect(hand.start(pauseOf('n1', always))).toBe(false)],
     [2000, (hand) => hand.heal()],
-    [2500, (hand) => hand.start(cut(always, { target: { node: 'n1' } }))],
+    [2500, (hand) => hand.start(partitionEntry(always, { target: { node: 'n1' } }))],
   ]);
   const byHand = scene.transcript().filter((line) => line.includes('nemesis-hand'));
   expect(`\n${byHand.join('\n')}\n`).toBe(`
@@ -74,7 +74,7 @@ test('a manual fault is recorded, observed and healed like any other, in its own
 test('a fault that is healed while it looks for a leader never starts', async () => {
   const scene = new NemesisFixture(6000, 3);
   scene.host.leader = undefined;
-  const leader = cut(always, { shape: 'isolate-leader' });
+  const leader = partitionEntry(always, { shape: 'isolate-leader' });
   await withHand(scene, [
     [1000, (hand) => hand.start(leader)],
     [1500, (hand) => hand.heal()],
@@ -98,7 +98,7 @@ test('`onLinks` is told which links are broken at each change, from the first to
   const scene = new NemesisFixture(3000, 3);
   const told: (readonly BrokenLink[])[] = [];
   const entries = [
-    cut(clockTiming(9999, 1000, 1000), { target: { node: 'n1' }, direction: 'out' }),
+    partitionEntry(clockTiming(9999, 1000, 1000), { target: { node: 'n1' }, direction: 'out' }),
     {
       fault: 'delay',
       links: 'nodes',

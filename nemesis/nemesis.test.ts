@@ -6,7 +6,7 @@ import { parseSchedule } from './recorded.ts';
 import {
   clockTiming,
   crashOf,
-  cut,
+  partitionEntry,
   field,
   fixedSpan,
   halves,
@@ -17,7 +17,7 @@ import {
 test('the nemesis records its faults in the history', async () => {
   const scene = new NemesisFixture(4000, 3);
   const happened = await scene.run([
-    cut(clockTiming(1000, 500, 1000), { target: 'leader', direction: 'out' }),
+    partitionEntry(clockTiming(1000, 500, 1000), { target: 'leader', direction: 'out' }),
     pauseOf('n2', clockTiming(9999, 1000, 1200)),
     crashOf('n2', clockTiming(9999, 1000, 1700)),
   ]);
@@ -57,8 +57,8 @@ test('with two overlapping partitions, each link is healed when neither cuts it'
     return seen;
   })();
   await scene.run([
-    cut(clockTiming(9999, 2000, 1000), { target: { node: 'n1' } }),
-    cut(clockTiming(9999, 2000, 2000), { target: { node: 'n2' } }),
+    partitionEntry(clockTiming(9999, 2000, 1000), { target: { node: 'n1' } }),
+    partitionEntry(clockTiming(9999, 2000, 2000), { target: { node: 'n2' } }),
   ]);
   const [first, both, second] = await watched;
   expect(first!.length).toBe(8);
@@ -100,7 +100,7 @@ test('many lanes do not leak listeners', async () => {
   process.on('warning', hear);
   const scene = new NemesisFixture(2000);
   const marked: NemesisEntry = {
-    ...cut(clockTiming(0, 0)),
+    ...partitionEntry(clockTiming(0, 0)),
     timing: { kind: 'mark', mark: 'm', every: fixedSpan(0), for: fixedSpan(1) },
   };
   await scene.run(
@@ -152,9 +152,9 @@ test('a fault without a target is skipped, with the reason', async () => {
   scene.host.leader = undefined;
   scene.host.halt('n3');
   await scene.run([
-    cut(clockTiming(9999, 100, 500), { shape: 'isolate-leader' }),
+    partitionEntry(clockTiming(9999, 100, 500), { shape: 'isolate-leader' }),
     pauseOf('n3', clockTiming(9999, 100, 500)),
-    cut(clockTiming(9999, 100, 500), { shape: 'minority-third' }),
+    partitionEntry(clockTiming(9999, 100, 500), { shape: 'minority-third' }),
   ]);
   const skipped = [...scene.of('ok', 'partition.start'), ...scene.of('ok', 'pause.start')].map(({ value }) =>
     field(value, 'skipped'),
@@ -167,7 +167,7 @@ describe('a fault that did not take effect is detected', () => {
   test('a partition is not observed if bytes cross a cut link', async () => {
     const scene = new NemesisFixture(3000);
     scene.host.leaky = true;
-    await scene.run([cut(clockTiming(9999, 1000, 1000), { shape: 'link' })]);
+    await scene.run([partitionEntry(clockTiming(9999, 1000, 1000), { shape: 'link' })]);
     const { value } = scene.of('ok', 'partition.stop')[0]!;
     expect(value).toMatchObject({ observed: false, evidence: { links: 1, offered: 1000, delivered: 1000 } });
     scene.expectHealed();
@@ -291,7 +291,9 @@ test('changing one nemesis entry leaves the faults of the others unchanged', asy
     jitter: 0,
     timing: clockTiming(700, 300),
   };
-  expect(await laneZero(delays)).toEqual(await laneZero(cut(clockTiming(333, 100), { shape: 'bridge' })));
+  expect(await laneZero(delays)).toEqual(
+    await laneZero(partitionEntry(clockTiming(333, 100), { shape: 'bridge' })),
+  );
 });
 
 test.each([

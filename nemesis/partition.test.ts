@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { LinkCounters } from './host.ts';
-import { clockTiming, cut, NemesisFixture } from './testing/scene.ts';
+import { clockTiming, partitionEntry, NemesisFixture } from './testing/scene.ts';
 
 /** The cut is active from 1 s to 2 s. */
 test.each<[string, (now: number) => LinkCounters, object]>([
@@ -11,6 +11,6 @@ test.each<[string, (now: number) => LinkCounters, object]>([
 ])('a partition with %s', async (_name, counters, outcome) => {
   const scene = new NemesisFixture(3000, 3);
   scene.host.counters = async (links) => links.map(() => counters(scene.clock.now()));
-  await scene.run([cut(clockTiming(9999, 1000, 1000))]);
+  await scene.run([partitionEntry(clockTiming(9999, 1000, 1000))]);
   expect(scene.of('ok', 'partition.stop')[0]?.value).toEqual({ ...outcome, evidence: expect.anything() });
 });

@@ -5,7 +5,7 @@
  */
 import { z } from 'zod';
 import type { NodeId } from '../systems/contract.ts';
-import { keepDown } from './crash.ts';
+import { holdNodesDown } from './crash.ts';
 import { LOSSES, type Target, type Timing } from './entry.ts';
 import { effectFields, type Fault } from './fault.ts';
 import type { DataLoss, Losses } from './host.ts';
@@ -58,7 +58,7 @@ export const powerLoss: Fault<PowerLossEntry, z.infer<typeof effect>> = {
       if (host.powerLoss === undefined) throw new Error('this host cannot simulate a power loss');
       lost[node] = await host.powerLoss(node, loses, seed + host.nodes.indexOf(node));
     };
-    const active = await keepDown(nodes, cutPower, lost, options);
+    const active = await holdNodesDown(nodes, cutPower, lost, options);
     try {
       // A node that another fault had already stopped loses its unsynced data too.
       await Promise.all(nodes.filter((node) => !(node in lost)).map(cutPower));

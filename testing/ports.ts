@@ -6,12 +6,12 @@ import { onTestFinished } from 'vitest';
 
 const HOST = '127.0.0.1';
 /** Below the range from which the kernel assigns ports to connections and to listeners on port 0. */
-const FIRST = 21_000;
-const LAST = 26_000;
+const FIRST_PORT = 21_000;
+const LAST_PORT = 26_000;
 
 /** Returns a port for a server that the test starts. Binding the same UDP port reserves it until this process ends. */
 export async function freePort(): Promise<number> {
-  for (let port = FIRST; port <= LAST; port++) {
+  for (let port = FIRST_PORT; port <= LAST_PORT; port++) {
     const reservation = createSocket('udp4').unref();
     try {
       await once(reservation.bind(port, HOST), 'listening');
@@ -24,7 +24,7 @@ export async function freePort(): Promise<number> {
       if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error;
     }
   }
-  throw new Error(`no free port from ${FIRST} to ${LAST}`);
+  throw new Error(`no free port from ${FIRST_PORT} to ${LAST_PORT}`);
 }
 
 /** Returns a port that refuses connections. An open connection occupies it until the test ends. */

@@ -29,7 +29,7 @@ const RECENT_VALUES = 4;
 /** Divisible by every number up to `RECENT_VALUES`, so that a random pick modulo the list length is uniform. */
 const PICK_RANGE = 12;
 /** The percentage of cas operations that expect the last observed value, if there is one. */
-const EXPECT_SEEN = 75;
+const EXPECT_SEEN_PERCENT = 75;
 
 interface KeyState {
   readonly key: string;
@@ -129,7 +129,7 @@ export class KeyedGenerator implements Generator {
    */
   #chooseExpected({ seen, recent }: KeyState): Json {
     const [chance, picked] = [this.#random.int(100), this.#random.int(PICK_RANGE)];
-    if (seen !== undefined && seen !== null && chance < EXPECT_SEEN) return seen;
+    if (seen !== undefined && seen !== null && chance < EXPECT_SEEN_PERCENT) return seen;
     if (recent.length > 0) return recent[picked % recent.length]!;
     return this.#vocabulary.value(0);
   }

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { workloads } from './index.ts';
-import { objectTypeOf, objectTyper } from './object-type.ts';
+import { objectTypeOf, objectTypeResolver } from './object-type.ts';
 
 test("the object type is derived from the model or the checks, not from the workload's name", () => {
   const names = ['kv', 'register', 'set', 'counter', 'queue', 'lock', 'bank'];
@@ -9,7 +9,7 @@ test("the object type is derived from the model or the checks, not from the work
 });
 
 test('transactions without a declared type are treated as list transactions after the first append', () => {
-  const typeOf = objectTyper({ ...workloads['list-append']!, object: undefined });
+  const typeOf = objectTypeResolver({ ...workloads['list-append']!, object: undefined });
   const read = { f: 'txn', value: [['r', 'k1', null]] };
   const append = { f: 'txn', value: [['append', 'k1', 1]] };
   expect([read, append, read].map(typeOf)).toEqual(['registers', 'lists', 'lists']);

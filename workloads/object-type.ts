@@ -49,7 +49,7 @@ function byInitialState(model: Model): string | undefined {
 }
 
 /** Returns a function that gives the object type of each invocation of one run, in the order of invocation. */
-export function objectTyper(workload: Workload): (invocation: Invocation) => string | undefined {
+export function objectTypeResolver(workload: Workload): (invocation: Invocation) => string | undefined {
   const declared = objectTypeOf(workload);
   // A read step does not show whether its key is a list or a register, so assume registers until the first append. Both
   // types read as empty before that.

@@ -2,7 +2,7 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import type { Op } from '../../history/op.ts';
 
-const PIECE_OPS = 10_000;
+const OPS_PER_WRITE = 10_000;
 
 export function writeHistory(file: string, history: Iterable<Op>): void {
   const fd = openSync(file, 'w');
@@ -13,7 +13,7 @@ export function writeHistory(file: string, history: Iterable<Op>): void {
       piece = [];
     };
     for (const op of history) {
-      if (piece.push(JSON.stringify(op)) === PIECE_OPS) flush();
+      if (piece.push(JSON.stringify(op)) === OPS_PER_WRITE) flush();
     }
     flush();
   } finally {

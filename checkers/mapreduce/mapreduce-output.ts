@@ -75,7 +75,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
 
   finish(finalReads: number | undefined): Judgement<MapReduceDetails> {
     const byKind = {
-      'phantom output': this.#fromNowhere(),
+      'phantom output': this.#findUnsubmittedOutputs(),
       'lost output': this.#findLostOutputs(),
       'wrong output': this.#findWrongResults(),
     };
@@ -108,7 +108,7 @@ class JobJudge implements ObjectJudge<MapReduceDetails> {
   }
 
   /** Finds outputs of a job that was not yet submitted, or whose submissions all definitely failed. */
-  #fromNowhere(): MapReduceDetails['violations'] {
+  #findUnsubmittedOutputs(): MapReduceDetails['violations'] {
     const isRefused = this.#refusedCount === this.#runs;
     return this.#responses.flatMap(({ by, result, completed }) => {
       if (by === 'run' || result === null || (completed > this.#firstRun && !isRefused)) return [];

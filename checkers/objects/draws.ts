@@ -121,19 +121,19 @@ export class Draws implements Checker {
       const draw = this.#drawByToken.get(token);
       if (draw !== undefined) {
         if ((draw.key ?? '') !== name)
-          this.#fromElsewhere(read, `was drawn for another key (op ${draw.index})`);
+          this.#reportForeignToken(read, `was drawn for another key (op ${draw.index})`);
         continue;
       }
       const invocation = invocations[next++];
       if (invocation === undefined || invocation.index > read.index) {
-        this.#fromElsewhere(read, 'was never drawn');
+        this.#reportForeignToken(read, 'was never drawn');
         return;
       }
       this.#tokens.set(invocation.index, read.value!);
     }
   }
 
-  #fromElsewhere(read: Op, what: string): void {
+  #reportForeignToken(read: Op, what: string): void {
     this.#violation ??= `${formatValue(read.value ?? null)}, read in op ${read.index}, ${what}`;
   }
 

@@ -91,7 +91,7 @@ export class Objects implements Checker {
     const found: Anomaly[] = [];
     const objects = [...this.#objects].map(([key, { judge, malformed }]) => {
       const { anomalies = [], ...result } = malformed
-        ? notUnderstood(malformed)
+        ? malformedJudgement(malformed)
         : judge.finish(this.#finalReads);
       for (const { kind, summary } of anomalies) found.push({ kind, summary: withKey(key, summary) });
       return { key, ...result };
@@ -135,7 +135,7 @@ export class Objects implements Checker {
 
 const VERDICTS_WORST_FIRST: readonly Verdict[] = ['invalid', 'unknown', 'valid'];
 
-function notUnderstood(malformed: MalformedOpError): Judgement<null> {
+function malformedJudgement(malformed: MalformedOpError): Judgement<null> {
   return { verdict: 'unknown', summary: malformed.message, details: null };
 }
 

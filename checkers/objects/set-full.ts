@@ -140,7 +140,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     const present: SeenElement[] = [];
     for (const value of contentOf(completion)) {
       const element = this.#elements.of(value);
-      if (element.read === this.#reads) this.#seenAgain(element);
+      if (element.read === this.#reads) this.#recordDuplicate(element);
       else {
         element.read = this.#reads;
         element.times = 1;
@@ -156,7 +156,7 @@ class SetFullJudge implements ObjectJudge<SetFullDetails> {
     this.#order?.read(invocation, completion, present);
   }
 
-  #seenAgain(element: SeenElement): void {
+  #recordDuplicate(element: SeenElement): void {
     element.times++;
     this.#duplicates.set(element, Math.max(element.times, this.#duplicates.get(element) ?? 0));
   }

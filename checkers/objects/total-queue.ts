@@ -83,7 +83,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
   #drains = 0;
   #drained: number | undefined;
   /** The invocation index of the last dequeue that found the queue empty. */
-  #empty: number | undefined;
+  #lastEmptyDequeue: number | undefined;
 
   constructor(options: TotalQueueOptions) {
     this.#options = options;
@@ -108,18 +108,22 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     else this.#drains--;
     if (type === 'fail') return;
     if (f === 'dequeue') {
-      if (value !== undefined && value !== null) this.#cameOut(value);
-      else this.#empty = Math.max(this.#empty ?? 0, invocation.index);
+      if (value !== undefined && value !== null) this.#recordDequeue(value);
+      else this.#lastEmptyDequeue = Math.max(this.#lastEmptyDequeue ?? 0, invocation.index);
       return;
     }
     if (!isList(value)) throw new MalformedOpError(completion, 'expected the list of drained elements');
-    for (const element of value) this.#cameOut(element);
+    for (const element of value) this.#recordDequeue(element);
     this.#drained = Math.max(this.#drained ?? 0, invocation.index);
   }
 
   finish(finalReads: number | undefined): Judgement<TotalQueueDetails> {
-    if (finalReads !== undefined && this.#empty !== undefined && this.#empty > finalReads) {
-      this.#drained = Math.max(this.#drained ?? 0, this.#empty);
+    if (
+      finalReads !== undefined &&
+      this.#lastEmptyDequeue !== undefined &&
+      this.#lastEmptyDequeue > finalReads
+    ) {
+      this.#drained = Math.max(this.#drained ?? 0, this.#lastEmptyDequeue);
     }
     const details = this.#details();
     const judgement = (verdict: Judgement['verdict'], summary: string): Judgement<TotalQueueDetails> => ({
@@ -148,7 +152,7 @@ class TotalQueueJudge implements ObjectJudge<TotalQueueDetails> {
     return this.#tallyFor(invocation.value);
   }
 
-  #cameOut(element: Json): void {
+  #recordDequeue(element: Json): void {
     const tally = this.#tallyFor(element);
     tally.out++;
     if (tally.attempted === 0) tally.unexpected++;

@@ -30,7 +30,7 @@ export type AssertionsDetails = {
 };
 
 /** Limits for programs that build messages from data. */
-const MAX_FAILED = 32;
+const MAX_FAILED_ASSERTIONS = 32;
 const MAX_MARKS = 1000;
 
 export class Assertions implements Checker {
@@ -56,7 +56,7 @@ export class Assertions implements Checker {
         evaluated.add(message);
         if (holds && type !== 'always' && (marks.has(message) || marks.size < MAX_MARKS))
           marks.set(message, (marks.get(message) ?? 0) + 1);
-        if (!holds && type !== 'sometimes' && !failed.has(message) && failed.size < MAX_FAILED)
+        if (!holds && type !== 'sometimes' && !failed.has(message) && failed.size < MAX_FAILED_ASSERTIONS)
           failed.set(message, {
             node,
             message,

@@ -8,7 +8,7 @@ import { templateOf } from './log-template.ts';
 const PROBLEM =
   /error|fail|refus|denied|reject|mismatch|unknown|invalid|unable|cannot|timed? ?out|exception|warn/i;
 const MAX_LINES = 50_000;
-const MAX_LINE = 200;
+const MAX_LINE_LENGTH = 200;
 
 interface NodeStatuses {
   /** The role and term of the last status, or the state of a node that has never reported one. */
@@ -84,7 +84,7 @@ function logSentence(logs: Iterable<LogLines>): readonly string[] {
   const quoted = problem ?? sorted[0];
   if (quoted === undefined) return hasOutputFile ? ['the nodes printed nothing'] : [];
   const { node, line, count } = quoted;
-  const text = shownLine(line.length > MAX_LINE ? `${line.slice(0, MAX_LINE)}…` : line);
+  const text = shownLine(line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}…` : line);
   const times = count === 1 ? 'once' : `${count} times`;
   return [`most frequent ${problem ? 'problem' : 'line'} in the logs (${times}), from ${node}: ${text}`];
 }

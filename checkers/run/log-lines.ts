@@ -13,7 +13,7 @@ export interface LogLines {
 
 export const NODE_LOG = 'node.log';
 
-const MAX_TEXT = 400;
+const MAX_TEXT_LENGTH = 400;
 const COPIED_LINE = /^\{"time":[\d.]+,"incarnation":\d+,"event":"/;
 const OMISSION_NOTICE = /"event":"(\[faultline: skipped |log-full")/;
 
@@ -36,7 +36,7 @@ export function stringsIn(line: string): readonly string[] {
 
 /** Shortens a line and escapes its control characters, because the system under test must not control the terminal. */
 export function shownLine(line: string): string {
-  const text = line.length > MAX_TEXT ? `${line.slice(0, MAX_TEXT)}…` : line;
+  const text = line.length > MAX_TEXT_LENGTH ? `${line.slice(0, MAX_TEXT_LENGTH)}…` : line;
   return text.replace(/[\p{Cc}\p{Cf}\p{Cs}\u2028\u2029]/gu, (character) => {
     const code = character.codePointAt(0)!;
     return `\\u{${code.toString(16)}}`;

@@ -1,6 +1,6 @@
 /** Reduces a line of a program's output to the part that is the same in every run, so that lines can be grouped. */
 
-const MAX_KIND = 240;
+const MAX_KIND_LENGTH = 240;
 
 /** Returns a line without its times, numbers, ids and directories. */
 export function templateOf(line: string): string {
@@ -14,7 +14,7 @@ export function templateOf(line: string): string {
 
 /** Returns the kind of an anomaly whose description ends with a quotation of the program's output. */
 export function kindOfQuote(description: string): string {
-  return templateOf(description.replace(/\{".*/s, messageOf)).slice(0, MAX_KIND);
+  return templateOf(description.replace(/\{".*/s, messageOf)).slice(0, MAX_KIND_LENGTH);
 }
 
 /** Returns the message of a JSON log line, which may be cut off. Returns any other line unchanged. */

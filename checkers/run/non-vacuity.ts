@@ -260,13 +260,13 @@ export class NonVacuity implements Checker {
       const lane = `nemesis-${i}`;
       if (lanes.has(lane)) continue;
       const tried = this.#log.faults.findLast((fault) => fault.lane === lane);
-      const why = tried === undefined ? NEVER_STARTED_ADVICE : this.#whyNot(tried);
+      const why = tried === undefined ? NEVER_STARTED_ADVICE : this.#whyNoEffect(tried);
       idle.push(`${lane} never injected a fault: ${why}`);
     }
     return idle;
   }
 
-  #whyNot(fault: Fault): string {
+  #whyNoEffect(fault: Fault): string {
     return this.#wasPaused(fault) ? 'the workload was paused for the whole fault' : whyNeverActive(fault);
   }
 

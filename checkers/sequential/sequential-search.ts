@@ -139,11 +139,11 @@ class Search {
       const step = top.next[top.tried++];
       if (step === undefined) {
         stack.pop();
-        this.#giveBack(stack.at(-1)?.taken ?? 0);
+        this.#undoSteps(stack.at(-1)?.taken ?? 0);
         continue;
       }
       entered = this.#tryStep(top, step);
-      if (entered === undefined) this.#giveBack(top.taken);
+      if (entered === undefined) this.#undoSteps(top.taken);
     }
   }
 
@@ -170,7 +170,7 @@ class Search {
       progress = false;
       for (const [process, steps] of this.#processes.entries()) {
         let step = steps[positions[process]!];
-        while (step && this.#needNotWait(step, states[step.operation.object]!)) {
+        while (step && this.#canRunNow(step, states[step.operation.object]!)) {
           const { object } = step.operation;
           states[object] = this.#stateAfter(states[object]!, step);
           this.#applyStep(step);
@@ -193,7 +193,7 @@ class Search {
     return { positions, states, taken: this.#order.length, next, tried: 0 };
   }
 
-  #needNotWait(step: Step, state: number): boolean {
+  #canRunNow(step: Step, state: number): boolean {
     if (step.isPure) return this.#stateAfter(state, step) !== NONE;
     return (
       step.kind === 'write' &&
@@ -208,7 +208,7 @@ class Search {
     if (step.isKnown) this.#known--;
   }
 
-  #giveBack(length: number): void {
+  #undoSteps(length: number): void {
     while (this.#order.length > length) {
       const step = this.#order.pop()!;
       this.#objects[step.operation.object]!.add(step);

@@ -1,6 +1,6 @@
 /** Chooses which proofs a verdict shows, and in which order. */
 import { type Anomaly, anomalyOf, titleOf } from './explain.ts';
-import { type Proof, RULED_OUT } from './judge.ts';
+import { type Proof, LEVEL_RULED_OUT } from './judge.ts';
 import { implies, type Level, type RequestedLevel, weakest } from './levels.ts';
 import type { ReadAnomaly } from './read-anomaly.ts';
 import { ProofLabels, type Evidence } from './proofs/labels.ts';
@@ -20,7 +20,11 @@ const ORDER_ANOMALIES: readonly ReadAnomaly['name'][] = [
   'incompatible order',
   'aborted read',
 ];
-const NEED_ORDER: readonly ReadAnomaly['name'][] = ['future read', 'intermediate read', 'lost update'];
+const ORDER_DEPENDENT_ANOMALIES: readonly ReadAnomaly['name'][] = [
+  'future read',
+  'intermediate read',
+  'lost update',
+];
 
 export function anomaliesOf(
   evidence: Evidence,
@@ -35,7 +39,7 @@ export function anomaliesOf(
     misreads.filter(({ name }) => ORDER_ANOMALIES.includes(name)).map(({ key }) => key),
   );
   for (const misread of misreads) {
-    if (NEED_ORDER.includes(misread.name) && disordered.has(misread.key)) continue;
+    if (ORDER_DEPENDENT_ANOMALIES.includes(misread.name) && disordered.has(misread.key)) continue;
     const kind = kindOf(misread);
     if (!kinds.get(kind)?.push(misread)) kinds.set(kind, [misread]);
   }
@@ -66,9 +70,9 @@ export function anomaliesOf(
   };
   const candidates = [
     ...[...kinds.values()]
-      .filter(([misread]) => violates(RULED_OUT[misread!.name]))
+      .filter(([misread]) => violates(LEVEL_RULED_OUT[misread!.name]))
       .map((alike) => ({
-        level: RULED_OUT[alike[0]!.name],
+        level: LEVEL_RULED_OUT[alike[0]!.name],
         ...anomalyOf(evidence, firstOf(alike)),
       })),
     ...further.map(described),

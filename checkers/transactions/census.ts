@@ -18,7 +18,7 @@ const SEARCH_WORK = 2000;
 const DEPENDENCY_EDGES = WRITE_WRITE | WRITE_READ;
 
 /** A level that each kind of cycle violates. */
-const LEVEL_OF: { readonly [name: string]: Level } = {
+const LEVEL_BY_CYCLE: { readonly [name: string]: Level } = {
   'fractured read': 'read-atomic',
   'lost update': 'parallel-snapshot-isolation',
   'read skew': 'parallel-snapshot-isolation',
@@ -48,7 +48,7 @@ export function cycleCensus(
     const members = steps.map(({ from }) => from).sort((a, b) => a - b);
     kinds.set(name, kind).get(name)!.members.add(members.join());
   }
-  return Object.entries(LEVEL_OF).flatMap(([name, level]) => {
+  return Object.entries(LEVEL_BY_CYCLE).flatMap(([name, level]) => {
     const kind = kinds.get(name);
     return kind === undefined ? [] : [{ level, proof: { ...kind.proof, more: kind.members.size - 1 } }];
   });

@@ -94,7 +94,7 @@ const DEPENDENCY_EDGES = WRITE_WRITE | WRITE_READ;
 const ALL_EDGES = DEPENDENCY_EDGES | READ_WRITE | GATE_EDGE;
 
 /** The weakest level that each kind of misread rules out. */
-export const RULED_OUT: { readonly [name in ReadAnomaly['name']]: Level } = {
+export const LEVEL_RULED_OUT: { readonly [name in ReadAnomaly['name']]: Level } = {
   'garbage read': 'read-uncommitted',
   'initial value lost': 'read-uncommitted',
   'duplicate element': 'read-uncommitted',
@@ -169,7 +169,7 @@ function judge(recording: Recording, dependencies: Dependencies, likely: Level):
     isLikely && components(forKinds(rule.kinds).graph, rule).cyclic.length === 0 ? likely : undefined;
   // Weakest level first, so that each level gets the proof of the most severe anomaly.
   for (const level of LEVELS) {
-    const misread = misreads.find(({ name }) => RULED_OUT[name] === level);
+    const misread = misreads.find(({ name }) => LEVEL_RULED_OUT[name] === level);
     if (misread !== undefined)
       breaks(level, { kind: 'misread', misread, more: countSimilarMisreads(misread, misreads) });
     const rule = CYCLE_RULES[level];

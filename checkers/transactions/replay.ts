@@ -37,7 +37,7 @@ class Replay {
    */
   readonly #appendedTo: Int32Array;
   /** By list: its first state and its current state. */
-  readonly #empty: Int32Array;
+  readonly #initialStates: Int32Array;
   readonly #now: Int32Array;
   /** By state: the number of remaining readers, and the head of the list of waiting transactions. */
   readonly #readers: Int32Array;
@@ -61,12 +61,12 @@ class Replay {
     this.#recording = recording;
     const { keys, values, length, stepKeys, finished } = recording;
     this.#appendedTo = new Int32Array(values.length).fill(-1);
-    this.#empty = new Int32Array(keys.length);
+    this.#initialStates = new Int32Array(keys.length);
     let states = 0;
     let isRead = true;
     for (let key = 0; key < keys.length; key++) {
       const { spine } = keys[key]!;
-      this.#empty[key] = states;
+      this.#initialStates[key] = states;
       for (const element of spine) {
         const writer = recording.writers.at(element);
         if (writer < 0 || recording.outcomes.at(writer) === FAILED || this.#appendedTo[element]! >= 0)
@@ -76,7 +76,7 @@ class Replay {
       states++;
     }
     this.isRead = isRead;
-    this.#now = this.#empty.slice();
+    this.#now = this.#initialStates.slice();
     this.#readers = new Int32Array(states);
     this.#waiting = new Int32Array(states).fill(-1);
     this.#stepRequirements = new Uint8Array(stepKeys.length);
@@ -110,8 +110,8 @@ class Replay {
   run(): boolean {
     const { outcomes, finished, length } = this.#recording;
     const unknown = this.#seenUnknown();
-    const read = new Int32Array(this.#empty.length).fill(-1);
-    const appended = new Int32Array(this.#empty.length).fill(-1);
+    const read = new Int32Array(this.#initialStates.length).fill(-1);
+    const appended = new Int32Array(this.#initialStates.length).fill(-1);
     for (let one = 0; one < length; one++) {
       if (outcomes.at(one) !== OK && unknown[one] !== 1) continue;
       this.#remaining++;
@@ -158,7 +158,7 @@ class Replay {
       if (value < 0) {
         // Give up: this read would have to return an append of its own transaction, but no read returned that append.
         if (appended[key] === -2 - one) return false;
-        const state = this.#empty[key]! + reads.at(-1 - value);
+        const state = this.#initialStates[key]! + reads.at(-1 - value);
         this.#states[step] = state;
         if (!isFirst || read[key] === one) continue;
         read[key] = one;
@@ -168,7 +168,7 @@ class Replay {
       }
       const state = this.#appendedTo[value]!;
       // Unread appends follow all appends that were read.
-      this.#states[step] = state < 0 ? -1 - (this.#empty[key]! + keys[key]!.spine.length) : state;
+      this.#states[step] = state < 0 ? -1 - (this.#initialStates[key]! + keys[key]!.spine.length) : state;
       if (isFirst && appended[key] !== -2 - one)
         this.#stepRequirements[step] = read[key] === one ? APPEND_TO_READ : APPEND;
       appended[key] = state < 0 ? -2 - one : one;

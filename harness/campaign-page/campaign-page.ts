@@ -2,7 +2,7 @@
 import { campaignResult, coverageWarnings } from '../explore/campaign-result.ts';
 import { hasVerdict, type FailureGroup } from '../explore/failures.ts';
 import type { ExplorationReport } from '../explore/report.ts';
-import { cut } from '../report/counterexample.ts';
+import { truncateText } from '../report/counterexample.ts';
 import { callout, code, link, longTable, narrowColumn, ratio, utc } from '../report/html/components.ts';
 import { pageHtml, type Section, type Tone } from '../report/html/document.ts';
 import { filesSection } from '../report/html/files-section.ts';
@@ -135,7 +135,7 @@ function reasonsSection(
     const page = run && links.run(run.folder.path);
     return [
       group.checker,
-      [cut(group.summary), page && [' · ', link(page, `Open the run of seed ${run.verdict.seed}`)]],
+      [truncateText(group.summary), page && [' · ', link(page, `Open the run of seed ${run.verdict.seed}`)]],
       ratio(group.count, campaign.report.tally.seeds, 'unknown'),
       seedList(group.failures.slice(0, MAX_EXAMPLE_SEEDS), group.count, campaign, links),
     ];

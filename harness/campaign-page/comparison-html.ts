@@ -8,7 +8,7 @@ import { count, plural } from '../words/text.ts';
 import { compare, type Difference } from './comparison.ts';
 
 const MAX_ROWS = 5;
-const MAX_SIGNIFICANT = 40;
+const MAX_SIGNIFICANT_TRAITS = 40;
 
 /** `failing` is the sample of `seeds` failing seeds; it lacks those that steering derived from other seeds. */
 export function comparisonHtml(
@@ -26,7 +26,9 @@ export function comparisonHtml(
   if (passing.seeds === 0)
     return note('No independently generated seed passed, so there is nothing to compare with.');
   const { compared, differences } = compare(failing, passing, Object.keys(traits.findings).length + 1);
-  const significant = differences.filter(({ isSignificant }) => isSignificant).slice(0, MAX_SIGNIFICANT);
+  const significant = differences
+    .filter(({ isSignificant }) => isSignificant)
+    .slice(0, MAX_SIGNIFICANT_TRAITS);
   const list = (shown: readonly Difference[], barTone: Tone): Content =>
     longTable(
       [narrowColumn('Kind'), 'Trait', narrowColumn('Failing seeds'), narrowColumn('Passing seeds')],

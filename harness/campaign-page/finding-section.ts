@@ -4,7 +4,7 @@ import { titleOf } from '../../checkers/transactions/explain.ts';
 import type { Failure } from '../explore/failures.ts';
 import { isListed, quotedSignature } from '../findings/finding.ts';
 import { findingsOf } from '../judge/findings.ts';
-import { cut } from '../report/counterexample.ts';
+import { truncateText } from '../report/counterexample.ts';
 import { block, callout, code, command, copyable, folded, link, note } from '../report/html/components.ts';
 import { badge, type Section } from '../report/html/document.ts';
 import type { Links } from '../report/html/links.ts';
@@ -59,13 +59,16 @@ export function findingSection(finding: CampaignFinding, campaign: StoredCampaig
 
 /** A run's explanation describes only its first finding, so it is not shown for another. */
 function explanation({ group, signature, status }: CampaignFinding, run: StoredRun | undefined): Content {
-  const summary = callout(status.tone, undefined, [cut(group.summary)]);
+  const summary = callout(status.tone, undefined, [truncateText(group.summary)]);
   if (run === undefined) return summary;
   const { checks, explanation } = run.verdict;
   const proof =
     group.checker === 'transactions' && proofsIn(checks).find((each) => titleOf(each) === group.kind);
   if (proof) {
-    const transactions = proof.transactions.map(({ steps }, index) => [`T${index + 1}: `, code(cut(steps))]);
+    const transactions = proof.transactions.map(({ steps }, index) => [
+      `T${index + 1}: `,
+      code(truncateText(steps)),
+    ]);
     return callout(status.tone, headingOf(proof), [...transactions, ...proof.sentences]);
   }
   const [main] = findingsOf(run.verdict);

@@ -44,7 +44,7 @@ export function settingOf(service: Service, name: string): string | undefined {
 
 /** Returns the scalar at a path such as `net.port`, if `text` is YAML. */
 function valueAt(text: string, path: string): string | undefined {
-  const value = orNothing(() => parseDocument(text, { schema: 'failsafe' }).getIn(path.split('.')));
+  const value = readOrUndefined(() => parseDocument(text, { schema: 'failsafe' }).getIn(path.split('.')));
   return typeof value === 'string' ? value : undefined;
 }
 
@@ -94,7 +94,7 @@ function configurationOf(service: Service): readonly string[] {
 /** Returns the contents of the mounted files, and of the files directly in mounted folders, whose paths are wanted. */
 function filesIn(service: Service, isWanted: (target: string) => boolean): readonly string[] {
   const targets = service.mounts.flatMap((mount) => {
-    const names = mount.type === 'bind' ? orNothing(() => readdirSync(mount.source)) : undefined;
+    const names = mount.type === 'bind' ? readOrUndefined(() => readdirSync(mount.source)) : undefined;
     return names?.map((name) => posix.join(mount.target, name)) ?? mount.target;
   });
   return targets.filter(isWanted).flatMap((target) => mountedText(service, target) ?? []);
@@ -109,7 +109,7 @@ export function mountedText({ mounts, model }: Service, path: string): string | 
   if (mount?.type === 'text') return mount.text;
   if (mount?.type !== 'bind') return undefined;
   const file = join(mount.source, target.slice(mount.target.length));
-  return orNothing(() => {
+  return readOrUndefined(() => {
     const stat = statSync(file);
     return stat.isFile() && stat.size <= MAX_FILE ? readTextFile(file) : undefined;
   });
@@ -135,7 +135,7 @@ function shellWords(script: string, service: Service): readonly string[] {
 }
 
 /** A mounted path may be missing, unreadable or binary. */
-export function orNothing<T>(read: () => T): T | undefined {
+export function readOrUndefined<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch {

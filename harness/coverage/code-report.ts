@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { shortName } from '../hosts/lockstep/binaries/function-names.ts';
 import type { CoveredBinary, CoveredFunction } from './covered-functions.ts';
 
-const MAX_NAMED = 10;
+const MAX_NAMED_FUNCTIONS = 10;
 /** Closures and initializers, whose names tell little. */
 const ANONYMOUS_FUNCTION =
   /\.(?:func|gowrap|deferwrap)\d+(?:\.\d+)*$|-range\d+$|\.init(?:\.\d+)?$|\{\{?(?:closure|lambda)/;
@@ -46,7 +46,7 @@ export function codeSummary(binaries: readonly CoveredBinary[]): Omit<CodeReport
     name,
     isOwn: functions.some(({ isOwn }) => isOwn),
     ...countsOf(functions),
-    neverEntered: neverEntered(functions).slice(0, MAX_NAMED),
+    neverEntered: neverEntered(functions).slice(0, MAX_NAMED_FUNCTIONS),
   }));
   return {
     ...countsOf(binaries.flatMap(({ functions }) => functions)),

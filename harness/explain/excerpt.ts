@@ -27,7 +27,7 @@ export class Excerpt {
   readonly #members: ReadonlySet<number>;
   /** The values that the counterexample's operations observed. */
   readonly #values: readonly Json[];
-  readonly #around: number;
+  readonly #contextSize: number;
   readonly #otherOps: Op[] = [];
   readonly #open = new Map<ProcessId, RetainedOperation>();
   readonly #requiredOperations: RetainedOperation[] = [];
@@ -46,7 +46,7 @@ export class Excerpt {
     this.#values = operations.map(({ f, value, result }) =>
       f === 'cas' && isList(value) ? value[0]! : result,
     );
-    this.#around = around;
+    this.#contextSize = around;
   }
 
   /** Returns undefined unless a segmented check found a counterexample. */
@@ -84,8 +84,8 @@ export class Excerpt {
   #onInvocation(invocation: Op): void {
     const kept = { invocation };
     if (invocation.index < this.#blocked) {
-      if (this.#recent.length >= 2 * this.#around) this.#thinOut();
-    } else if (this.#countAfter++ >= this.#around) {
+      if (this.#recent.length >= 2 * this.#contextSize) this.#dropOldOperations();
+    } else if (this.#countAfter++ >= this.#contextSize) {
       // Far from the violation, keep only possible writers. Keeping some reads but not others could hide a read that
       // contradicts the explanation.
       if (!this.#mayHaveWritten(invocation) || this.#requiredOperations.length >= EARLIER_OPERATIONS) return;
@@ -97,8 +97,8 @@ export class Excerpt {
     this.#open.set(invocation.process, kept);
   }
 
-  #thinOut(): void {
-    for (const kept of this.#recent.splice(0, this.#around)) {
+  #dropOldOperations(): void {
+    for (const kept of this.#recent.splice(0, this.#contextSize)) {
       if (this.#members.has(kept.invocation.index)) this.#requiredOperations.push(kept);
       else if (this.#mayHaveWritten(kept.invocation)) this.#writers.push(kept);
       else if ((kept.completion?.type ?? 'info') === 'info') this.#unknown.push(kept);

@@ -44,7 +44,7 @@ const GENERAL_EXPLANATION: ViolationText = {
 };
 
 /** The model whose registers form one object, regardless of an op's key. */
-const WITHOUT_KEYS = 'multi-register';
+const KEYLESS_MODEL = 'multi-register';
 
 /** Explains a linearizability violation in a second pass over the history. */
 export class Explainer {
@@ -123,7 +123,7 @@ export function objectOf(
   { key, counterexample }: KeyDetails,
   { model }: LinearizableDetails,
 ): string | undefined {
-  if (model === WITHOUT_KEYS) return undefined;
+  if (model === KEYLESS_MODEL) return undefined;
   const last = counterexample?.operations.find(({ invoke }) => invoke === counterexample.blocked);
   return last?.key === undefined ? key : (last.key ?? '');
 }

@@ -3,7 +3,7 @@ import { formatValue } from '../../history/notation.ts';
 import { isList, unwrapTag } from '../../history/json.ts';
 import type { Json } from '../../history/op.ts';
 
-const MAX_VALUE = 80;
+const MAX_VALUE_LENGTH = 80;
 
 /** Returns a canonical string for a value, independent of property order. */
 export function textOf(value: Json): string {
@@ -34,7 +34,7 @@ function untypedText(value: Json): string {
 export function displayValue(value: Json): string {
   if (value === null) return 'nothing';
   const text = formatValue(value);
-  return text.length > MAX_VALUE ? `${text.slice(0, MAX_VALUE)}…` : text;
+  return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text;
 }
 
 /** Formats a list as `2, 3 and 4`. Beyond three values, only the number of the others is given. */

@@ -120,7 +120,7 @@ export function drawLane(
     : trigger !== undefined
       ? onMark(trigger, least, scene, random)
       : space.program === undefined
-        ? byClock(least, scene, random)
+        ? periodicTiming(least, scene, random)
         : sparseTiming(scene, random, isAfterReply);
   let parameters = drawParameters(fault, { space, scene, triggered, always, random });
   // Sometimes target all nodes: recovery differs when no running node is left to copy data from.
@@ -154,7 +154,7 @@ function latestStart({ after, every }: Extract<Timing, { kind: 'clock' }>): numb
  * Generates periodic timing, from frequent short faults to rare long ones of at least `least` ms. The first fault
  * always starts within the run.
  */
-function byClock(least: number, { time }: RunDimensions, random: Random): DrawnFields {
+function periodicTiming(least: number, { time }: RunDimensions, random: Random): DrawnFields {
   const rarest = time / 3;
   const every = wholeMagnitude(Math.min(rarest, Math.max(20, time / 40, 2 * least)), rarest, random);
   // Add jitter, so that lanes do not stay synchronized.

@@ -8,7 +8,7 @@ import { spinPredictor } from './spinning.ts';
 type Run = (plan: Plan, signal: AbortSignal) => Promise<SeedOutcome>;
 
 /** If the deterministic host cannot run this many seeds at the start, it is no longer tried. */
-const MAX_AT_START = 3;
+const MAX_INITIAL_FALLBACKS = 3;
 
 /** `discard` removes what the abandoned run left. */
 export function withFallback(run: Run, host: Plan['host'], discard: (outcome: SeedOutcome) => void): Run {
@@ -18,7 +18,7 @@ export function withFallback(run: Run, host: Plan['host'], discard: (outcome: Se
   const whySpins = spinPredictor();
   return async (plan, signal) => {
     const predicted = await whySpins(plan);
-    if (predicted === undefined && (hasWorked || failures < MAX_AT_START)) {
+    if (predicted === undefined && (hasWorked || failures < MAX_INITIAL_FALLBACKS)) {
       const outcome = await run(plan, signal);
       // A finding stands, whatever the program did afterwards.
       if (outcome.kind === 'judged' && outcome.findings.length > 0) return outcome;

@@ -23,8 +23,8 @@ export function mergedReport(reports: readonly ExplorationReport[]): Exploration
     ...speedOf(tally, elapsed),
     peakMemory: Math.max(...reports.map((report) => report.peakMemory)),
     marks,
-    reach: mergedReach(reports, marks),
-    met: mergedMet(reports.flatMap(({ met }) => met)),
+    reach: mergeMarkSearches(reports, marks),
+    met: mergeCoveredItems(reports.flatMap(({ met }) => met)),
     mutators: reports[0]!.mutators && mergedMutators(reports.flatMap(({ mutators }) => mutators ?? [])),
     unknowns: mergedGroups(reports.flatMap(({ unknowns }) => unknowns)),
     failures: mergedGroups(reports.flatMap(({ failures }) => failures)),
@@ -50,7 +50,7 @@ function mergedMarks(marks: readonly MarkCoverage[]): readonly MarkCoverage[] {
 }
 
 /** Returns, for each mark that no shard reached, the most successful options that any shard found. */
-function mergedReach(
+function mergeMarkSearches(
   reports: readonly ExplorationReport[],
   marks: readonly MarkCoverage[],
 ): readonly MarkSearchResult[] | undefined {
@@ -61,7 +61,7 @@ function mergedReach(
   return reach.length > 0 ? reach : undefined;
 }
 
-function mergedMet(all: readonly CoveredItem[]): readonly CoveredItem[] {
+function mergeCoveredItems(all: readonly CoveredItem[]): readonly CoveredItem[] {
   const sums = new Map<string, CoveredItem>();
   for (const met of all) sums.set(met.name, { ...met, seeds: met.seeds + (sums.get(met.name)?.seeds ?? 0) });
   return [...sums.values()].sort((a, b) => a.seeds - b.seeds);

@@ -4,7 +4,7 @@ import type { Verdict } from '../../checkers/types.ts';
 import { kindOf, type Finding } from '../findings/finding.ts';
 import type { RunCoverage } from '../hosts/lockstep/coverage/run-coverage.ts';
 import { findingsOf } from '../judge/findings.ts';
-import { failureIn } from '../judge/failed-check.ts';
+import { firstCheckCrash } from '../judge/failed-check.ts';
 import type { Plan } from '../plan/index.ts';
 import type { TrialRun } from '../trial/trial.ts';
 import { faultsIn } from './variation-coverage.ts';
@@ -52,7 +52,7 @@ const SECONDARY_CHECKS = ['non-vacuity', 'recovery'];
 
 export function outcomeOf(run: TrialRun): SeedOutcome {
   const { verdict, checks, ops, marks, virtual, events, recording } = run;
-  const failure = verdict === 'unknown' ? failureIn(checks) : undefined;
+  const failure = verdict === 'unknown' ? firstCheckCrash(checks) : undefined;
   if (failure !== undefined) return { kind: 'crashed', error: failure.message };
   const rank = ({ checker }: Finding): number =>
     checker === 'nodes' || checker === 'lockstep' ? -1 : Number(SECONDARY_CHECKS.includes(checker));

@@ -35,7 +35,7 @@ export interface ReachOptions {
 }
 
 /** `marks` are the marks that were never reached when `plan` was explored. */
-export async function whatReaches(
+export async function searchForMarks(
   marks: readonly string[],
   plan: Plan,
   { runner, signal, catalogue }: ReachOptions,

@@ -15,7 +15,7 @@ import { hasVerdict, type FailureGroup } from './failures.ts';
 import type { RecordedFailure } from './report.ts';
 
 /** Maximum number of violation kinds to record, since run folders can be large. */
-const MAX_RECORDED = 5;
+const MAX_RECORDED_KINDS = 5;
 
 export interface RecordOptions {
   readonly out: string;
@@ -46,7 +46,7 @@ export async function recordFailures(
       recorded.push({ seed, signature, folder: folder.path, verdict: verdict.verdict, confirmed: true });
       continue;
     }
-    if (signal.aborted || plan === undefined || recorded.length >= MAX_RECORDED) continue;
+    if (signal.aborted || plan === undefined || recorded.length >= MAX_RECORDED_KINDS) continue;
     const { folder, verdict } = await run(planOf(plan), {
       out,
       signal,

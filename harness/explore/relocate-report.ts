@@ -3,7 +3,10 @@ import type { FailureGroup } from './failures.ts';
 import type { ExplorationReport } from './report.ts';
 
 /** `place` maps the path of a failing seed's plan, or of a recorded run's folder, to its new path. */
-export function placed(report: ExplorationReport, place: (path: string) => string): ExplorationReport {
+export function relocateReport(
+  report: ExplorationReport,
+  place: (path: string) => string,
+): ExplorationReport {
   const moved = (group: FailureGroup): FailureGroup => ({
     ...group,
     failures: group.failures.map((failure) => ({

@@ -26,8 +26,8 @@ type SpaceOrProblem = Space | { readonly problem: string };
 /** Number of configurations to try for a seed. Choices of different dimensions may exclude each other. */
 const ATTEMPTS = 100;
 /** The prefix of the path by which a choice adds or replaces a dimension. */
-const NESTED = 'explore.variants.';
-const MAX_CACHED = 1000;
+const VARIANT_PATH_PREFIX = 'explore.variants.';
+const MAX_CACHED_SPACES = 1000;
 
 export function hasChoices({ explore = {} }: Plan): boolean {
   return (explore.variants ?? explore.subsets ?? explore.nemesis) !== undefined;
@@ -163,7 +163,7 @@ class Swarm {
 
   #resolve(settings: readonly string[]): Resolved {
     const key = settings.join('\n');
-    if (this.#resolvedSpaces.size >= MAX_CACHED) this.#resolvedSpaces.clear();
+    if (this.#resolvedSpaces.size >= MAX_CACHED_SPACES) this.#resolvedSpaces.clear();
     const resolved = this.#resolvedSpaces.get(key) ?? this.#options.resolve(settings);
     this.#resolvedSpaces.set(key, resolved);
     return resolved;
@@ -175,7 +175,7 @@ function choicesOf(dimension: string, choices: unknown): readonly string[] {
   return Object.entries(choices ?? {}).flatMap(([choice, changes]: [string, unknown]) => [
     `${dimension}=${choice}`,
     ...Object.entries(changes ?? {}).flatMap(([path, value]) =>
-      path.startsWith(NESTED) ? choicesOf(path.slice(NESTED.length), value) : [],
+      path.startsWith(VARIANT_PATH_PREFIX) ? choicesOf(path.slice(VARIANT_PATH_PREFIX.length), value) : [],
     ),
   ]);
 }

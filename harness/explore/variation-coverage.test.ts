@@ -4,7 +4,7 @@ import type { RecordedFault } from '../../nemesis/index.ts';
 import { resolvePlan, type Plan } from '../plan/index.ts';
 import { catalogue, planFrom, SMALL } from './fixtures/plans.ts';
 import { faultsIn, VariationCoverage } from './variation-coverage.ts';
-import { whatReaches } from './reach.ts';
+import { searchForMarks } from './reach.ts';
 import { spaceOf } from './space.ts';
 import { drawVariation, planOf } from './variation.ts';
 
@@ -81,7 +81,7 @@ test('the search for an unreached mark first changes an option and then adds a f
       }),
   };
   const { signal } = new AbortController();
-  const [lease, both, never] = await whatReaches(['lease', 'both', 'none'], plan, {
+  const [lease, both, never] = await searchForMarks(['lease', 'both', 'none'], plan, {
     runner,
     signal,
     catalogue,

@@ -164,7 +164,7 @@ function describeSkew(entry: EntryOf<'clock'>): string {
 }
 
 /** The modes that accept each field. */
-const MODES_OF: { readonly [field: string]: readonly string[] } = {
+const MODES_BY_FIELD: { readonly [field: string]: readonly string[] } = {
   offset: ['bump', 'strobe'],
   drift: ['drift'],
   period: ['strobe'],
@@ -173,7 +173,7 @@ const MODES_OF: { readonly [field: string]: readonly string[] } = {
 function foreignFields(entry: object, around: ValidationContext): readonly Diagnostic[] {
   const mode = String(ownProperty(entry, 'mode') ?? defaults.mode);
   if (!CLOCK_MODES.some((known) => known === mode)) return [];
-  return Object.entries(MODES_OF).flatMap(([field, modes]) =>
+  return Object.entries(MODES_BY_FIELD).flatMap(([field, modes]) =>
     modes.includes(mode)
       ? []
       : belongsTo(entry, around, field, {

@@ -15,7 +15,7 @@ const written = fields({
 
 const scheduled = fields({ ...when('hold'), nodes });
 
-function mistakes(entry: object, { path }: ValidationContext): readonly Diagnostic[] {
+function checkHoldEntry(entry: object, { path }: ValidationContext): readonly Diagnostic[] {
   const on = ownProperty(entry, 'on');
   if (typeof on !== 'object' || isHarnessMoment({ operation: operationIn(on) })) {
     const message =
@@ -32,10 +32,10 @@ export const hold: FaultDefinition<'hold', z.output<typeof written>, z.output<ty
   ...nodeFaultEffect,
   written,
   toWritten: ({ fault }) => ({ fault, target: 'trigger' }),
-  mistakes,
+  mistakes: checkHoldEntry,
 
   scheduled,
-  scheduledMistakes: mistakes,
+  scheduledMistakes: checkHoldEntry,
 
   describe: () => 'hold a thread',
   evidence: () => '',

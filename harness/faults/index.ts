@@ -36,15 +36,17 @@ const catalogue = {
   hold,
 };
 
-type Written<N extends FaultName> = z.output<(typeof catalogue)[N]['written']>;
+type WrittenFault<N extends FaultName> = z.output<(typeof catalogue)[N]['written']>;
 type Scheduled<N extends FaultName> = z.output<(typeof catalogue)[N]['scheduled']>;
-export type WrittenEntry = Written<FaultName>;
+export type WrittenEntry = WrittenFault<FaultName>;
 export type ScheduledEntry = Scheduled<FaultName>;
 
-type FaultDefinitions = { readonly [N in FaultName]: FaultDefinition<N, Written<N>, Scheduled<N>> };
+type FaultDefinitions = { readonly [N in FaultName]: FaultDefinition<N, WrittenFault<N>, Scheduled<N>> };
 export const faultDefinitions: FaultDefinitions = catalogue;
 
-export function definitionOf<N extends FaultName>(fault: N): FaultDefinition<N, Written<N>, Scheduled<N>> {
+export function definitionOf<N extends FaultName>(
+  fault: N,
+): FaultDefinition<N, WrittenFault<N>, Scheduled<N>> {
   return faultDefinitions[fault];
 }
 

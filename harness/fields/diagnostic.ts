@@ -14,12 +14,12 @@ export interface Diagnostic {
   readonly hint?: string;
 }
 
-const MAX_SHOWN = 60;
+const MAX_SHOWN_LENGTH = 60;
 
 /** Wraps text in backticks, truncating it if it is long. */
 export function inBackticks(text: string): string {
   const line = printableLine(text);
-  return `\`${line.length > MAX_SHOWN ? `${line.slice(0, MAX_SHOWN)}…` : line}\``;
+  return `\`${line.length > MAX_SHOWN_LENGTH ? `${line.slice(0, MAX_SHOWN_LENGTH)}…` : line}\``;
 }
 
 /** Describes a value for the "found …" part of an error message. */

@@ -22,7 +22,7 @@ export async function openEngine(
   options: EngineOptions,
   onNote: (note: string) => void,
 ): Promise<OpenEngine> {
-  const need = await nativeNeed(goPackage, options);
+  const need = await whyNativeOnly(goPackage, options);
   const wasm = await testFilesOf(goPackage, WASM_TARGET);
   const native = wasm.leftOut.length === 0 && need === undefined ? wasm : await testFilesOf(goPackage);
   const nativeOnly = wasm.leftOut.filter((name) => !native.leftOut.includes(name));
@@ -47,7 +47,7 @@ export async function openEngine(
 }
 
 /** Returns why no test of the package can run as WebAssembly. */
-async function nativeNeed(goPackage: GoPackage, { settings }: EngineOptions): Promise<string | undefined> {
+async function whyNativeOnly(goPackage: GoPackage, { settings }: EngineOptions): Promise<string | undefined> {
   if (holdsThreads(settings)) return 'the threads of these tests are held';
   const use = await processUse(goPackage);
   return use && `these tests start processes (${use})`;

@@ -3,7 +3,7 @@ import { NothingToDo } from '../../nemesis/host.ts';
 import type { ClientEnv, Json, NodeId, System } from '../../systems/contract.ts';
 
 /** `onEnd` is called as soon as the action finishes, before code awaiting the result continues. */
-export function act(
+export function runAction(
   { actions }: Pick<System, 'actions'>,
   name: string,
   env: ClientEnv,

@@ -14,7 +14,7 @@ export interface Input {
   readonly isContained?: true | undefined;
 }
 
-const CHUNK = 1 << 20;
+const CHUNK_BYTES = 1 << 20;
 /** By the identity and the version of the file, so that the runs of a campaign read it only once. */
 const hashes = new Map<string, string>();
 
@@ -36,7 +36,7 @@ export function hashOfFile(path: string): string | undefined {
 }
 
 function hashOfContents(fd: number): string {
-  const [hash, buffer] = [createHash('sha256'), Buffer.allocUnsafe(CHUNK)];
+  const [hash, buffer] = [createHash('sha256'), Buffer.allocUnsafe(CHUNK_BYTES)];
   for (let length = readSync(fd, buffer); length > 0; length = readSync(fd, buffer))
     hash.update(buffer.subarray(0, length));
   return hash.digest('hex');

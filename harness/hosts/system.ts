@@ -40,7 +40,7 @@ export function absoluteSystem(name: string, folder: string): string {
  * Returns the system path to write into a file in `folder`. The path is relative if both are below the working
  * directory, so that a project can be moved along with its results, and absolute otherwise.
  */
-export function writtenSystem(name: string, folder: string): string {
+export function systemPathFor(name: string, folder: string): string {
   if (!isSystemPath(name)) return name;
   const [here, from] = [realFolder('.') + sep, realFolder(folder)];
   if (!`${name}${sep}`.startsWith(here) || !`${from}${sep}`.startsWith(here)) return name;
@@ -59,7 +59,7 @@ function realFolder(folder: string): string {
 
 /** Returns the system path for display, relative to the working directory if it is below it. */
 export function shownSystem(name: string): string {
-  return writtenSystem(name, process.cwd());
+  return systemPathFor(name, process.cwd());
 }
 
 /** Cache of built-in systems. A campaign needs one for every seed, and `import()` is slow even for loaded modules. */

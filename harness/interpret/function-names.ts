@@ -43,11 +43,11 @@ export function needsArgument(f: string): boolean {
 
 /** Like `needsArgument`, but also recognizes synonyms. */
 export function asksForArgument(f: string): boolean {
-  return wordFor(f, [...FUNCTIONS_WITH_ARGUMENT]) !== undefined;
+  return matchingFunction(f, [...FUNCTIONS_WITH_ARGUMENT]) !== undefined;
 }
 
 /** Returns the name in `known` that matches `f` or a synonym of `f`, or undefined. */
-export function wordFor(f: string, known: readonly string[]): string | undefined {
+export function matchingFunction(f: string, known: readonly string[]): string | undefined {
   if (known.includes(f)) return f;
   const plain = plainOf(f);
   const same = SYNONYMS.find((words) => words.includes(plain)) ?? [plain];
@@ -81,7 +81,8 @@ export function namesFor(
   for (const f of functions.keys()) {
     // Jepsen's long-fork workload calls its transactions `read` and `write`.
     const isTransaction = about === 'transactions' && functions.get(f)!.asked.has('steps');
-    const name = said.get(f) ?? wordFor(f, [...known, ...imported]) ?? (isTransaction ? 'txn' : undefined);
+    const name =
+      said.get(f) ?? matchingFunction(f, [...known, ...imported]) ?? (isTransaction ? 'txn' : undefined);
     if (name !== undefined) names.set(f, name);
   }
   // If exactly one function is unmatched on each side and their arguments agree, match the two.

@@ -36,7 +36,7 @@ export class Translator {
   /** The function and key of each process's current step, for completions that omit the step. */
   readonly #currentSteps = new Map<ProcessId, Pick<Op, 'f' | 'key'>>();
   /** Processes that are writing `false`. For them, a `false` result is the written value and not a failure. */
-  readonly #writesFalse = new Set<ProcessId>();
+  readonly #processesWritingFalse = new Set<ProcessId>();
 
   constructor(wording: TranslationSettings, give: (op: Op) => void) {
     this.#settings = wording;
@@ -57,7 +57,7 @@ export class Translator {
         this.#waiting.set(op.process, this.#bufferedOps.push(op) - 1);
         return undefined;
       }
-      if (op.value === false) this.#writesFalse.add(op.process);
+      if (op.value === false) this.#processesWritingFalse.add(op.process);
       return this.#check(op);
     }
     const at = this.#waiting.size === 0 ? undefined : this.#waiting.get(op.process);
@@ -117,7 +117,8 @@ export class Translator {
 
   #complete(op: Op): string | undefined {
     const { type, f, value } = op;
-    const hasWrittenFalse = this.#writesFalse.size > 0 && this.#writesFalse.delete(op.process);
+    const hasWrittenFalse =
+      this.#processesWritingFalse.size > 0 && this.#processesWritingFalse.delete(op.process);
     if (type !== 'ok' || (value !== false && f !== 'cas')) return this.#check(op);
     if (f === 'cas') {
       if (value === false) return this.#check(asFailure(op, MISMATCH));

@@ -3,7 +3,9 @@ import type { LinearizableDetails } from '../../checkers/linearizable/linearizab
 import type { CheckResult } from '../../checkers/types.ts';
 
 /** Returns the error of the first check that crashed, or undefined. */
-export function failureIn(checks: readonly Pick<CheckResult, 'checker' | 'details'>[]): Error | undefined {
+export function firstCheckCrash(
+  checks: readonly Pick<CheckResult, 'checker' | 'details'>[],
+): Error | undefined {
   for (const { checker, details } of checks) {
     // Each checker documents the shape of its details. `CheckerSet` supplies those of a checker that threw.
     const { error, stack, keys } = (details ?? {}) as Partial<LinearizableDetails & ThrownError>;

@@ -32,7 +32,7 @@ export function findingsOf({ checks, explanation }: CheckedRun): readonly Findin
         const isNamed = place === 0 || summary.includes(anomaly.summary.replace(/^".*?": /, ''));
         const isPattern = place === 0 && !anomalies.some(({ kind }) => kind === pattern);
         const former = [
-          ...kindlessNames(check),
+          ...formerGeneralKinds(check),
           ...(isNamed ? [kindOf(releasedSummary(summary))] : []),
           ...(isPattern && pattern !== undefined ? [pattern] : []),
           ...(['watch', 'lease', 'assertions'].includes(checker) ? [kindOf(anomaly.summary)] : []),
@@ -61,7 +61,7 @@ function onlyKindOf({ checker, summary }: Check, pattern: string | undefined): s
 }
 
 /** Returns the former signatures of a check that named no kind of violation, and so stand for all of its kinds. */
-function kindlessNames({ checker, summary }: Check): readonly string[] {
+function formerGeneralKinds({ checker, summary }: Check): readonly string[] {
   if (checker === 'linearizable')
     return [/^not linearizable( on key …)?/.exec(kindOf(summary))?.[0] ?? []].flat();
   if (checker === 'workload') return ['workload violation'];

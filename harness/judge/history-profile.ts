@@ -2,7 +2,7 @@
 import { isFaultlineFault } from '../../checkers/run/faults.ts';
 import { isList } from '../../history/json.ts';
 import { isClientOp, type Json, type Op, type ProcessId } from '../../history/op.ts';
-import { asksForArgument, wordFor } from '../interpret/function-names.ts';
+import { asksForArgument, matchingFunction } from '../interpret/function-names.ts';
 import { stepsOf } from '../../history/steps.ts';
 import { keyedCas, pairOf, shapeOf, type Shape } from '../interpret/shapes.ts';
 
@@ -88,12 +88,12 @@ export class HistoryProfiler {
     }
     const asked = this.#open.get(process)?.value;
     if (type !== 'ok') {
-      this.#hasUnansweredReads ||= wordFor(op.f, ['read']) !== undefined;
+      this.#hasUnansweredReads ||= matchingFunction(op.f, ['read']) !== undefined;
       return;
     }
     this.#hasNilAnswers ||= value === null && (asked ?? null) === null;
     if (!this.#hasNilReads && (pairOf(value) ?? [null, value])[1] === null)
-      this.#hasNilReads = wordFor(op.f, ['read']) !== undefined;
+      this.#hasNilReads = matchingFunction(op.f, ['read']) !== undefined;
     if (isSame(asked, value)) return;
     if (typeof (pairOf(value)?.[1] ?? value) === 'number') this.#returnNumbers.add(op.f);
     use.answered.add(shapeOf(value));
@@ -136,7 +136,7 @@ export class HistoryProfiler {
   /** A keyed read is invoked with `[key nil]`, and a keyed cas with `[key [expected new]]`. */
   #lookForKey({ f, value }: Op): void {
     const pair = pairOf(value);
-    const isCas = wordFor(f, ['cas']) !== undefined;
+    const isCas = matchingFunction(f, ['cas']) !== undefined;
     if (isCas && keyedCas(value) !== undefined) this.#hasKeyEvidence = true;
     else if (pair === undefined) {
       if (value === undefined || value === null) this.#empty = true;

@@ -18,7 +18,7 @@ import {
   asksForArgument,
   needsArgument,
   namesFor,
-  wordFor,
+  matchingFunction,
   type FunctionNames,
 } from '../interpret/function-names.ts';
 import type { SourcedSetting, Keys, Interpretation, UserOptions } from './interpretation.ts';
@@ -225,7 +225,7 @@ function withResults(
 ): SourcedSetting<string> {
   if (model.value !== 'counter' || model.from === 'plan' || ownModel !== undefined) return model;
   const hasResults = [...returnNumbers].some(
-    (f) => wordFor(map?.get(f) ?? f, ['add', 'inc', 'dec']) !== undefined,
+    (f) => matchingFunction(map?.get(f) ?? f, ['add', 'inc', 'dec']) !== undefined,
   );
   return hasResults ? { value: 'atomic-counter', from: 'history' } : model;
 }
@@ -277,7 +277,7 @@ function inferModel(profile: HistoryProfile, { map = new Map(), init }: UserOpti
     isRegister &&
     !hasKeys &&
     shapes('asked', 'map') &&
-    names.some((f) => wordFor(f, ['write']) === 'write')
+    names.some((f) => matchingFunction(f, ['write']) === 'write')
   ) {
     throw new AmbiguousHistoryError(
       `${AMBIGUOUS_MODEL_MESSAGE} (${listed}, with maps as values); choose one with --model register or --model multi-register`,
@@ -303,7 +303,7 @@ function isOtherThanWritten(functions: HistoryProfile['functions'], map: Functio
   const read = new Set<Shape>();
   for (const [f, { asked, answered }] of functions) {
     const name = map.get(f) ?? f;
-    if (wordFor(name, ['cas']) !== undefined) continue;
+    if (matchingFunction(name, ['cas']) !== undefined) continue;
     const needs = asksForArgument(name);
     for (const shape of needs ? [...asked, ...answered] : answered) (needs ? written : read).add(shape);
   }
@@ -338,7 +338,7 @@ function keysOf(
       'all values are pairs: pass --key value if each is [key value], or --key none if one object holds pairs',
     );
   }
-  const bare = profile.hasKeys || model === 'semaphore' ? undefined : bareKeyIn(profile, names);
+  const bare = profile.hasKeys || model === 'semaphore' ? undefined : functionWithPossibleKey(profile, names);
   if (bare !== undefined) {
     throw new AmbiguousHistoryError(
       `${bare} takes no value, but has one here: pass --key value if that is the key, or --key none to ignore it`,
@@ -348,7 +348,7 @@ function keysOf(
 }
 
 /** Returns a function that has an unexpected argument, possibly a key, as in `read x` or `acquire door`. */
-function bareKeyIn({ functions }: HistoryProfile, names: FunctionNames): string | undefined {
+function functionWithPossibleKey({ functions }: HistoryProfile, names: FunctionNames): string | undefined {
   for (const [f, { asked, answered }] of functions) {
     const name = names.get(f) ?? f;
     const isLock = name === 'acquire';

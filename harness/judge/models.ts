@@ -8,7 +8,7 @@ import { ByFunction } from '../../checkers/by-function.ts';
 import { OperationReader } from '../../checkers/linearizable/operations.ts';
 import { excerpt } from '../../history/notation.ts';
 import { isClientOp, type Op, type ProcessId } from '../../history/op.ts';
-import { wordFor } from '../interpret/function-names.ts';
+import { matchingFunction } from '../interpret/function-names.ts';
 import { shellWord } from '../words/shell-words.ts';
 
 /** The required type of an invocation's value. With `any`, the model validates the value. */
@@ -44,7 +44,7 @@ export function modelsFor(functions: readonly string[]): readonly string[] {
     has: (known: readonly string[], f: string) => boolean,
   ): readonly string[] => names.filter((name) => functions.every((f) => has(Object.keys(MODELS[name]!), f)));
   const byName = (known: readonly string[], f: string): boolean => known.includes(f);
-  const byWord = (known: readonly string[], f: string): boolean => wordFor(f, known) !== undefined;
+  const byWord = (known: readonly string[], f: string): boolean => matchingFunction(f, known) !== undefined;
   for (const has of [byName, byWord]) {
     const [common] = having(Object.keys(COMMON_MODELS), has);
     if (common !== undefined) return [common];

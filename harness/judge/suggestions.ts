@@ -1,6 +1,6 @@
 /** Finds the models and checks that can read a history, for messages that ask the user to choose. */
 import { CHECKER_NAMES, checkersByName, type CheckerName } from '../../checkers/catalogue.ts';
-import { wordFor, type FunctionNames } from '../interpret/function-names.ts';
+import { matchingFunction, type FunctionNames } from '../interpret/function-names.ts';
 import { modelsFor } from './models.ts';
 import type { Shape } from '../interpret/shapes.ts';
 import type { HistoryProfile } from './history-profile.ts';
@@ -15,13 +15,13 @@ const READ_SHAPES: { readonly [name: string]: Shape } = {
 };
 
 /** Checks of a single replicated object, which do not split a history by key. */
-export const WITHOUT_KEYS: readonly CheckerName[] = ['everywhere', 'final-sum'];
+export const KEYLESS_CHECKS: readonly CheckerName[] = ['everywhere', 'final-sum'];
 
 /** For example `--model set, --checker set or --checker set-full`. Returns undefined if nothing fits. */
 export function fittingOptions(profile: HistoryProfile, map: FunctionNames = new Map()): string | undefined {
   const names = [...profile.functions.keys()].map((f) => map.get(f) ?? f);
   const read = [...profile.functions]
-    .filter(([f]) => wordFor(map.get(f) ?? f, ['read']) !== undefined)
+    .filter(([f]) => matchingFunction(map.get(f) ?? f, ['read']) !== undefined)
     .flatMap(([, use]) => [...(profile.keysInValues === 'yes' ? (use.answeredInPairs ?? []) : use.answered)])
     .filter((shape) => shape !== 'nothing');
   const fitsReads = (name: string): boolean =>
@@ -29,13 +29,14 @@ export function fittingOptions(profile: HistoryProfile, map: FunctionNames = new
   const hasKeys = profile.hasKeys || profile.keysInValues === 'yes';
   const checks = CHECKER_NAMES.filter((check) => {
     const { functions, importedFunctions = [] } = checkersByName[check];
-    if (typeof functions !== 'object' || (hasKeys && WITHOUT_KEYS.includes(check))) return false;
+    if (typeof functions !== 'object' || (hasKeys && KEYLESS_CHECKS.includes(check))) return false;
     if (check === 'transactions') return profile.transactions !== 'none' && !profile.hasOtherSteps;
     if (check === 'watch' && !names.includes('open')) return false;
     if (check === 'lease' && !names.includes('renew')) return false;
     if (check === 'logs' && !names.includes('send') && !names.includes('assign')) return false;
     return (
-      fitsReads(check) && names.every((f) => wordFor(f, [...functions, ...importedFunctions]) !== undefined)
+      fitsReads(check) &&
+      names.every((f) => matchingFunction(f, [...functions, ...importedFunctions]) !== undefined)
     );
   });
   const models = modelsFor(names).filter(fitsReads);

@@ -6,7 +6,7 @@ import type { FormatName } from '../../history/reader.ts';
 import { workloads } from '../../workloads/index.ts';
 import type { Interpretation, UserOptions } from './interpretation.ts';
 import { startsWithValue } from './models.ts';
-import { WITHOUT_KEYS } from './suggestions.ts';
+import { KEYLESS_CHECKS } from './suggestions.ts';
 import type { HistoryProfile } from './history-profile.ts';
 import { AmbiguousHistoryError } from '../interpret/ambiguous-history-error.ts';
 
@@ -77,7 +77,7 @@ export function refuseUnusedOptions(
     if (outcome !== undefined && !FORMATS_WITH_OPERATIONS.includes(format))
       refuse(`--map ${outcome}=…`, 'it applies to records with a start and an end');
   }
-  const unkeyed = checks.find((check) => WITHOUT_KEYS.includes(check));
+  const unkeyed = checks.find((check) => KEYLESS_CHECKS.includes(check));
   if (unkeyed !== undefined && !hasPlan && meaning.hasKeys && userOptions.key !== 'none') {
     const other = unkeyed === 'everywhere' ? 'set-full' : 'counter';
     throw new AmbiguousHistoryError(

@@ -1,5 +1,5 @@
 /** The first message that differs between two lockstep runs that should be identical. */
-import { GREETER } from '../hosts/stdio/network.ts';
+import { INIT_CLIENT } from '../hosts/stdio/network.ts';
 import { isObject } from '../../history/json.ts';
 import { isClient, readMessages, type RecordedMessage } from './recorded.ts';
 
@@ -29,7 +29,7 @@ async function* sinceStart(file: string): AsyncGenerator<RecordedMessage, undefi
   let isOn = false;
   for await (const one of readMessages(file)) {
     const { src, dest } = one.message;
-    if (src === GREETER || dest === GREETER) continue;
+    if (src === INIT_CLIENT || dest === INIT_CLIENT) continue;
     isOn ||= isClient(src);
     if (isOn) yield one;
   }

@@ -16,16 +16,16 @@ type NumberField = (typeof NUMBER_FIELDS)[number];
 const PROBABILITY_FIELDS = ['loss', 'duplicate', 'reorder'] as const;
 type ShareField = (typeof PROBABILITY_FIELDS)[number];
 
-type Written<T> = T | T[] | { min: T; max: T };
+type WrittenChoice<T> = T | T[] | { min: T; max: T };
 
-export function exploredFrom(
+export function resolveExploration(
   written: WellFormedExploration,
   specs: { readonly [option: string]: OptionSpec },
 ): Exploration {
   const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown, coverage } = written;
   const { actions, dense } = written;
   return {
-    ...numbersOf<NumberField, Written<number>, Choice<number>>(NUMBER_FIELDS, written, choiceOf),
+    ...numbersOf<NumberField, WrittenChoice<number>, Choice<number>>(NUMBER_FIELDS, written, choiceOf),
     ...(options && {
       options: mapValues(options, (value, name) => choiceOf(value, (one) => optionValue(one, specs[name]!))),
     }),
@@ -34,7 +34,7 @@ export function exploredFrom(
       sim: {
         ...(sim.latency && { latency: sim.latency }),
         ...(sim.fsync && { fsync: sim.fsync }),
-        ...numbersOf<ShareField, Written<number>, Choice<number>>(PROBABILITY_FIELDS, sim, choiceOf),
+        ...numbersOf<ShareField, WrittenChoice<number>, Choice<number>>(PROBABILITY_FIELDS, sim, choiceOf),
       },
     }),
     ...(faults && { faults }),
@@ -50,12 +50,12 @@ export function exploredFrom(
   };
 }
 
-/** The inverse of `exploredFrom`. `durations` lists the system options that are durations. */
+/** The inverse of `resolveExploration`. `durations` lists the system options that are durations. */
 export function exploredAsWritten(explore: Exploration, durations: readonly string[]): WellFormedExploration {
   const { options, ops, sim, faults, triggers, finds, realTime, keepGoing, maxUnknown, coverage } = explore;
   const { actions, dense } = explore;
   return {
-    ...numbersOf<NumberField, Choice<number>, Written<number>>(NUMBER_FIELDS, explore, writtenOf),
+    ...numbersOf<NumberField, Choice<number>, WrittenChoice<number>>(NUMBER_FIELDS, explore, writtenOf),
     ...(options && {
       options: mapValues(options, (choice, name) =>
         writtenOf(choice, (one) =>
@@ -68,7 +68,7 @@ export function exploredAsWritten(explore: Exploration, durations: readonly stri
       sim: {
         ...(sim.latency && { latency: sim.latency }),
         ...(sim.fsync && { fsync: sim.fsync }),
-        ...numbersOf<ShareField, Choice<number>, Written<number>>(PROBABILITY_FIELDS, sim, writtenOf),
+        ...numbersOf<ShareField, Choice<number>, WrittenChoice<number>>(PROBABILITY_FIELDS, sim, writtenOf),
       },
     }),
     ...(faults && { faults: faults === 'all' ? faults : [...faults] }),
@@ -109,17 +109,17 @@ function mapValues<T, U>(
   return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, to(value, name)]));
 }
 
-function choiceOf<T>(written: Written<T>): Choice<T>;
-function choiceOf<T, U>(written: Written<T>, to: (one: T) => U): Choice<U>;
-function choiceOf<T>(written: Written<T>, to: (one: T) => unknown = (one) => one): Choice<unknown> {
+function choiceOf<T>(written: WrittenChoice<T>): Choice<T>;
+function choiceOf<T, U>(written: WrittenChoice<T>, to: (one: T) => U): Choice<U>;
+function choiceOf<T>(written: WrittenChoice<T>, to: (one: T) => unknown = (one) => one): Choice<unknown> {
   if (Array.isArray(written)) return written.map((one) => to(one));
   if (isRange(written)) return { min: to(written.min), max: to(written.max) };
   return [to(written)];
 }
 
-function writtenOf<T>(choice: Choice<T>): Written<T>;
-function writtenOf<T, U>(choice: Choice<T>, to: (one: T) => U): Written<U>;
-function writtenOf<T>(choice: Choice<T>, to: (one: T) => unknown = (one) => one): Written<unknown> {
+function writtenOf<T>(choice: Choice<T>): WrittenChoice<T>;
+function writtenOf<T, U>(choice: Choice<T>, to: (one: T) => U): WrittenChoice<U>;
+function writtenOf<T>(choice: Choice<T>, to: (one: T) => unknown = (one) => one): WrittenChoice<unknown> {
   if ('min' in choice) return { min: to(choice.min), max: to(choice.max) };
   return choice.length === 1 ? to(choice[0]!) : choice.map((one) => to(one));
 }

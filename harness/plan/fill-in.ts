@@ -6,7 +6,7 @@ import type { OptionSpec, OptionValues } from '../../systems/contract.ts';
 import { ownWorkload } from '../../workloads/own.ts';
 import type { Catalogue, SystemEntry, WorkloadEntry } from '../fields/catalogue.ts';
 import { asksForInvariants, hasInvariants } from '../programs/chosen-invariants.ts';
-import { exploredFrom } from './exploration.ts';
+import { resolveExploration } from './exploration.ts';
 import { hostOf } from './host-of.ts';
 import { layoutOf } from './node-names.ts';
 import { entryOfSystem, programOf } from './program.ts';
@@ -73,7 +73,7 @@ export function fillIn(wellFormed: WellFormed, file: string, { systems, workload
     ...(startup && { startup: mapStartup(startup, fieldsToEntry) }),
     seed: plan.seed ?? randomInt(SEEDS),
     // Drop `explore` if the system's module is not loaded, because its option declarations are then unknown.
-    ...(explore && known && { explore: exploredFrom(explore, known.options) }),
+    ...(explore && known && { explore: resolveExploration(explore, known.options) }),
   };
 }
 

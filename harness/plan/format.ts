@@ -36,7 +36,7 @@ function block(problem: PlanProblem, paint: Colors): string {
   const lines = [`${paint.red('error')}: ${paint.bold(headline)}`];
   if (option === undefined) lines.push(`${gutter}${paint.blue('-->')} ${printableLine(file)}${place}`);
   if (line !== undefined && column !== undefined && excerpt !== undefined) {
-    const { text, mark } = pointedAt(excerpt.text, column, excerpt.length);
+    const { text, mark } = sourceLineWithCaret(excerpt.text, column, excerpt.length);
     lines.push(
       `${gutter} ${bar}`,
       `${paint.blue(String(line))} ${bar} ${text}`,
@@ -54,7 +54,7 @@ function block(problem: PlanProblem, paint: Colors): string {
 }
 
 /** Returns the source line to print and the `^^^` line that goes under it. */
-function pointedAt(
+function sourceLineWithCaret(
   line: string,
   column: number,
   length: number,

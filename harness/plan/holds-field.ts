@@ -14,7 +14,7 @@ export type PlanHolds =
   | { readonly in?: string | readonly string[] | undefined; readonly list?: readonly Hold[] | undefined };
 
 /** Looking up source lines takes time, and a longer list is not shown. */
-const MAX_LOCATED = 50;
+const MAX_LOCATED_HOLDS = 50;
 
 export const holdsSchema = z
   .union(
@@ -71,6 +71,6 @@ export function holdOptionsOf(holds: PlanHolds | undefined): HoldOptions | undef
   return {
     only: only === undefined ? undefined : [only].flat(),
     list,
-    locates: list !== undefined && list.length <= MAX_LOCATED,
+    locates: list !== undefined && list.length <= MAX_LOCATED_HOLDS,
   };
 }

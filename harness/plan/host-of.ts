@@ -16,7 +16,7 @@ export function kindOf(system: SystemHostTraits): SystemKind {
 }
 
 /** Returns the default host. If no host can run the system, returns the preferred one, so that its error is reported. */
-export function usualHost(system: SystemHostTraits, hosts: Catalogue['hosts']): HostName {
+export function defaultHost(system: SystemHostTraits, hosts: Catalogue['hosts']): HostName {
   const candidates = HOSTS.filter((name) => definitions[name].runs === kindOf(system));
   return candidates.find((name) => hosts[name]?.available && runsOn(system, name)) ?? candidates[0]!;
 }
@@ -26,7 +26,7 @@ export function hostOf(data: unknown, system: SystemHostTraits, hosts: Catalogue
   const needsTracer = needsHoldingHost(data) || ownProperty(data, 'cpus') !== undefined;
   return (
     ownProperty(data, 'host') ??
-    (needsTracer && runsOn(system, holdingHost) ? holdingHost : usualHost(system, hosts))
+    (needsTracer && runsOn(system, holdingHost) ? holdingHost : defaultHost(system, hosts))
   );
 }
 

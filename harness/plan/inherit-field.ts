@@ -4,7 +4,7 @@ import { isSystemPath } from '../hosts/system.ts';
 import type { Plan } from './plan.ts';
 
 /** What the dynamic loader, the runtimes and the built-in servers read. */
-const OF_SERVERS =
+const SERVER_VARIABLES =
   'LD_* MALLOC_* GLIBC_TUNABLES *SAN_OPTIONS GOGC GODEBUG GOMAXPROCS GOMEMLIMIT GOTRACEBACK GOFAIL_* ETCD_* ERL_* WEED_* MONGO* XDG_CACHE_HOME';
 const NAME = 'the name of a variable, such as JAVA_HOME or APP_*';
 
@@ -21,5 +21,5 @@ export function inheritedBy({ inherit, system, workload }: Plan): readonly strin
     (described ?? extension ?? program ?? bin) !== undefined ||
     [system.name, workload.name].some(isSystemPath);
   const used = JSON.stringify(described ?? extension ?? {}).match(/(?<=\$\{?)[A-Za-z_]\w*/g) ?? [];
-  return [...(inherit ?? (hasUserCode ? ['*'] : OF_SERVERS.split(' '))), ...used];
+  return [...(inherit ?? (hasUserCode ? ['*'] : SERVER_VARIABLES.split(' '))), ...used];
 }

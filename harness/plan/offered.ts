@@ -8,7 +8,7 @@ type Weights = WorkloadEntry['functions'];
 export function usualWeights(workload: WorkloadEntry, system: Pick<SystemEntry, 'operations'>): Weights {
   return Object.fromEntries(
     Object.entries(workload.functions).filter(
-      ([f, weight]) => weight === 0 || supportsOperation(system, wordFor(f, workload), workload),
+      ([f, weight]) => weight === 0 || supportsOperation(system, clientFunctionName(f, workload), workload),
     ),
   );
 }
@@ -58,7 +58,7 @@ export function checkNeeds(
 /** Returns the client operations that a run invokes, including the final reads. */
 export function wordsOf(given: unknown, workload: WorkloadEntry): readonly string[] {
   const known = invokedBy(given, workload.functions).filter((f) => Object.hasOwn(workload.functions, f));
-  return [...new Set([...known, ...workload.finalReads].map((f) => wordFor(f, workload)))];
+  return [...new Set([...known, ...workload.finalReads].map((f) => clientFunctionName(f, workload)))];
 }
 
 /** Returns whether the client supports the operation directly or can emulate it with a transaction. */
@@ -70,7 +70,7 @@ function supportsOperation(
   return operations.includes(word) || (inTransactions !== undefined && operations.includes('txn'));
 }
 
-function wordFor(f: string, { words = {} }: WorkloadEntry): string {
+function clientFunctionName(f: string, { words = {} }: WorkloadEntry): string {
   return lookup(words, f) ?? f;
 }
 

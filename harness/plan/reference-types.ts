@@ -4,7 +4,7 @@ import type { z } from 'zod';
 export type Field = z.core.JSONSchema.BaseSchema;
 
 /** Integer limits above this value are only overflow guards and are not documented. */
-const MAX_DOCUMENTED = 100_000_000;
+const MAX_DOCUMENTED_LIMIT = 100_000_000;
 
 /** Narrows to an object schema. The plan schema uses no boolean or tuple schemas. */
 export function fieldOf(schema: Field | boolean | readonly (Field | boolean)[] | undefined): Field {
@@ -72,7 +72,7 @@ function numberName({ minimum, maximum, exclusiveMaximum }: Field): string {
 
 function integerName({ minimum, maximum = Infinity }: Field): string {
   if (minimum === undefined) return 'integer';
-  if (maximum <= MAX_DOCUMENTED) return `integer from ${minimum} to ${maximum.toLocaleString('en-US')}`;
+  if (maximum <= MAX_DOCUMENTED_LIMIT) return `integer from ${minimum} to ${maximum.toLocaleString('en-US')}`;
   return minimum === 0 ? 'non-negative integer' : 'positive integer';
 }
 

@@ -61,7 +61,7 @@ export function resolvePlan(
   const content = toData(doc);
   if ('mistakes' in content) return { problems: firstProblems([...syntax, ...content.mistakes], inText) };
 
-  const given = withServices(withAbsolutePaths(emptyAsNone(content.data), dirname(file)), catalogue);
+  const given = withServices(withAbsolutePaths(withEmptyNemesisList(content.data), dirname(file)), catalogue);
   const written = withDiscardDefault(withDefaultTargets(given.data));
   const sets = (...fields: readonly string[]): boolean =>
     settings.some(({ path }) => fields.includes(String(path[0])));
@@ -74,7 +74,9 @@ export function resolvePlan(
   const problems = [
     ...firstProblems(syntax, inText),
     ...misfits.map(({ path, ...words }) => ({ ...withoutLocation(file, path), ...words })),
-    ...firstProblems(mistakes, (mistake) => inPlan(mistake, { file, text, doc }, bases.sources, settings)),
+    ...firstProblems(mistakes, (mistake) =>
+      locateInPlan(mistake, { file, text, doc }, bases.sources, settings),
+    ),
   ];
   if (problems.length > 0 || shape.plan === undefined) return { problems: inOrder(problems) };
   const plan = fillIn(shape.plan, file, catalogue);
@@ -96,7 +98,7 @@ export function resolvePlan(
   };
 }
 
-function inPlan(
+function locateInPlan(
   mistake: Diagnostic,
   { file, text, doc }: YamlSource,
   bases: readonly YamlSource[],
@@ -156,7 +158,7 @@ function inOrder(problems: readonly PlanProblem[]): PlanProblem[] {
 }
 
 /** Treats an empty `nemesis:` as `nemesis: []`, so that all items of a list can be commented out. */
-function emptyAsNone(data: unknown): unknown {
+function withEmptyNemesisList(data: unknown): unknown {
   const without = (value: unknown, ...fields: string[]): unknown => {
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
     return Object.fromEntries(
@@ -170,7 +172,7 @@ function emptyAsNone(data: unknown): unknown {
 
 /** Applies the defaults that depend on other fields of a fault, in `nemesis` and in the phases of `startup`. */
 function withDefaultTargets(data: unknown): unknown {
-  const applied = (plan: unknown): unknown => isolatingTargets(targetingTriggers(plan));
+  const applied = (plan: unknown): unknown => withIsolatingShape(targetingTriggers(plan));
   const startup = ownProperty(data, 'startup');
   if (typeof startup !== 'object' || startup === null || Array.isArray(startup)) return applied(data);
   const phases = Object.entries(startup).map(([phase, nemesis]: [string, unknown]) => [
@@ -181,7 +183,7 @@ function withDefaultTargets(data: unknown): unknown {
 }
 
 /** Defaults `shape` to `one` for a partition that has a `target`, because the default shape takes no target. */
-function isolatingTargets(data: unknown): unknown {
+function withIsolatingShape(data: unknown): unknown {
   const entries = ownProperty(data, 'nemesis');
   if (!Array.isArray(entries)) return data;
   const nemesis = entries.map((entry: unknown) => {

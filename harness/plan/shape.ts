@@ -36,7 +36,7 @@ export function checkShape(data: unknown): {
 } {
   const parsed = planSchema.safeParse(data);
   if (parsed.success) return { plan: parsed.data, mistakes: [] };
-  const issues = [...parsed.error.issues, ...behindUnknownFaults(data)];
+  const issues = [...parsed.error.issues, ...unknownFaultIssues(data)];
   return { plan: undefined, mistakes: issues.flatMap((issue) => mistakesOf(issue, data)) };
 }
 
@@ -48,7 +48,7 @@ export function correctedFaultName(entry: unknown): string | undefined {
 }
 
 /** The schema skips the fields of an unknown fault, so they are validated here against the closest known fault. */
-function behindUnknownFaults(data: unknown): Issue[] {
+function unknownFaultIssues(data: unknown): Issue[] {
   const behind = (field: string, schema: z.ZodType): Issue[] => {
     const entries = ownProperty(data, field);
     if (!Array.isArray(entries)) return [];
@@ -69,12 +69,12 @@ function mistakesOf(issue: Issue, data: unknown): Diagnostic[] {
     case 'unrecognized_keys':
       return issue.keys.map((key) => unknownField([...path, key], key, issue.message.split(', ')));
     case 'invalid_value':
-      return [notAmong(path, value, issue.values.map(String))];
+      return [notOneOfError(path, value, issue.values.map(String))];
     case 'invalid_union': {
-      if (issue.discriminator !== undefined) return [notAmong(path, value, FAULTS)];
+      if (issue.discriminator !== undefined) return [notOneOfError(path, value, FAULTS)];
       const words = issue.errors.flat().flatMap((inner) => wordsOf(inner));
       if (typeof value === 'string' && 'hint' in didYouMean(value, words))
-        return [notAmong(path, value, words)];
+        return [notOneOfError(path, value, words)];
       const branch = issue.errors.find(hasRightType) ?? issue.errors[0]!;
       // A union with a custom message needs no details from its branches.
       if (issue.message !== 'Invalid input') break;
@@ -82,7 +82,7 @@ function mistakesOf(issue: Issue, data: unknown): Diagnostic[] {
     }
     case 'custom': {
       const { hint, words } = { ...issue.params } as { hint?: string; words?: string[] };
-      if (words !== undefined) return [notAmong(path, value, words)];
+      if (words !== undefined) return [notOneOfError(path, value, words)];
       if (value !== undefined && hint !== undefined) return [wrongValue(path, value, issue.message, hint)];
     }
   }
@@ -117,7 +117,7 @@ function unknownField(path: Path, field: string, known: readonly string[]): Diag
   };
 }
 
-function notAmong(path: Path, value: unknown, words: readonly string[]): Diagnostic {
+function notOneOfError(path: Path, value: unknown, words: readonly string[]): Diagnostic {
   if (value === undefined) return missingField(path, oneOf(words));
   if (typeof value !== 'string') return wrongValue(path, value, oneOf(words));
   const field = String(path.findLast((step) => typeof step === 'string'));

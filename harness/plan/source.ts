@@ -43,14 +43,14 @@ interface YamlParseResult {
 
 /** The most recent texts with their results. Loading a plan asks for it and its bases several times. */
 const recent = new Map<string, YamlParseResult>();
-const MAX_RECENT = 16;
+const MAX_CACHED_SOURCES = 16;
 
 /** Returns the syntax errors, and the document if it is usable. The caller may change the document. */
 export function parseYaml(text: string): YamlParseResult {
   const parsed = recent.get(text) ?? parseOnce(text);
   recent.delete(text);
   recent.set(text, parsed);
-  if (recent.size > MAX_RECENT) recent.delete(recent.keys().next().value!);
+  if (recent.size > MAX_CACHED_SOURCES) recent.delete(recent.keys().next().value!);
   return parsed.doc === undefined ? parsed : { ...parsed, doc: parsed.doc.clone() };
 }
 

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import type { Goals } from '../../checkers/run/goals.ts';
 import { isSimulator } from '../hosts/registry.ts';
 import { HEALTHY_SETTINGS } from '../hosts/sim/settings.ts';
-import { writtenSystem } from '../hosts/system.ts';
+import { systemPathFor } from '../hosts/system.ts';
 import { hasImages } from '../programs/container-fields.ts';
 import { exploredAsWritten } from './exploration.ts';
 import { entryToFields } from './fault-fields.ts';
@@ -34,7 +34,7 @@ const FLOW_STYLE_FIELDS = [
 /** `folder` is the destination directory; module paths are made relative to it. */
 export function stringifyPlan(plan: Plan, folder?: string): string {
   const { durations, described, extension, layout, launches: _, ...given } = plan.system;
-  const placed = (path: string): string => (folder === undefined ? path : writtenSystem(path, folder));
+  const placed = (path: string): string => (folder === undefined ? path : systemPathFor(path, folder));
   const { compose } = described ?? extension ?? {};
   const system = {
     ...given,

@@ -60,14 +60,14 @@ const shape = z
 /** Returns the workload with defaults applied, or a one-line error message. */
 export function usableWorkload(name: string, exported: unknown): Workload | { readonly wrong: string } {
   const read = shape.safeParse(exported);
-  if (read.success) return guardedWorkload(filledIn(name, exported as UserWorkload));
+  if (read.success) return guardedWorkload(withWorkloadDefaults(name, exported as UserWorkload));
   const wrong = read.error.issues.map(
     ({ path, message }) => `${['workload', ...path].join('.')}: ${message}`,
   );
   return { wrong: wrong.join('; ') };
 }
 
-function filledIn(name: string, given: UserWorkload): Workload {
+function withWorkloadDefaults(name: string, given: UserWorkload): Workload {
   const {
     model,
     checks = model === undefined ? [] : (['linearizable'] as const),

@@ -13,7 +13,7 @@ import type { Probe } from './probe-fields.ts';
 const TIMEOUT = 3000;
 /** A text response has no defined end, so it counts as complete after this many ms of silence. */
 const SILENCE_MS = 100;
-const MAX_TEXT = 1024 * 1024;
+const MAX_TEXT_LENGTH = 1024 * 1024;
 
 /** The node that a probe asks. */
 export interface ProbeTarget {
@@ -92,7 +92,7 @@ function exchange(address: Address, text: string, awaited: RegExp, timeout: numb
     socket.on('data', (chunk: string) => {
       answer += chunk;
       clearTimeout(silence);
-      if (answer.length > MAX_TEXT) finish();
+      if (answer.length > MAX_TEXT_LENGTH) finish();
       else if (awaited.test(answer)) silence = setTimeout(finish, SILENCE_MS);
     });
     socket.on('error', finish).on('end', finish);

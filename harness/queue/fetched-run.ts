@@ -1,7 +1,7 @@
 /** Saves a worker's run as if it had run locally. */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { isSystemPath, shownSystem, writtenSystem } from '../hosts/system.ts';
+import { isSystemPath, shownSystem, systemPathFor } from '../hosts/system.ts';
 import { stringifyPlan, type Plan } from '../plan/index.ts';
 import { version } from '../runner/environment.ts';
 import type { RunOutcome } from '../runner/run.ts';
@@ -39,7 +39,7 @@ export function fetchedRun(
   const folder = createRunFolder(out, plan.name, plan.seed, new Date(), isLatest);
   unpackFolder(run.folder, folder.path);
   const module = isSystemPath(name)
-    ? { fromFolder: writtenSystem(name, folder.path), fromProject: shownSystem(name) }
+    ? { fromFolder: systemPathFor(name, folder.path), fromProject: shownSystem(name) }
     : undefined;
   folder.write(folder.about, aboutText(version(), module));
   folder.write(folder.plan, stringifyPlan(plan, folder.path));

@@ -10,7 +10,7 @@ import { stringifyPlan, type Plan } from '../plan/index.ts';
 import { version } from '../runner/environment.ts';
 
 /** Files that are not published or do not affect a run. */
-const LEFT_OUT = /\.test\.|\.d\.[cm]?ts$|^(fixtures|testing|bench|node_modules)$/;
+const EXCLUDED_FILES = /\.test\.|\.d\.[cm]?ts$|^(fixtures|testing|bench|node_modules)$/;
 const RELATIVE_IMPORT = /\b(?:from|import|require)\s*\(?\s*['"](\.\.?\/[^'"\n]*)['"]/g;
 /** Suffixes that a path given to `require` may omit. */
 const MODULE_SUFFIXES = ['', '.js', '.json', '/index.js'];
@@ -47,7 +47,7 @@ export function digestOf(path: string): string {
 
 function codeIn(folder: string, isRecursive: boolean): string[] {
   return readdirSync(folder, { withFileTypes: true })
-    .filter(({ name }) => !LEFT_OUT.test(name))
+    .filter(({ name }) => !EXCLUDED_FILES.test(name))
     .sort((a, b) => (a.name < b.name ? -1 : 1))
     .flatMap((entry) => {
       const path = join(folder, entry.name);

@@ -14,15 +14,15 @@ export interface PackedFolder {
 }
 
 /** Limit on the total packed size in bytes. Redis stores every failing run until it is fetched. */
-const MAX_PACKED = 16 * 2 ** 20;
+const MAX_PACKED_BYTES = 16 * 2 ** 20;
 /** Size limit per file in bytes. Packing a larger file would block the worker's heartbeat. */
 const MAX_FILE = 256 * 2 ** 20;
 
 /** Maximum number of omitted files to name. */
-const MAX_NAMED = 5;
+const MAX_NAMED_FILES = 5;
 
 /** Packs top-level files before node files, smallest first, so that a node's log never displaces the history. */
-export function packFolder(folder: string, room = MAX_PACKED): PackedFolder {
+export function packFolder(folder: string, room = MAX_PACKED_BYTES): PackedFolder {
   const paths = readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name))
@@ -46,12 +46,13 @@ export function packFolder(folder: string, room = MAX_PACKED): PackedFolder {
 }
 
 /** Returns a message about the omitted files, or undefined if the folder is complete. */
-export function leftOut({ left }: PackedFolder): string | undefined {
+export function omittedFilesMessage({ left }: PackedFolder): string | undefined {
   const names = Object.keys(left);
   if (names.length === 0) return undefined;
-  const more = names.length > MAX_NAMED ? ` and ${plural(names.length - MAX_NAMED, 'more file')}` : '';
-  const named = names.slice(0, MAX_NAMED).map(printableLine).join(', ');
-  return `came back without ${named}${more}, as a worker sends at most ${MAX_PACKED / 2 ** 20} MB of a run, compressed`;
+  const more =
+    names.length > MAX_NAMED_FILES ? ` and ${plural(names.length - MAX_NAMED_FILES, 'more file')}` : '';
+  const named = names.slice(0, MAX_NAMED_FILES).map(printableLine).join(', ');
+  return `came back without ${named}${more}, as a worker sends at most ${MAX_PACKED_BYTES / 2 ** 20} MB of a run, compressed`;
 }
 
 /** Throws if a path leads outside the folder, and on file system errors. */

@@ -9,7 +9,7 @@ import { drawVariation, planOf } from '../explore/variation.ts';
 import type { Plan } from '../plan/index.ts';
 import { fittedPlan, whyIneligible } from './eligibility.ts';
 import { digestOf } from './identity.ts';
-import { leftOut, packFolder, unpackFolder } from './packed-folder.ts';
+import { omittedFilesMessage, packFolder, unpackFolder } from './packed-folder.ts';
 import { reasonOf } from './redis.ts';
 import { packedPlan, unpackedPlan, type CampaignNotice } from './wire.ts';
 
@@ -41,7 +41,7 @@ describe('a run’s folder', () => {
     write('nodes/log', 'é\n'.repeat(1000));
     const packed = packFolder(join(folder, 'run'));
     unpackFolder(packed, join(folder, 'back'));
-    expect(leftOut(packed)).toBeUndefined();
+    expect(omittedFilesMessage(packed)).toBeUndefined();
     expect(readFileSync(join(folder, 'back/nodes/log'), 'utf8')).toBe('é\n'.repeat(1000));
   });
 
@@ -50,7 +50,7 @@ describe('a run’s folder', () => {
     write('history.jsonl', Array.from({ length: 5000 }, (_, at) => (at * 7919) % 10007).join());
     const packed = packFolder(join(folder, 'run'), 1000);
     expect(Object.keys(packed.files)).toEqual(['verdict.json']);
-    expect(leftOut(packed)).toMatch(/^came back without history.jsonl, as/);
+    expect(omittedFilesMessage(packed)).toMatch(/^came back without history.jsonl, as/);
   });
 
   test('smaller logs of the nodes do not displace the history', () => {

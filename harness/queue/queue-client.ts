@@ -207,7 +207,7 @@ export class QueueClient implements SeedRunner {
         const awaited = done.filter((id) => this.#outstandingJobs.has(id));
         if ((await Promise.all(awaited.map((id) => this.#fetch(id)))).includes(true)) continue;
         await this.#removeWithdrawn();
-        await this.#askWhere();
+        await this.#resubmitLostJobs();
       } catch (error) {
         if (!signal.aborted && !/LOADING|BUSY|Connection is closed/.test(String(error))) this.#break(error);
       }
@@ -247,7 +247,7 @@ export class QueueClient implements SeedRunner {
   }
 
   /** Resubmits pending jobs that the server has lost. */
-  async #askWhere(): Promise<void> {
+  async #resubmitLostJobs(): Promise<void> {
     const now = performance.now();
     for (const [id, out] of this.#outstandingJobs) {
       if (now - out.asked < ASK_MS) continue;

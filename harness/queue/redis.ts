@@ -109,7 +109,7 @@ export async function openServer(url: string, options: ServerOptions = {}): Prom
     bull,
     client,
     shown,
-    remark: remarkOn(info),
+    remark: settingsWarning(info),
     lost: lost.signal,
     silence: () => heartbeat.silence,
     close,
@@ -192,7 +192,7 @@ export function reasonOf(error: unknown, shown: string): string {
 }
 
 /** Returns a warning if the server's settings differ from those that BullMQ requires. */
-function remarkOn(info: string): string | undefined {
+function settingsWarning(info: string): string | undefined {
   const field = (name: string): string | undefined => new RegExp(`^${name}:(.*?)\\r?$`, 'm').exec(info)?.[1];
   const policy = field('maxmemory_policy') ?? 'noeviction';
   if (Number(field('maxmemory') ?? 0) > 0 && policy !== 'noeviction')

@@ -61,7 +61,7 @@ export type WorkerEvent =
 const LOCK_MS = 10_000;
 const STALLED_MS = 3000;
 /** Maximum number of times that a batch is reassigned after losing its worker. */
-const MAX_STALLED = 5;
+const MAX_REASSIGNMENTS = 5;
 
 interface ServedCampaign {
   readonly campaign: CampaignNotice;
@@ -146,7 +146,7 @@ export async function work(options: WorkerOptions): Promise<void> {
         concurrency: isCheap ? Math.ceil((2 * threads) / SEEDS_PER_BATCH) + 1 : jobs,
         lockDuration: LOCK_MS,
         stalledInterval: STALLED_MS,
-        maxStalledCount: MAX_STALLED,
+        maxStalledCount: MAX_REASSIGNMENTS,
       },
     );
     worker.on('error', () => undefined); // ignore: BullMQ retries, and `lost` signals a permanent failure

@@ -13,7 +13,7 @@ import { ordersOf } from './steps.ts';
 
 /** Display limits: the last operations of a large counterexample, and the start of long strings. */
 const MAX_OPERATIONS = 60;
-const MAX_TEXT = 500;
+const MAX_TEXT_LENGTH = 500;
 
 /** Returns the counterexample of the `nth` invalid key (from 0), if any. Orders are only computed with a `model`. */
 export function counterexampleOf(
@@ -35,7 +35,7 @@ export function counterexampleOf(
       id: invoke,
       end: complete,
       process: String(process),
-      text: cut(description),
+      text: truncateText(description),
       needed: needed !== false,
       node,
       from: invoked / 1e6,
@@ -64,6 +64,6 @@ export async function modelOf(folder: RunFolder): Promise<Model | undefined> {
   return workloadOf(loaded.plan.workload).model;
 }
 
-export function cut(text: string): string {
-  return text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}…` : text;
+export function truncateText(text: string): string {
+  return text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH)}…` : text;
 }

@@ -7,9 +7,9 @@ import type { HistoryExcerpt, HistoryOperation } from './page/data.ts';
 /** The number of operations to keep on each side of the violation. */
 const CONTEXT_OPERATIONS = 250;
 /** The excerpt also reaches back to the earliest involved operation, if that takes at most this many operations. */
-const MAX_BEFORE = 2000;
-const MAX_INVOLVED = 30;
-const MAX_TEXT = 160;
+const MAX_OPERATIONS_BEFORE = 2000;
+const MAX_INVOLVED_OPERATIONS = 30;
+const MAX_TEXT_LENGTH = 160;
 
 interface Pair {
   readonly invocation: Op;
@@ -44,7 +44,7 @@ export class Excerpt {
     const pair = op.type === 'invoke' ? this.#onInvocation(op) : this.#onCompletion(op);
     if (pair === undefined || pair.isInvolved) return;
     const isNamed = this.#indexes.has(op.index);
-    if (!isNamed && (this.#involvedPairs.length >= MAX_INVOLVED || !this.#hasValue(op))) return;
+    if (!isNamed && (this.#involvedPairs.length >= MAX_INVOLVED_OPERATIONS || !this.#hasValue(op))) return;
     pair.isInvolved = true;
     this.#involvedPairs.push(pair);
     this.#center ??= op.index;
@@ -52,7 +52,7 @@ export class Excerpt {
 
   /** Returns the end of the history if the violation names no operation, and null if there are no operations. */
   finish(): HistoryExcerpt | null {
-    const before = this.#pairsBefore.slice(-MAX_BEFORE);
+    const before = this.#pairsBefore.slice(-MAX_OPERATIONS_BEFORE);
     const firstInvolved = before.findIndex(({ isInvolved }) => isInvolved);
     const start = Math.max(
       0,
@@ -83,8 +83,8 @@ export class Excerpt {
     const pair: Pair = { invocation, isInvolved: false };
     this.#open.set(invocation.process, pair);
     if (invocation.index <= (this.#center ?? Infinity)) {
-      if (this.#pairsBefore.push(pair) > 2 * MAX_BEFORE) {
-        this.#pairsBefore = this.#pairsBefore.slice(-MAX_BEFORE);
+      if (this.#pairsBefore.push(pair) > 2 * MAX_OPERATIONS_BEFORE) {
+        this.#pairsBefore = this.#pairsBefore.slice(-MAX_OPERATIONS_BEFORE);
         this.#hasEarlier = true;
       }
     } else if (this.#pairsAfter.length < CONTEXT_OPERATIONS) this.#pairsAfter.push(pair);
@@ -126,7 +126,7 @@ export function operationText({ f, key, value }: Op, completion: Op | undefined)
   if (completion === undefined) return `${request} → no response`;
   const { type, error, value: result } = completion;
   if (type !== 'ok')
-    return `${request} → ${type}${error === undefined ? '' : ` (${error.slice(0, MAX_TEXT)})`}`;
+    return `${request} → ${type}${error === undefined ? '' : ` (${error.slice(0, MAX_TEXT_LENGTH)})`}`;
   const isEcho =
     result === undefined || (argument !== undefined && JSON.stringify(result) === JSON.stringify(value));
   return `${request} → ${isEcho ? 'ok' : truncateValue(result)}`;
@@ -134,5 +134,5 @@ export function operationText({ f, key, value }: Op, completion: Op | undefined)
 
 function truncateValue(value: Json): string {
   const text = formatValue(value);
-  return text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}…` : text;
+  return text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH)}…` : text;
 }

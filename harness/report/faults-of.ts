@@ -5,7 +5,7 @@ import type { Op } from '../../history/op.ts';
 import { HAND } from '../../nemesis/index.ts';
 import type { Json } from '../../systems/contract.ts';
 import type { RunVerdict } from '../store/verdict.ts';
-import { cut } from './counterexample.ts';
+import { truncateText } from './counterexample.ts';
 import type { FaultWindow } from './page/data.ts';
 
 /** Collects how the history describes each fault, such as `n1 | n2 n3` for a partition. */
@@ -20,7 +20,7 @@ export class FaultDescriptions {
     const about = memberOf(value, 'about');
     if (typeof about !== 'string') return;
     for (const start of [time, this.#invoked.get(process)])
-      this.#byStart.set(`${process} ${start}`, cut(about));
+      this.#byStart.set(`${process} ${start}`, truncateText(about));
   }
 
   /** `start` is the time in ns at which the start of the fault was invoked or completed. */
@@ -58,5 +58,5 @@ export function faultsOf(
 }
 
 function describeParameters(parameters: Json): string {
-  return parameters === null ? '' : cut(JSON.stringify(parameters));
+  return parameters === null ? '' : truncateText(JSON.stringify(parameters));
 }

@@ -8,7 +8,7 @@ import { readTranslatedOps } from '../interpret/read-translated.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { shellWord } from '../words/shell-words.ts';
 import { count } from '../words/text.ts';
-import { counterexampleOf, cut } from './counterexample.ts';
+import { counterexampleOf, truncateText } from './counterexample.ts';
 import { evidenceOf } from './evidence.ts';
 import { Excerpt } from './excerpt.ts';
 import { FaultDescriptions, faultsOf } from './faults-of.ts';
@@ -55,7 +55,7 @@ export async function reportOfHistory(
       ['Checked as', about],
     ],
     explanation: explanation ?? null,
-    checks: checks.map((check) => ({ ...check, summary: cut(check.summary) })),
+    checks: checks.map((check) => ({ ...check, summary: truncateText(check.summary) })),
     counterexample: counterexampleOf(checks, judgeOptions.workload.model) ?? null,
     history: excerpt?.finish() ?? null,
     proofs: drawnProofs(checks),

@@ -8,7 +8,7 @@ import type { LogLine } from './page/data.ts';
 
 /** Limits on lines per node and characters per line. */
 const MAX_LINES = 200;
-const MAX_LINE = 400;
+const MAX_LINE_LENGTH = 400;
 /** Bounds the memory for a file without line ends. */
 const MAX_RECORD = 1024 * 1024;
 
@@ -61,5 +61,7 @@ function parseLogLine(line: string, epoch: number): LogLine[] {
   const { time, event, data } = entry;
   if (typeof time !== 'number' || typeof event !== 'string') return [];
   const text = data === undefined ? event : `${event} ${JSON.stringify(data)}`;
-  return [{ time: time - epoch, text: text.length > MAX_LINE ? `${text.slice(0, MAX_LINE)}…` : text }];
+  return [
+    { time: time - epoch, text: text.length > MAX_LINE_LENGTH ? `${text.slice(0, MAX_LINE_LENGTH)}…` : text },
+  ];
 }

@@ -10,7 +10,7 @@ import type { RunFolder } from '../store/run-folder.ts';
 import type { RunVerdict } from '../store/verdict.ts';
 import { readWhy } from '../store/why.ts';
 import { count } from '../words/text.ts';
-import { counterexampleOf, cut, modelOf } from './counterexample.ts';
+import { counterexampleOf, truncateText, modelOf } from './counterexample.ts';
 import { diagramsOf } from './diagrams.ts';
 import { evidenceOf } from './evidence.ts';
 import { Excerpt } from './excerpt.ts';
@@ -121,7 +121,7 @@ function checksOf(verdict: RunVerdict, invoked: number): RunPage['checks'] {
     Number(check.checker === 'nodes' && check.verdict !== 'valid');
   const checks = verdict.checks
     .toSorted((a, b) => rank(b) - rank(a))
-    .map((check) => ({ ...check, summary: cut(check.summary) }));
+    .map((check) => ({ ...check, summary: truncateText(check.summary) }));
   const summary = shorterThan(verdict, invoked);
   return summary === undefined ? checks : [...checks, { checker: 'history', verdict: 'unknown', summary }];
 }

@@ -12,7 +12,7 @@ import type { Order, Step } from './page/data.ts';
 const READS = ['read', 'get'];
 const MAX_ORDERS = 4;
 /** Limits on the order prefixes searched per step, and on the states listed. */
-const MAX_BEGINNINGS = 500;
+const MAX_PREFIXES = 500;
 const MAX_STATES = 8;
 
 export function ordersOf(
@@ -112,7 +112,7 @@ function reachableStates(
         const name = rest.map(({ invoke }) => invoke).join(' ');
         const alike = next.get(name) ?? [];
         if (alike.some((other) => isSame(other.state, after))) continue;
-        if (count++ >= MAX_BEGINNINGS) {
+        if (count++ >= MAX_PREFIXES) {
           more = true;
           continue;
         }

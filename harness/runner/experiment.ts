@@ -128,7 +128,7 @@ export async function experiment(
       { replies, clients: load.holds },
       (given) => (hand = given),
     );
-    live?.onHandle(handleOn(stage, load, () => hand, early, onEvent));
+    live?.onHandle(createRunHandle(stage, load, () => hand, early, onEvent));
     const [happened] = await Promise.all([breaking, timeline.sleepUntil(start + plan.time, sooner)]);
     // Final reads are skipped if all nodes have ended, except in a simulation, where waiting is free and shows that the
     // system is stuck.
@@ -218,7 +218,7 @@ function injectFaults(
 }
 
 /** Creates the dashboard's control handle. Commands that take effect are recorded in the history. */
-function handleOn(
+function createRunHandle(
   { timeline, history }: RunContext,
   load: Load,
   hand: () => ManualFaults | undefined,

@@ -10,7 +10,7 @@ import type { Load } from './load.ts';
 /** How many operations are drawn for a client before it is assumed to have no write. */
 const MAX_DRAWS = 200;
 /** After this many rounds in which the system declined every conditional write, the write is not attempted again. */
-const MAX_DECLINED = 8;
+const MAX_DECLINED_ROUNDS = 8;
 const MAX_PAUSE_MS = 1000;
 /** The functions other than `get` and `read` that change no data. */
 const READ_ONLY_FUNCTIONS = [
@@ -81,7 +81,7 @@ export async function finalWrite(options: FinalWriteOptions): Promise<FinalWrite
     }
     for (const f of declined) failures.delete(f);
     const isOver = timeline.now() >= deadline;
-    if (failures.size === 0 && (isOver || round >= MAX_DECLINED)) break;
+    if (failures.size === 0 && (isOver || round >= MAX_DECLINED_ROUNDS)) break;
     if (isOver) return { ...[...failures.values()][0]!, attempts };
     if (failures.size > 0)
       await timeline.sleepUntil(timeline.now() + Math.min(MAX_PAUSE_MS, 20 * 2 ** round), signal);

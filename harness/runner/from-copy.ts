@@ -17,7 +17,7 @@ import type { ExecutionResult, RunExecutor, RunOptions } from './executor.ts';
 /** Unlikely to be the seed of a run, which would then repeat the random bytes of the preparation. */
 const SEED = 0x9e37_79b9;
 /** A swarm needs one preparation for each size of cluster. */
-const MAX_KEPT = 4;
+const MAX_KEPT_PREPARATIONS = 4;
 /** The time of all prepared files on a virtual clock, in seconds: after the preparation, and before any run. */
 const PREPARED_AT = EPOCH - 60;
 
@@ -101,7 +101,7 @@ function preparationFor(running: RunExecutor, plan: Plan, options: RunOptions): 
     earlier !== undefined && existsSync(earlier.folder.path) ? earlier : prepare(running, plan, key, options);
   keptPreparations.delete(key);
   keptPreparations.set(key, preparation);
-  for (const oldest of [...keptPreparations.values()].slice(0, -MAX_KEPT)) {
+  for (const oldest of [...keptPreparations.values()].slice(0, -MAX_KEPT_PREPARATIONS)) {
     forget(oldest);
     if (oldest.users === 0) remove(oldest);
   }

@@ -9,7 +9,7 @@ import type { RunFolder } from '../store/run-folder.ts';
 import { readSurroundings } from '../store/surroundings.ts';
 import { withFolderReplaced } from '../store/project.ts';
 
-const ENDINGS = ['', '.js', '.mjs', '.ts', '/index.js', '/index.mjs', '/index.ts'];
+const MODULE_SUFFIXES = ['', '.js', '.mjs', '.ts', '/index.js', '/index.mjs', '/index.ts'];
 const RELATIVE_IMPORT = /(?<=\b(?:from|import|require)[\s(]*['"])\.\.?\/[^'"\n]+/g;
 
 export function recordInputs(plan: Plan, programs: readonly ProgramVersion[], folder: RunFolder): void {
@@ -43,7 +43,7 @@ export function sourceFiles(modules: readonly string[]): readonly string[] {
 }
 
 function fileOf(module: string): readonly string[] {
-  return ENDINGS.map((ending) => module + ending)
+  return MODULE_SUFFIXES.map((ending) => module + ending)
     .filter((path) => existsSync(path) && statSync(path).isFile())
     .slice(0, 1);
 }

@@ -15,7 +15,7 @@ import type {
   Trace,
 } from '../../systems/contract.ts';
 import { isProgram } from '../../systems/program.ts';
-import { objectTyper } from '../../workloads/object-type.ts';
+import { objectTypeResolver } from '../../workloads/object-type.ts';
 import type { Workload } from '../../workloads/types.ts';
 import { extendObject } from '../../history/extend-object.ts';
 import type { Recorder } from '../../history/recorder.ts';
@@ -111,7 +111,7 @@ export class Load {
 
   constructor(options: LoadOptions) {
     this.#options = options;
-    this.#objectOf = isProgram(options.system) ? objectTyper(options.workload) : undefined;
+    this.#objectOf = isProgram(options.system) ? objectTypeResolver(options.workload) : undefined;
     this.holds = new ClientHolds(options.clients, () => this.#applyHolds());
     this.#nextProcess = options.clients;
     this.#workers = Array.from({ length: options.clients }, (_, process) => ({

@@ -14,7 +14,7 @@ import { hostEntry } from './experiment.ts';
 import type { ExecutionResult, RunOptions } from './executor.ts';
 import { seedOf } from './seeds.ts';
 import {
-  virtually,
+  runInVirtualTime,
   createCheckedRecorder,
   type SimulationEnding,
   type SimulationOptions,
@@ -60,7 +60,9 @@ async function inLockstep(
   });
   try {
     const stage = { system, workload, host, timeline, history };
-    return await virtually(plan, stage, options, watching, (limit, work) => lockstep.drive(limit, work));
+    return await runInVirtualTime(plan, stage, options, watching, (limit, work) =>
+      lockstep.drive(limit, work),
+    );
   } finally {
     await host.stop();
   }

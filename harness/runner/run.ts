@@ -9,7 +9,7 @@ import type { HostStart } from '../hosts/definition.ts';
 import { stackLines } from '../hosts/lockstep/stacks/stack-text.ts';
 import { hosts } from '../hosts/registry.ts';
 import type { ProgramVersion } from '../../systems/program.ts';
-import { isSystemPath, shownSystem, writtenSystem } from '../hosts/system.ts';
+import { isSystemPath, shownSystem, systemPathFor } from '../hosts/system.ts';
 import { systemOf } from '../programs/system-of.ts';
 import { nodeNames, runsPrograms, stringifyPlan, workloadNamed, type Plan } from '../plan/index.ts';
 import { aboutText } from '../store/about-run.ts';
@@ -129,7 +129,7 @@ export async function recordPlan(plan: Plan, options: RunOptions): Promise<Recor
   const folder = createRunFolder(options.out, plan.name, plan.seed, started, options.isLatest);
   const { name } = plan.system;
   const module = isSystemPath(name)
-    ? { fromFolder: writtenSystem(name, folder.path), fromProject: shownSystem(name) }
+    ? { fromFolder: systemPathFor(name, folder.path), fromProject: shownSystem(name) }
     : undefined;
   folder.write(folder.about, aboutText(version(), module));
   folder.write(folder.plan, stringifyPlan(plan, folder.path));

@@ -13,8 +13,8 @@ import { simulation } from './simulation.ts';
 import type { SeenViolation } from '../judge/online-protocol.ts';
 
 /** Size limits of a node's log and of the trace, in characters. */
-const MAX_LOG = 64 * 1024 * 1024;
-const MAX_TRACE = 1024 * 1024 * 1024;
+const MAX_LOG_CHARS = 64 * 1024 * 1024;
+const MAX_TRACE_CHARS = 1024 * 1024 * 1024;
 /** Size limit of the message log. The latest messages are kept, because they precede a violation that ends the run. */
 const MAX_MESSAGES = 16 * 1024 * 1024;
 
@@ -29,11 +29,12 @@ export const onSimulation: RunExecutor = async (plan, folder, options) => {
   };
   const logs = new Map<NodeId, LineFile>();
   const logOf = (node: NodeId): LineFile => {
-    const log = logs.get(node) ?? new LineFile(join(nodeFolder(folder, node), 'node.log'), MAX_LOG, fail);
+    const log =
+      logs.get(node) ?? new LineFile(join(nodeFolder(folder, node), 'node.log'), MAX_LOG_CHARS, fail);
     logs.set(node, log);
     return log;
   };
-  const trace = options.trace ? new LineFile(folder.trace, MAX_TRACE, fail) : undefined;
+  const trace = options.trace ? new LineFile(folder.trace, MAX_TRACE_CHARS, fail) : undefined;
   const messages = new LatestLines(MAX_MESSAGES);
   let history: HistoryWriter | undefined;
   let now = (): number => 0;

@@ -80,7 +80,7 @@ export async function simulation(plan: Plan, options: SimulationOptions): Promis
   const { timeline } = host;
   const { history, ...watching } = createCheckedRecorder(plan, { system, workload, timeline }, options);
   host.start();
-  const ending = await virtually(
+  const ending = await runInVirtualTime(
     plan,
     { system, workload, host, timeline, history },
     options,
@@ -125,7 +125,7 @@ export function createCheckedRecorder(
 }
 
 /** Runs the experiment on a started host while `drive` advances virtual time. */
-export async function virtually(
+export async function runInVirtualTime(
   plan: Plan,
   stage: RunContext,
   { onEvent, schedule }: Pick<SimulationOptions, 'onEvent' | 'schedule'>,

@@ -1,7 +1,7 @@
 /** Records what a run takes from its machine, and gives the replay of a recording the same. */
 import { realpathSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { onlyNamed, tracedEnvironment } from '../hosts/lockstep/environment.ts';
+import { variablesMatching, tracedEnvironment } from '../hosts/lockstep/environment.ts';
 import type { FolderAlias } from '../hosts/lockstep/protocol.ts';
 import { sandboxEnvironment } from '../hosts/sandbox/enter.ts';
 import { isSystemPath } from '../hosts/system.ts';
@@ -41,7 +41,7 @@ export function recordSurroundings(
   const { recorded, project, alias } = placeProject(planFolderOf(plan), place);
   const shown = replaceFolder({ plan, env }, alias);
   // A recording lists its variables, also if it was made before plans could.
-  const inherited = recorded?.environment ? shown.env : onlyNamed(shown.env, inheritedBy(plan));
+  const inherited = recorded?.environment ? shown.env : variablesMatching(shown.env, inheritedBy(plan));
   const environment = isTraced
     ? tracedEnvironment(inherited, { recorded: recorded?.environment, usesOwnVariables })
     : undefined;

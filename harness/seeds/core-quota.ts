@@ -3,7 +3,7 @@ import { signatureOf } from '../findings/finding.ts';
 import type { SeedRun } from './engine.ts';
 
 /** This many failing seeds keep their core files in any case. */
-const FIRST_SEEDS = 10;
+const SEEDS_WITH_CORES = 10;
 
 export class CoreQuota {
   readonly #lowestSeeds = new Map<string, number>();
@@ -14,6 +14,6 @@ export class CoreQuota {
     const keys = [status, ...findings.map(signatureOf)];
     const lowered = keys.filter((key) => seed < (this.#lowestSeeds.get(key) ?? Infinity));
     for (const key of lowered) this.#lowestSeeds.set(key, seed);
-    return this.#count++ < FIRST_SEEDS || lowered.length > 0;
+    return this.#count++ < SEEDS_WITH_CORES || lowered.length > 0;
   }
 }

@@ -65,7 +65,7 @@ const TEST_BOUNDARY = /^(?:=== (?:RUN|CONT|NAME) |\s*--- (?:PASS|SKIP): |\[ RUN 
 const PROGRAM_FAILED = /^FAIL \S+ in \S/;
 const CONTEXT_LINES = 100;
 const MAX_TESTS = 1000;
-const MAX_LINE = 1000;
+const MAX_LINE_LENGTH = 1000;
 
 export function failedTestsIn(output: Iterable<string>): FailedTests {
   const tests = new Map<string, FailedTest>();
@@ -76,7 +76,7 @@ export function failedTestsIn(output: Iterable<string>): FailedTests {
   let hasEnded = false;
   let isComplete = true;
   for (const whole of output) {
-    const line = whole.slice(0, MAX_LINE).trimEnd();
+    const line = whole.slice(0, MAX_LINE_LENGTH).trimEnd();
     const runner = ANY_FAILURE.test(line) ? RUNNERS.find(({ failure }) => failure.test(line)) : undefined;
     const [, name = '', given] = runner?.failure.exec(line) ?? [];
     // Some runners list the failures again after their end.

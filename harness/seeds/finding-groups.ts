@@ -13,11 +13,11 @@ export interface FindingGroup<Run extends SeedRun> {
 }
 
 export class FindingGroups<Run extends SeedRun> {
-  readonly #known: KnownSignatures;
+  readonly #knownSignatures: KnownSignatures;
   readonly #groups = new Map<string, FindingGroup<Run> & { readonly seeds: number[] }>();
 
   constructor(known: KnownSignatures) {
-    this.#known = known;
+    this.#knownSignatures = known;
   }
 
   /** The most frequent comes first, except that other crashes in the output follow what failed the run. */
@@ -38,7 +38,7 @@ export class FindingGroups<Run extends SeedRun> {
     return findings.filter((finding) => {
       const key = [test, signatureOf(finding), finding.place].join('\n');
       const group = this.#groups.get(key);
-      const isKnown = isListed(finding, this.#known);
+      const isKnown = isListed(finding, this.#knownSignatures);
       const seeds = group?.seeds ?? [];
       if (seeds.at(-1) !== seed) seeds.push(seed);
       if (group === undefined || seed < group.first.seed)

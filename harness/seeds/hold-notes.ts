@@ -2,7 +2,7 @@
 import { unmatchedText } from '../hosts/lockstep/holds/hold-text.ts';
 import type { HoldOptions, HoldSummary } from '../hosts/lockstep/holds/hold.ts';
 import { plural } from '../words/text.ts';
-import { DROPPED_BECAUSE, type HoldsDropped } from './sound-run.ts';
+import { DROP_REASONS, type HoldsDropped } from './sound-run.ts';
 
 export class HoldNotes {
   readonly #dropped = new Map<HoldsDropped, number>();
@@ -34,7 +34,7 @@ export class HoldNotes {
     const compilers = [...this.#compilers].sort().join(', ');
     return [
       ...[...this.#dropped].map(
-        ([why, seeds]) => `${plural(seeds, 'seed')} ran without holds, because ${DROPPED_BECAUSE[why]}.`,
+        ([why, seeds]) => `${plural(seeds, 'seed')} ran without holds, because ${DROP_REASONS[why]}.`,
       ),
       ...(compilers === ''
         ? []

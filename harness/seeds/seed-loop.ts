@@ -40,7 +40,7 @@ export const NO_RUNS: Readonly<Counts> = {
 };
 
 /** If this many seeds are unknown before any is conclusive, the cause does not depend on the seed. */
-const HOPELESS_SEEDS = 5;
+const MAX_INITIAL_UNKNOWN_SEEDS = 5;
 
 export async function runSeeds<Run extends SeedRun>(
   engine: Engine<Run>,
@@ -55,7 +55,7 @@ export async function runSeeds<Run extends SeedRun>(
   const isHopeless = (): boolean =>
     options.maxUnknown < 1 &&
     (counts.unknown / (tests.length * options.seeds) > options.maxUnknown ||
-      (counts.unknown === counts.runs && counts.runs >= HOPELESS_SEEDS * tests.length));
+      (counts.unknown === counts.runs && counts.runs >= MAX_INITIAL_UNKNOWN_SEEDS * tests.length));
 
   async function work(): Promise<void> {
     for (const testCase of pending) {

@@ -5,7 +5,7 @@ import type { TracerSummary } from '../hosts/lockstep/protocol.ts';
 /** Why the result of a seed is that of a run without holds. */
 export type HoldsDropped = 'notices breakpoints' | 'spins';
 
-export const DROPPED_BECAUSE: Readonly<Record<HoldsDropped, string>> = {
+export const DROP_REASONS: Readonly<Record<HoldsDropped, string>> = {
   'notices breakpoints': 'the program notices breakpoints, as when it reads its own code or handles SIGTRAP',
   spins: 'a thread waited for a held thread in a loop that the scheduler cannot interrupt',
 };

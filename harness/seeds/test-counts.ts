@@ -10,11 +10,11 @@ interface Report {
   counts(match: RegExpExecArray): Partial<TestCounts>;
 }
 
-const numberBefore = (word: string, text: string): number =>
+const countBeforeWord = (word: string, text: string): number =>
   Number(new RegExp(`(\\d+) (?:${word})\\b`).exec(text)?.[1] ?? 0);
 const fromWords = ([text]: RegExpExecArray): TestCounts => ({
-  passed: numberBefore('passed', text) + numberBefore('xfailed|xpassed|measured', text),
-  skipped: numberBefore('skipped|ignored', text) + numberBefore('todo', text),
+  passed: countBeforeWord('passed', text) + countBeforeWord('xfailed|xpassed|measured', text),
+  skipped: countBeforeWord('skipped|ignored', text) + countBeforeWord('todo', text),
 });
 const passedIn = ([, number]: RegExpExecArray): Partial<TestCounts> => ({ passed: Number(number) });
 const skippedIn = ([, number]: RegExpExecArray): Partial<TestCounts> => ({ skipped: Number(number) });
@@ -52,7 +52,7 @@ const UNITTEST_TOTAL = /^Ran (\d+) tests? in /;
 const UNITTEST_RESULT = /^OK(?: \(.*?(?:skipped=(\d+).*)?\))?$/;
 /** unittest counts skipped classes and subtests as skips but not as tests, so its totals can hide a test that passed. */
 const UNITTEST_PASS = /^[sx]*\.[.sx]*$|\.\.\. ok$/;
-const MAX_LINE = 300;
+const MAX_LINE_LENGTH = 300;
 
 /** Returns undefined if the output has no report of a known runner. */
 export function testCountsIn(output: Iterable<string>): TestCounts | undefined {
@@ -64,7 +64,7 @@ export function testCountsIn(output: Iterable<string>): TestCounts | undefined {
   let unittest: number | undefined;
   let hasUnittestPass = false;
   for (const whole of output) {
-    const line = whole.slice(0, MAX_LINE).trimEnd();
+    const line = whole.slice(0, MAX_LINE_LENGTH).trimEnd();
     let match: RegExpExecArray | null;
     if ((match = GO_RESULT.exec(line))) {
       const [, result, name = ''] = match;

@@ -39,7 +39,7 @@ export interface TracedOptions extends Replaying {
 /** The run's folder is removed after this returns, unless it moves the folder. */
 type RunCallback<T> = (run: TracedRun) => T | Promise<T>;
 
-type Once = (holds: HoldOptions | undefined, isShown: boolean, dumps?: boolean) => Promise<TracedRun>;
+type RunOnce = (holds: HoldOptions | undefined, isShown: boolean, dumps?: boolean) => Promise<TracedRun>;
 
 /** What one run does differently from the others of its seed. */
 type Variation = Pick<CommandOptions, 'branches' | 'coverage' | 'timeout'>;
@@ -90,7 +90,7 @@ export function tracedRuns(
     argv: readonly string[],
     seed: number,
     signal: AbortSignal | undefined,
-    work: (once: Once) => Promise<T>,
+    work: (once: RunOnce) => Promise<T>,
     variation?: Variation,
   ): Promise<T> {
     const folders: string[] = [];

@@ -1,10 +1,10 @@
 /** Runs a shrunk plan of a program several times in real time, and counts how often the violation occurs. */
 import { revalidate } from '../explore/revalidate.ts';
 import { systemEntryOf } from '../explore/space.ts';
-import { usualHost } from '../plan/host-of.ts';
+import { defaultHost } from '../plan/host-of.ts';
 import type { Catalogue } from '../plan/index.ts';
 import { trialOf } from '../trial/index.ts';
-import type { Shrunk } from './shrink.ts';
+import type { ShrinkResult } from './shrink.ts';
 import { findingLike } from './violation.ts';
 
 export interface Confirmation {
@@ -16,13 +16,13 @@ export interface Confirmation {
 
 /** Runs the shrunk plan up to `times` times in real time. Returns undefined if no run was made. */
 export async function confirmInRealTime(
-  { smallest: { plan }, violation }: Shrunk,
+  { smallest: { plan }, violation }: ShrinkResult,
   times: number,
   catalogue: Catalogue,
   signal: AbortSignal,
 ): Promise<Confirmation | undefined> {
   const host = trialOf(plan).isDeterministic
-    ? usualHost(systemEntryOf(plan, catalogue), catalogue.hosts)
+    ? defaultHost(systemEntryOf(plan, catalogue), catalogue.hosts)
     : plan.host;
   const real = revalidate({ ...plan, host }, catalogue).plan;
   if (real === undefined || trialOf(real).isDeterministic) return undefined;

@@ -9,7 +9,7 @@ import type { FailingRun } from './failing.ts';
 export class KeptRuns {
   readonly #keep: TrialOptions['keep'];
   readonly #folders = new Set<string>();
-  #held: FailingRun | undefined;
+  #keptRun: FailingRun | undefined;
 
   constructor(keep: TrialOptions['keep']) {
     this.#keep = keep;
@@ -17,14 +17,14 @@ export class KeptRuns {
 
   /** Removes the folders of earlier attempts, and returns the options for the next run. */
   next(): Pick<TrialOptions, 'keep'> {
-    this.removeAllBut(this.#held);
+    this.removeAllBut(this.#keptRun);
     return this.#keep
       ? { keep: { ...this.#keep, onFolder: (folder) => void this.#folders.add(folder) } }
       : {};
   }
 
   hold(failing: FailingRun): void {
-    this.#held = failing;
+    this.#keptRun = failing;
   }
 
   removeAllBut(failing: FailingRun | undefined): void {

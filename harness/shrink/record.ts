@@ -13,7 +13,7 @@ import { pointLatest, RunFolder } from '../store/run-folder.ts';
 import { trialOf } from '../trial/index.ts';
 import { confirmInRealTime } from './confirm.ts';
 import { reportOf, type ShrinkReport } from './report.ts';
-import type { Shrunk } from './shrink.ts';
+import type { ShrinkResult } from './shrink.ts';
 import { findingLike, violationText } from './violation.ts';
 
 export interface RecordOptions {
@@ -32,7 +32,7 @@ export interface RecordedShrink extends RunOutcome {
   readonly report: ShrinkReport;
 }
 
-export async function recordShrunk(shrunk: Shrunk, options: RecordOptions): Promise<RecordedShrink> {
+export async function recordShrunk(shrunk: ShrinkResult, options: RecordOptions): Promise<RecordedShrink> {
   const { out, catalogue, confirmations, signal = new AbortController().signal } = options;
   const { recording } = shrunk.smallest.run;
   if (recording === undefined || !existsSync(recording.folder)) return recordAgain(shrunk, options, signal);
@@ -45,7 +45,7 @@ export async function recordShrunk(shrunk: Shrunk, options: RecordOptions): Prom
 }
 
 async function recordAgain(
-  shrunk: Shrunk,
+  shrunk: ShrinkResult,
   { out, reproduce }: RecordOptions,
   interrupt: AbortSignal,
 ): Promise<RecordedShrink> {

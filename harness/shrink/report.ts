@@ -4,7 +4,7 @@ import { isListed, signatureOf } from '../findings/finding.ts';
 import type { Confirmation } from './confirm.ts';
 import { sizeOf, type Size } from './failing.ts';
 import type { Step } from './search.ts';
-import type { Shrunk } from './shrink.ts';
+import type { ShrinkResult } from './shrink.ts';
 import { violationText } from './violation.ts';
 
 export interface ShrinkReport {
@@ -40,7 +40,7 @@ export function reportOf({
   elapsed,
   steps,
   smallest,
-}: Shrunk): ShrinkReport {
+}: ShrinkResult): ShrinkReport {
   return {
     format: 1,
     violation: violationText(violation),

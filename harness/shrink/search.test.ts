@@ -4,9 +4,9 @@ import type { SimulationResult } from '../runner/run-in-memory.ts';
 import type { TrialRun } from '../trial/trial.ts';
 import { sizeOf } from './failing.ts';
 import { fewerFaults } from './passes/faults.ts';
-import { fewerOperations, noGaps } from './passes/operations.ts';
+import { fewerOperations, removeUnusedIds } from './passes/operations.ts';
 import { search, type SearchResult, type Progress, type SearchOptions } from './search.ts';
-import { cut, failingRun, operation, pause, planOf, runOf } from './testing/oracle.ts';
+import { partitionBetween, failingRun, operation, pause, planOf, runOf } from './testing/oracle.ts';
 import { findingNamed } from './violation.ts';
 
 const isNotLinearizable = (run: TrialRun): boolean =>
@@ -15,7 +15,7 @@ const isNotLinearizable = (run: TrialRun): boolean =>
 /** The starting plan: twenty operations by ten clients on ten keys, and three faults. */
 const start = planOf({
   operations: Array.from({ length: 20 }, (_, i) => operation(i * 100, i % 10, `k${(i % 10) + 1}`)),
-  schedule: [pause(100, 500, 'n1'), cut(1000, 2000, 'n1-n2', 'n1-n3'), pause(3000, 4000, 'n2')],
+  schedule: [pause(100, 500, 'n1'), partitionBetween(1000, 2000, 'n1-n2', 'n1-n3'), pause(3000, 4000, 'n2')],
 });
 
 const has = (plan: Plan, value: string): boolean =>
@@ -30,7 +30,7 @@ interface Options extends Partial<Omit<SearchOptions, 'run'>> {
 async function shrunk(from: Plan, { judge, ...options }: Options): Promise<SearchResult & { runs: number }> {
   let runs = 0;
   const found = await search(failingRun(from), isNotLinearizable, {
-    passes: [fewerFaults, fewerOperations, noGaps],
+    passes: [fewerFaults, fewerOperations, removeUnusedIds],
     goOn: () => true,
     signal: new AbortController().signal,
     onProgress: () => undefined,
@@ -50,7 +50,7 @@ test('shrinking leaves only the two operations and the fault that the failure ne
   const found = await shrunk(start, { judge: (plan) => verdict(plan, needsThree(plan)) });
   const { plan } = found.smallest;
   expect(plan.workload.operations).toEqual([operation(300, 0, 'k1'), operation(1700, 1, 'k2')]);
-  expect(plan.schedule).toEqual([cut(1000, 2000, 'n1-n2', 'n1-n3')]);
+  expect(plan.schedule).toEqual([partitionBetween(1000, 2000, 'n1-n2', 'n1-n3')]);
   expect(plan.workload).toMatchObject({ clients: 2, keys: 2 });
   expect(found.minimal).toBe(true);
   expect(found.tried).toBe(found.runs);

@@ -31,7 +31,7 @@ export interface ShrinkOptions {
   readonly trial?: Trial;
 }
 
-export interface Shrunk extends SearchResult {
+export interface ShrinkResult extends SearchResult {
   readonly start: FailingRun;
   /** The finding of the smallest plan. */
   readonly violation: Finding;
@@ -42,14 +42,14 @@ export interface Shrunk extends SearchResult {
 }
 
 /** Number of real-time runs in which the original plan may show its violation. */
-const FIRST_RUNS = 5;
+const INITIAL_RUNS = 5;
 
 /**
  * Preserves the first finding that the plan's `expect` lists, or else the first one that the plan shows. Returns undefined
  * if the plan shows no finding, or its first run is aborted. The shrunk plan is an ordinary
  * standalone plan that normally lists its operations and faults, and expects `invalid`.
  */
-export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shrunk | undefined> {
+export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<ShrinkResult | undefined> {
   const { catalogue, budget, onProgress = () => undefined, trial = trialOf(plan) } = options;
   const signal = options.signal ?? new AbortController().signal;
   const begin = performance.now();
@@ -62,7 +62,7 @@ export async function shrinkRun(plan: Plan, options: ShrinkOptions): Promise<Shr
     const failing = prepareForShrinking(plan, executionOf(plan).ordersMessages);
     const [named] = plan.expectedFindings ?? [];
     const tries = {
-      times: trial.isDeterministic ? 1 : FIRST_RUNS,
+      times: trial.isDeterministic ? 1 : INITIAL_RUNS,
       signal,
       isStrict: options.isStrict === true,
     };

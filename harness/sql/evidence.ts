@@ -10,7 +10,7 @@ import type { RunVerdict } from '../store/verdict.ts';
 import type { Evidence, RecordedTransaction } from './reproducer.ts';
 
 /** Maximum number of transactions to collect in addition to those of the proof. The latest are kept. */
-const MAX_OTHERS = 150;
+const MAX_OTHER_TRANSACTIONS = 150;
 
 /** Returns undefined unless the run has recorded statements and violates its isolation level. */
 export async function evidenceOf(
@@ -40,7 +40,7 @@ export async function evidenceOf(
       !members.includes(index) &&
       stepsAt(index).some((step) => !isReadStep(step[0]) && keys.has(keyOf(step))),
   );
-  const wanted = [...members, ...writers.slice(-MAX_OTHERS)];
+  const wanted = [...members, ...writers.slice(-MAX_OTHER_TRANSACTIONS)];
   const isWanted = new Set(wanted);
   const records = await readStatements(file, (index) => isWanted.has(index));
   const transactions = wanted.flatMap((index) =>

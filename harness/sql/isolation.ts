@@ -28,7 +28,7 @@ const SETUP = [
   'insert into stock values (1, 100), (2, 200)',
 ];
 
-const CHANGE_BOTH = [`T2 ${set(1, 102)}`, `T2 ${set(2, 202)}`, 'T2 commit'];
+const T2_UPDATES_BOTH = [`T2 ${set(1, 102)}`, `T2 ${set(2, 202)}`, 'T2 commit'];
 
 export const PROBES: readonly Probe[] = [
   {
@@ -36,7 +36,7 @@ export const PROBES: readonly Probe[] = [
     about: 'write cycle',
     steps: [
       `T1 ${set(1, 101)}`,
-      ...CHANGE_BOTH,
+      ...T2_UPDATES_BOTH,
       `T1 ${set(2, 201)}`,
       'T1 commit',
       `T3 ${SELECT_ALL} → (102) (201)`,
@@ -114,7 +114,7 @@ export const PROBES: readonly Probe[] = [
   {
     anomaly: 'G-single',
     about: 'read skew',
-    steps: [`T1 ${get(1)} → (100)`, ...CHANGE_BOTH, `T1 ${get(2)} → (202)`, 'T1 commit'],
+    steps: [`T1 ${get(1)} → (100)`, ...T2_UPDATES_BOTH, `T1 ${get(2)} → (202)`, 'T1 commit'],
   },
   {
     anomaly: 'G-single',
@@ -122,7 +122,7 @@ export const PROBES: readonly Probe[] = [
     isByWriter: true,
     steps: [
       `T1 ${get(1)} → (100)`,
-      ...CHANGE_BOTH,
+      ...T2_UPDATES_BOTH,
       'T1 delete from stock where amount = 202 → 1 row',
       'T1 commit',
     ],

@@ -11,7 +11,7 @@ import { isSafeFile } from './run-files.ts';
 
 /** Increment if an older reader would misread the folder. Additions alone do not need a new version. */
 const FORMAT = 1;
-export const ABOUT = 'run.json';
+export const METADATA_FILE = 'run.json';
 const MODULE_EXTENSIONS = ['', '.js', '.mjs', '.ts'];
 
 interface RunMetadata {
@@ -49,9 +49,9 @@ function isThere(path: string): boolean {
 }
 
 function readRunMetadata(folder: string): RunMetadata | undefined {
-  if (!isSafeFile(folder, join(folder, ABOUT))) return undefined;
+  if (!isSafeFile(folder, join(folder, METADATA_FILE))) return undefined;
   try {
-    return parseAbout(JSON.parse(readFileSync(join(folder, ABOUT), 'utf8')) as Json);
+    return parseAbout(JSON.parse(readFileSync(join(folder, METADATA_FILE), 'utf8')) as Json);
   } catch {
     return undefined; // the file is unreadable, for example because it was truncated
   }

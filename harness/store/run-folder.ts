@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { SetupError } from '../hosts/prepare.ts';
-import { ABOUT, refuseNewer } from './about-run.ts';
+import { METADATA_FILE, refuseNewer } from './about-run.ts';
 import { makeFolder } from './make-folder.ts';
 import { replaceFileAtomically, whyUnsafe } from './run-files.ts';
 import { STATEMENTS } from './statements.ts';
@@ -18,7 +18,7 @@ export class RunFolder {
   }
   /** The format version and the location of the system's module. */
   get about(): string {
-    return join(this.path, ABOUT);
+    return join(this.path, METADATA_FILE);
   }
   get plan(): string {
     return join(this.path, 'plan.yaml');

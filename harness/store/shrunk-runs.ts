@@ -9,7 +9,7 @@ const FILE = 'shrunk.json';
 export function addShrunkRun(original: string, shrunk: string): void {
   const path = relative(realpathSync(original), realpathSync(shrunk));
   try {
-    replaceFile(join(original, FILE), `${JSON.stringify([...listed(original), path], null, 2)}\n`);
+    replaceFile(join(original, FILE), `${JSON.stringify([...readShrunkRuns(original), path], null, 2)}\n`);
   } catch {
     // The original run may be read-only, and shrinking has succeeded without the link.
   }
@@ -17,14 +17,14 @@ export function addShrunkRun(original: string, shrunk: string): void {
 
 /** Returns the absolute paths of the shrunk runs that exist in the same results folder as the original. */
 export function shrunkRunsOf(original: string): readonly string[] {
-  return listed(original)
+  return readShrunkRuns(original)
     .map((path) => resolve(original, path))
     .filter(
       (path) => existsSync(path) && isInside(realpathSync(resolve(original, '../..')), realpathSync(path)),
     );
 }
 
-function listed(folder: string): readonly string[] {
+function readShrunkRuns(folder: string): readonly string[] {
   const file = join(folder, FILE);
   try {
     return isSafeFile(folder, file) ? z.array(z.string()).parse(JSON.parse(readFileSync(file, 'utf8'))) : [];

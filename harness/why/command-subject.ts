@@ -32,11 +32,11 @@ export interface CommandCase extends Branchable {
 /** A command with at most so many steps takes a fraction of a second. */
 const CHEAP_STEPS = 3000;
 /** Looking up source lines takes time, and a longer list is not shown. */
-const MAX_LOCATED = 5;
+const MAX_LOCATED_HOLDS = 5;
 
 const HOLD_ACCESS: HoldAccess<CommandCase> = {
   listOf: ({ holds }) => holds?.list,
-  withList: (of, list) => ({ ...of, holds: { list, locates: list.length <= MAX_LOCATED } }),
+  withList: (of, list) => ({ ...of, holds: { list, locates: list.length <= MAX_LOCATED_HOLDS } }),
 };
 
 export function commandOutcome(run: TracedRun, finding: Finding): Observation['outcome'] {

@@ -9,7 +9,7 @@ import { startedFaults } from './fault-factors.ts';
 
 /** Of a crowded span, the last events of each kind are kept. */
 const MAX_EVENTS = { fault: 10, node: 10, log: 20, hold: 5, operation: 8 } as const;
-const MAX_PRECEDING = { fault: 2, node: 2, log: 3, hold: 1, operation: 3 } as const;
+const MAX_PRECEDING_EVENTS = { fault: 2, node: 2, log: 3, hold: 1, operation: 3 } as const;
 
 export function historyEvents(history: readonly Op[], from: number, to: number): readonly WhyEvent[] {
   // A fault acts between its invocation and the op that reports it.
@@ -52,7 +52,7 @@ export function spanOf(events: readonly WhyEvent[], from: number): WhySpan {
   const kept = lastOf(within, MAX_EVENTS);
   const preceding = lastOf(
     events.filter(({ at }) => at < from),
-    MAX_PRECEDING,
+    MAX_PRECEDING_EVENTS,
   );
   return { events: kept, omitted: within.length - kept.length, preceding };
 }

@@ -10,12 +10,12 @@ import { addToTally, failsMoreOften, NO_RUNS } from './significance.ts';
 import type { Attempt, Branchable, Factor, Failure, Observation } from './subject.ts';
 
 /** The runs of a candidate in a reduction, the failures on which "necessary" should rest, and the most pairs of a test. */
-const RUNS = {
+const RUN_COUNTS = {
   cheap: { tries: 4, failures: 20, pairs: 400 },
   costly: { tries: 2, failures: 5, pairs: 40 },
 } as const;
 /** If more factors of a kind remain, the reduction was cut short, and tests would not finish either. */
-const MAX_TESTED = 8;
+const MAX_TESTED_FACTORS = 8;
 /** A fault that waits for a moment holds its node for a few ms before it starts. */
 const MOMENT_LEAD_MS = 10;
 const ONE_FAILURE: Tally = { runs: 1, failed: 1 };
@@ -43,7 +43,7 @@ export async function necessaryFactors<Case extends Branchable>(
     const { kept, removed, failure: reduced } = await reduce(failure, attemptOf(experiments));
     failure = reduced;
     results.push(...removed.map((factor) => resultOf(factor, NO_RUNS, ONE_FAILURE)));
-    if (kept.length <= MAX_TESTED) tested.push(...kept);
+    if (kept.length <= MAX_TESTED_FACTORS) tested.push(...kept);
     else results.push(...kept.map((factor) => resultOf(factor, NO_RUNS, NO_RUNS)));
   }
   const testOf = (factor: Factor<Case>, context: Case): Test<Case> => {
@@ -67,7 +67,7 @@ export async function necessaryFactors<Case extends Branchable>(
 
 function attemptOf<Case extends Branchable>(experiments: Experiments<Case>): Attempt<Case> {
   const { isCheap, isDeterministic } = experiments.subject;
-  const tries = isDeterministic ? (isCheap ? RUNS.cheap : RUNS.costly).tries : 1;
+  const tries = isDeterministic ? (isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly).tries : 1;
   return async (candidate, since) => {
     for (let nth = 0; nth < (since === undefined ? 1 : tries) && !experiments.isOver; nth++) {
       const tried = nth === 0 ? candidate : branched(candidate, { at: since!, seed: experiments.newSeed() });
@@ -83,7 +83,7 @@ async function runTests<Case extends Branchable>(
   experiments: Experiments<Case>,
   tests: readonly Test<Case>[],
 ): Promise<void> {
-  const { failures, pairs } = experiments.subject.isCheap ? RUNS.cheap : RUNS.costly;
+  const { failures, pairs } = experiments.subject.isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly;
   const isOpen = (test: Test<Case>): boolean =>
     test.without.failed === 0 &&
     test.pairs < pairs &&

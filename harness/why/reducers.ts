@@ -63,7 +63,7 @@ export function holdReducer<Case>(access: HoldAccess<Case>): Reducer<Case> {
       return failure && holdsOf(failure);
     });
     const { held } = best.observation;
-    if (best === from || held.length > MAX_NAMED) return { failure: from, kept: [all], removed: [] };
+    if (best === from || held.length > MAX_NAMED_HOLDS) return { failure: from, kept: [all], removed: [] };
     const failure = { ...best, case: access.withList(best.case, holdsOf(best)) };
     const kept = held.map((one): Factor<Case> => ({
       kind: 'hold',
@@ -81,4 +81,4 @@ export function holdReducer<Case>(access: HoldAccess<Case>): Reducer<Case> {
 }
 
 /** More holds than these explain nothing one by one. */
-const MAX_NAMED = 5;
+const MAX_NAMED_HOLDS = 5;

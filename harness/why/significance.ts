@@ -2,7 +2,7 @@
 import type { Tally } from '../store/why.ts';
 
 /** Five failures in five runs against none in five is just significant. */
-const LEVEL = 0.005;
+const SIGNIFICANCE_LEVEL = 0.005;
 
 export const NO_RUNS: Tally = { runs: 0, failed: 0 };
 
@@ -12,7 +12,7 @@ export function addToTally({ runs, failed }: Tally, hasFailed: boolean): Tally {
   return { runs: runs + 1, failed: failed + Number(hasFailed) };
 }
 
-export function failsMoreOften(one: Tally, other: Tally, level = LEVEL): boolean {
+export function failsMoreOften(one: Tally, other: Tally, level = SIGNIFICANCE_LEVEL): boolean {
   return chanceOfExcess(one, other) <= level;
 }
 

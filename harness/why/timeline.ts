@@ -11,7 +11,7 @@ export interface Interval {
 }
 
 /** The runs of a point during the search, and of one on which a statement rests. */
-const RUNS = { cheap: { search: 5, final: 30 }, costly: { search: 2, final: 8 } } as const;
+const RUN_COUNTS = { cheap: { search: 5, final: 30 }, costly: { search: 2, final: 8 } } as const;
 /** Fewer failures in a row do not count as inevitable. */
 const MIN_RUNS = 5;
 /** The least rise that is reported, and its level of significance, which is strict because many spans are tried. */
@@ -32,7 +32,11 @@ export class TimelineSearch<Case extends Branchable> {
 
   constructor(experiments: Experiments<Case>, curve: Curve<Case>) {
     const { isCheap, end, faultTimes } = experiments.subject;
-    [this.#experiments, this.#curve, this.#runs] = [experiments, curve, isCheap ? RUNS.cheap : RUNS.costly];
+    [this.#experiments, this.#curve, this.#runs] = [
+      experiments,
+      curve,
+      isCheap ? RUN_COUNTS.cheap : RUN_COUNTS.costly,
+    ];
     this.#resolution = Math.min(isCheap ? 5 : 10, Math.max(0.01, end / 400));
     this.#end = microseconds(end) + 0.001;
     this.#landmarks = faultTimes.flatMap((at) => [microseconds(at), microseconds(at + 1)]);

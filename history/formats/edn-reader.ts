@@ -9,8 +9,8 @@
  * every other value (`kind: 'exact'`).
  */
 
-import { keyTwice, identity, qualifyKey, type Edn } from './edn-value.ts';
-import { MAX_WORD, WordCache } from './edn-words.ts';
+import { findDuplicateKey, identity, qualifyKey, type Edn } from './edn-value.ts';
+import { MAX_WORD_LENGTH, WordCache } from './edn-words.ts';
 import { FormError, Incomplete, type FormReader } from './form-reader.ts';
 import { mix } from './texts.ts';
 
@@ -151,7 +151,7 @@ export class EdnReader implements FormReader<Edn> {
     let hash = first;
     let code = text.charCodeAt(at);
     while (first === QUOTE ? code !== QUOTE && code !== BACKSLASH : TOKEN_DELIMITERS[code] === 0) {
-      if (at - start > MAX_WORD) return undefined;
+      if (at - start > MAX_WORD_LENGTH) return undefined;
       hash = mix(hash, code);
       code = text.charCodeAt(++at);
     }
@@ -192,7 +192,7 @@ export class EdnReader implements FormReader<Edn> {
     if (items.length % 2 > 0) throw new FormError(start, 'expected a value for each key of this map');
     if (namespace !== undefined)
       for (let i = 0; i < items.length; i += 2) items[i] = qualifyKey(namespace, items[i]!);
-    const twice = keyTwice(items);
+    const twice = findDuplicateKey(items);
     if (twice !== undefined)
       throw new FormError(start, `expected each key of this map once, but ${twice} is repeated`);
     return { kind: 'map', items };

@@ -27,7 +27,7 @@ export function qualifyKey(namespace: string, key: Edn): Edn {
 const MAX_PAIRWISE_KEYS = 16;
 
 /** Returns a duplicate key of a map, formatted as a string, or undefined. */
-export function keyTwice(items: readonly Edn[]): string | undefined {
+export function findDuplicateKey(items: readonly Edn[]): string | undefined {
   let areFew = items.length <= 2 * MAX_PAIRWISE_KEYS;
   for (let i = 0; areFew && i < items.length; i += 2) {
     const key = items[i]!;

@@ -6,7 +6,7 @@ import type { Edn } from './edn-value.ts';
 
 const CACHE_SLOTS = 2 ** 12;
 /** Longer tokens rarely repeat. */
-export const MAX_WORD = 32;
+export const MAX_WORD_LENGTH = 32;
 
 export class WordCache {
   readonly #tokens: string[] = new Array<string>(CACHE_SLOTS).fill('');
@@ -23,7 +23,7 @@ export class WordCache {
   }
 
   keep(token: string, hash: number, value: Edn): void {
-    if (token.length > MAX_WORD) return;
+    if (token.length > MAX_WORD_LENGTH) return;
     const slot = slotOf(hash);
     this.#tokens[slot] = token;
     this.#values[slot] = value;

@@ -85,7 +85,7 @@ export class JepsenTextParser implements Parser {
     const plain = line.includes(ESCAPE) ? stripVTControlCharacters(line) : line;
     const text = plain.startsWith('{') ? fromJsonLogLine(plain) : plain;
     this.#isBare ??= PRINTED_OP.test(text);
-    const at = this.#isBare ? this.#bareOp(text) : this.#loggedOp(text);
+    const at = this.#isBare ? this.#opOffset(text) : this.#loggedOp(text);
     if (at === undefined) return;
     try {
       const [process, type, f, value, error] = this.#fields(text, at);
@@ -111,7 +111,7 @@ export class JepsenTextParser implements Parser {
   }
 
   /** Returns the offset of the op in the line, or undefined if the line continues an error message. */
-  #bareOp(text: string): number | undefined {
+  #opOffset(text: string): number | undefined {
     if (PRINTED_OP.test(text)) return 0;
     if (this.#hadError) return undefined;
     throw this.#error(0, 'expected an op: process, type, function, value');

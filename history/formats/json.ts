@@ -6,7 +6,7 @@ import type { ParserOptions } from './parser.ts';
 import { Records, recordsIn } from './records.ts';
 
 /** The size limit of a wrapper object around a history, which must be read as one string. */
-const MAX_AROUND = 2 ** 28;
+const MAX_WRAPPER_BYTES = 2 ** 28;
 /** Matches the start of a wrapper object: no nested object precedes the array of ops. */
 export const WRAPPER_START = /^\s*\{[^{}]{0,4096}:\s*\[\s*\{/;
 
@@ -33,7 +33,7 @@ export class JsonParser extends FormsParser<Json> {
 
   protected override tooLong(text: string): string | undefined {
     if (!WRAPPER_START.test(text)) return super.tooLong(text);
-    if (text.length <= MAX_AROUND) return undefined;
-    return `expected a list inside an object to have at most ${MAX_AROUND} bytes: write one op a line (jq -c '.history[]')`;
+    if (text.length <= MAX_WRAPPER_BYTES) return undefined;
+    return `expected a list inside an object to have at most ${MAX_WRAPPER_BYTES} bytes: write one op a line (jq -c '.history[]')`;
   }
 }

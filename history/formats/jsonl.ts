@@ -129,7 +129,7 @@ export class JsonLinesParser implements Parser {
     if (this.#records === undefined) {
       const problem = opProblem(value, this.#index, this.#time);
       if (problem !== undefined) return refuse(1, problem);
-      this.#emit(likeFastOp(value as unknown as Op)); // its shape was just checked
+      this.#emit(withFastOpShape(value as unknown as Op)); // its shape was just checked
       return;
     }
     try {
@@ -150,7 +150,7 @@ export class JsonLinesParser implements Parser {
 }
 
 /** Rebuilds an op as `FastLine` would have built it, so that optimized code sees only one kind of op. */
-function likeFastOp({ index, time, process, type, f, key, value, node, error, ...rest }: Op): Op {
+function withFastOpShape({ index, time, process, type, f, key, value, node, error, ...rest }: Op): Op {
   const op = opOf(index, time, process, intern(type), intern(f), key, value, node, error);
   return Object.assign(op, rest);
 }

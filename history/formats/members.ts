@@ -111,18 +111,22 @@ export class Members {
     if (name !== 'key') return undefined;
     const key = this.get('key');
     return key === undefined
-      ? this.#unlessLike(KEY_LIKE_NAMES, 'key', (found) => `use --key ${shellWord(found)}, or --key none`)
+      ? this.#rejectSimilarField(
+          KEY_LIKE_NAMES,
+          'key',
+          (found) => `use --key ${shellWord(found)}, or --key none`,
+        )
       : key;
   }
 
   value(): Json | undefined {
     const value = this.get('value');
     return value === undefined
-      ? this.#unlessLike(VALUE_LIKE_NAMES, 'value', () => 'rename it to "value"')
+      ? this.#rejectSimilarField(VALUE_LIKE_NAMES, 'value', () => 'rename it to "value"')
       : value;
   }
 
-  #unlessLike(names: ReadonlySet<string>, field: string, fix: (found: string) => string): undefined {
+  #rejectSimilarField(names: ReadonlySet<string>, field: string, fix: (found: string) => string): undefined {
     for (const [plain, name] of this.#names) {
       const isLike = names.has(plain) || names.has(plain.replace(/(?:id|name|no|number)$/, ''));
       if (!isLike || this.#members[name] === null) continue;

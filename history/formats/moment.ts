@@ -80,7 +80,7 @@ const SERIAL_DATES = { from: 36_892, until: 73_051 };
 const DAY_NS = 86_400e9;
 const MAX_SERIAL_GAP = DAY_NS / 24;
 /** The largest plausible average gap between ops, in seconds. A larger gap implies a smaller unit. */
-const MAX_GAP = 10;
+const MAX_AVERAGE_GAP_SECONDS = 10;
 
 /** Converts the timestamps of a history to nanoseconds since its start. */
 export class Clock {
@@ -95,7 +95,7 @@ export class Clock {
     // and one second looks like Unix seconds, so integers of that size are treated as nanoseconds.
     const isClock =
       clock !== undefined &&
-      (clock[1] * gap) / 1e9 < MAX_GAP &&
+      (clock[1] * gap) / 1e9 < MAX_AVERAGE_GAP_SECONDS &&
       (clock[1] < 1e9 || !Number.isInteger(Number(first)));
     const isSerialDate =
       size >= SERIAL_DATES.from &&

@@ -204,12 +204,12 @@ export class Outcomes {
         if (flag) return kind === 'contains' && field.place === 'response' ? 'present' : 'ok';
         if (field.place !== 'response' || kind === 'cas' || this.#aliases.has(field.name))
           return 'unsuccessful';
-        return kind === 'other' ? 'unsuccessful' : this.#falseInResponse(role, field, isQuery);
+        return kind === 'other' ? 'unsuccessful' : this.#interpretFalseFlag(role, field, isQuery);
     }
   }
 
   /** Go writes `false` for a flag that a function never sets, and `Ok` often means that the key exists. */
-  #falseInResponse(role: FlagRole, { name }: Field, isQuery: boolean): Signal | undefined {
+  #interpretFalseFlag(role: FlagRole, { name }: Field, isQuery: boolean): Signal | undefined {
     const { trueOnWrites, falseOnWrites } = this.#usage.get(name)!;
     if (trueOnWrites > 0) {
       if (!isQuery || role !== 'ok' || falseOnWrites > 0 || this.#hasFoundFlag) return 'unsuccessful';

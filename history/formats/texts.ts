@@ -12,8 +12,8 @@ const IS_PLAIN_BYTE = Uint8Array.from({ length: 256 }, (_, byte) =>
 const MAX_CACHED_BYTES = 48;
 
 const QUOTES = 0x22222222;
-const ONES = 0x01010101;
-const HIGHS = 0x80808080 | 0;
+const LOW_BIT_OF_EACH_BYTE = 0x01010101;
+const HIGH_BIT_OF_EACH_BYTE = 0x80808080 | 0;
 
 /** Adds one byte to a hash. The initial hash is 0. */
 export function mix(hash: number, byte: number): number {
@@ -118,5 +118,5 @@ export class Texts {
 /** Sets bit 6 of each quote byte, so the result is a small positive integer. Only the first match is exact. */
 function quotesIn(bytes: number): number {
   const others = bytes ^ QUOTES;
-  return ((others - ONES) & ~others & HIGHS) >>> 1;
+  return ((others - LOW_BIT_OF_EACH_BYTE) & ~others & HIGH_BIT_OF_EACH_BYTE) >>> 1;
 }

@@ -57,7 +57,7 @@ export async function unreachedMomentText(moment: Moment, { host, replies }: Mom
  * Wraps `host` so that a node suspended at a moment is released if it cannot report its status. Otherwise a fault that
  * targets a role would not find the node.
  */
-export function releasingIfSilent(host: NemesisHost, held: HeldNode): NemesisHost {
+export function releaseIfUnresponsive(host: NemesisHost, held: HeldNode): NemesisHost {
   return {
     ...host,
     async status(node, timeout) {

@@ -16,7 +16,7 @@ export const clockTiming = (every: number, length: number, after?: number): Timi
   for: fixedSpan(length),
   after,
 });
-export const cut = (
+export const partitionEntry = (
   timing: Timing,
   more: Partial<Extract<NemesisEntry, { fault: 'partition' }>> = {},
 ): NemesisEntry => ({
@@ -27,7 +27,7 @@ export const cut = (
   timing,
   ...more,
 });
-export const halves = (timing: Timing): NemesisEntry => cut(timing, { shape: 'random-halves' });
+export const halves = (timing: Timing): NemesisEntry => partitionEntry(timing, { shape: 'random-halves' });
 export const pauseOf = (node: string, timing: Timing): NemesisEntry => ({
   fault: 'pause',
   target: { node },

@@ -22,7 +22,7 @@ import { Locator } from './locator.ts';
 import { Mutator, type File } from './mutator.ts';
 import { Operation } from './operation.ts';
 import { recordsIn } from './record-frames.ts';
-import { MAX_PIECE, pieceIn, type Location, type Piece } from './requests.ts';
+import { MAX_PIECE_BYTES, pieceIn, type Location, type Piece } from './requests.ts';
 import { MASTER } from './roles.ts';
 import type { Settings } from './settings.ts';
 
@@ -194,7 +194,7 @@ export class GfsClient implements Client {
       if (at >= to) return finish();
       const index = Math.floor(at / chunkSize);
       const within = at % chunkSize;
-      const wanted = Math.min(to - at, chunkSize - within, MAX_PIECE);
+      const wanted = Math.min(to - at, chunkSize - within, MAX_PIECE_BYTES);
       const again = (): void => operation.again(() => next(at));
       const keep = (data: Uint8Array): void => void content.push(data);
       const short = (data: Uint8Array, count: number): void => {
@@ -286,7 +286,7 @@ export class GfsClient implements Client {
     this.#locator.locate(operation, which, ({ count, handle, ...place }) => {
       if (handle === null) return then(index < count ? EMPTY_BYTES : undefined, MASTER);
       const offset = known.reduce((length, piece) => length + piece.length, 0);
-      const wanted = Math.min(chunkSize - offset, MAX_PIECE);
+      const wanted = Math.min(chunkSize - offset, MAX_PIECE_BYTES);
       const at = extendObject(place, { count, handle });
       this.#readPiece(operation, path, at, offset, wanted, again, ({ data }, node) => {
         const content = [...known, data];

@@ -11,11 +11,11 @@ import type { Locator } from './locator.ts';
 import type { Operation } from './operation.ts';
 import { PushLimiter, Push, type Target } from './pushing.ts';
 import { DATA_IN_FRAME, frameRecord } from './record-frames.ts';
-import { MAX_ORDERED, MAX_PIECE } from './requests.ts';
+import { MAX_MUTATIONS_PER_REQUEST, MAX_PIECE_BYTES } from './requests.ts';
 import type { Settings } from './settings.ts';
 
 /** The number of mutations pushed ahead of those being ordered. */
-const PUSHED_AHEAD = 4;
+const MUTATIONS_PUSHED_AHEAD = 4;
 
 /** The target file, and whether to create it if it does not exist. */
 export interface File {
@@ -72,11 +72,11 @@ export class Mutator {
       if (first === undefined) return operation.finish({ type: 'ok' });
       const { index } = first;
       // Batch the following parts of this chunk whose push has finished.
-      const ready = all.slice(which + 1, which + MAX_ORDERED);
+      const ready = all.slice(which + 1, which + MAX_MUTATIONS_PER_REQUEST);
       const end = ready.findIndex((part) => part.index !== index || part.push?.isOver !== true);
       const parts = [first, ...(end < 0 ? ready : ready.slice(0, end))] as const;
       const after = which + parts.length;
-      const behind = all.slice(after, after + PUSHED_AHEAD).filter((part) => part.index === index);
+      const behind = all.slice(after, after + MUTATIONS_PUSHED_AHEAD).filter((part) => part.index === index);
       this.#pushAndOrder(
         operation,
         limiter,
@@ -94,7 +94,7 @@ export class Mutator {
 
   append(operation: Operation, file: File, data: Uint8Array): void {
     const { chunkSize } = this.#settings;
-    if (data.length > chunkSize / 4 || data.length > MAX_PIECE / 2)
+    if (data.length > chunkSize / 4 || data.length > MAX_PIECE_BYTES / 2)
       return operation.refuse('record-too-large');
     const part: MutationData = { index: -1, offset: 0, data: frameRecord(data), seq: this.#nextSeq() };
     const order: Order = { f: 'append', index: -1, parts: [part], behind: [], isTight: false, attempt: 0 };
@@ -110,7 +110,7 @@ export class Mutator {
     for (let at = 0; at < data.length;) {
       const index = Math.floor((from + at) / chunkSize);
       const offset = (from + at) % chunkSize;
-      const part = data.subarray(at, at + Math.min(chunkSize - offset, MAX_PIECE));
+      const part = data.subarray(at, at + Math.min(chunkSize - offset, MAX_PIECE_BYTES));
       parts.push({ index, offset, data: part, seq: this.#nextSeq() });
       at += part.length;
     }

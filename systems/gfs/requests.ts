@@ -8,9 +8,9 @@ import type { ClientId, Handle, Version } from './messages.ts';
 /** Longer paths are refused. */
 const MAX_PATH = 1024;
 /** The maximum bytes per read or mutation. Clients split larger ones, so messages stay below the frame limit. */
-export const MAX_PIECE = 1_048_576;
+export const MAX_PIECE_BYTES = 1_048_576;
 /** The maximum mutations per request. Twice this many must fit in one frame, for a new primary's `begin` message. */
-export const MAX_ORDERED = 3;
+export const MAX_MUTATIONS_PER_REQUEST = 3;
 
 /** Identifies a request and its attempt. Deduplication uses the pair (client, seq). */
 export type Requester = {
@@ -197,7 +197,7 @@ function isArrived(body: Message): body is Exclude<ChunkRequest, Push> | Omit<Pu
         isText(body.id, 100) &&
         isCount(body.offset) &&
         isCount(body.size) &&
-        body.size <= MAX_PIECE &&
+        body.size <= MAX_PIECE_BYTES &&
         isList(body.chain) &&
         body.chain.length <= 16 &&
         body.chain.every((node) => isText(node, 100))
@@ -210,7 +210,7 @@ function isArrived(body: Message): body is Exclude<ChunkRequest, Push> | Omit<Pu
         isCount(body.offset) &&
         areCounts(body.sizes) &&
         body.sizes.length >= 1 &&
-        body.sizes.length <= (body.f === 'append' ? 1 : MAX_ORDERED) &&
+        body.sizes.length <= (body.f === 'append' ? 1 : MAX_MUTATIONS_PER_REQUEST) &&
         isRequester(body)
       );
     case 'read':
@@ -219,7 +219,7 @@ function isArrived(body: Message): body is Exclude<ChunkRequest, Push> | Omit<Pu
         isCount(body.version) &&
         isCount(body.offset) &&
         isCount(body.length) &&
-        body.length <= MAX_PIECE
+        body.length <= MAX_PIECE_BYTES
       );
     default:
       return false;

@@ -30,7 +30,7 @@ export function crc32(bytes: Uint8Array, from: number, to: number, before = 0): 
   if (isLittleEndian && to - from >= MIN_WORDWISE_LENGTH) {
     for (; (bytes.byteOffset + at) % 4 !== 0; at++) sum = TABLES[(sum ^ bytes[at]!) & 255]! ^ (sum >>> 8);
     const words = new Int32Array(bytes.buffer, bytes.byteOffset + at, ((to - at) >>> 4) * 4);
-    sum = afterWords(words, sum);
+    sum = updateWithWords(words, sum);
     at += words.length * 4;
   }
   for (; to - at >= 8; at += 8) {
@@ -50,7 +50,7 @@ export function crc32(bytes: Uint8Array, from: number, to: number, before = 0): 
 }
 
 /** Updates the CRC with `words`, four words per iteration. */
-function afterWords(words: Int32Array, before: number): number {
+function updateWithWords(words: Int32Array, before: number): number {
   let sum = before;
   for (let at = 0; at < words.length; at += 4) {
     const a = sum ^ words[at]!;

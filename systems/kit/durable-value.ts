@@ -11,9 +11,9 @@ export class DurableValue<Value extends Json> {
   readonly #file: string;
   readonly #isValue: (json: Json | undefined) => json is Value;
   #current: Value;
-  /** Change counter. `#saved` is the version on disk, and `#pendingWrite` is the version being written. */
+  /** Change counter. `#savedVersion` is the version on disk, and `#pendingWrite` is the version being written. */
   #version = 0;
-  #saved = 0;
+  #savedVersion = 0;
   #pendingWrite: { readonly token: DiskToken; readonly version: number } | undefined;
   readonly #waiting: { readonly version: number; readonly then: () => void }[] = [];
 
@@ -49,7 +49,7 @@ export class DurableValue<Value extends Json> {
 
   /** Whether all changes so far are durable. */
   get isSaved(): boolean {
-    return this.#saved === this.#version;
+    return this.#savedVersion === this.#version;
   }
 
   /** Calls `then` once all changes so far are durable: immediately, or from a later call to `completed`. */
@@ -61,10 +61,10 @@ export class DurableValue<Value extends Json> {
   /** Handles a disk completion. Returns whether the token belongs to this file. */
   completed(token: DiskToken): boolean {
     if (this.#pendingWrite?.token !== token) return false;
-    this.#saved = this.#pendingWrite.version;
+    this.#savedVersion = this.#pendingWrite.version;
     this.#pendingWrite = undefined;
-    if (this.#saved < this.#version) this.#write();
-    while (this.#waiting.length > 0 && this.#waiting[0]!.version <= this.#saved)
+    if (this.#savedVersion < this.#version) this.#write();
+    while (this.#waiting.length > 0 && this.#waiting[0]!.version <= this.#savedVersion)
       this.#waiting.shift()!.then();
     return true;
   }

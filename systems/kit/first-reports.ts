@@ -5,7 +5,7 @@
  */
 
 /** More keys than are reported in a one-hour run at 1,000 log positions per second. */
-const MAX_REMEMBERED = 1_000_000;
+const MAX_REMEMBERED_KEYS = 1_000_000;
 
 export interface NodeReport<T> {
   readonly node: string;
@@ -29,7 +29,7 @@ export class FirstReports<Key, T> {
       return first;
     }
     this.#first.set(key, { node, value });
-    if (this.#first.size > MAX_REMEMBERED) {
+    if (this.#first.size > MAX_REMEMBERED_KEYS) {
       for (const oldest of this.#first.keys()) {
         this.#first.delete(oldest);
         break;

@@ -171,10 +171,10 @@ export class SessionClient implements Client {
     const delay = Math.max(0, Math.min(left, BACKOFF * (1 + this.#env.random('backoff'))));
     operation.hops = 0;
     this.#paused = operation;
-    this.#cancelBackoff = this.#env.after(delay, this.#goOn);
+    this.#cancelBackoff = this.#env.after(delay, this.#resume);
   }
 
-  readonly #goOn = (): void => {
+  readonly #resume = (): void => {
     const operation = this.#paused;
     if (operation !== undefined && operation === this.#operation) this.#attempt(operation);
   };

@@ -29,7 +29,7 @@ export class Snapshots<State extends Json> {
   readonly #disk: Disk;
   readonly #isState: (json: Json | undefined) => json is State;
   #newest: Snapshot | undefined;
-  #pendingWrite: (Written<State> & { readonly token: DiskToken }) | undefined;
+  #pendingWrite: (PendingSnapshot<State> & { readonly token: DiskToken }) | undefined;
   #inbox: Inbox | undefined;
 
   constructor(disk: Disk, isState: (json: Json | undefined) => json is State) {
@@ -61,7 +61,7 @@ export class Snapshots<State extends Json> {
   }
 
   /** Starts writing a snapshot. Must not be called while `busy`. */
-  write(written: Written<State>): void {
+  write(written: PendingSnapshot<State>): void {
     this.#pendingWrite = {
       ...written,
       token: this.#disk.replace(FILE, encodeTextRecord(written.snapshot.text)),
@@ -69,7 +69,7 @@ export class Snapshots<State extends Json> {
   }
 
   /** Handles a disk completion. Returns the snapshot that became durable if the token belongs to this file. */
-  completed(token: DiskToken): Written<State> | undefined {
+  completed(token: DiskToken): PendingSnapshot<State> | undefined {
     const written = this.#pendingWrite;
     if (written?.token !== token) return undefined;
     this.#newest = written.snapshot;
@@ -109,7 +109,7 @@ export class Snapshots<State extends Json> {
 }
 
 /** A snapshot being written. `install`, if set, is the state to load once the write completes. */
-interface Written<State> {
+interface PendingSnapshot<State> {
   readonly snapshot: Snapshot;
   readonly install?: State;
 }

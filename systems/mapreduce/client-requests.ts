@@ -11,7 +11,7 @@ import { parseRequest, type Request, type Response, type Result } from './reques
 import type { Settings } from './settings.ts';
 
 /** The limit on requests waiting for one job. The oldest request is dropped. */
-const MAX_WAITING = 1000;
+const MAX_WAITING_REQUESTS = 1000;
 
 interface WaitingRequest {
   readonly request: RequestId;
@@ -82,7 +82,7 @@ export class ClientRequests {
     }
     const waiting = this.#waiting.get(job.number) ?? [];
     waiting.push({ request, withText });
-    if (waiting.length > MAX_WAITING) waiting.shift();
+    if (waiting.length > MAX_WAITING_REQUESTS) waiting.shift();
     this.#waiting.set(job.number, waiting);
   }
 

@@ -198,7 +198,7 @@ export class Coordinator implements Node {
       this.#ledger.append({ type: 'mapped', job: number, map, attempt, worker, buckets, lines, pairs });
       this.#env.reached('map-done');
       if (job.isMapped) this.#ledger.whenDurable(() => (job.mayReduce = true));
-      this.#endOthers(attempt, task);
+      this.#cancelOtherAttempts(attempt, task);
     } else this.#env.reached('map-reported-again');
     this.#scheduler.end(attempt);
     this.#ledger.whenDurable(() => this.#sendAttemptOver(worker, attempt));
@@ -242,7 +242,7 @@ export class Coordinator implements Node {
     this.#env.reached('reduce-done');
     this.#store.drop(attempt, task);
     this.#scheduler.end(attempt);
-    this.#endOthers(attempt, task);
+    this.#cancelOtherAttempts(attempt, task);
     this.#ledger.whenDurable(() => this.#sendAttemptOver(worker, attempt));
     if (job.isOver) this.#finish(job, 'job-done');
   }
@@ -289,7 +289,7 @@ export class Coordinator implements Node {
   }
 
   /** Cancels the other attempts of a completed task. */
-  #endOthers(attempt: number, done: TaskName): void {
+  #cancelOtherAttempts(attempt: number, done: TaskName): void {
     for (const { number, worker, task } of this.#scheduler.running) {
       if (number === attempt || !isSame(task, done)) continue;
       this.#env.reached('backup-lost-race');

@@ -132,7 +132,7 @@ export type ToCoordinator = Beat | MapDoneMessage | Write | ReduceDoneMessage | 
 export type ToWorker = Assign | WriteAckMessage | AttemptOverMessage | ForgetJobsMessage;
 export type Message = ToCoordinator | ToWorker | Fetch | Piece | FileGoneMessage;
 
-const MAX_TEXT = 2 * 1024 * 1024;
+const MAX_TEXT_LENGTH = 2 * 1024 * 1024;
 
 export function parseMessage(json: AnyMessage): Message | undefined {
   if (!isObject(json)) return undefined;
@@ -155,7 +155,7 @@ export function parseMessage(json: AnyMessage): Message | undefined {
     }
     case 'failed': {
       const { job, why } = json;
-      return isCount(job) && isText(why, MAX_TEXT) ? { type, attempt, job, why } : undefined;
+      return isCount(job) && isText(why, MAX_TEXT_LENGTH) ? { type, attempt, job, why } : undefined;
     }
     case 'wrote':
       return isCount(json.size) ? { type, attempt, size: json.size } : undefined;
@@ -170,7 +170,7 @@ export function parseMessage(json: AnyMessage): Message | undefined {
     case 'piece': {
       const { reader, map, offset, text, next, end } = json;
       const fits =
-        isCount(reader) && isCount(map) && isCount(offset) && isCount(next) && isText(text, MAX_TEXT);
+        isCount(reader) && isCount(map) && isCount(offset) && isCount(next) && isText(text, MAX_TEXT_LENGTH);
       return fits && typeof end === 'boolean'
         ? { type, reader, map, attempt, offset, text, next, end }
         : undefined;
@@ -222,7 +222,9 @@ function parseResult(
     }
     case 'write': {
       const { offset, text } = json;
-      return isCount(offset) && isText(text, MAX_TEXT) ? { type, attempt, task, offset, text } : undefined;
+      return isCount(offset) && isText(text, MAX_TEXT_LENGTH)
+        ? { type, attempt, task, offset, text }
+        : undefined;
     }
     case 'reduced': {
       const { keys, out } = json;
@@ -252,7 +254,7 @@ function parseSource(json: Json): MapOutputSource | undefined {
   const sum = parseSum(json);
   if (sum === undefined || !isObject(json)) return undefined;
   const { map, attempt, worker } = json;
-  return isCount(map) && isCount(attempt) && isText(worker, MAX_TEXT)
+  return isCount(map) && isCount(attempt) && isText(worker, MAX_TEXT_LENGTH)
     ? { map, attempt, worker, ...sum }
     : undefined;
 }

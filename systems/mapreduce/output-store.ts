@@ -12,23 +12,23 @@ import type { Bugs } from './bugs.ts';
 import { encode, isSum, type FileChecksum } from './files.ts';
 import type { TaskName } from './messages.ts';
 
-const TEMPORARY = 'tmp-';
+const TEMPORARY_PREFIX = 'tmp-';
 
 export class OutputStore {
   readonly #disk: Disk;
-  readonly #inPlace: boolean;
+  readonly #writesInPlace: boolean;
   /** The number of bytes written by each attempt. */
   readonly #sizes = new Map<number, number>();
   readonly #pendingRenames = new Map<DiskToken, () => void>();
 
   constructor(disk: Disk, bugs: Bugs) {
     this.#disk = disk;
-    this.#inPlace = bugs.has('non-atomic-output');
+    this.#writesInPlace = bugs.has('non-atomic-output');
   }
 
   /** Deletes all temporary files. Called at startup, when the progress of earlier writes is unknown. */
   clear(): void {
-    for (const file of this.#disk.list()) if (file.startsWith(TEMPORARY)) this.#disk.remove(file);
+    for (const file of this.#disk.list()) if (file.startsWith(TEMPORARY_PREFIX)) this.#disk.remove(file);
   }
 
   /** Returns the number of bytes that the attempt has written. */
@@ -43,7 +43,7 @@ export class OutputStore {
     const bytes = encode(text);
     const file = this.#fileOf(attempt, task);
     // Seeded bug: truncate the shared output file, as opening it for writing would.
-    if (this.#inPlace && offset === 0) this.#disk.truncate(file, 0);
+    if (this.#writesInPlace && offset === 0) this.#disk.truncate(file, 0);
     this.#disk.append(file, bytes);
     this.#sizes.set(attempt, size + bytes.length);
     return size + bytes.length;
@@ -52,7 +52,7 @@ export class OutputStore {
   /** Returns whether the attempt's file matches `sum`. Discards the file if only the checksum differs. */
   isWhole(attempt: number, task: TaskName, sum: FileChecksum): boolean {
     if (this.sizeOf(attempt) !== sum.length) return false;
-    if (this.#inPlace) return true;
+    if (this.#writesInPlace) return true;
     if (isSum(this.#disk.read(this.#fileOf(attempt, task)) ?? new Uint8Array(), sum)) return true;
     this.drop(attempt, task);
     return false;
@@ -61,7 +61,7 @@ export class OutputStore {
   /** Installs the attempt's file as the partition's output, and calls `then` once that is durable. */
   rename(attempt: number, task: TaskName, then: () => void): void {
     const file = outputFile(task);
-    const token = this.#inPlace
+    const token = this.#writesInPlace
       ? this.#disk.sync(file)
       : this.#disk.replace(
           file,
@@ -80,7 +80,7 @@ export class OutputStore {
 
   /** Deletes the temporary file of an attempt that has ended. */
   drop(attempt: number, task: TaskName): void {
-    if (!this.#sizes.delete(attempt) || this.#inPlace) return;
+    if (!this.#sizes.delete(attempt) || this.#writesInPlace) return;
     this.#disk.remove(this.#fileOf(attempt, task));
   }
 
@@ -88,7 +88,7 @@ export class OutputStore {
   read(job: number, partition: number): Uint8Array {
     const file = outputFile({ job, phase: 'reduce', task: partition });
     const bytes = this.#disk.read(file);
-    if (this.#inPlace) return bytes ?? new Uint8Array();
+    if (this.#writesInPlace) return bytes ?? new Uint8Array();
     if (bytes === undefined) throw new CorruptFile(file, 0, 'the file is gone');
     const { records, end, ending } = scanRecords(bytes);
     // The file is replaced atomically, so it cannot be torn.
@@ -97,7 +97,7 @@ export class OutputStore {
   }
 
   #fileOf(attempt: number, task: TaskName): string {
-    return this.#inPlace ? outputFile(task) : `${TEMPORARY}${task.job}-${task.task}-${attempt}`;
+    return this.#writesInPlace ? outputFile(task) : `${TEMPORARY_PREFIX}${task.job}-${task.task}-${attempt}`;
   }
 }
 

@@ -33,14 +33,14 @@ export type Response =
   | { readonly refused: 'starting' }
   | { readonly refused: 'not-coordinator' };
 
-const MAX_KEY = 200;
+const MAX_KEY_LENGTH = 200;
 
 /** Parses a request, or returns an error message. */
 export function parseRequest(body: Message, module: string): Request | string {
   if (!isObject(body)) return 'a request is an object';
   const { f, key, value } = body;
-  if (typeof key !== 'string' || key.length === 0 || key.length > MAX_KEY)
-    return `the id of a job has 1 to ${MAX_KEY} characters`;
+  if (typeof key !== 'string' || key.length === 0 || key.length > MAX_KEY_LENGTH)
+    return `the id of a job has 1 to ${MAX_KEY_LENGTH} characters`;
   if (f === 'output') return { f, key };
   if (f !== 'run') return 'no such operation';
   const spec = parseSpec(value, module);

@@ -37,14 +37,14 @@ interface Worker {
 export class Scheduler {
   readonly #workers: ReadonlyMap<NodeId, Worker>;
   /** The timeouts, in ticks, for declaring a worker dead and for starting a backup attempt. */
-  readonly #deadAfter: number;
+  readonly #deadTimeout: number;
   readonly #backupAfter: number;
 
   constructor(workers: readonly NodeId[], deadAfter: number, backupAfter: number) {
     this.#workers = new Map(
       workers.map((id) => [id, { id, life: undefined, alive: false, silent: 0, attempt: undefined }]),
     );
-    this.#deadAfter = deadAfter;
+    this.#deadTimeout = deadAfter;
     this.#backupAfter = backupAfter;
   }
 
@@ -78,7 +78,7 @@ export class Scheduler {
     const dead: NodeId[] = [];
     for (const worker of this.#workers.values()) {
       if (worker.attempt !== undefined) worker.attempt.age++;
-      if (!worker.alive || ++worker.silent < this.#deadAfter) continue;
+      if (!worker.alive || ++worker.silent < this.#deadTimeout) continue;
       worker.alive = false;
       worker.attempt = undefined;
       dead.push(worker.id);

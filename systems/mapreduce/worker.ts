@@ -60,7 +60,7 @@ export class Worker implements Node {
     if (timer === this.#beatTimer) this.#beat();
     else if (timer === this.#workTimer) {
       this.#workTimer = undefined;
-      if (this.#task?.work() === true) this.#workSoon();
+      if (this.#task?.work() === true) this.#scheduleWork();
     } else {
       this.#env.setTimer(this.#settings.retry);
       this.#task?.retry();
@@ -103,7 +103,7 @@ export class Worker implements Node {
       return true;
     }
     if (message.type === 'piece' || message.type === 'gone') {
-      if (message.reader === this.#task?.attempt && this.#task.onMessage(from, message)) this.#workSoon();
+      if (message.reader === this.#task?.attempt && this.#task.onMessage(from, message)) this.#scheduleWork();
       return true;
     }
     if (from !== this.#context.coordinator) return false;
@@ -142,7 +142,7 @@ export class Worker implements Node {
       this.#jobsWithFiles.add(name.job);
       this.#task = new MapTask(this.#context, { attempt, name, spec }, (file) => this.#readInput(file));
     } else this.#task = new ReduceTask(this.#context, { attempt, name, spec, sources });
-    this.#workSoon();
+    this.#scheduleWork();
   }
 
   #readInput(file: string): string | undefined {
@@ -174,7 +174,7 @@ export class Worker implements Node {
     this.#env.reached('files-forgotten');
   }
 
-  #workSoon(): void {
+  #scheduleWork(): void {
     this.#workTimer ??= this.#env.setTimer(this.#settings.pace);
   }
 

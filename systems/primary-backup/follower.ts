@@ -12,7 +12,7 @@ import { isState } from './state-machine.ts';
 import type { Store } from './store.ts';
 
 /** Maximum number of buffered out-of-order batches. Further batches are dropped, and the primary resends them. */
-const MAX_EARLY = 256;
+const MAX_EARLY_BATCHES = 256;
 
 /** A state transfer in progress. There is at most one. */
 interface IncomingTransfer {
@@ -124,7 +124,7 @@ export class Follower {
   }
 
   #hold(first: number, entries: readonly Entry[]): void {
-    if (entries.length === 0 || this.#earlyBatches.size >= MAX_EARLY) return;
+    if (entries.length === 0 || this.#earlyBatches.size >= MAX_EARLY_BATCHES) return;
     this.#env.reached('early-batch');
     this.#earlyBatches.set(first, entries);
     if (this.#bugs.has('replay-out-of-order')) this.#store.executeEarly(first, entries);

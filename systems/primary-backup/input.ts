@@ -22,18 +22,18 @@ export type NondeterministicValue = string | number | null;
 export type Entry = readonly [epoch: number, input: Input, chance: NondeterministicValue];
 
 /** Length limits for a key and for a value in one input. Appends can grow a value beyond the limit. */
-const MAX_KEY = 1024;
-const MAX_VALUE = 262_144;
-const MAX_TOKEN = 64;
+const MAX_KEY_LENGTH = 1024;
+const MAX_VALUE_LENGTH = 262_144;
+const MAX_TOKEN_LENGTH = 64;
 
 export function isInput(json: Json | undefined): json is Input {
   if (!isList(json)) return false;
   const [f, ...rest] = json;
   if (f === 'register' || f === 'tick') return rest.length === 0;
-  if (f === 'get') return rest.length === 1 && isText(rest[0], MAX_KEY);
+  if (f === 'get') return rest.length === 1 && isText(rest[0], MAX_KEY_LENGTH);
   const [session, seq, key, ...values] = rest;
-  if (!isCount(session) || !isCount(seq) || !isText(key, MAX_KEY)) return false;
-  if (!values.every((value) => isText(value, MAX_VALUE))) return false;
+  if (!isCount(session) || !isCount(seq) || !isText(key, MAX_KEY_LENGTH)) return false;
+  if (!values.every((value) => isText(value, MAX_VALUE_LENGTH))) return false;
   switch (f) {
     case 'put':
     case 'append':
@@ -51,7 +51,7 @@ export function isInput(json: Json | undefined): json is Input {
 function isEntry(json: Json): json is Entry {
   if (!isList(json) || json.length !== 3) return false;
   const [epoch, input, chance] = json;
-  const isChance = chance === null || Number.isSafeInteger(chance) || isText(chance, MAX_TOKEN);
+  const isChance = chance === null || Number.isSafeInteger(chance) || isText(chance, MAX_TOKEN_LENGTH);
   return isCount(epoch) && isInput(input) && isChance;
 }
 

@@ -19,7 +19,7 @@ export type Verdict = {
 };
 
 /** Broadcast by a serving primary. `wanted` means that the primary has no backup and accepts any node that offers. */
-export type Presence = { readonly type: 'presence'; readonly epoch: number; readonly wanted: boolean };
+export type PresenceMessage = { readonly type: 'presence'; readonly epoch: number; readonly wanted: boolean };
 
 export type WillingMessage = { readonly type: 'willing'; readonly epoch: number };
 
@@ -70,7 +70,7 @@ export type StateAck = {
 export type Message =
   | ArbiterMessage
   | Verdict
-  | Presence
+  | PresenceMessage
   | WillingMessage
   | LogBatch
   | Ack
@@ -80,7 +80,7 @@ export type Message =
 /** Size limits, above anything that a correct primary sends. */
 const MAX_ENTRIES = 65_536;
 const MAX_CHUNK = 1_048_576;
-const MAX_STATE = 268_435_456;
+const MAX_STATE_SIZE = 268_435_456;
 
 export function parseMessage(json: Carried): Message | undefined {
   return isObject(json) && isValidMessage(json) ? json : undefined;
@@ -116,7 +116,7 @@ function isValidMessage(json: { readonly [key: string]: Json }): json is Message
         isCount(json.transfer) &&
         isCount(json.at) &&
         isCount(json.size) &&
-        json.size <= MAX_STATE &&
+        json.size <= MAX_STATE_SIZE &&
         isCount(json.offset) &&
         typeof json.data === 'string' &&
         json.data.length <= MAX_CHUNK

@@ -28,9 +28,9 @@ import { SilenceDetector } from './silence.ts';
 import { Store } from './store.ts';
 
 /** Number of recent epochs as primary that a replica reports. */
-const SERVED_KEPT = 32;
+const MAX_REPORTED_EPOCHS = 32;
 /** Multiplier for the failure timeout of a restarted primary, so that its backup times out first. */
-const FORMER_PRIMARY_PATIENCE = 2;
+const FORMER_PRIMARY_TIMEOUT_FACTOR = 2;
 
 export class Replica implements Node {
   /** The replica's state. Public so that tests can check the protocol's invariants. */
@@ -79,7 +79,7 @@ export class Replica implements Node {
       return;
     }
     const { failureTimeout } = parts.settings;
-    this.#silence.listen(failureTimeout * (store.led ? FORMER_PRIMARY_PATIENCE : 1));
+    this.#silence.listen(failureTimeout * (store.led ? FORMER_PRIMARY_TIMEOUT_FACTOR : 1));
   }
 
   onMessage(from: NodeId, json: Json): void {
@@ -181,7 +181,7 @@ export class Replica implements Node {
     if ((this.#role === 'primary' || this.#role === 'waiting') && (!isLater || keepsServing)) return false;
     if (this.#role === 'primary') this.#env.reached('superseded');
     this.#latest = epoch;
-    if (this.#role !== 'spare' && isLater) this.#stepAside();
+    if (this.#role !== 'spare' && isLater) this.#becomeSpare();
     if (this.#leader !== from) this.#env.log('found a primary', { primary: from, epoch });
     this.#leader = from;
     this.#silence.heard();
@@ -234,12 +234,12 @@ export class Replica implements Node {
     }
     if (this.#suspended) this.#env.reached('both-asked');
     this.#latest = Math.max(this.#latest, epoch);
-    this.#stepAside();
+    this.#becomeSpare();
     this.#leader = winner === this.#env.id ? null : winner;
   }
 
   /** Becomes a spare, from any role, without restarting the process. */
-  #stepAside(): void {
+  #becomeSpare(): void {
     if (this.#role === 'primary' || this.#suspended) this.#primary.end();
     this.#suspended = false;
     this.#parts.question.close();
@@ -266,7 +266,7 @@ export class Replica implements Node {
     this.#leader = this.#env.id;
     this.#latest = Math.max(this.#latest, epoch);
     this.#servedEpochs.push(epoch);
-    if (this.#servedEpochs.length > SERVED_KEPT) this.#servedEpochs.shift();
+    if (this.#servedEpochs.length > MAX_REPORTED_EPOCHS) this.#servedEpochs.shift();
     this.#primary.serve(epoch);
   }
 }

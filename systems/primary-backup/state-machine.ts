@@ -38,7 +38,7 @@ export class StateMachine {
   execute(position: number, input: Input, chance: NondeterministicValue): Outcome {
     switch (input[0]) {
       case 'register':
-        if (this.#sessions.open(position, NOTHING_DONE)) this.#reachMark('session-evicted');
+        if (this.#sessions.open(position, INITIAL_OUTCOME)) this.#reachMark('session-evicted');
         return { ok: position };
       case 'get':
         return { ok: this.#values.get(input[1]) ?? null };
@@ -68,7 +68,7 @@ export class StateMachine {
 
   /** Seeded bug `no-dedup-after-failover`: forgets which commands each session has executed. */
   forgetOutcomes(): void {
-    this.#sessions.restore(this.#sessions.rows().map(([id]) => [id, 0, NOTHING_DONE]));
+    this.#sessions.restore(this.#sessions.rows().map(([id]) => [id, 0, INITIAL_OUTCOME]));
   }
 
   #applyOnce(command: SessionCommand, chance: NondeterministicValue): Outcome {
@@ -123,7 +123,7 @@ export class StateMachine {
 }
 
 /** The outcome of sequence number 0, which no client uses. */
-const NOTHING_DONE: Outcome = { refused: 'stale-request' };
+const INITIAL_OUTCOME: Outcome = { refused: 'stale-request' };
 
 export function isState(json: Json | undefined): json is State {
   if (!isObject(json) || !isList(json.values) || !isList(json.sessions)) return false;

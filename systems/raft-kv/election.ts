@@ -149,10 +149,10 @@ export class Election {
     this.#member.leader = null;
     this.wait();
     if (this.#member.settings.preVote) this.#requestVotes('pre', this.#member.term + 1);
-    else this.#standForTerm();
+    else this.#startElection();
   }
 
-  #standForTerm(): void {
+  #startElection(): void {
     const { hard, env } = this.#member;
     const term = hard.term + 1;
     this.wait();
@@ -179,7 +179,7 @@ export class Election {
   #count(voter: NodeId): void {
     this.#votes.add(voter);
     if (this.#member.membership.count(this.#votes) < this.#member.quorum) return;
-    if (this.#campaign === 'pre') this.#standForTerm();
+    if (this.#campaign === 'pre') this.#startElection();
     else this.#events.won();
   }
 

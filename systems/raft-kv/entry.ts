@@ -16,8 +16,8 @@ export type Command =
   | readonly [f: 'delete', session: SessionId, seq: number, key: string];
 
 /** Length limits for a key and for a value in one command. Appends can grow a value beyond the limit. */
-export const MAX_KEY = 1024;
-const MAX_VALUE = 262_144;
+export const MAX_KEY_LENGTH = 1024;
+const MAX_VALUE_LENGTH = 262_144;
 /** Index of the first value in a command. */
 const FIRST_VALUE_INDEX = 4;
 
@@ -47,8 +47,9 @@ export function isCommand(json: Json | undefined): json is Command {
   if (!isList(json)) return false;
   const f = json[0];
   if (f === 'register') return json.length === 1;
-  if (!isCount(json[1]) || !isCount(json[2]) || !isText(json[3], MAX_KEY)) return false;
-  for (let at = FIRST_VALUE_INDEX; at < json.length; at++) if (!isText(json[at], MAX_VALUE)) return false;
+  if (!isCount(json[1]) || !isCount(json[2]) || !isText(json[3], MAX_KEY_LENGTH)) return false;
+  for (let at = FIRST_VALUE_INDEX; at < json.length; at++)
+    if (!isText(json[at], MAX_VALUE_LENGTH)) return false;
   switch (f) {
     case 'put':
     case 'append':

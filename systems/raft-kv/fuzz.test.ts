@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import type { FuzzResult } from '../testing/fuzz.ts';
 import { expectNothing, seeds } from '../testing/fuzz-tests.ts';
 import { marks } from './marks.ts';
-import { fuzz, NO_TROUBLE, type FuzzOptions } from './testing/fuzz.ts';
+import { fuzz, NO_FAULTS, type FuzzOptions } from './testing/fuzz.ts';
 
 const all = seeds(300);
 
@@ -80,7 +80,7 @@ test(
 test('lease reads can be stale when clock drift exceeds the bound', { tags: ['drawn'], timeout: 1e9 }, () => {
   const tries = Array.from({ length: 200 }, (_, seed) => seed);
   // The violation needs an isolated leader that still trusts its lease after the others have elected a new leader.
-  const troubles = { ...NO_TROUBLE, isolateLeader: 6, heal: 5 };
+  const troubles = { ...NO_FAULTS, isolateLeader: 6, heal: 5 };
   const off = { clockBound: 0, clockError: 200, troubles };
   expect(tries.some((seed) => withLeases(seed, off).broken.length > 0)).toBe(true);
 });

@@ -21,7 +21,7 @@ export class Reads {
   readonly #member: Member;
   readonly #replication: Replication;
   #waiting: Read[] = [];
-  #underWay: { readonly round: number; readonly reads: readonly Read[] } | undefined;
+  #roundInProgress: { readonly round: number; readonly reads: readonly Read[] } | undefined;
 
   constructor(member: Member, replication: Replication) {
     this.#member = member;
@@ -30,12 +30,12 @@ export class Reads {
 
   add(read: Read): void {
     const { env, settings } = this.#member;
-    if (settings.leaseReads && this.#replication.lease.holds && this.#commitsItsOwn) {
+    if (settings.leaseReads && this.#replication.lease.holds && this.#hasCommittedInTerm) {
       env.reached('lease-read');
       read();
       return;
     }
-    if (this.#waiting.length + (this.#underWay?.reads.length ?? 0) >= settings.maxPending) {
+    if (this.#waiting.length + (this.#roundInProgress?.reads.length ?? 0) >= settings.maxPending) {
       env.reached('overloaded');
       read({ refused: 'overloaded' });
       return;
@@ -47,30 +47,30 @@ export class Reads {
   /** Serves confirmed reads and starts the next round if possible. Called after a follower's reply or a commit. */
   advance(): void {
     for (;;) {
-      if (this.#underWay !== undefined) {
-        if (!this.#replication.confirmed(this.#underWay.round)) return;
-        const { reads } = this.#underWay;
-        this.#underWay = undefined;
+      if (this.#roundInProgress !== undefined) {
+        if (!this.#replication.confirmed(this.#roundInProgress.round)) return;
+        const { reads } = this.#roundInProgress;
+        this.#roundInProgress = undefined;
         for (const read of reads) read();
       }
-      if (this.#waiting.length === 0 || !this.#commitsItsOwn) return;
-      this.#underWay = { round: this.#replication.startRound(), reads: this.#waiting };
+      if (this.#waiting.length === 0 || !this.#hasCommittedInTerm) return;
+      this.#roundInProgress = { round: this.#replication.startRound(), reads: this.#waiting };
       this.#waiting = [];
       this.#member.env.reached('read-index');
     }
   }
 
   /** Whether an entry of the current term is committed, which means that the commit index is up to date. */
-  get #commitsItsOwn(): boolean {
+  get #hasCommittedInTerm(): boolean {
     const { log, commit, term } = this.#member;
     return log.termAt(commit) === term;
   }
 
   /** Refuses all reads after losing leadership. Reads have no effect, so the failure is definite. */
   abandon(): void {
-    const reads = [...(this.#underWay?.reads ?? []), ...this.#waiting];
+    const reads = [...(this.#roundInProgress?.reads ?? []), ...this.#waiting];
     this.#waiting = [];
-    this.#underWay = undefined;
+    this.#roundInProgress = undefined;
     for (const read of reads) read({ refused: 'not-leader', leader: null });
   }
 }

@@ -134,7 +134,7 @@ export class Replication {
   }
 
   onAck(from: NodeId, ack: Ack): void {
-    const progress = this.#heardFrom(from, ack.round);
+    const progress = this.#recordResponse(from, ack.round);
     if (progress === undefined) return;
     const match = Math.min(ack.match, this.#member.log.lastIndex);
     const advanced = match > progress.match;
@@ -153,21 +153,21 @@ export class Replication {
   }
 
   onNack(from: NodeId, nack: Nack): void {
-    const progress = this.#heardFrom(from, nack.round);
+    const progress = this.#recordResponse(from, nack.round);
     if (progress === undefined || progress.mode === 'snapshot') return;
     // If several appends are in flight, only the first rejection carries new information.
     if (progress.mode === 'probe' ? nack.prevIndex !== progress.next - 1 : nack.prevIndex >= progress.next)
       return;
     progress.mode = 'probe';
     progress.inFlight.length = 0;
-    progress.next = Math.max(1, Math.min(nack.prevIndex, this.#backUp(nack)));
+    progress.next = Math.max(1, Math.min(nack.prevIndex, this.#nextProbeIndex(nack)));
     if (progress.next < nack.prevIndex) this.#member.env.reached('fast-backup');
     progress.busy = false;
     this.#pushTo(progress);
   }
 
   onSnapshotAck(from: NodeId, ack: SnapshotAck): void {
-    const progress = this.#heardFrom(from, ack.round);
+    const progress = this.#recordResponse(from, ack.round);
     const sending = progress?.sending;
     if (progress === undefined || sending === undefined || ack.index !== sending.snapshot.position.index)
       return;
@@ -219,7 +219,7 @@ export class Replication {
     if (this.#member.settings.leaseReads) this.lease.begin(this.#round);
   }
 
-  #heardFrom(from: NodeId, round: number): Progress | undefined {
+  #recordResponse(from: NodeId, round: number): Progress | undefined {
     const progress = this.#progress.get(from);
     if (progress === undefined) return undefined;
     progress.active = true;
@@ -233,7 +233,7 @@ export class Replication {
 
   #pushTo(progress: Progress): void {
     const { log, settings, env } = this.#member;
-    if (this.#outOfReach(progress)) this.#startSnapshot(progress);
+    if (this.#needsSnapshot(progress)) this.#startSnapshot(progress);
     switch (progress.mode) {
       case 'probe':
         if (!progress.busy) this.#sendAppend(progress.peer, progress.next, settings.maxBatch);
@@ -252,13 +252,13 @@ export class Replication {
   }
 
   #sendBeat(progress: Progress, characters: number): void {
-    if (this.#outOfReach(progress)) this.#startSnapshot(progress);
+    if (this.#needsSnapshot(progress)) this.#startSnapshot(progress);
     else if (progress.mode === 'snapshot') this.#sendChunk(progress, characters);
     else this.#sendAppend(progress.peer, progress.next, 0);
   }
 
   /** Whether the entries that this follower needs next have been compacted. */
-  #outOfReach({ mode, next }: Progress): boolean {
+  #needsSnapshot({ mode, next }: Progress): boolean {
     return mode !== 'snapshot' && this.#member.log.termAt(next - 1) === undefined;
   }
 
@@ -304,7 +304,7 @@ export class Replication {
    * Returns the next index to probe: the one after this log's last entry of the conflicting term, or else the
    * follower's `conflictIndex`.
    */
-  #backUp({ conflictTerm, conflictIndex }: Nack): number {
+  #nextProbeIndex({ conflictTerm, conflictIndex }: Nack): number {
     if (conflictTerm === null) return conflictIndex;
     const { log } = this.#member;
     const after = log.firstOfTerm(conflictTerm + 1);

@@ -1,7 +1,7 @@
 /** Wire format of client requests. Responses are defined in `session-protocol.ts`. */
 import type { Json } from '../contract.ts';
 import { isList, isObject, isText } from '../../history/json.ts';
-import { isCommand, MAX_KEY, type Command } from './entry.ts';
+import { isCommand, MAX_KEY_LENGTH, type Command } from './entry.ts';
 import type { MemberChange } from './membership.ts';
 
 export type Request =
@@ -14,7 +14,9 @@ export function parseRequest(body: Json): Request | string {
   if (!isObject(body)) return 'a request is an object';
   const { f, session, seq, key, value } = body;
   if (f === 'get')
-    return isText(key, MAX_KEY) ? { f, key } : `a key is a string of up to ${MAX_KEY} characters`;
+    return isText(key, MAX_KEY_LENGTH)
+      ? { f, key }
+      : `a key is a string of up to ${MAX_KEY_LENGTH} characters`;
   if (f === 'members') {
     const { node, isMember } = body;
     if (typeof node !== 'string' || typeof isMember !== 'boolean')

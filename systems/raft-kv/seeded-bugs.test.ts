@@ -8,7 +8,7 @@
  */
 import { expect, test } from 'vitest';
 import { bugs, type Bug } from './bugs.ts';
-import { fuzz, NO_TROUBLE, type FuzzOptions } from './testing/fuzz.ts';
+import { fuzz, NO_FAULTS, type FuzzOptions } from './testing/fuzz.ts';
 
 const APPENDS = { get: 4, append: 6 };
 /** Options that cause constant elections: a short timeout, no pre-vote and no quorum check. */
@@ -25,7 +25,7 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
     options: { leaseReads: true, checkQuorum: true, electionTimeout: 150, attemptTimeout: 60 },
     clients: 12,
     pace: 600,
-    troubles: { ...NO_TROUBLE, isolateLeader: 6, heal: 5 },
+    troubles: { ...NO_FAULTS, isolateLeader: 6, heal: 5 },
     mix: { get: 6, put: 2 },
   },
   'follower-read': {},
@@ -35,14 +35,14 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
     options: { ...RESTLESS, electionTimeout: 50, maxBatch: 1, maxInFlight: 1, snapshotEvery: 10_000 },
     hunt: 30,
     clients: 6,
-    troubles: { ...NO_TROUBLE, pause: 1 },
+    troubles: { ...NO_FAULTS, pause: 1 },
     mix: APPENDS,
   },
   'vote-not-persisted': {
     nodes: 3,
     options: RESTLESS,
     pace: 80,
-    troubles: { ...NO_TROUBLE, crashVoter: 12, isolateLeader: 6, cutLinks: 8, heal: 5 },
+    troubles: { ...NO_FAULTS, crashVoter: 12, isolateLeader: 6, cutLinks: 8, heal: 5 },
     mix: APPENDS,
   },
   'log-not-fsynced': { troubles: { crashAll: 4 } },
@@ -53,7 +53,7 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
     nodes: 3,
     options: { checkQuorum: false, snapshotEvery: 10_000, electionTimeout: 100 },
     hunt: 300,
-    troubles: { ...NO_TROUBLE, heal: 1 },
+    troubles: { ...NO_FAULTS, heal: 1 },
     clients: 6,
     mix: APPENDS,
   },
@@ -85,13 +85,13 @@ const plans: { readonly [bug in Bug]: Omit<FuzzOptions, 'seed' | 'bugs'> } = {
     nodes: 5,
     options: { members: 3, checkQuorum: false, preVote: true },
     pace: 60,
-    troubles: { ...NO_TROUBLE, isolateLeader: 1, split: 4, heal: 3, changeMembers: 30 },
+    troubles: { ...NO_FAULTS, isolateLeader: 1, split: 4, heal: 3, changeMembers: 30 },
   },
   'snapshot-loses-members': {
     nodes: 5,
     options: { members: 3, snapshotEvery: 10 },
     pace: 150,
-    troubles: { ...NO_TROUBLE, crashOne: 6, split: 6, heal: 3, changeMembers: 12 },
+    troubles: { ...NO_FAULTS, crashOne: 6, split: 6, heal: 3, changeMembers: 12 },
   },
 };
 

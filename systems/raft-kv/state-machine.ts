@@ -56,7 +56,7 @@ export class StateMachine {
     const lossy = this.#bugs.has('snapshot-loses-dedup');
     return {
       values: [...this.#values],
-      sessions: lossy ? rows.map(([id]) => [id, 0, NOTHING_DONE] as const) : rows,
+      sessions: lossy ? rows.map(([id]) => [id, 0, INITIAL_OUTCOME] as const) : rows,
     };
   }
 
@@ -66,7 +66,7 @@ export class StateMachine {
   }
 
   #register(index: number): Outcome {
-    if (this.#sessions.open(index, NOTHING_DONE)) this.#reachMark('session-evicted');
+    if (this.#sessions.open(index, INITIAL_OUTCOME)) this.#reachMark('session-evicted');
     return { ok: index };
   }
 
@@ -94,7 +94,7 @@ export class StateMachine {
 }
 
 /** The outcome of sequence number 0, which no client uses. */
-const NOTHING_DONE: Outcome = { refused: 'stale-request' };
+const INITIAL_OUTCOME: Outcome = { refused: 'stale-request' };
 
 export function isState(json: Json | undefined): json is State {
   if (!isObject(json) || !isList(json.values) || !isList(json.sessions)) return false;

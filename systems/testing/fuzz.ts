@@ -215,11 +215,11 @@ export abstract class Fuzz {
         this.cutOff(cluster.nodes.filter(() => draws.next() < 0.5));
         break;
       case 'cutLinks':
-        this.#cutSome(0.3, ({ from, to }) => from !== CLIENTS && to !== CLIENTS);
+        this.#cutRandomLinks(0.3, ({ from, to }) => from !== CLIENTS && to !== CLIENTS);
         break;
       case 'cutClients':
         // Drop only responses, so that clients retry operations that have already taken effect.
-        this.#cutSome(0.6, ({ to }) => to === CLIENTS);
+        this.#cutRandomLinks(0.6, ({ to }) => to === CLIENTS);
         break;
       case 'crashOne':
         this.crash(draws.one(cluster.nodes));
@@ -262,7 +262,7 @@ export abstract class Fuzz {
    * Cuts a random fraction `share` of the links that match `among`. Messages on those links are either dropped, or held
    * and delivered late when the link is healed.
    */
-  #cutSome(share: number, among: (link: Link) => boolean): void {
+  #cutRandomLinks(share: number, among: (link: Link) => boolean): void {
     const mode = this.draws.one(['discard', 'stall'] as const);
     const { network } = this.cluster;
     network.cut(

@@ -62,7 +62,7 @@ export class TxnNode extends RaftNode<TxnMachine> {
       return;
     }
     this.#running.delete(timer);
-    this.#goOn(running);
+    this.#continue(running);
   }
 
   #isForAnyNode({ steps }: TransactionRequest): boolean {
@@ -84,13 +84,13 @@ export class TxnNode extends RaftNode<TxnMachine> {
       const { machine, applied, term } = this.member;
       const { isolation } = this.#settings;
       const transaction = new Transaction(request, machine.store, applied, { isolation, bugs: this.#bugs });
-      this.#goOn({ id, request, transaction, term, triesLeft, before });
+      this.#continue({ id, request, transaction, term, triesLeft, before });
     };
     if (this.#isForAnyNode(request) || this.#bugs.has('begin-before-caught-up')) start();
     else this.reads.add(start);
   }
 
-  #goOn(running: RunningTransaction): void {
+  #continue(running: RunningTransaction): void {
     const { id, transaction, term, before } = running;
     if (this.member.term !== term || this.member.role !== 'leader') {
       const isMoved = this.#bugs.has('snapshot-renewed-at-failover') && readsOnly(running.request.steps);

@@ -21,7 +21,7 @@ type State = {
 };
 
 /** The outcome of sequence number 0, which no client uses. */
-const NOTHING_DONE: Outcome = { refused: 'stale-request' };
+const INITIAL_OUTCOME: Outcome = { refused: 'stale-request' };
 
 export class TxnMachine implements Machine {
   readonly store = new Store();
@@ -40,7 +40,7 @@ export class TxnMachine implements Machine {
   apply(index: number, command: Command): Outcome {
     this.#position = index;
     if (command[0] === 'register') {
-      if (this.#sessions.open(index, NOTHING_DONE)) this.#env.reached('session-evicted');
+      if (this.#sessions.open(index, INITIAL_OUTCOME)) this.#env.reached('session-evicted');
       return { ok: index };
     }
     const [, id, seq, isLast, guards, steps] = command;

@@ -5,7 +5,7 @@ import { isList, isText } from '../../history/json.ts';
 /** `r` reads a key, `append` appends to the key's list, and `w` replaces the key's value. */
 export type Step = readonly [f: 'r' | 'append' | 'w', key: string, value: Json];
 
-const MAX_KEY = 1024;
+const MAX_KEY_LENGTH = 1024;
 const MAX_STEPS = 1024;
 
 export function areSteps(json: Json | undefined): json is readonly Step[] {
@@ -14,7 +14,7 @@ export function areSteps(json: Json | undefined): json is readonly Step[] {
 
 function isStep(json: Json): json is Step {
   if (!isList(json) || json.length !== 3) return false;
-  return (json[0] === 'r' || json[0] === 'append' || json[0] === 'w') && isText(json[1], MAX_KEY);
+  return (json[0] === 'r' || json[0] === 'append' || json[0] === 'w') && isText(json[1], MAX_KEY_LENGTH);
 }
 
 export function readsOnly(steps: readonly Step[]): boolean {

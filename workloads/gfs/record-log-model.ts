@@ -16,19 +16,19 @@ export function recordLog(): Model<LogState, RecordInput, Answer> {
   return {
     name: 'record-log',
     init: () => model.init(),
-    step: (state, input, output) => model.step(state, inLog(input), answer(input, output)),
+    step: (state, input, output) => model.step(state, toLogInput(input), toLogOutput(input, output)),
     equal: (a, b) => model.equal!(a, b),
     hash: (state) => model.hash!(state),
     keyOf: ({ key = '' }) => key,
     pure: ({ f }) => f === 'records',
-    effect: (input, output) => model.effect!(inLog(input), answer(input, output)),
+    effect: (input, output) => model.effect!(toLogInput(input), toLogOutput(input, output)),
     lineage: (state) => model.lineage!(state),
     describeOperation: ({ f, key, ...rest }, output) => describeStep(f, key, rest, output),
     describeState: (state) => model.describeState!(state),
   };
 }
 
-function inLog(input: RecordInput): LogInput {
+function toLogInput(input: RecordInput): LogInput {
   const key = input.key === undefined ? {} : { key: input.key };
   switch (input.f) {
     case 'append':
@@ -41,7 +41,7 @@ function inLog(input: RecordInput): LogInput {
 }
 
 /** Converts an output for the `log` model by removing the offsets. */
-function answer({ f }: RecordInput, output: Answer | undefined): Answer | undefined {
+function toLogOutput({ f }: RecordInput, output: Answer | undefined): Answer | undefined {
   if (output === undefined) return undefined;
   if (f === 'append') return {};
   return { value: isList(output.value) ? output.value.map(recordOf) : [] };

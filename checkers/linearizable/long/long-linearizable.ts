@@ -10,11 +10,17 @@ import { MalformedHistoryError } from '../../pairing.ts';
 import type { Checker, CheckResult } from '../../types.ts';
 import { keyDetails, resultOf, withoutVerdict, type KeyDetails } from '../details.ts';
 import type { LinearizableOptions } from '../linearizable.ts';
-import { checkOnline, checkWindows, type OnlineResult, type RecheckOptions, type Reread } from './recheck.ts';
+import {
+  checkOnline,
+  checkWindows,
+  type OnlineResult,
+  type RecheckOptions,
+  type RereadHistory,
+} from './recheck.ts';
 import { Segments, type KeyProgress } from './segments.ts';
 
 export interface LongOptions {
-  readonly reread: Reread;
+  readonly reread: RereadHistory;
   /** Returns the time limit in milliseconds, which may grow while the history is read. Replaces `timeout`. */
   readonly timeLimit: () => number;
   /** Returns what is left of the time limit. Defaults to counting from the creation of the checker. */

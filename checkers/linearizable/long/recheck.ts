@@ -15,10 +15,10 @@ import type { KeyModel } from './tail.ts';
 import { Window } from './window.ts';
 
 /** Passes the history's ops to `push` again, in order. May stop early once `isDone` returns true. */
-export type Reread = (push: (op: Op) => void, isDone: () => boolean) => Promise<unknown>;
+export type RereadHistory = (push: (op: Op) => void, isDone: () => boolean) => Promise<unknown>;
 
 export interface RecheckOptions extends Omit<ParallelOptions, 'timeout'> {
-  readonly reread: Reread;
+  readonly reread: RereadHistory;
   /** The approximate number of operations that the windows of all keys may hold in total. */
   readonly size: number;
   readonly timeLeft: () => number;

@@ -3,7 +3,7 @@
  * algorithm, verifies its witness and turns its answer into a verdict.
  */
 import type { Budget } from './budget.ts';
-import type { Given, Model } from './model.ts';
+import type { PartitionOperations, Model } from './model.ts';
 import type { Columns } from './rows.ts';
 import type { History, Undecided } from './zones/history.ts';
 
@@ -75,7 +75,7 @@ export interface Progress {
  */
 export type MakeAlgorithm = <S, I, O>(
   model: Model<S, I, O>,
-  given: Given<I, O>,
+  given: PartitionOperations<I, O>,
   budget: Budget,
   read?: () => Read<S, I, O>,
 ) => Algorithm;

@@ -8,7 +8,7 @@ import { isUnknown } from './jit/compile.ts';
 import { explain } from './counterexample.ts';
 import { FirstToDecide } from './first-to-decide.ts';
 import { toOperations, type Event } from './events.ts';
-import { FLAWED } from './kinds.ts';
+import { CONTRADICTORY } from './kinds.ts';
 import type { Model, Operation, Operations, Partition, Verdict } from './model.ts';
 import { firstViolation } from './prefix.ts';
 import type { Recording } from './recording.ts';
@@ -20,7 +20,7 @@ import type {
   ChosenAlgorithm,
   UnknownReason,
 } from './result.ts';
-import { roomFor, ROW_BYTES, rowsOf, MAX_EAGER_PARTITIONS, type Rows } from './rows.ts';
+import { rowsWithCapacity, ROW_BYTES, rowsOf, MAX_EAGER_PARTITIONS, type Rows } from './rows.ts';
 import { Scratch, withScratch } from './scratch.ts';
 import { inMemoryOrder, split, splitBefore, type LazyPartition, type Split } from './split.ts';
 import { STATE_BYTES } from './states.ts';
@@ -188,7 +188,7 @@ function firstPass<S, I, O>(
 ): readonly Rows<S, I, O>[] | undefined {
   const { validators, partitions } = history;
   let rows = isAsked
-    ? partitions.slice(0, MAX_EAGER_PARTITIONS).map(({ length }) => roomFor(length, model, scratch))
+    ? partitions.slice(0, MAX_EAGER_PARTITIONS).map(({ length }) => rowsWithCapacity(length, model, scratch))
     : undefined;
   if (!rows && !validators) return undefined;
   inMemoryOrder(history, (operation, partition) => {
@@ -254,7 +254,7 @@ function checkPartition<S, I, O>(
   };
   try {
     budget.look();
-    if (rows?.unfit === FLAWED) return result(internal(model, part, wrongHintReason(rows.culprit!)));
+    if (rows?.unfit === CONTRADICTORY) return result(internal(model, part, wrongHintReason(rows.culprit!)));
     const answer = decision.run();
     switch (answer.kind) {
       case 'valid': {

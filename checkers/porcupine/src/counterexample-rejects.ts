@@ -8,7 +8,7 @@ import type { Model, Operation } from './model.ts';
 import { withUnknownOutcome } from './prefix.ts';
 import { StateTable } from './states.ts';
 
-export interface Rejects<I, O> {
+export interface RejectedOperations<I, O> {
   /** The failed compare-and-set operations in the candidate counterexample. */
   readonly rejects: readonly Operation<I, O>[];
   /** The state-changing operations that may directly precede a failed cas in `rejects`, latest call first. */
@@ -19,7 +19,7 @@ export function rejectsAmong<S, I, O>(
   model: Model<S, I, O>,
   operations: readonly Operation<I, O>[],
   kept: ReadonlySet<number>,
-): Rejects<I, O> {
+): RejectedOperations<I, O> {
   const keptOfKind = (...kinds: readonly string[]): Operation<I, O>[] =>
     operations.filter(
       ({ id, input, output }) => kept.has(id) && kinds.includes(model.effect?.(input, output)?.kind ?? ''),

@@ -146,7 +146,7 @@ class CounterexampleShrinker<S, I, O> {
   #keepLatest(): void {
     const all = this.#candidates();
     for (let kept = 8; kept < all.length; kept *= 2) {
-      if (this.#leaveOut(all.slice(0, -kept))) return;
+      if (this.#omitOperations(all.slice(0, -kept))) return;
     }
   }
 
@@ -159,7 +159,7 @@ class CounterexampleShrinker<S, I, O> {
     for (let size = this.#candidates().filter(which).length; size >= 1; size = Math.floor(size / 2)) {
       const some = this.#candidates().filter(which);
       for (let end = some.length; end > 0; end -= size)
-        this.#leaveOut(some.slice(Math.max(0, end - size), end));
+        this.#omitOperations(some.slice(Math.max(0, end - size), end));
     }
     return this.#operations.length < before;
   }
@@ -174,7 +174,7 @@ class CounterexampleShrinker<S, I, O> {
    * Makes the outcomes of `some` unknown and drops the operations that become irrelevant, provided that the history
    * stays invalid. Returns whether the history stayed invalid.
    */
-  #leaveOut(some: readonly Operation<I, O>[]): boolean {
+  #omitOperations(some: readonly Operation<I, O>[]): boolean {
     let out = new Set(some.map(({ id }) => id));
     const candidate = (): Operation<I, O>[] =>
       this.#operations.flatMap((operation) =>

@@ -2,12 +2,12 @@
 import type { Algorithm, Answer, Progress, Read } from './algorithm.ts';
 import type { Budget } from './budget.ts';
 import type { Choice } from './choose.ts';
-import type { Given, Model } from './model.ts';
+import type { PartitionOperations, Model } from './model.ts';
 
 export class FirstToDecide<S, I, O> implements Algorithm {
   readonly #choices: readonly Choice[];
   readonly #model: Model<S, I, O>;
-  readonly #givenOperations: Given<I, O>;
+  readonly #givenOperations: PartitionOperations<I, O>;
   readonly #budget: Budget;
   readonly #read: (() => Read<S, I, O>) | undefined;
   #algorithm: Algorithm | undefined;
@@ -17,7 +17,7 @@ export class FirstToDecide<S, I, O> implements Algorithm {
   constructor(
     choices: readonly Choice[],
     model: Model<S, I, O>,
-    given: Given<I, O>,
+    given: PartitionOperations<I, O>,
     budget: Budget,
     read?: () => Read<S, I, O>,
   ) {

@@ -20,7 +20,7 @@ export const OPAQUE = 9;
 /** The model threw an error. */
 export const FAILED = 10;
 /** The model's `step` contradicts its declared effect. */
-export const FLAWED = 11;
+export const CONTRADICTORY = 11;
 
 /** Sentinel for a missing state, operation or version. */
 export const NONE = -1;

@@ -123,7 +123,7 @@ export interface Partition<I = unknown, O = unknown> {
 }
 
 /** A partition whose operations may be collected lazily, on first access to `operations`. */
-export type Given<I, O> = Pick<Partition<I, O>, 'operations'>;
+export type PartitionOperations<I, O> = Pick<Partition<I, O>, 'operations'>;
 
 /** A sequence of operations: an array, or an object that creates each operation on access. */
 export interface Operations<I = unknown, O = unknown> {

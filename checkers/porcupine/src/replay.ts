@@ -10,11 +10,11 @@ import { ILLEGAL, type Illegal, type Model, type Operation, type Operations } fr
 import { reorder, type StepBudget } from './reorder.ts';
 
 /**
- * `REORDER_WINDOW` is the maximum number of operations that are reordered, and must be a power of two. `MAX_WAITING` is the
+ * `REORDER_WINDOW` is the maximum number of operations that are reordered, and must be a power of two. `MAX_WAITING_OPERATIONS` is the
  * maximum number of operations that wait for a place in the linearization.
  */
 const REORDER_WINDOW = 8;
-const MAX_WAITING = 6;
+const MAX_WAITING_OPERATIONS = 6;
 /** Reordering may call the model this often per operation, plus an initial allowance. */
 const CREDIT_PER_OPERATION = 4;
 const INITIAL_CREDIT = 2000;
@@ -76,7 +76,7 @@ export class Replay<S, I, O> {
     if (tail.waiting === undefined && this.#append(tail, operation, position, -Infinity)) return true;
     const waiting = [...(tail.waiting ?? []), position];
     tail.waiting = waiting;
-    return waiting.length <= MAX_WAITING && this.#insertWaiting(tail, waiting);
+    return waiting.length <= MAX_WAITING_OPERATIONS && this.#insertWaiting(tail, waiting);
   }
 
   /**

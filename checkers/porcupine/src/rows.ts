@@ -17,7 +17,7 @@ import {
   ATTEMPT,
   CAS,
   FAILED,
-  FLAWED,
+  CONTRADICTORY,
   NONE,
   NOOP,
   OPAQUE,
@@ -75,7 +75,11 @@ export interface Columns {
 }
 
 /** Creates an empty `Rows` with capacity for `count` rows. */
-export function roomFor<S, I, O>(count: number, model: Model<S, I, O>, scratch: Scratch): Rows<S, I, O> {
+export function rowsWithCapacity<S, I, O>(
+  count: number,
+  model: Model<S, I, O>,
+  scratch: Scratch,
+): Rows<S, I, O> {
   return new Rows(model, {
     count,
     makeChunk: (rows) => chunkOf(scratch.float64(FLOATS_PER_ROW * rows)),
@@ -89,7 +93,7 @@ export function rowsOf<S, I, O>(
   operations: readonly Operation<I, O>[],
   scratch: Scratch,
 ): Rows<S, I, O> {
-  const rows = roomFor(operations.length, model, scratch);
+  const rows = rowsWithCapacity(operations.length, model, scratch);
   // Stop at the first operation that `zones` cannot handle.
   operations.every((operation) => rows.write(operation));
   return rows;
@@ -227,7 +231,7 @@ export class Rows<S, I, O> {
       const effect = this.#model.effect?.(input, output);
       if (effect === undefined) return OPAQUE;
       if (effect.kind === 'update') return this.#append(effect);
-      return this.#agreesWithStep(effect, input, output) ? this.#row(effect, int) : FLAWED;
+      return this.#agreesWithStep(effect, input, output) ? this.#row(effect, int) : CONTRADICTORY;
     } catch {
       // Ignore the model's error here. Another algorithm may not need this call, and reports the error if it does.
       return FAILED;
@@ -245,23 +249,23 @@ export class Rows<S, I, O> {
       case 'noop':
         return NOOP;
       case 'read':
-        this.#leadsFrom(effect.state, int);
+        this.#setSourceState(effect.state, int);
         return READ;
       case 'reject':
-        this.#leadsFrom(effect.state, int);
+        this.#setSourceState(effect.state, int);
         return REJECT;
       case 'write':
         this.#leadsTo(effect.state, int);
         return WRITE;
       case 'cas':
       case 'attempt':
-        this.#leadsFrom(effect.from, int);
+        this.#setSourceState(effect.from, int);
         this.#leadsTo(effect.to, int);
         return effect.kind === 'cas' ? CAS : ATTEMPT;
     }
   }
 
-  #leadsFrom(state: S, int: number): void {
+  #setSourceState(state: S, int: number): void {
     this.#ints[int + FROM_COLUMN] = this.#hash(state);
     this.#states.push(state);
   }

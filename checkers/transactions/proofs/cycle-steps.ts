@@ -53,7 +53,7 @@ export function mergeSteps(
   const areMisses = (one: Step, next: Step): boolean => isMiss(one) && isMiss(next);
   const isAdjacent = steps.some((step, at) => areMisses(step, steps[(at + 1) % steps.length]!));
   for (let at = 0; at + 1 < all.length && all.length > 2;) {
-    const step = asOne(recording, lines, all[at]!, all[at + 1]!);
+    const step = mergeTwoSteps(recording, lines, all[at]!, all[at + 1]!);
     // Do not merge if that would make two anti-dependencies adjacent: snapshot isolation allows such a cycle, so it
     // would no longer prove a violation.
     if (step === undefined || (!isAdjacent && areMisses(step, all[(at + 2) % all.length]!))) at++;
@@ -62,7 +62,12 @@ export function mergeSteps(
   return all;
 }
 
-function asOne({ writers }: Recording, lines: readonly Line[], one: Step, next: Step): Step | undefined {
+function mergeTwoSteps(
+  { writers }: Recording,
+  lines: readonly Line[],
+  one: Step,
+  next: Step,
+): Step | undefined {
   if (one.kind === SESSION_EDGE && next.kind === SESSION_EDGE) return { ...one, to: next.to };
   if (one.key < 0 || one.key !== next.key) return undefined;
   const { elements, unread } = lines[one.key]!;

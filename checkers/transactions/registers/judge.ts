@@ -4,7 +4,7 @@
  * the requested level comes first, and the other levels get what is left.
  */
 import { type Budget, OutOfBudget, type Resource, WORK_PER_MS, withinBudget } from '../../budget.ts';
-import { type JudgedTransactions, countSimilarMisreads, type Proof, RULED_OUT } from '../judge.ts';
+import { type JudgedTransactions, countSimilarMisreads, type Proof, LEVEL_RULED_OUT } from '../judge.ts';
 import { implies, LEVELS, type Level } from '../levels.ts';
 import type { Recording } from '../recording.ts';
 import { decideBySources } from './ambiguous-reads.ts';
@@ -78,7 +78,7 @@ const WORK_GROWTH = 4;
  * larger if the requested level does not hold, because the anomaly is then named after the weakest violated level.
  */
 const OTHER_LEVELS_WORK = 300 * WORK_PER_MS;
-const BRIEF_PER_STEP = { holding: 60, otherwise: 1500 };
+const OTHER_LEVELS_WORK_PER_STEP = { holding: 60, otherwise: 1500 };
 /** The minimum work per step for an attempt. With less work, an attempt would only build its graph and then give up. */
 const MIN_WORK_PER_STEP = 100;
 
@@ -100,7 +100,7 @@ class RegisterJudge {
     this.#attempt = ATTEMPT_WORK + ATTEMPT_PER_STEP * recording.stepKeys.length;
     const { misreads } = this.#history.versions;
     for (const misread of misreads) {
-      const level = RULED_OUT[misread.name];
+      const level = LEVEL_RULED_OUT[misread.name];
       if (!this.#proofs.has(level))
         this.#proofs.set(level, { kind: 'misread', misread, more: countSimilarMisreads(misread, misreads) });
     }
@@ -111,12 +111,12 @@ class RegisterJudge {
     if (requested !== 'read-uncommitted') this.#decideRequested(requested, budget);
     const isAnyOpen = (): boolean => OTHER_LEVELS_ORDER.some((level) => this.#isOpen(level));
     if (this.#isKnown(requested) && isAnyOpen()) onDecided?.(this.#buildResult(requested));
-    const perStep = BRIEF_PER_STEP[this.#levelHolds(requested) ? 'holding' : 'otherwise'];
+    const perStep = OTHER_LEVELS_WORK_PER_STEP[this.#levelHolds(requested) ? 'holding' : 'otherwise'];
     const steps = this.#history.recording.stepKeys.length;
     const brief = budget.part(OTHER_LEVELS_WORK + perStep * steps);
     for (const level of OTHER_LEVELS_ORDER)
       if (brief.left / 2 >= MIN_WORK_PER_STEP * steps) this.#tryLevel(level, brief.part(brief.left / 2));
-    if (otherLevels === 'unlimited') this.#inRounds(OTHER_LEVELS_ORDER, budget, isAnyOpen);
+    if (otherLevels === 'unlimited') this.#decideInRounds(OTHER_LEVELS_ORDER, budget, isAnyOpen);
     return this.#buildResult(requested);
   }
 
@@ -129,11 +129,22 @@ class RegisterJudge {
       (level) => level !== requested && implies(requested, level),
     );
     if (easier.length === 0 && weaker.length === 0) this.#tryLevel(requested, budget);
-    else this.#inRounds([...easier, requested, ...weaker], budget, () => this.#isOpen(requested), requested);
+    else
+      this.#decideInRounds(
+        [...easier, requested, ...weaker],
+        budget,
+        () => this.#isOpen(requested),
+        requested,
+      );
   }
 
   /** Tries each level in turn with a growing share of the budget, so that a hard level does not starve the others. */
-  #inRounds(levels: readonly Decidable[], budget: Budget, isNeeded: () => boolean, favoured?: Level): void {
+  #decideInRounds(
+    levels: readonly Decidable[],
+    budget: Budget,
+    isNeeded: () => boolean,
+    favoured?: Level,
+  ): void {
     for (let work = this.#attempt; isNeeded() && !this.#isOutOfTime; work *= WORK_GROWTH) {
       const isLast = work >= budget.left;
       for (const level of levels) {

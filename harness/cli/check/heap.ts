@@ -6,7 +6,7 @@ import { clientReports } from '../../../history/client-reports.ts';
 import { historyIn } from '../../../history/find.ts';
 
 /** Worst-case heap bytes per byte of history, reached when there are few operations per key. */
-const PER_BYTE = 5;
+const HEAP_PER_HISTORY_BYTE = 5;
 /** The typical compression ratio of a history. */
 const COMPRESSION_RATIO = 8;
 /** The fraction of the machine's memory to use at most. */
@@ -17,7 +17,7 @@ const MAX_MEMORY_SHARE = 0.75;
  */
 export function heapFor(bytes: number, limit: number, memory: number): number | undefined {
   const most = MAX_MEMORY_SHARE * memory;
-  return PER_BYTE * bytes > limit && most > 1.1 * limit ? Math.round(most / 2 ** 20) : undefined;
+  return HEAP_PER_HISTORY_BYTE * bytes > limit && most > 1.1 * limit ? Math.round(most / 2 ** 20) : undefined;
 }
 
 /** Returns the heap size in MB that `files` need, or undefined if the current limit suffices or the user has set it. */

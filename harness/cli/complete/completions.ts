@@ -31,7 +31,7 @@ interface Suggestion {
 type Suggest = () => readonly Suggestion[] | Promise<readonly Suggestion[]>;
 
 /** Returns the completions for the last of `words`. For `--option=…`, completes the value. */
-export async function answer(
+export async function completeWords(
   commands: (name: string | undefined) => Promise<readonly Command[]>,
   words: readonly string[],
 ): Promise<readonly Line[]> {

@@ -2,7 +2,7 @@
 import { campaignResult, type CampaignResult, type VerdictFields } from '../../explore/campaign-result.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 
-const EXIT_OF: { readonly [status in CampaignResult['status']]: ExitCode } = {
+const EXIT_BY_STATUS: { readonly [status in CampaignResult['status']]: ExitCode } = {
   met: EXIT.met,
   violated: EXIT.violated,
   unknown: EXIT.unknown,
@@ -11,5 +11,5 @@ const EXIT_OF: { readonly [status in CampaignResult['status']]: ExitCode } = {
 };
 
 export function exploreExit(report: VerdictFields & { readonly interrupted: boolean }): ExitCode {
-  return report.interrupted ? EXIT.interrupted : EXIT_OF[campaignResult(report).status];
+  return report.interrupted ? EXIT.interrupted : EXIT_BY_STATUS[campaignResult(report).status];
 }

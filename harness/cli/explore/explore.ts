@@ -9,10 +9,10 @@ import { explore, type ExplorationResult, type ExploreOptions } from '../../expl
 import { hasVerdict } from '../../explore/failures.ts';
 import { addKnown } from '../../findings/known.ts';
 import { campaignCases } from '../../explore/report-cases.ts';
-import { placed } from '../../explore/relocate-report.ts';
+import { relocateReport } from '../../explore/relocate-report.ts';
 import { recordFailures } from '../../explore/record.ts';
 import { reportOf, type ExplorationReport } from '../../explore/report.ts';
-import { whatReaches } from '../../explore/reach.ts';
+import { searchForMarks } from '../../explore/reach.ts';
 import { systemEntryOf, UnexplorableError } from '../../explore/space.ts';
 import { hosts } from '../../hosts/registry.ts';
 import { shownSystem } from '../../hosts/system.ts';
@@ -151,7 +151,7 @@ export async function exploreFile(
     const missing = explored.coverage.marks.filter(({ seeds }) => seeds === 0).map(({ mark }) => mark);
     const reach =
       options.reach && missing.length > 0
-        ? await whatReaches(missing, plan, { runner: executor.trial, signal, catalogue })
+        ? await searchForMarks(missing, plan, { runner: executor.trial, signal, catalogue })
         : undefined;
     const { steer } = options;
     const jobs = executor.threads();
@@ -169,7 +169,7 @@ export async function exploreFile(
       recorded,
       code: saveCode(explored.code, () => folder.make()),
     });
-    const report = placed(results, (path) => relative(process.cwd(), path));
+    const report = relocateReport(results, (path) => relative(process.cwd(), path));
     for (const { seed, confirmed } of recorded) if (!confirmed) write(chalk.red(notReproducedText(seed)));
     folder.saveReport(report);
     const reportFolder = relative(process.cwd(), folder.path!);

@@ -16,7 +16,7 @@ import {
   type FetchedOptions,
   type FetchedRun,
 } from '../../queue/fetched-run.ts';
-import { leftOut } from '../../queue/packed-folder.ts';
+import { omittedFilesMessage } from '../../queue/packed-folder.ts';
 import { openServer, QueueUnusable } from '../../queue/redis.ts';
 import type { PackedRun } from '../../queue/wire.ts';
 import type { ShrinkReport } from '../../shrink/report.ts';
@@ -78,7 +78,7 @@ export async function queueExecutor(campaign: Campaign, options: QueueExecutorOp
   }
   const save = (run: PackedRun, reproduce: FetchedOptions['reproduce'], isLatest = true): FetchedRun => {
     const saved = fetchedRun(run, { out, system: name, reproduce, isLatest });
-    const lacking = leftOut(run.folder);
+    const lacking = omittedFilesMessage(run.folder);
     if (lacking !== undefined) write(`${relative(process.cwd(), saved.folder)}: ${lacking}`);
     return saved;
   };

@@ -8,7 +8,7 @@ import { messagesBeside } from '../../messages/recorded.ts';
 import { traceOf } from '../../messages/trace.ts';
 import { runsPrograms } from '../../plan/index.ts';
 import { titleOf } from '../../report/diagrams.ts';
-import { WAY_STYLES } from '../../tui/inspect/way-styles.ts';
+import { TRACE_LINE_STYLES } from '../../tui/inspect/way-styles.ts';
 import { printableLine } from '../../words/printable.ts';
 import { describeRun, listRuns, matchingRows, rowPrinter } from '../../tui/inspect/answer.ts';
 import { compareRuns } from '../../tui/inspect/compare.ts';
@@ -18,7 +18,7 @@ import { unknownFault } from '../../tui/inspect/matcher.ts';
 import { NoRunOrHistoryError, type Run } from '../../tui/inspect/run.ts';
 import type { Row } from '../../tui/inspect/rows.ts';
 import { summaryLines } from '../../tui/inspect/summary.ts';
-import { metSpan, verdictSpan } from '../../tui/inspect/words.ts';
+import { expectationSpan, verdictSpan } from '../../tui/inspect/words.ts';
 import { span, type Line } from '../../tui/spans.ts';
 import { ansi } from '../../tui/theme.ts';
 import { BadFilterError } from './inspect-filter.ts';
@@ -53,7 +53,7 @@ export function printRuns(root: string, json: boolean): void {
       span(`${started.slice(0, 19).replace('T', ' ')}  `, 'dim'),
       verdictSpan(verdict),
       span(', '),
-      metSpan(run),
+      expectationSpan(run),
       span(`  ${plan} seed ${seed} on ${host}, ${count(ops)} operations`),
       ...(pattern === null ? [] : [span(`  ${pattern}`)]),
       span(folder, 'dim'),
@@ -119,13 +119,14 @@ export async function printMessages(run: Run, written: string, json: boolean): P
   const [asked] = ops.found;
   if (asked === undefined) throw new NoRunOrHistoryError(`${run.name} has no client's op ${index}`);
   const way = await traceOf(messages, asked);
-  if (way === undefined) throw new NoRunOrHistoryError(`no message of op ${index} was kept: ${KEPT_OF}`);
+  if (way === undefined)
+    throw new NoRunOrHistoryError(`no message of op ${index} was kept: ${MESSAGE_RETENTION_NOTE}`);
   if (json) {
     stdout.json({ ...asked, ...way, words: [...way.words] });
     return;
   }
   stdout.line(printableLine(titleOf(asked)));
-  for (const { text, kind } of drawTrace(way, WIDTH)) write([span(text, WAY_STYLES[kind])]);
+  for (const { text, kind } of drawTrace(way, WIDTH)) write([span(text, TRACE_LINE_STYLES[kind])]);
 }
 
 async function printStatements(run: Run, file: string, index: number, json: boolean): Promise<void> {
@@ -141,7 +142,8 @@ async function printStatements(run: Run, file: string, index: number, json: bool
   stdout.lines(lines.map((line) => printableLine(line)));
 }
 
-const KEPT_OF = 'a run keeps only its most recent messages, and a Maelstrom run only its earliest';
+const MESSAGE_RETENTION_NOTE =
+  'a run keeps only its most recent messages, and a Maelstrom run only its earliest';
 
 function whyNoMessages({ folder, verdict }: Run): string {
   if (folder === undefined) return 'messages are stored only in run folders';

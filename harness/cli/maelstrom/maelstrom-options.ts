@@ -6,7 +6,7 @@ type Name = keyof MaelstromCliOptions;
 const TRANSACTION_WORKLOADS = ['txn-list-append', 'txn-rw-register'];
 
 /** Options that only some workloads use. */
-const USED_BY: readonly (readonly [Name, readonly string[]])[] = [
+const WORKLOAD_SPECIFIC_OPTIONS: readonly (readonly [Name, readonly string[]])[] = [
   ['topology', ['broadcast']],
   ['keyCount', ['lin-kv', 'kafka', ...TRANSACTION_WORKLOADS]],
   ['maxWritesPerKey', ['kafka', ...TRANSACTION_WORKLOADS]],
@@ -32,7 +32,7 @@ export function ignoredOption(
 ): string | undefined {
   const { workload, nemesis = '', nemesisInterval = 0, timeLimit, latency, latencyDist } = options;
   const [unused, workloads = []] =
-    USED_BY.find(([name, users]) => isGiven(name) && !users.includes(workload)) ?? [];
+    WORKLOAD_SPECIFIC_OPTIONS.find(([name, users]) => isGiven(name) && !users.includes(workload)) ?? [];
   if (unused !== undefined)
     return `${flag(unused)} has no effect on the workload ${workload}; it applies to ${workloads.join(', ')}`;
   if (isGiven('nodes') && isGiven('nodeCount')) return '--nodes and --node-count cannot be used together';

@@ -7,7 +7,7 @@ import { findShards, type FoundRecord } from '../../campaigns/shard-record.ts';
 import { ExplorationFolder } from '../../explore/exploration-folder.ts';
 import { saveMergedCode } from '../../coverage/code-files.ts';
 import { mergedReport } from '../../explore/merged-report.ts';
-import { placed } from '../../explore/relocate-report.ts';
+import { relocateReport } from '../../explore/relocate-report.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
 import { campaignCases } from '../../explore/report-cases.ts';
 import { runCase, runStatusOf, type ReportedRun } from '../../report/outcome.ts';
@@ -145,7 +145,7 @@ function mergedRuns(merged: MergedCampaign, { out, verbose }: MergeCliOptions): 
   const runs = merged.records
     .flatMap((found) => (found.record.runs ?? []).map((run) => copyShardRun(run, found, out)))
     .sort((a, b) => a.round - b.round);
-  const outcomes = runs.map((run) => ({ ...run, exit: EXIT_OF[runStatusOf(run)] }));
+  const outcomes = runs.map((run) => ({ ...run, exit: EXIT_BY_STATUS[runStatusOf(run)] }));
   const lines = [
     ...outcomes.flatMap((run) => (run.exit === EXIT.met ? [] : outcomeLines(run, { verbose }))),
     ...summaryLines(outcomes, true),
@@ -159,7 +159,7 @@ function mergedRuns(merged: MergedCampaign, { out, verbose }: MergeCliOptions): 
   };
 }
 
-const EXIT_OF: { readonly [standing in RunStatus]: ExitCode } = {
+const EXIT_BY_STATUS: { readonly [standing in RunStatus]: ExitCode } = {
   met: EXIT.met,
   allowed: EXIT.met,
   'left out': EXIT.met,
@@ -208,7 +208,9 @@ function mergedExploration(
 ): ResultWithLines {
   const reports = merged.records.flatMap((found) => {
     const { exploration } = found.record;
-    return exploration === undefined ? [] : [placed(exploration, (path) => copyShardFile(out, path, found))];
+    return exploration === undefined
+      ? []
+      : [relocateReport(exploration, (path) => copyShardFile(out, path, found))];
   });
   const { plan, first } = reports[0]!;
   const folder = new ExplorationFolder(out, plan, first, new Date());

@@ -8,7 +8,7 @@ import { printableLine } from '../../words/printable.ts';
 import { shellWord } from '../../words/shell-words.ts';
 import { count } from '../../words/text.ts';
 
-const MAX_SHOWN = 8;
+const MAX_SHOWN_CHANGES = 8;
 const SUGGESTED_RUNS = 20;
 
 export interface Aftermath {
@@ -30,11 +30,12 @@ export function aftermathOf(
 
 export function changedLines(changed: readonly ChangedInput[]): readonly string[] {
   if (changed.length === 0) return [];
-  const lines = changed.slice(0, MAX_SHOWN).map(({ path, kind, recorded, now }) => {
+  const lines = changed.slice(0, MAX_SHOWN_CHANGES).map(({ path, kind, recorded, now }) => {
     const shown = isWithin(path, process.cwd()) ? relative(process.cwd(), path) : path;
     return printableLine(`  ${kind} ${shown}: sha256 ${recorded.slice(0, 12)}, now ${now.slice(0, 12)}`);
   });
-  const more = changed.length > MAX_SHOWN ? [`  and ${count(changed.length - MAX_SHOWN)} more`] : [];
+  const more =
+    changed.length > MAX_SHOWN_CHANGES ? [`  and ${count(changed.length - MAX_SHOWN_CHANGES)} more`] : [];
   return ['These inputs have changed since the recording:', ...lines, ...more];
 }
 

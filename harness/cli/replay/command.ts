@@ -4,7 +4,7 @@ import type { ReplayCliOptions } from './replay.ts';
 import { binOption } from '../options/overrides.ts';
 import { RUN_DETAILS, verboseOption } from '../options/verbose-option.ts';
 
-const MAX_TIMES = 10_000;
+const MAX_REPETITIONS = 10_000;
 
 export function replayCommand(): Command {
   return new Command('replay')
@@ -80,8 +80,8 @@ Examples:
 
 function countOf(text: string): number {
   const times = Number(text);
-  if (!Number.isInteger(times) || times < 1 || times > MAX_TIMES) {
-    throw new InvalidArgumentError(`expected an integer from 1 to ${MAX_TIMES}`);
+  if (!Number.isInteger(times) || times < 1 || times > MAX_REPETITIONS) {
+    throw new InvalidArgumentError(`expected an integer from 1 to ${MAX_REPETITIONS}`);
   }
   return times;
 }

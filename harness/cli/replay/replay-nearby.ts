@@ -38,7 +38,7 @@ export interface Neighbourhood {
 }
 
 /** Only the first folders of runs that did not pass are kept. */
-const MAX_KEPT = 3;
+const MAX_KEPT_FOLDERS = 3;
 const LOG_EVERY_MS = 10_000;
 
 export function planNeighbourhood({ run, plan }: OpenedPlan, finding: Finding): Neighbourhood {
@@ -102,7 +102,7 @@ export async function replayNearby(
       status.show(() => `nearby seed ${seed} of ${count} · ${counts.failed} failed`);
       const at = Math.floor(anchor * (1 - (seed / count) ** 2) * 1000) / 1000;
       const { folder, outcome } = await near.run({ at, seed }, options);
-      if (!signal.aborted && ++counts[outcome] <= MAX_KEPT && outcome !== 'passed')
+      if (!signal.aborted && ++counts[outcome] <= MAX_KEPT_FOLDERS && outcome !== 'passed')
         kept.push({ folder, outcome });
       else rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
     }

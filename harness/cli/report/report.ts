@@ -40,7 +40,7 @@ export async function report(run: string, { out, open = false, ...said }: Report
   try {
     const file =
       campaign !== undefined
-        ? await ofCampaign(campaign, out)
+        ? await writeCampaignReport(campaign, out)
         : folder !== undefined && typed.length === 0
           ? await writeRunReport(folder, out)
           : await writeHistoryReport(run, out, said, typed);
@@ -64,7 +64,7 @@ async function writeRunReport(folder: RunFolder, out = join(folder.path, REPORT_
 }
 
 /** Without `out`, also writes the pages of the runs to which the campaign's page links. */
-async function ofCampaign(path: string, out: string | undefined): Promise<string> {
+async function writeCampaignReport(path: string, out: string | undefined): Promise<string> {
   const campaign = readCampaign(path);
   for (const run of out === undefined ? linkedRuns(campaign) : [])
     await writeRunReport(new RunFolder(run)).catch((error: unknown) =>

@@ -1,7 +1,7 @@
 /** Loads a plan for `explore`, `shrink` or `repeat`, which prefer a deterministic host to the plan's own. */
 import { hosts, HOSTS, isSimulator } from '../../hosts/registry.ts';
 import { systemEntryOf } from '../../explore/space.ts';
-import { usualHost } from '../../plan/host-of.ts';
+import { defaultHost } from '../../plan/host-of.ts';
 import { loadCatalogue, loadPlan, type Catalogue, type Overrides, type Plan } from '../../plan/index.ts';
 import { trialOf } from '../../trial/index.ts';
 import { loadPlans, type LoadedPlan } from './plans.ts';
@@ -31,7 +31,7 @@ export async function loadOnBestHost(
   if (own === undefined || trialOf(own.plan).isDeterministic) return own;
   const { plan, catalogue } = own;
   // Keep the plan's host if it is not the default one, because the user then chose that host deliberately.
-  if (plan.host !== usualHost(systemEntryOf(plan, catalogue), catalogue.hosts)) return own;
+  if (plan.host !== defaultHost(systemEntryOf(plan, catalogue), catalogue.hosts)) return own;
   if (plan.explore?.realTime === true) return own;
   const host = HOSTS.find(
     (name) => hosts[name].isDeterministic && !isSimulator(name) && hosts[name].runs === hosts[plan.host].runs,

@@ -2,7 +2,7 @@
 import { dirname, relative, resolve } from 'node:path';
 import { shardName, type Shard } from '../../explore/shard.ts';
 import { campaignOf, campaignPlan, saveShard, type ShardRecord } from '../../campaigns/shard-record.ts';
-import { placed } from '../../explore/relocate-report.ts';
+import { relocateReport } from '../../explore/relocate-report.ts';
 import type { ExplorationReport } from '../../explore/report.ts';
 import type { KnownSignatures } from '../../findings/known.ts';
 import type { Plan } from '../../plan/index.ts';
@@ -84,7 +84,7 @@ export function recordExploration(
     shard: shard.index,
     started: started.toISOString(),
     interrupted,
-    exploration: placed(report, (path) => relative(resolve(out), resolve(path))),
+    exploration: relocateReport(report, (path) => relative(resolve(out), resolve(path))),
   });
   return shardSavedText(shard, out, file);
 }

@@ -1,6 +1,6 @@
 /** Maps a verdict to an exit code. */
 import type { CheckResult } from '../../../checkers/types.ts';
-import { failureIn } from '../../judge/failed-check.ts';
+import { firstCheckCrash } from '../../judge/failed-check.ts';
 import { hasOnlyKnown, type RunVerdict } from '../../store/verdict.ts';
 import { EXIT, type ExitCode } from '../exit-codes.ts';
 import { failureOf } from '../failure.ts';
@@ -16,7 +16,7 @@ interface VerdictWithFindings extends Partial<Pick<RunVerdict, 'findings' | 'exp
 /** If the verdict is unknown because a checker threw, prints the error and returns its exit code. */
 export function exitOf(decided: VerdictWithFindings): ExitCode {
   const { verdict, checks, met = verdict === 'valid' } = decided;
-  const failure = verdict === 'unknown' ? failureIn(checks) : undefined;
+  const failure = verdict === 'unknown' ? firstCheckCrash(checks) : undefined;
   if (failure !== undefined) {
     const { line, exit } = failureOf(failure);
     stderr.line(line);

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { relative } from 'node:path';
 import { executionOf } from '../../hosts/execution.ts';
 import { hosts, isSimulator, runsPrograms } from '../../hosts/registry.ts';
-import { usualHost } from '../../plan/host-of.ts';
+import { defaultHost } from '../../plan/host-of.ts';
 import { findPlans, parseDuration, type Catalogue, type Overrides, type Plan } from '../../plan/index.ts';
 import { systemEntryOf } from '../../explore/space.ts';
 import { recordShrunk, type RecordedShrink } from '../../shrink/record.ts';
@@ -252,7 +252,7 @@ function interruptedLine(folder: string): string {
 
 function commands(folder: string, plan: Plan, catalogue: Catalogue): readonly string[] {
   const path = pathOf(folder);
-  const real = usualHost(systemEntryOf(plan, catalogue), catalogue.hosts);
+  const real = defaultHost(systemEntryOf(plan, catalogue), catalogue.hosts);
   return [
     `faultline run ${path}/plan.yaml`,
     `faultline replay ${path}`,

@@ -21,7 +21,9 @@ export interface SqlCliOptions extends OverrideOptions, VerboseOptions {
 
 /** Returns undefined after printing the plan's errors. */
 export async function planOfDatabase(name: string, options: OverrideOptions): Promise<Plan | undefined> {
-  const plan = await (Object.hasOwn(systems, name) ? builtIn(name, options) : planFromFile(name, options));
+  const plan = await (Object.hasOwn(systems, name)
+    ? builtInPlan(name, options)
+    : planFromFile(name, options));
   const { machines } = plan?.system.described ?? plan?.system.extension ?? {};
   if (machines !== undefined && findRunFolder(name) !== undefined)
     throw new SetupError(
@@ -33,7 +35,7 @@ export async function planOfDatabase(name: string, options: OverrideOptions): Pr
   );
 }
 
-async function builtIn(name: string, options: OverrideOptions): Promise<Plan | undefined> {
+async function builtInPlan(name: string, options: OverrideOptions): Promise<Plan | undefined> {
   const { system } = await systems[name]!();
   if (!isSqlSystem(system))
     throw new SetupError(`${name} is not an SQL database; expected postgres, mysql or galera`);

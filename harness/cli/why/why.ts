@@ -26,7 +26,7 @@ export interface WhyOptions extends Pick<OpenOptions, 'bin' | 'yes'> {
 }
 
 /** The default of `--budget`, in ms. */
-const BUDGET = { cheap: 60_000, costly: 300_000 } as const;
+const DEFAULT_BUDGET_MS = { cheap: 60_000, costly: 300_000 } as const;
 const LOG_EVERY_MS = 10_000;
 
 export async function why(path: string, options: WhyOptions): Promise<ExitCode> {
@@ -64,7 +64,11 @@ async function explain<Case extends Branchable>(
   folder: string,
   request: Request,
 ): Promise<ExitCode> {
-  const { path, json, budget = subject.isCheap ? BUDGET.cheap : BUDGET.costly } = request;
+  const {
+    path,
+    json,
+    budget = subject.isCheap ? DEFAULT_BUDGET_MS.cheap : DEFAULT_BUDGET_MS.costly,
+  } = request;
   const interrupt = interruption((line) => stderr.line(line));
   const { signal } = interrupt;
   const status = statusLine(stderr, { logEveryMs: LOG_EVERY_MS });

@@ -5,7 +5,7 @@ import { isList, memberOf } from '../../../history/json.ts';
 import type { Json } from '../../../history/op.ts';
 import { capital, outcomeSentence, type Topic } from './topic.ts';
 
-const MAX_CITED = 6;
+const MAX_CITED_OPS = 6;
 
 /** The name of a violation that has no more specific explanation. */
 export const GENERAL_PATTERNS: { readonly [checker: string]: string } = {
@@ -34,7 +34,7 @@ export function citedTopic(check: CheckResult): Topic {
   return {
     keep: (act, completion = -1) => (wanted.has(act.op) || wanted.has(completion) ? act : undefined),
     explain(acts) {
-      const cited = acts.slice(-MAX_CITED);
+      const cited = acts.slice(-MAX_CITED_OPS);
       return {
         pattern:
           (checker === 'recovery' ? check.anomalies?.[0]?.kind : undefined) ??

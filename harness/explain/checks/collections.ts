@@ -9,7 +9,7 @@ import { isBefore, mayTakeEffect, type ObservedOperation } from '../operation.ts
 import { invokedAt, describeFailedWithEffect, typeHint, describeOperation } from '../phrases.ts';
 import { isSame, displayValue } from '../value.ts';
 import { describeResponse, lossSentences } from './loss.ts';
-import { capital, worstObject, type CheckExplanation, type Topic } from './topic.ts';
+import { capital, firstInvalidObject, type CheckExplanation, type Topic } from './topic.ts';
 
 const SUSPECT_KINDS = ['unexpected', 'phantom', 'early', 'refused', 'duplicated'];
 
@@ -29,7 +29,7 @@ function firstSuspectElement(details: Json, summary: string): Json | undefined {
 
 /** Explains a violation of a set. Keeps only the contents of the last read, to limit memory use. */
 export function setTopic(check: CheckResult): Topic {
-  const { key, details } = worstObject(check);
+  const { key, details } = firstInvalidObject(check);
   const suspect = firstSuspectElement(details, check.summary);
   const firstLost = memberOf(memberOf(details, 'lost'), 'first');
   const vanished = isList(firstLost) ? memberOf(firstLost[0], 'element') : undefined;
@@ -84,7 +84,7 @@ export function setTopic(check: CheckResult): Topic {
 }
 
 export function queueTopic(check: CheckResult): Topic {
-  const { key, details } = worstObject<TotalQueueDetails>(check);
+  const { key, details } = firstInvalidObject<TotalQueueDetails>(check);
   return {
     keep: (act) => ((act.key ?? '') === key ? act : undefined),
     explain(acts) {

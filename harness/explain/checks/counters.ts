@@ -6,7 +6,7 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { mayTakeEffect, type ObservedOperation } from '../operation.ts';
 import { describeOperation } from '../phrases.ts';
 import { describeResponse } from './loss.ts';
-import { capital, worstObject, type CheckExplanation, type Topic } from './topic.ts';
+import { capital, firstInvalidObject, type CheckExplanation, type Topic } from './topic.ts';
 
 const MAX_READS = 3;
 
@@ -67,7 +67,7 @@ function accountOf(
 }
 
 export function counterTopic(check: CheckResult): Topic {
-  const { key, details } = worstObject<CounterDetails>(check);
+  const { key, details } = firstInvalidObject<CounterDetails>(check);
   const { invoked, completed, lower, upper } = details.errors.first[0]!;
   const additions = new Additions(invoked, completed);
   const range = lower === upper ? `exactly ${lower}` : `between ${lower} and ${upper}`;

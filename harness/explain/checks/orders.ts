@@ -9,7 +9,7 @@ import { describeOperation } from '../phrases.ts';
 import { isSame, displayValue } from '../value.ts';
 import { outcomeSentence, type Topic } from './topic.ts';
 
-const MAX_CITED = 6;
+const MAX_CITED_OPS = 6;
 const READS = ['read', 'get'];
 const WRITES = ['write', 'put', 'cas'];
 
@@ -26,7 +26,7 @@ export function sequentialTopic({ details }: CheckResult): Topic {
     keep: (act) => act,
     explain(acts) {
       const results = acts.filter(({ op }) => wanted.has(op));
-      if (results.length === 0 || results.length > MAX_CITED) return undefined;
+      if (results.length === 0 || results.length > MAX_CITED_OPS) return undefined;
       const hasPlainWrites =
         ['kv', 'register'].includes(model) && acts.every(({ f }) => READS.includes(f) || WRITES.includes(f));
       const writes = hasPlainWrites

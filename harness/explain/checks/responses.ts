@@ -6,7 +6,7 @@ import type { CheckResult } from '../../../checkers/types.ts';
 import { isBefore, type ObservedOperation } from '../operation.ts';
 import { isAlike, kindOf, displayValue } from '../value.ts';
 import { describeResponse } from './loss.ts';
-import { capital, outcomeSentence, worstObject, type Topic } from './topic.ts';
+import { capital, outcomeSentence, firstInvalidObject, type Topic } from './topic.ts';
 
 /**
  * Returns a `Topic` that passes the successful operations with the completion indices `ends` to `explain`, in order.
@@ -26,7 +26,7 @@ function topicForOperations(
 }
 
 export function ticksTopic(check: CheckResult): Topic {
-  const { before, told, after, then } = worstObject<TicksDetails>(check).details.backwards.first[0]!;
+  const { before, told, after, then } = firstInvalidObject<TicksDetails>(check).details.backwards.first[0]!;
   return topicForOperations('time went back', [before, after], (acts) => [
     ...acts.map(outcomeSentence),
     `Op ${acts[1]!.op} was invoked after op ${acts[0]!.op} had completed, but returned a time that is earlier by ${told - then}.`,
@@ -34,7 +34,7 @@ export function ticksTopic(check: CheckResult): Topic {
 }
 
 export function uniqueIdsTopic(check: CheckResult): Topic {
-  const { id, times, to } = worstObject<UniqueIdsDetails>(check).details.duplicated.first[0]!;
+  const { id, times, to } = firstInvalidObject<UniqueIdsDetails>(check).details.duplicated.first[0]!;
   return topicForOperations('duplicate id', [to[0]!.index, to[1]!.index], (acts) => {
     const [first, second] = acts as [ObservedOperation, ObservedOperation];
     return [
@@ -48,7 +48,7 @@ export function uniqueIdsTopic(check: CheckResult): Topic {
 }
 
 export function echoTopic(check: CheckResult): Topic {
-  const { index, said, answered: got } = worstObject<EchoDetails>(check).details.wrong.first[0]!;
+  const { index, said, answered: got } = firstInvalidObject<EchoDetails>(check).details.wrong.first[0]!;
   return topicForOperations('wrong echo', [index], ([act]) => [
     `${capital(describeResponse(act!))}, returned ${displayValue(got)} instead of its argument.`,
     ...(isAlike(said, got) ? [`The argument was ${kindOf(said)}, and the result is ${kindOf(got)}.`] : []),

@@ -22,7 +22,7 @@ export interface Topic {
 }
 
 /** Returns the first invalid object of a checker that judges each key separately. */
-export function worstObject<Details extends Json>({
+export function firstInvalidObject<Details extends Json>({
   details,
 }: CheckResult): { key: string; details: Details } {
   const { key, details: found } = (details as ObjectsDetails<Details>).objects[0]!;

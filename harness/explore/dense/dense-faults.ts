@@ -8,7 +8,7 @@ import { chance, magnitude, pick, threeDigits } from '../../faults/draw.ts';
 import { duration, type DrawnFields, type FaultSpace, type RunDimensions } from '../../faults/drawing.ts';
 import { nemesisEntry } from '../../plan/index.ts';
 import { drawCatchUp, drawFaults, drawParameters, isRestart } from '../draw-faults.ts';
-import { calmFrom } from './calm.ts';
+import { faultEndTime } from './calm.ts';
 import { drawAtMoment } from './moment-faults.ts';
 
 /** The mean time between the starts of faults in ms. A seed without one has a few faults at random times. */
@@ -96,7 +96,7 @@ function drawPeriodic(
   scene: RunDimensions,
   random: Random,
 ): NemesisEntry {
-  const window = calmFrom(scene.time) - start;
+  const window = faultEndTime(scene.time) - start;
   const every = Math.min(window, mean * magnitude(0.7, 1.5, random));
   // Short faults break connections and lose messages. Long ones outlast election timeouts.
   const longest = every * pick([0.1, 0.65, 0.65, 0.65], random);
@@ -127,7 +127,7 @@ function drawAbsence(
   if (nodes < 3 || able.length === 0 || !chance(20, random)) return [];
   const fault = pick(able, random);
   const share = (least: number, most: number): string =>
-    duration(calmFrom(time) * magnitude(least, most, random));
+    duration(faultEndTime(time) * magnitude(least, most, random));
   const timing = { after: share(0.1, 0.2), for: share(0.35, 0.6), every: duration(2 * time) };
   return [nemesisEntry({ fault, ...(fault === 'partition' && { shape: 'one' }), target: 'one', ...timing })];
 }
@@ -156,7 +156,7 @@ function drawSlowLinks(
 function drawAction({ program }: FaultSpace, { time }: RunDimensions, random: Random): NemesisEntry[] {
   const actions = program?.dense?.actions ?? [];
   if (actions.length === 0 || !chance(50, random)) return [];
-  const every = calmFrom(time) * magnitude(0.15, 0.6, random);
+  const every = faultEndTime(time) * magnitude(0.15, 0.6, random);
   const target = program?.hasRoles === true && chance(40, random) ? 'leader' : 'one';
   return [nemesisEntry({ fault: 'do', run: pick(actions, random), target, every: duration(every) })];
 }

@@ -11,7 +11,7 @@ const MAX_KEPT_FEATURES = 32;
 const MAX_FEATURES_PER_KIND = 3;
 const MAX_PARENTS_PER_FEATURE = 4;
 /** A program may put data into its log templates or file names. */
-const MAX_COUNTED = 500_000;
+const MAX_COUNTED_FEATURES = 500_000;
 
 export interface Parent {
   readonly candidate: Candidate;
@@ -43,7 +43,7 @@ export class Corpus {
     for (const feature of features) {
       const key = keyOf(feature);
       const seeds = (this.#counts.get(key) ?? 0) + 1;
-      if (seeds === 1 && this.#counts.size >= MAX_COUNTED) continue;
+      if (seeds === 1 && this.#counts.size >= MAX_COUNTED_FEATURES) continue;
       this.#counts.set(key, seeds);
       // A run reports few of the blocks that earlier runs have reached, so their counts mean nothing.
       if (seeds === 1 || (feature.kind !== 'block' && this.#isRare(key))) novelty += 1 / seeds;

@@ -19,7 +19,7 @@ import { costOf, featuresOf } from './feedback.ts';
 import { mutatorsFor } from './mutators/index.ts';
 import type { Mutator, Proposal } from './mutators/mutator.ts';
 import { Shares } from './shares.ts';
-import { Waste } from './waste.ts';
+import { WasteTracker } from './waste.ts';
 
 /** While many seeds are wasted, a seed is chosen from this many proposals. */
 const PROPOSALS_PER_SEED = 5;
@@ -42,11 +42,11 @@ type MutatorProposal = Proposal & { readonly mutator: Mutator };
 
 export class Search implements Strategy {
   readonly #space: Space;
-  readonly #known: KnownSignatures;
+  readonly #knownSignatures: KnownSignatures;
   readonly #mutators: readonly Mutator[];
   readonly #shares: Shares;
   readonly #corpus = new Corpus();
-  readonly #waste = new Waste();
+  readonly #waste = new WasteTracker();
   readonly #proposals = new WeakMap<Candidate, MutatorProposal>();
   readonly #signatures = new Set<string>();
   readonly #results = new Map<string, MutatorResult>();
@@ -54,7 +54,7 @@ export class Search implements Strategy {
 
   constructor(space: Space, known: KnownSignatures, mutators = mutatorsFor(space)) {
     this.#space = space;
-    this.#known = known;
+    this.#knownSignatures = known;
     this.#mutators = mutators;
     this.#shares = new Shares(mutators);
   }
@@ -78,7 +78,7 @@ export class Search implements Strategy {
 
   learn(candidate: Candidate, outcome: JudgedSeed): void {
     const { mutator, onOutcome } = this.#proposals.get(candidate)!;
-    const { status, failures } = triage(outcome, this.#known, candidate.space.documented);
+    const { status, failures } = triage(outcome, this.#knownSignatures, candidate.space.documented);
     const unseen = failures.map(signatureOf).filter((signature) => !this.#signatures.has(signature));
     for (const signature of unseen) this.#signatures.add(signature);
     this.#waste.add(candidate, (status !== 'valid' && unseen.length === 0) || outcome.omitted !== undefined);

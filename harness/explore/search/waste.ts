@@ -17,7 +17,7 @@ interface Counts {
   wasted: number;
 }
 
-export class Waste {
+export class WasteTracker {
   readonly #totalCounts: Counts = { seeds: 0, wasted: 0 };
   readonly #countsByTrait = new Map<string, Counts>();
 

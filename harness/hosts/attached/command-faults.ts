@@ -60,7 +60,7 @@ export class CommandFaults {
   async begin(injection: Injection): Promise<void> {
     const { name, isSeen, sign, start } = injection;
     if (this.isActive(name)) return;
-    if (!(await becomes(false, isSeen, BEGIN_TIMEOUT)))
+    if (!(await waitUntilObserved(false, isSeen, BEGIN_TIMEOUT)))
       throw new Error(`${name} was not started, because its sign was already there: ${sign}`);
     const guard = new GuardedFault(injection);
     const active: ActiveFault = { injection, guard };
@@ -72,7 +72,7 @@ export class CommandFaults {
     };
     try {
       await withCommandTimeout(start, guard.started);
-      if (!(await becomes(true, check, BEGIN_TIMEOUT)))
+      if (!(await waitUntilObserved(true, check, BEGIN_TIMEOUT)))
         throw new Error(`\`${start.join(' ')}\` succeeded, but the sign of ${name} did not appear: ${sign}`);
     } catch (error) {
       this.#active.delete(name);
@@ -89,7 +89,7 @@ export class CommandFaults {
     if (active === undefined) return;
     const { injection, guard } = active;
     await withCommandTimeout(injection.stop, guard.stop());
-    if (!(await becomes(false, injection.isSeen, END_TIMEOUT)))
+    if (!(await waitUntilObserved(false, injection.isSeen, END_TIMEOUT)))
       throw new Error(
         `${name} was not over ${END_TIMEOUT / 1000} s after \`${injection.stop.join(' ')}\`: ${injection.sign}`,
       );
@@ -116,7 +116,11 @@ async function withCommandTimeout(command: readonly string[], work: Promise<void
     throw new Error(`\`${command.join(' ')}\` did not exit within ${COMMAND_TIMEOUT / 1000} s`);
 }
 
-async function becomes(wanted: boolean, isSeen: () => Promise<boolean>, timeout: number): Promise<boolean> {
+async function waitUntilObserved(
+  wanted: boolean,
+  isSeen: () => Promise<boolean>,
+  timeout: number,
+): Promise<boolean> {
   const deadline = performance.now() + timeout;
   while ((await isSeen()) !== wanted) {
     if (performance.now() > deadline) return false;

@@ -90,12 +90,12 @@ class AttachedHost implements Host {
 
   cut(links: readonly Link[]): Promise<void> {
     return this.#waitForAll(
-      links.map(({ from, to }) => this.#begin('partition', cutName({ from, to }), { from, to })),
+      links.map(({ from, to }) => this.#begin('partition', describeCut({ from, to }), { from, to })),
     );
   }
 
   heal(links: readonly Link[]): Promise<void> {
-    return this.#waitForAll(links.map((link) => this.#faults.end(cutName(link))));
+    return this.#waitForAll(links.map((link) => this.#faults.end(describeCut(link))));
   }
 
   pause(node: NodeId): Promise<void> {
@@ -120,7 +120,7 @@ class AttachedHost implements Host {
 
   onsetOf(fault: string, parts: readonly (NodeId | Link)[]): PastPoint | undefined {
     return this.#faults.onsetOf(
-      parts.map((part) => (typeof part === 'string' ? `the ${fault} of ${part}` : cutName(part))),
+      parts.map((part) => (typeof part === 'string' ? `the ${fault} of ${part}` : describeCut(part))),
     );
   }
 
@@ -291,6 +291,6 @@ class AttachedHost implements Host {
   }
 }
 
-function cutName({ from, to }: Link): string {
+function describeCut({ from, to }: Link): string {
   return `the cut from ${from} to ${to}`;
 }

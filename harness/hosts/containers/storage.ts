@@ -10,7 +10,7 @@ import type { BindCopy } from './bind-copies.ts';
 import { isBelow, resolveBelow } from './paths.ts';
 
 /** The largest bind mount that is copied, in KiB. */
-const MAX_COPY = 2 ** 20;
+const MAX_COPY_KIB = 2 ** 20;
 
 /** A node or a job. */
 export interface StorageUser {
@@ -128,7 +128,7 @@ async function copyBind(given: string, path: string, results: readonly string[])
     .map((folder) => realpathSync(folder))
     .filter((folder) => isBelow(dirname(folder), source));
   const size = await runCommand(['du', '-sk', ...omitted.map((folder) => `--exclude=${folder}`), source]);
-  if (Number.parseInt(size) > MAX_COPY)
+  if (Number.parseInt(size) > MAX_COPY_KIB)
     throw new Error(
       `${given} is mounted writable, so it must be copied, but it has more than 1 GiB; mount it with \`:ro\`, or use a named volume`,
     );

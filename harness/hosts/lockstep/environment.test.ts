@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { onlyNamed, tracedEnvironment } from './environment.ts';
+import { variablesMatching, tracedEnvironment } from './environment.ts';
 
 const sizesOf = (env: object): string[] =>
   Object.entries(env).map(([name, value]) => `${name} ${String(value).length}`);
@@ -51,5 +51,5 @@ test('the replay of a command gets the recorded locale', () => {
 });
 
 test('only named variables and those that every run needs are inherited', () => {
-  expect(Object.keys(onlyNamed(ON_LAPTOP, ['JAVA_*']))).toEqual(['PATH', 'USER', 'JAVA_HOME', 'TZ']);
+  expect(Object.keys(variablesMatching(ON_LAPTOP, ['JAVA_*']))).toEqual(['PATH', 'USER', 'JAVA_HOME', 'TZ']);
 });

@@ -46,7 +46,7 @@ export function stableEnvironment(env: NodeJS.ProcessEnv): Record<string, string
 }
 
 /** Returns the variables whose names match one of the patterns, in which `*` is any text, and those that every run needs. */
-export function onlyNamed(env: Variables, patterns: readonly string[]): Variables {
+export function variablesMatching(env: Variables, patterns: readonly string[]): Variables {
   const named = new RegExp(`^(${patterns.map((pattern) => pattern.replaceAll('*', '.*')).join('|')})$`);
   const isKept = (name: string): boolean =>
     [named, REQUIRED_VARIABLES, OF_MACHINE, RESTORED_VARIABLES].some((each) => each.test(name));
@@ -75,7 +75,7 @@ export function tracedEnvironment(
       (usesOwnVariables || REQUIRED_VARIABLES.test(name) || Buffer.byteLength(own) === length)
     )
       return [name, own];
-    return [usesOwnVariables ? fillerFor(name) : name, standIn(name, length)];
+    return [usesOwnVariables ? fillerFor(name) : name, placeholderValue(name, length)];
   });
   const env = Object.fromEntries([...available.filter(([name]) => OF_MACHINE.test(name)), ...resized]);
   const kept = Object.entries(env).filter(([name]) => name !== 'HOME');
@@ -92,7 +92,7 @@ export function fillerFor(name: string): string {
 }
 
 /** Returns a value that does no harm if a program takes it for a path. */
-function standIn(name: string, length: number): string {
+function placeholderValue(name: string, length: number): string {
   const path = /^(TMPDIR|XDG_CACHE_HOME)$/.test(name) ? '/tmp' : '/dev/null';
   return length < path.length ? '_'.repeat(length) : path.padStart(length, '/');
 }

@@ -12,7 +12,7 @@ const BUFFERED_RECORDS = 8192;
 /** Limits the log to 64 MiB. Steps beyond this number are not recorded, but still enter the final hash. */
 const MAX_RECORDS = 8 * 1024 * 1024;
 const NO_CALL = 511;
-const MAX_GROUP = 127;
+const MAX_GROUP_NUMBER = 127;
 
 export class StepLog {
   steps = 0;
@@ -41,7 +41,10 @@ export class StepLog {
     this.#mix(now >>> 0);
     if (this.steps++ >= MAX_RECORDS) return;
     this.#buffer.writeUInt16LE(this.#low >>> 16, this.#usedBytes);
-    this.#buffer.writeUInt16LE((Math.min(group, MAX_GROUP) << 9) | (syscall & NO_CALL), this.#usedBytes + 2);
+    this.#buffer.writeUInt16LE(
+      (Math.min(group, MAX_GROUP_NUMBER) << 9) | (syscall & NO_CALL),
+      this.#usedBytes + 2,
+    );
     this.#buffer.writeUInt32LE((now / 1e6) >>> 0, this.#usedBytes + 4);
     this.#usedBytes += RECORD;
     if (this.#usedBytes === this.#buffer.length) this.#flush();

@@ -2,7 +2,7 @@
 import type { CutMode, Link, LinkCounters } from '../../../nemesis/host.ts';
 import { addressOf, type AddressedNodes } from '../sandbox/addresses.ts';
 import { runCommand } from '../sandbox/run-command.ts';
-import { MARK, SHAPER_DEVICE } from './shaper.ts';
+import { FIREWALL_MARK, SHAPER_DEVICE } from './shaper.ts';
 
 const TABLE = 'ip faultline';
 /** Name of the nftables set that holds the cut links of each mode. */
@@ -28,7 +28,7 @@ const RULES = `table ${TABLE} {
     ip daddr 127.0.0.0/8 return
     ${PASS_RESETS}
     update @offered { ip saddr . ip daddr }
-    meta mark ${MARK} return
+    meta mark ${FIREWALL_MARK} return
     goto passage
   }
   chain passage {

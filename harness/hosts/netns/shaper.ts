@@ -17,7 +17,7 @@ const TUN = '/dev/net/tun';
 /** Name of the device that packets of shaped links are sent to, and come back from. */
 export const SHAPER_DEVICE = 'faultline';
 /** Firewall mark of packets bound for the shaper device. */
-export const MARK = '0x666c';
+export const FIREWALL_MARK = '0x666c';
 
 /** Node has no `ioctl`, so Perl creates the TUN device and then executes Node with the device open. */
 const OPEN_DEVICE = `
@@ -39,15 +39,15 @@ const ROUTING_SCRIPT = `
   echo 1 > /proc/sys/net/ipv4/conf/${SHAPER_DEVICE}/accept_local
   ip route add default dev ${SHAPER_DEVICE} table 100
   ip rule add pref 200 lookup local
-  ip rule add pref 100 fwmark ${MARK} lookup 100
+  ip rule add pref 100 fwmark ${FIREWALL_MARK} lookup 100
   ip rule del pref 0
   nft -f - <<'END'
     table ip faultline_shaper {
       set shaped { type ipv4_addr . ipv4_addr; }
       chain passing { type filter hook prerouting priority mangle;
-        iifname != "${SHAPER_DEVICE}" ip saddr . ip daddr @shaped meta mark set ${MARK}; }
+        iifname != "${SHAPER_DEVICE}" ip saddr . ip daddr @shaped meta mark set ${FIREWALL_MARK}; }
       chain sent { type route hook output priority mangle;
-        ip saddr . ip daddr @shaped meta mark set ${MARK}; }
+        ip saddr . ip daddr @shaped meta mark set ${FIREWALL_MARK}; }
     }
 END`;
 

@@ -1,6 +1,6 @@
 /**
  * A node's log, one JSON object per line. Lines are written in one synchronous write at the end of each event loop
- * turn, so they survive a kill; `flush` writes them at once. After `MAX_LOG` bytes, only a final `log-full` line is
+ * turn, so they survive a kill; `flush` writes them at once. After `MAX_LOG_BYTES` bytes, only a final `log-full` line is
  * written.
  */
 import { closeSync, fstatSync, openSync, writeSync } from 'node:fs';
@@ -8,7 +8,7 @@ import type { Json } from '../../../systems/contract.ts';
 import { escapeControls } from '../../words/escape.ts';
 import type { EndOfTurn } from './end-of-turn.ts';
 
-const MAX_LOG = 64 * 1024 * 1024;
+const MAX_LOG_BYTES = 64 * 1024 * 1024;
 
 const machineTime = (): number => performance.timeOrigin + performance.now();
 
@@ -31,11 +31,11 @@ export class NodeLog {
   }
 
   write(event: string, data?: { readonly [key: string]: Json }): void {
-    if (this.#size > MAX_LOG) return;
+    if (this.#size > MAX_LOG_BYTES) return;
     const time = this.#now();
     let line = escapeControls(JSON.stringify({ time, incarnation: this.#incarnation, event, data }));
     this.#size += line.length;
-    if (this.#size > MAX_LOG) line = JSON.stringify({ time, event: 'log-full' });
+    if (this.#size > MAX_LOG_BYTES) line = JSON.stringify({ time, event: 'log-full' });
     if (this.#pending === '') this.#turn.add(this.#flush);
     this.#pending += `${line}\n`;
   }

@@ -18,9 +18,9 @@ const PAUSE_MS = 20;
 /** With more unread bytes than this, all but the last chunk are skipped. */
 const MAX_BACKLOG = 8 * 1024 * 1024;
 /** `read` blocks the event loop, so it reads at most this many bytes, from the end of the file. */
-const MAX_READ = 1024 * 1024;
+const MAX_READ_BYTES = 1024 * 1024;
 /** The maximum length of a line in `node.log`. Longer lines are complete only in `output.log`. */
-const MAX_LINE = 2000;
+const MAX_LINE_LENGTH = 2000;
 const LAST_LINES = 5;
 /** The number of recent lines to keep: enough to include a panic message that is followed by a dump of all threads. */
 const RECENT_LINES = 5000;
@@ -76,7 +76,7 @@ export class OutputLog {
 
   /** Reads the output that exists now, but not what the program adds meanwhile. */
   read(): void {
-    if (!this.#closed) this.#readLast(MAX_READ);
+    if (!this.#closed) this.#readLast(MAX_READ_BYTES);
   }
 
   /** Call after the program has ended. */
@@ -138,14 +138,14 @@ export class OutputLog {
 
   #split(text: string, isCut = false): void {
     const lines = (this.#partialLine + text).split('\n');
-    this.#partialLine = lines.pop()!.slice(0, MAX_LINE);
+    this.#partialLine = lines.pop()!.slice(0, MAX_LINE_LENGTH);
     if (this.#isMidLine) this.#isMidLine = lines.shift() === undefined;
     for (const raw of lines) {
-      const line = stripVTControlCharacters(raw).trimEnd().slice(0, MAX_LINE);
+      const line = stripVTControlCharacters(raw).trimEnd().slice(0, MAX_LINE_LENGTH);
       if (line === '') continue;
       this.#log.write(line);
       if (this.#recent.push(line) === 2 * RECENT_LINES) this.#recent.splice(0, RECENT_LINES);
-      this.#onLine(line, isCut || raw.length >= MAX_LINE);
+      this.#onLine(line, isCut || raw.length >= MAX_LINE_LENGTH);
     }
   }
 }

@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const SIGNAL_TIMEOUT_MS = 10_000;
 
 const STOPPED = 'TtZX';
-const ENDED = 'ZX';
+const ENDED_STATES = 'ZX';
 
 /** Returns a function that lists the processes in the network namespace of `file` (`network.ts`). */
 export function processesIn(file: string): () => readonly number[] {
@@ -29,7 +29,7 @@ export class Processes {
 
   /** Returns the running and stopped processes, excluding zombies. */
   list(): readonly number[] {
-    return this.#find().filter((pid) => !isAll(pid, ENDED));
+    return this.#find().filter((pid) => !isAll(pid, ENDED_STATES));
   }
 
   /** Resolves when every thread of every process has stopped. */
@@ -43,7 +43,7 @@ export class Processes {
 
   /** Kills all processes and resolves when none is left. */
   kill(): Promise<void> {
-    return this.#signal('SIGKILL', (pid) => isAll(pid, ENDED));
+    return this.#signal('SIGKILL', (pid) => isAll(pid, ENDED_STATES));
   }
 
   /** Repeats the signal until it has taken effect on every process, because processes may fork meanwhile. */

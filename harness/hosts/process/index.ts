@@ -17,7 +17,7 @@ import type {
 import type { ClientEnv, Json, NodeId, NodeStatus } from '../../../systems/contract.ts';
 import { subSeed } from '../../../nemesis/random.ts';
 import type { Host, HostOptions, ObservedMessage } from '../host.ts';
-import { act } from '../act.ts';
+import { runAction } from '../act.ts';
 import { MarkWaiters } from '../mark-waiters.ts';
 import { absoluteSystem, nodesNamed } from '../system.ts';
 import { Clients } from './clients.ts';
@@ -193,7 +193,7 @@ class ProcessHost implements Host {
   }
 
   async act(node: NodeId, name: string): Promise<Json> {
-    return act(await nodesNamed(this.#system), name, this.clientEnv(0), node);
+    return runAction(await nodesNamed(this.#system), name, this.clientEnv(0), node);
   }
 
   reached(mark: string, signal: AbortSignal): Promise<NodeId | undefined> {

@@ -30,7 +30,7 @@ export interface NodeProcessOptions {
 const START_TIMEOUT = 30_000;
 const FINAL_OUTPUT_WAIT_MS = 200;
 /** How often the size of the node's output is checked, in ms. */
-const LIMIT_INTERVAL = 500;
+const SIZE_CHECK_INTERVAL_MS = 500;
 
 export class NodeProcess implements Incarnation {
   /** The RPC connection to the process. Its calls reject when the process ends. */
@@ -42,7 +42,7 @@ export class NodeProcess implements Incarnation {
   #killed = false;
   readonly #startTimer: NodeJS.Timeout;
   /** Exit reason reported by the process, or set by the startup timeout. */
-  #lastWord: NodeEnd | undefined;
+  #exitReason: NodeEnd | undefined;
 
   constructor({ config, secret, supervisor, events, onEnd }: NodeProcessOptions) {
     const gone = deferred<true>();
@@ -60,10 +60,10 @@ export class NodeProcess implements Incarnation {
       START_TIMEOUT,
     );
     this.peer = connect<NodeApi, NodeOwner>(child, {
-      events: { ...events, ending: (end) => void (this.#lastWord = end) },
+      events: { ...events, ending: (end) => void (this.#exitReason = end) },
     });
     const output = outputFile(config);
-    const limiter = setInterval(() => limitOutput(output), LIMIT_INTERVAL).unref();
+    const limiter = setInterval(() => limitOutput(output), SIZE_CHECK_INTERVAL_MS).unref();
     const heard = new Promise((resolve) => child.once('disconnect', resolve));
     child.once('exit', async (code, signal) => {
       clearTimeout(this.#startTimer);
@@ -76,7 +76,7 @@ export class NodeProcess implements Incarnation {
       const ended = signal === null ? `it exited with code ${code}` : `it was killed by ${signal}`;
       const end = killed
         ? undefined
-        : (this.#lastWord ?? { state: 'exited', reason: describeFailure(ended, readOutputTail(output)) });
+        : (this.#exitReason ?? { state: 'exited', reason: describeFailure(ended, readOutputTail(output)) });
       // Reject the pending calls. The message is about startup, because only the startup calls report this error.
       this.peer.close(new Error(`${config.id} failed to start: ${end?.reason ?? 'it was killed'}`));
       onEnd(end);
@@ -112,7 +112,7 @@ export class NodeProcess implements Incarnation {
   }
 
   #abandon(reason: string): void {
-    this.#lastWord = { state: 'exited', reason };
+    this.#exitReason = { state: 'exited', reason };
     this.#group.kill();
   }
 }

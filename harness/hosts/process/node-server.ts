@@ -17,7 +17,7 @@ const MAX_CONNECTIONS = 1024;
 /** Maximum requests awaiting a reply. Beyond this, the oldest can no longer be answered. */
 const MAX_REQUESTS = 100_000;
 /** Maximum bytes of replies that a client has not read. Beyond this, the connection is closed. */
-const MAX_UNREAD = 64 * 1024 * 1024;
+const MAX_UNREAD_BYTES = 64 * 1024 * 1024;
 
 export interface ServerOptions {
   readonly peers: readonly NodeId[];
@@ -169,6 +169,6 @@ class Connection {
     const pieces = this.#writer.take();
     if (this.#socket.destroyed) return;
     writeAll(this.#socket, pieces);
-    if (this.#socket.writableLength > MAX_UNREAD) this.#socket.destroy();
+    if (this.#socket.writableLength > MAX_UNREAD_BYTES) this.#socket.destroy();
   }
 }

@@ -25,7 +25,7 @@ const rename = promisify(fs.rename);
 const unlink = promisify(fs.unlink);
 
 /** Maximum unsynced bytes to buffer. Beyond this, they are written immediately, without a sync. */
-const HELD_BACK = 4 * 1024 * 1024;
+const MAX_BUFFERED_BYTES = 4 * 1024 * 1024;
 /** Write-back delay in ms. Operating systems also flush dirty pages after a few seconds. */
 const WRITE_BACK = 5_000;
 
@@ -152,7 +152,7 @@ export class StoredFile {
 
   #hold(step: Step): void {
     this.#queue.push(step);
-    if (this.#heldBack > HELD_BACK) this.#readySteps = this.#queue.length;
+    if (this.#heldBack > MAX_BUFFERED_BYTES) this.#readySteps = this.#queue.length;
     this.#writeLater();
   }
 
@@ -196,7 +196,7 @@ export class StoredFile {
     } catch (cause) {
       error = cause instanceof Error ? cause.message : String(cause);
       this.#batch = [];
-      if (cause instanceof InjectedDiskError) ended = [...batch, ...this.#putBack(batch)];
+      if (cause instanceof InjectedDiskError) ended = [...batch, ...this.#requeue(batch)];
     }
     for (const step of ended) {
       if (step.kind !== 'sync' && step.kind !== 'replace') continue;
@@ -208,7 +208,7 @@ export class StoredFile {
    * Requeues the writes of a refused batch ahead of newer steps. Newer steps that were already due cannot run before
    * those writes, so they fail too and are returned.
    */
-  #putBack(batch: readonly Step[]): readonly Step[] {
+  #requeue(batch: readonly Step[]): readonly Step[] {
     const late = this.#queue.splice(0, this.#readySteps);
     this.#readySteps = 0;
     this.#health.refused(countSyncs(late));

@@ -22,7 +22,7 @@ export class ClockAndDisk {
   #hasLostPower = false;
   #isFailing = false;
   /** The disk's failure count when the program was last started. */
-  #toldBefore = 0;
+  #failuresAtStart = 0;
   #wasTold = false;
   #isDamaged = false;
 
@@ -43,7 +43,7 @@ export class ClockAndDisk {
     if (this.#hasLostPower) await this.#boot?.restart();
     this.#hasLostPower = false;
     await this.#disk.powerOn();
-    this.#toldBefore = (await this.#disk.counters()).failed;
+    this.#failuresAtStart = (await this.#disk.counters()).failed;
     this.#wasTold = false;
   }
 
@@ -64,7 +64,7 @@ export class ClockAndDisk {
     const willFail = trouble !== null && trouble.kind !== 'slow';
     this.#isFailing ||= willFail;
     await disk.trouble(trouble);
-    this.#wasTold = (await disk.counters()).failed > this.#toldBefore;
+    this.#wasTold = (await disk.counters()).failed > this.#failuresAtStart;
     this.#isFailing = willFail;
     return this.#wasTold;
   }

@@ -9,12 +9,12 @@ import { ProcessClock, type ClockSkew } from './vdso.ts';
 const POLL_INTERVAL_MS = 20;
 const TRUE: ClockSkew = { offset: 0n, since: 0n, gain: 0n };
 
-type Exclusively = (work: () => Promise<void>) => Promise<void>;
+type RunExclusively = (work: () => Promise<void>) => Promise<void>;
 
 export class ProgramClock {
   /** Returns the node's current processes. */
   readonly #processes: () => readonly number[];
-  readonly #runExclusively: Exclusively;
+  readonly #runExclusively: RunExclusively;
   readonly #clocks = new Map<number, ProcessClock>();
   #currentSkew = TRUE;
   #timer: NodeJS.Timeout | undefined;
@@ -23,14 +23,14 @@ export class ProgramClock {
   #failure: unknown;
 
   /** `exclusively` runs work while nothing else stops or resumes the processes. */
-  constructor(processes: () => readonly number[], exclusively: Exclusively = (work) => work()) {
+  constructor(processes: () => readonly number[], exclusively: RunExclusively = (work) => work()) {
     this.#processes = processes;
     this.#runExclusively = exclusively;
   }
 
   /** Sets the skew; null restores the true time. Resolves when every process of the node uses it. */
   async set(skew: Skew | null): Promise<void> {
-    this.#currentSkew = skew === null ? TRUE : shownBy(skew, Date.now());
+    this.#currentSkew = skew === null ? TRUE : toClockSkew(skew, Date.now());
     for (const clock of this.#clocks.values()) clock.set(this.#currentSkew);
     await this.#cover();
     this.#follow();
@@ -103,7 +103,7 @@ export class ProgramClock {
   }
 }
 
-function shownBy({ offset, rate }: Skew, now: number): ClockSkew {
+function toClockSkew({ offset, rate }: Skew, now: number): ClockSkew {
   return {
     offset: BigInt(Math.round(offset * 1e6)),
     since: BigInt(now) * 1_000_000n,

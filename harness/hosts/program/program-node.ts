@@ -280,7 +280,7 @@ export class ProgramNode {
   /** Runs a command to completion in the node's environment and data folder, as the node's user. */
   async run(command: Command): Promise<string> {
     this.#life.checkNotStopped();
-    const { argv, env = {} } = this.#inNode(command);
+    const { argv, env = {} } = this.#commandInNode(command);
     return this.#machine.run(argv, {
       cwd: this.#options.about.data,
       env,
@@ -326,7 +326,7 @@ export class ProgramNode {
     },
   ): NodeProcess {
     const { about, logs, disk, onLine } = this.#options;
-    const { argv, env } = this.#inNode(given, options.place);
+    const { argv, env } = this.#commandInNode(given, options.place);
     this.#spawns++;
     return (options.place.machine ?? thisMachine).spawn({
       ...options,
@@ -342,7 +342,7 @@ export class ProgramNode {
     });
   }
 
-  #inNode(command: Command, place = this.#options.place): Required<Omit<Command, 'timeout'>> {
+  #commandInNode(command: Command, place = this.#options.place): Required<Omit<Command, 'timeout'>> {
     const { argv, env = {} } = this.container?.wrap(command) ?? command;
     const { user, boot } = this.#options;
     const [program = '', ...args] = argv;

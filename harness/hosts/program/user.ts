@@ -2,7 +2,7 @@
 import { thisMachine, type NodeMachine } from './machine.ts';
 
 /** Fallback user that exists on every machine. */
-const ANYONE = 'nobody';
+const FALLBACK_USER = 'nobody';
 
 export interface User {
   /** Arguments to put before a command to run it as this user. */
@@ -20,7 +20,7 @@ export async function userFor(
   if (name === undefined || !machine.isRoot) return undefined;
   const ids = (user: string): Promise<string[]> =>
     Promise.all([machine.run(['id', '-u', user]), machine.run(['id', '-g', user])]);
-  const [uid, gid] = await ids(name).catch(() => ids(ANYONE));
+  const [uid, gid] = await ids(name).catch(() => ids(FALLBACK_USER));
   return {
     prefix: ['setpriv', `--reuid=${uid}`, `--regid=${gid}`, '--clear-groups'],
     env: { USER: name, LOGNAME: name },

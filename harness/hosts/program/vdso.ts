@@ -86,14 +86,14 @@ export class ProcessClock {
     }
     this.#write(code, CODE);
     this.#write(code, encodeWords(8n));
-    await this.#whileStill(() => functions.forEach(({ at, jump }) => this.#write(at, jump)));
+    await this.#whileStopped(() => functions.forEach(({ at, jump }) => this.#write(at, jump)));
   }
 
   /**
    * Runs `work` with all threads stopped. A thread stopped inside the replaced bytes would resume in the middle of the
    * jump instruction, so in that case the process is resumed and stopped again.
    */
-  async #whileStill(work: () => void): Promise<void> {
+  async #whileStopped(work: () => void): Promise<void> {
     const wasStopped = this.#threads().every(({ state }) => state === 'T');
     const deadline = performance.now() + STOP_TIMEOUT;
     for (;;) {

@@ -11,7 +11,7 @@ interface Follower {
 }
 
 /** How long a message is held back so that later ones overtake it, ms. */
-const HELD_BACK = { min: 10, max: 100 } as const;
+const REORDER_DELAY_MS = { min: 10, max: 100 } as const;
 
 /** One scheduled delivery of a message. A lost message has no copies; a duplicated one has two. */
 export interface Copy {
@@ -71,7 +71,7 @@ export class DirectedLink {
     if (lost || twice || late) this.mangled++;
     if (lost) return [];
     const due = this.due(now);
-    const { min, max } = HELD_BACK;
+    const { min, max } = REORDER_DELAY_MS;
     const copy = late
       ? { due: due + min + this.#random() * (max - min), heldBack: true }
       : { due, heldBack: false };

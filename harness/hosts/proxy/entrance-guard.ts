@@ -8,12 +8,12 @@ import { isSame } from './secret.ts';
 import { FrameReader, WireError, type Frame } from './wire.ts';
 
 /** Maximum length of a valid hello, in bytes. */
-const MAX_HELLO = 1024;
+const MAX_HELLO_BYTES = 1024;
 /**
  * Maximum connections awaiting a hello; beyond this the oldest is closed. The run's own connections stay silent only
  * while a node is paused.
  */
-const MAX_SILENT = 64;
+const MAX_UNIDENTIFIED_CONNECTIONS = 64;
 
 export class EntranceGuard {
   readonly #secret: string;
@@ -51,14 +51,14 @@ export class EntranceGuard {
     socket.on('data', take).on('end', leave).on('error', ignore).on('close', done);
     this.#silent.add(socket);
     const [oldest] = this.#silent;
-    if (this.#silent.size > MAX_SILENT) oldest?.destroy();
+    if (this.#silent.size > MAX_UNIDENTIFIED_CONNECTIONS) oldest?.destroy();
   }
 
   /** Returns whether the first frame is a hello with the secret, or undefined if that frame is incomplete. */
   #hasValidHello(bytes: Buffer): boolean | undefined {
     if (bytes.length < HEADER_SIZE) return undefined;
     const length = bytes.readUInt32BE(0);
-    if (length > MAX_HELLO) return false;
+    if (length > MAX_HELLO_BYTES) return false;
     if (bytes.length < HEADER_SIZE + length) return undefined;
     let first: Frame | undefined;
     try {

@@ -98,7 +98,7 @@ export class Pipe {
   /** Stops delivery permanently. Keeps reading the source in order to detect its close. */
   finish(): void {
     this.#isDone = true;
-    this.#tellQueued(this.#link.mode === 'open' ? 'down' : 'cut');
+    this.#recordQueued(this.#link.mode === 'open' ? 'down' : 'cut');
     this.#queue = [];
     this.#head = 0;
     this.#queuedBytes = 0;
@@ -240,7 +240,7 @@ export class Pipe {
     this.#blocked = !writeAll(this.#sink, pieces) && this.#sink.writableLength > 0;
   }
 
-  #tellQueued(fate: Fate): void {
+  #recordQueued(fate: Fate): void {
     if (this.#assembler.malformed) return;
     const now = performance.now();
     for (const { item, sent } of this.#queue.slice(this.#head))
@@ -248,7 +248,7 @@ export class Pipe {
   }
 
   #discardQueue(): void {
-    this.#tellQueued('cut');
+    this.#recordQueued('cut');
     this.#queue = this.#queue
       .slice(this.#head)
       .filter(({ item }) => typeof item === 'string' || item.handshake);

@@ -58,12 +58,12 @@ export class ProxiedConnection {
 
   #refuse(): void {
     this.#toServer.finish();
-    if (!this.#isRaw) this.#tellRefused();
+    if (!this.#isRaw) this.#recordRefused();
     this.#toClient.fail();
   }
 
   /** Records the messages already received as sent to a node that is down. */
-  #tellRefused(): void {
+  #recordRefused(): void {
     const said = this.#clientSocket.read() as Buffer | null;
     const now = performance.now();
     if (said !== null) this.#link.tell('down', now, now, new FrameAssembler().pieces(said));

@@ -22,7 +22,7 @@ const MAX_CONNECTIONS = 256;
 /** Maximum connections to a node's proxy address, which all links to that node share. */
 const MAX_ENTRANCE_CONNECTIONS = 2048;
 /** Maximum stalled connects per link, whose initiators may be gone. Beyond this, the oldest is reset. */
-const MAX_HELD = 256;
+const MAX_STALLED_CONNECTS = 256;
 
 export class Switchboard {
   readonly #nodes: readonly NodeId[];
@@ -101,7 +101,7 @@ export class Switchboard {
         break;
       case 'heal':
         for (const link of links) link.setMode('open');
-        for (const link of links) this.#dialHeld(link);
+        for (const link of links) this.#connectStalled(link);
         break;
       case 'shape':
         for (const link of links) link.setShape(command.shape);
@@ -165,12 +165,12 @@ export class Switchboard {
     this.#stalledConnections.set(link, held);
     held.add(passage);
     const [oldest] = held;
-    if (oldest === undefined || held.size <= MAX_HELD) return;
+    if (oldest === undefined || held.size <= MAX_STALLED_CONNECTS) return;
     held.delete(oldest);
     oldest.reset();
   }
 
-  #dialHeld(link: DirectedLink): void {
+  #connectStalled(link: DirectedLink): void {
     const held = this.#stalledConnections.get(link);
     for (const passage of held ?? []) if (passage.dial()) held?.delete(passage);
   }

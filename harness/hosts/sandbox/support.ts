@@ -42,10 +42,10 @@ let cachedSupport: Promise<SandboxSupport> | undefined;
 
 /** Tests whether sandboxes work. Concurrent calls share one attempt. */
 export function trySandbox(): Promise<SandboxSupport> {
-  return (cachedSupport ??= attempt().finally(() => (cachedSupport = undefined)));
+  return (cachedSupport ??= probeSandbox().finally(() => (cachedSupport = undefined)));
 }
 
-async function attempt(): Promise<SandboxSupport> {
+async function probeSandbox(): Promise<SandboxSupport> {
   if (process.platform !== 'linux') return supportOf('', 'this machine does not run Linux');
   const { output, complaint } = await runInSandbox(['sh', '-c', TRIAL_SCRIPT]);
   return supportOf(output, complaint);

@@ -27,12 +27,12 @@ interface File {
 }
 
 /** Decides how many pending operations of a file survive a crash, and how many bytes of the next append. */
-export type Survival = (
+export type CrashSurvival = (
   pending: number,
   nextAppend: number,
 ) => { readonly operations: number; readonly torn: number };
 
-export const LOSE_ALL: Survival = () => ({ operations: 0, torn: 0 });
+export const LOSE_ALL: CrashSurvival = () => ({ operations: 0, torn: 0 });
 
 export interface DiskOptions {
   readonly now: () => number;
@@ -97,7 +97,7 @@ export class SimDisk implements Disk {
   }
 
   /** Simulates a crash: makes the pending operations chosen by `survival` durable and drops the rest. */
-  crash(survival: Survival): void {
+  crash(survival: CrashSurvival): void {
     for (const file of this.#files.values()) {
       const { pending } = file;
       file.busyUntil = 0;

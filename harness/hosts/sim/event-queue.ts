@@ -14,7 +14,7 @@ const MAX_LIST_LENGTH = 64;
 export class EventQueue {
   /** Sentinel of the circular list. */
   readonly #end: SimEvent;
-  #inList = 0;
+  #listLength = 0;
   readonly #laterEvents = new EventHeap();
   /** Events due at or after this time go into the heap. */
   #horizon = Infinity;
@@ -63,7 +63,7 @@ export class EventQueue {
     let behind = end.next!;
     while (behind !== end && behind.time <= due) behind = behind.next!;
     insert(event, behind);
-    if (++this.#inList > MAX_LIST_LENGTH) this.#putOff();
+    if (++this.#listLength > MAX_LIST_LENGTH) this.#spillToHeap();
   }
 
   /** Cancels an event, unless it has already run. */
@@ -100,8 +100,8 @@ export class EventQueue {
   }
 
   #first(): SimEvent | undefined {
-    if (this.#inList === 0) this.#bringUp();
-    return this.#inList === 0 ? undefined : this.#end.next;
+    if (this.#listLength === 0) this.#refillFromHeap();
+    return this.#listLength === 0 ? undefined : this.#end.next;
   }
 
   #remove(event: SimEvent): void {
@@ -110,12 +110,12 @@ export class EventQueue {
     next!.previous = previous;
     event.next = undefined;
     event.previous = undefined;
-    this.#inList--;
+    this.#listLength--;
   }
 
   /** Moves the later half of the list to the heap. */
-  #putOff(): void {
-    while (this.#inList > MAX_LIST_LENGTH / 2) {
+  #spillToHeap(): void {
+    while (this.#listLength > MAX_LIST_LENGTH / 2) {
       const last = this.#end.previous!;
       this.#remove(last);
       this.#laterEvents.addFirst(last);
@@ -124,12 +124,12 @@ export class EventQueue {
   }
 
   /** Refills the empty list with the earliest events of the heap. */
-  #bringUp(): void {
-    while (this.#inList < MAX_LIST_LENGTH / 2) {
+  #refillFromHeap(): void {
+    while (this.#listLength < MAX_LIST_LENGTH / 2) {
       const event = this.#laterEvents.take();
       if (event === undefined) break;
       insert(event, this.#end);
-      this.#inList++;
+      this.#listLength++;
     }
     this.#horizon = this.#laterEvents.earliest;
   }

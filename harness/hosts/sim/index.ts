@@ -24,9 +24,9 @@ import type {
   System,
   SystemConfig,
 } from '../../../systems/contract.ts';
-import { act } from '../act.ts';
+import { runAction } from '../act.ts';
 import type { Host, HostEvent } from '../host.ts';
-import { LOSE_ALL, type Survival } from './disk.ts';
+import { LOSE_ALL, type CrashSurvival } from './disk.ts';
 import { drawsOf, type RandomDraw, type Trace } from './draws.ts';
 import { drive } from './drive.ts';
 import { EventQueue } from './event-queue.ts';
@@ -204,10 +204,10 @@ export class SimHost implements Host {
 
   /** Crashes a node. Half of all crashes lose all unsynced data; the others keep a random prefix. */
   async crash(node: NodeId): Promise<void> {
-    this.crashNow(node, this.#crashes(`${node} loses all`) < 0.5 ? LOSE_ALL : this.#someSurvives);
+    this.crashNow(node, this.#crashes(`${node} loses all`) < 0.5 ? LOSE_ALL : this.#randomSurvival);
   }
 
-  crashNow(node: NodeId, survival: Survival): void {
+  crashNow(node: NodeId, survival: CrashSurvival): void {
     this.at(node).crash(survival);
     this.#requests.disconnect(node);
   }
@@ -261,7 +261,7 @@ export class SimHost implements Host {
   }
 
   act(node: NodeId, name: string): Promise<Json> {
-    return act(this.#options.system, name, this.clientEnv(0), node, () => this.timeline.settled());
+    return runAction(this.#options.system, name, this.clientEnv(0), node, () => this.timeline.settled());
   }
 
   calm(): void {
@@ -273,7 +273,7 @@ export class SimHost implements Host {
     this.network.close();
   }
 
-  readonly #someSurvives: Survival = (pending, nextAppend) => ({
+  readonly #randomSurvival: CrashSurvival = (pending, nextAppend) => ({
     operations: Math.floor(this.#crashes('operations that survive') * (pending + 1)),
     torn: Math.floor(this.#crashes('torn bytes') * nextAppend),
   });

@@ -16,7 +16,7 @@ import { serialise, type Serialised } from './serialise.ts';
 import { HEALTHY_SETTINGS, type NetworkSettings } from './settings.ts';
 
 /** Maximum bytes held by a stalled link, and maximum messages in flight per link. The excess is dropped. */
-const MAX_HELD = 64 * 1024 * 1024;
+const MAX_STALLED_BYTES = 64 * 1024 * 1024;
 const MAX_IN_TRANSIT = 100_000;
 /** Fraction of the latency range that the shortest link uses. The longest link uses the whole range. */
 const SHORTEST_LINK_SHARE = 0.2;
@@ -24,12 +24,12 @@ const SHORTEST_LINK_SHARE = 0.2;
 const REORDER_DELAY_FACTOR = 4;
 
 /** Delivers a message to its receiver. */
-export type Arrive<Given> = (json: Message, given: Given) => void;
+export type DeliverMessage<Given> = (json: Message, given: Given) => void;
 
 /** A message in flight. Doubles as its own arrival event, to save an allocation per message. */
 export interface MessageInFlight extends SimEvent {
   readonly message: Serialised;
-  readonly arrive: Arrive<unknown>;
+  readonly arrive: DeliverMessage<unknown>;
   /** Argument for `arrive`. Storing it is cheaper than allocating a closure. */
   readonly receiver: unknown;
   /** Send time in ms, set only if there is a listener. `client` names the client involved, if any. */
@@ -112,7 +112,7 @@ export class Network {
     link: LinkState,
     message: Serialised,
     once: boolean,
-    arrive: Arrive<Given>,
+    arrive: DeliverMessage<Given>,
     given?: Given,
     client?: string,
   ): void {
@@ -120,7 +120,7 @@ export class Network {
     const { loss, duplicate, reorder } = this.#settings;
     const { shape } = link;
     const sent = this.listener === undefined ? 0 : this.#queue.now;
-    const parcel = this.#createMessage(link, message, arrive as Arrive<unknown>, given, sent, client);
+    const parcel = this.#createMessage(link, message, arrive as DeliverMessage<unknown>, given, sent, client);
     if (shape === undefined && loss + duplicate + reorder === 0) return this.#dispatch(link, parcel, false);
     if (this.#withProbability(link, 'loss', loss, shape?.loss)) {
       this.listener?.('lost', link, parcel);
@@ -137,7 +137,7 @@ export class Network {
   admit(link: LinkState, parcel: MessageInFlight): void {
     const { json, size } = parcel.message;
     if (link.cut !== undefined) {
-      if (link.cut !== 'stall' || link.heldBytes + size > MAX_HELD) {
+      if (link.cut !== 'stall' || link.heldBytes + size > MAX_STALLED_BYTES) {
         this.listener?.('cut', link, parcel);
         return;
       }
@@ -202,7 +202,7 @@ export class Network {
   #createMessage(
     link: LinkState,
     message: Serialised,
-    arrive: Arrive<unknown>,
+    arrive: DeliverMessage<unknown>,
     receiver: unknown,
     sent: number,
     client: string | undefined,

@@ -18,14 +18,14 @@ import type {
   SystemConfig,
   TimerId,
 } from '../../../systems/contract.ts';
-import { LOSE_ALL, SimDisk, type Survival } from './disk.ts';
+import { LOSE_ALL, SimDisk, type CrashSurvival } from './disk.ts';
 import type { RandomDraw } from './draws.ts';
 import type { SimEvent } from './event.ts';
 import type { EventQueue } from './event-queue.ts';
 import { asHarness, asNode, NondeterminismError, onlyInHandler } from './guard.ts';
 
 /** Maximum events queued for a paused node. Further events are dropped. */
-const MAX_WAITING = 1_000_000;
+const MAX_QUEUED_EVENTS = 1_000_000;
 
 export interface SimNodeOptions {
   readonly id: NodeId;
@@ -139,7 +139,7 @@ export class SimNode {
   }
 
   /** Ends the node immediately. `survival` decides which unsynced data remains. */
-  crash(survival: Survival): void {
+  crash(survival: CrashSurvival): void {
     this.#end('down');
     this.disk.crash(survival);
   }
@@ -156,7 +156,7 @@ export class SimNode {
 
   /** Separate from `toNode`, because capturing parameters in a closure would allocate on every call. */
   #deferCall<A, B>(handler: (node: Node, given: A, more: B) => void, given: A, more: B): void {
-    if (this.#waiting.length < MAX_WAITING) this.#waiting.push(() => this.toNode(handler, given, more));
+    if (this.#waiting.length < MAX_QUEUED_EVENTS) this.#waiting.push(() => this.toNode(handler, given, more));
   }
 
   status(): NodeStatus | undefined {
@@ -204,7 +204,7 @@ export class SimNode {
       if (error instanceof NondeterminismError) throw error;
       if (this.#generation === life) this.#fail(error);
     }
-    if (this.#failures.length > 0) this.#tellFailures();
+    if (this.#failures.length > 0) this.#deliverDiskFailures();
   }
 
   /**
@@ -212,7 +212,7 @@ export class SimNode {
    * by the time a disk fault ends. Failures of immediate retries are delayed, or a node that retries at once would loop
    * forever.
    */
-  #tellFailures(): void {
+  #deliverDiskFailures(): void {
     const failures = this.#failures;
     this.#failures = [];
     for (const failure of failures) {

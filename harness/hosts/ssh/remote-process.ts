@@ -57,7 +57,7 @@ export class RemoteProcess implements NodeProcess {
     );
     const { pid, status } = processes.start(script);
     this.#pid = pid;
-    this.gone = this.#untilGone(status);
+    this.gone = this.#waitForExit(status);
   }
 
   get recentOutput(): readonly string[] {
@@ -99,7 +99,7 @@ export class RemoteProcess implements NodeProcess {
     return { how: this.#exitDescription, isKilled: isLate };
   }
 
-  async #untilGone(exit: Promise<number>): Promise<void> {
+  async #waitForExit(exit: Promise<number>): Promise<void> {
     const { agent, processes, followed, onEnd } = this.#options;
     let failure: string | undefined;
     try {

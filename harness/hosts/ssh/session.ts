@@ -8,7 +8,7 @@ import { within } from '../../../systems/programs/wire/within.ts';
 const GREETING = 'faultline-session\n';
 /** In ms. Covers a jump host, and a key that waits for a touch. */
 const OPEN_TIMEOUT = 60_000;
-const MAX_ERROR = 2000;
+const MAX_ERROR_LENGTH = 2000;
 
 /** `ssh` uses the first value of an option, so the plan's own options take precedence over these. */
 const OPTIONS = [
@@ -49,7 +49,7 @@ export class Session {
     let errors = '';
     child.stderr
       .setEncoding('utf8')
-      .on('data', (text: string) => (errors = (errors + text).slice(-MAX_ERROR)));
+      .on('data', (text: string) => (errors = (errors + text).slice(-MAX_ERROR_LENGTH)));
     this.closed = new Promise((resolve) => {
       child.once('error', (error) => resolve(`cannot run ${program}: ${error.message}`));
       child.once('close', (code, signal) => {

@@ -4,7 +4,7 @@ import type { Answer, ClientEnv, Json, Message as Asked, NodeId } from '../../..
 import { uniform } from '../os/random.ts';
 import { setTimer } from '../os/timer.ts';
 import type { Body } from './message.ts';
-import { GREETER, type Network } from './network.ts';
+import { INIT_CLIENT, type Network } from './network.ts';
 
 /** The clock and timers of the clients, in ms. */
 export interface ClientTime {
@@ -45,7 +45,7 @@ export class Clients {
 
   /** Returns the client that initializes nodes. It uses real time even in lockstep. */
   greeter(): ClientEnv['request'] {
-    return this.#connect(REAL_TIME, GREETER);
+    return this.#connect(REAL_TIME, INIT_CLIENT);
   }
 
   /** Cancels pending timeouts, which would keep the process alive. */

@@ -2,7 +2,7 @@
 import type { Json } from '../../../history/op.ts';
 
 /** Matches numbers that `JSON.parse` may round or respell. Text without a match contains only small integers. */
-const MAY_NEED_CARE = /\d{16}|\d[.eE]|-0/;
+const INEXACT_NUMBER = /\d{16}|\d[.eE]|-0/;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 /** Numbers with a larger exponent stay in scientific notation. */
 const MAX_ZEROS = 400;
@@ -28,9 +28,9 @@ export function parseVerbatim(text: string): Json {
 }
 
 function parseWith(text: string, rewrite: (number: string) => string): Json {
-  if (!MAY_NEED_CARE.test(text)) return JSON.parse(text) as Json;
+  if (!INEXACT_NUMBER.test(text)) return JSON.parse(text) as Json;
   const rewritten = text.replace(STRING_OR_NUMBER, (token) =>
-    token.startsWith('"') || !MAY_NEED_CARE.test(token) ? token : rewrite(token),
+    token.startsWith('"') || !INEXACT_NUMBER.test(token) ? token : rewrite(token),
   );
   return JSON.parse(rewritten) as Json;
 }

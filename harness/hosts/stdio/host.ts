@@ -19,7 +19,7 @@ import { Clients } from './clients.ts';
 import { CLERKS, LabRpc, STATUS, longestDelay } from './labrpc.ts';
 import type { Lockstep } from './lockstep.ts';
 import { verbatimMessage, withId, type Body, type Message } from './message.ts';
-import { GREETER, Network, type NetworkOptions } from './network.ts';
+import { INIT_CLIENT, Network, type NetworkOptions } from './network.ts';
 import { Node } from './node.ts';
 import { services } from './services.ts';
 import type { NetworkSettings } from './settings.ts';
@@ -109,7 +109,7 @@ class StdioHost implements Host {
     this.#options = options;
     const schedule =
       lockstep && ((time: number, arrive: () => void) => void lockstep.queue.at(time, 'message', arrive));
-    const isAtOnce = (name: string): boolean => name === GREETER || this.#startingNodes.has(name);
+    const isAtOnce = (name: string): boolean => name === INIT_CLIENT || this.#startingNodes.has(name);
     const lab = options.isLab
       ? new LabRpc(uniform(subSeed(seed, 'labrpc'), branching), (message, delay) =>
           this.#network.notify(message, delay),

@@ -3,7 +3,7 @@ import type { CutMode, Shape } from '../../../nemesis/host.ts';
 import type { NetworkSettings } from './settings.ts';
 
 /** How long a message is held back so that later ones overtake it, ms. */
-const HELD_BACK = { min: 10, max: 100 } as const;
+const REORDER_DELAY_MS = { min: 10, max: 100 } as const;
 
 export class Link {
   mode: 'open' | CutMode = 'open';
@@ -38,7 +38,9 @@ export class Link {
     if (isLost || isTwice || isLate) this.mangled++;
     if (isLost) return [];
     const added = shape === null ? 0 : shape.delay + this.#random() * shape.jitter;
-    const held = isLate ? HELD_BACK.min + this.#random() * (HELD_BACK.max - HELD_BACK.min) : 0;
+    const held = isLate
+      ? REORDER_DELAY_MS.min + this.#random() * (REORDER_DELAY_MS.max - REORDER_DELAY_MS.min)
+      : 0;
     const copies = isTwice ? 2 : 1;
     return Array.from({ length: copies }, () => {
       const usual = this.#latency(latency, spread);

@@ -32,7 +32,7 @@ const REAL_TIME_LIMIT = { least: 60_000, times: 20 } as const;
  * Maximum lag behind real time, in ms, before all due events run in one batch. Nodes with timers can send messages
  * faster than they can be delivered one by one.
  */
-const MAX_BEHIND = 1000;
+const MAX_LAG_MS = 1000;
 
 export class Lockstep {
   readonly queue = new EventQueue();
@@ -95,7 +95,7 @@ export class Lockstep {
       }
       if (!this.queue.step(limit))
         throw new Error(`the run did not end within ${limit / 1000} s of virtual time`);
-      if (ahead < -MAX_BEHIND)
+      if (ahead < -MAX_LAG_MS)
         while (!this.timeline.takeSettled() && this.#timeUntilDue < 0 && this.queue.step(limit));
     }
   }

@@ -26,7 +26,7 @@ import { PERFECT_NETWORK, type NetworkSettings } from './settings.ts';
 export type Inbox = (message: Message, line: string) => boolean;
 
 /** The client that sends `init` and `topology`. */
-export const GREETER = 'c0';
+export const INIT_CLIENT = 'c0';
 
 export interface NetworkOptions {
   readonly nodes: readonly NodeId[];

@@ -16,9 +16,9 @@ import { NODE_VARIABLE } from '../lockstep/protocol.ts';
 import type { Supervisor } from '../os/supervisor.ts';
 
 /** Messages to a node are dropped while more than this many characters wait on its stdin. */
-const MAX_WAITING = 64 * 1024 * 1024;
+const MAX_PENDING_CHARS = 64 * 1024 * 1024;
 /** Longer lines on stdout are dropped. */
-const MAX_LINE = 64 * 1024 * 1024;
+const MAX_LINE_LENGTH = 64 * 1024 * 1024;
 
 export interface NodeProcessOptions {
   readonly node: NodeId;
@@ -107,7 +107,7 @@ export class NodeProcess {
 
   /** Queues a line for stdin until the end of this event-loop turn. Returns false if the buffer is full. */
   give(line: string): boolean {
-    if (this.#child.stdin.writableLength > MAX_WAITING) return false;
+    if (this.#child.stdin.writableLength > MAX_PENDING_CHARS) return false;
     if (this.#waiting.length === 0) this.#turn.add(this.#flush);
     this.#waiting.push(line);
     return true;
@@ -153,7 +153,7 @@ export class NodeProcess {
   #read(chunk: string, onLine: (line: string) => void): void {
     const lines = (this.#partialLine + chunk).split('\n');
     this.#partialLine = lines.pop()!;
-    if (this.#partialLine.length > MAX_LINE) this.#partialLine = '';
+    if (this.#partialLine.length > MAX_LINE_LENGTH) this.#partialLine = '';
     for (const line of lines) if (line !== '') onLine(line);
   }
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { CheckResult } from '../../../checkers/types.ts';
 import { HistoryFormatError } from '../../../history/reader.ts';
 import { checkLines } from '../../report/terminal/verdict.ts';
-import { failureIn } from '../failed-check.ts';
+import { firstCheckCrash } from '../failed-check.ts';
 import { prepare, type CheckRequest } from '../prepare.ts';
 import { judgePrepared } from '../judged.ts';
 import { AmbiguousHistoryError } from '../../interpret/ambiguous-history-error.ts';
@@ -33,7 +33,7 @@ export async function checkText(text: string, { map, ...options }: TextOptions =
     const prepared = await prepare(file, checkRequest, false, SILENT_PROGRESS);
     const { judged, explanation, otherChoice } = await judgePrepared(prepared, checkRequest, SILENT_PROGRESS);
     const checks = judged.checks as readonly CheckResult[];
-    const crash = failureIn(checks);
+    const crash = firstCheckCrash(checks);
     if (crash !== undefined) throw crash;
     const lines = checkLines(judged.verdict, checks, explanation);
     return [`${judged.verdict}: ${prepared.about}`, ...lines, otherChoice?.option ?? ''].join('\n');

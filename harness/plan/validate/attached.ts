@@ -7,12 +7,12 @@ import { definesClient, describesProgram, FUNCTIONS } from '../../programs/field
 import { optionValue } from '../option-value.ts';
 import { checkPlaceholders, entriesOf } from '../placeholders.ts';
 
-const FOR_STARTING =
+const STARTUP_FIELDS =
   'command processes kinds names args program bin files setup stop user version ports marks protocol'.split(
     ' ',
   );
 
-const mistake = (path: Path, message: string, hint?: string): Diagnostic[] => [
+const diagnosticAt = (path: Path, message: string, hint?: string): Diagnostic[] => [
   { path, at: 'name', message, ...(hint !== undefined && { hint }) },
 ];
 
@@ -27,7 +27,7 @@ export function checkAttached(data: unknown, named: SystemEntry | undefined): Di
       ...(hasImages(system) ? [] : ['tls']),
       ...(ownProperty(system, 'protocol') === undefined ? [] : ['login']),
     ]).flatMap((field) =>
-      mistake(
+      diagnosticAt(
         ['system', field],
         `${inBackticks(field)} applies only to a running system`,
         'add `at`, or remove this field',
@@ -35,10 +35,10 @@ export function checkAttached(data: unknown, named: SystemEntry | undefined): Di
     );
   return [
     ...(entriesOf(ownProperty(system, 'at')).length === 0
-      ? mistake(['system', 'at'], '`at` names no node')
+      ? diagnosticAt(['system', 'at'], '`at` names no node')
       : []),
-    ...given(FOR_STARTING).flatMap((field) =>
-      mistake(
+    ...given(STARTUP_FIELDS).flatMap((field) =>
+      diagnosticAt(
         ['system', field],
         `${inBackticks(field)} has no effect on a running system`,
         'remove this field, or `at`',
@@ -46,7 +46,9 @@ export function checkAttached(data: unknown, named: SystemEntry | undefined): Di
     ),
     ...['ready', 'status']
       .filter((probe) => ownProperty(ownProperty(system, probe), 'log') !== undefined)
-      .flatMap((probe) => mistake(['system', probe, 'log'], 'the output of a running system is not visible')),
+      .flatMap((probe) =>
+        diagnosticAt(['system', probe, 'log'], 'the output of a running system is not visible'),
+      ),
     ...(describesProgram(system) || named === undefined ? [] : checkNamed(system, named)),
     ...checkLogin(system, named?.attach?.takesToken === true),
     ...checkRequests(ownProperty(system, 'client')),
@@ -56,7 +58,7 @@ export function checkAttached(data: unknown, named: SystemEntry | undefined): Di
 
 function checkNamed(system: unknown, { attach, nodes, options }: SystemEntry): Diagnostic[] {
   if (attach === undefined)
-    return mistake(
+    return diagnosticAt(
       ['system', 'at'],
       `system ${inBackticks(String(ownProperty(system, 'name')))} cannot connect to running nodes`,
       'remove `name`, and describe the client with `client`',
@@ -73,10 +75,10 @@ function checkNamed(system: unknown, { attach, nodes, options }: SystemEntry): D
   });
   return [
     ...(count > nodes.max
-      ? mistake(['system', 'at'], `\`at\` has ${count} nodes, but this system has at most ${nodes.max}`)
+      ? diagnosticAt(['system', 'at'], `\`at\` has ${count} nodes, but this system has at most ${nodes.max}`)
       : []),
     ...ineffective.flatMap(([name]) =>
-      mistake(
+      diagnosticAt(
         ['system', 'options', name],
         `option ${inBackticks(name)} configures the servers, so it has no effect on a running system`,
       ),
@@ -95,25 +97,27 @@ function checkLogin(system: unknown, takesToken: boolean): Diagnostic[] {
   return [
     ...(ownProperty(client, 'password') === undefined
       ? []
-      : mistake(
+      : diagnosticAt(
           ['system', 'client', 'password'],
           'this password would be saved with each run',
           'use `system.login`',
         )),
-    ...(has('token') && has('password') ? mistake(at('token'), 'give either `token` or `password`') : []),
-    ...(has('token') && !takesToken && !definesClient(client)
-      ? mistake(at('token'), 'this client logs in with `user` and `password`')
+    ...(has('token') && has('password')
+      ? diagnosticAt(at('token'), 'give either `token` or `password`')
       : []),
-    ...(has('header') && !has('token') ? mistake(at('header'), '`header` needs `token`') : []),
+    ...(has('token') && !takesToken && !definesClient(client)
+      ? diagnosticAt(at('token'), 'this client logs in with `user` and `password`')
+      : []),
+    ...(has('header') && !has('token') ? diagnosticAt(at('header'), '`header` needs `token`') : []),
     ...((has('password') || has('token') || tls !== undefined) && ownProperty(client, 'program') !== undefined
-      ? mistake(
+      ? diagnosticAt(
           ['system', tls === undefined ? 'login' : 'tls'],
           'a client program receives only the host of each node',
           'let the program read its own settings from the environment',
         )
       : []),
     ...((ownProperty(tls, 'cert') === undefined) !== (ownProperty(tls, 'key') === undefined)
-      ? mistake(['system', 'tls'], '`cert` and `key` must be given together')
+      ? diagnosticAt(['system', 'tls'], '`cert` and `key` must be given together')
       : []),
   ];
 }
@@ -133,7 +137,7 @@ function checkRequests(client: unknown): Diagnostic[] {
       ([, request]) => request !== undefined && !hasKey(request) && !hasKey(ownProperty(client, 'headers')),
     )
     .flatMap(([path]) =>
-      mistake(
+      diagnosticAt(
         ['system', 'client', ...path],
         'this request has no `{key}`, so it would use the data of earlier runs',
         "`{key}` starts with the run's prefix; for an operation without a key, it is the prefix alone",
@@ -155,7 +159,7 @@ function checkFaults(data: unknown, isDescribed: boolean): Diagnostic[] {
     const path = ['system', 'faults', fault];
     if (commands === undefined)
       return usesOf(fault, data).flatMap((use) =>
-        mistake(
+        diagnosticAt(
           use,
           `a running system needs commands for fault ${inBackticks(fault)}`,
           `add \`system.faults.${fault}\` with \`start\` and \`stop\``,
@@ -167,7 +171,7 @@ function checkFaults(data: unknown, isDescribed: boolean): Diagnostic[] {
     return [
       ...checkPlaceholders(path, commands, words),
       ...(isBlind
-        ? mistake(
+        ? diagnosticAt(
             path,
             'nothing shows whether this fault takes effect',
             isOfLinks ? 'add `seen`' : 'add `seen`, or `ready` or `status` to the system',

@@ -13,7 +13,7 @@ const PATH = ['system', 'client'];
 /** The kinds of client. Exactly one must be given. */
 const KINDS = ['http', 'module', 'program', 'sql'];
 /** The kinds of client to which a field applies. */
-const APPLIES_TO: { readonly [field: string]: readonly string[] } = {
+const CLIENT_KINDS_BY_FIELD: { readonly [field: string]: readonly string[] } = {
   ...Object.fromEntries([...FUNCTIONS, 'requests', 'refused', 'headers'].map((field) => [field, ['http']])),
   ...Object.fromEntries(Object.keys(sqlFields).map((field) => [field, ['sql']])),
   port: ['sql'],
@@ -44,7 +44,7 @@ export function checkClient(client: unknown): Diagnostic[] {
         : `${kinds.map(inBackticks).join(' and ')} are mutually exclusive`;
     return [{ path: PATH, at: 'value', message, expected: 'one of http, module, program, sql' }];
   }
-  const foreign = Object.entries(APPLIES_TO)
+  const foreign = Object.entries(CLIENT_KINDS_BY_FIELD)
     .filter(([field, kinds]) => ownProperty(client, field) !== undefined && !kinds.includes(kind))
     .map(([field, kinds]): Diagnostic => {
       const message = `${inBackticks(field)} applies only to a client with ${kinds.map(inBackticks).join(' or ')}`;

@@ -9,7 +9,7 @@ import { entriesOf } from '../placeholders.ts';
 import { entryOfSystem } from '../program.ts';
 
 /** Fields that apply only to nodes that run a local executable instead of an image. */
-const FOR_EXECUTABLES = ['program', 'bin', 'version', 'ports'];
+const EXECUTABLE_ONLY_FIELDS = ['program', 'bin', 'version', 'ports'];
 const FROM_COMPOSE = ['command', 'processes', 'image'];
 
 const diagnostic = (path: Path, message: string, hint: string): Diagnostic => ({
@@ -65,7 +65,7 @@ export function checkContainers(
   if (!hasImages(system)) return diagnostics;
   return [
     ...diagnostics,
-    ...refuse(top, FOR_EXECUTABLES, 'does not apply to images', 'remove this field'),
+    ...refuse(top, EXECUTABLE_ONLY_FIELDS, 'does not apply to images', 'remove this field'),
     ...refuse(
       top,
       ['at', 'machines'],

@@ -1,11 +1,11 @@
 /** Classifies and validates the results of custom clients' operations. */
 import type { Invocation } from '../../../systems/contract.ts';
 
-const WITHOUT_RESULT = ['put', 'append', 'delete', 'add', 'enqueue', 'transfer'];
+const FUNCTIONS_WITHOUT_RESULT = ['put', 'append', 'delete', 'add', 'enqueue', 'transfer'];
 
 /** Whether the operation is an unconditional write that returns nothing. Writes to logs and streams return a position. */
 export function hasNoResult({ f, object }: Invocation): boolean {
-  return WITHOUT_RESULT.includes(f) && object !== 'stream' && !(f === 'append' && object === 'log');
+  return FUNCTIONS_WITHOUT_RESULT.includes(f) && object !== 'stream' && !(f === 'append' && object === 'log');
 }
 
 const MAX_DEPTH = 100;

@@ -1,6 +1,6 @@
 /** The page that lists the runs and campaigns of a results folder. `page/filter.ts` filters its rows. */
 import { count } from '../../words/text.ts';
-import { cut } from '../counterexample.ts';
+import { truncateText } from '../counterexample.ts';
 import { code, link, narrowColumn, numberColumn, table, utc } from './components.ts';
 import { badge, pageHtml, type Section, type Status } from './document.ts';
 import { joinContent, markup, type Content, type Markup } from './markup.ts';
@@ -79,7 +79,7 @@ function listSection(kind: string, unit: string, rows: readonly ResultRow[]): Se
 function findingList(findings: readonly string[]): Content {
   const others = findings.slice(MAX_FINDINGS);
   return [
-    joinContent(findings.slice(0, MAX_FINDINGS).map(cut), markup` <br>`),
+    joinContent(findings.slice(0, MAX_FINDINGS).map(truncateText), markup` <br>`),
     // The hidden text lets the filter find the others.
     others.length > 0 &&
       markup` <span class="soft">and ${others.length} more</span><span hidden> ${others.join(' ')}</span>`,

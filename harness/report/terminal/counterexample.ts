@@ -15,7 +15,7 @@ const MAX_CONFIGURATIONS = 5;
 const ROWS_FOR_STATES = 30;
 const COLUMNS_FOR_REMARKS = 100;
 /** Of a series of identical operations, such as counter increments, this many are shown, plus the last. */
-const MAX_ALIKE = 2;
+const MAX_IDENTICAL_OPERATIONS = 2;
 
 /** The noun for the object that each model describes. */
 const OBJECT_NOUNS: { readonly [model: string]: string } = {
@@ -90,7 +90,9 @@ function withoutAlike(operations: readonly OperationDetails[]): readonly Operati
   }
   const shown = new Set(
     [...groups.values()].flatMap((group) =>
-      group.length > MAX_ALIKE + 2 ? [...group.slice(0, MAX_ALIKE), group.at(-1)!] : group,
+      group.length > MAX_IDENTICAL_OPERATIONS + 2
+        ? [...group.slice(0, MAX_IDENTICAL_OPERATIONS), group.at(-1)!]
+        : group,
     ),
   );
   return operations.filter((operation) => shown.has(operation));

@@ -77,7 +77,7 @@ export const lessLoad: Pass = {
         const half = Math.floor(plan.workload[field] / 2);
         if (half < 1 || !Number.isFinite(half)) break;
         const less = { ...plan, workload: { ...plan.workload, [field]: half } };
-        const next = await firstOf(best, underSeeds(less, SEEDS_PER_LOAD), attempt);
+        const next = await firstOf(best, plansForSeeds(less, SEEDS_PER_LOAD), attempt);
         if (next === undefined) break;
         best = next;
       }
@@ -87,7 +87,7 @@ export const lessLoad: Pass = {
 };
 
 /** Returns `count` plans: the original, then copies with the following seeds. */
-function underSeeds(plan: Plan, count: number): Plan[] {
+function plansForSeeds(plan: Plan, count: number): Plan[] {
   return Array.from({ length: count }, (_, nth) =>
     nth === 0 ? plan : { ...plan, seed: (plan.seed + nth) % 2 ** 32, seeds: {} },
   );

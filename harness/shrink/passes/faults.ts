@@ -16,7 +16,7 @@ export const fewerFaults: Pass = {
 };
 
 /** Number of faults to try alone. */
-const MAX_ALONE = 6;
+const MAX_FAULTS_TRIED_ALONE = 6;
 
 /** Tries the longest faults alone, which for a failure with one cause takes fewer runs than halving the list. */
 export const singleFault: Pass = {
@@ -25,13 +25,13 @@ export const singleFault: Pass = {
     const { plan } = from;
     if (listedFaults(plan).length < 2) return from;
     const longest = listedFaults(plan).toSorted((a, b) => b.until - b.at - (a.until - a.at));
-    const candidates = longest.slice(0, MAX_ALONE).map((fault) => withSchedule(plan, [fault]));
+    const candidates = longest.slice(0, MAX_FAULTS_TRIED_ALONE).map((fault) => withSchedule(plan, [fault]));
     return (await firstOf(from, candidates, attempt)) ?? from;
   },
 };
 
 /** Above this number of faults, `movedFault` would need too many runs. */
-const MAX_MOVED = 3;
+const MAX_FAULTS_TO_MOVE = 3;
 
 /**
  * Tries each fault alone on other nodes. An earlier fault is often needed only because it moved a role, such as the
@@ -41,7 +41,7 @@ export const movedFault: Pass = {
   name: 'a single fault on another node',
   async shrink(from, attempt) {
     const { plan } = from;
-    if (listedFaults(plan).length < 2 || listedFaults(plan).length > MAX_MOVED) return from;
+    if (listedFaults(plan).length < 2 || listedFaults(plan).length > MAX_FAULTS_TO_MOVE) return from;
     const nodes = nodeNames(plan);
     const candidates = listedFaults(plan)
       .toReversed()

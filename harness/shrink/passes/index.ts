@@ -12,9 +12,9 @@ import {
   fewerKeys,
   fewerOperations,
   mergedClients,
-  noGaps,
+  removeUnusedIds,
   everySecondOperation,
-  thinnedAround,
+  thinAroundCounterexample,
   untilViolation,
 } from './operations.ts';
 import { fewerQueued } from './queued.ts';
@@ -69,7 +69,7 @@ export function passesFor(system: SystemEntry, checker: string, trial: Trial): r
     fewerOperations,
     fewerFaults,
     shorterRun,
-    noGaps,
+    removeUnusedIds,
     fewerSteps,
     fewerOperations,
     mergedClients,
@@ -119,7 +119,7 @@ function programPasses(leastNodes: number, isDeterministic: boolean): readonly P
     fewerClients,
     closedGaps(LARGE_GAP_SHARE),
     fewerOperations,
-    noGaps,
+    removeUnusedIds,
     shorterRun,
     roundTimes,
   ];
@@ -136,7 +136,7 @@ function maelstromPasses(checker: string): readonly Pass[] {
     untilViolation,
     endsWithViolation,
     counterexample,
-    thinnedAround,
+    thinAroundCounterexample,
     // The next two passes apply only if the plan still generates its faults and operations.
     fewerLanes,
     lessLoad,
@@ -146,7 +146,7 @@ function maelstromPasses(checker: string): readonly Pass[] {
     plainMessages,
     fewerOperations,
     fewerNodes(1),
-    noGaps,
+    removeUnusedIds,
     shorterRun,
     closedGaps(),
     shorterRun,

@@ -72,7 +72,7 @@ export const everySecondOperation: Pass = {
  * Keeps the counterexample's operations, and repeatedly keeps only every eighth or every second of the others. Unlike
  * `everySecondOperation`, this pass never removes the operations that show the violation.
  */
-export const thinnedAround: Pass = {
+export const thinAroundCounterexample: Pass = {
   name: 'most other operations',
   async shrink(from, attempt) {
     for (let best = from; ;) {
@@ -160,7 +160,7 @@ export const mergedClients: Pass = {
  * of them makes the failure disappear, the pass also tries plans that remove only keys, only clients, or only some of
  * either.
  */
-export const noGaps: Pass = {
+export const removeUnusedIds: Pass = {
   name: 'unused clients and keys',
   async shrink(from, attempt) {
     const { plan } = from;

@@ -5,7 +5,15 @@ import { catalogue } from '../../plan/test-catalogue.ts';
 import { scheduledFault, stringifyPlan, type Plan } from '../../plan/index.ts';
 import { momentsOf, withSchedule } from '../change.ts';
 import type { Pass } from '../failing.ts';
-import { attempts, cut, failingRun, operation, pause, planOf, type Fault } from '../testing/oracle.ts';
+import {
+  attempts,
+  partitionBetween,
+  failingRun,
+  operation,
+  pause,
+  planOf,
+  type Fault,
+} from '../testing/oracle.ts';
 import { fewerLanes, lessLoad, fasterSeed } from './drawn.ts';
 import { fewerFaults, movedFault, shorterFaults, simplerFaults, singleFault } from './faults.ts';
 import { fewerNodes } from './nodes.ts';
@@ -14,9 +22,9 @@ import {
   fewerKeys,
   fewerOperations,
   mergedClients,
-  noGaps,
+  removeUnusedIds,
   everySecondOperation,
-  thinnedAround,
+  thinAroundCounterexample,
 } from './operations.ts';
 import { defaultOptions, fewerBugs, lowCounts, onlyCheck, plainMessages, plainNetwork } from './settings.ts';
 import { closedGaps, roundTimes, shorterRun } from './times.ts';
@@ -25,7 +33,7 @@ const plan = planOf({
   operations: Array.from({ length: 20 }, (_, i) => operation(500 + i * 100, i % 5, `k${(i % 4) + 1}`)),
   schedule: [
     pause(600, 900, 'n1', 'n4'),
-    cut(1000, 2000, 'n1-n2', 'n1-n3', 'n4-n5'),
+    partitionBetween(1000, 2000, 'n1-n2', 'n1-n3', 'n4-n5'),
     pause(3000, 4000, 'n2'),
   ],
 });
@@ -58,9 +66,9 @@ test.each([
   fewerKeys,
   fewerOperations,
   mergedClients,
-  noGaps,
+  removeUnusedIds,
   everySecondOperation,
-  thinnedAround,
+  thinAroundCounterexample,
   plainNetwork,
   fewerBugs,
   closedGaps(),
@@ -88,7 +96,7 @@ test('the longest fault is tried alone first', async () => {
 });
 
 test('a fault that only moved the leader is removed by moving the other fault', async () => {
-  const from = withSchedule(plan, [pause(600, 900, 'n1'), cut(1000, 2000, 'n2-n3', 'n2-n4')]);
+  const from = withSchedule(plan, [pause(600, 900, 'n1'), partitionBetween(1000, 2000, 'n2-n3', 'n2-n4')]);
   const cutsLeader = (of: Plan): boolean => {
     const leader = faults(of).some(({ effect }) => effect.fault === 'pause') ? 'n2' : 'n1';
     return faults(of).some(
@@ -96,7 +104,9 @@ test('a fault that only moved the leader is removed by moving the other fault', 
     );
   };
   expect(faults(await after(fewerFaults, from, cutsLeader))).toHaveLength(2);
-  expect(faults(await after(movedFault, from, cutsLeader))).toEqual([cut(1000, 2000, 'n1-n2', 'n1-n3')]);
+  expect(faults(await after(movedFault, from, cutsLeader))).toEqual([
+    partitionBetween(1000, 2000, 'n1-n2', 'n1-n3'),
+  ]);
 });
 
 describe('operations', () => {
@@ -107,7 +117,7 @@ describe('operations', () => {
     const { run } = failingRun(plan);
     const from = { plan, run: { ...run, checks: [{ ...run.checks[0]!, details }] } };
     const { attempt, tried } = attempts(() => true);
-    await thinnedAround.shrink(from, attempt);
+    await thinAroundCounterexample.shrink(from, attempt);
     expect(operations(tried[0]!)).toEqual([0, 5, 9, 17].map((index) => operations(plan)[index]));
   });
   test('shrinking removes the operations of unneeded clients', async () => {
@@ -142,11 +152,11 @@ describe('operations', () => {
       ...plan,
       workload: { ...plan.workload, operations: [operation(0, 3, 'k2'), operation(1, 7, 'k9')] },
     };
-    const left = await after(noGaps, few, () => true);
+    const left = await after(removeUnusedIds, few, () => true);
     expect(left.workload).toMatchObject({ clients: 2, keys: 2 });
     expect(operations(left)).toEqual([operation(0, 0, 'k1'), operation(1, 1, 'k2')]);
     // If the failure needs all ten clients, only the keys are reduced.
-    const keysOnly = await after(noGaps, few, (p) => p.workload.clients === 10);
+    const keysOnly = await after(removeUnusedIds, few, (p) => p.workload.clients === 10);
     expect(keysOnly.workload).toMatchObject({ clients: 10, keys: 2 });
   });
 });

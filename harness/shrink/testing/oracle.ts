@@ -15,7 +15,7 @@ export const operation = (at: number, client: number, key: string, value = `v${a
 });
 
 /** Returns a partition that cuts both directions between each pair, such as `n1-n2`. */
-export function cut(at: number, until: number, ...pairs: string[]): Fault {
+export function partitionBetween(at: number, until: number, ...pairs: string[]): Fault {
   const links = pairs.flatMap((pair) => {
     const [from, to] = pair.split('-');
     return [

@@ -3,17 +3,17 @@ import { moment } from '../../words/text.ts';
 import { numberCell, span, type Line } from '../spans.ts';
 
 /** Text is truncated to this length, which is more than any terminal can show. */
-const MAX_TEXT = 500;
+const MAX_TEXT_LENGTH = 500;
 
 /** Formats one log line. `epoch` is the start of the run as a Unix time in ms. */
 export function logLine(text: string, epoch: number): Line {
   const read = parseLogLine(text);
-  if (read === undefined) return [span(text.slice(0, MAX_TEXT), 'dim')];
-  const data = read.data === undefined ? '' : JSON.stringify(read.data).slice(0, MAX_TEXT);
+  if (read === undefined) return [span(text.slice(0, MAX_TEXT_LENGTH), 'dim')];
+  const data = read.data === undefined ? '' : JSON.stringify(read.data).slice(0, MAX_TEXT_LENGTH);
   return [
     numberCell(moment(Math.max(0, read.time - epoch)), 11, 'dim'),
     span('  '),
-    span(read.event.slice(0, MAX_TEXT), 'bold'),
+    span(read.event.slice(0, MAX_TEXT_LENGTH), 'bold'),
     span(` ${data}`),
   ];
 }

@@ -6,7 +6,7 @@ import { sideBySide, cell, line, numberCell, span, wrapText, type Line } from '.
 import { isSameFault, type Comparison, type Difference, type HistoryDivergence } from './compare.ts';
 import { momentText } from './op-lines.ts';
 import type { Window } from './windows.ts';
-import { metSpan, verdictSpan } from './words.ts';
+import { expectationSpan, verdictSpan } from './words.ts';
 
 /** The maximum number of faults to list. */
 const MAX_FAULTS = 30;
@@ -50,7 +50,7 @@ function verdictLine(verdict: RunVerdict | undefined): readonly Line[] {
     [
       verdictSpan(verdict.verdict),
       span(', '),
-      metSpan(verdict),
+      expectationSpan(verdict),
       span(` · ${verdict.host}, seed ${verdict.seed}`, 'dim'),
     ],
   ];

@@ -173,7 +173,7 @@ export class CounterexamplePane implements Pane {
     const below = [
       [],
       ...(step === undefined
-        ? noOrder(shown, columns)
+        ? whyNoOrder(shown, columns)
         : stepLines(shown, step, `step ${this.#step} of ${this.#steps.length - 1}`, columns)),
     ];
     const processes = timelineLines(layout, blocked, progress, undefined, from, columns);
@@ -256,7 +256,7 @@ function stepLines(shown: Counterexample, step: Step, place: string, width: numb
 }
 
 /** Explains why there is nothing to step through: the counterexample was truncated, or the model is unknown. */
-function noOrder(shown: Counterexample, width: number): readonly Line[] {
+function whyNoOrder(shown: Counterexample, width: number): readonly Line[] {
   const operation = shown.operations.find(({ id }) => id === shown.blocked);
   return wrapText(
     `Nothing explains op ${shown.blocked}, process ${operation?.process}: ${operation?.text}. Stepping is not available, because there are too many operations or the plan's model is unknown.`,

@@ -6,7 +6,7 @@ import type { Row } from './rows.ts';
 import { lanesOf, type Window } from './windows.ts';
 
 /** Values are truncated to this length, which is more than any screen can show. */
-const MAX_VALUE = 400;
+const MAX_VALUE_LENGTH = 400;
 /** The maximum number of fault columns in the gutter. */
 const MAX_LANES = 4;
 
@@ -51,7 +51,7 @@ export class OpTable {
         mark(true, '!'),
         numberCell(String(at), indexWidth),
         span(`  invalid op: ${row.problem}: `, 'bad'),
-        span(row.text.slice(0, MAX_VALUE)),
+        span(row.text.slice(0, MAX_VALUE_LENGTH)),
       ];
     }
     const { op } = row;
@@ -93,13 +93,13 @@ function operationSpans(op: Op, isChosen: boolean): readonly Span[] {
     ...(key === undefined ? [] : [span(` ${key}`, style)]),
     ...(value === undefined ? [] : [span(` ${valueText(value)}`, style)]),
     ...(node === undefined ? [] : [span(` · ${node}`, 'dim')]),
-    ...(error === undefined ? [] : [span(` · ${error.slice(0, MAX_VALUE)}`, 'unsure')]),
+    ...(error === undefined ? [] : [span(` · ${error.slice(0, MAX_VALUE_LENGTH)}`, 'unsure')]),
   ];
 }
 
 function valueText(value: Json): string {
   const text = formatValue(value);
-  return text.length > MAX_VALUE ? `${text.slice(0, MAX_VALUE)}…` : text;
+  return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text;
 }
 
 /** Formats ns as `1.529337 s`. Microsecond precision distinguishes neighboring ops. */

@@ -12,7 +12,7 @@ import type { HistorySource } from './history-source.ts';
 import { momentText } from './op-lines.ts';
 import type { Run } from './run.ts';
 import { TextPane } from './text-pane.ts';
-import { WAY_STYLES } from './way-styles.ts';
+import { TRACE_LINE_STYLES } from './way-styles.ts';
 import { startingAt, windowsAt } from './windows.ts';
 
 /** The margin around the op for log lines, in ns. */
@@ -21,7 +21,7 @@ const LOG_MARGIN = 50e6;
 const MAX_DISTANCE = 20_000;
 const ROWS_PER_READ = 500;
 /** The maximum number of characters to show of a value. */
-const MAX_TEXT = 20_000;
+const MAX_TEXT_LENGTH = 20_000;
 
 /** Creates the pane for the op in row `at`. Calls `changed` when more data has loaded. */
 export function opPane(run: Run, at: number, changed: () => void): TextPane {
@@ -55,7 +55,8 @@ function fieldLines(op: Op, width: number): readonly Line[] {
   const fields = { time: momentText(time), ...rest };
   return Object.entries(fields).flatMap(([name, value]) => {
     const text = typeof value === 'string' ? value : formatValue(value);
-    const cut = text.length > MAX_TEXT ? `${text.slice(0, MAX_TEXT)}… (${text.length} characters)` : text;
+    const cut =
+      text.length > MAX_TEXT_LENGTH ? `${text.slice(0, MAX_TEXT_LENGTH)}… (${text.length} characters)` : text;
     return wrapText(cut, Math.max(10, width - 11)).map((part, row): Line => [
       span(`  ${(row === 0 ? name : '').padEnd(9)}`, 'dim'),
       ...part,
@@ -118,7 +119,7 @@ function messageRenderer(
     if (way === undefined) return [line('No messages of this op were stored.', 'dim'), []];
     return [
       line('Its messages:', 'bold'),
-      ...drawTrace(way, width).map(({ text, kind }) => line(text, WAY_STYLES[kind])),
+      ...drawTrace(way, width).map(({ text, kind }) => line(text, TRACE_LINE_STYLES[kind])),
       [],
     ];
   };

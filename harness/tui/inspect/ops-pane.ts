@@ -90,7 +90,7 @@ export class OpsPane implements Pane {
         this.filterBy('');
         return true;
       case 'g':
-        this.#askPlace();
+        this.#promptForPosition();
         return true;
       case 'v':
         this.#nextViolation();
@@ -197,7 +197,7 @@ export class OpsPane implements Pane {
     return history.isComplete ? unknownFault(parsed.filter, text, windows) : undefined;
   }
 
-  #askPlace(): void {
+  #promptForPosition(): void {
     this.#host.ask({
       label: 'go to',
       text: '',

@@ -64,7 +64,7 @@ export class Prompt {
         this.#cursor = 0;
         return true;
       case 'ctrl-w':
-        this.#dropWord();
+        this.#deleteWord();
         return true;
       default:
         if ([...name].length === 1) this.type(name);
@@ -103,7 +103,7 @@ export class Prompt {
     return this.#characters.join('');
   }
 
-  #dropWord(): void {
+  #deleteWord(): void {
     const end = this.#cursor;
     while (this.#cursor > 0 && this.#characters[this.#cursor - 1] === ' ') this.#cursor--;
     while (this.#cursor > 0 && this.#characters[this.#cursor - 1] !== ' ') this.#cursor--;

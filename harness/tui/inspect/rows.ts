@@ -11,7 +11,7 @@ export type Row =
   | { readonly kind: 'broken'; readonly text: string; readonly problem: string };
 
 /** The maximum number of characters to keep of a malformed line. */
-const MAX_BROKEN = 2000;
+const MAX_MALFORMED_LENGTH = 2000;
 
 /** Parses rows from bytes, with caches that speed up later rows. */
 export class RowReader {
@@ -23,7 +23,11 @@ export class RowReader {
     const fast = this.#fastParser.read(from);
     if (fast?.index === index && this.#fastParser.end === to) return { kind: 'op', op: fast };
     const text = buffer.toString('utf8', from, to);
-    const broken = (problem: string): Row => ({ kind: 'broken', text: text.slice(0, MAX_BROKEN), problem });
+    const broken = (problem: string): Row => ({
+      kind: 'broken',
+      text: text.slice(0, MAX_MALFORMED_LENGTH),
+      problem,
+    });
     let value: unknown;
     try {
       value = JSON.parse(text);

@@ -9,7 +9,7 @@ import { cell, numberCell, span, wrapText, type Line } from '../spans.ts';
 import { Cursor } from './cursor.ts';
 import type { Pane, Size, PaneHost } from './pane.ts';
 import { stateOf, type RunPlace, type RunState } from './runs.ts';
-import { metSpan, verdictSpan } from './words.ts';
+import { expectationSpan, verdictSpan } from './words.ts';
 
 const SLICE_MS = 8;
 
@@ -129,17 +129,17 @@ export class RunsPane implements Pane {
     if ('problem' in state) {
       return [
         ...begin,
-        cell(whenText(place.started, widths.when), widths.when, 'dim'),
+        cell(formatLocalTime(place.started, widths.when), widths.when, 'dim'),
         cell('?', VERDICT_WIDTH, 'unsure'),
         cell(state.problem, EXPECTATION_WIDTH, 'unsure'),
         span(place.name, isChosen ? 'bold' : 'plain'),
       ];
     }
     const { plan, seed, host, started, verdict, pattern, ops, interrupted } = state.headline;
-    const met = metSpan(state.headline);
+    const met = expectationSpan(state.headline);
     return [
       ...begin,
-      cell(whenText(new Date(started), widths.when), widths.when, 'dim'),
+      cell(formatLocalTime(new Date(started), widths.when), widths.when, 'dim'),
       cell(verdictSpan(verdict).text, VERDICT_WIDTH, verdictSpan(verdict).style),
       cell(met.text, EXPECTATION_WIDTH, met.style),
       cell(plan, widths.plan, isChosen ? 'bold' : 'plain'),
@@ -186,7 +186,7 @@ function widthsFor(columns: number): Widths {
 }
 
 /** Formats a date in the local time zone. */
-function whenText(date: Date, width: number): string {
+function formatLocalTime(date: Date, width: number): string {
   if (Number.isNaN(date.getTime())) return '';
   const two = (n: number): string => String(n).padStart(2, '0');
   const text = `${date.getFullYear()}-${two(date.getMonth() + 1)}-${two(date.getDate())} ${two(date.getHours())}:${two(date.getMinutes())}`;

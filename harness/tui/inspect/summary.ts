@@ -8,7 +8,7 @@ import type { RunVerdict } from '../../store/verdict.ts';
 import { cell, line, numberCell, span, wrapText, type Line } from '../spans.ts';
 import type { Findings } from './judging.ts';
 import type { Run } from './run.ts';
-import { metSpan, verdictSpan } from './words.ts';
+import { expectationSpan, verdictSpan } from './words.ts';
 
 /** Renders the summary. `hint` is shown for a history that has no verdict. */
 export function summaryLines(run: Run, width: number, hint?: string): readonly Line[] {
@@ -19,7 +19,7 @@ export function summaryLines(run: Run, width: number, hint?: string): readonly L
     [
       verdictSpan(verdict.verdict, verdict.verdict.toUpperCase()),
       span(', '),
-      metSpan(verdict),
+      expectationSpan(verdict),
       span(` · ${count(verdict.ops)} operations${verdict.interrupted ? ' · interrupted' : ''}`),
     ],
     [span(`plan ${verdict.plan} · seed ${verdict.seed} · host ${verdict.host} · ${verdict.started}`, 'dim')],

@@ -2,7 +2,7 @@
 import type { DrawnLine } from '../../messages/diagram.ts';
 import type { Style } from '../spans.ts';
 
-export const WAY_STYLES: { readonly [kind in DrawnLine['kind']]: Style } = {
+export const TRACE_LINE_STYLES: { readonly [kind in DrawnLine['kind']]: Style } = {
   head: 'bold',
   message: 'plain',
   lost: 'bad',

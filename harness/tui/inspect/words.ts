@@ -11,6 +11,6 @@ export function verdictSpan(verdict: Verdict, text: string = verdict): Span {
 }
 
 /** Renders "as expected", or the verdict that the plan expected instead. */
-export function metSpan({ met, expect }: { readonly met: boolean; readonly expect: string }): Span {
+export function expectationSpan({ met, expect }: { readonly met: boolean; readonly expect: string }): Span {
   return met ? span('as expected', 'good') : span(`expected ${expect}`, 'bad');
 }

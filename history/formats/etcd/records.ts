@@ -21,7 +21,7 @@ export interface Change {
 }
 
 /** Reports hold a value of this many bytes or more as a hash, except in the request of a transaction. */
-const HASHED_FROM = 20;
+const MIN_HASHED_BYTES = 20;
 
 export function isEtcdRequest(input: Json | undefined): boolean {
   const { Type: type } = fields(input);
@@ -138,7 +138,7 @@ function valueOf(holder: Json | undefined): string {
   const { Value: value, Hash: hash } = fields(fields(holder)['Value']);
   if (integer(hash) !== 0) return `hash ${integer(hash)}`;
   const bytes = Buffer.from(text(value));
-  if (bytes.length < HASHED_FROM) return text(value);
+  if (bytes.length < MIN_HASHED_BYTES) return text(value);
   // 32-bit FNV-1a
   return `hash ${bytes.reduce((sum, byte) => Math.imul(sum ^ byte, 0x01000193) >>> 0, 0x811c9dc5)}`;
 }

@@ -32,7 +32,7 @@ export type ScanResult =
   | { readonly state: 'damaged'; readonly offset: number };
 
 /** Returns the handles of the chunks stored on this disk. */
-export function handlesOn(disk: Disk): readonly Handle[] {
+export function storedHandles(disk: Disk): readonly Handle[] {
   return disk.list().flatMap((file) => (file.startsWith(PREFIX) ? [Number(file.slice(PREFIX.length))] : []));
 }
 

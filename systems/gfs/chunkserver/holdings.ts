@@ -4,7 +4,7 @@ import type { Bugs } from '../bugs.ts';
 import type { MarkingEnv } from '../marks.ts';
 import { toWireMessage, type Handle, type ReplicaReport, type Message } from '../messages.ts';
 import type { Settings } from '../settings.ts';
-import { handlesOn } from './chunk-file.ts';
+import { storedHandles } from './chunk-file.ts';
 import { Chunk } from './chunk.ts';
 import type { ChunkPrimary } from './primary.ts';
 import { PushBuffer } from './push-buffer.ts';
@@ -25,7 +25,7 @@ export class Holdings {
   }
 
   recover(): void {
-    for (const handle of handlesOn(this.env.disk)) {
+    for (const handle of storedHandles(this.env.disk)) {
       const chunk = this.#createChunk(handle);
       const found = chunk.recover(!this.bugs.has('no-checksum'));
       if (found === undefined) chunk.file.remove();

@@ -23,7 +23,7 @@ import {
   type ToPrimary,
   type Version,
 } from '../messages.ts';
-import { MAX_ORDERED, MAX_PIECE, type Response } from '../requests.ts';
+import { MAX_MUTATIONS_PER_REQUEST, MAX_PIECE_BYTES, type Response } from '../requests.ts';
 import type { Settings } from '../settings.ts';
 import type { Chunk } from './chunk.ts';
 
@@ -34,7 +34,7 @@ const MESSAGE_SIZE = 262_144;
  * The limit on uncommitted mutation bytes. A secondary's tail can be twice this size, because it learns of commits
  * late, and a new primary must fit its whole tail in one message.
  */
-const MAX_TAIL = MAX_ORDERED * MAX_PIECE;
+const MAX_TAIL_BYTES = MAX_MUTATIONS_PER_REQUEST * MAX_PIECE_BYTES;
 
 /** The primary's view of another replica. */
 interface Follower {
@@ -132,7 +132,8 @@ export class ChunkPrimary {
   hasRoomFor(bytes: number): boolean {
     const { tailBytes } = this.#chunk;
     return (
-      this.#waiting.length < this.#settings.maxPending && (tailBytes === 0 || tailBytes + bytes <= MAX_TAIL)
+      this.#waiting.length < this.#settings.maxPending &&
+      (tailBytes === 0 || tailBytes + bytes <= MAX_TAIL_BYTES)
     );
   }
 

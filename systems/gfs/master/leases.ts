@@ -24,7 +24,7 @@ import { placeCopy, placeNewChunk, placeNextVersion, type Placement } from './pl
 import type { Servers } from './servers.ts';
 
 /** The limit on concurrent re-replications. */
-const MAX_REPLICATING = 4;
+const MAX_CONCURRENT_REPLICATIONS = 4;
 
 export class Leases {
   readonly #env: MarkingEnv;
@@ -201,7 +201,7 @@ export class Leases {
     const { living } = this.#servers;
     const enough = Math.min(this.#settings.replicas, living.length);
     for (const [handle, { inForce }] of this.#ledger.tables.chunks) {
-      if (under >= MAX_REPLICATING) return;
+      if (under >= MAX_CONCURRENT_REPLICATIONS) return;
       const whole = this.whole(handle);
       if (inForce === 0 || whole.length === 0 || whole.length >= enough || this.#isLearnt(handle)) continue;
       this.want(handle, { replicate: true });

@@ -23,7 +23,7 @@ interface PendingLookup {
 }
 
 /** The limit on waiting lookups. Further lookups are refused. */
-const MAX_WAITING = 10_000;
+const MAX_WAITING_LOOKUPS = 10_000;
 
 export class Lookups {
   readonly #env: MarkingEnv;
@@ -50,7 +50,7 @@ export class Lookups {
 
   onRequest(request: RequestId, lookup: Lookup): void {
     if (this.#tryToAnswer(request, lookup)) return;
-    if (this.#waiting.length >= MAX_WAITING) {
+    if (this.#waiting.length >= MAX_WAITING_LOOKUPS) {
       this.#answer(request, { refused: 'overloaded' });
       return;
     }
@@ -104,7 +104,7 @@ export class Lookups {
       this.#copy(path, index, handle);
       return false;
     }
-    const location = isMutation || this.#settings.strong ? this.#ledBy(handle) : this.#heldBy(handle);
+    const location = isMutation || this.#settings.strong ? this.#leaseLocation(handle) : this.#heldBy(handle);
     if (location === undefined) {
       this.#leases.want(handle, {});
       return false;
@@ -114,7 +114,7 @@ export class Lookups {
     return true;
   }
 
-  #ledBy(handle: Handle): Pick<Location, 'version' | 'primary' | 'replicas'> | undefined {
+  #leaseLocation(handle: Handle): Pick<Location, 'version' | 'primary' | 'replicas'> | undefined {
     const lease = this.#leases.usable(handle);
     if (lease === undefined) return undefined;
     const { version, primary, members, learners } = lease;
@@ -142,7 +142,7 @@ export class Lookups {
       copy: {
         of: shared,
         settled: () => {
-          const answer = this.#mayOwn(path, index, shared);
+          const answer = this.#mayReplaceShared(path, index, shared);
           if (answer === 'wait') this.#confirmedCopies.add(copy);
           else this.#confirmedCopies.delete(copy);
           if (answer === 'yes') this.#env.reached('copy-on-write');
@@ -158,7 +158,7 @@ export class Lookups {
    * Decides whether a copy may replace the shared chunk. The shared chunk must have no lease, so that clients with a
    * cached location are forced to look up the copy.
    */
-  #mayOwn(path: string, index: number, shared: Handle): 'yes' | 'wait' | 'no' {
+  #mayReplaceShared(path: string, index: number, shared: Handle): 'yes' | 'wait' | 'no' {
     const { files, chunks } = this.#ledger.tables;
     if (files.get(path)?.[index] !== shared || (chunks.get(shared)?.shares ?? 0) < 2) return 'no';
     return this.#leases.isLeased(shared) ? 'wait' : 'yes';

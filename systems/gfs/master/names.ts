@@ -23,7 +23,7 @@ interface PendingNameChange {
 }
 
 /** The limit on changes waiting for leases. Further changes are refused. */
-const MAX_WAITING = 1000;
+const MAX_WAITING_CHANGES = 1000;
 
 export class Names {
   readonly #env: MarkingEnv;
@@ -49,7 +49,7 @@ export class Names {
       same.attempt = attempt;
       return;
     }
-    if (this.#waiting.length >= MAX_WAITING) {
+    if (this.#waiting.length >= MAX_WAITING_CHANGES) {
       this.#answer(request, { refused: 'overloaded' });
       return;
     }
@@ -67,7 +67,7 @@ export class Names {
       const isFirst = !needed.some((handle) => blocked.has(handle) && !also.includes(handle));
       if (isFirst && !needed.some((handle) => this.#leases.isLeased(handle))) {
         for (const handle of needed) this.#leases.end(handle);
-        this.#carryOut(asked);
+        this.#applyChange(asked);
         return false;
       }
       for (const handle of needed) blocked.add(handle);
@@ -85,7 +85,7 @@ export class Names {
     return chunks.flatMap((handle) => (handle === null ? [] : [handle]));
   }
 
-  #carryOut({ request, attempt, change }: PendingNameChange): void {
+  #applyChange({ request, attempt, change }: PendingNameChange): void {
     const { client, seq } = change;
     const [lastSeq, lastOutcome] = this.#ledger.tables.answered.get(client) ?? [0, ''];
     if (lastSeq >= seq) {

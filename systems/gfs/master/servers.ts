@@ -13,13 +13,13 @@ export interface ReplicaState {
 
 export class Servers {
   readonly #env: MarkingEnv;
-  readonly #deadAfter: number;
+  readonly #deadTimeout: number;
   readonly #lastHeardAt = new Map<NodeId, number>();
   readonly #replicas = new Map<NodeId, Map<Handle, ReplicaState>>();
 
   constructor(env: MarkingEnv, deadAfter: number) {
     this.#env = env;
-    this.#deadAfter = deadAfter;
+    this.#deadTimeout = deadAfter;
   }
 
   /** Records a heartbeat, which lists all of the chunkserver's replicas. */
@@ -36,7 +36,7 @@ export class Servers {
 
   lives(id: NodeId): boolean {
     const heard = this.#lastHeardAt.get(id);
-    return heard !== undefined && this.#env.now() - heard < this.#deadAfter;
+    return heard !== undefined && this.#env.now() - heard < this.#deadTimeout;
   }
 
   get living(): readonly NodeId[] {

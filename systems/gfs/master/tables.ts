@@ -46,7 +46,7 @@ interface ChunkRow {
 type Chunks = readonly (Handle | null)[];
 
 /** The number of clients kept for deduplication. The least recently active one is evicted. */
-const MAX_ANSWERED = 10_000;
+const MAX_REMEMBERED_CLIENTS = 10_000;
 
 export class Tables {
   /** The number of times the master has started. */
@@ -184,7 +184,7 @@ export class Tables {
   #remember([client, seq, outcome]: LastResponse): void {
     this.answered.delete(client);
     this.answered.set(client, [seq, outcome]);
-    if (this.answered.size > MAX_ANSWERED) this.answered.delete(this.answered.keys().next().value!);
+    if (this.answered.size > MAX_REMEMBERED_CLIENTS) this.answered.delete(this.answered.keys().next().value!);
   }
 }
 

@@ -7,7 +7,7 @@ import { decodeElement } from '../kit/store.ts';
 import { PlainHttpSender } from '../kit/plain-http.ts';
 import { perRun } from '../kit/run-state.ts';
 import { sendAs } from './forms.ts';
-import { fieldOf, pathOn, type Request } from './requests.ts';
+import { fieldOf, gatewayPath, type Request } from './requests.ts';
 
 export const CLIENT_PORT = 2379;
 export const USER = 'faultline';
@@ -39,7 +39,7 @@ export function httpRequest(
     'content-type': 'application/json',
     ...(token !== undefined && { authorization: token }),
   };
-  return { method: 'POST', path: pathOn(env, node, path), body: JSON.stringify(body), headers };
+  return { method: 'POST', path: gatewayPath(env, node, path), body: JSON.stringify(body), headers };
 }
 
 /** Returns the body of a successful response, or throws the server's error. */

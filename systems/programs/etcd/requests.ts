@@ -21,7 +21,7 @@ export type Compare = Json;
 export type Step = Json;
 
 /** Returns `path` for the release that `node` runs. The gateway is at `/v3beta` in 3.3, and at `/v3alpha` before. */
-export function pathOn(env: ProgramEnv, node: NodeId, path: string): string {
+export function gatewayPath(env: ProgramEnv, node: NodeId, path: string): string {
   const version = env.versionOf?.(node);
   if (isAtLeast(version, '3.4')) return path;
   return path.replace('/v3/', isAtLeast(version, '3.3') ? '/v3beta/' : '/v3alpha/');

@@ -1,7 +1,7 @@
 /** Reads one HTTP/1.1 response from the bytes of a connection (RFC 9112). */
 
 const CRLF = '\r\n';
-const MAX_HEAD = 64 * 1024;
+const MAX_HEADER_BYTES = 64 * 1024;
 const STATUS_LINE = /^HTTP\/1\.([01]) (\d{3})(?: |\r|$)/;
 
 export class ResponseReader {
@@ -59,7 +59,8 @@ export class ResponseReader {
 
   #takeUntil(delimiter: string): string | undefined {
     const end = this.#unread.indexOf(delimiter, 0, 'latin1');
-    if (end < 0 && this.#unread.length > MAX_HEAD) throw new Error('the HTTP response has too long a header');
+    if (end < 0 && this.#unread.length > MAX_HEADER_BYTES)
+      throw new Error('the HTTP response has too long a header');
     if (end < 0) return undefined;
     const text = this.#unread.toString('latin1', 0, end);
     this.#unread = this.#unread.subarray(end + delimiter.length);

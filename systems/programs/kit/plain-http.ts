@@ -26,7 +26,7 @@ export class PlainHttpSender implements Sender {
   ): Promise<HttpResponse> {
     // Throws after the deadline, before a connection exists.
     attempt.onAbort(() => undefined);
-    const connection = this.#idleTo(address) ?? this.#open(address);
+    const connection = this.#idleConnectionTo(address) ?? this.#open(address);
     return connection.exchange(requestText(address, message), attempt, canTakeEffect);
   }
 
@@ -34,7 +34,7 @@ export class PlainHttpSender implements Sender {
     for (const connection of this.#connections) connection.close();
   }
 
-  #idleTo({ host, port }: Address): Connection | undefined {
+  #idleConnectionTo({ host, port }: Address): Connection | undefined {
     for (const each of this.#connections)
       if (each.isIdle && each.address.host === host && each.address.port === port) return each;
     return undefined;

@@ -9,7 +9,7 @@ import { command, databaseOf, PORT, type Document, type MongoError } from './lib
 /** How long each command is repeated while the servers start and elect primaries, ms. */
 const FORMING_TIMEOUT = 120_000;
 /** Errors that mean that an earlier attempt of the same command succeeded. */
-const DONE_BEFORE = ['AlreadyInitialized', 'NamespaceExists'];
+const ALREADY_DONE_ERRORS = ['AlreadyInitialized', 'NamespaceExists'];
 
 /** By default, an election starts only after ten seconds. */
 const ELECTION_SETTINGS = {
@@ -85,7 +85,7 @@ async function repeat(
       await command(env, nodes[tries % nodes.length]!, document, { database, timeout: 30_000 });
       return;
     } catch (error) {
-      if (DONE_BEFORE.includes((error as MongoError).codeName ?? '')) return;
+      if (ALREADY_DONE_ERRORS.includes((error as MongoError).codeName ?? '')) return;
       if (env.now() > deadline)
         throw new Error(`${Object.keys(document)[0]} failed: ${errorText(error)}`, { cause: error });
     }

@@ -88,7 +88,7 @@ export class SetUp {
     try {
       await this.#create(connection, textsOf(form));
     } catch (error) {
-      this.#leaveOut(form, error);
+      this.#omitForm(form, error);
       for (const text of textsOf(form)) this.#schema.delete(text);
       await this.#send(connection, `drop table if exists lists${table} cascade`);
       await this.#create(connection, textsOf(this.#dialect.catalogue.forms.table[0]!));
@@ -103,7 +103,7 @@ export class SetUp {
       await this.#withConnection(async (connection) => {
         for (; left.length > 0; supported.push(left.shift()!))
           await this.#tryForm(connection, group, left[0]!);
-      }).catch((error: unknown) => this.#leaveOut(left.shift()!, error));
+      }).catch((error: unknown) => this.#omitForm(left.shift()!, error));
     }
     return supported;
   }
@@ -150,7 +150,7 @@ export class SetUp {
     }
   }
 
-  #leaveOut({ name }: Form, error: unknown): void {
+  #omitForm({ name }: Form, error: unknown): void {
     const isAsked = name === PLAN_FORM || namesIn(this.#settings.statements).includes(name);
     if (isAsked || !(error instanceof FormRejectedError)) throw error;
     this.#unsupported.add(`${name}: ${error.message}`);

@@ -41,7 +41,7 @@ export interface FuzzOptions {
   readonly pace?: number;
 }
 
-export const NO_TROUBLE: FaultWeights = {
+export const NO_FAULTS: FaultWeights = {
   isolateLeader: 0,
   split: 0,
   cutLinks: 0,

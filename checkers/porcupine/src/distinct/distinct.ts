@@ -4,13 +4,17 @@
  */
 import type { Algorithm, Answer } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
-import type { Given, Model } from '../model.ts';
+import type { PartitionOperations, Model } from '../model.ts';
 import { growOnly } from './grow-only.ts';
 import { bag, queue } from './queue.ts';
 import { read } from './parse-history.ts';
 import { stack } from './stack.ts';
 
-export function distinct<S, I, O>(model: Model<S, I, O>, given: Given<I, O>, budget: Budget): Algorithm {
+export function distinct<S, I, O>(
+  model: Model<S, I, O>,
+  given: PartitionOperations<I, O>,
+  budget: Budget,
+): Algorithm {
   return {
     run: () => decide(model, given, budget),
     // This algorithm does not process the history in time order, so it has no progress to report.
@@ -18,7 +22,11 @@ export function distinct<S, I, O>(model: Model<S, I, O>, given: Given<I, O>, bud
   };
 }
 
-function decide<S, I, O>({ name, collection }: Model<S, I, O>, given: Given<I, O>, budget: Budget): Answer {
+function decide<S, I, O>(
+  { name, collection }: Model<S, I, O>,
+  given: PartitionOperations<I, O>,
+  budget: Budget,
+): Answer {
   if (!collection) return { kind: 'undecided', why: `${name} is not a collection` };
   const { operations } = given;
   if (collection.kind === 'set') return growOnly(collection, operations, budget);

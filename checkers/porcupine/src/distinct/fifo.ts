@@ -54,22 +54,22 @@ export function findFifoOrder(lifetimes: readonly Lifetime[], budget: Budget): F
 class CandidateTracker {
   readonly #startTimes: Float64Array;
   readonly #deadlines: Float64Array;
-  readonly #byFrom: Uint32Array;
-  readonly #byBy: Uint32Array;
+  readonly #byStartTime: Uint32Array;
+  readonly #byDeadline: Uint32Array;
   #admittedCount = 0;
   #removedCount = 0;
 
   constructor(from: Float64Array, by: Float64Array) {
     this.#startTimes = from;
     this.#deadlines = by;
-    this.#byFrom = sortedIndices(from);
-    this.#byBy = sortedIndices(by);
+    this.#byStartTime = sortedIndices(from);
+    this.#byDeadline = sortedIndices(by);
   }
 
   open(gone: Uint8Array, admit: (element: number) => void): void {
     const end = this.#deadlines[this.first(gone)]!;
-    for (; this.#admittedCount < this.#byFrom.length; this.#admittedCount++) {
-      const next = this.#byFrom[this.#admittedCount]!;
+    for (; this.#admittedCount < this.#byStartTime.length; this.#admittedCount++) {
+      const next = this.#byStartTime[this.#admittedCount]!;
       if (this.#startTimes[next]! > end) return;
       admit(next);
     }
@@ -77,8 +77,8 @@ class CandidateTracker {
 
   /** Returns the remaining element with the earliest deadline. */
   first(gone: Uint8Array): number {
-    while (gone[this.#byBy[this.#removedCount]!]) this.#removedCount++;
-    return this.#byBy[this.#removedCount]!;
+    while (gone[this.#byDeadline[this.#removedCount]!]) this.#removedCount++;
+    return this.#byDeadline[this.#removedCount]!;
   }
 }
 

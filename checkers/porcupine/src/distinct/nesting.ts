@@ -31,13 +31,13 @@ export type NestingResult =
 
 /** Nests the elements. Each of `lifetimes` must be certainly present at some time. */
 export function nest(lifetimes: readonly Lifetime[], budget: Budget): NestingResult {
-  return new Stretches(lifetimes, budget).run();
+  return new NonEmptyIntervals(lifetimes, budget).run();
 }
 
 /** An entry of the work stack: a range of elements to nest, or a pop to emit. */
 type Task = StackEvent | { readonly from: number; readonly end: number };
 
-class Stretches {
+class NonEmptyIntervals {
   readonly #budget: Budget;
   /** Sorted by insertion deadline (`insertBy`). */
   readonly #lifetimes: readonly Lifetime[];
@@ -122,7 +122,7 @@ class Stretches {
     for (let first = this.#nextUnplaced(from); first < end;) {
       this.#budget.tick();
       const free = this.#coverage.firstFree(this.#pointOf(this.#lifetimes[first]!.insertBy) + 1);
-      const next = this.#firstFrom(this.#times[free]!, end);
+      const next = this.#firstWithDeadlineFrom(this.#times[free]!, end);
       stretches.push({ from: first, end: next });
       first = this.#nextUnplaced(next);
     }
@@ -138,7 +138,7 @@ class Stretches {
   }
 
   /** Returns the first element whose insertion deadline is at or after `time`. */
-  #firstFrom(time: number, end: number): number {
+  #firstWithDeadlineFrom(time: number, end: number): number {
     let low = 0;
     let high = end;
     while (low < high) {

@@ -10,7 +10,7 @@
  */
 import type { Algorithm, Answer, Progress } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
-import type { Given, Model, Operation } from '../model.ts';
+import type { PartitionOperations, Model, Operation } from '../model.ts';
 import { layOut } from './layout.ts';
 import { Search, type Unknowns } from './search.ts';
 import { Steps } from './steps.ts';
@@ -24,7 +24,7 @@ const EARLY_SHARE = 2;
 
 export function general<S, I, O>(
   model: Model<S, I, O>,
-  { operations }: Given<I, O>,
+  { operations }: PartitionOperations<I, O>,
   budget: Budget,
 ): Algorithm {
   return new General(model, operations, budget);

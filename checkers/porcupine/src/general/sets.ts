@@ -7,8 +7,8 @@ import { NO_ENTRY, Pairs } from '../pairs.ts';
 export const EMPTY_SET = 0;
 
 export class Sets {
-  /** The children of each node. A leaf stores its word in `#left`. Node 0 is the empty set at any depth. */
-  #left = new Int32Array(1 << 8);
+  /** The children of each node. A leaf stores its word in `#leftChildren`. Node 0 is the empty set at any depth. */
+  #leftChildren = new Int32Array(1 << 8);
   #right = new Int32Array(1 << 8);
   #count = 1;
   readonly #nodes = new Pairs();
@@ -23,7 +23,7 @@ export class Sets {
   }
 
   get bytes(): number {
-    return this.#left.byteLength * 2 + this.#nodes.bytes + this.#leaves.bytes;
+    return this.#leftChildren.byteLength * 2 + this.#nodes.bytes + this.#leaves.bytes;
   }
 
   add(set: number, item: number): number {
@@ -36,7 +36,7 @@ export class Sets {
   }
 
   #add(set: number, item: number, depth: number): number {
-    const left = this.#left[set]!;
+    const left = this.#leftChildren[set]!;
     if (depth === 0) return this.#leaf(left | (1 << (item & 31)));
     const right = this.#right[set]!;
     const isRight = ((item >> (4 + depth)) & 1) === 1;
@@ -48,9 +48,9 @@ export class Sets {
   #isSubset(a: number, b: number, depth: number): boolean {
     if (a === b || a === EMPTY_SET) return true;
     if (b === EMPTY_SET) return false;
-    if (depth === 0) return (this.#left[a]! & ~this.#left[b]!) === 0;
+    if (depth === 0) return (this.#leftChildren[a]! & ~this.#leftChildren[b]!) === 0;
     return (
-      this.#isSubset(this.#left[a]!, this.#left[b]!, depth - 1) &&
+      this.#isSubset(this.#leftChildren[a]!, this.#leftChildren[b]!, depth - 1) &&
       this.#isSubset(this.#right[a]!, this.#right[b]!, depth - 1)
     );
   }
@@ -74,11 +74,11 @@ export class Sets {
   }
 
   #createNode(left: number, right: number): number {
-    if (this.#count === this.#left.length) {
-      this.#left = withDoubleCapacity(this.#left);
+    if (this.#count === this.#leftChildren.length) {
+      this.#leftChildren = withDoubleCapacity(this.#leftChildren);
       this.#right = withDoubleCapacity(this.#right);
     }
-    this.#left[this.#count] = left;
+    this.#leftChildren[this.#count] = left;
     this.#right[this.#count] = right;
     return this.#count++;
   }

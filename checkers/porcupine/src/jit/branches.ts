@@ -136,7 +136,7 @@ export class Branches {
     const slot = slotOf[operation]!;
     const hidden = has(position.either, slot);
     const result = has(position.pure, slot) ? NO_STATE : position.resultOf(CHOICE_TAKE);
-    if (hidden && !this.#passOrTake(kind, result)) return;
+    if (hidden && !this.#addReturnChoices(kind, result)) return;
     if (!hidden && result !== NO_STATE) this.#add(CHOICE_TAKE, PRIORITY_OWN);
     this.#aim(kind);
     if (!this.#any && !this.#updates && this.#targetCount === 0) return;
@@ -149,7 +149,7 @@ export class Branches {
    * Adds the choices for a returning operation that may count as linearized earlier. Returns false if no other choices
    * are needed.
    */
-  #passOrTake(kind: number, result: number): boolean {
+  #addReturnChoices(kind: number, result: number): boolean {
     const { horizon, opaque } = this.#problem;
     const { state, event } = this.#position;
     if (kind !== WRITE || opaque) {
@@ -277,7 +277,7 @@ export class Branches {
         const result = position.resultOf(FIRST_SLOT_CHOICE + slot);
         if (result === NO_STATE) continue;
         if (result === position.state) {
-          if (kind === WRITE && this.#hidesForMore(slot, deadlineSlot))
+          if (kind === WRITE && this.#isWorthOverwriting(slot, deadlineSlot))
             this.#add(FIRST_SLOT_CHOICE + slot, this.#rankOf(result));
         } else if (kind === CAS) this.#add(FIRST_SLOT_CHOICE + slot, PRIORITY_NOW);
         else if (this.#isUsefulState(result, deadlineKind))
@@ -297,7 +297,7 @@ export class Branches {
       if (called[of] === used[of] || (kind === ATTEMPT && classes.from[of] !== state)) continue;
       const choice = FIRST_SLOT_CHOICE + slots + of;
       if (kind === WRITE && classes.to[of] === state) {
-        if (this.#hidesForMore(-1, -1)) this.#add(choice, this.#rankOf(state));
+        if (this.#isWorthOverwriting(-1, -1)) this.#add(choice, this.#rankOf(state));
         continue;
       }
       const { first, last } = seen.get(of)!;
@@ -326,7 +326,7 @@ export class Branches {
     for (let i = 0; i < this.#targetCount; i++) {
       const target = this.#targets[i]!;
       const writer = this.#writers[target]!;
-      if (writer >= 0 && this.#isThere(writer) && (target !== state || this.#hidesForMore(-1, -1)))
+      if (writer >= 0 && this.#isThere(writer) && (target !== state || this.#isWorthOverwriting(-1, -1)))
         this.#add(FIRST_SLOT_CHOICE + slots + writer, this.#rankOf(target));
     }
     const attempts = this.#attemptsFrom;
@@ -347,7 +347,7 @@ export class Branches {
    * operations can be linearized just before it and be overwritten. That helps only if there are such operations and an
    * operation that depends on the state, such as a compare-and-set or an append, can follow.
    */
-  #hidesForMore(slot: number, deadlineSlot: number): boolean {
+  #isWorthOverwriting(slot: number, deadlineSlot: number): boolean {
     const position = this.#position;
     const { classes, classOf, opaque, slotOf } = this.#problem;
     const except = deadlineSlot < 0 ? slotOf[position.deadline]! : deadlineSlot;

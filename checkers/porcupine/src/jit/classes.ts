@@ -26,7 +26,7 @@ export class Classes<S, I, O> {
   readonly #byKey = new Map<string, number>();
   /** Open-addressing table keyed by (kind, from, to). Holds the class number plus 1, or 0 for an empty slot. */
   #byStates = new Int32Array(1 << 6);
-  #inTable = 0;
+  #tableEntryCount = 0;
   readonly #keys = new Keys();
   readonly #results = new Map<number, number>();
   readonly #model: Model<S, I, O>;
@@ -147,7 +147,7 @@ export class Classes<S, I, O> {
     if (known > 0) return known - 1;
     const id = this.#createClass(kind, from, to, operation, undefined);
     this.#byStates[slot] = id + 1;
-    if (2 * ++this.#inTable > this.#byStates.length) this.#grow();
+    if (2 * ++this.#tableEntryCount > this.#byStates.length) this.#grow();
     return id;
   }
 

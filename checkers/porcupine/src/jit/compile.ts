@@ -20,7 +20,7 @@ import { ATTEMPT, NOOP, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kin
 import { StateDemand } from './demand.ts';
 import { ObservationHorizon } from './horizon.ts';
 import { selectRows, columnsFor, inOrderOfCalls, layOut, NEVER_RETURNS, type Columns } from './layout.ts';
-import type { Given, Model, Operation } from '../model.ts';
+import type { PartitionOperations, Model, Operation } from '../model.ts';
 import { StateTable } from '../states.ts';
 import type { History } from '../zones/history.ts';
 
@@ -61,7 +61,7 @@ export interface Problem {
 
 /** A `Problem` with the operations, classes and states that its numbers refer to. */
 export interface CompiledProblem<S, I, O> extends Problem {
-  readonly given: Given<I, O>;
+  readonly given: PartitionOperations<I, O>;
   /** The index in `given` of each operation. Operations are numbered in call order. */
   readonly positions: Int32Array;
   readonly classes: Classes<S, I, O>;
@@ -123,7 +123,7 @@ export function compileRead<S, I, O>(
 
 function buildProblem<S, I, O>(
   model: Model<S, I, O>,
-  given: Given<I, O>,
+  given: PartitionOperations<I, O>,
   columns: Columns,
   { states, classes, initial }: Pick<CompiledProblem<S, I, O>, 'states' | 'classes' | 'initial'>,
   budget: Budget,

@@ -1,7 +1,7 @@
 /** The `jit` algorithm: compiles the partition, runs the just-in-time search and builds the witness. */
 import { LazyLinearization, type Algorithm, type Answer, type Progress, type Read } from '../algorithm.ts';
 import type { Budget } from '../budget.ts';
-import type { Given, Model } from '../model.ts';
+import type { PartitionOperations, Model } from '../model.ts';
 import type { History } from '../zones/history.ts';
 import { compile, compileRead, isUnknown, operationsOf, type CompiledProblem } from './compile.ts';
 import { Search } from './search.ts';
@@ -10,7 +10,7 @@ import { linearize } from './witness.ts';
 /** Creates the algorithm. `read` returns the numeric history, if the operations were already recorded as rows. */
 export function jit<S, I, O>(
   model: Model<S, I, O>,
-  given: Given<I, O>,
+  given: PartitionOperations<I, O>,
   budget: Budget,
   read?: () => Read<S, I, O>,
 ): Algorithm {
@@ -19,7 +19,7 @@ export function jit<S, I, O>(
 
 class Jit<S, I, O> implements Algorithm {
   readonly #model: Model<S, I, O>;
-  readonly #givenOperations: Given<I, O>;
+  readonly #givenOperations: PartitionOperations<I, O>;
   readonly #budget: Budget;
   readonly #read: (() => Read<S, I, O>) | undefined;
   #compiledProblem: CompiledProblem<S, I, O> | undefined;
@@ -27,7 +27,7 @@ class Jit<S, I, O> implements Algorithm {
 
   constructor(
     model: Model<S, I, O>,
-    given: Given<I, O>,
+    given: PartitionOperations<I, O>,
     budget: Budget,
     read: (() => Read<S, I, O>) | undefined,
   ) {

@@ -18,7 +18,7 @@
 import { NO_STATE } from './classes.ts';
 import { ATTEMPT, CAS, OPAQUE, UPDATE, WRITE } from '../kinds.ts';
 import type { Problem } from './compile.ts';
-import { NOTHING_SPENT, SpentTable } from './spent.ts';
+import { EMPTY_MULTISET, SpentTable } from './spent.ts';
 import { lowest } from './slots.ts';
 
 /** Choice: the returning operation counts as already linearized. */
@@ -34,7 +34,7 @@ export const FIRST_SLOT_CHOICE = 2;
 export class Position {
   event = 0;
   state: number;
-  spent = NOTHING_SPENT;
+  spent = EMPTY_MULTISET;
   readonly words: number;
   readonly done: Int32Array;
   readonly either: Int32Array;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Random } from '../testing/random.ts';
-import { NOTHING_SPENT, SpentTable } from './spent.ts';
+import { EMPTY_MULTISET, SpentTable } from './spent.ts';
 
 /** Arbitrary class numbers, some of them far apart. */
 const CLASSES = [0, 1, 2, 3, 7, 1000, 90_000];
@@ -12,10 +12,10 @@ function counted(steps: readonly number[]): string {
 it('two multisets get the same number exactly when they are equal, in any order', () => {
   const random = new Random(1);
   const table = new SpentTable();
-  const ids = new Map<string, number>([['', NOTHING_SPENT]]);
+  const ids = new Map<string, number>([['', EMPTY_MULTISET]]);
   for (let walk = 0; walk < 2000; walk++) {
     const steps: number[] = [];
-    let id = NOTHING_SPENT;
+    let id = EMPTY_MULTISET;
     for (let i = random.int(8); i >= 0; i--) {
       const of = CLASSES[random.int(CLASSES.length)]!;
       id = table.spend(id, of);
@@ -33,7 +33,7 @@ it('the subset test of two multisets agrees with their contents', () => {
   const table = new SpentTable();
   const walks = Array.from({ length: 120 }, () => {
     const counts = new Map<number, number>();
-    let id = NOTHING_SPENT;
+    let id = EMPTY_MULTISET;
     for (let i = random.int(7); i > 0; i--) {
       const of = CLASSES[random.int(4)]!;
       id = table.spend(id, of);

@@ -9,7 +9,7 @@
 import { spread } from '../models/hash.ts';
 import { NO_ENTRY, Pairs } from '../pairs.ts';
 
-export const NOTHING_SPENT = 0;
+export const EMPTY_MULTISET = 0;
 
 /** Header of each multiset: end offset, total count and hash. A multiset starts at the end of the previous one. */
 const HEADER_SIZE = 3;
@@ -42,7 +42,7 @@ export class SpentTable {
 
   /** Returns whether `less` is a sub-multiset of `more`. */
   within(less: number, more: number): boolean {
-    if (less === more || less === NOTHING_SPENT) return true;
+    if (less === more || less === EMPTY_MULTISET) return true;
     // A different multiset can be contained in `more` only if its total count is smaller.
     if (this.#heads[HEADER_SIZE * less + TOTAL_OFFSET]! >= this.#heads[HEADER_SIZE * more + TOTAL_OFFSET]!)
       return false;
@@ -58,7 +58,7 @@ export class SpentTable {
   }
 
   #end(id: number): number {
-    return id <= NOTHING_SPENT ? 0 : this.#heads[HEADER_SIZE * id]!;
+    return id <= EMPTY_MULTISET ? 0 : this.#heads[HEADER_SIZE * id]!;
   }
 
   #intern(id: number, of: number): number {
@@ -67,7 +67,7 @@ export class SpentTable {
     const hash = (this.#heads[HEADER_SIZE * id + HASH_OFFSET]! + classHash(of)) | 0;
     const mask = this.#numbers.length - 1;
     let at = spread(hash) & mask;
-    for (; this.#numbers[at] !== NOTHING_SPENT; at = (at + 1) & mask) {
+    for (; this.#numbers[at] !== EMPTY_MULTISET; at = (at + 1) & mask) {
       const known = this.#numbers[at]!;
       if (this.#heads[HEADER_SIZE * known + HASH_OFFSET] === hash && this.#equals(known, start, end))
         return known;
@@ -116,7 +116,7 @@ export class SpentTable {
     const mask = this.#numbers.length - 1;
     for (let id = 1; id < this.#size; id++) {
       let at = spread(this.#heads[HEADER_SIZE * id + HASH_OFFSET]!) & mask;
-      while (this.#numbers[at] !== NOTHING_SPENT) at = (at + 1) & mask;
+      while (this.#numbers[at] !== EMPTY_MULTISET) at = (at + 1) & mask;
       this.#numbers[at] = id;
     }
   }

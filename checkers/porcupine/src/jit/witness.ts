@@ -20,14 +20,14 @@ export interface Linearization {
 
 /** Replays `choices`. The result covers only as much of the history as the choices do. */
 export function linearize(problem: Problem, choices: Choices): Linearization {
-  return new Walk(problem).follow(choices);
+  return new WitnessBuilder(problem).follow(choices);
 }
 
 const NONE = -1;
 /** The list's head node. The node of an operation is its number + 1. */
 const HEAD_NODE = 0;
 
-class Walk {
+class WitnessBuilder {
   readonly #problem: Problem;
   #state: number;
   /** The linearization so far, as a doubly linked list: the successor and predecessor of each entry. */

@@ -34,7 +34,7 @@ export function fencedMutex(options: FencedMutexOptions = {}): Model<FencedState
       const holder = holderOf(input);
       switch (input.f) {
         case 'acquire': {
-          const last = lastAfter(state.last, tokenOf(output), noToken);
+          const last = lastTokenAfter(state.last, tokenOf(output), noToken);
           if (last === ILLEGAL) return ILLEGAL;
           return change(state, { holder, last }, state.holder === null, output);
         }
@@ -55,7 +55,11 @@ export function fencedMutex(options: FencedMutexOptions = {}): Model<FencedState
   };
 }
 
-function lastAfter(last: number, token: number | undefined, noToken: number | undefined): number | Illegal {
+function lastTokenAfter(
+  last: number,
+  token: number | undefined,
+  noToken: number | undefined,
+): number | Illegal {
   if (token === undefined) return noToken === undefined ? last + 1 : last;
   if (token === noToken) return last;
   return token > last ? token : ILLEGAL;

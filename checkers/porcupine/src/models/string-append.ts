@@ -16,19 +16,19 @@ export function stringAppend(): Model<KvState, StringAppendInput, Answer> {
   return {
     name: 'string-append',
     init: () => '',
-    step: (state, input, output) => store.step(state, inStore(input), observedOutput(input, output)),
+    step: (state, input, output) => store.step(state, toKvInput(input), observedOutput(input, output)),
     equal: (a, b) => store.equal!(a, b),
     hash: (state) => store.hash!(state),
     partition: byKey,
     keyOf,
-    effect: (input, output) => store.effect!(inStore(input), observedOutput(input, output)),
+    effect: (input, output) => store.effect!(toKvInput(input), observedOutput(input, output)),
     lineage: (state) => store.lineage!(state),
     describeOperation: (input, output) => describe(input, observedOutput(input, output), input.f === 'read'),
     describeState: (state) => store.describeState!(state),
   };
 }
 
-function inStore(input: StringAppendInput): KvInput {
+function toKvInput(input: StringAppendInput): KvInput {
   switch (input.f) {
     case 'read':
       return { f: 'get' };

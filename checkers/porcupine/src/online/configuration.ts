@@ -2,25 +2,25 @@
  * A configuration is one possible situation at a point in the history: the object's state, the pending operations that
  * already took effect, and the operations of unknown outcome that took effect (called *spent*).
  *
- * As in `jit/position.ts`, one configuration represents several. An operation marked `EITHER` may count as linearized
+ * As in `jit/position.ts`, one configuration represents several. An operation marked `MAYBE_LINEARIZED` may count as linearized
  * or not, because it could have run at a point where it made no difference.
  */
 import type { State } from './state-pool.ts';
 import type { UnknownClass } from './unknown.ts';
 
 /**
- * Marks that say whether a running operation is linearized: not yet (`PENDING`), yes (`DONE`), or whichever is needed
- * later (`EITHER`). A configuration stores one mark per concurrent operation.
+ * Marks that say whether a running operation is linearized: not yet (`PENDING`), yes (`LINEARIZED`), or whichever is needed
+ * later (`MAYBE_LINEARIZED`). A configuration stores one mark per concurrent operation.
  */
 export const PENDING = 0;
-export const DONE = 1;
-export const EITHER = 2;
+export const LINEARIZED = 1;
+export const MAYBE_LINEARIZED = 2;
 
 /** A state that a configuration passed through and the event at which it was entered. Linked newest first. */
-export interface Visit<S> {
+export interface VisitedState<S> {
   readonly state: State<S>;
   readonly at: number;
-  previous: Visit<S> | undefined;
+  previous: VisitedState<S> | undefined;
 }
 
 /** Immutable, because configurations are shared between points in time. */
@@ -31,11 +31,16 @@ export class Configuration<S> {
    * the operation's class: the group of operations with the same effect.
    */
   readonly spent: readonly UnknownClass<S>[];
-  readonly path: Visit<S>;
+  readonly path: VisitedState<S>;
   /** True if lookahead (`Outlook`) shows that no remaining operation observes the state. */
   readonly isDead: boolean;
 
-  constructor(slots: readonly number[], spent: readonly UnknownClass<S>[], path: Visit<S>, isDead = false) {
+  constructor(
+    slots: readonly number[],
+    spent: readonly UnknownClass<S>[],
+    path: VisitedState<S>,
+    isDead = false,
+  ) {
     this.slots = slots;
     this.spent = spent;
     this.path = path;
@@ -59,7 +64,7 @@ export class Configuration<S> {
 
   /** Returns whether the configuration was in a state matching `test` at or after event `since`. */
   visited(since: number, test: (state: State<S>) => boolean): boolean {
-    for (let visit: Visit<S> | undefined = this.path; visit; visit = visit.previous) {
+    for (let visit: VisitedState<S> | undefined = this.path; visit; visit = visit.previous) {
       if (test(visit.state)) return true;
       if (visit.at < since) return false;
     }

@@ -5,7 +5,7 @@
  */
 import { CAS } from '../kinds.ts';
 import type { Action } from './action.ts';
-import { Configuration, DONE, EITHER, PENDING, spend } from './configuration.ts';
+import { Configuration, LINEARIZED, MAYBE_LINEARIZED, PENDING, spend } from './configuration.ts';
 import { costly } from './costly.ts';
 import { COMPARED_PER_STEP, type Expansion } from './expansion.ts';
 import { Frontier } from './frontier.ts';
@@ -99,8 +99,8 @@ export class EventSearch<S, I> {
     if (!action) return from;
     return map(from, (configuration) => {
       const next = action.result(configuration.state);
-      if (action.isPure) return next ? configuration.withSlot(slot, DONE) : configuration;
-      return next === configuration.state ? configuration.withSlot(slot, EITHER) : configuration;
+      if (action.isPure) return next ? configuration.withSlot(slot, LINEARIZED) : configuration;
+      return next === configuration.state ? configuration.withSlot(slot, MAYBE_LINEARIZED) : configuration;
     });
   }
 
@@ -122,7 +122,7 @@ export class EventSearch<S, I> {
     };
     const late: Configuration<S>[] = [];
     for (const configuration of from) {
-      if (configuration.slots[slot] !== DONE) late.push(configuration);
+      if (configuration.slots[slot] !== LINEARIZED) late.push(configuration);
       else take(configuration.withSlot(slot, PENDING));
     }
     // An inexact search stops here if some configurations have already linearized the returning read-only operation.
@@ -148,7 +148,7 @@ export class EventSearch<S, I> {
     const after = new Frontier({ open, outlook: undefined, at, since: at + 1 }, this.#unknown);
     for (const configuration of from) {
       const rest = configuration.withSlot(slot, PENDING);
-      const isSpent = configuration.slots[slot] === DONE;
+      const isSpent = configuration.slots[slot] === LINEARIZED;
       after.add(isSpent ? new Configuration(rest.slots, spend(rest.spent, unknown!), rest.path) : rest);
     }
     return after.configurations;
@@ -173,7 +173,7 @@ export class EventSearch<S, I> {
    * Returns the configurations in which the failed operation in slot `slot` did not take effect, and frees that slot.
    */
   without(from: readonly Configuration<S>[], slot: number): readonly Configuration<S>[] {
-    const kept = from.filter(({ slots }) => slots[slot] !== DONE);
+    const kept = from.filter(({ slots }) => slots[slot] !== LINEARIZED);
     return map(kept, (configuration) => configuration.withSlot(slot, PENDING));
   }
 }
@@ -190,10 +190,10 @@ function resolvedMark<S>(
   action: Action<S>,
 ): number | undefined {
   const mark = configuration.slots[slot] ?? PENDING;
-  if (asked?.from === action.from && action.kind === CAS) return mark === DONE ? DONE : PENDING;
-  if (mark === DONE) return undefined;
+  if (asked?.from === action.from && action.kind === CAS) return mark === LINEARIZED ? LINEARIZED : PENDING;
+  if (mark === LINEARIZED) return undefined;
   if (!action.isPure) return PENDING;
-  return configuration.visited(call, (state) => action.result(state) !== undefined) ? DONE : PENDING;
+  return configuration.visited(call, (state) => action.result(state) !== undefined) ? LINEARIZED : PENDING;
 }
 
 /** Like `Array.map`, but returns the original array if no item changes. */

@@ -6,7 +6,7 @@
  * ends with the returning operation. Nothing is assumed about future results. Within a batch:
  *
  * - A read-only operation is linearized as soon as it is legal. Any other operation that leaves the current state
- *   unchanged is marked `EITHER`: it may later count as linearized or as still pending.
+ *   unchanged is marked `MAYBE_LINEARIZED`: it may later count as linearized or as still pending.
  * - An operation that is legal in every state is not tried if its effect would be overwritten unobserved. It can be
  *   placed just before the overwriting write instead, or omitted if its outcome is unknown.
  * - Other operations are tried if they lead toward a state that a pending read returned or a pending compare-and-set
@@ -17,7 +17,15 @@
 import { ATTEMPT, CAS, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Model } from '../model.ts';
 import type { Action } from './action.ts';
-import { Configuration, countOf, DONE, EITHER, padWithPending, PENDING, spend } from './configuration.ts';
+import {
+  Configuration,
+  countOf,
+  LINEARIZED,
+  MAYBE_LINEARIZED,
+  padWithPending,
+  PENDING,
+  spend,
+} from './configuration.ts';
 import { isAtLeast, type ComparisonContext, type OpenOperations } from './frontier.ts';
 import type { OnlineOperation } from './operation.ts';
 import type { State, StatePool } from './state-pool.ts';
@@ -95,13 +103,13 @@ export class Expansion<S, I> {
   #enter(from: Configuration<S>): boolean {
     const { slot, action } = this.#deadline;
     const mark = from.slots[slot] ?? PENDING;
-    if (mark === DONE) return this.#visit(from.withSlot(slot, PENDING));
+    if (mark === LINEARIZED) return this.#visit(from.withSlot(slot, PENDING));
     const next = action!.isPure ? undefined : action!.result(from.state);
     if (next) {
       const taken = this.#linearize(from, action!, next, slot, undefined);
       if (this.#visit(taken.withSlot(slot, PENDING))) return true;
     }
-    if (mark === EITHER && (action!.kind !== WRITE || next !== from.state)) {
+    if (mark === MAYBE_LINEARIZED && (action!.kind !== WRITE || next !== from.state)) {
       if (this.#visit(from.withSlot(slot, PENDING))) return true;
     }
     this.#aim(from);
@@ -112,7 +120,7 @@ export class Expansion<S, I> {
     this.#enteredConfigurations.push(from);
     // The candidates are linearized before the returning operation, so that operation can no longer count as already
     // linearized.
-    const before = mark === EITHER ? from.withSlot(slot, PENDING) : from;
+    const before = mark === MAYBE_LINEARIZED ? from.withSlot(slot, PENDING) : from;
     return this.#candidates(before).some((candidate) => this.#enter(candidate));
   }
 
@@ -120,7 +128,7 @@ export class Expansion<S, I> {
     const found: Configuration<S>[] = [];
     this.#open.forEach((operation, slot) => {
       if (!operation?.action || operation.action.isPure || operation === this.#deadline) return;
-      if (from.slots[slot] === DONE) return;
+      if (from.slots[slot] === LINEARIZED) return;
       const next = operation.action.result(from.state);
       if (!next || !this.#helps(from, operation.action, next, slot)) return;
       found.push(this.#linearize(from, operation.action, next, slot, undefined));
@@ -186,7 +194,7 @@ export class Expansion<S, I> {
     unknown: UnknownClass<S> | undefined,
   ): Configuration<S> {
     const slots = padWithPending(from.slots, this.#open.length);
-    if (slot >= 0) slots[slot] = DONE;
+    if (slot >= 0) slots[slot] = LINEARIZED;
     const hides = action.kind === WRITE;
     for (let other = 0; other < slots.length; other++) {
       if (slots[other] !== PENDING) continue;
@@ -194,10 +202,10 @@ export class Expansion<S, I> {
       const waiting = operation?.action;
       if (!waiting) continue;
       if (waiting.isPure) {
-        if (waiting.result(state)) slots[other] = DONE;
+        if (waiting.result(state)) slots[other] = LINEARIZED;
       } else if (hides && operation !== this.#deadline && this.#hides(operation, waiting)) {
-        slots[other] = EITHER;
-      } else if (waiting.result(state) === state) slots[other] = EITHER;
+        slots[other] = MAYBE_LINEARIZED;
+      } else if (waiting.result(state) === state) slots[other] = MAYBE_LINEARIZED;
     }
     const { at } = this.#moment;
     const path = state === from.state ? from.path : { state, at, previous: from.path };
@@ -228,7 +236,7 @@ export class Expansion<S, I> {
     for (let slot = 0; slot < this.#open.length; slot++) {
       const operation = this.#open[slot];
       const action = operation?.action;
-      if (!action || (slots[slot] ?? PENDING) === DONE) continue;
+      if (!action || (slots[slot] ?? PENDING) === LINEARIZED) continue;
       const isDeadline = operation === this.#deadline;
       switch (action.kind) {
         case READ:
@@ -248,7 +256,7 @@ export class Expansion<S, I> {
           break;
         case UPDATE:
           updates = true;
-          if (isDeadline) this.#aimOfUpdate(state, action);
+          if (isDeadline) this.#addUpdateTargets(state, action);
           break;
         case ATTEMPT:
           if (isDeadline) this.#any = true;
@@ -258,8 +266,8 @@ export class Expansion<S, I> {
     this.#origins = undefined;
     if (this.#any || (wanted.size === 0 && !this.#anyLive)) return;
     for (const { action } of this.#unknown.others()) if (action.kind === OPAQUE) this.#any = true;
-    if (!updates) this.#reachBack();
-    else if (this.#model.lineage) this.#growBack(this.#model.lineage.bind(this.#model));
+    if (!updates) this.#extendTargets();
+    else if (this.#model.lineage) this.#extendTargetsByLineage(this.#model.lineage.bind(this.#model));
     else this.#any = true;
   }
 
@@ -268,7 +276,7 @@ export class Expansion<S, I> {
    * append does. The search then tries every previous state or, if lookahead shows that this is enough, only the states
    * that some operation will observe.
    */
-  #aimOfUpdate(state: State<S>, action: Action<S>): void {
+  #addUpdateTargets(state: State<S>, action: Action<S>): void {
     if (!this.#isExact) return;
     const { outlook, at } = this.#moment;
     const next = action.result(state);
@@ -280,7 +288,7 @@ export class Expansion<S, I> {
    * Extends the set of states that the search tries to reach (`#targetStates`). If a compare-and-set of unknown outcome would
    * write a state in the set, the state that it expects is added too.
    */
-  #reachBack(): void {
+  #extendTargets(): void {
     const wanted = this.#targetStates;
     // Set iteration also visits the entries that are added during the loop.
     for (const state of wanted) {
@@ -297,7 +305,7 @@ export class Expansion<S, I> {
    * `#origins` the earlier states from which appends can lead to a state in `#targetStates`. If a compare-and-set of unknown
    * outcome would write such an earlier state, the state that it expects is added to `#targetStates`.
    */
-  #growBack(lineage: (state: S) => Iterable<S>): void {
+  #extendTargetsByLineage(lineage: (state: S) => Iterable<S>): void {
     const wanted = this.#targetStates;
     const origins = new Set<unknown>();
     const attempts = [...this.#unknown.attempts()].map(({ action }) => action);

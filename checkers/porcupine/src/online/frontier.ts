@@ -3,12 +3,12 @@
  * A configuration is redundant if another one *covers* it, that is, allows all the same continuations.
  *
  * A covers B if both have the same state, A used no operation of unknown outcome that B did not use, and they agree on
- * which pending operations are linearized. A may differ by marking an operation `EITHER`, or by having linearized a
+ * which pending operations are linearized. A may differ by marking an operation `MAYBE_LINEARIZED`, or by having linearized a
  * read-only operation. The states may differ if B used an extra write of unknown outcome that stores B's state, because
  * A can use that write later. See `Lookahead` for further rules.
  */
 import { ATTEMPT, UPDATE } from '../kinds.ts';
-import { DONE, EITHER, PENDING, spendsNoMore, type Configuration } from './configuration.ts';
+import { LINEARIZED, MAYBE_LINEARIZED, PENDING, spendsNoMore, type Configuration } from './configuration.ts';
 import type { OnlineOperation } from './operation.ts';
 import type { Lookahead } from './lookahead.ts';
 import type { UnknownOperations } from './unknown.ts';
@@ -96,11 +96,11 @@ function coversSlots<S, I>(
 ): boolean {
   for (let slot = 0; slot < open.length; slot++) {
     const mark = a.slots[slot] ?? PENDING;
-    if (mark === (b.slots[slot] ?? PENDING) || mark === EITHER) continue;
+    if (mark === (b.slots[slot] ?? PENDING) || mark === MAYBE_LINEARIZED) continue;
     const operation = open[slot];
     const action = operation?.action;
     if (!action) return false;
-    if (mark === DONE) {
+    if (mark === LINEARIZED) {
       if (action.isPure || outlook?.isBetterDone(operation, a.slots, at, since)) continue;
     } else if (free === ALLOW_EXTRA_TOTAL ? action.isTotal : free > 0 && keepsStateUnobserved(action.kind))
       continue;

@@ -25,7 +25,7 @@
 import type { Keys } from '../key.ts';
 import type { Model } from '../model.ts';
 import { actionOf } from './action.ts';
-import { Configuration, countOf, type Visit } from './configuration.ts';
+import { Configuration, countOf, type VisitedState } from './configuration.ts';
 import { costly } from './costly.ts';
 import { Expansion } from './expansion.ts';
 import { OnlineOperation, type OnlineEvent } from './operation.ts';
@@ -234,8 +234,8 @@ export class KeyChecker<S, I, O> {
     if (this.#base.length === 0) throw new Error('the base has no configuration, although the front has one');
     recent.drop(target);
     this.#moveAt = Math.max(this.#chunk, recent.length * 2);
-    for (const { path } of this.#retainedConfigurations()) cut(path, target);
-    this.#settleSpent();
+    for (const { path } of this.#retainedConfigurations()) truncatePath(path, target);
+    this.#discardSettledUnknowns();
     if (this.#states.size >= this.#sweepAt) this.#sweep();
     this.#keepWithin();
   }
@@ -250,7 +250,7 @@ export class KeyChecker<S, I, O> {
    * Discards the operations of unknown outcome that took effect in every configuration of the checkpoint (`#base`), and
    * therefore in every linearization.
    */
-  #settleSpent(): void {
+  #discardSettledUnknowns(): void {
     const [first, ...others] = this.#base;
     const settled = new Map<UnknownClass<S>, number>();
     for (const one of new Set(first!.spent)) {
@@ -286,7 +286,7 @@ export class KeyChecker<S, I, O> {
 
   *#statesInUse(): IterableIterator<State<S>> {
     for (const { path } of this.#retainedConfigurations()) {
-      for (let visit: Visit<S> | undefined = path; visit; visit = visit.previous) yield visit.state;
+      for (let visit: VisitedState<S> | undefined = path; visit; visit = visit.previous) yield visit.state;
     }
     for (const { asked, action } of this.#recent.operations()) {
       for (const state of [asked?.from, asked?.to, action?.from, action?.to]) if (state) yield state;
@@ -342,7 +342,7 @@ export class KeyChecker<S, I, O> {
 }
 
 /** Truncates a path, dropping the states that were left before event `before`. */
-function cut<S>(path: Visit<S>, before: number): void {
+function truncatePath<S>(path: VisitedState<S>, before: number): void {
   let visit = path;
   while (visit.at >= before && visit.previous) visit = visit.previous;
   visit.previous = undefined;

@@ -18,7 +18,7 @@
 import { ATTEMPT, CAS, OPAQUE, PURE, READ, REJECT, UPDATE, WRITE } from '../kinds.ts';
 import type { Model } from '../model.ts';
 import type { Action } from './action.ts';
-import { DONE } from './configuration.ts';
+import { LINEARIZED } from './configuration.ts';
 import type { OnlineOperation } from './operation.ts';
 import type { RecentEvents } from './recent.ts';
 import type { State, StatePool } from './state-pool.ts';
@@ -140,7 +140,7 @@ export class Lookahead<S, I> {
     if (at >= this.limit) return false;
     const observers = this.#observers.get(state);
     return !observers?.some(
-      ({ slot, call, end }) => end >= since && !(slot !== NO_SLOT && call < at && slots[slot] === DONE),
+      ({ slot, call, end }) => end >= since && !(slot !== NO_SLOT && call < at && slots[slot] === LINEARIZED),
     );
   }
 

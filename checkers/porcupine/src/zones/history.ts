@@ -3,8 +3,8 @@
  * identified by position, in an order consistent with real time: no operation precedes an operation that returned
  * before its call.
  */
-import { FAILED, FLAWED, NONE, OTHER } from '../kinds.ts';
-import type { Given, Model, Operation } from '../model.ts';
+import { FAILED, CONTRADICTORY, NONE, OTHER } from '../kinds.ts';
+import type { PartitionOperations, Model, Operation } from '../model.ts';
 import { ROW_BYTES, rowsOf, type Columns, type Rows } from '../rows.ts';
 import { Scratch } from '../scratch.ts';
 import type { StateTable } from '../states.ts';
@@ -18,7 +18,7 @@ export interface Undecided {
 export interface History<S, I, O> extends Columns {
   /** Number of leading operations to consider. The remaining operations are called after the end of the prefix. */
   readonly count: number;
-  readonly given: Given<I, O>;
+  readonly given: PartitionOperations<I, O>;
   /** The complete state table. No more states are added. */
   readonly states: StateTable<S>;
   readonly initial: number;
@@ -33,7 +33,7 @@ export const BYTES_PER_OPERATION = 150;
 
 export function toNumberedHistory<S, I, O>(
   model: Model<S, I, O>,
-  given: Given<I, O>,
+  given: PartitionOperations<I, O>,
 ): History<S, I, O> | Undecided {
   const { operations } = given;
   const count = operations.length;
@@ -47,7 +47,7 @@ export function toNumberedHistory<S, I, O>(
 export function historyFromRows<S, I, O>(
   rows: Rows<S, I, O>,
   model: Model<S, I, O>,
-  given: Given<I, O>,
+  given: PartitionOperations<I, O>,
   scratch: Scratch,
 ): History<S, I, O> | Undecided {
   const { states, initial, appends, length, unfit, culprit } = rows;
@@ -61,7 +61,7 @@ export function historyFromRows<S, I, O>(
       model.init();
       if (culprit) model.effect?.(culprit.input, culprit.output);
       return undecided('the model throws for some operations');
-    case FLAWED:
+    case CONTRADICTORY:
       return undecided(wrongHintReason(culprit!));
     default:
       return undecided('some operations are not plain reads, writes or appends');

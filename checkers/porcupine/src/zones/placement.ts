@@ -264,7 +264,7 @@ class Sweep<S, I, O> {
     const { state, maker, own } = this.#facts.versions;
     const by = maker[version]!;
     const unseen = this.#facts.history.kindOf[by] === UPDATE && own[by] === version;
-    this.#text = unseen ? this.#textNow() + this.#facts.history.appends.get(by)! : undefined;
+    this.#text = unseen ? this.#currentText() + this.#facts.history.appends.get(by)! : undefined;
     this.#version = version;
     this.#state = this.#text === undefined ? state[version]! : (this.#stateOf(this.#text) ?? NONE);
     if (this.#open.length === 0) return;
@@ -277,7 +277,7 @@ class Sweep<S, I, O> {
    * Returns the string that the object holds in the current version. No read returned the result of an unobserved
    * append, but a failed cas may have expected that string, so it is rebuilt from the appends.
    */
-  #textNow(): string {
+  #currentText(): string {
     const { model, history, versions } = this.#facts;
     if (this.#text !== undefined) return this.#text;
     const appended: string[] = [];

@@ -27,12 +27,12 @@ export class Slots {
   readonly #makerOf: Int32Array;
   readonly versions: number[] = [INITIAL_VERSION];
   /** The block of each slot, or `NONE` for an unobserved version. */
-  readonly #blockIn: number[] = [0];
+  readonly #blockBySlot: number[] = [0];
   /**
    * Linked lists of the no-ops and failed cas operations in each slot: the last entry, and each entry's predecessor.
    */
-  readonly #lookerIn: number[] = [NONE];
-  readonly #lookedBefore: Int32Array;
+  readonly #lastObserverBySlot: number[] = [NONE];
+  readonly #previousObserver: Int32Array;
   /** For each no-op or failed cas, the index in `versions` of the state in which the operation is linearized. */
   readonly slotOf: Int32Array;
 
@@ -46,14 +46,14 @@ export class Slots {
     this.#stateOf = state;
     this.#makerOf = maker;
     this.slotOf = history.scratch.int32(history.count, NONE);
-    this.#lookedBefore = history.scratch.int32(history.count, NONE);
+    this.#previousObserver = history.scratch.int32(history.count, NONE);
   }
 
   /** Appends a slot. `block` is `NONE` for an unobserved version. */
   push(version: number, block: number): void {
     this.versions.push(version);
-    this.#blockIn.push(block);
-    this.#lookerIn.push(NONE);
+    this.#blockBySlot.push(block);
+    this.#lastObserverBySlot.push(NONE);
   }
 
   /** Linearizes a no-op or failed cas in the latest state. */
@@ -73,9 +73,9 @@ export class Slots {
     let lasts = -Infinity;
     let end = count;
     for (let slot = count - 1; slot > 0 && slot >= count - MAX_LOOK_BACK; slot--) {
-      const block = this.#blockIn[slot]!;
+      const block = this.#blockBySlot[slot]!;
       if (block <= 0 || this.#stateOf[this.versions[slot]!] === NONE) return NONE;
-      if (this.#blockIn[slot - 1] === block) continue;
+      if (this.#blockBySlot[slot - 1] === block) continue;
       const last = this.#stateOf[this.versions[end - 1]!];
       const mayBeLast = end < count && this.#blocks.first[block]! >= lasts && last !== state;
       if (mayBeLast && this.#move(slot, end, lasts, now, again)) return block;
@@ -92,9 +92,9 @@ export class Slots {
   #move(begin: number, end: number, lasts: number, now: number, again: number[]): boolean {
     const count = this.versions.length;
     const shift = end - begin;
-    const due = this.#blocks.first[this.#blockIn[begin]!]!;
+    const due = this.#blocks.first[this.#blockBySlot[begin]!]!;
     const last = this.#stateOf[this.versions[end - 1]!];
-    const over = Math.max(lasts, this.#blocks.last[this.#blockIn[begin]!]!);
+    const over = Math.max(lasts, this.#blocks.last[this.#blockBySlot[begin]!]!);
     const { call, return: returned, from } = this.#history;
     const lookers = this.#observersIn(begin, count).sort((a, b) => call[a]! - call[b]!);
     /**
@@ -107,7 +107,7 @@ export class Slots {
       // No operation of the block had returned when this operation was called, so this one may precede the block.
       if (call[looker]! <= due) {
         if (slot >= end) return slot - shift;
-        const place = this.#placeWithout(begin, end, looker, wentOn < call[looker]!);
+        const place = this.#newSlotFor(begin, end, looker, wentOn < call[looker]!);
         if (place === begin) wentOn = Math.min(wentOn, returned[looker]!);
         if (place !== NONE) return place;
       }
@@ -116,10 +116,10 @@ export class Slots {
       if (returned[looker]! >= over && from[looker] !== last) return count - 1;
       return returned[looker]! > now ? NOT_YET_PLACED : NONE;
     });
-    if (places.includes(NONE) || !this.#areInTime(lookers, places)) return false;
+    if (places.includes(NONE) || !this.#respectsRealTime(lookers, places)) return false;
     this.versions.push(...this.versions.splice(begin, shift));
-    this.#blockIn.push(...this.#blockIn.splice(begin, shift));
-    this.#lookerIn.fill(NONE, begin);
+    this.#blockBySlot.push(...this.#blockBySlot.splice(begin, shift));
+    this.#lastObserverBySlot.fill(NONE, begin);
     lookers.forEach((looker, i) => {
       if (places[i] !== NOT_YET_PLACED) return this.#put(looker, places[i]!);
       this.slotOf[looker] = NONE;
@@ -133,7 +133,7 @@ export class Slots {
    * is the preceding slot or, if the preceding slot has the state that the cas expected or `isLate` is set, the
    * following slot. Returns `NONE` if neither fits.
    */
-  #placeWithout(begin: number, end: number, looker: number, isLate: boolean): number {
+  #newSlotFor(begin: number, end: number, looker: number, isLate: boolean): number {
     const { call, return: returned, from } = this.#history;
     const rejected = from[looker];
     if (!isLate && this.#stateOf[this.versions[begin - 1]!] !== rejected) return begin - 1;
@@ -144,7 +144,7 @@ export class Slots {
   }
 
   /** Returns whether `places` respects the real-time order of `lookers`, which must be sorted by call. */
-  #areInTime(lookers: readonly number[], places: readonly number[]): boolean {
+  #respectsRealTime(lookers: readonly number[], places: readonly number[]): boolean {
     const { call, return: returned } = this.#history;
     const returning = [...lookers.keys()].sort((a, b) => returned[lookers[a]!]! - returned[lookers[b]!]!);
     let gone = 0;
@@ -160,14 +160,18 @@ export class Slots {
   #observersIn(begin: number, end: number): number[] {
     const found: number[] = [];
     for (let slot = begin; slot < end; slot++)
-      for (let looker = this.#lookerIn[slot]!; looker !== NONE; looker = this.#lookedBefore[looker]!)
+      for (
+        let looker = this.#lastObserverBySlot[slot]!;
+        looker !== NONE;
+        looker = this.#previousObserver[looker]!
+      )
         found.push(looker);
     return found;
   }
 
   #put(looker: number, slot: number): void {
     this.slotOf[looker] = slot;
-    this.#lookedBefore[looker] = this.#lookerIn[slot]!;
-    this.#lookerIn[slot] = looker;
+    this.#previousObserver[looker] = this.#lastObserverBySlot[slot]!;
+    this.#lastObserverBySlot[slot] = looker;
   }
 }

@@ -72,13 +72,13 @@ export class Texts {
       const append = this.#appends.get(text.slice(text.length - length));
       if (append === undefined) continue;
       const before = text.slice(0, text.length - length);
-      if (this.#mayBeMade(before)) splits.push({ append, before });
+      if (this.#mayBeProduced(before)) splits.push({ append, before });
     }
     return splits;
   }
 
   /** A cheap filter that rejects most strings that cannot be produced. */
-  #mayBeMade(text: string): boolean {
+  #mayBeProduced(text: string): boolean {
     if (this.#isBase(text)) return true;
     return this.#lengths.some(
       (length) => length <= text.length && this.#appends.has(text.slice(text.length - length)),

@@ -9,7 +9,7 @@
  */
 import { LazyLinearization, type Algorithm, type Answer, type Progress } from '../algorithm.ts';
 import { OutOfBudget, type Budget } from '../budget.ts';
-import type { Given, Model } from '../model.ts';
+import type { PartitionOperations, Model } from '../model.ts';
 import { blocksOf } from './blocks.ts';
 import { evidenceOf } from './evidence.ts';
 import { explainedBefore, pendingEffectsAreUnchanged, type Decision } from './first-violation.ts';
@@ -22,7 +22,7 @@ import { versionsOf, type Versions } from './versions.ts';
 /** Creates the algorithm. `read` returns the numeric history, if the operations were already recorded as rows. */
 export function zones<S, I, O>(
   model: Model<S, I, O>,
-  given: Given<I, O>,
+  given: PartitionOperations<I, O>,
   budget: Budget,
   read?: () => History<S, I, O> | Undecided,
 ): Algorithm {
@@ -33,14 +33,14 @@ const NO_PROGRESS: Progress = { explained: 0, longest: [] };
 
 class Zones<S, I, O> implements Algorithm {
   readonly #model: Model<S, I, O>;
-  readonly #givenOperations: Given<I, O>;
+  readonly #givenOperations: PartitionOperations<I, O>;
   readonly #budget: Budget;
   readonly #read: (() => History<S, I, O> | Undecided) | undefined;
   #explainedProgress = (): Progress => NO_PROGRESS;
 
   constructor(
     model: Model<S, I, O>,
-    given: Given<I, O>,
+    given: PartitionOperations<I, O>,
     budget: Budget,
     read: (() => History<S, I, O> | Undecided) | undefined,
   ) {

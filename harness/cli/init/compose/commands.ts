@@ -1,7 +1,7 @@
 /** Determines which programs a service runs, as far as its compose file, its Dockerfile and its mounted scripts show. */
 import { posix, resolve } from 'node:path';
 import type { Service } from '../../../compose/project.ts';
-import { mountedText, orNothing, SHELL_NAME } from '../../../compose/settings.ts';
+import { mountedText, readOrUndefined, SHELL_NAME } from '../../../compose/settings.ts';
 import { readTextFile } from '../../../text-file.ts';
 
 /** Matches what can precede the program in a shell command: keywords, assignments and wrappers. */
@@ -51,7 +51,7 @@ export function imageNamesOf(service: Service): readonly string[] {
 export function dockerfileOf({ model: { build } }: Service): string {
   if (build === undefined) return '';
   const { context = '.', dockerfile = 'Dockerfile', dockerfile_inline: inline } = build;
-  return (inline ?? orNothing(() => readTextFile(resolve(context, dockerfile))) ?? '').replaceAll(
+  return (inline ?? readOrUndefined(() => readTextFile(resolve(context, dockerfile))) ?? '').replaceAll(
     '\\\n',
     ' ',
   );
@@ -60,7 +60,7 @@ export function dockerfileOf({ model: { build } }: Service): string {
 function instructionOf(service: Service, name: string): readonly string[] {
   const text = [...dockerfileOf(service).matchAll(new RegExp(`^\\s*${name}\\s+(.*)`, 'gim'))].at(-1)?.[1];
   if (text === undefined) return [];
-  const argv = orNothing((): unknown => JSON.parse(text));
+  const argv = readOrUndefined((): unknown => JSON.parse(text));
   return Array.isArray(argv) ? argv.map(String) : ['sh', '-c', text];
 }
 

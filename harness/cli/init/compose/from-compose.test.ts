@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { composeProgram } from '../../../compose/config.ts';
 import { resolvedLogin } from '../../../compose/login.ts';
 import { readProject } from '../../../compose/project.ts';
-import { orNothing } from '../../../compose/settings.ts';
+import { readOrUndefined } from '../../../compose/settings.ts';
 import { faultlineIn } from '../../testing/in-process.ts';
 
 const services = (text: string): string => `services: { ${text} }\n`;
@@ -22,7 +22,7 @@ async function targetsOf(folder: string, ...args: readonly string[]): Promise<un
   return stderr || (JSON.parse(stdout) as { readonly targets: unknown }).targets;
 }
 
-describe.skipIf(orNothing(composeProgram) === undefined)('with Compose', { tags: ['deep'] }, () => {
+describe.skipIf(readOrUndefined(composeProgram) === undefined)('with Compose', { tags: ['deep'] }, () => {
   const [A, B] = [services('a: { image: etcd }'), services('b: { image: etcd }')];
   const PROFILES = services('a: { image: etcd, profiles: [one] }, b: { image: etcd, profiles: [two] }');
 

@@ -36,7 +36,7 @@ export function partOf(service: Service): ServiceRole {
   if (service.isAwaited) return { service, role: 'job' };
   const commands = commandsOf(service);
   const images = imageNamesOf(service);
-  const byCommand = productBy('command', commands);
+  const byCommand = productMatching('command', commands);
   if (byCommand !== undefined) {
     const isProxy = commands.some((command) => /^etcd (grpc-proxy|gateway)/.test(command));
     return isProxy
@@ -46,7 +46,7 @@ export function partOf(service: Service): ServiceRole {
   if (images.some((image) => MONITORING_NAME.test(image))) return { service, role: 'observer' };
   const work = commands.filter((command) => !NEUTRAL_COMMAND.test(command));
   const isIdle = commands.some((command) => IDLE_COMMAND.test(command));
-  const byImage = productBy('image', images);
+  const byImage = productMatching('image', images);
   // A server's image that starts no server runs only tools. Other images may run an application after the tools.
   const mayServe = work.some((command) => /entrypoint|run\.sh/.test(command.split(' ')[0]!));
   const runsTools =
@@ -66,14 +66,14 @@ export function partOf(service: Service): ServiceRole {
   if (JOB_NAME.test(service.name) && isSilent && mayExit && !isMember)
     return { service, role: isIdle ? 'helper' : 'job', isGuess: true };
   if (byImage !== undefined) return { service, role: 'server', product: byImage, sign: 'image' };
-  const byVariable = productBy('variable', Object.keys(service.model.environment));
+  const byVariable = productMatching('variable', Object.keys(service.model.environment));
   if (byVariable !== undefined) return { service, role: 'server', product: byVariable, sign: 'variables' };
   if (MONITORING_NAME.test(service.name)) return { service, role: 'observer', isGuess: true };
   if ([service.name, ...images].some((name) => CLIENT_NAME.test(name)))
     return { service, role: 'client', isGuess: true };
-  const byHealth = productBy('health', [service.model.healthcheck?.test?.join(' ') ?? '']);
+  const byHealth = productMatching('health', [service.model.healthcheck?.test?.join(' ') ?? '']);
   if (byHealth !== undefined) return { service, role: 'server', product: byHealth, sign: 'health check' };
-  const byName = productBy('image', [service.name.toLowerCase().replace(MEMBER_SUFFIX, '')]);
+  const byName = productMatching('image', [service.name.toLowerCase().replace(MEMBER_SUFFIX, '')]);
   if (byName !== undefined) return { service, role: 'server', product: byName, sign: 'name' };
   return { service, role: PROXY_IMAGE.test(service.name) ? 'proxy' : 'server' };
 }
@@ -83,7 +83,7 @@ function hasKnownCommand(product: ProductName | undefined): boolean {
   return product !== undefined && productNamed(product).command !== undefined;
 }
 
-function productBy(
+function productMatching(
   sign: 'command' | 'image' | 'variable' | 'health',
   texts: readonly string[],
 ): ProductName | undefined {

@@ -5,7 +5,7 @@ import { shellWord } from '../../../words/shell-words.ts';
 import type { Design } from './design.ts';
 import { clientNodesOf } from './first-plan.ts';
 
-export interface Written {
+export interface WrittenFiles {
   readonly plan: string;
   readonly module: string | undefined;
   readonly files: readonly string[];
@@ -14,7 +14,7 @@ export interface Written {
 }
 
 /** Returns the output of `--json`. */
-export function summaryOf(design: Design, { plan, module, files, notes }: Written) {
+export function summaryOf(design: Design, { plan, module, files, notes }: WrittenFiles) {
   const { client } = design;
   const names = (services: readonly Service[]): readonly string[] => services.map(({ kind }) => kind);
   return {
@@ -38,7 +38,7 @@ export function summaryOf(design: Design, { plan, module, files, notes }: Writte
   };
 }
 
-export function summaryLines(design: Design, written: Written): readonly string[] {
+export function summaryLines(design: Design, written: WrittenFiles): readonly string[] {
   const { created, files, omitted, guesses, edits, notes } = summaryOf(design, written);
   const counted = (services: readonly Service[]): string =>
     services

@@ -5,7 +5,7 @@ import { COMMON_SEEDS } from '../../../coverage/reached-code.ts';
 import { chance, magnitude, pick, pickWeighted } from '../../../faults/draw.ts';
 import { duration } from '../../../faults/drawing.ts';
 import { nemesisEntry } from '../../../plan/index.ts';
-import { calmFrom } from '../../dense/calm.ts';
+import { faultEndTime } from '../../dense/calm.ts';
 import type { JudgedSeed } from '../../outcome.ts';
 import type { Candidate } from '../../strategy.ts';
 import type { Parent } from '../corpus.ts';
@@ -73,7 +73,7 @@ export class AtFunction implements Mutator {
       target.seeds++;
       if (parent === undefined) continue;
       const { candidate, start } = parent;
-      if (time >= start && time < start + calmFrom(candidate.plan.time)) target.parent = candidate;
+      if (time >= start && time < start + faultEndTime(candidate.plan.time)) target.parent = candidate;
     }
   }
 }

@@ -15,14 +15,14 @@ interface CandidateDraw {
   readonly variants: readonly string[];
 }
 
-export class Fresh implements Mutator {
+export class FreshMutator implements Mutator {
   readonly name = 'fresh';
   readonly weight = 10;
   readonly #space: Space;
   readonly #settings = new Set<string>();
   readonly #variants = new VariantCounts();
   /** The result of `#leastUsedDraws` for the latest request. */
-  readonly #dueFor = new WeakMap<Request, readonly CandidateDraw[]>();
+  readonly #drawsByRequest = new WeakMap<Request, readonly CandidateDraw[]>();
 
   constructor(space: Space) {
     this.#space = space;
@@ -56,7 +56,7 @@ export class Fresh implements Mutator {
 
   /** Returns draws whose variants have had the fewest seeds. */
   #leastUsedDraws(request: Request): readonly CandidateDraw[] {
-    const known = this.#dueFor.get(request);
+    const known = this.#drawsByRequest.get(request);
     if (known !== undefined) return known;
     const { variantsFor } = this.#space;
     const draws = Array.from(
@@ -67,7 +67,7 @@ export class Fresh implements Mutator {
       },
     );
     const due = this.#variants.due(draws).slice(0, CANDIDATE_DRAWS);
-    this.#dueFor.set(request, due);
+    this.#drawsByRequest.set(request, due);
     return due;
   }
 }

@@ -3,11 +3,11 @@ import { AtFileOperation } from './at-file-operation.ts';
 import { AtFunction } from './at-function.ts';
 import { AtMark } from './at-mark.ts';
 import { branch } from './branch.ts';
-import { Fresh } from './fresh.ts';
+import { FreshMutator } from './fresh.ts';
 import type { Mutator } from './mutator.ts';
 import { vary } from './vary.ts';
 
 /** Returns the mutators of one search. Those whose feedback a system lacks never make a proposal. */
 export function mutatorsFor(space: Space): readonly Mutator[] {
-  return [new Fresh(space), vary, branch, new AtMark(), new AtFileOperation(), new AtFunction()];
+  return [new FreshMutator(space), vary, branch, new AtMark(), new AtFileOperation(), new AtFunction()];
 }

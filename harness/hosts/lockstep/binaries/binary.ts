@@ -9,7 +9,7 @@ import { findSites, SITE_FLAGS, type Sites } from './sites.ts';
 
 const NO_SITES: Sites = { addresses: new Uint32Array(), flags: new Uint8Array(), bytes: new Uint8Array() };
 /** How many binaries `Binaries` keeps in memory. */
-const MAX_KEPT = 256;
+const MAX_CACHED_BINARIES = 256;
 
 export class Binary {
   /** A hash of the code and of the names in it. Copies of a file have the same id. */
@@ -66,7 +66,7 @@ export class Binaries {
     const version = versionOf(path);
     if (version === undefined) return undefined;
     if (!this.#loaded.has(version)) {
-      if (this.#loaded.size === MAX_KEPT) this.#loaded.clear();
+      if (this.#loaded.size === MAX_CACHED_BINARIES) this.#loaded.clear();
       this.#loaded.set(
         version,
         ElfFile.read(path, (file) => new Binary(file, this.#cacheFolder)),

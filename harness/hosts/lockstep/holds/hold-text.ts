@@ -2,11 +2,11 @@
 import { basename } from 'node:path';
 import { plural } from '../../../words/text.ts';
 import { shortName } from '../binaries/function-names.ts';
-import { MAX_MEANWHILE, type HeldThread } from './hold.ts';
+import { MAX_CONCURRENT_THREADS, type HeldThread } from './hold.ts';
 
 /** A busy machine often preempts a thread for less than this, in ms. */
 const LONG_HOLD = 10;
-const MAX_SHOWN = 5;
+const MAX_SHOWN_HOLDS = 5;
 
 /** Returns `thread 3 was held for 4 ms in walCheckpoint (wal.c:2190), while thread 1 ran`. */
 export function holdText(held: HeldThread): string {
@@ -21,7 +21,7 @@ export function holdText(held: HeldThread): string {
  */
 export function holdLines(held: readonly HeldThread[], isMinimal: boolean): string[] {
   if (held.length === 0) return [];
-  const shown = held.slice(-MAX_SHOWN);
+  const shown = held.slice(-MAX_SHOWN_HOLDS);
   const counted = plural(held.length, 'hold');
   const head = isMinimal
     ? `The failure needs ${counted}`
@@ -57,7 +57,8 @@ export function placeText({ hold: { at }, path, location = {} }: HeldThread): st
 }
 
 function meanwhileText({ pid, meanwhile }: HeldThread): string {
-  if (meanwhile.length === MAX_MEANWHILE) return `, while at least ${MAX_MEANWHILE} other threads ran`;
+  if (meanwhile.length === MAX_CONCURRENT_THREADS)
+    return `, while at least ${MAX_CONCURRENT_THREADS} other threads ran`;
   const threads = meanwhile.filter((other) => other.pid === pid).map(({ thread }) => thread);
   if (threads.length > 0)
     return `, while ${threads.length === 1 ? 'thread' : 'threads'} ${listNumbers(threads)} ran`;

@@ -11,7 +11,7 @@ export type { Hold, HoldOptions } from '../../settings/holds.ts';
 
 /** The tracer writes a `HoldRecord` to this file, beside its summary. */
 export const HOLDS_FILE = 'holds.json';
-export const MAX_MEANWHILE = 6;
+export const MAX_CONCURRENT_THREADS = 6;
 
 export interface ThreadName {
   readonly pid: number;
@@ -29,7 +29,7 @@ export interface HeldThread extends ThreadName {
   readonly time: number;
   /** How long it lasted, in ms. A timeout of the program or the end of the process can shorten it. */
   readonly lasted: number;
-  /** The other threads of the same node or command that ran meanwhile, up to `MAX_MEANWHILE`. */
+  /** The other threads of the same node or command that ran meanwhile, up to `MAX_CONCURRENT_THREADS`. */
   readonly meanwhile: readonly ThreadName[];
 }
 

@@ -16,7 +16,7 @@ import { checked, sys } from './kernel/libc.ts';
 const RECURSIVE_BIND = 0x1000 | 0x4000;
 const [MOVE, UNBINDABLE, PRIVATE] = [0x2000, 1 << 17, 1 << 18];
 /** An existing folder on which the copy of a folder is assembled. */
-const WORKPLACE = '/dev/pts';
+const STAGING_FOLDER = '/dev/pts';
 
 /** Call once, before the first run. Changes nothing outside the sandbox. */
 export function showAt({ path, shownAs }: FolderAlias): void {
@@ -33,19 +33,19 @@ function makeMountPoint(path: string): void {
   while (!existsSync(above)) above = dirname(above);
   const covered = realpathSync(above);
   const entries = entriesOf(covered);
-  checked('mounting a folder', sys.mount('faultline', WORKPLACE, 'tmpfs', 0, 'mode=1777'));
+  checked('mounting a folder', sys.mount('faultline', STAGING_FOLDER, 'tmpfs', 0, 'mode=1777'));
   // Otherwise the copy of `/dev` would contain the new folder itself.
-  sys.mount(null, WORKPLACE, null, UNBINDABLE, null);
+  sys.mount(null, STAGING_FOLDER, null, UNBINDABLE, null);
   for (const entry of entries) {
-    const [from, to] = [join(covered, entry.name), join(WORKPLACE, entry.name)];
+    const [from, to] = [join(covered, entry.name), join(STAGING_FOLDER, entry.name)];
     if (entry.isDirectory()) mkdirSync(to);
     else if (!entry.isSymbolicLink()) writeFileSync(to, '');
     else if (existsSync(from)) symlinkSync(readlinkSync(from), to);
     if (!entry.isSymbolicLink()) sys.mount(from, to, null, RECURSIVE_BIND, null);
   }
-  mkdirSync(join(WORKPLACE, relative(above, path)), { recursive: true });
-  sys.mount(null, WORKPLACE, null, PRIVATE, null);
-  process.chdir(WORKPLACE);
+  mkdirSync(join(STAGING_FOLDER, relative(above, path)), { recursive: true });
+  sys.mount(null, STAGING_FOLDER, null, PRIVATE, null);
+  process.chdir(STAGING_FOLDER);
   checked(`mounting ${covered}`, sys.mount('.', covered, null, MOVE, null));
   if (covered === '/') checked('chroot', sys.chroot('.'));
 }

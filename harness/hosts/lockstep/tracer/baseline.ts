@@ -5,9 +5,9 @@ import { sys } from './kernel/libc.ts';
 const F_GETFD = 1;
 const MNT_DETACH = 2;
 /** WNOHANG, for every kind of child. */
-const COLLECT = 0x40000001;
+const WAIT_ANY_NOHANG = 0x40000001;
 /** How many mounts may be stacked on one folder. */
-const MAX_STACKED = 8;
+const MAX_STACKED_MOUNTS = 8;
 
 export class Baseline {
   readonly #mounts = mountTable();
@@ -20,13 +20,13 @@ export class Baseline {
    * Returns false if something else has changed, or if a process other than `kept` remains.
    */
   restore(kept: number | undefined): boolean {
-    while (sys.wait4(-1, null, COLLECT, null) > 0);
+    while (sys.wait4(-1, null, WAIT_ANY_NOHANG, null) > 0);
     for (const fd of openDescriptors()) if (!this.#descriptors.has(fd)) sys.close(fd);
     return processIds().every((pid) => pid === kept || this.#processes.has(pid)) && this.#unmount();
   }
 
   #unmount(): boolean {
-    for (let round = 0; round <= MAX_STACKED; round++) {
+    for (let round = 0; round <= MAX_STACKED_MOUNTS; round++) {
       const table = mountTable();
       if (table === this.#mounts) return true;
       // Detaching a mount also detaches those below it.

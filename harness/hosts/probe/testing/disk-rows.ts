@@ -27,7 +27,7 @@ const EXPECTED_DISK_STATES: Record<Losses | 'nothing', { readonly always: RegExp
 export function diskRows({ runs }: HostDefinition): readonly Row[] {
   const crash = { fault: 'crash', target: 'n1' } as const;
   return [
-    ...DISK_FAULT_KINDS.map((trouble) => TROUBLE_ROWS[trouble]),
+    ...DISK_FAULT_KINDS.map((trouble) => DISK_FAULT_ROWS[trouble]),
     { modules: moduleCrash, programs: rowWithUnsyncedData, maelstrom: restart, running: restart }[runs](
       'crash',
       crash,
@@ -102,7 +102,7 @@ function rowWithUnsyncedData(name: string, entry: Entry, loses: Losses | 'nothin
 const syncsAgain = ({ after }: ProbeObservations): void =>
   expect(results(after('n1', 'sync'))).toContain('ok');
 
-const TROUBLE_ROWS: Record<(typeof DISK_FAULT_KINDS)[number], Row> = {
+const DISK_FAULT_ROWS: Record<(typeof DISK_FAULT_KINDS)[number], Row> = {
   slow: {
     name: 'disk, slow',
     entry: { fault: 'disk', target: 'n1', trouble: 'slow', delay: `${SLOW_DISK_MS}ms` },

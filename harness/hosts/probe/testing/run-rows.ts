@@ -10,7 +10,7 @@ import type { RunHandle } from '../../../runner/live.ts';
 import { hosts, type HostName } from '../../registry.ts';
 import { ProbeRun, type Observation } from './probe-run.ts';
 import { arrivals, checkAfter, checkDuring, durations, type Entry, type Row } from './row.ts';
-import { seenIn, type ProbeObservations, type Window } from './seen.ts';
+import { observationsIn, type ProbeObservations, type Window } from './seen.ts';
 
 const MAX_ROUNDS = 10;
 /** Rounds in virtual time are scheduled in advance, and the seed fixes their outcome. */
@@ -38,7 +38,7 @@ export async function runRows(host: HostName, rows: readonly Row[]): Promise<Tab
 }
 
 /** Calls `round` until the row's `once` check holds. Returns the error if the row fails. */
-async function attempt(
+async function retryRow(
   row: Row,
   rounds: number,
   round: (index: number) => Promise<ProbeObservations>,
@@ -79,7 +79,7 @@ async function inRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableR
   });
   const until = (window: Window, check: (seen: ProbeObservations) => void): Promise<ProbeObservations> =>
     vi.waitFor(() => {
-      const seen = seenIn(window, hosts[probe.host], probe.observations(), probe.history());
+      const seen = observationsIn(window, hosts[probe.host], probe.observations(), probe.history());
       check(seen);
       return seen;
     }, POLL_OPTIONS);
@@ -121,7 +121,7 @@ async function inRealTime(probe: ProbeRun, rows: readonly Row[]): Promise<TableR
     );
     const errors = new Map<Row, unknown>();
     for (const row of rows) {
-      const error = await attempt(row, MAX_ROUNDS, async () => {
+      const error = await retryRow(row, MAX_ROUNDS, async () => {
         if (row.prepare !== undefined) await apply(handle, row.prepare);
         const window = await apply(handle, row.entry, (seen) => checkDuring(row, seen));
         return until(window, (seen) => checkAfter(row, seen));
@@ -169,11 +169,12 @@ async function inVirtualTime(probe: ProbeRun, rows: readonly Row[]): Promise<Tab
   const earliest = (op: Op | undefined): number => (op ? origin.min + op.time / 1e6 : Infinity);
   const latest = (op: Op): number => origin.max + op.time / 1e6;
   const stepsOf = (lane: number): Op[] => history.filter((op) => op.process === `nemesis-${lane}`);
-  const see = (window: Window): ProbeObservations => seenIn(window, hosts[probe.host], observations, history);
+  const see = (window: Window): ProbeObservations =>
+    observationsIn(window, hosts[probe.host], observations, history);
 
   const errors = new Map<Row, unknown>();
   for (const [index, row] of rows.entries()) {
-    const error = await attempt(row, VIRTUAL_ROUNDS, async (round) => {
+    const error = await retryRow(row, VIRTUAL_ROUNDS, async (round) => {
       const lane = rounds[index]![round]!;
       const [request, start, stop, end] = stepsOf(lane) as [Op, Op, Op, Op];
       expect(end).toMatchObject({ value: { observed: true } });

@@ -35,7 +35,7 @@ export interface ProbeObservations {
   readonly completions: readonly Op[];
 }
 
-export function seenIn(
+export function observationsIn(
   { requested, started, stopping, stopped, next, ops: [first, last] }: Window,
   host: HostDefinition,
   observations: readonly Observation[],

@@ -7,7 +7,7 @@ import type { Losses } from '../../../../nemesis/host.ts';
 import { stream } from '../../../../nemesis/random.ts';
 import type { Inode, Inodes } from './inodes.ts';
 import type { Journal } from './journal.ts';
-import { survivorsOf, type Undone } from './losses.ts';
+import { survivorsOf, type UndoneChanges } from './losses.ts';
 import { NameLog } from './name-log.ts';
 import type { UndoLog } from './undo-log.ts';
 
@@ -58,7 +58,7 @@ export class Durability {
   }
 
   /** Simulates a power loss, and returns what it undid. */
-  lose(loses: Losses, seed: number): Undone {
+  lose(loses: Losses, seed: number): UndoneChanges {
     const inodes = this.#inodes;
     const random = stream(seed, 'power-loss');
     const survivors = survivorsOf(loses, random);

@@ -17,7 +17,7 @@ import { failure } from './errno.ts';
 import { Folders, type Entry } from './folders.ts';
 import { Inodes, type Inode } from './inodes.ts';
 import { Journal } from './journal.ts';
-import type { Undone } from './losses.ts';
+import type { UndoneChanges } from './losses.ts';
 import { dataPages, PAGE, ZERO_PAGE, type Range } from './pages.ts';
 
 export interface Changes extends Attributes {
@@ -161,7 +161,7 @@ export class Files {
   }
 
   /** Simulates a power loss, and returns what it undid. */
-  lose(loses: Losses = 'unsynced', seed = 0): Undone {
+  lose(loses: Losses = 'unsynced', seed = 0): UndoneChanges {
     return this.#durability.lose(loses, seed);
   }
 

@@ -6,7 +6,7 @@ import type { Survivors } from './undo-log.ts';
 /** How many files and names the history lists for one power loss. */
 const MAX_LISTED = 10;
 
-export interface Undone {
+export interface UndoneChanges {
   readonly files: DataLoss['files'];
   readonly names: DataLoss['names'];
 }
@@ -17,7 +17,7 @@ export function survivorsOf(loses: Losses, random: Random): Survivors {
   return (pages) => pages.slice(0, random.int(pages.length + 1));
 }
 
-export function dataLoss(loses: Losses, { files, names }: Undone, missesSyncfs: boolean): DataLoss {
+export function dataLoss(loses: Losses, { files, names }: UndoneChanges, missesSyncfs: boolean): DataLoss {
   return {
     loses,
     bytes: files.reduce((sum, { bytes }) => sum + bytes, 0),

@@ -108,7 +108,7 @@ async function connect(
   client.on('error', () => undefined); // the current or the next query rejects
   client.on('notice', ({ code }) => (isUnreplicated ||= code === NOT_REPLICATED));
   await client.connect();
-  const untranslated = untranslatingErrors(client.connection);
+  const untranslated = normalizeErrorSeverity(client.connection);
   return {
     async query(text, values) {
       isUnreplicated = false;
@@ -133,7 +133,7 @@ async function connect(
  * Returns a handler that rethrows a query's error with the severity `ERROR` if the session survived it. The server
  * translates severities (`lc_messages`), and the client library drops the untranslated field.
  */
-function untranslatingErrors(connection: EventEmitter): (error: PgError) => Promise<never> {
+function normalizeErrorSeverity(connection: EventEmitter): (error: PgError) => Promise<never> {
   let survives = Promise.resolve(false);
   let decide: ((survives: boolean) => void) | undefined;
   connection.on('errorMessage', () => {

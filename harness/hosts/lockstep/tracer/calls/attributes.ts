@@ -30,7 +30,7 @@ const attributeChangeHandler = (subject: ChangedInode): Handler =>
   });
 
 /** An ordinary user's sandbox knows no other user, so the kernel calls their ids invalid instead of forbidden. */
-const forbiddingOthers = (handler: Handler): Handler =>
+const denyOtherUsers = (handler: Handler): Handler =>
   quiet((thread, world) => {
     const outcome = handler.handle(thread, world);
     return outcome === -errno.EINVAL && process.getuid!() !== 0 ? -errno.EPERM : outcome;
@@ -72,11 +72,11 @@ export const attributeCalls: Family = {
   'setxattr removexattr': attributeChangeHandler(byPath(PATH)),
   'lsetxattr lremovexattr': attributeChangeHandler(byPath(PATH, () => AT_SYMLINK_NOFOLLOW)),
   'fsetxattr fremovexattr': attributeChangeHandler(byDescriptor),
-  chown: forbiddingOthers(attributeChangeHandler(byPath(PATH))),
-  lchown: forbiddingOthers(attributeChangeHandler(byPath(PATH, () => AT_SYMLINK_NOFOLLOW))),
-  fchown: forbiddingOthers(attributeChangeHandler(byDescriptor)),
-  fchownat: forbiddingOthers(attributeChangeHandler(byPath(PATH_AT, (thread) => thread.int(4)))),
-  'setuid setgid setreuid setregid setresuid setresgid': forbiddingOthers(
+  chown: denyOtherUsers(attributeChangeHandler(byPath(PATH))),
+  lchown: denyOtherUsers(attributeChangeHandler(byPath(PATH, () => AT_SYMLINK_NOFOLLOW))),
+  fchown: denyOtherUsers(attributeChangeHandler(byDescriptor)),
+  fchownat: denyOtherUsers(attributeChangeHandler(byPath(PATH_AT, (thread) => thread.int(4)))),
+  'setuid setgid setreuid setregid setresuid setresgid': denyOtherUsers(
     quiet((thread) => (process.getuid!() === 0 ? PASS : thread.execute())),
   ),
   'utime utimes': settingTimes(byPath(PATH), 1),

@@ -16,7 +16,7 @@ import { waitForRecordLock } from './locks.ts';
 const CLOSE_RANGE_UNSHARE = 2;
 const O_CLOEXEC = 0x80000;
 const EPOLL_CTL_DEL = 2;
-const ASKING_FOR_SIGNALS: readonly number[] = [
+const SIGNAL_REQUEST_COMMANDS: readonly number[] = [
   FCNTL.setOwner,
   FCNTL.setOwnerExtended,
   FCNTL.setLease,
@@ -54,7 +54,7 @@ export const descriptorCalls: Family = {
       if (waitsForLock(thread)) return waitForRecordLock(thread, world);
       const duplicates = thread.int(1) === FCNTL.duplicate || thread.int(1) === FCNTL.duplicateCloseOnExec;
       if (duplicates) return duplicate(thread, world);
-      return ASKING_FOR_SIGNALS.includes(thread.int(1)) ? askForSignals(thread, world) : PASS;
+      return SIGNAL_REQUEST_COMMANDS.includes(thread.int(1)) ? askForSignals(thread, world) : PASS;
     },
   },
   ioctl: quiet((thread, world) => {

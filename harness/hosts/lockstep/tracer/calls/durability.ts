@@ -15,7 +15,7 @@ import { quiet, step, subCall, type Family, type Handle, type Handler } from './
 import { locate, placeOf, statusAt } from './paths.ts';
 
 /** The maximum duration of a sync. Syncs take time so that a premature reply can arrive before the sync ends. */
-const MAX_SYNC = 2 * MILLISECOND;
+const MAX_SYNC_DURATION = 2 * MILLISECOND;
 const SEEK_CUR = 1;
 const O_PATH = 0x200000;
 const SYNCFS = syscallNumber('syncfs');
@@ -165,7 +165,7 @@ function* sync(world: World, file: OpenFile | undefined, range?: Range): Task<nu
 }
 
 function syncEnd({ clock, streams }: World): number {
-  return clock.after(streams.syncs.int(MAX_SYNC));
+  return clock.after(streams.syncs.int(MAX_SYNC_DURATION));
 }
 
 function operationOn({ disk, id }: OpenFile, operation: 'write' | 'sync'): FileOperation | undefined {

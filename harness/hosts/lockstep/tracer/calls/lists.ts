@@ -52,13 +52,16 @@ export const STAMP_UNITS: Readonly<Record<number, number>> = { 0x8906: 1000, 0x8
 export const FIONREAD = 0x541b;
 
 /** Calls that stop a thread only if one argument has one of a few values. */
-export const STOPPED_FOR: readonly (readonly [name: string, argument: number, values: readonly number[]])[] =
-  [
-    ['fcntl', 1, Object.values(FCNTL)],
-    ['ioctl', 1, [...SET_OWNER, FIONREAD, ...Object.keys(STAMP_UNITS).map(Number)]],
-    ['semctl', 2, [IPC_STAT]],
-    ['shmctl', 1, [IPC_STAT]],
-    ['msgctl', 1, [IPC_STAT]],
-    ['prctl', 0, Object.values(PRCTL)],
-    ['setsockopt', 2, Object.values(TCP_OPTION)],
-  ];
+export const CONDITIONAL_STOPS: readonly (readonly [
+  name: string,
+  argument: number,
+  values: readonly number[],
+])[] = [
+  ['fcntl', 1, Object.values(FCNTL)],
+  ['ioctl', 1, [...SET_OWNER, FIONREAD, ...Object.keys(STAMP_UNITS).map(Number)]],
+  ['semctl', 2, [IPC_STAT]],
+  ['shmctl', 1, [IPC_STAT]],
+  ['msgctl', 1, [IPC_STAT]],
+  ['prctl', 0, Object.values(PRCTL)],
+  ['setsockopt', 2, Object.values(TCP_OPTION)],
+];

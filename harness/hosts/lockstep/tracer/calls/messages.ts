@@ -21,7 +21,7 @@ export const MSGHDR_LAYOUT = {
 /** The size of `mmsghdr`, and the offset of its result. */
 export const MMSGHDR_LAYOUT = { size: 64, result: 56, maxCount: 1024 } as const;
 /** The most bytes that the tracer supplies per call. The kernel, too, returns fewer than a very large request asks for. */
-export const MAX_READ = 1 << 24;
+export const MAX_READ_BYTES = 1 << 24;
 const MAX_VECTORS = 1024;
 /** How many buffers fit into the space that the tracer can lend. */
 const MAX_LENT_VECTORS = 128;
@@ -94,7 +94,7 @@ export function transferPart(
 
 /** Reads on behalf of a thread whose descriptor was closed while it waited. */
 export function readFor({ memory }: Thread, { fd }: Descriptor, vectors: Vectors): number {
-  const bytes = Buffer.allocUnsafe(Math.min(lengthOf(vectors), MAX_READ));
+  const bytes = Buffer.allocUnsafe(Math.min(lengthOf(vectors), MAX_READ_BYTES));
   const length = sys.read(fd, bytes, bytes.length);
   return length < 0 ? length : memory.scatter(vectors, bytes.subarray(0, length));
 }

@@ -17,7 +17,7 @@ import {
   type Family,
   type Handler,
 } from './handler.ts';
-import { MAX_READ, readFor, severalBuffers, singleBuffer } from './messages.ts';
+import { MAX_READ_BYTES, readFor, severalBuffers, singleBuffer } from './messages.ts';
 import { receive } from './receive.ts';
 import { readSignals } from './signals.ts';
 
@@ -69,7 +69,7 @@ export const readCalls: Family = {
     const flags = thread.int(2);
     const isContradictory = (flags & GRND.random) !== 0 && (flags & GRND.insecure) !== 0;
     if ((flags & ~GRND.all) !== 0 || isContradictory) return -errno.EINVAL;
-    return fill(thread, [[thread.arg(0), thread.arg(1) < 0 ? MAX_READ : thread.arg(1)]]);
+    return fill(thread, [[thread.arg(0), thread.arg(1) < 0 ? MAX_READ_BYTES : thread.arg(1)]]);
   }),
 };
 
@@ -121,5 +121,5 @@ function terminalTimeout({ fd }: Descriptor): number {
 }
 
 function fill({ memory, process }: Thread, vectors: Vectors): number {
-  return memory.scatter(vectors, process.randomBytes(Math.min(lengthOf(vectors), MAX_READ)));
+  return memory.scatter(vectors, process.randomBytes(Math.min(lengthOf(vectors), MAX_READ_BYTES)));
 }

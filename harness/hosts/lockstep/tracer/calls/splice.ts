@@ -31,10 +31,10 @@ export const spliceCalls: Family = {
     const move = moveOf(thread, world, 1, 0, { sourcePointer: thread.arg(2), targetPointer: 0, lengthAt: 3 });
     if (typeof move !== 'object') return move;
     const { source, target } = move;
-    if (target.kind === 'pipe') return whenPossible(thread, move, 0, () => attempt(thread, move));
+    if (target.kind === 'pipe') return whenPossible(thread, move, 0, () => attemptTransfer(thread, move));
     if (source.kind !== 'file') return PASS;
     if (target.kind === 'file') return copyFile(thread, world, move);
-    return isStream(target) ? sendFile(thread, world, move) : attempt(thread, move);
+    return isStream(target) ? sendFile(thread, world, move) : attemptTransfer(thread, move);
   }),
   copy_file_range: step((thread, world) => {
     const move = moveOf(thread, world, 0, 2, pointersOf(thread));
@@ -53,12 +53,12 @@ export const spliceCalls: Family = {
       return whenPossible(thread, move, flags, () => spliceToFile(thread, world, move));
     if (target.kind === 'socket' && isStream(target) && targetPointer === 0)
       return whenPossible(thread, move, flags, () => spliceToSocket(thread, world, move));
-    return whenPossible(thread, move, flags, () => attempt(thread, move));
+    return whenPossible(thread, move, flags, () => attemptTransfer(thread, move));
   }),
   tee: step((thread, world) => {
     const move = moveOf(thread, world, 0, 1, { sourcePointer: 0, targetPointer: 0, lengthAt: 2 });
     return typeof move === 'object'
-      ? whenPossible(thread, move, thread.int(3), () => attempt(thread, move))
+      ? whenPossible(thread, move, thread.int(3), () => attemptTransfer(thread, move))
       : move;
   }),
   vmsplice: step(function* (thread, { external, refusals }) {
@@ -96,7 +96,7 @@ function moveOf(
   return { source, target, ...rest };
 }
 
-function attempt(thread: Thread, { source, target }: Transfer): number {
+function attemptTransfer(thread: Thread, { source, target }: Transfer): number {
   return source.withoutBlocking(() => target.withoutBlocking(() => thread.execute()));
 }
 
@@ -164,7 +164,7 @@ function copyFile(thread: Thread, world: World, move: Transfer): Outcome | Task 
 
 function spliceToFile(thread: Thread, world: World, move: Transfer): number | Task<number> {
   const bytes = peek(move.source, thread.arg(move.lengthAt));
-  return typeof bytes === 'number' ? attempt(thread, move) : intoFile(thread, world, move, bytes);
+  return typeof bytes === 'number' ? attemptTransfer(thread, move) : intoFile(thread, world, move, bytes);
 }
 
 /** Runs the program's call, limited to `bytes`, as a write to its target. */
@@ -186,7 +186,7 @@ function spliceToSocket(thread: Thread, world: World, move: Transfer): number {
   const bytes = peek(source, thread.arg(move.lengthAt));
   if (typeof bytes === 'number') return bytes;
   const sent = writeSome(thread, world, target, bytes);
-  if (sent === -errno.EPIPE) return attempt(thread, move);
+  if (sent === -errno.EPIPE) return attemptTransfer(thread, move);
   if (sent <= 0) return sent;
   world.log.wrote(bytes.subarray(0, sent));
   return sys.read(source.fd, bytes, sent);
@@ -196,7 +196,7 @@ function* sendFile(thread: Thread, world: World, move: Transfer): Task {
   const { source, target, sourcePointer } = move;
   const offset = offsetOf(thread, source, sourcePointer);
   const bytes = upcomingBytes(thread, move);
-  if (bytes.length === 0 || thread.arg(3) < 0) return attempt(thread, move);
+  if (bytes.length === 0 || thread.arg(3) < 0) return attemptTransfer(thread, move);
   const sent = yield* keepOpenDuring(source, writeStream(thread, world, target, bytes));
   if (typeof sent !== 'number' || sent < 0) return sent;
   world.log.wrote(bytes.subarray(0, sent));

@@ -24,7 +24,7 @@ const REPORT_LENGTH = 200;
 /** A test suite may crash many children on purpose. The first process of a command is not subject to this limit. */
 const MAX_CRASHES = 4;
 /** The most processes that are dumped for one deadlock or stall. */
-const MAX_WAITING = 8;
+const MAX_DUMPED_PROCESSES = 8;
 
 type Reason = Pick<Dump, 'cause' | 'event' | 'signal'>;
 
@@ -106,7 +106,9 @@ export class Dumps implements Observer {
     const processes = own.length > 0 ? own : all;
     const rank = (process: Process): number =>
       processes.filter(({ group }) => group === process.group).indexOf(process);
-    for (const process of processes.toSorted((one, other) => rank(one) - rank(other)).slice(0, MAX_WAITING))
+    for (const process of processes
+      .toSorted((one, other) => rank(one) - rank(other))
+      .slice(0, MAX_DUMPED_PROCESSES))
       this.#takeDump(process, reason);
   }
 

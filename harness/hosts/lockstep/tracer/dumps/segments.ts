@@ -10,7 +10,7 @@ const MAX_MAPPING = 64 * 2 ** 30;
 /** Beyond this size, the largest mappings that are not stacks are left out. */
 const MAX_CORE = 2 ** 30;
 /** Touched pages that are at most this many pages apart share a segment. */
-const MAX_GAP = 16;
+const MAX_PAGE_GAP = 16;
 const ENTRIES = 65_536;
 
 export interface Segment {
@@ -54,7 +54,7 @@ function segmentsIn(mapping: Mapping, pagemap: number): Segment[] {
     (header && page === 0) ||
     ((flags & (PRESENT | SWAPPED)) !== 0 &&
       (isShared || ((flags & OF_FILE) === 0 && !(isFile && permissions === 'r-xp'))));
-  const runs = runsIn(mapping, pagemap, isWanted, isFile ? 0 : MAX_GAP);
+  const runs = runsIn(mapping, pagemap, isWanted, isFile ? 0 : MAX_PAGE_GAP);
   if (isFile)
     return runs.map(({ from, to }) => ({ start: from, size: to - from, length: to - from, permissions }));
   if (runs[0]?.from !== start) runs.unshift({ from: start, to: start });

@@ -10,7 +10,7 @@ import type { Scope } from './scope.ts';
 
 /** Each pass costs two stops of the thread. These limit the passes of one site, and of one draw in one file. */
 const [MAX_SITE_PASSES, MAX_PASSES] = [64, 4000];
-const MAX_ARMED = 16_384;
+const MAX_ARMED_SITES = 16_384;
 /** Each page with a breakpoint must be patched, so in a large file a periodic draw takes runs of this many neighbors. */
 const RUN_LENGTH = 128;
 /** A file in which no site was passed keeps its sites for this many periods. */
@@ -29,7 +29,7 @@ export class DrawnHolds implements HoldSource {
   readonly pause: number | undefined;
   readonly #policy: HoldPolicy;
   readonly #scope: Scope;
-  readonly #spared = new WeakMap<Thread, boolean>();
+  readonly #sparedThreads = new WeakMap<Thread, boolean>();
   readonly #random: Random;
   /** The times of the run's branches, in ns. */
   readonly #branches: readonly number[];
@@ -48,8 +48,8 @@ export class DrawnHolds implements HoldSource {
   spares(thread: Thread): boolean {
     const { spared } = this.#policy;
     if (spared !== 'half') return spared === 'main' && thread.number === 1 && thread.process.threads.size > 1;
-    if (!this.#spared.has(thread)) this.#spared.set(thread, this.#random.int(2) === 0);
-    return this.#spared.get(thread)!;
+    if (!this.#sparedThreads.has(thread)) this.#sparedThreads.set(thread, this.#random.int(2) === 0);
+    return this.#sparedThreads.get(thread)!;
   }
 
   sitesOf(file: LoadedFile, _group: Group, now: number): ArmedSites {
@@ -137,7 +137,7 @@ class DrawnSites implements ArmedSites {
 
   #draw(): void {
     const [random, count] = [this.#random, this.#candidates.length];
-    const share = Math.min(shareOf(this.#policy, count), MAX_ARMED / count);
+    const share = Math.min(shareOf(this.#policy, count), MAX_ARMED_SITES / count);
     const runs = this.#policy.patchedPages;
     const covered = runs * RUN_LENGTH;
     if (this.#policy.name !== 'periodic' || count <= covered) return this.#drawFrom(0, count, share);

@@ -1,5 +1,5 @@
 /** Parks the threads of one group for their holds, within the limits, and records what ran meanwhile. */
-import { MAX_MEANWHILE, type Hold, type ThreadName } from '../../holds/hold.ts';
+import { MAX_CONCURRENT_THREADS, type Hold, type ThreadName } from '../../holds/hold.ts';
 import type { LoadedFile } from '../breakpoints/loaded-file.ts';
 import { MILLISECOND, type Clock } from '../world/clock.ts';
 import type { Thread, Wait } from '../world/thread.ts';
@@ -89,7 +89,7 @@ export class HeldThreads {
       if (other === thread || other.wait !== wait) continue;
       const name = nameOf(thread);
       const isListed = held.meanwhile.some((each) => each.pid === name.pid && each.thread === name.thread);
-      if (!isListed && held.meanwhile.length < MAX_MEANWHILE) held.meanwhile.push(name);
+      if (!isListed && held.meanwhile.length < MAX_CONCURRENT_THREADS) held.meanwhile.push(name);
       if (other.hasEnded) held.end = Math.min(held.end, now);
     }
     this.#active = this.#active.filter(({ thread: other, wait }) => other.wait === wait && !other.hasEnded);

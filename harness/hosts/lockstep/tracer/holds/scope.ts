@@ -21,7 +21,7 @@ export const isTool = (path: string): boolean => isCompiler(path) || BUILD_TOOLS
 export const isRuntime = (path: string): boolean => RUNTIMES.test(basename(path));
 
 export class Scope {
-  readonly #matched = new Set<string>();
+  readonly #matchedPatterns = new Set<string>();
   readonly #patterns: readonly string[] | undefined;
 
   constructor(patterns: readonly string[] | undefined) {
@@ -30,7 +30,7 @@ export class Scope {
 
   /** The patterns that have matched no code so far. */
   get unmatched(): string[] | undefined {
-    return this.#patterns?.filter((pattern) => !this.#matched.has(pattern));
+    return this.#patterns?.filter((pattern) => !this.#matchedPatterns.has(pattern));
   }
 
   get isLimited(): boolean {
@@ -54,14 +54,14 @@ export class Scope {
     const names = this.#namesOf(path);
     const isWhole = this.#patterns === undefined || names.length > 0;
     const isNamed = new Uint8Array(flags.length);
-    for (const pattern of names) this.#matched.add(pattern);
+    for (const pattern of names) this.#matchedPatterns.add(pattern);
     const matchers = this.#patterns?.map((pattern) => ({ pattern, matches: functionMatcher(pattern) })) ?? [];
     for (const { name, start, end } of matchers.length === 0 ? [] : readFunctions(source)) {
       for (const { pattern, matches } of matchers) {
         if (name === undefined || !matches(name)) continue;
         const [first, after] = [binary.firstSiteFrom(start), binary.firstSiteFrom(end)];
         isNamed.fill(1, first, after);
-        if (after > first) this.#matched.add(pattern);
+        if (after > first) this.#matchedPatterns.add(pattern);
       }
     }
     const sites = new Uint32Array(flags.length);

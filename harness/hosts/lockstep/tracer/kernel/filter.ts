@@ -1,6 +1,6 @@
 /** Builds the seccomp filter that stops a thread before every system call that the tracer must see. */
 import { syscallNumber, words } from '../../syscall-names.ts';
-import { CLONE_UNTRACED, PASSED, STOPPED_FOR } from '../calls/lists.ts';
+import { CLONE_UNTRACED, PASSED, CONDITIONAL_STOPS } from '../calls/lists.ts';
 import { errno } from './libc.ts';
 
 const [LOAD, JUMP_IF_EQUAL, JUMP_IF_SET, RETURN] = [0x20, 0x15, 0x45, 0x06];
@@ -54,7 +54,7 @@ export function seccompFilter(): Buffer {
     ...ifCall('mmap', ...SHARED_OR_CODE),
     ...ifCall('clone', ...ifSet(0, CLONE_UNTRACED)),
     ...ifCall('rt_sigaction', ...ifSet(1, 0xffffffff)),
-    ...STOPPED_FOR.flatMap(([name, argument, values]) => ifCall(name, ...ifOneOf(argument, values))),
+    ...CONDITIONAL_STOPS.flatMap(([name, argument, values]) => ifCall(name, ...ifOneOf(argument, values))),
     ...words(PASSED).flatMap((name) => ifCall(name, result(ALLOW))),
     // The C library tries this call in every thread, and never depends on it.
     ...ifCall('rseq', result(FAIL | errno.ENOSYS)),

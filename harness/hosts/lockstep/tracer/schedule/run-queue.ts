@@ -14,7 +14,7 @@ export class RunQueue implements ThreadQueue {
   readonly #deadlines = new DeadlineHeap<Thread>();
   /** An array of `pollfd`, and the thread of each element. */
   #pollSet = new Int32Array(256);
-  readonly #polled: Thread[] = [];
+  readonly #polledThreads: Thread[] = [];
   #lastDriver = 0;
 
   update(thread: Thread): void {
@@ -36,12 +36,12 @@ export class RunQueue implements ThreadQueue {
         if (count * 2 === this.#pollSet.length) this.#pollSet = withDoubleCapacity(this.#pollSet);
         this.#pollSet[count * 2] = fd;
         this.#pollSet[count * 2 + 1] = events;
-        this.#polled[count++] = thread;
+        this.#polledThreads[count++] = thread;
       }
     }
     if ((count === 0 && timeout === 0) || sys.poll(this.#pollSet, count, timeout) <= 0) return;
     for (let index = 0; index < count; index++)
-      if (this.#pollSet[index * 2 + 1]! >>> 16 !== 0) this.#polled[index]!.wake('ready');
+      if (this.#pollSet[index * 2 + 1]! >>> 16 !== 0) this.#polledThreads[index]!.wake('ready');
   }
 
   /** Wakes the threads whose time is up, and returns the earliest remaining deadline. */

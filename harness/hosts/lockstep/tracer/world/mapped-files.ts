@@ -7,7 +7,7 @@ import type { Files } from '../../../program/disk/files.ts';
 import { dataPages, PAGE, touches, ZERO_PAGE, type Pages, type Range } from '../../../program/disk/pages.ts';
 
 /** Stores to a file with more data count as written back at once, which the kernel may do at any time. */
-const MAX_COPY = 16 * 1024 * 1024;
+const MAX_COPY_BYTES = 16 * 1024 * 1024;
 const WHOLE_FILE: Range = { from: 0, to: Infinity };
 
 interface MappedFile {
@@ -78,5 +78,5 @@ function refresh(mapped: MappedFile, range: Range): void {
 
 function copyOf(handle: number, { from, to }: Range): Pages | undefined {
   const { blocks, size } = fstatSync(handle);
-  return blocks * 512 > MAX_COPY ? undefined : dataPages(handle, { from, to: Math.min(to, size) });
+  return blocks * 512 > MAX_COPY_BYTES ? undefined : dataPages(handle, { from, to: Math.min(to, size) });
 }

@@ -17,7 +17,7 @@ const COLLECTING_CALLS = callsOf('read poll ppoll select pselect6 epoll_wait epo
 /** For how many of a process's steps a refusal counts as the cause, if the process has not named the error, and if it has. */
 const STEPS = { silent: 100, named: 2000 } as const;
 /** Longer writes are data, not messages. */
-const MAX_MESSAGE = 16_384;
+const MAX_MESSAGE_BYTES = 16_384;
 const CRASH_SIGNALS: readonly number[] = [
   signals.SIGABRT,
   signals.SIGSEGV,
@@ -82,7 +82,7 @@ export class Refusals {
     const refusal = this.#latest.get(process);
     if (
       refusal === undefined ||
-      bytes.length > MAX_MESSAGE ||
+      bytes.length > MAX_MESSAGE_BYTES ||
       !refusal.pattern.test(bytes.toString('latin1'))
     )
       return;
